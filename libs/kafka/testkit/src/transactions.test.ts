@@ -67,12 +67,20 @@ describe('a transaction of the client', () => {
   it.each([
     ['INVALID_RECORD', 'INVALID_RECORD'],
     ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'TRANSACTION_ABORTED'],
+    ['INVALID_PRODUCER_ID_MAPPING', 'TRANSACTION_ABORTED'],
   ] as const)('aborts if a send that nobody awaits fails with %s', async (fail, code) => {
     const producer = newProducer();
     cluster.onRequest('produce', { fail, times: 1 });
     await expect(write(producer, 'a')).rejects.toMatchObject({ code, outcome: 'not-written' });
     await write(producer, 'b');
     expect(await visible()).toEqual(['b']);
+  });
+
+  it('ends its producer if the coordinator does not know the producer id', async () => {
+    const producer = newProducer();
+    const code = 'INVALID_PRODUCER_ID_MAPPING';
+    for (const api of ['produce', 'endTxn'] as const) cluster.onRequest(api, { fail: code, times: 1 });
+    for (const value of ['a', 'b']) await expect(write(producer, value)).rejects.toMatchObject({ code });
   });
 
   it('X21: is aborted by a successor, which ends its producer', async () => {

@@ -43,6 +43,8 @@ export class Nemesis {
     const cluster = this.#cluster;
     const [id = 1, ...others] = this.#random.shuffled(BROKERS);
     const [fault = 'pause'] = this.#random.shuffled(['process', 'power', 'stop', 'pause', 'isolate', 'cut'] as const);
+    // A power failure of the last in-sync replica may lose acknowledged records (R20).
+    if (fault === 'power') await cluster.until(() => cluster.smallestIsrSize > 1, 'every ISR has two members');
     this.#trace(`FAULT ${fault} ${id}`);
     if (fault === 'pause') cluster.pause(id);
     else if (fault === 'stop') await cluster.stop(id);

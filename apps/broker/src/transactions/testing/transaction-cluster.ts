@@ -85,6 +85,12 @@ export class TransactionCluster extends MemoryCluster {
     return this.quorum(CONTROLLER).image.topics.get(topic)?.partitions[partition]?.leader ?? -1;
   }
 
+  /** According to the controller. */
+  get smallestIsrSize(): number {
+    const topics = [...this.quorum(CONTROLLER).image.topics.values()];
+    return Math.min(...topics.flatMap(({ partitions }) => partitions.map(({ isr }) => isr.length)));
+  }
+
   replica(topic: string, partition = 0, id = this.leaderOf(topic, partition)): ReadablePartition {
     const replica = this.services(id)?.replicas.partition(topic, partition);
     if (replica === undefined) throw new Error(`broker ${id} has no replica of ${topic}-${partition}`);

@@ -145,6 +145,22 @@ describe('assigned consumer', () => {
     await harness.mockTime.until(collector.stop());
   });
 
+  it('finds the next leader if a leader stops before it has validated the position', async () => {
+    const harness = createHarness({ brokerCount: 3 });
+    const { cluster, mockTime } = harness;
+    cluster.createTopic('t', 1);
+    await write(harness, 't', 0, ['first']);
+    const collector = new Collector(assigned(harness, [0]));
+    await mockTime.untilTrue(() => collector.values.length === 1);
+    cluster.partition('t', 0).moveTo(2);
+    cluster.stop(2);
+    await mockTime.advance(5000);
+    cluster.partition('t', 0).moveTo(3);
+    await mockTime.advance(5000);
+    expect(cluster.requests.at(-1)).toMatchObject({ brokerId: 3, api: { name: 'Fetch' } });
+    await mockTime.until(collector.stop());
+  });
+
   it('returns to the diverging offset if the new leader has a different log (KIP-320)', async () => {
     const harness = createHarness({ brokerCount: 2 });
     const { partitions } = harness.cluster.createTopic('t', 1);

@@ -71,6 +71,9 @@ export class OffsetFetcher {
           return;
         }
         failures += 1;
+        // A leader may have stopped. The partitions of other leaders do not wait for its successor.
+        this.#cluster.requestRefresh();
+        this.#onPositioned();
         publishRetry(settings.clientId, 'position', error.code, failures);
         await backOff(settings, failures, { deadline: Infinity });
       }
@@ -136,10 +139,7 @@ export class OffsetFetcher {
     if (!needsValidation(reader, metadata)) return;
     const { topic, partition, fetchOffset, fetchedEpoch, seekCount } = reader;
     const state = metadata.topic(topic)?.partitions[partition];
-    if (state === undefined || state.leader < 0) {
-      this.#cluster.requestRefresh();
-      throw leaderUnknown(topic, partition);
-    }
+    if (state === undefined || state.leader < 0) throw leaderUnknown(topic, partition);
     const connection = await this.#cluster.controlConnection(state.leader);
     if (connection.versions.choose(apis.offsetForLeaderEpoch) === null) {
       reader.validatedEpoch = state.leaderEpoch;
@@ -155,10 +155,7 @@ export class OffsetFetcher {
       ],
     }));
     const epochEnd = response.topics[0]?.partitions[0];
-    if (epochEnd === undefined || epochEnd.errorCode !== ErrorCode.NONE) {
-      this.#cluster.requestRefresh();
-      throw leaderUnknown(topic, partition);
-    }
+    if (epochEnd === undefined || epochEnd.errorCode !== ErrorCode.NONE) throw leaderUnknown(topic, partition);
     if (reader.seekCount !== seekCount) return;
     reader.validatedEpoch = state.leaderEpoch;
     const isTruncated = epochEnd.endOffset >= 0 && epochEnd.endOffset < fetchOffset;

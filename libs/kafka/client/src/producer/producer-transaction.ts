@@ -6,10 +6,14 @@ import { asClientError, BatchSendError, KafkaClientError } from '../errors.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 import type { AnyConsumer, Transaction, TransactionOptions } from './types.ts';
 
-/** Errors that end one transaction, but not the producer: the transaction timed out, or the group has rebalanced. */
+/**
+ * Errors that end one transaction, but not the producer: the transaction timed out, the group has rebalanced, or a broker
+ * has asked an outdated coordinator. If the producer is fenced or expired, its own coordinator rejects the abort.
+ */
 const ABORTABLE_ERRORS: ReadonlySet<string> = new Set([
   'ILLEGAL_GENERATION',
   'INVALID_PRODUCER_EPOCH',
+  'INVALID_PRODUCER_ID_MAPPING',
   'INVALID_TXN_STATE',
   'NOT_ASSIGNED',
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
