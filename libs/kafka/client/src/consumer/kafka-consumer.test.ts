@@ -145,7 +145,7 @@ describe('assigned consumer', () => {
     await harness.mockTime.until(collector.stop());
   });
 
-  it('finds the next leader if a leader stops before it has validated the position', async () => {
+  it('finds the next leader if a leader fails before it has validated the position', async () => {
     const harness = createHarness({ brokerCount: 3 });
     const { cluster, mockTime } = harness;
     cluster.createTopic('t', 1);
@@ -153,7 +153,7 @@ describe('assigned consumer', () => {
     const collector = new Collector(assigned(harness, [0]));
     await mockTime.untilTrue(() => collector.values.length === 1);
     cluster.partition('t', 0).moveTo(2);
-    cluster.stop(2);
+    cluster.onRequest = ({ brokerId }) => (brokerId === 2 ? 'close-before' : 'handle');
     await mockTime.advance(5000);
     cluster.partition('t', 0).moveTo(3);
     await mockTime.advance(5000);
