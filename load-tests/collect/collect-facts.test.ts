@@ -75,7 +75,7 @@ describe('facts from the servers', () => {
     await writeSale(database);
     const locks = await seatLock(services.redisUrl);
     const seatIds = sampleFacts.database.seatIds;
-    await locks.reconcile(EVENT_ID, seatIds, () => readLiveReservations(database, EVENT_ID));
+    await locks.reconcile(EVENT_ID, seatIds, (batch) => readLiveReservations(database, batch));
     await locks.close();
     await database.destroy();
     client = new pg.Client({ connectionString: services.databaseUrl });

@@ -70,7 +70,7 @@ export class SeatLockSyncService {
         const report = await this.seatLock.reconcile(
           eventId,
           seats.map((seat) => seat.seatId),
-          () => this.bookings.readLiveReservations(eventId),
+          (batch) => this.bookings.readLiveReservations(batch),
         );
         this.#staleEvents.delete(eventId);
         this.logger.info({ eventId, ...report }, 'seat locks reconciled with the database');

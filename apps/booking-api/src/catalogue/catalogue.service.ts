@@ -147,8 +147,9 @@ export class CatalogueService implements OnApplicationBootstrap, OnApplicationSh
     const isDue = performance.now() - last >= this.configuration.RECONCILE_INTERVAL_MS;
     if (!isDue && (await this.seatLock.isLoaded(eventId, prices.keys()))) return;
     const seatIds = seats.map((seat) => seat.seatId);
-    const readSold = () => this.bookings.readLiveReservations(eventId);
-    const report = await this.seatLock.reconcile(eventId, seatIds, readSold);
+    const report = await this.seatLock.reconcile(eventId, seatIds, (batch) =>
+      this.bookings.readLiveReservations(batch),
+    );
     this.#reconciledAt.set(eventId, performance.now());
     if (report.restored + report.cleared > 0) {
       this.logger.warn({ eventId, ...report }, 'seat locks differed from the database and were corrected');

@@ -49,7 +49,7 @@ export class SeatListService {
   async #build({ event, seats, parkedSeats }: CatalogueEntry): Promise<JsonText> {
     const seatIds = seats.map((seat) => seat.seatId);
     const [sold, locks] = await Promise.allSettled([
-      this.bookings.readLiveReservations(event.eventId),
+      this.bookings.readLiveReservations(seatIds),
       this.seatLock.readSeats(seatIds),
     ]);
     if (sold.status === 'rejected' && locks.status === 'rejected') {

@@ -136,10 +136,10 @@ class FakeRepository {
     return this.parked;
   }
 
-  async readLiveReservations(): Promise<readonly LiveReservation[]> {
+  async readLiveReservations(seatIds: readonly string[]): Promise<readonly LiveReservation[]> {
     this.#throwFailure();
     this.soldReads += 1;
-    return this.sold;
+    return this.sold.filter(({ seatId }) => seatIds.includes(seatId));
   }
 
   async readOrder(orderId: string): Promise<OrderState | null> {

@@ -181,7 +181,8 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     this.logger.info('retention has deleted the first records, loading the reservations from the database');
     const committed = await admin.fetchOffsets(this.configuration.WORKER_GROUP);
     for (const { eventId } of await this.bookings.readEvents()) {
-      for (const reservation of await this.bookings.readLiveReservations(eventId)) {
+      const seatIds = (await this.bookings.readSeats(eventId)).map(({ seatId }) => seatId);
+      for (const reservation of await this.bookings.readLiveReservations(seatIds)) {
         soldSeats.create(reservation, `database ${reservation.reservationId}`);
       }
     }

@@ -1,6 +1,6 @@
 import { reservationIdOf } from '@seatlog/booking';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { reconcile } from './reconcile.ts';
+import { reconcile, SEATS_PER_BATCH } from './reconcile.ts';
 import {
   acquired,
   EVENT,
@@ -34,6 +34,19 @@ describe('reconciling an event on sale', () => {
     await reconcile(fixture.redis, EVENT, seatIds, async () => []);
     expect(evalsha).toHaveBeenCalledOnce();
     evalsha.mockRestore();
+  });
+
+  it('reads a large event in batches, and opens it after the last one', async () => {
+    const stadium = [...Array.from({ length: SEATS_PER_BATCH }, (_, index) => `${EVENT}:Z-1-${index + 1}`), SEAT];
+    const reads: unknown[] = [];
+    await fixture.flush();
+    const report = await fixture.lock.reconcile(EVENT, stadium, async (batch) => {
+      reads.push({ seats: batch.length, isLoaded: await fixture.lock.isLoaded(EVENT, stadium) });
+      return batch.includes(SEAT) ? [sold] : [];
+    });
+    expect(reads).toEqual([SEATS_PER_BATCH, 1].map((seats) => ({ seats, isLoaded: false })));
+    expect(report).toEqual({ restored: 1, cleared: 0, sold: 1 });
+    expect(await fixture.lock.isLoaded(EVENT, stadium)).toBe(true);
   });
 
   it('F60: does not open an event if Redis loses its seats during the run; the next run restores all', async () => {

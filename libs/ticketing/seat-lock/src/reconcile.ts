@@ -21,17 +21,39 @@ import { seatLockError } from './seat-lock-error.ts';
 import { parseSeatValue, readSeatValues } from './seat-value.ts';
 import type { ReconcileReport, SoldSeat } from './types.ts';
 
+/** Requests wait while a batch is compared, which would take a few hundred milliseconds for a whole stadium. */
+export const SEATS_PER_BATCH = 500;
 const SEATS_PER_REPAIR = 200;
+
+/** Returns those of the seats whose sale is committed at the time of the call. */
+export type ReadSold = (seatIds: readonly string[]) => Promise<readonly SoldSeat[]>;
 
 export async function reconcile(
   redis: RedisClient,
   eventId: string,
   seatIds: readonly string[],
-  readSold: () => Promise<readonly SoldSeat[]>,
+  readSold: ReadSold,
 ): Promise<ReconcileReport> {
   const notLoaded = await findNotLoaded(redis, eventId, seatIds);
+  const total = { restored: 0, cleared: 0, sold: 0 };
+  for (let from = 0; from < seatIds.length; from += SEATS_PER_BATCH) {
+    const report = await reconcileBatch(redis, seatIds.slice(from, from + SEATS_PER_BATCH), readSold, notLoaded);
+    total.restored += report.restored;
+    total.cleared += report.cleared;
+    total.sold += report.sold;
+  }
+  for (const tag of notLoaded) await runScript(redis, 'mark-loaded', [changesKey(tag), epochsKey(tag)], []);
+  return total;
+}
+
+async function reconcileBatch(
+  redis: RedisClient,
+  seatIds: readonly string[],
+  readSold: ReadSold,
+  notLoaded: ReadonlySet<string>,
+): Promise<ReconcileReport> {
   const values = await readSeatValues(redis, seatIds);
-  const sold = await readSold();
+  const sold = await readSold(seatIds);
   const soldInDatabase = new Set(sold.map((seat) => seat.reservationId));
   const soldInRedis = new Set<string>();
   const stale = seatIds.flatMap((seatId, index) => {
@@ -61,7 +83,6 @@ export async function reconcile(
       batch.flatMap((seat) => [seatLabelOf(seat.seatId), seat.epoch, seat.orderId, seat.reservationId]),
     ),
   );
-  for (const tag of notLoaded) await runScript(redis, 'mark-loaded', [changesKey(tag), epochsKey(tag)], []);
   return { restored, cleared, sold: sold.length };
 }
 

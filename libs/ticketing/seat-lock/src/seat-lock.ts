@@ -33,7 +33,7 @@ import { seatLabelOf, type SeatUpdate } from '@seatlog/booking';
 import { SectionBaskets } from './cluster/section-baskets.ts';
 import { SectionOrders } from './cluster/section-orders.ts';
 import { changesKey, epochsKey, seatKey, tagOf } from './keys.ts';
-import { findNotLoaded, reconcile } from './reconcile.ts';
+import { findNotLoaded, type ReadSold, reconcile } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { loadScripts, runScript } from './redis-scripts.ts';
 import { SeatLockError, seatLockError } from './seat-lock-error.ts';
@@ -48,7 +48,6 @@ import type {
   ExtensionResult,
   ReconcileReport,
   SeatUpdateResult,
-  SoldSeat,
 } from './types.ts';
 
 export interface SeatLockOptions extends RedisConnectionOptions {
@@ -180,14 +179,9 @@ export class SeatLock {
 
   /**
    * Makes the seats of an event consistent with the database, and loads them if necessary. `readSold` is called
-   * after the seats have been read from Redis, and must return everything that is committed at that time. Safe while
-   * seats are being sold.
+   * for each batch of seats, after they have been read from Redis. Safe while seats are being sold.
    */
-  async reconcile(
-    eventId: string,
-    seatIds: readonly string[],
-    readSold: () => Promise<readonly SoldSeat[]>,
-  ): Promise<ReconcileReport> {
+  async reconcile(eventId: string, seatIds: readonly string[], readSold: ReadSold): Promise<ReconcileReport> {
     return reconcile(this.#redis, eventId, seatIds, readSold);
   }
 

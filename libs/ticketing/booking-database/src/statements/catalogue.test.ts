@@ -74,10 +74,10 @@ describe('catalogue', () => {
   it('returns the sold seats with their reservations', async () => {
     const order = orderOf('ann', 1, 1);
     await fixture.apply(...created(order), ...created(orderOf('bob', 2, 1)));
-    expect(await readLiveReservations(fixture.database, EVENT)).toMatchObject([
+    expect(await readLiveReservations(fixture.database, [seat(1), seat(2)])).toMatchObject([
       { seatId: seat(1), orderId: order.orderId, epoch: 1 },
     ]);
-    expect(await readLiveReservations(fixture.database, 'matinee')).toEqual([]);
+    expect(await readLiveReservations(fixture.database, [seat(2)])).toEqual([]);
   });
 
   it('T7: parks a record once, and its key until it is replayed', async () => {

@@ -1,4 +1,5 @@
 import type { EventTimes } from '@seatlog/booking';
+import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import type { SectionDetails } from '../schema.ts';
 
@@ -58,17 +59,16 @@ export async function readSeats(database: BookingDatabase, eventId: string): Pro
   );
 }
 
-export async function readLiveReservations(database: BookingDatabase, eventId: string): Promise<LiveReservation[]> {
-  return database
-    .selectFrom('reservations')
-    .innerJoin('seats', 'seats.id', 'reservations.seat_id')
-    .select([
-      'reservations.seat_id as seatId',
-      'reservations.order_id as orderId',
-      'reservations.id as reservationId',
-      'reservations.epoch',
-    ])
-    .where('seats.event_id', '=', eventId)
-    .where('reservations.status', '=', 'CONFIRMED')
-    .execute();
+/** Probes the index once per seat, because the planner has no statistics when a sale starts on an empty table. */
+export async function readLiveReservations(
+  database: BookingDatabase,
+  seatIds: readonly string[],
+): Promise<LiveReservation[]> {
+  const { rows } = await sql<LiveReservation>`
+    SELECT seat_id AS "seatId", order_id AS "orderId", r.id AS "reservationId", epoch
+    FROM unnest(${seatIds}::text[]) AS requested (id)
+    CROSS JOIN LATERAL (
+      SELECT * FROM reservations WHERE seat_id = requested.id AND status = 'CONFIRMED' LIMIT 1
+    ) AS r`.execute(database);
+  return rows;
 }
