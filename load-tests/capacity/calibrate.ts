@@ -1,17 +1,22 @@
 import type { Attempt } from '../run-folder/attempt.ts';
 import { type Calibration, calibrationSchema, capacityOf, noiseWarnings, toCost, toStep } from './calibration.ts';
 import { labSale } from './check-forecast.ts';
-import { forecastSale } from './forecast.ts';
+import { meanUtilization } from './latency.ts';
 import type { MeasureSale } from './measure-sale.ts';
+import { simulateSale } from './simulate-sale.ts';
+import { labSystem } from './system.ts';
 
 const FIRST_RATE = 200;
 /** The audit of a faster sale would not fit into memory. */
 const MAX_RATE = 12_800;
 const STEP_SECONDS = 10;
-/** A buyer in a queue sends several requests, so a crowd arrives at this share of the capacity. */
-const CROWD_SHARE = 0.2;
+/** A buyer in a queue sends several requests, so crowds arrive at these shares of the capacity. */
+const CROWD_SHARES = [0.1, 0.2, 0.4];
+const CROWD_SECONDS = 15;
+/** A smaller crowd would hardly open a queue. */
+const MIN_CROWD_RATE = 100;
 
-/** Doubles the rate of orders until the machine is saturated, and then measures rejected requests and a queue. */
+/** Doubles the rate of orders until the machine is saturated, and then measures rejected requests and queues. */
 export async function calibrate(measure: MeasureSale, machine: Calibration['machine']): Promise<Calibration> {
   const attempts: Attempt[] = [];
   for (let rate = FIRST_RATE; rate <= MAX_RATE && attempts.at(-1)?.saturated !== true; rate *= 2) {
@@ -23,27 +28,32 @@ export async function calibrate(measure: MeasureSale, machine: Calibration['mach
   );
   const fastest = attempts.reduce((a, b) => (toStep(b).acceptedPerSecond > toStep(a).acceptedPerSecond ? b : a));
   const contest = await measure({ profile: 'hot-seat', rate: fastest.rate, seconds: STEP_SECONDS / 2 });
+  const arrivals = await measure({ profile: 'crowd', rate: fastest.rate, seconds: STEP_SECONDS / 2, seats: 1 });
   const calibration = calibrationSchema.parse({
     measuredAt: contest.startedAt,
     machine,
     steps: attempts.map(toStep).toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond),
     orderCpuMs: toCost(fastest, fastest.counts.acked),
     lockCpuMs: toCost(contest, contest.counts.started),
-    queueFactor: { p50: 1, p99: 1 },
+    arrivalCpuMs: toCost(arrivals, arrivals.counts.started),
+    queueLatencies: [],
     warnings: [
-      ...noiseWarnings([...attempts, contest]),
+      ...noiseWarnings([...attempts, contest, arrivals]),
       ...(attempts.some(({ saturated }) => saturated)
         ? []
         : ['The machine is faster than the highest rate that was tried.']),
     ],
   });
-  return { ...calibration, queueFactor: await measureQueueFactor(measure, calibration) };
+  return { ...calibration, queueLatencies: await measureQueues(measure, calibration) };
 }
 
-async function measureQueueFactor(measure: MeasureSale, calibration: Calibration): Promise<Calibration['queueFactor']> {
-  const buyers = STEP_SECONDS * Math.max(FIRST_RATE, Math.round(CROWD_SHARE * capacityOf(calibration)));
-  const { sale, settings } = labSale({ buyers, seats: 2 * buyers, seconds: STEP_SECONDS, waitingRoom: true, seed: 1 });
-  const { p50Ms, p99Ms } = forecastSale(sale, calibration);
-  const { p50, p99 } = toStep(await measure(settings)).latencyMs;
-  return { p50: p50 / p50Ms, p99: p99 / p99Ms };
+async function measureQueues(measure: MeasureSale, calibration: Calibration): Promise<Calibration['queueLatencies']> {
+  const points = [];
+  for (const share of CROWD_SHARES) {
+    const buyers = CROWD_SECONDS * Math.max(MIN_CROWD_RATE, Math.round(share * capacityOf(calibration)));
+    const { sale, settings } = labSale({ buyers, seats: buyers, seconds: CROWD_SECONDS, waitingRoom: true, seed: 1 });
+    const utilization = meanUtilization(simulateSale(sale, labSystem(calibration)));
+    points.push({ utilization, latencyMs: toStep(await measure(settings)).latencyMs });
+  }
+  return points.toSorted((a, b) => a.utilization - b.utilization);
 }

@@ -11,10 +11,11 @@ const amount = z.number().nonnegative();
 const positive = z.number().positive();
 /** Milliseconds of CPU time. `broker` is the sum of three replicas. */
 const costSchema = z.record(z.enum([...roles, 'generator']), amount);
+const latencySchema = z.record(z.enum(['p50', 'p95', 'p99', 'max']), positive);
 const stepSchema = z.object({
   offeredPerSecond: positive,
   acceptedPerSecond: positive,
-  latencyMs: z.record(z.enum(['p50', 'p95', 'p99', 'max']), positive),
+  latencyMs: latencySchema,
 });
 
 export const calibrationSchema = z.object({
@@ -26,8 +27,10 @@ export const calibrationSchema = z.object({
   orderCpuMs: costSchema,
   /** A request for a seat that is taken: HTTP and one Redis script. */
   lockCpuMs: costSchema,
-  /** How much longer orders take behind a queue, because they come in bursts and write a record to use their place. */
-  queueFactor: z.record(z.enum(['p50', 'p99']), positive),
+  /** A buyer who joins a queue: one request for a session, and one for a place. */
+  arrivalCpuMs: costSchema,
+  /** Orders behind a queue take longer, because they write a record to use their place. Sorted by utilization. */
+  queueLatencies: z.array(z.object({ utilization: amount, latencyMs: latencySchema })),
   warnings: z.array(z.string()),
 });
 

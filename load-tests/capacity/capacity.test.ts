@@ -18,25 +18,25 @@ const template = syntheticRun({ acks: ['all'] }).attempts[0]!;
 async function measure({ profile, seconds, ...settings }: SaleSettings): Promise<Attempt> {
   const rate = Number(settings.rate);
   const started = rate * seconds;
-  const acked = profile === 'hot-seat' ? 1 : Math.min(rate, 1000) * seconds;
+  const hasOneSeat = profile === 'hot-seat' || settings.seats === 1;
+  const acked = hasOneSeat ? 1 : Math.min(rate, 1000) * seconds;
   return {
     ...template,
-    ...withLatency(profile === 'crowd' ? 100 : rate / 10),
+    ...withLatency(profile === 'crowd' ? rate / 4 : rate / 10),
     rate,
     seconds,
     saturated: rate > 1000,
     counts: { ...template.counts, started, acked },
-    cpuMsPerThousand:
-      profile === 'hot-seat'
-        ? { 'booking-api': 100 * started, redis: 50 * started }
-        : {
-            'booking-api': 500,
-            'broker-1': 300,
-            'broker-2': 300,
-            redis: 200,
-            postgres: 300,
-            'reservation-worker': 300,
-          },
+    cpuMsPerThousand: hasOneSeat
+      ? { 'booking-api': (profile === 'crowd' ? 600 : 100) * started, redis: 50 * started }
+      : {
+          'booking-api': 500,
+          'broker-1': 300,
+          'broker-2': 300,
+          redis: 200,
+          postgres: 300,
+          'reservation-worker': 300,
+        },
   };
 }
 
@@ -66,6 +66,7 @@ describe('the calibration', () => {
     expect(capacityOf(calibration)).toBe(1000);
     expect(calibration.orderCpuMs).toMatchObject({ 'booking-api': 0.5, broker: 0.6 });
     expect(calibration.lockCpuMs).toMatchObject({ 'booking-api': 0.1, broker: 0 });
+    expect(calibration.arrivalCpuMs).toMatchObject({ 'booking-api': 0.6 });
     expect(calibration.warnings).toEqual([]);
   });
 
@@ -81,8 +82,10 @@ describe('a forecast', () => {
     expect(inLab({ buyers: 2800 }).p99Ms).toBeCloseTo(100);
   });
 
-  it('has the measured latency behind a queue', () => {
-    expect(inLab({ buyers: 2000, seats: 4000, waitingRoom: true }).p99Ms).toBeCloseTo(400);
+  it('has the measured latency behind a queue, and interpolates between crowds', () => {
+    const p99 = (buyers: number) => inLab({ buyers, seats: buyers, seconds: 15, waitingRoom: true }).p99Ms;
+    expect([p99(3000), p99(6000)].map(Math.round)).toEqual([200, 400]);
+    expect(p99(4500)).toSatisfy((ms: number) => ms > 220 && ms < 380);
   });
 
   it('weights the latencies of each second by its orders', () => {
@@ -90,8 +93,8 @@ describe('a forecast', () => {
       latencyQuantileMs(
         calibration,
         [
-          { utilization: 0.2, accepted: 1000 },
-          { utilization: 0.8, accepted },
+          { utilization: 0.2, accepted: 1000, hasQueue: false },
+          { utilization: 0.8, accepted, hasQueue: false },
         ],
         0.5,
       );

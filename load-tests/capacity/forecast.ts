@@ -10,7 +10,7 @@ export type Forecast = ReturnType<typeof forecastSale>;
 
 export function forecastSale(sale: Sale, calibration: Calibration, system = labSystem(calibration), outage?: Outage) {
   const timeline = simulateSale(sale, system, outage);
-  type Count = Exclude<keyof Second, 'demand'>;
+  type Count = Exclude<keyof Second, 'demand' | 'hasQueue'>;
   const total = (name: Count) => sum(timeline.map((second) => second[name]));
   const peak = (name: Count) => timeline.reduce((max, second) => Math.max(max, second[name]), 0);
   /** Returns the second at whose end the sum reaches `count`, or null if it never does. */
@@ -20,15 +20,14 @@ export function forecastSale(sale: Sale, calibration: Calibration, system = labS
   };
   // The queue is first in, first out.
   const waitOf = (place: number) => (reaches('admitted', place) ?? 0) - (reaches('joined', place) ?? 0);
-  const factor = peak('waiting') > 0 ? calibration.queueFactor : { p50: 1, p99: 1 };
   const orders = total('accepted');
   return {
     orders,
     /** Until the last order. */
     ordersPerSecond: orders / (reaches('accepted', orders) ?? 1),
     peakOrdersPerSecond: peak('accepted'),
-    p50Ms: factor.p50 * latencyQuantileMs(calibration, timeline, 0.5),
-    p99Ms: factor.p99 * latencyQuantileMs(calibration, timeline, 0.99),
+    p50Ms: latencyQuantileMs(calibration, timeline, 0.5),
+    p99Ms: latencyQuantileMs(calibration, timeline, 0.99),
     /** Until 95 % of the seats are sold. */
     mostlySoldSeconds: reaches('accepted', 0.95 * maxOrders(sale)),
     soldOutSeconds: reaches('accepted', maxOrders(sale)),

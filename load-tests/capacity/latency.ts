@@ -6,6 +6,7 @@ export interface LoadedSecond {
   /** Demand as a share of the capacity. */
   readonly utilization: number;
   readonly accepted: number;
+  readonly hasQueue: boolean;
 }
 
 const QUANTILES = [
@@ -16,14 +17,23 @@ const QUANTILES = [
 ] as const;
 const BISECTIONS = 30;
 
+type Curve = Calibration['queueLatencies'];
+
+/** Returns the utilization that the accepted orders meet on average. */
+export function meanUtilization(seconds: readonly LoadedSecond[]): number {
+  const selling = seconds.filter(({ accepted }) => accepted > 0);
+  const orders = sum(selling.map(({ accepted }) => accepted));
+  return sum(selling.map(({ accepted, utilization }) => (utilization * accepted) / orders));
+}
+
 /** Returns the time within which `share` of all accepted orders get their response. */
 export function latencyQuantileMs(calibration: Calibration, seconds: readonly LoadedSecond[], share: number): number {
-  const capacity = capacityOf(calibration);
-  const parts = seconds
-    .filter(({ accepted }) => accepted > 0)
-    .map(({ accepted, utilization }) => ({ accepted, latency: latencyAt(calibration, utilization * capacity) }));
+  const parts = latencyParts(
+    calibration,
+    seconds.filter(({ accepted }) => accepted > 0),
+  );
   const target = share * sum(parts.map(({ accepted }) => accepted));
-  let [low, high] = [0, Math.max(...calibration.steps.map(({ latencyMs }) => latencyMs.max))];
+  let [low, high] = [0, parts.reduce((max, { latency }) => Math.max(max, latency.max), 0)];
   for (let round = 0; round < BISECTIONS; round += 1) {
     const middle = (low + high) / 2;
     if (sum(parts.map(({ accepted, latency }) => accepted * shareWithin(latency, middle))) < target) low = middle;
@@ -32,12 +42,30 @@ export function latencyQuantileMs(calibration: Calibration, seconds: readonly Lo
   return low;
 }
 
-/** Outside of the measured rates, the nearest one applies. */
-function latencyAt({ steps }: Calibration, rate: number): Step['latencyMs'] {
-  const below = steps.findLast((step) => step.offeredPerSecond <= rate) ?? steps[0];
-  const above = steps.find((step) => step.offeredPerSecond > rate) ?? below;
+function latencyParts(calibration: Calibration, seconds: readonly LoadedSecond[]) {
+  const { steps, queueLatencies } = calibration;
+  const capacity = capacityOf(calibration);
+  const direct = steps.map(({ offeredPerSecond, latencyMs }) => ({
+    utilization: offeredPerSecond / capacity,
+    latencyMs,
+  }));
+  if (!seconds.some(({ hasQueue }) => hasQueue)) {
+    return seconds.map(({ accepted, utilization }) => ({ accepted, latency: latencyAt(direct, utilization) }));
+  }
+  // The load behind a queue is never steady, so whole sales are compared. Beyond the largest one, overload dominates.
+  const overloaded = direct.filter(
+    ({ utilization }) => utilization >= Math.max(1, queueLatencies.at(-1)?.utilization ?? 0),
+  );
+  return [{ accepted: 1, latency: latencyAt([...queueLatencies, ...overloaded], meanUtilization(seconds)) }];
+}
+
+/** Outside of the measured points, the nearest one applies. */
+function latencyAt(curve: Curve, utilization: number): Step['latencyMs'] {
+  const below = curve.findLast((point) => point.utilization <= utilization) ?? curve[0];
+  if (below === undefined) throw new Error('The calibration has no latencies');
+  const above = curve.find((point) => point.utilization > utilization) ?? below;
   if (above === below) return below.latencyMs;
-  const weight = (rate - below.offeredPerSecond) / (above.offeredPerSecond - below.offeredPerSecond);
+  const weight = (utilization - below.utilization) / (above.utilization - below.utilization);
   // In a queue, the reciprocal of the latency falls linearly with the rate.
   const at = (name: keyof Step['latencyMs']) =>
     1 / ((1 - weight) / below.latencyMs[name] + weight / above.latencyMs[name]);

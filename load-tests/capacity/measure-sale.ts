@@ -11,7 +11,7 @@ import { runLab } from '../runner/run-lab.ts';
 import { ticketingLevel } from '../ticketing/ticketing-level.ts';
 import { isAsExpected } from '../verdict/outcome.ts';
 
-const WARM_UP_SECONDS = 8;
+const WARM_UP_SECONDS = 10;
 
 export type SaleSettings = Pick<Settings, 'profile' | 'rate' | 'seconds'> & Partial<Pick<Settings, 'seats'>>;
 export type MeasureSale = (settings: SaleSettings) => Promise<Attempt>;

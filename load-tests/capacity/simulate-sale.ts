@@ -120,7 +120,7 @@ class Simulation {
     const admitted = this.#admit();
     const free = this.#free;
     const joining = this.#joining.take(now) + arrived - direct;
-    const choosing = this.#choosing.take(now) + direct + admitted;
+    const choosing = this.#choosing.take(now) + direct + this.#noticeTurn(admitted);
     const paying = this.#paying.take(now);
 
     const polls = this.#polls();
@@ -148,6 +148,7 @@ class Simulation {
       demand,
       accepted,
       polls,
+      hasQueue: now >= this.#queueOpenedAt,
       joined: joined + direct,
       admitted: admitted + direct,
       waiting: this.#waiting,
@@ -182,6 +183,13 @@ class Simulation {
     });
     this.#waiting -= count;
     return count;
+  }
+
+  /** Buyers at the front poll once a second, so half of them notice their turn in the next step. Returns the others. */
+  #noticeTurn(admitted: number): number {
+    const late = this.#portion(admitted, 0.5);
+    this.#choosing.add(this.#now + 1, late);
+    return admitted - late;
   }
 
   #isStrained(): boolean {

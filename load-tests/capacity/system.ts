@@ -1,6 +1,6 @@
 /** Converts the requests of one second to the utilization of processes. */
 import { sum } from '../statistics/sum.ts';
-import { byRole, type Calibration, capacityOf, type Role } from './calibration.ts';
+import { byRole, type Calibration, capacityOf, type Cost, type Role } from './calibration.ts';
 
 export interface Demand {
   /** In orders of the calibration's size. */
@@ -23,19 +23,24 @@ export interface System {
 }
 
 export const REPLICAS = 3;
-/** Includes the entry in the ledger of payments. */
-const RECORDS_PER_ORDER = 2.5;
+const REQUESTS_PER_ARRIVAL = 2;
 /** An order takes four scripts instead of two. */
 export const REDIS_CLUSTER_FACTOR = 2;
 
-export function busyCores({ orderCpuMs, lockCpuMs }: Calibration, demand: Demand): Record<Role, number> {
+function coresOf({ orderCpuMs, lockCpuMs, arrivalCpuMs }: Calibration, demand: Demand, process: keyof Cost): number {
   const { orders, locks, places, reads } = demand;
-  const otherMs: Partial<Record<Role, number>> = {
-    'booking-api': (locks + reads) * lockCpuMs['booking-api'] + places * orderCpuMs['booking-api'],
+  const ofRequests = locks * lockCpuMs[process] + ((places + reads) * arrivalCpuMs[process]) / REQUESTS_PER_ARRIVAL;
+  const otherMs: Partial<Cost> = {
+    'booking-api': ofRequests,
+    generator: ofRequests,
     redis: locks * lockCpuMs.redis,
-    broker: (places * orderCpuMs.broker) / RECORDS_PER_ORDER,
+    broker: places * arrivalCpuMs.broker,
   };
-  return byRole((role) => (orders * orderCpuMs[role] + (otherMs[role] ?? 0)) / 1000);
+  return (orders * orderCpuMs[process] + (otherMs[process] ?? 0)) / 1000;
+}
+
+function busyCores(calibration: Calibration, demand: Demand): Record<Role, number> {
+  return byRole((role) => coresOf(calibration, demand, role));
 }
 
 export function dedicatedSystem(calibration: Calibration, processes: Processes): System {
@@ -54,12 +59,8 @@ export function dedicatedSystem(calibration: Calibration, processes: Processes):
 
 /** The system of the calibration: all processes and the load generator share one machine. */
 export function labSystem(calibration: Calibration): System {
-  const { orderCpuMs, lockCpuMs } = calibration;
-  const totalCores = (demand: Demand): number => {
-    const generatorMs =
-      demand.orders * orderCpuMs.generator + (demand.locks + demand.places + demand.reads) * lockCpuMs.generator;
-    return sum(Object.values(busyCores(calibration, demand))) + generatorMs / 1000;
-  };
+  const totalCores = (demand: Demand): number =>
+    sum(Object.values(busyCores(calibration, demand))) + coresOf(calibration, demand, 'generator');
   const available = totalCores({ orders: capacityOf(calibration), locks: 0, places: 0, reads: 0 });
   return {
     processes: { ...byRole(() => 1), broker: REPLICAS },

@@ -21,11 +21,14 @@ import type { Venue } from './venue.ts';
 /** Samples at most one order in this interval, so that polling does not add significant load. */
 const SAMPLE_INTERVAL_MS = 200;
 
+/** A queue lets few orders through, so the warm-up of a crowd orders without one for this share of its time. */
+const ORDERING_SHARE = 0.7;
+
 /** The warm-up sells the seats of another event, so that the measurement starts with an empty hall. */
 export type Phase = 'warm-up' | 'measurement';
 
 export interface GeneratorJob {
-  readonly settings: Pick<Settings, 'profile' | 'mix' | 'connections' | 'keep-alive'>;
+  readonly settings: Pick<Settings, 'profile' | 'mix' | 'connections' | 'keep-alive' | 'warm-up'>;
   readonly bookingApiUrl: string;
   readonly venues: Readonly<Record<Phase, Venue>>;
   /** Later buyers reuse the sessions in the same order. */
@@ -61,6 +64,7 @@ export class Generator {
   readonly #sessions: readonly string[];
   readonly #freeSeats: Partial<Record<Phase, FreeSeats>> = {};
   #earlierBuyers = 0;
+  #earlierSeconds = 0;
   #sampledAt = -Infinity;
 
   /** Creates the sessions of the buyers in advance, like visitors who open the shop before the sale. */
@@ -113,10 +117,12 @@ export class Generator {
     const beganAt = clock.now();
     await Promise.all([arrivals.run(), phase === 'measurement' && this.#reportSeconds(seconds, tally)]);
     this.#earlierBuyers += schedule.count;
+    this.#earlierSeconds += seconds;
     return { beganAt, endedAt: clock.now(), crowd: crowd?.figures(), ...tally.result() };
   }
 
-  #createCrowd(phase: Phase, tally: Tally): Crowd {
+  #createCrowd(phase: Phase, tally: Tally): Crowd | undefined {
+    if (phase === 'warm-up' && this.#earlierSeconds < ORDERING_SHARE * this.#job.settings['warm-up']) return undefined;
     const [api, venue] = [this.#api, this.#job.venues[phase]];
     const seats = (this.#freeSeats[phase] ??= new FreeSeats(api, venue));
     const { eventId } = venue.event;

@@ -22,6 +22,7 @@ import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
 import type { GeneratorMethods } from './generator-main.ts';
 import { placeOpeningOrder } from './opening-order.ts';
 import { OrderSampler } from './order-sampler.ts';
+import { profiles } from './profiles.ts';
 import { createVenues, plannedBuyers, startSaleStack, WARM_UP_SHARE } from './sale-stack.ts';
 import { saleFigures, saleVerdict } from './sale-verdict.ts';
 import { StackGauges } from './stack-gauges.ts';
@@ -29,6 +30,8 @@ import { latencyOf } from './tally.ts';
 import type { Venue } from './venue.ts';
 
 const MAX_SESSIONS = 2000;
+/** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
+const CROWD_SESSIONS = 50;
 const MIN_SERVED_SHARE = 0.97;
 /** If the last response comes later than this after the last arrival, requests have queued up. */
 const MAX_OVERRUN_MS = 500;
@@ -187,7 +190,9 @@ export class SaleTrial implements Trial {
     for (const { event, openingSeatId } of Object.values(venues)) {
       await placeOpeningOrder({ bookingApiUrl, eventId: event.eventId, seatId: openingSeatId }, this.#openingOrders);
     }
-    const sessions = Math.min(MAX_SESSIONS, plannedBuyers(settings, settings.seconds));
+    const sessions = profiles[settings.profile].queues
+      ? CROWD_SESSIONS
+      : Math.min(MAX_SESSIONS, plannedBuyers(settings, settings.seconds));
     await this.#generator.call('prepare', { settings, bookingApiUrl, venues, sessions, seed: this.#seed });
     this.#context.onProgress('warming up');
   }
