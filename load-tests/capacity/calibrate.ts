@@ -1,5 +1,13 @@
 import type { Attempt } from '../run-folder/attempt.ts';
-import { type Calibration, calibrationSchema, capacityOf, noiseWarnings, toCost, toStep } from './calibration.ts';
+import {
+  type Calibration,
+  calibrationSchema,
+  capacityOf,
+  noiseWarnings,
+  probeMsOf,
+  toCost,
+  toStep,
+} from './calibration.ts';
 import { labSale } from './check-forecast.ts';
 import { meanUtilization } from './latency.ts';
 import type { MeasureSale } from './measure-sale.ts';
@@ -32,6 +40,7 @@ export async function calibrate(measure: MeasureSale, machine: Calibration['mach
   const calibration = calibrationSchema.parse({
     measuredAt: contest.startedAt,
     machine,
+    probeMs: probeMsOf(attempts),
     steps: attempts.map(toStep).toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond),
     orderCpuMs: toCost(fastest, fastest.counts.acked),
     lockCpuMs: toCost(contest, contest.counts.started),

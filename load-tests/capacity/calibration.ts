@@ -1,6 +1,7 @@
 /** What the planner knows about a machine. */
 import { z } from 'zod';
 import type { Attempt } from '../run-folder/attempt.ts';
+import { median } from '../statistics/median.ts';
 import { sum } from '../statistics/sum.ts';
 
 /** The processes that a plan scales. */
@@ -21,6 +22,8 @@ const stepSchema = z.object({
 export const calibrationSchema = z.object({
   measuredAt: z.iso.datetime(),
   machine: z.object({ cpu: z.string(), cores: z.int().positive(), node: z.string() }),
+  /** Time for a fixed computation. On a shared host, it changes with the load of the neighbors. */
+  probeMs: positive,
   /** Sorted by the offered rate. */
   steps: z.tuple([stepSchema], stepSchema),
   /** At the highest throughput, because batches make orders cheaper as the load grows. */
@@ -60,6 +63,10 @@ export function toCost({ cpuMsPerThousand, counts }: Attempt, requests: number):
     return (sum(processes.map(([, ms]) => ms)) * counts.acked) / 1000 / requests;
   };
   return { ...byRole(costOf), generator: costOf('generator') };
+}
+
+export function probeMsOf(attempts: readonly Attempt[]): number {
+  return median(attempts.flatMap(({ machine }) => (machine === null ? [] : [machine.probeBefore, machine.probeAfter])));
 }
 
 /** Other signs of noise, such as a late generator, are normal on a machine that is nearly saturated. */

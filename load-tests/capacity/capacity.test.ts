@@ -25,6 +25,7 @@ async function measure({ profile, seconds, ...settings }: SaleSettings): Promise
     ...withLatency(profile === 'crowd' ? rate / 4 : rate / 10),
     rate,
     seconds,
+    machine: { ...template.machine!, probeBefore: 40, probeAfter: 40 },
     saturated: rate > 1000,
     counts: { ...template.counts, started, acked },
     cpuMsPerThousand: hasOneSeat
@@ -129,9 +130,21 @@ describe('a forecast', () => {
     );
   });
 
+  it('warns in its check if the speed of the CPU has changed', async () => {
+    const attempt = await measure({ profile: 'constant', rate: 250, seconds: 10 });
+    const warning = (probeMs: number) =>
+      compareWithRun({ ordersPerSecond: 250, p99Ms: 100 }, attempt, { ...calibration, probeMs }).warnings.join();
+    expect([36, 41, 45].map(warning)).toEqual([
+      expect.stringContaining('slower'),
+      '',
+      expect.stringContaining('faster'),
+    ]);
+  });
+
   it('fails its check if a figure is off by more than a quarter', async () => {
     const attempt = await measure({ profile: 'constant', rate: 250, seconds: 10 });
-    const isOk = (ordersPerSecond: number, p99Ms: number) => compareWithRun({ ordersPerSecond, p99Ms }, attempt).ok;
+    const isOk = (ordersPerSecond: number, p99Ms: number) =>
+      compareWithRun({ ordersPerSecond, p99Ms }, attempt, calibration).ok;
     expect([isOk(250, 125), isOk(250, 126), isOk(250, 74), isOk(180, 100)]).toEqual([true, false, false, false]);
   });
 });

@@ -63,7 +63,7 @@ async function checkForecast(
   context.note(
     `Forecast: ${formatNumber(forecast.ordersPerSecond)} accepted orders per second, p99 ${formatNumber(forecast.p99Ms)} ms.`,
   );
-  const check = compareWithRun(forecast, await measure(settings));
+  const check = compareWithRun(forecast, await measure(settings), calibration);
   await context.result('plan', { sale, forecast, check, calibration }, checkLines(check, calibration));
   if (check.ok) return;
   throw new OperationError(
@@ -84,7 +84,7 @@ async function loadCalibration(context: Context, measure: MeasureSale, options: 
       'calibrate on a server and pass the file with --calibration, or try docs/capacity-planning/two-cores.json',
     );
   }
-  context.note('Measuring this machine, which takes a few minutes. Leave it idle until then.');
+  context.note('Measuring this machine, which takes about seven minutes. Leave it idle until then.');
   const calibration = await calibrate(measure, { cpu, cores, node });
   const round = (_key: string, value: unknown) => (typeof value === 'number' ? Number(value.toPrecision(4)) : value);
   writeFileSync(file, `${JSON.stringify(calibration, round, 2)}\n`);
