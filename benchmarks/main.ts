@@ -26,6 +26,7 @@ const benchmarks = [
   'database',
   'route',
   'web',
+  'planner',
 ] as const;
 
 function printMachine(): void {

@@ -1,16 +1,8 @@
 import type { Attempt } from '../run-folder/attempt.ts';
-import {
-  type Calibration,
-  calibrationSchema,
-  capacityOf,
-  noiseWarnings,
-  probeMsOf,
-  toCost,
-  toStep,
-} from './calibration.ts';
+import { type Calibration, calibrationSchema, noiseWarnings, probeMsOf, toCost, toStep } from './calibration.ts';
 import { labSale } from './check-forecast.ts';
 import { meanUtilization } from './latency.ts';
-import type { MeasureSale } from './measure-sale.ts';
+import type { MeasureSale, SaleSettings } from './measure-sale.ts';
 import { simulateSale } from './simulate-sale.ts';
 import { labSystem } from './system.ts';
 
@@ -24,45 +16,72 @@ const CROWD_SECONDS = 15;
 /** A smaller crowd would hardly open a queue. */
 const MIN_CROWD_RATE = 100;
 
-/** Doubles the rate of orders until the machine is saturated, and then measures rejected requests and queues. */
-export async function calibrate(measure: MeasureSale, machine: Calibration['machine']): Promise<Calibration> {
-  const attempts: Attempt[] = [];
-  for (let rate = FIRST_RATE; rate <= MAX_RATE && attempts.at(-1)?.saturated !== true; rate *= 2) {
-    attempts.push(await measure({ profile: 'constant', rate, seconds: STEP_SECONDS }));
-  }
-  // Halfway between the last two rates, where latencies change the most.
-  attempts.push(
-    await measure({ profile: 'constant', rate: 0.75 * Number(attempts.at(-1)?.rate), seconds: STEP_SECONDS }),
-  );
-  const fastest = attempts.reduce((a, b) => (toStep(b).acceptedPerSecond > toStep(a).acceptedPerSecond ? b : a));
-  const contest = await measure({ profile: 'hot-seat', rate: fastest.rate, seconds: STEP_SECONDS / 2 });
-  const arrivals = await measure({ profile: 'crowd', rate: fastest.rate, seconds: STEP_SECONDS / 2, seats: 1 });
-  const calibration = calibrationSchema.parse({
-    measuredAt: contest.startedAt,
-    machine,
-    probeMs: probeMsOf(attempts),
-    steps: attempts.map(toStep).toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond),
-    orderCpuMs: toCost(fastest, fastest.counts.acked),
-    lockCpuMs: toCost(contest, contest.counts.started),
-    arrivalCpuMs: toCost(arrivals, arrivals.counts.started),
-    queueLatencies: [],
-    warnings: [
-      ...noiseWarnings([...attempts, contest, arrivals]),
-      ...(attempts.some(({ saturated }) => saturated)
-        ? []
-        : ['The machine is faster than the highest rate that was tried.']),
-    ],
-  });
-  return { ...calibration, queueLatencies: await measureQueues(measure, calibration) };
+interface MeasuredSale {
+  readonly settings: SaleSettings;
+  readonly attempts: Attempt[];
 }
 
-async function measureQueues(measure: MeasureSale, calibration: Calibration): Promise<Calibration['queueLatencies']> {
-  const points = [];
+/**
+ * Doubles the rate of orders until the machine is saturated, and then measures queues and rejected requests. The whole
+ * series runs `repeats` times, so that a slow minute of the machine affects only one attempt of each sale.
+ */
+export async function calibrate(
+  measure: MeasureSale,
+  machine: Calibration['machine'],
+  repeats = 1,
+): Promise<Calibration> {
+  const series: MeasuredSale[] = [];
+  const add = async (settings: SaleSettings): Promise<MeasuredSale> => {
+    const measured = { settings, attempts: [await measure(settings)] };
+    series.push(measured);
+    return measured;
+  };
+  const steps = await measureSteps(add);
+  const fastest = steps.reduce((a, b) => (throughputOf(b) > throughputOf(a) ? b : a));
+  const crowds = [];
   for (const share of CROWD_SHARES) {
-    const buyers = CROWD_SECONDS * Math.max(MIN_CROWD_RATE, Math.round(share * capacityOf(calibration)));
+    const buyers = CROWD_SECONDS * Math.max(MIN_CROWD_RATE, Math.round(share * throughputOf(fastest)));
     const { sale, settings } = labSale({ buyers, seats: buyers, seconds: CROWD_SECONDS, waitingRoom: true, seed: 1 });
-    const utilization = meanUtilization(simulateSale(sale, labSystem(calibration)));
-    points.push({ utilization, latencyMs: toStep(await measure(settings)).latencyMs });
+    crowds.push({ sale, ...(await add(settings)) });
   }
-  return points.toSorted((a, b) => a.utilization - b.utilization);
+  const burst = { rate: fastest.settings.rate, seconds: STEP_SECONDS / 2 };
+  const arrivals = await add({ ...burst, profile: 'crowd', seats: 1 });
+  const contest = await add({ ...burst, profile: 'hot-seat' });
+  for (let repeat = 1; repeat < repeats; repeat += 1) {
+    for (const { settings, attempts } of series) attempts.push(await measure(settings));
+  }
+
+  const all = series.flatMap(({ attempts }) => attempts);
+  const calibration = calibrationSchema.parse({
+    measuredAt: all.at(-1)?.startedAt,
+    machine,
+    probeMs: probeMsOf(all),
+    steps: steps.map(({ attempts }) => toStep(attempts)).toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond),
+    orderCpuMs: toCost(fastest.attempts, 'acked'),
+    lockCpuMs: toCost(contest.attempts, 'started'),
+    arrivalCpuMs: toCost(arrivals.attempts, 'started'),
+    queueLatencies: [],
+    warnings: [
+      ...noiseWarnings(all),
+      ...(steps.some(isSaturated) ? [] : ['The machine is faster than the highest rate that was tried.']),
+    ],
+  });
+  const queueLatencies = crowds.map(({ sale, attempts }) => ({
+    utilization: meanUtilization(simulateSale(sale, labSystem(calibration))),
+    latencyMs: toStep(attempts).latencyMs,
+  }));
+  return { ...calibration, queueLatencies: queueLatencies.toSorted((a, b) => a.utilization - b.utilization) };
 }
+
+async function measureSteps(add: (settings: SaleSettings) => Promise<MeasuredSale>): Promise<MeasuredSale[]> {
+  const steps: MeasuredSale[] = [];
+  for (let rate = FIRST_RATE; rate <= MAX_RATE && !steps.some(isSaturated); rate *= 2) {
+    steps.push(await add({ profile: 'constant', rate, seconds: STEP_SECONDS }));
+  }
+  // Halfway between the last two rates, where latencies change the most.
+  const rate = 0.75 * Number(steps.at(-1)?.settings.rate);
+  return [...steps, await add({ profile: 'constant', rate, seconds: STEP_SECONDS })];
+}
+
+const isSaturated = ({ attempts }: MeasuredSale): boolean => attempts.some(({ saturated }) => saturated);
+const throughputOf = ({ attempts }: MeasuredSale): number => toStep(attempts).acceptedPerSecond;

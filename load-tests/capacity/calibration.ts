@@ -50,18 +50,27 @@ export function capacityOf({ steps }: Pick<Calibration, 'steps'>): number {
   return Math.max(...steps.map((step) => step.acceptedPerSecond));
 }
 
-/** The rate counts from the start of the sale to its last row in the database. */
-export function toStep({ rate, seconds, counts, figures, latencyMs }: Attempt): Step {
-  const { p50 = 0, p95 = 0, p99 = 0, max = 0 } = latencyMs.fromSchedule ?? {};
-  const acceptedPerSecond = (1000 * counts.acked) / (figures['lastRowMs'] ?? seconds * 1000);
-  return { offeredPerSecond: Number(rate), acceptedPerSecond, latencyMs: { p50, p95, p99, max } };
+/** Returns the medians of a sale's attempts. The rate counts from the start to the last row in the database. */
+export function toStep(attempts: readonly Attempt[]): Step {
+  const rates = attempts.map(
+    ({ seconds, counts, figures }) => (1000 * counts.acked) / (figures['lastRowMs'] ?? seconds * 1000),
+  );
+  const at = (name: keyof Step['latencyMs']) =>
+    median(attempts.map(({ latencyMs }) => latencyMs.fromSchedule?.[name] ?? 0));
+  return {
+    offeredPerSecond: Number(attempts[0]?.rate),
+    acceptedPerSecond: median(rates),
+    latencyMs: { p50: at('p50'), p95: at('p95'), p99: at('p99'), max: at('max') },
+  };
 }
 
-export function toCost({ cpuMsPerThousand, counts }: Attempt, requests: number): Cost {
-  const costOf = (prefix: string): number => {
+/** Returns the median cost of an accepted order or of a buyer who has started. */
+export function toCost(attempts: readonly Attempt[], per: 'acked' | 'started'): Cost {
+  const costIn = ({ cpuMsPerThousand, counts }: Attempt, prefix: string): number => {
     const processes = Object.entries(cpuMsPerThousand).filter(([name]) => name.startsWith(prefix));
-    return (sum(processes.map(([, ms]) => ms)) * counts.acked) / 1000 / requests;
+    return (sum(processes.map(([, ms]) => ms)) * counts.acked) / 1000 / counts[per];
   };
+  const costOf = (prefix: string): number => median(attempts.map((attempt) => costIn(attempt, prefix)));
   return { ...byRole(costOf), generator: costOf('generator') };
 }
 

@@ -4,7 +4,7 @@ import type { Attempt } from '../run-folder/attempt.ts';
 import { syntheticRun, withLatency } from '../testing/synthetic-run.ts';
 import { calibrate } from './calibrate.ts';
 import { capacityOf, roles } from './calibration.ts';
-import { compareWithRun, labSale } from './check-forecast.ts';
+import { checkForecasts, compareWithAttempts, labSale } from './check-forecast.ts';
 import { forecastSale } from './forecast.ts';
 import { latencyQuantileMs } from './latency.ts';
 import type { SaleSettings } from './measure-sale.ts';
@@ -71,6 +71,15 @@ describe('the calibration', () => {
     expect(calibration.warnings).toEqual([]);
   });
 
+  it('ignores a slow period if it is repeated', async () => {
+    let count = 0;
+    const slowAtFirst = async (settings: SaleSettings) => ({
+      ...(await measure(settings)),
+      ...((count += 1) <= 10 ? { ...withLatency(900), cpuMsPerThousand: { 'booking-api': 1e9 } } : {}),
+    });
+    expect(await calibrate(slowAtFirst, machine, 3)).toEqual(calibration);
+  });
+
   it('warns about a busy machine', async () => {
     const busy = await calibrate(async (settings) => ({ ...(await measure(settings)), signs: ['others'] }), machine);
     expect(busy.warnings).toEqual([expect.stringContaining('Other processes')]);
@@ -129,11 +138,37 @@ describe('a forecast', () => {
       }),
     );
   });
+});
 
-  it('warns in its check if the speed of the CPU has changed', async () => {
+describe('the check of a forecast', () => {
+  const sales = [labSale({ ...stadium, buyers: 2800, seconds: 10, waitingRoom: false })];
+
+  it('runs the sale between similar ones of the calibration, which does not learn from it', async () => {
+    const rates: unknown[] = [];
+    const recording = async (settings: SaleSettings) => {
+      rates.push(settings.rate);
+      return { ...(await measure(settings)), ...(settings.rate === 280 ? withLatency(900) : {}) };
+    };
+    const result = await checkForecasts(sales, 3, recording, (inTurns) => calibrate(inTurns, machine, 3));
+    expect(rates.join().match(/200,280,400/g)).toHaveLength(3);
+    expect(result.calibration).toEqual(calibration);
+    expect(result.results[0]?.check.ok).toBe(false);
+  });
+
+  it('compares the median of the attempts, and reports all of them', async () => {
+    const latencies = [100, 20, 25];
+    const varying = async (settings: SaleSettings) => ({
+      ...(await measure(settings)),
+      ...withLatency(latencies.shift()!),
+    });
+    const { results } = await checkForecasts(sales, 3, varying, async () => calibration);
+    expect(results[0]?.check.p99Ms).toMatchObject({ attempts: [400, 80, 100], measured: 100, ok: true });
+  });
+
+  it('warns if the speed of the CPU has changed', async () => {
     const attempt = await measure({ profile: 'constant', rate: 250, seconds: 10 });
     const warning = (probeMs: number) =>
-      compareWithRun({ ordersPerSecond: 250, p99Ms: 100 }, attempt, { ...calibration, probeMs }).warnings.join();
+      compareWithAttempts({ ordersPerSecond: 250, p99Ms: 100 }, [attempt], { ...calibration, probeMs }).warnings.join();
     expect([36, 41, 45].map(warning)).toEqual([
       expect.stringContaining('slower'),
       '',
@@ -141,10 +176,10 @@ describe('a forecast', () => {
     ]);
   });
 
-  it('fails its check if a figure is off by more than a quarter', async () => {
+  it('fails if a figure is off by more than a quarter', async () => {
     const attempt = await measure({ profile: 'constant', rate: 250, seconds: 10 });
     const isOk = (ordersPerSecond: number, p99Ms: number) =>
-      compareWithRun({ ordersPerSecond, p99Ms }, attempt, calibration).ok;
+      compareWithAttempts({ ordersPerSecond, p99Ms }, [attempt], calibration).ok;
     expect([isOk(250, 125), isOk(250, 126), isOk(250, 74), isOk(180, 100)]).toEqual([true, false, false, false]);
   });
 });

@@ -15,6 +15,8 @@ export const MAX_SALE_SECONDS = 86_400;
 const BASKET_HOLD_SECONDS = 240;
 const CROWD_THRESHOLD = 500;
 const RATE_WINDOW_SECONDS = 5;
+/** Until the API has noticed a crowd and written the record that opens the queue. */
+const OPENING_SECONDS = 0.1;
 const NEXT_CARD_SECONDS = 20;
 /** Mean time for which a buyer without seats repeats a failed request. */
 const PATIENCE_SECONDS = 60;
@@ -168,8 +170,7 @@ class Simulation {
     const threshold = CROWD_THRESHOLD * this.#system.processes['booking-api'];
     if (!this.#sale.waitingRoom || !isCrowd(earlier + arrived, threshold, this.#isStrained())) return arrived;
     this.#queueOpenedAt = this.#now + 1;
-    // The API checks once a second, so it notices the crowd half a second late on average.
-    return Math.min(arrived, threshold - earlier + Math.floor(arrived / 2));
+    return Math.min(arrived, threshold - earlier + Math.floor(arrived * OPENING_SECONDS));
   }
 
   #admit(): number {

@@ -122,15 +122,16 @@ function calibrationLines(calibration: Calibration): string[] {
 }
 
 export function checkLines(check: Check, calibration: Calibration): string[] {
-  const row = (name: string, { forecast, measured, error, ok }: Check['p99Ms']) => [
+  const row = (name: string, { forecast, measured, attempts, error, ok }: Check['p99Ms']) => [
     name,
     formatNumber(forecast),
     formatNumber(measured),
     `${ok ? '✓' : '✗'} ${error > 0 ? '+' : ''}${formatPercent(error)}`,
+    attempts.map((value) => formatNumber(value)).join('  '),
   ];
   const rows = [row('accepted orders per second', check.ordersPerSecond), row('p99 of an order in ms', check.p99Ms)];
   return [
-    ...table({ FIGURE: 27, FORECAST: 9, MEASURED: 9, ERROR: 0 }, rows),
+    ...table({ FIGURE: 27, FORECAST: 9, MEASURED: 9, ERROR: 9, ATTEMPTS: 0 }, rows),
     '',
     'The audit of the sale passed.',
     ...check.warnings.map((warning) => `Warning about the sale: ${warning}`),

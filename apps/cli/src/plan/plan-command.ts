@@ -34,11 +34,12 @@ export function addPlanCommand(program: CommandUnknownOpts, context: Context): v
     .addOption(
       new Option('--check', 'forecast the sale for this machine, run it, and compare').conflicts(SIMULATED_ONLY),
     )
+    .option('--repeats <n>', 'attempts of each sale in a calibration or check; the median counts', integer(1, 15), 1)
     .addHelpText('after', EXAMPLES)
-    .action(async ({ minutes, cores, calibrate, calibration, check, ...behavior }) => {
+    .action(async ({ minutes, cores, calibrate, calibration, check, repeats, ...behavior }) => {
       const sale = { ...behavior, seconds: Math.round(minutes * 60), retries: true };
       const { runPlanner } = await import('./run-planner.ts');
-      await runPlanner(context, sale, { cores, calibrate, calibration, check });
+      await runPlanner(context, sale, { cores, calibrate, calibration, check, repeats });
     });
 }
 

@@ -5,10 +5,8 @@ import {
   calibrate,
   type Calibration,
   calibrationSchema,
-  compareWithRun,
+  checkForecasts,
   fingerprint,
-  forecastSale,
-  formatNumber,
   formatPercent,
   labDirectory,
   labSale,
@@ -24,11 +22,14 @@ import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { checkLines, planLines } from './capacity-text.ts';
 
+const CALIBRATION_MINUTES = 7;
+
 interface PlannerOptions {
   readonly cores: number | undefined;
   readonly calibrate: boolean | undefined;
   readonly calibration: string | undefined;
   readonly check: boolean | undefined;
+  readonly repeats: number;
 }
 
 export async function runPlanner(context: Context, sale: Sale, options: PlannerOptions): Promise<void> {
@@ -47,9 +48,9 @@ async function checkForecast(
   measure: MeasureSale,
   options: PlannerOptions,
 ): Promise<void> {
-  const { sale, settings } = labSale(requested);
+  const sale = labSale(requested);
   try {
-    planSale(settings);
+    planSale(sale.settings);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     throw new UsageError(
@@ -57,18 +58,17 @@ async function checkForecast(
       'use --check with fewer --buyers or --seats',
     );
   }
-  const calibration = await loadCalibration(context, measure, options);
-  const forecast = forecastSale(sale, calibration);
   context.note("The lab's buyers arrive evenly, and order one or two seats as soon as they can.");
-  context.note(
-    `Forecast: ${formatNumber(forecast.ordersPerSecond)} accepted orders per second, p99 ${formatNumber(forecast.p99Ms)} ms.`,
+  const { calibration, results } = await checkForecasts([sale], options.repeats, measure, (measureInTurns) =>
+    loadCalibration(context, measureInTurns, options),
   );
-  const check = compareWithRun(forecast, await measure(settings), calibration);
-  await context.result('plan', { sale, forecast, check, calibration }, checkLines(check, calibration));
-  if (check.ok) return;
+  for (const result of results) {
+    await context.result('plan', { ...result, calibration }, checkLines(result.check, calibration));
+  }
+  if (results.every(({ check }) => check.ok)) return;
   throw new OperationError(
     `the forecast is off by more than ${formatPercent(TOLERANCE)}`,
-    'repeat the check to see how much real runs vary, or stop other programs and add --calibrate',
+    'single attempts vary, so stop other programs and compare medians with --calibrate --repeats 5',
   );
 }
 
@@ -84,8 +84,9 @@ async function loadCalibration(context: Context, measure: MeasureSale, options: 
       'calibrate on a server and pass the file with --calibration, or try docs/capacity-planning/two-cores.json',
     );
   }
-  context.note('Measuring this machine, which takes about seven minutes. Leave it idle until then.');
-  const calibration = await calibrate(measure, { cpu, cores, node });
+  const minutes = CALIBRATION_MINUTES * options.repeats;
+  context.note(`Measuring this machine, which takes about ${minutes} minutes. Leave it idle until then.`);
+  const calibration = await calibrate(measure, { cpu, cores, node }, options.repeats);
   const round = (_key: string, value: unknown) => (typeof value === 'number' ? Number(value.toPrecision(4)) : value);
   writeFileSync(file, `${JSON.stringify(calibration, round, 2)}\n`);
   context.note(`Later plans reuse ${file}.\n`);
