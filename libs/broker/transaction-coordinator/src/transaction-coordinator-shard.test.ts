@@ -70,14 +70,14 @@ class Harness {
     });
   }
 
-  end(outcome: 'commit' | 'abort', producerEpoch: number) {
+  end(outcome: 'commit' | 'abort', producerEpoch: number, transactionVersion = 2) {
     return this.#request({
       type: 'end-transaction',
       transactionalId,
       producerId: 7,
       producerEpoch,
       outcome,
-      transactionVersion: 2,
+      transactionVersion,
     });
   }
 
@@ -132,6 +132,14 @@ describe('the transaction coordinator', () => {
       '0000000177',
       expected.replaceAll(' ', ''),
     ]);
+  });
+
+  it('X20, X24: fences the EndTxn of a zombie in version 1 while a write of its successor is in flight', () => {
+    const harness = new Harness(ONGOING);
+    harness.appendResult = null;
+    harness.end('commit', 3, 0);
+    expect(harness.end('commit', 2, 0)).toBe('PRODUCER_FENCED');
+    expect(harness.end('commit', 3, 0)).toBe('CONCURRENT_TRANSACTIONS');
   });
 
   it('X20: only verifies while a write is in flight, and applies the write although its request has timed out', () => {

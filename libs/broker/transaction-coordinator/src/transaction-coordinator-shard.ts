@@ -17,6 +17,7 @@ import {
   fence,
   initProducer,
   type ProducerIdSource,
+  rejectDuringWrite,
   type Transition,
 } from './transitions.ts';
 
@@ -131,7 +132,7 @@ export class TransactionCoordinatorShard {
 
   #decide({ metadata, write }: Entry, request: TransactionRequest): Transition {
     const isReadOnly = request.type === 'add-partitions' && request.verifyOnly;
-    if (write !== null && !isReadOnly) return { errorCode: ErrorCode.CONCURRENT_TRANSACTIONS };
+    if (write !== null && !isReadOnly) return rejectDuringWrite(metadata, request);
     if (request.type === 'init-producer') {
       const isValid = request.timeoutMs >= 1 && request.timeoutMs <= this.#config.maxTimeoutMs;
       return isValid

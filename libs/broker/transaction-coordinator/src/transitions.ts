@@ -1,6 +1,6 @@
-/** Decides how a request changes the state of a transactional id that has no write in flight. */
+/** Decides how a request changes the state of a transactional id. */
 import { ErrorCode } from '@seatlog/kafka-protocol';
-import type { AddPartitionsRequest, EndTransactionRequest, InitProducerRequest } from './events.ts';
+import type { AddPartitionsRequest, EndTransactionRequest, InitProducerRequest, TransactionRequest } from './events.ts';
 import {
   EPOCH_BUMP_VERSION,
   hasPartitions,
@@ -30,6 +30,16 @@ const NO_ID_AVAILABLE = { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
 
 const PREPARED = { commit: 'PrepareCommit', abort: 'PrepareAbort' } as const;
 const COMPLETED = { commit: 'CompleteCommit', abort: 'CompleteAbort' } as const;
+
+/**
+ * X20, X24. As in Kafka, EndTxn of version 1 validates the producer first, so that a zombie gets a fatal error and not
+ * a retriable one. Version 2 cannot do that, because the write in flight may change the producer's id and epoch.
+ */
+export function rejectDuringWrite(current: TransactionMetadata | null, request: TransactionRequest): Transition {
+  const endsInSameEpoch = request.type === 'end-transaction' && request.transactionVersion < EPOCH_BUMP_VERSION;
+  if (current === null || !endsInSameEpoch) return CONCURRENT;
+  return validateProducer(current, request) ?? CONCURRENT;
+}
 
 /** X21, X22. */
 export function initProducer(
