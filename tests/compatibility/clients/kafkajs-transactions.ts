@@ -23,6 +23,11 @@ async function begin(producer: ReturnType<Kafka['producer']>, value: string, off
   return transaction;
 }
 
+// This client retries COORDINATOR_LOAD_IN_PROGRESS when it joins a group, but not in `sendOffsets`.
+const member = kafka.consumer({ groupId: group, maxWaitTimeInMs: 100 });
+await member.subscribe({ topic });
+await member.run({ autoCommit: false, eachMessage: () => Promise.resolve() });
+
 await Promise.all([zombie.connect(), successor.connect()]);
 await (await begin(zombie, 'committed', '1')).commit();
 await (await begin(zombie, 'aborted', '2')).abort();
