@@ -7,7 +7,12 @@ CHROMIUM IS MISSING: THE TESTS OF THE WEB PAGES WERE SKIPPED.
 Install it (apt-get install chromium), or set CHROMIUM_PATH.
 `;
 
-const MAX_MESSAGE_CHARACTERS = 400;
+const MAX_MESSAGE_CHARACTERS = 1500;
+
+/** Removes stack frames, because the message of a failed child process contains its whole error output. */
+function abbreviate(message: string): string {
+  return message.replaceAll(/\n\s+at .*/g, '').slice(0, MAX_MESSAGE_CHARACTERS);
+}
 
 function describeFailures(testModule: TestModule): readonly string[] {
   const { children, relativeModuleId } = testModule;
@@ -17,7 +22,7 @@ function describeFailures(testModule: TestModule): readonly string[] {
     ...children.allTests('failed').map((test) => ({ name: test.fullName, errors: test.result().errors ?? [] })),
   ];
   return failures.flatMap(({ name, errors: [error] }) =>
-    error === undefined ? [] : `${relativeModuleId} ${name}\n  ${error.message.slice(0, MAX_MESSAGE_CHARACTERS)}`,
+    error === undefined ? [] : `${relativeModuleId} ${name}\n  ${abbreviate(error.message)}`,
   );
 }
 
