@@ -61,6 +61,7 @@ export const configurationSchema = z
     DATABASE_POOL_SIZE: z.coerce.number().int().min(1).max(100).default(8),
     CATALOGUE_REFRESH_MS: milliseconds(1000),
     RECONCILE_INTERVAL_MS: milliseconds(30_000),
+    /** Applies to halls with up to 5,000 seats, and grows in proportion for larger ones. */
     SEAT_LIST_CACHE_MS: z.coerce.number().int().min(0).default(250),
     /** Pages of the shop, as built by `apps/web`. The default is the same from `src` and from `dist`. */
     PAGES_FOLDER: z.string().default(fileURLToPath(new URL('../../web/dist/shop', import.meta.url))),

@@ -36,7 +36,7 @@ export class EventsController {
   @ApiOperation({
     summary: 'List the seats of an event with their states',
     description:
-      'The list is cached briefly, so states may be slightly out of date. Requests with `If-None-Match` get 304 if nothing has changed.',
+      'The list is cached, by default for 250 ms per 5,000 seats, so states may be out of date. Requests with `If-None-Match` get 304 if nothing has changed.',
   })
   @ApiResponse({ status: 200, description: 'Seats', standardSchema: seatListSchema })
   @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'STATUS_UNAVAILABLE', 'OVERLOADED')

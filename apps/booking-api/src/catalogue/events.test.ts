@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { parkedKeyOf } from '@seatlog/booking-database';
+import { BookingRepository, parkedKeyOf } from '@seatlog/booking-database';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   apiFixture,
@@ -14,6 +14,7 @@ import {
   withApi,
   type ApiFixture,
 } from '../testing/api-fixture.ts';
+import { SeatListService } from './seat-list.service.ts';
 
 const SEATS = `/events/${EVENT}/seats`;
 
@@ -125,6 +126,23 @@ describe('events and seats', () => {
       for (const response of await Promise.all(requests)) expect(response.status).toBe(200);
       expect(read).toHaveBeenCalledOnce();
     });
+  });
+
+  it.each([
+    [100, 250],
+    [60_000, 3000],
+  ])('caches the list of %i seats for %i ms', async (length, cacheMs) => {
+    const { catalogue, seatLock, app } = fixture;
+    const lists = new SeatListService(app.get(BookingRepository), seatLock, { SEAT_LIST_CACHE_MS: 250 });
+    const hall = Array.from({ length }, (_, index) => seats[index % seats.length] ?? []).flat();
+    const entry = { ...catalogue.find(EVENT), seats: hall };
+    const builtAt = Math.ceil(performance.now());
+    using now = vi.spyOn(performance, 'now').mockReturnValue(builtAt);
+    const list = await lists.read(entry);
+    now.mockReturnValue(builtAt + cacheMs - 1);
+    expect(await lists.read(entry)).toBe(list);
+    now.mockReturnValue(builtAt + cacheMs);
+    expect(await lists.read(entry)).not.toBe(list);
   });
 
   it('responds 404 for an unknown event and 400 for an invalid event id', async () => {

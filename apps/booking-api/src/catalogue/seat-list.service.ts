@@ -9,6 +9,8 @@ import type { SeatList } from '../reservations/reservation-schemas.ts';
 import type { CatalogueEntry } from './catalogue.service.ts';
 
 const symbols = { FREE: '.', HELD: 'h', SOLD: 's' } as const;
+/** The list of a larger hall is cached proportionally longer, because each build reads all seats from both sources. */
+const SEATS_PER_CACHE_PERIOD = 5000;
 
 interface CachedSeatList {
   readonly revision: number;
@@ -39,8 +41,9 @@ export class SeatListService {
     const text = this.#build(entry);
     const list: CachedSeatList = { revision, expiresAt: Infinity, text };
     this.#cache.set(eventId, list);
+    const cacheMs = this.configuration.SEAT_LIST_CACHE_MS * Math.max(1, entry.seats.length / SEATS_PER_CACHE_PERIOD);
     text.then(
-      () => (list.expiresAt = performance.now() + this.configuration.SEAT_LIST_CACHE_MS),
+      () => (list.expiresAt = performance.now() + cacheMs),
       () => this.#cache.delete(eventId),
     );
     return text;
