@@ -57,6 +57,11 @@ const clockFormat = new Intl.DateTimeFormat(locale, { hour: '2-digit', minute: '
 /** `14:02:11`, in the visitor's time zone. */
 export const formatTime = (time: number): string => clockFormat.format(time);
 
+const minuteFormat = new Intl.DateTimeFormat(locale, { timeStyle: 'short' });
+
+/** `14:02`, in the visitor's time zone. Rounds down, so a deadline is never shown later than it is. */
+export const formatMinute = (time: number): string => minuteFormat.format(time);
+
 const dateTimeFormat = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'short' });
 
 /** `18 May 2030, 14:02`, in the visitor's time zone. */

@@ -4,7 +4,7 @@ import type { SaleState } from './sale-window.ts';
 import type { Problem } from '@seatlog/view-contracts';
 import type { HallLayout, HallSection } from '../seat-map/hall-layout.ts';
 import type { SeatLook } from '../seat-map/seat-shapes.ts';
-import { formatMoney, formatNumber, formatTime, spellMoney } from '../page/formats.ts';
+import { formatMinute, formatMoney, formatNumber, formatTime, spellMoney } from '../page/formats.ts';
 
 const looks: Readonly<Record<SeatLook, string>> = {
   free: 'available',
@@ -72,7 +72,7 @@ export const hallTexts = {
   // After the queue
   turnTitle: (name: string) => `Your turn: ${name}`,
   yourTurn: "It's your turn.",
-  turnEnds: (at: number) => `Please choose your seats by ${formatTime(at)}.`,
+  turnEnds: (at: number) => `Please choose your seats by ${formatMinute(at)}.`,
 
   // Toolbar
   view: 'View',

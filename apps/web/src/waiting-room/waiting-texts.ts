@@ -43,7 +43,7 @@ export const waitingTexts = {
   },
   unknown,
   number: 'Your number',
-  seatsLeft: 'Seats left',
+  seatsLeft: 'Seats not sold yet',
   startsIn: 'The sale starts in',
   drawing: 'Your place appears in a few seconds',
   here: 'People here',
