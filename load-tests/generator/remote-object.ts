@@ -26,9 +26,9 @@ export class RemoteObject<Target, Event = never> implements AsyncDisposable {
   #nextId = 0;
 
   /** `file` is a program that calls `serveObject`. */
-  constructor(file: string) {
+  constructor(file: string, nodeOptions: readonly string[] = []) {
     this.#child = fork(file, {
-      execArgv: ['--disable-warning=ExperimentalWarning'],
+      execArgv: ['--disable-warning=ExperimentalWarning', ...nodeOptions],
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       serialization: 'advanced',
       // Ctrl-C signals the whole process group, but the parent decides what to do.

@@ -29,6 +29,11 @@ import { StackGauges } from './stack-gauges.ts';
 import { latencyOf } from './tally.ts';
 import type { Venue } from './venue.ts';
 
+/**
+ * Waiting buyers survive garbage collections. With the default size of the young generation, copying them pauses the
+ * generator for up to 120 ms every two seconds, and the pauses would count as latency of the system.
+ */
+const GENERATOR_OPTIONS = ['--max-semi-space-size=4'];
 const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
 const CROWD_SESSIONS = 50;
@@ -83,7 +88,9 @@ export class SaleTrial implements Trial {
     this.#faults = this.#resources.use(new FaultInjector(stack, settings));
     this.#gauges = this.#resources.use(new StackGauges(stack, eventId));
     this.#sampler = this.#resources.use(new OrderSampler(stack.endpoints.bookingApiUrl, eventId));
-    this.#generator = this.#resources.use(new RemoteObject(join(import.meta.dirname, 'generator-main.ts')));
+    this.#generator = this.#resources.use(
+      new RemoteObject(join(import.meta.dirname, 'generator-main.ts'), GENERATOR_OPTIONS),
+    );
   }
 
   pids(): ReadonlyMap<string, number> {
