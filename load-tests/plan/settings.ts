@@ -126,6 +126,7 @@ export const settingDefinitions = {
       'cancel-and-rebuy',
       'soak',
       'crowd',
+      'queue-polls',
     ),
   ),
   seats: setting(TICKETING, 'seats on sale; with 0, the profile decides', integer(0, 0, 200_000)),

@@ -112,6 +112,7 @@ export class Generator {
         if (crowd) return crowd.visit(this.#earlierBuyers + index, scheduledAt, requests[index] as SeatRequest);
         const visit = this.#visit({ phase, index, scheduledAt }, requests[index] as SeatRequest, tally);
         await Promise.all([visit, ...Array.from({ length: profiles[profile].readers }, () => this.#readSeats(tally))]);
+        for (let poll = 0; poll < profiles[profile].polls; poll += 1) await this.#pollQueue(tally);
       },
     });
     const beganAt = clock.now();
@@ -142,6 +143,11 @@ export class Generator {
 
   async #readSeats(tally: Tally): Promise<void> {
     tally.otherResponse('seatListReads', await this.#api.downloadSeats(this.#job.venues.measurement.event.eventId));
+  }
+
+  async #pollQueue(tally: Tally): Promise<void> {
+    const { status } = await this.#api.queueStatus(this.#job.venues.measurement.event.eventId);
+    tally.otherResponse('queuePolls', status === 200);
   }
 
   async #visit(

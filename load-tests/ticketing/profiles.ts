@@ -13,11 +13,13 @@ export interface Profile {
   readonly abandoning: number;
   /** Requests for the seat list per buyer. */
   readonly readers: number;
+  /** Requests for the progress of the waiting room that each buyer sends after its order. */
+  readonly polls: number;
   /** Buyers go through the waiting room, which is off otherwise. */
   readonly queues?: true;
 }
 
-const constant: Profile = { ramp: 'constant', choice: 'distinct', cancelling: 0, abandoning: 0, readers: 0 };
+const constant: Profile = { ramp: 'constant', choice: 'distinct', cancelling: 0, abandoning: 0, readers: 0, polls: 0 };
 
 export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   constant,
@@ -30,4 +32,5 @@ export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   'cancel-and-rebuy': { ...constant, cancelling: 0.75 },
   soak: { ...constant, cancelling: 0.5, abandoning: 0.1 },
   crowd: { ...constant, seats: 5000, queues: true },
+  'queue-polls': { ...constant, seats: 1, polls: 10 },
 };

@@ -24,7 +24,7 @@ export function latencyOf(histogram: LatencyHistogram): Latency {
 /** Counts the arrivals and responses of one period of load. */
 export class Tally {
   readonly counts = { offered: 0, started: 0, acked: 0, undecided: 0, dropped: 0 };
-  readonly otherRequests = { cancellations: 0, abandonedHolds: 0, seatListReads: 0, otherFailures: 0 };
+  readonly otherRequests = { cancellations: 0, abandonedHolds: 0, seatListReads: 0, queuePolls: 0, otherFailures: 0 };
   readonly #refused = new Map<string, number>();
   readonly #fromSchedule = LatencyHistogram.empty();
   readonly #fromSend = LatencyHistogram.empty();

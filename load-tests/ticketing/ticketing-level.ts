@@ -16,7 +16,7 @@ const OVERHEAD_SECONDS = 8;
 const figures = [
   ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions', 'lastRowMs', 'refusalP99Ms', 'seenByBuyerP50Ms'],
   ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid'],
-  ...['cancellations', 'abandonedHolds', 'seatListReads', 'otherFailures', 'staleSeatLocks'],
+  ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
   ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'soldOutSpreadMs'],
   ...['queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
   ...['faults', 'redeliveredEvents', 'restartsWithRedelivery', 'idleWorkers', 'busiestWorkerShare'],

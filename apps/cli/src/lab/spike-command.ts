@@ -25,7 +25,7 @@ const HELP = `npm run load -- spike --rate n --seconds n [options]
   --rate n          arrivals per second; buyers do not wait for earlier responses
   --seconds n       duration of the measurement
   --profile name    constant (default), spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds,
-                    cancel-and-rebuy, soak or crowd; see docs/load-tests.md
+                    cancel-and-rebuy, soak, crowd or queue-polls; see docs/load-tests.md
   --partitions n    partitions of reservation-events (default 6)
   --acks all|1|0    acks of the producer in the booking API (default all)
   --brokers n       number of brokers: 1, or 3 that replicate all topics (default 1)
