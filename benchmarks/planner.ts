@@ -4,7 +4,7 @@
  *
  *     node benchmarks/planner.ts [repeats]
  *
- * Each repeat takes about 11 minutes. Requires Linux.
+ * Each repeat takes about 14 minutes. Requires Linux.
  */
 import {
   calibrate,

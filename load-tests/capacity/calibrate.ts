@@ -1,20 +1,30 @@
 import type { Attempt } from '../run-folder/attempt.ts';
-import { type Calibration, calibrationSchema, noiseWarnings, probeMsOf, toCost, toStep } from './calibration.ts';
+import {
+  type Calibration,
+  calibrationSchema,
+  noiseWarnings,
+  probeMsOf,
+  toCost,
+  toPollCost,
+  toStep,
+} from './calibration.ts';
 import { labSale } from './check-forecast.ts';
 import { meanUtilization } from './latency.ts';
 import type { MeasureSale, SaleSettings } from './measure-sale.ts';
 import { simulateSale } from './simulate-sale.ts';
 import { labSystem } from './system.ts';
 
-const FIRST_RATE = 200;
+const FIRST_RATE = 100;
 /** The audit of a faster sale would not fit into memory. */
 const MAX_RATE = 12_800;
 const STEP_SECONDS = 10;
 /** A buyer in a queue sends several requests, so crowds arrive at these shares of the capacity. */
-const CROWD_SHARES = [0.1, 0.2, 0.4];
+const CROWD_SHARES = [0.1, 0.2, 0.4, 0.6];
 const CROWD_SECONDS = 15;
 /** A smaller crowd would hardly open a queue. */
 const MIN_CROWD_RATE = 100;
+/** With their polls, buyers at this share of the capacity use most of the machine. */
+const POLLING_SHARE = 0.4;
 
 interface MeasuredSale {
   readonly settings: SaleSettings;
@@ -22,8 +32,8 @@ interface MeasuredSale {
 }
 
 /**
- * Doubles the rate of orders until the machine is saturated, and then measures queues and rejected requests. The whole
- * series runs `repeats` times, so that a slow minute of the machine affects only one attempt of each sale.
+ * Doubles the rate of orders until the machine is saturated, and then measures queues, polls and rejected requests.
+ * The whole series runs `repeats` times, so that a slow minute of the machine affects only one attempt of each sale.
  */
 export async function calibrate(
   measure: MeasureSale,
@@ -44,22 +54,25 @@ export async function calibrate(
     const { sale, settings } = labSale({ buyers, seats: buyers, seconds: CROWD_SECONDS, waitingRoom: true, seed: 1 });
     crowds.push({ sale, ...(await add(settings)) });
   }
-  const burst = { rate: fastest.settings.rate, seconds: STEP_SECONDS / 2 };
+  const burst = { rate: Number(fastest.settings.rate), seconds: STEP_SECONDS / 2 };
   const arrivals = await add({ ...burst, profile: 'crowd', seats: 1 });
   const contest = await add({ ...burst, profile: 'hot-seat' });
+  const polling = await add({ ...burst, profile: 'queue-polls', rate: Math.round(POLLING_SHARE * burst.rate) });
   for (let repeat = 1; repeat < repeats; repeat += 1) {
     for (const { settings, attempts } of series) attempts.push(await measure(settings));
   }
 
   const all = series.flatMap(({ attempts }) => attempts);
+  const lockCpuMs = toCost(contest.attempts, 'started');
   const calibration = calibrationSchema.parse({
     measuredAt: all.at(-1)?.startedAt,
     machine,
     probeMs: probeMsOf(all),
     steps: steps.map(({ attempts }) => toStep(attempts)).toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond),
     orderCpuMs: toCost(fastest.attempts, 'acked'),
-    lockCpuMs: toCost(contest.attempts, 'started'),
+    lockCpuMs,
     arrivalCpuMs: toCost(arrivals.attempts, 'started'),
+    pollCpuMs: toPollCost(polling.attempts, lockCpuMs),
     queueLatencies: [],
     warnings: [
       ...noiseWarnings(all),

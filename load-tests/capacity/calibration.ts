@@ -32,6 +32,8 @@ export const calibrationSchema = z.object({
   lockCpuMs: costSchema,
   /** A buyer who joins a queue: one request for a session, and one for a place. */
   arrivalCpuMs: costSchema,
+  /** A request for the progress of a queue, which the API serves from memory. */
+  pollCpuMs: costSchema,
   /** Orders behind a queue take longer, because they write a record to use their place. Sorted by utilization. */
   queueLatencies: z.array(z.object({ utilization: amount, latencyMs: latencySchema })),
   warnings: z.array(z.string()),
@@ -40,9 +42,14 @@ export const calibrationSchema = z.object({
 export type Calibration = z.infer<typeof calibrationSchema>;
 export type Cost = z.infer<typeof costSchema>;
 export type Step = z.infer<typeof stepSchema>;
+export type Quantile = keyof Step['latencyMs'];
 
 export function byRole<T>(valueOf: (role: Role) => T): Record<Role, T> {
   return Object.fromEntries(roles.map((role) => [role, valueOf(role)])) as Record<Role, T>;
+}
+
+export function byQuantile(msOf: (name: Quantile) => number): Step['latencyMs'] {
+  return { p50: msOf('p50'), p95: msOf('p95'), p99: msOf('p99'), max: msOf('max') };
 }
 
 /** Orders per second that the machine accepts at most. */
@@ -55,12 +62,10 @@ export function toStep(attempts: readonly Attempt[]): Step {
   const rates = attempts.map(
     ({ seconds, counts, figures }) => (1000 * counts.acked) / (figures['lastRowMs'] ?? seconds * 1000),
   );
-  const at = (name: keyof Step['latencyMs']) =>
-    median(attempts.map(({ latencyMs }) => latencyMs.fromSchedule?.[name] ?? 0));
   return {
     offeredPerSecond: Number(attempts[0]?.rate),
     acceptedPerSecond: median(rates),
-    latencyMs: { p50: at('p50'), p95: at('p95'), p99: at('p99'), max: at('max') },
+    latencyMs: byQuantile((name) => median(attempts.map(({ latencyMs }) => latencyMs.fromSchedule?.[name] ?? 0))),
   };
 }
 
@@ -71,6 +76,14 @@ export function toCost(attempts: readonly Attempt[], per: 'acked' | 'started'): 
     return (sum(processes.map(([, ms]) => ms)) * counts.acked) / 1000 / counts[per];
   };
   const costOf = (prefix: string): number => median(attempts.map((attempt) => costIn(attempt, prefix)));
+  return { ...byRole(costOf), generator: costOf('generator') };
+}
+
+/** Returns the median cost of a poll. Each buyer of these attempts also requests a seat that is taken. */
+export function toPollCost(attempts: readonly Attempt[], lockCost: Cost): Cost {
+  const ofBuyer = toCost(attempts, 'started');
+  const polls = median(attempts.map(({ figures, counts }) => Number(figures['queuePolls']) / counts.started));
+  const costOf = (process: keyof Cost): number => Math.max(0, ofBuyer[process] - lockCost[process]) / polls;
   return { ...byRole(costOf), generator: costOf('generator') };
 }
 

@@ -18,7 +18,8 @@ const template = syntheticRun({ acks: ['all'] }).attempts[0]!;
 async function measure({ profile, seconds, ...settings }: SaleSettings): Promise<Attempt> {
   const rate = Number(settings.rate);
   const started = rate * seconds;
-  const hasOneSeat = profile === 'hot-seat' || settings.seats === 1;
+  const hasOneSeat = profile === 'hot-seat' || profile === 'queue-polls' || settings.seats === 1;
+  const apiMicroseconds = profile === 'crowd' ? 600 : profile === 'queue-polls' ? 900 : 100;
   const acked = hasOneSeat ? 1 : Math.min(rate, 1000) * seconds;
   return {
     ...template,
@@ -28,8 +29,9 @@ async function measure({ profile, seconds, ...settings }: SaleSettings): Promise
     machine: { ...template.machine!, probeBefore: 40, probeAfter: 40 },
     saturated: rate > 1000,
     counts: { ...template.counts, started, acked },
+    figures: { queuePolls: profile === 'queue-polls' ? 10 * started : 0 },
     cpuMsPerThousand: hasOneSeat
-      ? { 'booking-api': (profile === 'crowd' ? 600 : 100) * started, redis: 50 * started }
+      ? { 'booking-api': apiMicroseconds * started, redis: 50 * started }
       : {
           'booking-api': 500,
           'broker-1': 300,
@@ -68,6 +70,7 @@ describe('the calibration', () => {
     expect(calibration.orderCpuMs).toMatchObject({ 'booking-api': 0.5, broker: 0.6 });
     expect(calibration.lockCpuMs).toMatchObject({ 'booking-api': 0.1, broker: 0 });
     expect(calibration.arrivalCpuMs).toMatchObject({ 'booking-api': 0.6 });
+    expect(calibration.pollCpuMs).toMatchObject({ 'booking-api': expect.closeTo(0.08, 5), redis: 0 });
     expect(calibration.warnings).toEqual([]);
   });
 
@@ -96,6 +99,15 @@ describe('a forecast', () => {
     const p99 = (buyers: number) => inLab({ buyers, seats: buyers, seconds: 15, waitingRoom: true }).p99Ms;
     expect([p99(3000), p99(6000)].map(Math.round)).toEqual([200, 400]);
     expect(p99(4500)).toSatisfy((ms: number) => ms > 220 && ms < 380);
+  });
+
+  it('averages measured latencies that fall as the load rises', () => {
+    const [first, second, ...others] = calibration.steps;
+    const swapped = { ...calibration };
+    swapped.steps = [{ ...first, latencyMs: second!.latencyMs }, { ...second!, latencyMs: first.latencyMs }, ...others];
+    const p99 = (utilization: number) =>
+      latencyQuantileMs(swapped, [{ utilization, accepted: 1, hasQueue: false }], 0.99);
+    expect([0.1, 0.2, 0.4].map(p99).map(Math.round)).toEqual([57, 57, 160]);
   });
 
   it('weights the latencies of each second by its orders', () => {

@@ -1,6 +1,6 @@
 /** Latencies are not derived from queueing theory, but interpolated between the measured ones. */
 import { sum } from '../statistics/sum.ts';
-import { type Calibration, capacityOf, type Step } from './calibration.ts';
+import { byQuantile, type Calibration, capacityOf, type Quantile, type Step } from './calibration.ts';
 
 export interface LoadedSecond {
   /** Demand as a share of the capacity. */
@@ -45,10 +45,9 @@ export function latencyQuantileMs(calibration: Calibration, seconds: readonly Lo
 function latencyParts(calibration: Calibration, seconds: readonly LoadedSecond[]) {
   const { steps, queueLatencies } = calibration;
   const capacity = capacityOf(calibration);
-  const direct = steps.map(({ offeredPerSecond, latencyMs }) => ({
-    utilization: offeredPerSecond / capacity,
-    latencyMs,
-  }));
+  const direct = toRising(
+    steps.map(({ offeredPerSecond, latencyMs }) => ({ utilization: offeredPerSecond / capacity, latencyMs })),
+  );
   if (!seconds.some(({ hasQueue }) => hasQueue)) {
     return seconds.map(({ accepted, utilization }) => ({ accepted, latency: latencyAt(direct, utilization) }));
   }
@@ -56,7 +55,21 @@ function latencyParts(calibration: Calibration, seconds: readonly LoadedSecond[]
   const overloaded = direct.filter(
     ({ utilization }) => utilization >= Math.max(1, queueLatencies.at(-1)?.utilization ?? 0),
   );
-  return [{ accepted: 1, latency: latencyAt([...queueLatencies, ...overloaded], meanUtilization(seconds)) }];
+  return [{ accepted: 1, latency: latencyAt(toRising([...queueLatencies, ...overloaded]), meanUtilization(seconds)) }];
+}
+
+/**
+ * Replaces neighboring latencies that fall with their geometric mean (isotonic regression). More load does not make orders
+ * faster, so such a difference is noise of the machine.
+ */
+function toRising(curve: Curve): Curve {
+  const at = (index: number, name: Quantile): number => {
+    const logs = curve.map(({ latencyMs }) => Math.log(latencyMs[name]));
+    const mean = (from: number, to: number) => sum(logs.slice(from, to + 1)) / (to + 1 - from);
+    const lowestMean = (from: number) => Math.min(...logs.slice(index).map((_, after) => mean(from, index + after)));
+    return Math.exp(Math.max(...logs.slice(0, index + 1).map((_, from) => lowestMean(from))));
+  };
+  return curve.map(({ utilization }, index) => ({ utilization, latencyMs: byQuantile((name) => at(index, name)) }));
 }
 
 /** Outside of the measured points, the nearest one applies. */
@@ -67,9 +80,7 @@ function latencyAt(curve: Curve, utilization: number): Step['latencyMs'] {
   if (above === below) return below.latencyMs;
   const weight = (utilization - below.utilization) / (above.utilization - below.utilization);
   // In a queue, the reciprocal of the latency falls linearly with the rate.
-  const at = (name: keyof Step['latencyMs']) =>
-    1 / ((1 - weight) / below.latencyMs[name] + weight / above.latencyMs[name]);
-  return { p50: at('p50'), p95: at('p95'), p99: at('p99'), max: at('max') };
+  return byQuantile((name) => 1 / ((1 - weight) / below.latencyMs[name] + weight / above.latencyMs[name]));
 }
 
 function shareWithin(latency: Step['latencyMs'], ms: number): number {

@@ -132,7 +132,8 @@ class Simulation {
       orders: payments * (1 - sale.declined) * Math.max(1, sale.seatsPerOrder / LAB_SEATS_PER_ORDER),
       locks: choosing - withoutBasket + payments * sale.declined,
       places: joining + admitted,
-      reads: (sale.waitingRoom ? arrived : 0) + (sale.cache ? 0 : polls),
+      sessions: sale.waitingRoom ? arrived : 0,
+      polls: sale.cache ? 0 : polls,
     };
     const { shares, ...load } = this.#serve(demand);
 

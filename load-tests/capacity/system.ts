@@ -9,8 +9,9 @@ export interface Demand {
   readonly locks: number;
   /** Requests that write a record for the waiting room. */
   readonly places: number;
-  /** Requests that the API serves from memory: sessions, and the status of the queue. */
-  readonly reads: number;
+  readonly sessions: number;
+  /** Requests for the progress of the queue that no cache serves. */
+  readonly polls: number;
 }
 
 /** Number of processes, each with its own core. For PostgreSQL, the number of cores. */
@@ -27,9 +28,11 @@ const REQUESTS_PER_ARRIVAL = 2;
 /** An order takes four scripts instead of two. */
 export const REDIS_CLUSTER_FACTOR = 2;
 
-function coresOf({ orderCpuMs, lockCpuMs, arrivalCpuMs }: Calibration, demand: Demand, process: keyof Cost): number {
-  const { orders, locks, places, reads } = demand;
-  const ofRequests = locks * lockCpuMs[process] + ((places + reads) * arrivalCpuMs[process]) / REQUESTS_PER_ARRIVAL;
+function coresOf(calibration: Calibration, demand: Demand, process: keyof Cost): number {
+  const { orderCpuMs, lockCpuMs, arrivalCpuMs, pollCpuMs } = calibration;
+  const { orders, locks, places, sessions, polls } = demand;
+  const arrivals = (sessions + places) / REQUESTS_PER_ARRIVAL;
+  const ofRequests = locks * lockCpuMs[process] + arrivals * arrivalCpuMs[process] + polls * pollCpuMs[process];
   const otherMs: Partial<Cost> = {
     'booking-api': ofRequests,
     generator: ofRequests,
@@ -61,7 +64,7 @@ export function dedicatedSystem(calibration: Calibration, processes: Processes):
 export function labSystem(calibration: Calibration): System {
   const totalCores = (demand: Demand): number =>
     sum(Object.values(busyCores(calibration, demand))) + coresOf(calibration, demand, 'generator');
-  const available = totalCores({ orders: capacityOf(calibration), locks: 0, places: 0, reads: 0 });
+  const available = totalCores({ orders: capacityOf(calibration), locks: 0, places: 0, sessions: 0, polls: 0 });
   return {
     processes: { ...byRole(() => 1), broker: REPLICAS },
     utilization(demand) {

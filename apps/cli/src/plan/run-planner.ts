@@ -22,7 +22,7 @@ import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { checkLines, planLines } from './capacity-text.ts';
 
-const CALIBRATION_MINUTES = 7;
+const CALIBRATION_MINUTES = 9;
 
 interface PlannerOptions {
   readonly cores: number | undefined;
