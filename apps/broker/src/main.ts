@@ -4,7 +4,7 @@
  * configuration.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { systemClock, watchParent, parseProperties } from '@seatlog/runtime';
+import { InputError, parseProperties, readTextFile, systemClock, watchParent } from '@seatlog/runtime';
 import { nodePorts } from './broker-ports.ts';
 import { NodeCleanerThread } from './cleaner/node-cleaner-thread.ts';
 import { CommandLineError, parseCommandLine, usage } from './config/command-line.ts';
@@ -22,8 +22,9 @@ const STOP_DEADLINE_MS = 30_000;
 function loadSettings(): LoadedConfig | null {
   const commandLine = parseCommandLine(process.argv.slice(2));
   if (commandLine.help) return null;
+  const { configFile } = commandLine;
   return loadConfig({
-    ...(commandLine.configFile === null ? {} : { file: parseProperties(readFileSync(commandLine.configFile, 'utf8')) }),
+    ...(configFile === null ? {} : { file: parseProperties(readTextFile(configFile), configFile) }),
     environment: settingsFromEnvironment(process.env),
     overrides: commandLine.overrides,
   });
@@ -36,15 +37,11 @@ function loadSettingsOrExit(): LoadedConfig {
     process.stdout.write(usage);
     process.exit(0);
   } catch (error) {
-    const isExpected = error instanceof ConfigError || error instanceof CommandLineError || isMissingFile(error);
+    const isExpected = error instanceof ConfigError || error instanceof CommandLineError || error instanceof InputError;
     if (!isExpected) throw error;
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
     process.exit(2);
   }
-}
-
-function isMissingFile(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'EACCES');
 }
 
 function connectionLimit(): number {

@@ -1,6 +1,7 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { AdminError, KafkaClientError } from '@seatlog/kafka-client';
 import { LocalStackError } from '@seatlog/local-stack/command';
+import { InputError } from '@seatlog/runtime';
 import type { Terminal } from './context.ts';
 
 const ExitCode = { failed: 1, invalidUsage: 2, interrupted: 130 } as const;
@@ -40,14 +41,14 @@ export function reportFailure(error: unknown, { stderr, signal }: Terminal): num
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : ExitCode.invalidUsage;
   const errors = error instanceof AdminError ? error.failures.map((failure) => failure.error) : [error];
   for (const text of new Set(errors.map(failureText))) stderr.write(`error: ${text}\n`);
-  const isUsage = error instanceof UsageError || hasCode(error, 'INVALID_CONFIGURATION');
+  const isUsage = error instanceof UsageError || error instanceof InputError || hasCode(error, 'INVALID_CONFIGURATION');
   return isUsage ? ExitCode.invalidUsage : ExitCode.failed;
 }
 
 function failureText(error: unknown): string {
   if (error instanceof KafkaClientError) return `${error.message}\nhint: ${HINTS[error.code] ?? error.hint}`;
   if (error instanceof OperationError) return `${error.message}\nhint: ${error.hint}`;
-  if (error instanceof LocalStackError) return `${error.problem}\nhint: ${error.hint}`;
+  if (error instanceof LocalStackError || error instanceof InputError) return `${error.problem}\nhint: ${error.hint}`;
   if (error instanceof Error && 'syscall' in error) return `${error.message}\nhint: check the path and its permissions`;
   throw error;
 }

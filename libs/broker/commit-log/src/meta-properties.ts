@@ -1,4 +1,4 @@
-import { type FileSystem, readFileIfExists, parseProperties } from '@seatlog/runtime';
+import { decodeText, type FileSystem, InputError, parseProperties, readFileIfExists } from '@seatlog/runtime';
 import { LogError } from './log-error.ts';
 
 /** Contents of `meta.properties`, version 1, as in Kafka: the owner of a log directory. */
@@ -14,13 +14,22 @@ const FILE_NAME = 'meta.properties';
 export function readMetaProperties(files: FileSystem, directory: string): MetaProperties | null {
   const bytes = readFileIfExists(files, `${directory}/${FILE_NAME}`);
   if (bytes === null) return null;
-  const properties = parseProperties(new TextDecoder().decode(bytes));
+  const properties = propertiesOf(bytes, `${directory}/${FILE_NAME}`);
   const clusterId = properties.get('cluster.id');
   const nodeId = properties.get('node.id') ?? properties.get('broker.id');
   if (clusterId === undefined || nodeId === undefined || !/^\d+$/.test(nodeId)) {
     throw new LogError('LOG_DIRECTORY_FOREIGN', `${directory}/${FILE_NAME} does not name a cluster.id and a node.id`);
   }
   return { clusterId, nodeId: Number(nodeId), directoryId: properties.get('directory.id') ?? null };
+}
+
+function propertiesOf(bytes: Uint8Array, path: string): Map<string, string> {
+  try {
+    return parseProperties(decodeText(bytes, path), path);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new LogError('LOG_DIRECTORY_FOREIGN', `${path} does not name a cluster.id and a node.id: ${error.problem}`);
+  }
 }
 
 export function writeMetaProperties(files: FileSystem, directory: string, meta: MetaProperties): void {

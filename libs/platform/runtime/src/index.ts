@@ -24,7 +24,8 @@ export type {
 export { errorMessage } from './node-errors.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { watchParent } from './parent-watch.ts';
-export { parseProperties } from './properties-file.ts';
+export * from './text.ts';
+export { readInputFile, readTextFile } from './text-file.ts';
 export { retry } from './retry.ts';
 export { type Random, systemRandom } from './random.ts';
 export { systemSleep } from './system-sleep.ts';

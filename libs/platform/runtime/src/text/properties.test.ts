@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseProperties } from './properties-file.ts';
+import { parseProperties } from './properties.ts';
 
 describe('parseProperties', () => {
   it('parses all three separators, comments and blank lines', () => {
