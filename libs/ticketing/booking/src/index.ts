@@ -28,6 +28,7 @@ export {
   type ReservationCreated,
   type ReservationEvent,
 } from './reservation-events.ts';
+export { NewerRecordError, versionProblem } from './format-version.ts';
 export type { PaymentEntry } from './payment-entry.ts';
 export { addTotals, countEvent, type MinuteTotals } from './minute-totals.ts';
 export type { SeatState } from './seat-state.ts';

@@ -1,4 +1,5 @@
 import { bytes, defineTopic, json, nullable, string } from '@seatlog/kafka-client/topics';
+import { versionedJson } from './format-version.ts';
 import { minuteTotalsSchema } from './minute-totals.ts';
 import { paymentEntrySchema } from './payment-entry.ts';
 import { refundRequestedSchema, reservationEventSchema } from './reservation-events.ts';
@@ -8,20 +9,20 @@ import { queueRecordSchema } from './waiting-room/queue-record.ts';
 export const reservationEvents = defineTopic({
   name: 'reservation-events',
   key: string,
-  value: json(reservationEventSchema),
+  value: versionedJson(reservationEventSchema),
 });
 
 export const refundEvents = defineTopic({
   name: 'refund-events',
   key: string,
-  value: json(refundRequestedSchema),
+  value: versionedJson(refundRequestedSchema),
 });
 
 /** Ledger of the simulated payment provider, by attempt. The audit compares it with the orders. */
 export const simulatedPayments = defineTopic({
   name: 'simulated-payments',
   key: string,
-  value: json(paymentEntrySchema),
+  value: versionedJson(paymentEntrySchema),
 });
 
 /** Records that can never be processed, byte for byte, with the cause in their headers. */
@@ -49,5 +50,5 @@ export const eventStatistics = defineTopic({
 export const waitingRoom = defineTopic({
   name: 'waiting-room',
   key: string,
-  value: json(queueRecordSchema),
+  value: versionedJson(queueRecordSchema),
 });

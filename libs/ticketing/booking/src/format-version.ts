@@ -1,0 +1,49 @@
+/**
+ * Stored data names the version of its format, so that a release can refuse what a later one wrote instead of
+ * misreading it. Data without a version has version 1. docs/upgrading.md lists the formats.
+ */
+import {
+  type Codec,
+  CodecError,
+  json,
+  type SchemaInput,
+  type SchemaOutput,
+  type StandardSchema,
+} from '@seatlog/kafka-client/topics';
+
+/** The record is valid for a later release, so a reader must not treat it as garbage. */
+export class NewerRecordError extends CodecError {
+  constructor(message: string) {
+    super('DECODE_FAILED', [message]);
+  }
+}
+
+/** Returns why data of this version cannot be read, or null if it can. `subject` starts the sentence. */
+export function versionProblem(subject: string, found: unknown, latest: number): string | null {
+  if (found === undefined) return null;
+  if (typeof found !== 'number' || !Number.isInteger(found) || found < 1) {
+    return `${subject} has an invalid format version: ${JSON.stringify(found).slice(0, 40)}`;
+  }
+  if (found <= latest) return null;
+  return `${subject} has format version ${found}, but this release of Seatlog reads only up to version ${latest}. Upgrade Seatlog.`;
+}
+
+/** Like `json`, but writes version 1 into `field`, and throws a `NewerRecordError` for records of a later version. */
+export function versionedJson<Schema extends StandardSchema>(
+  schema: Schema,
+  field = 'version',
+): Codec<SchemaInput<Schema>, SchemaOutput<Schema>> {
+  const plain = json(schema);
+  const validate = (value: unknown) => {
+    const found = (value as Readonly<Record<string, unknown>> | null)?.[field];
+    const problem = versionProblem('The record', found, 1);
+    if (problem === null) return schema['~standard'].validate(value);
+    if (Number.isInteger(found) && Number(found) > 1) throw new NewerRecordError(problem);
+    return { issues: [{ message: problem }] };
+  };
+  const checked = json({ '~standard': { ...schema['~standard'], validate } });
+  return {
+    encode: (value) => plain.encode(field in (value as object) ? value : { ...(value as object), [field]: 1 }),
+    decode: (bytes) => checked.decode(bytes),
+  };
+}
