@@ -38,6 +38,12 @@ export class AdmissionService {
     };
     gauge('booking_reservations_in_flight', 'Reservation requests in flight', () => this.reservations.inFlight);
     gauge('booking_reads_in_flight', 'Read requests in flight', () => this.reads.inFlight);
+    gauge(
+      'booking_reservations_under_way',
+      'Deprecated: use booking_reservations_in_flight',
+      () => this.reservations.inFlight,
+    );
+    gauge('booking_reads_under_way', 'Deprecated: use booking_reads_in_flight', () => this.reads.inFlight);
     gauge('booking_backlog_records', 'Records that the reservation worker has not processed yet', () => backlog.lag);
     gauge(
       'booking_backlog_drain_ms',
