@@ -129,7 +129,10 @@ function BuyerName() {
     );
   }
   const save = () => {
-    if (input.current?.reportValidity() !== true) return;
+    if (input.current === null) return;
+    // Keyboards of phones add a space after a suggested word.
+    input.current.value = input.current.value.trim();
+    if (!input.current.reportValidity()) return;
     rename(input.current.value);
     isEditing.value = false;
   };

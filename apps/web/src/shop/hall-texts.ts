@@ -183,7 +183,7 @@ export const hallTexts = {
   changeName: 'Change name',
   name: 'Name',
   saveName: 'Save',
-  nameRule: 'Letters, digits and . _ @ + -',
+  nameRule: 'Up to 64 of A–Z, a–z, 0–9 and . _ @ + - (no spaces or accents), starting with a letter or digit',
   problem: (problem: Problem, isHeld: boolean) => {
     const { code, reason, holder } = problem;
     if (holder !== undefined) return `${limit(problem)} You haven't been charged.`;

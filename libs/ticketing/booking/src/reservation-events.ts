@@ -15,7 +15,10 @@ const instantSchema = z.int().nonnegative();
 export const userIdSchema = z
   .string()
   .max(MAX_USER_ID_LENGTH)
-  .regex(/^[A-Za-z0-9][A-Za-z0-9._@+-]*$/, 'only letters, digits and . _ @ + - are allowed');
+  .regex(
+    /^[A-Za-z0-9][A-Za-z0-9._@+-]*$/,
+    'only A-Z, a-z, 0-9 and . _ @ + - are allowed (no spaces or accents), starting with a letter or digit',
+  );
 
 /** One seat of an order. Every event of the order lists all of its seats. */
 export const orderSeatSchema = z.object({ seatId: seatIdSchema, epoch: epochSchema, amount: amountSchema });
