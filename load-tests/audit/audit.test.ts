@@ -320,6 +320,15 @@ describe('the audit of a damaged sale', () => {
     expect(found(responded('unknown'))).toEqual([]);
   });
 
+  it('accepts orders without a session, whose ids it cannot derive', () => {
+    const journal = (sound.journal ?? []).map((entry) => {
+      if (entry.request !== 'reserve') return entry;
+      const outcome = entry.userId === 'buyer-2' ? { type: 'unknown' as const, reason: 'timed out' } : entry.outcome;
+      return { ...entry, sessionId: `not the session of ${entry.userId}`, outcome };
+    });
+    expect(found({ ...sound, journal })).toEqual([]);
+  });
+
   it('finds an idempotency key that created two orders', () => {
     const entry = (sound.journal ?? []).find((one) => one.request === 'reserve' && one.userId === 'buyer-2');
     if (entry?.request !== 'reserve' || entry.outcome.type !== 'accepted') throw new Error('buyer 2 was accepted');

@@ -2,7 +2,7 @@
  * Compares the responses that clients received with the recorded outcome. Only checks buyers in the journal, because
  * others may buy at the same time.
  */
-import { isLive, orderIdOf } from '@seatlog/booking';
+import { isLive } from '@seatlog/booking';
 import type { AuditFacts, OrderFact } from '../facts.ts';
 import type { JournalEntry, ReserveEntry } from '../journal.ts';
 import { type Violation, violation } from '../violation.ts';
@@ -67,12 +67,17 @@ function notInLog({ log }: AuditFacts, reserves: readonly ReserveEntry[]): reado
 
 function soldWithoutAcceptance({ database }: AuditFacts, reserves: readonly ReserveEntry[]): readonly Violation[] {
   const buyers = new Set(reserves.map((entry) => entry.userId));
-  // A request without a response, or with an ambiguous one, may have been a sale.
+  const accepted = new Set(acceptedOrders(reserves).map(({ orderId }) => orderId));
+  // A request without a response, or with an ambiguous one, may have been a sale. It is matched by buyer and seat,
+  // because only the API can derive the id of an order that has no session.
   const maybeSold = new Set(
-    reserves.filter(({ outcome }) => outcome.type !== 'refused').map((entry) => orderIdOf(entry)),
+    reserves.flatMap(({ outcome, userId, seatIds }) =>
+      outcome.type === 'unknown' ? seatIds.map((seatId) => `${userId} ${seatId}`) : [],
+    ),
   );
   return database.reservations
-    .filter((row) => isLive(row) && buyers.has(row.userId) && !maybeSold.has(row.orderId))
+    .filter((row) => isLive(row) && buyers.has(row.userId) && !accepted.has(row.orderId))
+    .filter((row) => !maybeSold.has(`${row.userId} ${row.seatId}`))
     .map((row) =>
       violation('sold-without-acceptance', `${row.seatId} is sold to ${row.userId}, whose request was rejected`, [
         row.seatId,
