@@ -87,7 +87,7 @@ export class BookingApi {
   }
 
   seats(eventId: string): Promise<ApiResponse | NoResponse> {
-    return this.send({ method: 'GET', path: `/events/${eventId}/seats` });
+    return this.send({ method: 'GET', path: `/events/${eventId}/seats?form=rows` });
   }
 
   /** Requests the compressed seat list like a browser, and discards it. Returns whether that succeeded. */
@@ -96,7 +96,7 @@ export class BookingApi {
       const headers = { 'accept-encoding': 'gzip' };
       const { statusCode, body } = await this.#pool.request({
         method: 'GET',
-        path: `/events/${eventId}/seats`,
+        path: `/events/${eventId}/seats?form=rows`,
         headers,
       });
       await body.arrayBuffer();

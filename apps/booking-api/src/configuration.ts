@@ -33,6 +33,8 @@ export const configurationSchema = z
     /** How many seats of an event one buyer can have, held and bought together; 0 for no limit. */
     MAX_SEATS_PER_SESSION: seatLimit(0),
     MAX_SEATS_PER_CARD: seatLimit(0),
+    /** Refuses orders that have no session. */
+    REQUIRE_SESSION: z.stringbool().default(false),
     /** Header in which a reverse proxy sends the address of the client, such as `x-forwarded-for`. */
     CLIENT_ADDRESS_HEADER: z.string().toLowerCase().optional(),
     PAYMENT_TIMEOUT_MS: milliseconds(3000),

@@ -5,12 +5,12 @@ import { basketSchema, extensionSchema, type Basket, type Extension } from '@sea
 import { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
-import { basketTokenSchema } from '../reservations/reservation-schemas.ts';
+import { basketTokenSchema, optionalBasketTokenSchema } from '../reservations/reservation-schemas.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
 import { BasketService } from './basket.service.ts';
 
 const basketBodySchema = z
-  .object({ seats: z.array(seatIdSchema).max(MAX_SEATS_PER_ORDER), token: basketTokenSchema.optional() })
+  .object({ seats: z.array(seatIdSchema).max(MAX_SEATS_PER_ORDER), token: optionalBasketTokenSchema })
   .meta({ id: 'BasketRequest' });
 
 const extensionBodySchema = z.object({ token: basketTokenSchema }).meta({ id: 'ExtensionRequest' });
@@ -31,6 +31,8 @@ export class BasketsController {
   @ApiBuyerSession()
   @ApiProblems(
     'VALIDATION',
+    'BODY_TOO_LARGE',
+    'UNSUPPORTED_MEDIA_TYPE',
     'PLACE_REQUIRED',
     'NOT_FOUND',
     'SALE_NOT_STARTED',
@@ -63,6 +65,8 @@ export class BasketsController {
   @ApiBuyerSession()
   @ApiProblems(
     'VALIDATION',
+    'BODY_TOO_LARGE',
+    'UNSUPPORTED_MEDIA_TYPE',
     'NOT_FOUND',
     'SALE_ENDED',
     'BASKET_GONE',

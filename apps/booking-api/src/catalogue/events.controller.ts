@@ -1,11 +1,11 @@
-import { Controller, Get, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Param, Query, Req, Res } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema } from '@seatlog/booking';
 import { respondWithJson } from '@seatlog/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
-import { eventsSchema, seatListSchema } from '../reservations/reservation-schemas.ts';
+import { eventsSchema, seatListQuerySchema, seatListSchema } from '../reservations/reservation-schemas.ts';
 import { CatalogueService } from './catalogue.service.ts';
 import { SeatListService } from './seat-list.service.ts';
 
@@ -39,13 +39,15 @@ export class EventsController {
       'The list is cached, by default for 250 ms per 5,000 seats, so states may be out of date. Requests with `If-None-Match` get 304 if nothing has changed.',
   })
   @ApiResponse({ status: 200, description: 'Seats', standardSchema: seatListSchema })
-  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'STATUS_UNAVAILABLE', 'OVERLOADED')
+  @ApiResponse({ status: 304, description: 'Not modified' })
+  @ApiProblems('VALIDATION', 'NOT_FOUND', 'SEAT_MAP_WARMING', 'STATUS_UNAVAILABLE', 'OVERLOADED')
   async seats(
     @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Query({ schema: seatListQuerySchema }) { form }: z.infer<typeof seatListQuerySchema>,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<string | Buffer> {
-    const seats = await this.seatLists.read(this.catalogue.find(eventId));
+    const seats = await this.seatLists.read(this.catalogue.find(eventId), form);
     void reply.header('cache-control', 'no-cache');
     return respondWithJson(seats, request, reply);
   }

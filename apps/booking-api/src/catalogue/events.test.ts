@@ -48,6 +48,14 @@ describe('events and seats', () => {
     });
   });
 
+  it('GET /events/:id/seats also lists the seats one by one, unless the short form is requested', async () => {
+    await reserve(fixture.app, { seats: [seat(2)] });
+    fixture.repository.sold = [{ seatId: seat(3), orderId: 'o', reservationId: 'r', epoch: 1 }];
+    const { seats: each, ...short } = (await get(fixture.app, SEATS)).body;
+    expect(each).toEqual(seats.map((one, index) => ({ ...one, state: ['FREE', 'HELD', 'SOLD'][index] ?? 'FREE' })));
+    expect((await get(fixture.app, `${SEATS}?form=rows`)).body).toEqual(short);
+  });
+
   it('GET /events/:id/seats lists adjacent seats of the same price together', async () => {
     await withApi({}, async ({ app, catalogue, repository }) => {
       const prices = new Map([[3, 9500]]);
@@ -138,11 +146,11 @@ describe('events and seats', () => {
     const entry = { ...catalogue.find(EVENT), seats: hall };
     const builtAt = Math.ceil(performance.now());
     using now = vi.spyOn(performance, 'now').mockReturnValue(builtAt);
-    const list = await lists.read(entry);
+    const list = await lists.read(entry, 'rows');
     now.mockReturnValue(builtAt + cacheMs - 1);
-    expect(await lists.read(entry)).toBe(list);
+    expect(await lists.read(entry, 'rows')).toBe(list);
     now.mockReturnValue(builtAt + cacheMs);
-    expect(await lists.read(entry)).not.toBe(list);
+    expect(await lists.read(entry, 'rows')).not.toBe(list);
   });
 
   it('responds 404 for an unknown event and 400 for an invalid event id', async () => {

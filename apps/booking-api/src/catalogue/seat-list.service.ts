@@ -5,7 +5,7 @@ import { SeatLock, type SeatState } from '@seatlog/seat-lock';
 import { encodeJson, type JsonText } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
-import type { SeatList } from '../reservations/reservation-schemas.ts';
+import type { SeatList, SeatListForm } from '../reservations/reservation-schemas.ts';
 import type { CatalogueEntry } from './catalogue.service.ts';
 
 const symbols = { FREE: '.', HELD: 'h', SOLD: 's' } as const;
@@ -16,7 +16,15 @@ interface CachedSeatList {
   readonly revision: number;
   /** Infinity while the list is built. */
   expiresAt: number;
-  readonly text: Promise<JsonText>;
+  readonly states: Promise<SeatStates>;
+  /** Each form is encoded when it is first requested, because the full one has megabytes for a stadium. */
+  readonly texts: Partial<Record<SeatListForm, Promise<JsonText>>>;
+}
+
+interface SeatStates {
+  readonly sources: SeatList['sources'];
+  /** In the order of the catalogue's seats. */
+  readonly states: readonly SeatState['state'][];
 }
 
 /**
@@ -34,22 +42,27 @@ export class SeatListService {
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'SEAT_LIST_CACHE_MS'>,
   ) {}
 
-  read(entry: CatalogueEntry): Promise<JsonText> {
+  read(entry: CatalogueEntry, form: SeatListForm): Promise<JsonText> {
+    const { states, texts } = this.#cached(entry);
+    return (texts[form] ??= states.then((read) => encodeJson(toSeatList(entry, read, form))));
+  }
+
+  #cached(entry: CatalogueEntry): CachedSeatList {
     const { eventId, revision } = entry.event;
     const cached = this.#cache.get(eventId);
-    if (cached?.revision === revision && performance.now() < cached.expiresAt) return cached.text;
-    const text = this.#build(entry);
-    const list: CachedSeatList = { revision, expiresAt: Infinity, text };
+    if (cached?.revision === revision && performance.now() < cached.expiresAt) return cached;
+    const states = this.#readStates(entry);
+    const list: CachedSeatList = { revision, expiresAt: Infinity, states, texts: {} };
     this.#cache.set(eventId, list);
     const cacheMs = this.configuration.SEAT_LIST_CACHE_MS * Math.max(1, entry.seats.length / SEATS_PER_CACHE_PERIOD);
-    text.then(
+    states.then(
       () => (list.expiresAt = performance.now() + cacheMs),
       () => this.#cache.delete(eventId),
     );
-    return text;
+    return list;
   }
 
-  async #build({ event, seats, parkedSeats }: CatalogueEntry): Promise<JsonText> {
+  async #readStates({ seats, parkedSeats }: CatalogueEntry): Promise<SeatStates> {
     const seatIds = seats.map((seat) => seat.seatId);
     const [sold, locks] = await Promise.allSettled([
       this.bookings.readLiveReservations(seatIds),
@@ -60,22 +73,29 @@ export class SeatListService {
     }
     const soldSeats = sold.status === 'fulfilled' ? toSeatIds(sold.value) : new Set<string>();
     const states = locks.status === 'fulfilled' ? locks.value : [];
-    const list: SeatList = {
-      eventId: event.eventId,
-      currency: event.currency,
+    return {
       sources: { database: sold.status === 'fulfilled', seatLock: locks.status === 'fulfilled' },
-      rows: toRows(seats, ({ seatId }, index) =>
-        stateOf(soldSeats.has(seatId), parkedSeats.has(seatId), states[index]),
-      ),
+      states: seatIds.map((seatId, index) => stateOf(soldSeats.has(seatId), parkedSeats.has(seatId), states[index])),
     };
-    return encodeJson(list);
   }
 }
 
-function toRows(
-  seats: readonly CatalogueSeat[],
-  stateOfSeat: (seat: CatalogueSeat, index: number) => string,
-): SeatList['rows'] {
+function toSeatList({ event, seats }: CatalogueEntry, { sources, states }: SeatStates, form: SeatListForm): SeatList {
+  const list = { eventId: event.eventId, currency: event.currency, sources };
+  const rows = toRows(seats, states);
+  if (form === 'rows') return { ...list, rows };
+  const each = seats.map(({ seatId, section, row, number, price }, index) => ({
+    seatId,
+    section,
+    row,
+    number,
+    price,
+    state: states[index] ?? 'FREE',
+  }));
+  return { ...list, seats: each, rows };
+}
+
+function toRows(seats: readonly CatalogueSeat[], states: SeatStates['states']): SeatList['rows'] {
   const rows: SeatList['rows'] = [];
   for (const [index, seat] of seats.entries()) {
     const { section, row, price, number } = seat;
@@ -85,8 +105,9 @@ function toRows(
       last.row === row &&
       last.price === price &&
       last.from + last.states.length === number;
-    if (isAdjacent) last.states += stateOfSeat(seat, index);
-    else rows.push({ section, row, price, from: number, states: stateOfSeat(seat, index) });
+    const symbol = symbols[states[index] ?? 'FREE'];
+    if (isAdjacent) last.states += symbol;
+    else rows.push({ section, row, price, from: number, states: symbol });
   }
   return rows;
 }
@@ -95,7 +116,7 @@ function toSeatIds(reservations: readonly LiveReservation[]): ReadonlySet<string
   return new Set(reservations.map((reservation) => reservation.seatId));
 }
 
-function stateOf(isSold: boolean, isParked: boolean, lock: SeatState | undefined): string {
-  if (isSold) return 's';
-  return isParked ? 'h' : symbols[lock?.state ?? 'FREE'];
+function stateOf(isSold: boolean, isParked: boolean, lock: SeatState | undefined): SeatState['state'] {
+  if (isSold) return 'SOLD';
+  return isParked ? 'HELD' : (lock?.state ?? 'FREE');
 }

@@ -1,5 +1,5 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
+import { DocumentBuilder, type OpenAPIObject, SwaggerModule } from '@nestjs/swagger';
 import { SESSION_COOKIE } from '../session/session.service.ts';
 
 /** Adds `/docs` and `/docs-json`. Call this before the application is initialized. */
@@ -10,5 +10,21 @@ export function addDocumentation(app: NestFastifyApplication): void {
     .addCookieAuth(SESSION_COOKIE)
     .addBearerAuth()
     .build();
-  SwaggerModule.setup('docs', app, () => SwaggerModule.createDocument(app, description));
+  SwaggerModule.setup('docs', app, () => withProblemType(SwaggerModule.createDocument(app, description)));
+}
+
+/** Nest documents every response with a standard schema as `application/json`. */
+function withProblemType(document: OpenAPIObject): OpenAPIObject {
+  const operations = Object.values(document.paths).flatMap((path) => [
+    path.get,
+    path.post,
+    path.put,
+    path.patch,
+    path.delete,
+  ]);
+  for (const [status, response] of operations.flatMap((operation) => Object.entries(operation?.responses ?? {}))) {
+    if (Number(status) < 400 || response === undefined || !('content' in response)) continue;
+    response.content = { 'application/problem+json': response.content?.['application/json'] ?? {} };
+  }
+  return document;
 }

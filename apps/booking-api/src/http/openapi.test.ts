@@ -3,7 +3,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { apiFixture, type ApiFixture } from '../testing/api-fixture.ts';
 
 interface Operation {
-  readonly responses: Readonly<Record<string, { readonly description: string }>>;
+  readonly responses: Readonly<
+    Record<string, { readonly description: string; readonly content?: Record<string, { schema: unknown }> }>
+  >;
   readonly requestBody?: unknown;
 }
 
@@ -49,6 +51,25 @@ describe('OpenAPI documentation', () => {
       expect.arrayContaining(['ReservationRequest', 'AcceptedReservation', 'ReservationStatus', 'SeatList', 'Problem']),
     );
     expect(JSON.stringify(paths['/events/{id}/reservations']?.['post']?.requestBody)).toContain('ReservationRequest');
+  });
+
+  it('describes the body of every response, and of every request that has one', () => {
+    const operations = Object.entries(paths).flatMap(([path, methods]) =>
+      Object.entries(methods).map(([method, operation]) => ({ route: `${method} ${path}`, ...operation })),
+    );
+    for (const { route, responses } of operations) {
+      for (const [status, { content }] of Object.entries(responses)) {
+        if (status === '204' || status === '304') continue;
+        const type = Number(status) < 400 ? 'application/json' : 'application/problem+json';
+        expect(content?.[type]?.schema, `${route} ${status}`).toHaveProperty('$ref');
+      }
+    }
+    expect(
+      operations
+        .filter(({ requestBody }) => requestBody !== undefined)
+        .map(({ route }) => route)
+        .toSorted(),
+    ).toEqual(['post /events/{id}/basket/extension', 'post /events/{id}/reservations', 'put /events/{id}/basket']);
   });
 
   it('lists every problem under its status', () => {

@@ -1,10 +1,15 @@
 /** Sends every error as a problem document. Unexpected errors are logged, and the client sees no details of them. */
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException, Inject } from '@nestjs/common';
-import { BookingProblem } from '@seatlog/booking';
+import { BookingProblem, type ProblemCode } from '@seatlog/booking';
 import type { Logger } from '@seatlog/service';
 import { SeatLockError } from '@seatlog/seat-lock';
 import { LOGGER } from '@seatlog/service/nest';
 import type { FastifyReply } from 'fastify';
+
+const bodyProblems = new Map<number, ProblemCode>([
+  [413, 'BODY_TOO_LARGE'],
+  [415, 'UNSUPPORTED_MEDIA_TYPE'],
+]);
 
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
@@ -24,7 +29,10 @@ export class ProblemFilter implements ExceptionFilter {
     const status = statusOf(error);
     if (status === 404) return new BookingProblem('NOT_FOUND', 'This route does not exist');
     if (status !== null && status >= 400 && status < 500) {
-      return new BookingProblem('VALIDATION', error instanceof Error ? error.message : undefined);
+      return new BookingProblem(
+        bodyProblems.get(status) ?? 'VALIDATION',
+        error instanceof Error ? error.message : undefined,
+      );
     }
     this.logger.error({ error }, 'unhandled error in request');
     return new BookingProblem('INTERNAL');

@@ -13,18 +13,31 @@ import { z } from 'zod';
 
 export const basketTokenSchema = z.uuid().meta({ description: 'Token of the basket that holds the seats' });
 
+/** Many JSON libraries write null for a field that is not set. */
+export const optionalBasketTokenSchema = basketTokenSchema
+  .nullable()
+  .transform((token) => token ?? undefined)
+  .optional();
+
 export const reserveBodySchema = z
   .object({
-    userId: userIdSchema,
+    userId: z
+      .string()
+      .trim()
+      .check(...(userIdSchema.def.checks as z.core.$ZodCheck<string>[])),
     seats: z.array(seatIdSchema).min(1).max(MAX_SEATS_PER_ORDER),
-    basketToken: basketTokenSchema.optional(),
+    basketToken: optionalBasketTokenSchema,
     payment: z.object({
       method: z.literal('card'),
       cardToken: z
         .string()
+        .trim()
         .min(1)
         .max(128)
-        .regex(/^[\x21-\x7e]+$/, 'only visible ASCII characters are allowed')
+        .regex(
+          /^[\x21-\x7e]+$/,
+          'expected a token of the payment provider, such as tok_ok: ASCII characters without spaces',
+        )
         .meta({ examples: ['tok_ok', 'tok_declined'] }),
     }),
   })
@@ -50,7 +63,10 @@ export const acceptedSchema = z
     records: z
       .array(z.object({ seatId: seatIdSchema, partition: z.int(), offset: z.int() }))
       .optional()
-      .meta({ description: 'Records of `reservation-events`. Missing if Redis has lost the original response' }),
+      .meta({
+        description:
+          'Records of `reservation-events`. Missing if the order has no session, or if Redis has lost the original response',
+      }),
   })
   .meta({ id: 'AcceptedReservation' });
 
@@ -121,10 +137,34 @@ export const seatListSchema = z
         description:
           'Adjacent seats with the same price. The id of a seat is `<eventId>:<section>-<row>-<number>`, such as `gala:A-1-12`.',
       }),
+    seats: z
+      .array(
+        z.object({
+          seatId: seatIdSchema,
+          section: z.string(),
+          row: z.string(),
+          number: z.int(),
+          price: z.int(),
+          state: z.enum(['FREE', 'HELD', 'SOLD']),
+        }),
+      )
+      .optional()
+      .meta({ description: 'The same seats one by one, in about 100 bytes each. Missing only with `form=rows`.' }),
   })
   .meta({ id: 'SeatList' });
 
 export type SeatList = z.infer<typeof seatListSchema>;
+
+export const seatListQuerySchema = z.object({
+  form: z
+    .enum(['full', 'rows'])
+    .default('full')
+    .meta({ description: '`rows` omits `seats`, which is most of the response' }),
+});
+
+export type SeatListForm = z.infer<typeof seatListQuerySchema>['form'];
+
+const takenSeatSchema = z.object({ seatId: seatIdSchema, state: z.enum(['HELD', 'SOLD']), heldByYou: z.boolean() });
 
 export const problemSchema = z
   .object({
@@ -134,5 +174,23 @@ export const problemSchema = z
     code: z.string().meta({ description: 'Stable, machine-readable error code' }),
     detail: z.string(),
     hint: z.string(),
+    issues: z
+      .array(z.object({ field: z.string(), message: z.string() }))
+      .optional()
+      .meta({ description: '`VALIDATION`: the invalid fields' }),
+    seats: z
+      .union([z.array(seatIdSchema), z.array(takenSeatSchema)])
+      .optional()
+      .meta({
+        description:
+          '`SEAT_TAKEN` and `NOT_FOUND`: the ids of the seats. `SEAT_TAKEN` lists objects if the order has no session',
+      }),
+    reason: z.string().optional().meta({ description: '`PAYMENT_DECLINED`: the reason of the payment provider' }),
+    reservationId: z.uuid().optional().meta({ description: '`RESERVATION_UNKNOWN`: id of the order' }),
+    holder: z
+      .enum(['session', 'card', 'address'])
+      .optional()
+      .meta({ description: '`HOLD_LIMIT_REACHED` and `PURCHASE_LIMIT_REACHED`: whose limit is reached' }),
+    maxSeats: z.int().optional().meta({ description: 'The limit of `holder`' }),
   })
   .meta({ id: 'Problem' });

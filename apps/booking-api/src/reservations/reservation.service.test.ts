@@ -257,7 +257,7 @@ describe('POST /events/:id/reservations', () => {
     ['a duplicate seat', { seats: [seat(1), seat(1)] }, 'each seat may appear only once'],
     ['an invalid seat id', { seats: ['A-1'] }, 'seats.0'],
     ['a user id with spaces', { userId: 'a b' }, 'userId'],
-    ['a card token with a line feed', { cardToken: 'tok_ok\n' }, 'payment.cardToken'],
+    ['a card token with a line feed', { cardToken: 'tok\nok' }, 'payment.cardToken'],
     ['no payment', { body: { userId: 'ann', seats: [seat(1)] } }, 'payment'],
     [
       'an unknown payment method',
@@ -285,16 +285,29 @@ describe('POST /events/:id/reservations', () => {
     });
   });
 
-  it('responds with a problem document if the body is too large or not JSON', async () => {
-    for (const payload of ['{', JSON.stringify({ x: 'y'.repeat(10_000) })]) {
-      const response = await fixture.app.inject({
-        method: 'POST',
-        url: `/events/${EVENT}/reservations`,
-        headers: { 'content-type': 'application/json', 'idempotency-key': 'k' },
-        payload,
-      });
-      expect(response.statusCode).toBe(400);
-      expect(response.json()).toMatchObject({ code: 'VALIDATION' });
-    }
+  it('ignores spaces around the user and the card token, and a basket token of null', async () => {
+    const body = {
+      userId: 'ann ',
+      seats: [seat(1)],
+      basketToken: null,
+      payment: { method: 'card', cardToken: ' tok_ok\n' },
+    };
+    expect((await reserve(fixture.app, { body })).status).toBe(202);
+    expect(fixture.payments.authorized).toMatchObject([{ userId: 'ann', cardToken: 'tok_ok' }]);
+  });
+
+  it.each([
+    [400, 'VALIDATION', 'application/json', '{'],
+    [413, 'BODY_TOO_LARGE', 'application/json', JSON.stringify({ x: 'y'.repeat(10_000) })],
+    [415, 'UNSUPPORTED_MEDIA_TYPE', 'application/xml', '<order/>'],
+  ])('responds %i %s to a body that it cannot read', async (status, code, type, payload) => {
+    const headers = { 'content-type': type, 'idempotency-key': 'k' };
+    const response = await fixture.app.inject({
+      method: 'POST',
+      url: `/events/${EVENT}/reservations`,
+      headers,
+      payload,
+    });
+    expect(response.json()).toMatchObject({ status, code });
   });
 });

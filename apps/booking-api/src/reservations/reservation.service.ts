@@ -12,7 +12,7 @@ import {
   type PlacedOrder,
 } from '@seatlog/booking';
 import { errorMessage } from '@seatlog/runtime';
-import { type AcquireResult, type Attempt, SeatLock } from '@seatlog/seat-lock';
+import { type AcquireResult, type Attempt, SeatLock, type TakenSeat } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
 import { traceCall } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
@@ -32,6 +32,8 @@ const RETRY_ONLY = 'retry-only';
 export interface ReserveCommand extends ReserveBody {
   /** The buyer. `userId` is only a name that is stored with the order. */
   readonly sessionId: string;
+  /** The client sent no session. Such an order gets the responses of release c6ecf27, which had no sessions. */
+  readonly isSessionDerived: boolean;
   /** Address of the client. */
   readonly address: string;
   readonly eventId: string;
@@ -136,7 +138,7 @@ export class ReservationService {
     if (result.type === 'completed') return { body: result.response, isReplayed: true };
     if (result.type === 'not-loaded') void this.catalogue.refresh();
     if (result.type === 'basket-gone' && !mayStart) throw new BookingProblem('PLACE_REQUIRED');
-    if (!('attempt' in result)) throw seatLockProblem(result);
+    if (!('attempt' in result)) throw seatLockProblem(result, command);
     const { type, attempt } = result;
     const order = toPlacedOrder(attempt, command, entry);
     const context = {
@@ -149,7 +151,7 @@ export class ReservationService {
       stepTimer,
     };
     // Retries get the outcome of their order even after the end of the sale.
-    const problem = type === 'acquired' ? (notOnSale ?? parkedSeatsProblem(seatIds, entry)) : null;
+    const problem = type === 'acquired' ? (notOnSale ?? parkedSeatsProblem(seatIds, entry, command)) : null;
     if (problem !== null) {
       await this.#release(context);
       throw problem;
@@ -188,7 +190,8 @@ export class ReservationService {
       partition,
       offset,
     }));
-    const body = JSON.stringify({ ...this.#toAcceptedReservation(context, events), records });
+    const accepted = this.#toAcceptedReservation(context, events);
+    const body = JSON.stringify(context.command.isSessionDerived ? accepted : { ...accepted, records });
     await this.#complete(attempt, body);
     // Logged at debug level, because an info line per reservation would cost a sixth of its CPU time.
     const fields = { reservationId: orderId, resumed, records: outcome.records };
@@ -343,13 +346,20 @@ function validateSeats(command: ReserveCommand, entry: CatalogueEntry): readonly
   return seatIds;
 }
 
-function parkedSeatsProblem(seatIds: readonly string[], { parkedSeats }: CatalogueEntry): BookingProblem | null {
+function parkedSeatsProblem(
+  seatIds: readonly string[],
+  { parkedSeats }: CatalogueEntry,
+  command: ReserveCommand,
+): BookingProblem | null {
   const parked = seatIds.filter((seatId) => parkedSeats.has(seatId));
-  return parked.length === 0 ? null : takenProblem(parked);
+  const taken = parked.map((seatId): TakenSeat => ({ seatId, state: 'HELD', heldByYou: false }));
+  return taken.length === 0 ? null : takenProblem(taken, command);
 }
 
-function takenProblem(seats: readonly string[]): BookingProblem {
-  return new BookingProblem('SEAT_TAKEN', `Seats already taken: ${seats.join(', ')}`, { members: { seats } });
+function takenProblem(taken: readonly TakenSeat[], { isSessionDerived }: ReserveCommand): BookingProblem {
+  const seatIds = taken.map(({ seatId }) => seatId);
+  const members = { seats: isSessionDerived ? taken : seatIds };
+  return new BookingProblem('SEAT_TAKEN', `Seats already taken: ${seatIds.join(', ')}`, { members });
 }
 
 function toPlacedOrder(attempt: Attempt, command: ReserveCommand, entry: CatalogueEntry): PlacedOrder {
@@ -369,7 +379,7 @@ function totalOf(order: PlacedOrder): number {
 type GrantedType = 'acquired' | 'resumed' | 'joined' | 'sold' | 'completed';
 type RejectedAcquireResult = Exclude<AcquireResult, { readonly type: GrantedType }>;
 
-function seatLockProblem(result: RejectedAcquireResult): BookingProblem {
+function seatLockProblem(result: RejectedAcquireResult, command: ReserveCommand): BookingProblem {
   switch (result.type) {
     case 'in-flight': {
       const retryAfterSeconds = Math.max(1, Math.ceil(result.retryAfterMs / 1000));
@@ -384,6 +394,6 @@ function seatLockProblem(result: RejectedAcquireResult): BookingProblem {
     case 'basket-gone':
       return new BookingProblem('BASKET_GONE');
     case 'taken':
-      return takenProblem(result.seats.map((seat) => seat.seatId));
+      return takenProblem(result.seats, command);
   }
 }

@@ -1,10 +1,11 @@
-import { Body, Controller, Delete, Get, Header, Headers, HttpCode, Param, Post, Res } from '@nestjs/common';
-import { ApiHeader, ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { Body, Controller, Delete, Get, Header, Headers, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
+import { ApiHeader, ApiOperation, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 import { BookingProblem, eventIdSchema } from '@seatlog/booking';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
-import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
+import { ApiBuyerSession } from '../session/buyer-session.ts';
+import { SessionService } from '../session/session.service.ts';
 import { OrderService } from './order.service.ts';
 import { ReservationService } from './reservation.service.ts';
 import {
@@ -24,6 +25,7 @@ export class ReservationsController {
   constructor(
     private readonly reservations: ReservationService,
     private readonly orders: OrderService,
+    private readonly sessions: SessionService,
   ) {}
 
   @Post('events/:id/reservations')
@@ -34,18 +36,34 @@ export class ReservationsController {
     description:
       'Responds once the seats are locked, the payment is approved and the reservation is in the log. ' +
       'Poll the status for the final outcome. A retry with the same idempotency key never reserves twice. ' +
-      'The header Server-Timing contains the duration of each step.',
+      'The header Server-Timing contains the duration of each step. ' +
+      'An order needs no session, unless it has a basket or the operator has set REQUIRE_SESSION. Without one, anyone ' +
+      'who knows its user, idempotency key and card token can retry the order and get its token.',
   })
   @ApiHeader({
     name: 'Idempotency-Key',
     required: true,
     description:
-      'Unique key of the order, chosen by the client. Send the same key with every retry. Keys are scoped to the session.',
+      'Unique key of the order, chosen by the client. Send the same key with every retry. Keys are scoped to the session, or without one to the user and the card token.',
   })
-  @ApiResponse({ status: 202, description: 'Accepted', standardSchema: acceptedSchema })
+  @ApiResponse({
+    status: 202,
+    description: 'Accepted',
+    standardSchema: acceptedSchema,
+    headers: {
+      'Idempotency-Replayed': {
+        description: '`true` if this is the response to an earlier request',
+        schema: { type: 'string' },
+      },
+      'Server-Timing': { description: 'Duration of each step in milliseconds', schema: { type: 'string' } },
+    },
+  })
   @ApiBuyerSession()
+  @ApiSecurity({})
   @ApiProblems(
     'VALIDATION',
+    'BODY_TOO_LARGE',
+    'UNSUPPORTED_MEDIA_TYPE',
     'PAYMENT_DECLINED',
     'PLACE_REQUIRED',
     'NOT_FOUND',
@@ -68,16 +86,20 @@ export class ReservationsController {
     'SHUTTING_DOWN',
   )
   async reserve(
-    @BuyerSession() sessionId: string,
+    @Req() { headers }: FastifyRequest,
     @ClientAddress() address: string,
     @Param('id', { schema: eventIdSchema }) eventId: string,
     @Headers('idempotency-key') header: string | undefined,
     @Body({ schema: reserveBodySchema }) body: ReserveBody,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<string> {
+    const { userId, basketToken, payment } = body;
+    // Baskets belong to sessions.
+    const sentId = basketToken === undefined ? this.sessions.requireIfSent(headers) : this.sessions.require(headers);
     const idempotencyKey = parseIdempotencyKey(header);
+    const sessionId = sentId ?? this.sessions.derive({ userId, idempotencyKey, cardToken: payment.cardToken });
     const stepTimer = new StepTimer();
-    const command = { sessionId, address, eventId, idempotencyKey, ...body };
+    const command = { sessionId, isSessionDerived: sentId === null, address, eventId, idempotencyKey, ...body };
     const response = await this.reservations.reserve(command, stepTimer);
     void reply.header('server-timing', stepTimer.toHeader());
     if (response.isReplayed) void reply.header('idempotency-replayed', 'true');
@@ -88,7 +110,7 @@ export class ReservationsController {
   @Header('cache-control', 'no-store')
   @ApiOperation({ summary: 'Get the status of a reservation' })
   @ApiResponse({ status: 200, description: 'Status of the reservation', standardSchema: statusSchema })
-  @ApiProblems('NOT_FOUND', 'REQUEST_TOO_LONG', 'STATUS_UNAVAILABLE', 'OVERLOADED')
+  @ApiProblems('NOT_FOUND', 'REQUEST_TOO_LONG', 'STATUS_UNAVAILABLE', 'OVERLOADED', 'NEWER_VERSION')
   status(@Param('token') token: string): Promise<ReservationStatusView> {
     return this.orders.status(token);
   }
@@ -100,7 +122,15 @@ export class ReservationsController {
     description: 'Cancels all seats of the reservation. Responds once the cancellation is in the log. Safe to retry.',
   })
   @ApiResponse({ status: 202, description: 'Accepted', standardSchema: cancellationSchema })
-  @ApiProblems('NOT_FOUND', 'REQUEST_TOO_LONG', 'NOT_REFUNDABLE', 'CANCELLATION_UNKNOWN', 'OVERLOADED', 'SHUTTING_DOWN')
+  @ApiProblems(
+    'NOT_FOUND',
+    'REQUEST_TOO_LONG',
+    'NOT_REFUNDABLE',
+    'CANCELLATION_UNKNOWN',
+    'OVERLOADED',
+    'NEWER_VERSION',
+    'SHUTTING_DOWN',
+  )
   async cancel(
     @Param('token') token: string,
     @Res({ passthrough: true }) reply: FastifyReply,

@@ -5,7 +5,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { applyDecorators, createParamDecorator, Injectable, type PipeTransform } from '@nestjs/common';
 import { ApiBearerAuth, ApiCookieAuth } from '@nestjs/swagger';
-import { BookingProblem } from '@seatlog/booking';
 import type { FastifyRequest } from 'fastify';
 import { ApiProblems } from '../http/api-problems.ts';
 import { SessionService } from './session.service.ts';
@@ -19,13 +18,11 @@ class SessionPipe implements PipeTransform<IncomingHttpHeaders, string> {
   constructor(private readonly sessions: SessionService) {}
 
   transform(headers: IncomingHttpHeaders): string {
-    const sessionId = this.sessions.identify(headers);
-    if (sessionId === null) throw new BookingProblem('SESSION_REQUIRED');
-    return sessionId;
+    return this.sessions.require(headers);
   }
 }
 
 export const BuyerSession = (): ParameterDecorator => RequestHeaders(SessionPipe);
 
 export const ApiBuyerSession = (): MethodDecorator =>
-  applyDecorators(ApiCookieAuth(), ApiBearerAuth(), ApiProblems('SESSION_REQUIRED'));
+  applyDecorators(ApiCookieAuth(), ApiBearerAuth(), ApiProblems('SESSION_REQUIRED', 'NEWER_VERSION'));

@@ -1,12 +1,18 @@
-import { randomBytes } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { Inject, Injectable } from '@nestjs/common';
-import { signSession, verifySession } from '@seatlog/booking';
+import { BookingProblem, signSession, verifySession } from '@seatlog/booking';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { parseCookie, stringifySetCookie } from 'cookie';
 import type { Configuration } from '../configuration.ts';
 
 export const SESSION_COOKIE = 'seatlog-session';
+
+export interface OrderIdentity {
+  readonly userId: string;
+  readonly idempotencyKey: string;
+  readonly cardToken: string;
+}
 
 const SESSION_ID_BYTES = 16;
 const COOKIE_MAX_AGE_SECONDS = 30 * 24 * 60 * 60;
@@ -15,7 +21,9 @@ const BEARER = /^Bearer +(\S+)$/i;
 /** Sessions are signed and not stored, so every instance with the same secret accepts them. */
 @Injectable()
 export class SessionService {
-  constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'TOKEN_SECRET'>) {}
+  constructor(
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'REQUIRE_SESSION' | 'TOKEN_SECRET'>,
+  ) {}
 
   create(): string {
     return signSession(randomBytes(SESSION_ID_BYTES).toString('base64url'), this.configuration.TOKEN_SECRET);
@@ -31,6 +39,29 @@ export class SessionService {
   identify(headers: IncomingHttpHeaders): string | null {
     const session = readSession(headers);
     return session === undefined ? null : verifySession(session, this.configuration.TOKEN_SECRET);
+  }
+
+  /** Returns the session id. Throws `SESSION_REQUIRED` if the request has no valid session. */
+  require(headers: IncomingHttpHeaders): string {
+    const sessionId = this.identify(headers);
+    if (sessionId === null) throw new BookingProblem('SESSION_REQUIRED');
+    return sessionId;
+  }
+
+  /** Like `require`, but returns null if the request sends no session and the operator allows that. */
+  requireIfSent(headers: IncomingHttpHeaders): string | null {
+    return readSession(headers) === undefined && !this.configuration.REQUIRE_SESSION ? null : this.require(headers);
+  }
+
+  /**
+   * Returns the session id of an order that has no session. Names and idempotency keys can be guessed, so the card token
+   * is what keeps others from retrying the order and getting its status token. The hash has a key, because the order id
+   * is derived from the result, and would otherwise allow testing guesses of the card token offline.
+   */
+  derive({ userId, idempotencyKey, cardToken }: OrderIdentity): string {
+    const text = ['order without session', userId, idempotencyKey, cardToken].join('\n');
+    const digest = createHmac('sha256', this.configuration.TOKEN_SECRET).update(text).digest();
+    return digest.toString('base64url', 0, SESSION_ID_BYTES);
   }
 
   /** Returns the value of a Set-Cookie header. The cookie is `Secure` if a proxy received the request over HTTPS. */

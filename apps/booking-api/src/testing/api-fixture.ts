@@ -310,8 +310,8 @@ export function sessionHeader(buyer: string): { readonly authorization: string }
 
 export interface Reserve {
   readonly userId?: string;
-  /** Owner of the session. Default: `userId`. */
-  readonly buyer?: string;
+  /** Owner of the session. Default: `userId`. With null, the order has no session. */
+  readonly buyer?: string | null;
   readonly seats?: readonly string[];
   readonly key?: string | null;
   readonly cardToken?: string;
@@ -334,7 +334,7 @@ export async function reserve(app: NestFastifyApplication, request: Reserve = {}
     url: `/events/${eventId}/reservations`,
     headers: {
       'content-type': 'application/json',
-      ...sessionHeader(request.buyer ?? userId),
+      ...(request.buyer === null ? {} : sessionHeader(request.buyer ?? userId)),
       ...(request.address === undefined ? {} : { 'x-forwarded-for': `198.51.100.7, ${request.address}` }),
       ...(key === null ? {} : { 'idempotency-key': key }),
     },

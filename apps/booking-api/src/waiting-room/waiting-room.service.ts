@@ -10,6 +10,8 @@ import { VisitorCounter } from './visitor-counter.ts';
 export interface Visitor {
   readonly eventId: string;
   readonly sessionId: string;
+  /** An order without a session. It cannot take a place, so it does not count towards opening a queue. */
+  readonly isSessionDerived?: boolean;
 }
 
 export interface JoinCommand extends Visitor {
@@ -98,10 +100,10 @@ export class WaitingRoomService {
     return current?.id !== queue.id || current.hasOrder(orderId);
   }
 
-  #visit({ eventId, sessionId }: Visitor): Queue | undefined {
+  #visit({ eventId, sessionId, isSessionDerived = false }: Visitor): Queue | undefined {
     const { event } = this.catalogue.find(eventId);
     const queue = this.log.queueOf(eventId);
-    if (queue === undefined && this.log.isEnabled) this.visitors.add(event, sessionId, Date.now());
+    if (queue === undefined && this.log.isEnabled && !isSessionDerived) this.visitors.add(event, sessionId, Date.now());
     return queue;
   }
 

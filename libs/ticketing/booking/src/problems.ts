@@ -15,7 +15,7 @@ export const problems = {
   VALIDATION: {
     status: 400,
     title: 'Invalid request',
-    hint: 'Correct the request. `issues` lists the invalid fields.',
+    hint: 'Correct the request as `detail` says.',
   },
   SESSION_REQUIRED: {
     status: 401,
@@ -83,10 +83,20 @@ export const problems = {
     hint: 'Wait, then retry with the same idempotency key.',
     retryAfterSeconds: 1,
   },
+  BODY_TOO_LARGE: {
+    status: 413,
+    title: 'Body too large',
+    hint: 'Send only the documented fields. `detail` states the limit.',
+  },
   REQUEST_TOO_LONG: {
     status: 414,
     title: 'URL or headers too long',
     hint: 'Use ids and tokens exactly as the API returned them.',
+  },
+  UNSUPPORTED_MEDIA_TYPE: {
+    status: 415,
+    title: 'Unsupported type of body',
+    hint: 'Send JSON with the header `Content-Type: application/json`.',
   },
   IDEMPOTENCY_MISMATCH: {
     status: 422,
@@ -161,6 +171,12 @@ export const problems = {
     status: 503,
     title: 'Waiting room temporarily unavailable',
     hint: 'No place is lost, and nothing was reserved. Wait, then retry.',
+    retryAfterSeconds: 2,
+  },
+  NEWER_VERSION: {
+    status: 503,
+    title: 'Data of a newer release',
+    hint: 'Nothing was changed. Retry, because an upgrade may be in progress. Otherwise the operator must upgrade this server.',
     retryAfterSeconds: 2,
   },
   SHUTTING_DOWN: {
