@@ -2,6 +2,7 @@
  * Validates the option objects of the public API. TypeScript does not detect unknown names in JavaScript and in spread
  * objects, and an option that is ignored can cost data.
  */
+import { wholeNumberOf } from './deprecated.ts';
 import { KafkaClientError } from './errors.ts';
 import type { TimeLimit } from './time-limit.ts';
 import type { Ports } from './ports.ts';
@@ -49,7 +50,7 @@ export function withDefaults<Options extends object, const OptionDefaults extend
 ): WithDefaults<Options, OptionDefaults> {
   rejectUnknownOptions(owner, options, Object.keys(defaults));
   const complete = Object.entries(defaults).map(([name, value]) => {
-    const given = options[name as keyof Options] ?? value;
+    const given = wholeNumberOf(name, options[name as keyof Options] ?? value);
     if (typeof value === 'number' && !(Number.isInteger(given) && (given as number) >= 0)) {
       throw invalidOption(owner, `${name} is ${String(given)}`, 'use an integer of at least 0');
     }

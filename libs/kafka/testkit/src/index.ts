@@ -22,3 +22,4 @@ export type {
   TestClusterOptions,
   TestTopic,
 } from './types.ts';
+export type { PassedRequest, RequestAnswer } from './deprecated.ts';

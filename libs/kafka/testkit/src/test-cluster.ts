@@ -15,6 +15,7 @@ import {
 } from '@seatlog/runtime';
 import { MemoryFileSystem, MemoryNetwork, SeededRandom } from '@seatlog/runtime/testing';
 import { brokerSettings, LOOPBACK, MEMORY_HOST, MEMORY_PORT, NODE_ID } from './broker-settings.ts';
+import { ClusterAliases } from './deprecated.ts';
 import { RunScheduler } from './run-scheduler.ts';
 import { type LoggedRecord, loggedRecords, type RecordsOptions } from './logged-records.ts';
 import { withSockets } from './loopback-network.ts';
@@ -43,7 +44,7 @@ interface EmbeddedRun {
   readonly scheduler: RunScheduler;
 }
 
-class EmbeddedCluster implements TestCluster {
+class EmbeddedCluster extends ClusterAliases implements TestCluster {
   readonly clientOptions: ClientOptions;
   readonly #options: TestClusterOptions;
   readonly #virtual: VirtualTime | null;
@@ -64,6 +65,7 @@ class EmbeddedCluster implements TestCluster {
   #brokers: readonly ClusterBroker[] = [];
 
   constructor(options: TestClusterOptions) {
+    super();
     const { clock = 'real', listen = false, seed = 1 } = options;
     this.#options = options;
     this.#virtual = clock === 'virtual' ? new VirtualTime() : null;

@@ -1,4 +1,5 @@
 import type { ClientOptions } from '@seatlog/kafka-client';
+import type { DeprecatedClusterMethods } from './deprecated.ts';
 import type { LoggedRecord, RecordsOptions } from './logged-records.ts';
 import type { ApiName, HookResult, RequestHook } from './request-hooks.ts';
 
@@ -45,7 +46,7 @@ export interface RestartOptions {
   readonly crash?: boolean | 'process' | 'power';
 }
 
-export interface TestCluster extends AsyncDisposable {
+export interface TestCluster extends AsyncDisposable, DeprecatedClusterMethods {
   /** Options for `createClient`, which connect the client to this cluster in memory. */
   readonly clientOptions: ClientOptions;
   readonly brokers: readonly ClusterBroker[];

@@ -2,6 +2,7 @@
  * Calls a handler for each record. Records with the same key are processed in order, others concurrently up to a limit.
  * Commits the lowest offset below which all records are processed, so that a crash repeats records but never skips any.
  */
+import { concurrencyOf } from '../deprecated.ts';
 import { murmur2 } from '../producer/murmur2.ts';
 import { rejectUnknownOptions } from '../options.ts';
 import { invalidArgument } from './consumer-errors.ts';
@@ -9,9 +10,10 @@ import type { ConsumedBatch, ConsumedRecord, Consumer, RunOptions } from './type
 
 export async function runHandler(consumer: Consumer, options: RunOptions): Promise<void> {
   rejectUnknownOptions('run', options, ['handler', 'concurrency', 'signal']);
-  const { concurrency = 1, signal } = options;
+  const { signal } = options;
+  const concurrency = concurrencyOf(options);
   if (!Number.isInteger(concurrency) || concurrency < 1) {
-    throw invalidArgument(`concurrency is ${String(concurrency)}`, 'use an integer of at least 1');
+    throw invalidArgument(`concurrency is ${JSON.stringify(options.concurrency)}`, 'use an integer of at least 1');
   }
   for await (const batch of consumer.batches(signal === undefined ? {} : { signal })) {
     const outcome = await handleBatch(batch, options);
@@ -30,7 +32,7 @@ interface BatchOutcome {
 }
 
 async function handleBatch(batch: ConsumedBatch, options: RunOptions): Promise<BatchOutcome> {
-  const { concurrency = 1 } = options;
+  const concurrency = concurrencyOf(options);
   const sequences = concurrency > 1 ? sequencesByKey(batch.records, concurrency) : [batch.records];
   const finished = new Set<number>();
   let failure: { readonly cause: unknown } | null = null;

@@ -1,5 +1,6 @@
 /** Connects group membership, fetching and the consuming loop, which run independently of each other. */
 import type { Cluster } from '../cluster/cluster.ts';
+import { ConsumerAliases } from '../deprecated.ts';
 import { KafkaClientError } from '../errors.ts';
 import type { AnyTopic } from '../topics/topic.ts';
 import { rejectUnknownOptions } from '../options.ts';
@@ -36,7 +37,7 @@ import type {
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000;
 
-export class KafkaConsumer implements Consumer {
+export class KafkaConsumer extends ConsumerAliases implements Consumer {
   readonly #cluster: Cluster;
   readonly #settings: ConsumerSettings;
   readonly #purpose: string;
@@ -63,6 +64,7 @@ export class KafkaConsumer implements Consumer {
     purpose: string,
     onClosed: (consumer: KafkaConsumer) => void,
   ) {
+    super();
     this.#onClosed = onClosed;
     this.#cluster = cluster;
     this.#settings = settings;

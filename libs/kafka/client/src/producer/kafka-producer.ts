@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { invalidArgument } from '../consumer/consumer-errors.ts';
 import { ErrorCode, errorByCode } from '@seatlog/kafka-protocol';
 import type { TopicMetadata } from '../cluster/metadata-cache.ts';
+import { ProducerAliases } from '../deprecated.ts';
 import { asClientError, KafkaClientError } from '../errors.ts';
 import { rejectUnknownOptions } from '../options.ts';
 import type { AnyTopic } from '../topics/topic.ts';
@@ -38,7 +39,7 @@ const NO_OPTIONS: SendOptions = {};
 /** Marks the calls that a transaction makes. */
 const IN_TRANSACTION: SendOptions = {};
 
-export class KafkaProducer implements Producer {
+export class KafkaProducer extends ProducerAliases implements Producer {
   readonly #cluster: Cluster;
   readonly #settings: ProducerSettings;
   readonly #purpose: string;
@@ -69,6 +70,7 @@ export class KafkaProducer implements Producer {
     purpose: string,
     onClosed: (producer: KafkaProducer) => void,
   ) {
+    super();
     this.#onClosed = onClosed;
     this.#cluster = cluster;
     this.#settings = settings;
