@@ -12,10 +12,10 @@ export const configurationSchema = z.object({
    * Must be the same as in the booking API, because both use the same seat lock. The worker itself renews no locks.
    */
   SEAT_LOCK_TTL_MS: milliseconds(120_000),
-  /** Orders with missing seats are rejected and refunded after this time. */
+  /** Time to publish the missing seats of an order. It is rejected once all records of that time have been processed. */
   ORDER_COMPLETION_TIMEOUT_MS: milliseconds(120_000),
-  /** Maximum time until the service notices new partitions. */
-  METADATA_MAX_AGE_MS: milliseconds(300_000),
+  /** Maximum time until the service notices new partitions. Must be much shorter than a seat lock lasts. */
+  METADATA_MAX_AGE_MS: milliseconds(5000),
   PARTITION_KEY: z.enum(partitionKeyTypes).default('seat'),
 });
 

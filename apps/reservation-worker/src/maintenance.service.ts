@@ -1,31 +1,32 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { BookingRepository } from '@seatlog/booking-database';
 import { systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
-import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
-import type { Configuration } from './configuration.ts';
+import { LOGGER, Shutdown } from '@seatlog/service/nest';
+import { IncompleteOrdersService } from './incomplete-orders.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const RUN_INTERVAL_MS = 1000;
-const MAX_ORDERS_PER_RUN = 100;
 const STOP_TIMEOUT_MS = 1000;
 
 /** Rejects incomplete orders and repeats missed seat lock updates, once per second. */
 @Injectable()
 export class MaintenanceService implements OnApplicationBootstrap, OnApplicationShutdown {
   readonly #stopping = new AbortController();
-  #running: Promise<void> = Promise.resolve();
+  #running: Promise<unknown> = Promise.resolve();
 
   constructor(
-    private readonly bookings: BookingRepository,
+    private readonly incompleteOrders: IncompleteOrdersService,
     private readonly seatLockSync: SeatLockSyncService,
     private readonly shutdown: Shutdown,
-    @Inject(CONFIGURATION) private readonly configuration: Configuration,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
   onApplicationBootstrap(): void {
-    this.#running = this.#run();
+    // Separate loops, so that an outage of Redis does not delay one task, nor an outage of the brokers the other.
+    this.#running = Promise.all([
+      this.#repeat('seat locks', () => this.seatLockSync.catchUp()),
+      this.#repeat('incomplete orders', (signal) => this.incompleteOrders.advance(Date.now(), signal)),
+    ]);
   }
 
   onApplicationShutdown(): Promise<void> {
@@ -33,25 +34,15 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
     return this.shutdown.step('maintenance', STOP_TIMEOUT_MS, () => this.#running);
   }
 
-  async #run(): Promise<void> {
+  async #repeat(task: string, run: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {
-        await this.seatLockSync.catchUp();
-        await this.#rejectIncompleteOrders();
+        await run(signal);
       } catch (error) {
-        this.logger.warn({ error }, 'maintenance run failed');
+        if (!signal.aborted) this.logger.warn({ error, task }, 'maintenance run failed');
       }
       await systemSleep(RUN_INTERVAL_MS, signal).catch(() => {});
     }
-  }
-
-  async #rejectIncompleteOrders(): Promise<void> {
-    const { ORDER_COMPLETION_TIMEOUT_MS: olderThanMs, PARTITION_KEY: keyType } = this.configuration;
-    const options = { olderThanMs, limit: MAX_ORDERS_PER_RUN, now: Date.now(), keyType };
-    const { orderIds, seatUpdates } = await this.bookings.rejectIncompleteOrders(options);
-    if (orderIds.length === 0) return;
-    this.logger.warn({ orderIds }, 'incomplete orders rejected and refunded');
-    await this.seatLockSync.updateSeats(seatUpdates);
   }
 }

@@ -1,8 +1,19 @@
 import { Module } from '@nestjs/common';
+import { GroupProgressService } from './group-progress.service.ts';
+import { IncompleteOrdersService } from './incomplete-orders.service.ts';
 import { MaintenanceService } from './maintenance.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
-@Module({ providers: [ReservationService, SeatLockSyncService, MaintenanceService, ReservationMetrics] })
+@Module({
+  providers: [
+    ReservationService,
+    SeatLockSyncService,
+    GroupProgressService,
+    IncompleteOrdersService,
+    MaintenanceService,
+    ReservationMetrics,
+  ],
+})
 export class ReservationsModule {}

@@ -11,13 +11,14 @@ import { readOrderTimes } from './statements/read-order-times.ts';
 import { readSale } from './statements/read-sale.ts';
 import { readSeatStates } from './statements/read-seat-states.ts';
 import { recordRefunds } from './statements/record-refunds.ts';
-import { rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
+import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
 
 const statements = {
   applyReservationEvents,
   auditEvent,
   claimOutbox,
   deleteFromOutbox,
+  findPendingOrders,
   findRecorded,
   outboxBacklog,
   parkedKeys,

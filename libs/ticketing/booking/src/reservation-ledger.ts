@@ -100,9 +100,10 @@ export class ReservationLedger {
 
   /**
    * Rejects a PENDING order whose missing seats have not arrived: records the missing ones as REJECTED, cancels the
-   * others and refunds all of them. Returns false if the order is not PENDING.
+   * others and refunds all of them. `readUntil` is the time up to which the log has been read. Returns false if the
+   * order is not PENDING.
    */
-  rejectIncomplete(orderId: string): boolean {
+  rejectIncomplete(orderId: string, readUntil: number = this.#now): boolean {
     const order = this.#orders.get(orderId);
     if (order === undefined || order.status !== 'PENDING') return false;
     this.#affectedOrders.add(orderId);
@@ -120,7 +121,7 @@ export class ReservationLedger {
         userId,
         epoch,
         price,
-        occurredAt: this.#now,
+        occurredAt: readUntil,
       };
       this.#end(missing, 'REJECTED', 'INCOMPLETE');
     }

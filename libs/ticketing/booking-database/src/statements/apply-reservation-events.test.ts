@@ -13,7 +13,7 @@ import {
 import { audit } from '../testing/audit.ts';
 import { applyReservationEvents } from './apply-reservation-events.ts';
 import { readOrder } from './read-order.ts';
-import { rejectIncompleteOrders } from './reject-incomplete-orders.ts';
+import { findPendingOrders, rejectIncompleteOrders } from './reject-incomplete-orders.ts';
 
 describe('applying reservation events', () => {
   let fixture: DatabaseFixture;
@@ -199,8 +199,10 @@ describe('applying reservation events', () => {
     const [first, second] = created(order);
     if (first === undefined || second === undefined) throw new Error('two events were expected');
     await fixture.apply(first);
-    const sweep = (olderThanMs: number) =>
-      rejectIncompleteOrders(fixture.database, { olderThanMs, limit: 10, now: NOW });
+    const sweep = async (olderThanMs: number) => {
+      const candidates = await findPendingOrders(fixture.database, { olderThanMs, limit: 10 });
+      return rejectIncompleteOrders(fixture.database, candidates, { readUntil: NOW, now: NOW });
+    };
     expect((await sweep(60_000)).orderIds).toEqual([]);
     const { orderIds, seatUpdates } = await sweep(0);
     expect(orderIds).toEqual([order.orderId]);
@@ -214,5 +216,15 @@ describe('applying reservation events', () => {
     ]);
     expect((await fixture.apply(second)).decisions).toEqual([{ type: 'duplicate', status: 'REJECTED' }]);
     expect((await sweep(0)).orderIds).toEqual([]);
+  });
+
+  it('T13: keeps an overdue order that was completed while the log was read', async () => {
+    const events = created(orderOf('ann', 1, 1, 2));
+    await fixture.apply(...events.slice(0, 1));
+    const candidates = await findPendingOrders(fixture.database, { olderThanMs: 0, limit: 10 });
+    expect(candidates).toHaveLength(1);
+    await fixture.apply(...events.slice(1));
+    const result = await rejectIncompleteOrders(fixture.database, candidates, { readUntil: NOW, now: NOW });
+    expect([result.orderIds, await outbox()]).toEqual([[], []]);
   });
 });

@@ -10,9 +10,8 @@ import { lockOrders, readReservations } from './lock-ledger.ts';
 import { writeLedger } from './write-ledger.ts';
 
 export interface RejectIncompleteOptions {
-  /** Must be much longer than the maximum lag of the worker, because a missing record may still arrive. */
-  readonly olderThanMs: number;
-  readonly limit: number;
+  /** Time up to which all partitions have been processed. Stored as `occurred_at` of the missing reservations. */
+  readonly readUntil: number;
   readonly now: number;
   readonly keyType?: PartitionKeyType;
 }
@@ -22,25 +21,31 @@ export interface RejectedOrders {
   readonly seatUpdates: readonly SeatUpdate[];
 }
 
+/** Returns the ids of the oldest PENDING orders. Their missing records may still be in the log. */
+export async function findPendingOrders(
+  database: BookingDatabase,
+  { olderThanMs, limit }: { readonly olderThanMs: number; readonly limit: number },
+): Promise<string[]> {
+  const { rows } = await sql<{ id: string }>`
+    SELECT id FROM orders
+    WHERE status = 'PENDING' AND created_at < now() - ${olderThanMs} * interval '1 millisecond'
+    ORDER BY created_at LIMIT ${limit}`.execute(database);
+  return rows.map((row) => row.id);
+}
+
+/** Rejects those of the orders that are still PENDING. The caller must know that their records are not in the log. */
 export async function rejectIncompleteOrders(
   database: BookingDatabase,
+  candidateIds: readonly string[],
   options: RejectIncompleteOptions,
 ): Promise<RejectedOrders> {
-  const { olderThanMs, limit, now, keyType = 'seat' } = options;
+  const { readUntil, now, keyType = 'seat' } = options;
   return inTransaction(database, async (transaction) => {
-    const candidates = await sql<{ id: string }>`
-      SELECT id FROM orders
-      WHERE status = 'PENDING' AND created_at < now() - ${olderThanMs} * interval '1 millisecond'
-      ORDER BY created_at LIMIT ${limit}`.execute(transaction);
-    if (candidates.rows.length === 0) return { orderIds: [], seatUpdates: [] };
-    const orders = await lockOrders(
-      transaction,
-      candidates.rows.map((row) => row.id),
-    );
+    const orders = await lockOrders(transaction, candidateIds);
     const orderIds = orders.map((order) => order.orderId);
     const reservations = await readReservations(transaction, { seatIds: [], orderIds });
     const ledger = new ReservationLedger({ seatIds: [], orders, reservations }, now);
-    const rejected = orderIds.filter((orderId) => ledger.rejectIncomplete(orderId));
+    const rejected = orderIds.filter((orderId) => ledger.rejectIncomplete(orderId, readUntil));
     await writeLedger(transaction, ledger.changes(), keyType);
     return { orderIds: rejected, seatUpdates: ledger.seatUpdates() };
   });
