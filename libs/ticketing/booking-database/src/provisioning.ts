@@ -114,7 +114,7 @@ export async function createTicketingTopics(
   await client.admin().createTopics(topics, { ifNotExists: true, timeoutMs: TOPIC_DEADLINE_MS });
 }
 
-/** Creates the event and its seats. Requires the schema. Existing seats keep their state. */
+/** Creates the event and its seats, unless the event exists. Requires the schema. */
 export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
   const database = openDatabase({
     url: databaseUrl,

@@ -28,16 +28,17 @@ describe('catalogue', () => {
     sections: [{ name: 'B', rows: 11, seatsPerRow: 2, price: 1000 }],
   };
 
-  it('seeds an event once, and adds missing seats later', async () => {
+  it('seeds an event once, and never changes it', async () => {
     expect(await seedEvent(fixture.database, matinee)).toEqual({ insertedSeats: 22, seats: 22 });
     expect(await seedEvent(fixture.database, matinee)).toEqual({ insertedSeats: 0, seats: 22 });
-    const wider = { ...matinee, sections: [{ name: 'B', rows: 11, seatsPerRow: 3, price: 1000 }] };
-    expect(await seedEvent(fixture.database, wider)).toEqual({ insertedSeats: 11, seats: 33 });
+    const wider = { ...matinee, name: 'Other', sections: [{ name: 'B', rows: 11, seatsPerRow: 3, price: 1000 }] };
+    expect(await seedEvent(fixture.database, wider)).toEqual({ insertedSeats: 0, seats: 22 });
     const events = await readEvents(fixture.database);
     expect(events.map(({ eventId, revision }) => [eventId, revision])).toEqual([
-      ['matinee', 3],
+      ['matinee', 1],
       [EVENT, 1],
     ]);
+    expect(events[0]?.name).toBe(matinee.name);
   });
 
   it('sorts rows by number: row 2 before row 10', async () => {

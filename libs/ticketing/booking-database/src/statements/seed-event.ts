@@ -1,4 +1,7 @@
-/** An event with its seats. Seeding it again adds missing seats. */
+/**
+ * Creates an event with its seats. An event that exists is not changed: another release may have stored another hall under
+ * the same id, and a mix of both would sell seats that do not exist.
+ */
 import { amountSchema, eventIdSchema, type EventTimes, formatSeatId } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
@@ -41,23 +44,21 @@ export async function seedEvent(database: BookingDatabase, event: EventToSeed): 
   const details = JSON.stringify(sections.map(({ name, title, aisles }) => ({ name, title, aisles })));
   const { startsAt, saleStartsAt = null, saleEndsAt = startsAt, refundableUntil = startsAt } = event;
   return inTransaction(database, async (transaction) => {
-    await sql`
+    const created = await sql`
       INSERT INTO events (id, name, starts_at, currency, sale_starts_at, sale_ends_at, refundable_until, sections)
       VALUES (${eventId}, ${event.name}, ${startsAt}, ${event.currency}, ${saleStartsAt}, ${saleEndsAt},
               ${refundableUntil}, ${details})
-      ON CONFLICT (id) DO UPDATE SET
-        name = excluded.name, starts_at = excluded.starts_at, sale_starts_at = excluded.sale_starts_at,
-        sale_ends_at = excluded.sale_ends_at, refundable_until = excluded.refundable_until,
-        sections = excluded.sections,        revision = events.revision + 1`.execute(transaction);
+      ON CONFLICT (id) DO NOTHING`.execute(transaction);
+    const newRows = created.numAffectedRows === 1n ? rows : [];
     const inserted = await sql`
       INSERT INTO seats (id, event_id, section, row_name, number, price)
       SELECT ${eventId} || ':' || section || '-' || row_number || '-' || seat_number,
              ${eventId}, section, row_number::text, seat_number, price
       FROM unnest(
-        ${rows.map(({ section }) => section)}::text[],
-        ${rows.map(({ row }) => row)}::integer[],
-        ${rows.map(({ seats }) => seats)}::integer[],
-        ${rows.map(({ price }) => price)}::integer[]
+        ${newRows.map(({ section }) => section)}::text[],
+        ${newRows.map(({ row }) => row)}::integer[],
+        ${newRows.map(({ seats }) => seats)}::integer[],
+        ${newRows.map(({ price }) => price)}::integer[]
       ) AS row_to_seed (section, row_number, seat_count, price)
       CROSS JOIN LATERAL generate_series(1, seat_count) AS seat_number
       ON CONFLICT (id) DO NOTHING`.execute(transaction);
