@@ -1,6 +1,7 @@
 /** Stable codes of `LocalStackError`. */
 export type LocalStackErrorCode =
   | 'FOLDER_IN_USE'
+  | 'FOLDER_NEWER'
   | 'FOLDER_NOT_OURS'
   | 'FOLDER_NOT_WRITABLE'
   | 'PORT_IN_USE'

@@ -1,12 +1,22 @@
 /**
  * The data directory of a stack. It has one owner at a time and never changes its layout.
  *
- * `layout.json` marks a directory as ours. A directory that contains other files and no marker is never changed.
+ * `layout.json` marks a directory as ours, and has the version of its files. A directory that contains other files and
+ * no marker, or has a newer version, is never changed.
  */
 import { randomBytes } from 'node:crypto';
-import { accessSync, constants, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { type FolderLock, isLock, tryLock } from '../folder-lock.ts';
+import { type FolderLock, isLock, lockHolder, tryLock } from '../folder-lock.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { removeCluster } from '../postgres/external-clusters.ts';
 import { endOrphanedServer } from '../postgres/postgres-cluster.ts';
@@ -15,6 +25,7 @@ import { endOrphans } from '../process-file.ts';
 
 const MARKER = 'layout.json';
 const LOCK = 'stack.lock';
+const VERSION = 1;
 const SECRET_BYTES = 32;
 
 export class StackFolder {
@@ -26,7 +37,7 @@ export class StackFolder {
     this.#lock = lock;
   }
 
-  /** Throws if the directory is not writable or not ours, or if another stack is running on it. */
+  /** Throws if the directory is not writable, not ours or newer, or if another stack is running on it. */
   static claim(dataDirectory: string): StackFolder {
     try {
       mkdirSync(dataDirectory, { recursive: true });
@@ -42,12 +53,22 @@ export class StackFolder {
       );
     }
     const isEmpty = readdirSync(dataDirectory).every((name) => name.startsWith(LOCK));
-    if (!isEmpty && readBrokers(dataDirectory) === null) {
+    const { version = 1, brokers } = readMarker(dataDirectory);
+    if (version > VERSION) {
+      throw new LocalStackError(
+        'FOLDER_NEWER',
+        `${dataDirectory} has format version ${version}, but this release of Seatlog reads only up to version ${VERSION}`,
+        { hint: 'Upgrade Seatlog, or use another folder for the data.' },
+      );
+    }
+    if (!isEmpty && brokers === undefined) {
       throw new LocalStackError('FOLDER_NOT_OURS', `${dataDirectory} contains other files, so it was not changed`, {
         hint: 'Use a new or an empty folder for the data.',
       });
     }
-    const lock = tryLock(join(dataDirectory, LOCK));
+    // Release c6ecf27 has its lock beside the directory. Its processes must not be taken for orphans.
+    const holder = lockHolder(`${dataDirectory}.lock`) ?? lockHolder(`${realpathSync(dataDirectory)}.lock`);
+    const lock = holder === null ? tryLock(join(dataDirectory, LOCK)) : { holder };
     if (isLock(lock)) return new StackFolder(dataDirectory, lock);
     throw new LocalStackError(
       'FOLDER_IN_USE',
@@ -74,9 +95,9 @@ export class StackFolder {
         if (name !== LOCK) rmSync(join(this.#dataDirectory, name), { recursive: true, force: true });
       }
     }
-    const stored = readBrokers(this.#dataDirectory);
-    if (stored === null) {
-      writeFileSync(join(this.#dataDirectory, MARKER), `${JSON.stringify({ brokers })}\n`);
+    const stored = readMarker(this.#dataDirectory).brokers;
+    if (stored === undefined) {
+      writeFileSync(join(this.#dataDirectory, MARKER), `${JSON.stringify({ version: VERSION, brokers })}\n`);
     } else if (stored !== brokers) {
       throw new LocalStackError(
         'LAYOUT_MISMATCH',
@@ -97,13 +118,13 @@ export class StackFolder {
   }
 }
 
-/** Returns null if the directory has no valid marker. */
-function readBrokers(dataDirectory: string): number | null {
+/** Returns the valid fields of the marker, and none if there is no marker. */
+function readMarker(dataDirectory: string): { readonly version?: number; readonly brokers?: number } {
   try {
-    const { brokers } = JSON.parse(readIfExists(join(dataDirectory, MARKER)) ?? '{}') as { readonly brokers?: unknown };
-    return typeof brokers === 'number' ? brokers : null;
+    const marker = JSON.parse(readIfExists(join(dataDirectory, MARKER)) ?? '{}') as object;
+    return Object.fromEntries(Object.entries(marker).filter(([, value]) => typeof value === 'number'));
   } catch {
-    return null;
+    return {};
   }
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { acquireLock } from '../folder-lock.ts';
 import { query } from '../postgres/start-postgres.ts';
 import { processStartTime } from '../process-identity.ts';
 import { startSleeper } from '../testing/sleeper.ts';
@@ -85,6 +86,21 @@ describe('startStack', () => {
       hint: expect.stringContaining(String(process.pid)),
     });
     expect(databaseWorks).toBe(true);
+  });
+
+  it('respects the lock that release c6ecf27 keeps beside the folder', async () => {
+    const dataDirectory = join(folderOfTest(), 'stack');
+    const lock = await acquireLock(`${dataDirectory}.lock`, 0, 'the folder');
+    await expect(startStack(withSteps(dataDirectory, {}))).rejects.toMatchObject({ code: 'FOLDER_IN_USE' });
+    expect(readdirSync(dataDirectory)).toEqual([]);
+    lock.release();
+  });
+
+  it.each([false, true])('does not change the folder of a newer release (fresh: %s)', async (fresh) => {
+    const folder = folderOfTest();
+    writeFileSync(join(folder, 'layout.json'), '{"version":2,"brokers":1}');
+    await expect(startStack({ ...withSteps(folder, {}), fresh })).rejects.toThrow('has format version 2');
+    expect(readdirSync(folder)).toEqual(['layout.json']);
   });
 
   it('keeps the data, and deletes it if started fresh', async () => {
