@@ -29,8 +29,10 @@ export function changesKey(tag: string): string {
   return `seatlog:{${tag}}:changes`;
 }
 
-/** Field of the epochs hash. Cannot be a seat label. */
+/** Field of the epochs hash. Cannot be a seat label. Its value is the format version of all keys with this hash tag. */
 export const LOADED_FIELD = '#ready';
+/** Must equal `VERSION` in lua/prelude.lua. */
+export const KEYS_VERSION = 1;
 
 export function basketKey(tag: string, sessionId: string): string {
   return `seatlog:{${tag}}:basket:${sessionId}`;

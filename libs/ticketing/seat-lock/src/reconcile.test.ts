@@ -1,5 +1,6 @@
 import { reservationIdOf } from '@seatlog/booking';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { epochsKey, LOADED_FIELD, seatKey, tagOf } from './keys.ts';
 import {
   acquired,
   EVENT,
@@ -31,6 +32,18 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
 
   const reconcile = (sold: readonly SoldSeat[]) => fixture.lock.reconcile(EVENT, seatIds, async () => sold);
   const states = async () => (await fixture.lock.readSeats([SEAT, OTHER_SEAT])).map((seat) => seat.state);
+
+  it('refuses the keys of a newer release, and does not change them', async () => {
+    const { lock, redis } = fixture;
+    const tag = tagOf(redis, SEAT);
+    await redis.hset(epochsKey(tag), LOADED_FIELD, 2);
+    const refusal = { code: 'REDIS_NEWER', message: expect.stringContaining('has format version 2') };
+    await expect(reconcile([])).rejects.toMatchObject(refusal);
+    await expect(lock.acquire(requestOf('ann', [SEAT]))).rejects.toMatchObject(refusal);
+    expect(await redis.hgetall(epochsKey(tag))).toEqual({ [LOADED_FIELD]: '2' });
+    await redis.set(seatKey(tag, SEAT), 'X|1');
+    await expect(states()).rejects.toMatchObject({ code: 'REDIS_NEWER' });
+  });
 
   it('F60: restores the sold seats in an empty Redis, and then assigns higher epochs than the database knows', async () => {
     const attempt = await acquired(fixture.lock, requestOf('ann', [SEAT]));

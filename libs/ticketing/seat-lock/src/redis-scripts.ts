@@ -82,7 +82,7 @@ function withPrelude(transition: string): string {
 local function transition()
 ${transition}
 end
-local result = transition()
+local result = refuse_newer_keys() or transition()
 append_changes()
 return result`;
 }

@@ -1,7 +1,7 @@
 import { eventIdOf, sectionOf } from '@seatlog/booking';
 import { seatKey } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { newerKeysError, seatLockError } from './seat-lock-error.ts';
 
 /** Parsed value of a seat key. lua/prelude.lua defines the format. */
 export type SeatState =
@@ -30,6 +30,7 @@ export function parseSeatValue(value: string | null): SeatState {
   const [type, epoch, orderId = '', owner = '', heldUntil, , lockedUntil] = value.split('|');
   if (type === 'S') return { state: 'SOLD', epoch: Number(epoch), orderId, reservationId: owner };
   if (type === 'B') return { state: 'HELD', epoch: 0, orderId: null, sessionId: owner, lockedUntil: Number(heldUntil) };
+  if (type !== 'H') throw newerKeysError('A seat in Redis has a state that this release of Seatlog does not know');
   return {
     state: 'HELD',
     epoch: Number(epoch),

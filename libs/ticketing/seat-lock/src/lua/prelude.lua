@@ -19,6 +19,8 @@
 -- (labels separated by "|"). It expires with its seats. Seats that are being paid for belong to an attempt, and return to
 -- the basket if the attempt is released.
 
+-- Format version of the keys, stored in the field "#ready" of the hash of epochs.
+local VERSION = 1
 local HOUR_MS = 3600000
 local BUYER_TTL_MS = 30 * 24 * HOUR_MS
 
@@ -179,6 +181,13 @@ local function add_locks(first_key, limits, labels, holder_suffix, buyer_suffix,
     redis.call('SADD', KEYS[i], unpack(members))
     redis.call('PEXPIRE', KEYS[i], is_buyer and BUYER_TTL_MS or HOUR_MS)
   end
+end
+
+-- Called before the script. Returns an error if a later release has written the keys that the script would change.
+local function refuse_newer_keys()
+  local prefix = string.match(KEYS[1], '^(.*}:)changes$')
+  local version = prefix and tonumber(redis.call('HGET', prefix .. 'epochs', '#ready'))
+  return version and version > VERSION and redis.error_reply('NEWER ' .. version)
 end
 
 -- Called after the script.
