@@ -15,7 +15,7 @@ import {
 } from '@seatlog/local-stack';
 import { abortable } from '@seatlog/runtime';
 import { audit, type AuditReport } from './audit/audit.ts';
-import { readJournal } from './audit/journal.ts';
+import { readJournal } from './audit/read-journal.ts';
 import { rules } from './audit/violation.ts';
 import { collectFacts } from './collect/collect-facts.ts';
 import { waitUntilIdle } from './collect/idle.ts';
@@ -57,8 +57,8 @@ async function main(): Promise<number> {
       json: { type: 'boolean', default: false },
     },
   });
-  const endpoints = await endpointsToAudit(values.data);
   const journal = values.journal === undefined ? null : readJournal(values.journal);
+  const endpoints = await endpointsToAudit(values.data);
   const consoleUrl = 'apps' in endpoints ? endpoints.apps['console'] : undefined;
   const report = await withoutGhostBuyers(consoleUrl, async () => {
     await waitUntilIdle(endpoints, IDLE_TIMEOUT_MS);

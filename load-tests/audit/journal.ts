@@ -2,9 +2,12 @@
  * Requests of the clients and the responses that they received, one line of JSON per response. It is the only evidence
  * that the system under test cannot influence.
  */
-import { createWriteStream, readFileSync, type WriteStream } from 'node:fs';
+import { createWriteStream, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
 import type { Place } from '@seatlog/view-contracts';
+
+/** Each line has the format version, so that journals can be concatenated. */
+export const JOURNAL_VERSION = 1;
 
 interface BuyerEntry {
   /** Time of the response in milliseconds since the epoch. */
@@ -64,7 +67,7 @@ export class Journal {
 
   write(entry: JournalEntry): void {
     this.#entries.push(entry);
-    this.#file?.write(`${JSON.stringify(entry)}\n`);
+    this.#file?.write(`${JSON.stringify({ version: JOURNAL_VERSION, ...entry })}\n`);
   }
 
   async close(): Promise<void> {
@@ -72,11 +75,4 @@ export class Journal {
     this.#file.end();
     await once(this.#file, 'close');
   }
-}
-
-export function readJournal(file: string): readonly JournalEntry[] {
-  return readFileSync(file, 'utf8')
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as JournalEntry);
 }
