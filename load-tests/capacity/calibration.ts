@@ -23,7 +23,7 @@ export const calibrationSchema = z.object({
   measuredAt: z.iso.datetime(),
   machine: z.object({ cpu: z.string(), cores: z.int().positive(), node: z.string() }),
   /** Time for a fixed computation. On a shared host, it changes with the load of the neighbors. */
-  probeMs: positive,
+  probeMs: positive.optional(),
   /** Sorted by the offered rate. */
   steps: z.tuple([stepSchema], stepSchema),
   /** At the highest throughput, because batches make orders cheaper as the load grows. */

@@ -80,7 +80,7 @@ export function compareWithAttempts(
   const ordersPerSecond = compare(forecast.ordersPerSecond, rates);
   const p99Ms = compare(forecast.p99Ms, latencies);
   const warnings = noiseWarnings(attempts);
-  const drift = probeMsOf(attempts) / calibration.probeMs - 1;
+  const drift = calibration.probeMs === undefined ? 0 : probeMsOf(attempts) / calibration.probeMs - 1;
   if (Math.abs(drift) > MAX_DRIFT) {
     warnings.push(`The CPU was ${drift > 0 ? 'slower' : 'faster'} than during the calibration.`);
   }

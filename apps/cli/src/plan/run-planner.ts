@@ -1,10 +1,9 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   calibrate,
   type Calibration,
-  calibrationSchema,
   checkForecasts,
   fingerprint,
   formatPercent,
@@ -14,8 +13,10 @@ import {
   type MeasureSale,
   planCapacity,
   planSale,
+  readCalibration,
   type Sale,
   TOLERANCE,
+  writeCalibration,
 } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/local-stack';
 import type { Context } from '../context.ts';
@@ -87,17 +88,7 @@ async function loadCalibration(context: Context, measure: MeasureSale, options: 
   const minutes = CALIBRATION_MINUTES * options.repeats;
   context.note(`Measuring this machine, which takes about ${minutes} minutes. Leave it idle until then.`);
   const calibration = await calibrate(measure, { cpu, cores, node }, options.repeats);
-  const round = (_key: string, value: unknown) => (typeof value === 'number' ? Number(value.toPrecision(4)) : value);
-  writeFileSync(file, `${JSON.stringify(calibration, round, 2)}\n`);
+  writeCalibration(file, calibration);
   context.note(`Later plans reuse ${file}.\n`);
   return readCalibration(file);
-}
-
-function readCalibration(file: string): Calibration {
-  const text = readFileSync(file, 'utf8');
-  try {
-    return calibrationSchema.parse(JSON.parse(text));
-  } catch {
-    throw new UsageError(`${file} is not a valid calibration`, 'create a new one with --calibrate');
-  }
 }
