@@ -50,3 +50,8 @@ export interface Plan {
   readonly estimatedSeconds: number;
   readonly fingerprint: Fingerprint;
 }
+
+/** Format version of all files in the folder of a run. */
+export const RUN_VERSION = 1;
+
+export const planFile = (plan: Plan): string => `${JSON.stringify({ version: RUN_VERSION, ...plan })}\n`;

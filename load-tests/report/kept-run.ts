@@ -1,5 +1,6 @@
 /** A kept run is a small copy of a run, next to the page that shows its figures. Pure. */
 import { CommandError } from '@seatlog/local-stack';
+import { planFile } from '../plan/plan.ts';
 import type { Attempt, Run } from '../run-folder/attempt.ts';
 import { figureOf } from '../statistics/attempt-figures.ts';
 import { summarizeRun } from '../statistics/summarize-run.ts';
@@ -15,7 +16,7 @@ export function keptFiles({ plan, attempts, capacities }: Run): Readonly<Record<
   for (const detailedRounds of [Infinity, 1, 0]) {
     const kept = attempts.map((attempt) => (attempt.round > detailedRounds ? withoutDetails(attempt) : attempt));
     const files = {
-      'plan.json': `${JSON.stringify(plan)}\n`,
+      'plan.json': planFile(plan),
       'capacities.json': compactLine(capacities),
       'attempts.jsonl': kept.map(compactLine).join(''),
     };

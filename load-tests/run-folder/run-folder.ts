@@ -10,13 +10,17 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { versionProblem } from '@seatlog/booking';
 import { CommandError, layoutDirectory, lockHolder } from '@seatlog/local-stack';
-import type { Plan } from '../plan/plan.ts';
+import { errorMessage, readTextFile } from '@seatlog/runtime';
+import { type Plan, planFile, RUN_VERSION } from '../plan/plan.ts';
 import { defaultSettings } from '../plan/settings.ts';
 import type { Attempt, Capacity, Run } from './attempt.ts';
 import type { LabEvent, LabEventBody } from './events.ts';
 
 const RUNS_WITH_LOGS = 10;
+/** A file must fit into one string. */
+const MAX_FILE_BYTES = 500 * 2 ** 20;
 
 export type RunState = 'running' | 'finished' | 'interrupted' | 'failed';
 
@@ -43,26 +47,41 @@ export class RunFolder {
     for (let copy = 2; existsSync(join(root, run)); copy += 1) run = `${plan.run}-${copy}`;
     const folder = new RunFolder(join(root, run));
     mkdirSync(join(folder.path, 'attempts'), { recursive: true });
-    folder.write('plan.json', JSON.stringify({ ...plan, run }));
-    for (const { path } of listRuns(root).slice(RUNS_WITH_LOGS))
-      rmSync(join(path, 'logs'), { recursive: true, force: true });
+    folder.write('plan.json', planFile({ ...plan, run }));
+    for (const old of listRuns(root).slice(RUNS_WITH_LOGS)) {
+      if (old.#has('logs') && old.isReadable()) rmSync(join(old.path, 'logs'), { recursive: true, force: true });
+    }
     return folder;
   }
 
-  /** Settings that did not exist at the time of the run have their defaults. */
+  /** Settings that did not exist at the time of the run have their defaults. Throws for a newer version. */
   plan(): Plan {
-    const plan = this.#json('plan.json') as Plan;
+    const { version, ...plan } = { ...(this.#json('plan.json') as Plan & { readonly version?: unknown }) };
+    const problem = versionProblem(`The run ${this.path}`, version, RUN_VERSION);
+    if (problem !== null) throw new CommandError(problem);
+    if (!Array.isArray(plan.order)) throw new CommandError(`${join(this.path, 'plan.json')} is not the plan of a run.`);
     const cells = plan.cells.map((cell) => ({ ...cell, settings: { ...defaultSettings, ...cell.settings } }));
     return { ...plan, cells };
   }
 
+  /** Returns false if `plan` would throw. */
+  isReadable(): boolean {
+    try {
+      this.plan();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
   /** A kept run has all attempts in `attempts.jsonl`. */
   read(): Run {
+    const plan = this.plan();
     const files = this.#has('attempts') ? readdirSync(join(this.path, 'attempts')) : [];
     const single = files.filter((file) => file.endsWith('.json')).map((file) => this.#json(join('attempts', file)));
     const attempts = [...this.#lines('attempts.jsonl'), ...single] as Attempt[];
     return {
-      plan: this.plan(),
+      plan,
       attempts: attempts.toSorted((a, b) => a.number - b.number),
       capacities: this.#has('capacities.json') ? (this.#json('capacities.json') as Capacity[]) : [],
     };
@@ -91,6 +110,8 @@ export class RunFolder {
 
   /** Returns a function that appends an event. Removes the incomplete line that a killed run may have left. */
   openEvents(): (body: LabEventBody) => LabEvent {
+    // The files of a newer run must not be rewritten.
+    this.plan();
     const earlier = this.events();
     this.write('events.jsonl', earlier.map((event) => `${JSON.stringify(event)}\n`).join(''));
     let seq = earlier.length;
@@ -107,18 +128,25 @@ export class RunFolder {
   }
 
   #json(file: string): unknown {
-    try {
-      return JSON.parse(readFileSync(join(this.path, file), 'utf8'));
-    } catch (error) {
-      throw new CommandError(`Cannot read ${join(this.path, file)}: ${(error as Error).message}`);
-    }
+    return this.#parse(file, (path): unknown => JSON.parse(readTextFile(path, { maxBytes: MAX_FILE_BYTES })));
   }
 
-  /** Ignores a last line without a line break, because it is still being written. */
+  /** Ignores a last line without a line break, because it is still being written or was torn by a crash. */
   #lines(file: string): unknown[] {
     if (!this.#has(file)) return [];
-    const lines = readFileSync(join(this.path, file), 'utf8').split('\n').slice(0, -1);
-    return lines.map((line): unknown => JSON.parse(line));
+    return this.#parse(file, (path) => {
+      const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
+      return lines.map((line): unknown => JSON.parse(line));
+    });
+  }
+
+  #parse<Content>(file: string, parse: (path: string) => Content): Content {
+    const path = join(this.path, file);
+    try {
+      return parse(path);
+    } catch (error) {
+      throw new CommandError(`Cannot read ${path}: ${errorMessage(error)}`);
+    }
   }
 }
 
@@ -138,12 +166,17 @@ export function listRuns(root = labDirectory()): readonly RunFolder[] {
     .map((path) => new RunFolder(path));
 }
 
+/** The id of a run ends with its name. A run that cannot be read must not hide the runs with other names. */
+function nameOf(run: RunFolder): string | undefined {
+  return run.isReadable() ? run.plan().name : run.id.replace(/^[\d-]{18}/, '');
+}
+
 /** Accepts `last`, `last~1`, the id of a run, the path of its folder, or a name, which selects its latest run. */
 export function findRun(name = 'last', root = labDirectory()): RunFolder {
   const runs = listRuns(root);
   const last = /^last(?:~(\d+))?$/.exec(name);
   const found =
-    last === null ? runs.find((run) => run.id === name || run.plan().name === name) : runs[Number(last[1] ?? 0)];
+    last === null ? runs.find((run) => run.id === name || nameOf(run) === name) : runs[Number(last[1] ?? 0)];
   if (found !== undefined) return found;
   if (isRunFolder(callerPath(name))) return new RunFolder(callerPath(name));
   throw new CommandError(`There is no run "${name}" in ${root}. Use seatlog lab list to see all runs.`);

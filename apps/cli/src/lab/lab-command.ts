@@ -58,6 +58,6 @@ function listCommand(_args: readonly string[], write: Write): number {
 }
 
 function runList(title: string, runs: readonly RunFolder[]): string {
-  const lines = runs.map((run) => `  ${run.state().padEnd(13)}${run.id}\n`);
+  const lines = runs.map((run) => `  ${(run.isReadable() ? run.state() : 'unreadable').padEnd(13)}${run.id}\n`);
   return runs.length === 0 ? '' : `\n${title}:\n${lines.join('')}`;
 }
