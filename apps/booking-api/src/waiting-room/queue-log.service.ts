@@ -1,6 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
-import { applyQueueRecord, BookingProblem, type Queue, type QueueRecord, waitingRoom } from '@seatlog/booking';
+import {
+  applyQueueRecord,
+  BookingProblem,
+  NewerRecordError,
+  type Queue,
+  type QueueRecord,
+  waitingRoom,
+} from '@seatlog/booking';
 import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { errorMessage, withTimeout } from '@seatlog/runtime';
@@ -130,6 +137,8 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     try {
       return waitingRoom.value.decode(bytes);
     } catch (error) {
+      // Without this record, the queue would differ from that of the upgraded processes.
+      if (error instanceof NewerRecordError) throw error;
       this.logger.error({ error, offset }, `skipping an invalid record of ${waitingRoom.name}`);
       return null;
     }

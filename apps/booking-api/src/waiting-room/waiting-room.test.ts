@@ -1,4 +1,5 @@
 import { waitingRoom } from '@seatlog/booking';
+import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import type { Place } from '@seatlog/view-contracts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -127,4 +128,13 @@ it('Q2: draws the numbers of early buyers when the sale starts', async () => {
   await startSaleIn(0);
   await expect.poll(() => join(api, 'cy')).toMatchObject({ number: 3 });
   expect(new Set((await early()).map(({ number }) => number))).toEqual(new Set([1, 2]));
+});
+
+it('refuses to serve a queue with a record of a newer release, instead of skipping the record', async () => {
+  const api = await startApi();
+  await using client = createClient({ brokers });
+  await client.producer().send({ topic: waitingRoom.name, key: EVENT, value: '{"version":2}' });
+  await expect
+    .poll(async () => (await get(api.app, `/waiting-room/${EVENT}`)).body['code'])
+    .toBe('WAITING_ROOM_UNAVAILABLE');
 });
