@@ -1,4 +1,4 @@
-/** Pure readers of text and typed values. They use no API of Node.js, so pure cores and web pages can import them. */
+/** Pure readers of text and typed values. They use no API of Node.js, so the client can import them alone. */
 export {
   formatAddress,
   type HostAndPort,
@@ -7,8 +7,9 @@ export {
   parseBaseUrl,
   parseUrl,
 } from './text/addresses.ts';
-export { decodeCharacters, decodeText, detectEncoding } from './text/decode-text.ts';
+export { decodeCharacters, decodeText, decodeWindows1252, detectEncoding } from './text/decode-text.ts';
 export { InputError, inputAt, quoted } from './text/input-error.ts';
+export { parseJson } from './text/json.ts';
 export { parseList, parseNumberList } from './text/lists.ts';
 export { parseBoolean, parseChoice, parseInteger, parseLong, parseNumber } from './text/numbers.ts';
 export { parseProperties } from './text/properties.ts';

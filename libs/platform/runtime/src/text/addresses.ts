@@ -23,6 +23,7 @@ export function parseAddress(text: string, defaultPort?: number): HostAndPort {
     const hint = 'write host:port, an IPv6 address as [::1]:9092, and commas between addresses';
     throw invalidValue(shown, 'is not a valid host:port', hint);
   }
+  if (/^https?:\/\//.test(value)) throw invalidValue(value, 'is an HTTP URL', 'write only host:port');
   const port = match?.[3] === undefined ? defaultPort : Number(match[3]);
   if (port === undefined) throw invalidValue(value, 'has no port', 'write host:port');
   if (port < 1 || port > 65_535) throw invalidValue(value, 'is not a valid host:port', 'use a port from 1 to 65535');

@@ -35,8 +35,8 @@ export function detectEncoding(bytes: Uint8Array): TextEncoding {
     if (bytes[2 * unit + 1] === 0) little++;
     if (bytes[2 * unit] === 0) big++;
   }
-  if (little > units / 2 && big <= units / 16) return 'utf-16le';
-  return big > units / 2 && little <= units / 16 ? 'utf-16be' : 'utf-8';
+  if (little > units / 3 && big < little / 2) return 'utf-16le';
+  return big > units / 3 && little < big / 2 ? 'utf-16be' : 'utf-8';
 }
 
 /**
@@ -83,13 +83,14 @@ function decodeSingleBytes(file: Uint8Array): string {
   const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
   const text = utf8.decode(bytes);
   if (!text.includes('\ufffd')) return text;
+  const encoder = new TextEncoder();
   let start = 0;
   const lines = text.split('\n').map((line) => {
     const end = bytes.indexOf(LINE_FEED, start);
     const lineBytes = bytes.subarray(start, end === -1 ? bytes.length : end);
     start = end + 1;
     // A replacement character in the file itself is three bytes long, and encodes to the same bytes again.
-    const isUtf8 = !line.includes('\ufffd') || equalBytes(new TextEncoder().encode(line), lineBytes);
+    const isUtf8 = !line.includes('\ufffd') || equalBytes(encoder.encode(line), lineBytes);
     return isUtf8 ? line : decodeWindows1252(lineBytes);
   });
   return lines.join('\n');
@@ -99,11 +100,10 @@ function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   return left.length === right.length && left.every((byte, index) => byte === right[index]);
 }
 
-function decodeWindows1252(bytes: Uint8Array): string {
-  const units = new Uint8Array(2 * bytes.length);
-  const view = new DataView(units.buffer);
-  bytes.forEach((byte, index) => {
-    view.setUint16(2 * index, byte >= 0x80 && byte < 0xa0 ? WINDOWS_1252.charCodeAt(byte - 0x80) : byte, true);
-  });
-  return new TextDecoder('utf-16le').decode(units);
+export function decodeWindows1252(bytes: Uint8Array): string {
+  let text = '';
+  for (const byte of bytes) {
+    text += byte >= 0x80 && byte < 0xa0 ? WINDOWS_1252.charAt(byte - 0x80) : String.fromCharCode(byte);
+  }
+  return text;
 }

@@ -25,12 +25,12 @@ export function shortValue(text: string, { plain = false }: Spelling = {}): stri
   throw invalidValue(value, 'is too long', `use at most ${MAX_LENGTH} characters`);
 }
 
-/** Accepts `true` and `false` in any letter case, and unless `plain` also `yes`, `no`, `on`, `off`, `1` and `0`. */
+/** Accepts `true` and `false` in any letter case, and unless `plain` also `yes`, `on`, `1` and the like. */
 export function parseBoolean(text: string, spelling: Spelling = {}): boolean {
   const value = shortValue(text, spelling).toLowerCase();
   if (value === 'true' || value === 'false') return value === 'true';
-  if (spelling.plain !== true && ['yes', 'on', '1'].includes(value)) return true;
-  if (spelling.plain !== true && ['no', 'off', '0'].includes(value)) return false;
+  if (spelling.plain !== true && ['yes', 'y', 'on', 'enabled', '1'].includes(value)) return true;
+  if (spelling.plain !== true && ['no', 'n', 'off', 'disabled', '0'].includes(value)) return false;
   throw invalidValue(text, 'is not a boolean', 'write true or false');
 }
 
