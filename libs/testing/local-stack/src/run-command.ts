@@ -1,4 +1,4 @@
-import { watchParent } from '@seatlog/runtime';
+import { InputError, terminalLines, watchParent } from '@seatlog/runtime';
 import { LocalStackError } from './local-stack-error.ts';
 
 /** An expected error of a command, for example invalid arguments. The user sees its message without a stack trace. */
@@ -44,6 +44,6 @@ function shutdownSignal(): AbortSignal {
 export function failureText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const isParsing = 'code' in error && String(error.code).startsWith('ERR_PARSE_ARGS');
-  const isExpected = isParsing || error instanceof LocalStackError || error instanceof CommandError;
-  return isExpected ? error.message : (error.stack ?? error.message);
+  const isExpected = isParsing || [LocalStackError, CommandError, InputError].some((type) => error instanceof type);
+  return isExpected ? terminalLines(error.message) : (error.stack ?? error.message);
 }

@@ -10,6 +10,7 @@ describe('bootstrap brokers', () => {
         { host: 'b', port: 2 },
       ],
     ],
+    ['PLAINTEXT://a:1\r', [{ host: 'a', port: 1 }]],
     [' a , ', [{ host: 'a', port: 9092 }]],
     [['[::1]:9093'], [{ host: '::1', port: 9093 }]],
   ])('reads %j', (brokers, addresses) => {
