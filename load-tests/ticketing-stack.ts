@@ -15,6 +15,7 @@ import {
   type StackProgress,
   startStack,
 } from '@seatlog/local-stack';
+import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
 export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
   /** Events to put on sale. Default: those of the demo. */
@@ -32,7 +33,14 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
     appEnvironment: { WAITING_ROOM: 'off', ...stack.appEnvironment },
     steps: {
       migrate: ({ databaseUrl }) => prepareDatabase(databaseUrl, stack.external?.databaseUrl !== undefined),
-      createTopics: ({ brokers, replicationFactor }) => createTicketingTopics(brokers, replicationFactor, partitions),
+      createTopics: async ({ brokers, replicationFactor }) => {
+        if (stack.external?.brokers === undefined) {
+          await upgradeOwnCluster(brokers, (detail) =>
+            stack.onProgress?.({ step: 'features', state: 'started', detail }),
+          );
+        }
+        await createTicketingTopics(brokers, replicationFactor, partitions);
+      },
       seed: async ({ databaseUrl }) => {
         for (const event of events) await putOnSale(databaseUrl, event);
       },

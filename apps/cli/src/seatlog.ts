@@ -3,6 +3,7 @@ import { abortable } from '@seatlog/runtime';
 import manifest from '../package.json' with { type: 'json' };
 import { addAclsCommand } from './admin/acls-command.ts';
 import { addConfigsCommand } from './admin/configs-command.ts';
+import { addFeaturesCommand } from './admin/features-command.ts';
 import { addGroupsCommand } from './admin/groups-command.ts';
 import { addLogDirsCommand } from './admin/log-dirs-command.ts';
 import { addTopicsCommand } from './admin/topics-command.ts';
@@ -98,6 +99,7 @@ function addCommands(program: CommandUnknownOpts, context: Context): void {
     addGroupsCommand,
     addConfigsCommand,
     addAclsCommand,
+    addFeaturesCommand,
     addLogDirsCommand,
     addDumpLogCommand,
     addPerfCommand,

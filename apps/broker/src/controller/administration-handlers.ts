@@ -10,6 +10,7 @@ import { incrementalAlterConfigs } from '../requests/44-incremental-alter-config
 import { alterPartitionReassignments } from '../requests/45-alter-partition-reassignments.ts';
 import { listPartitionReassignments } from '../requests/46-list-partition-reassignments.ts';
 import { alterUserScramCredentials } from '../requests/51-alter-user-scram-credentials.ts';
+import { updateFeatures } from '../requests/57-update-features.ts';
 import { unregisterBroker } from '../requests/64-unregister-broker.ts';
 import type { AdministrationDefinition } from './administration.ts';
 
@@ -25,5 +26,6 @@ export const administrationHandlers: readonly AdministrationDefinition[] = [
   alterPartitionReassignments,
   listPartitionReassignments,
   alterUserScramCredentials,
+  updateFeatures,
   unregisterBroker,
 ];

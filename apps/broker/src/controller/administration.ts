@@ -1,9 +1,9 @@
 /**
  * Admin APIs: only the active controller can execute their requests. The handlers run on the controller, and brokers
- * forward the requests with `forwarded`. Handlers may use only services that both sides have.
+ * forward the requests with `forwarded`.
  */
 import type { AnyApi, RequestOf, ResponseInput } from '@seatlog/kafka-protocol';
-import type { CreateTopicsContext } from '@seatlog/metadata-quorum';
+import type { ControllerFeatures, CreateTopicsContext } from '@seatlog/metadata-quorum';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Handler, HandlerDefinition } from '../requests/handler.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
@@ -12,6 +12,8 @@ export interface AdministrationServices {
   readonly config: BrokerConfig;
   readonly metadata: MetadataService;
   readonly topicCreation: CreateTopicsContext;
+  /** Only controllers have it. */
+  readonly readControllerFeatures?: (done: (features: ControllerFeatures) => void) => void;
 }
 
 export type AdministrationDefinition = HandlerDefinition<AdministrationServices>;

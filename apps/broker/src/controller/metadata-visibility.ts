@@ -67,6 +67,11 @@ export function visibilityCheck(
         request as RequestOf<typeof apis.alterUserScramCredentials>,
         response as ResponseOf<typeof apis.alterUserScramCredentials>,
       );
+    case apis.updateFeatures.key:
+      return featuresUpdated(
+        request as RequestOf<typeof apis.updateFeatures>,
+        response as ResponseOf<typeof apis.updateFeatures>,
+      );
     default:
       return null;
   }
@@ -207,4 +212,13 @@ function credentialsAltered(
       const stored = scramCredentials.get(scramKey(upsertion));
       return failed.has(upsertion.name) || (stored !== undefined && Buffer.compare(stored.salt, upsertion.salt) === 0);
     });
+}
+
+function featuresUpdated(
+  { featureUpdates, validateOnly }: RequestOf<typeof apis.updateFeatures>,
+  { errorCode }: ResponseOf<typeof apis.updateFeatures>,
+): IsVisible | null {
+  if (validateOnly || errorCode !== ErrorCode.NONE) return null;
+  return ({ features }) =>
+    featureUpdates.every(({ feature, maxVersionLevel }) => (features.get(feature) ?? 0) === maxVersionLevel);
 }

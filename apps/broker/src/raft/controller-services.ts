@@ -5,6 +5,7 @@
 import type { AnyApi } from '@seatlog/kafka-protocol';
 import type { CreateTopicsContext } from '@seatlog/metadata-quorum';
 import type { Clock, Random, Timers, Turns } from '@seatlog/runtime';
+import type { AdministrationServices } from '../controller/administration.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ActiveControllerService } from '../controller/active-controller-service.ts';
 import type { Logger } from '../logger.ts';
@@ -12,7 +13,7 @@ import type { BrokerMetrics } from '../http/metrics.ts';
 import type { MetadataQuorum } from './metadata-quorum.ts';
 import type { QuorumRequests } from './quorum-driver.ts';
 
-export interface ControllerServices {
+export interface ControllerServices extends AdministrationServices {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly timers: Timers;

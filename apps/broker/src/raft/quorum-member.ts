@@ -17,6 +17,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import { nodeRoles } from '../config/node-roles.ts';
 import { ActiveControllerService } from '../controller/active-controller-service.ts';
 import { ControllerChannel } from '../controller/controller-channel.ts';
+import { readControllerFeatures } from '../controller/controller-features.ts';
 import { controllerHandlers } from '../controller/handlers/index.ts';
 import { LocalController } from '../controller/local-controller.ts';
 import type { Logger } from '../logger.ts';
@@ -96,6 +97,8 @@ export class QuorumMember {
       controller: this.#controller,
       topicCreation,
       handlers,
+      readControllerFeatures: (done) =>
+        readControllerFeatures(this.quorum, { ...ports, network: this.#network, log }, done),
     };
     this.#localController = new LocalController(services);
     if (controllerListeners.length === 0) return;

@@ -45,6 +45,7 @@ import { offsetDelete } from './47-offset-delete.ts';
 import { describeUserScramCredentials } from './50-describe-user-scram-credentials.ts';
 import { alterUserScramCredentials } from './51-alter-user-scram-credentials.ts';
 import { describeQuorum } from './55-describe-quorum.ts';
+import { updateFeatures } from './57-update-features.ts';
 import { describeCluster } from './60-describe-cluster.ts';
 import { describeProducers } from './61-describe-producers.ts';
 import { unregisterBroker } from './64-unregister-broker.ts';
@@ -99,6 +100,7 @@ export const handlerTable: readonly HandlerDefinition[] = [
   describeUserScramCredentials,
   forwardToController(alterUserScramCredentials),
   describeQuorum,
+  forwardToController(updateFeatures),
   describeCluster,
   describeProducers,
   forwardToController(unregisterBroker),

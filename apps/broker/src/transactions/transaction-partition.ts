@@ -55,7 +55,9 @@ export class TransactionPartition extends CoordinatedPartition<
         const settings = {
           maxTimeoutMs: config.values['transaction.max.timeout.ms'],
           idExpirationMs: config.values['transactional.id.expiration.ms'],
-          featureLevel: metadata.image.features.get(TRANSACTION_VERSION_FEATURE) ?? 0,
+          get featureLevel(): number {
+            return metadata.image.features.get(TRANSACTION_VERSION_FEATURE) ?? 0;
+          },
         };
         return new TransactionCoordinatorShard(settings, loaded.values(), generateId);
       },

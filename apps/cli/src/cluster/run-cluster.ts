@@ -3,6 +3,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createClient, type NewTopic } from '@seatlog/kafka-client';
 import { supervise } from '@seatlog/load-tests/supervise';
+import { upgradeOwnCluster } from '@seatlog/load-tests/upgrade-cluster';
 import { combinedNodes, isLock, layoutDirectory, type LocalCluster, startCluster, tryLock } from '@seatlog/local-stack';
 import type { KeyValue } from '../arguments.ts';
 import type { Context } from '../context.ts';
@@ -35,6 +36,7 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
     properties: Object.fromEntries(config),
     signal,
   });
+  await upgradeOwnCluster(cluster.bootstrap, (line) => context.note(line));
   await using client = createClient({ brokers: cluster.bootstrap });
   await client.admin().createTopics(topics, { ifNotExists: true, signal });
 

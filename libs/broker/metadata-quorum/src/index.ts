@@ -32,6 +32,7 @@ export {
   validateTopicName,
 } from './controller/topic-name.ts';
 export * from './controller/scram-credentials.ts';
+export * from './controller/update-features.ts';
 export { minInsyncReplicas } from './controller/leadership-rules.ts';
 export * from './image/metadata-delta.ts';
 export * from './image/metadata-image.ts';

@@ -21,6 +21,7 @@ export const clusterRules = {
   listPartitionReassignments: requiring('DESCRIBE', () => ({ throttleTimeMs: 0, ...error, topics: [] })),
 
   alterPartitionReassignments: requiring('ALTER', () => ({ throttleTimeMs: 0, ...error, responses: [] })),
+  updateFeatures: requiring('ALTER', () => ({ throttleTimeMs: 0, ...error, results: [] })),
   unregisterBroker: requiring('ALTER', () => ({ throttleTimeMs: 0, ...error })),
   createAcls: requiring('ALTER', ({ creations }) => ({ throttleTimeMs: 0, results: creations.map(() => error) })),
   deleteAcls: requiring('ALTER', ({ filters }) => ({

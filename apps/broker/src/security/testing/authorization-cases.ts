@@ -127,6 +127,7 @@ export const authorizationCases: readonly AuthorizationCase[] = [
   needs(apis.describeUserScramCredentials, ['DESCRIBE CLUSTER'], () => ({})),
   needs(apis.alterPartitionReassignments, ['ALTER CLUSTER'], () => ({})),
   needs(apis.electLeaders, ['ALTER CLUSTER'], () => ({ topicPartitions: [{ topic: NAME, partitions: [0] }] })),
+  needs(apis.updateFeatures, ['ALTER CLUSTER'], () => ({ featureUpdates: [] })),
   needs(apis.unregisterBroker, ['ALTER CLUSTER'], () => ({ brokerId: 9 })),
   needs(apis.createAcls, ['ALTER CLUSTER'], () => ({ creations: [acl] })),
   needs(apis.deleteAcls, ['ALTER CLUSTER'], () => ({ filters: [aclFilter] })),

@@ -5,7 +5,7 @@
 import type { MetadataImage } from '../image/metadata-image.ts';
 import type { FeatureRange, MetadataRecord } from '../records/metadata-record.ts';
 
-const METADATA_VERSION_FEATURE = 'metadata.version';
+export const METADATA_VERSION_FEATURE = 'metadata.version';
 export const ELR_FEATURE = 'eligible.leader.replicas.version';
 export const GROUP_VERSION_FEATURE = 'group.version';
 export const TRANSACTION_VERSION_FEATURE = 'transaction.version';
@@ -17,6 +17,11 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: TRANSACTION_VERSION_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 2 },
   { name: GROUP_VERSION_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 1 },
 ];
+
+/** A node that does not know a feature supports only level 0. */
+export function supportedRange(ranges: readonly FeatureRange[], name: string): FeatureRange {
+  return ranges.find((range) => range.name === name) ?? { name, minSupportedVersion: 0, maxSupportedVersion: 0 };
+}
 
 export function bootstrapRecords(image: MetadataImage): readonly MetadataRecord[] {
   if (image.features.size > 0) return [];

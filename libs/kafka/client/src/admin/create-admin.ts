@@ -8,6 +8,7 @@ import { createAcls, deleteAcls, describeAcls } from './acl-admin.ts';
 import { alterConfigs, describeConfigs } from './config-admin.ts';
 import { alterUserScramCredentials, describeUserScramCredentials } from './scram-admin.ts';
 import { commitOffsets, deleteGroups, deleteOffsets, describeGroups, fetchOffsets, listGroups } from './group-admin.ts';
+import { describeFeatures, updateFeatures, upgradeFeatures } from './feature-admin.ts';
 import { describeLogDirs } from './log-dir-admin.ts';
 import {
   createPartitions,
@@ -55,6 +56,9 @@ export function createAdmin(cluster: Cluster): Admin {
     describeLogDirs: (brokerIds, options = {}) => describeLogDirs(cluster, brokerIds, options),
     listOffsets: (partitions, spec, options = {}) => listOffsets(cluster, partitions, spec, options),
     describeCluster: (options = {}) => describeCluster(cluster, options),
+    describeFeatures: (options = {}) => describeFeatures(cluster, options),
+    updateFeatures: (updates, options = {}) => updateFeatures(cluster, updates, options),
+    upgradeFeatures: (options = {}) => upgradeFeatures(cluster, options),
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -1,4 +1,5 @@
 import type { TopicPartition, TopicPartitionOffset } from '../consumer/types.ts';
+import type { FeatureDescription, FeatureUpdate } from './feature-types.ts';
 import type {
   AclBinding,
   AclFilter,
@@ -295,6 +296,18 @@ export interface Admin extends AsyncDisposable {
   ): Promise<readonly ListedOffset[]>;
   /** Returns the cluster id, the controller and all brokers. */
   describeCluster(options?: RequestOptions): Promise<ClusterDescription>;
+  /** Returns the features that a broker supports, with the cluster's level of each, sorted by name. */
+  describeFeatures(options?: RequestOptions): Promise<readonly FeatureDescription[]>;
+  /**
+   * Changes the levels of features (KIP-584). Safe to retry. Fails with `INVALID_UPDATE_VERSION` if a node does not
+   * support a level. With `validateOnly` nothing is changed.
+   */
+  updateFeatures(
+    updates: readonly FeatureUpdate[],
+    options?: RequestOptions & { readonly validateOnly?: boolean },
+  ): Promise<void>;
+  /** Raises every feature to its `maxLevel`, and returns the updates. Older releases cannot join the cluster afterwards. */
+  upgradeFeatures(options?: RequestOptions & { readonly validateOnly?: boolean }): Promise<readonly FeatureUpdate[]>;
   /** Does nothing, because the client owns the connections. */
   close(): Promise<void>;
 }
