@@ -10,6 +10,7 @@ import { checkOrders } from './checks/orders.ts';
 import { checkPayments } from './checks/payments.ts';
 import { checkRedis } from './checks/redis.ts';
 import { checkRefunds } from './checks/refunds.ts';
+import { checkRejections } from './checks/rejections.ts';
 import { checkSeats } from './checks/seats.ts';
 import { checkWaitingRoom } from './checks/waiting-room.ts';
 import type { AuditFacts } from './facts.ts';
@@ -36,6 +37,7 @@ const checks = [
   checkAcceptance,
   checkOrders,
   checkLogOrder,
+  checkRejections,
   checkRefunds,
   checkPayments,
   checkLeftovers,

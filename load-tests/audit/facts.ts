@@ -33,6 +33,8 @@ export interface ReservationFact {
   readonly status: ReservationStatus;
   readonly reason: string | null;
   readonly price: Money;
+  /** Time of its first record. If that was missing, the time up to which the worker had read the log. */
+  readonly occurredAt: number;
   /** The first record of this reservation; null if it was recorded without one. */
   readonly source: LogPosition | null;
 }
@@ -69,6 +71,8 @@ export interface LogFacts {
   readonly deadLetters: readonly LogPosition[];
   /** First available offset by partition of `reservation-events`. Retention has deleted the records before it. */
   readonly firstOffsets: ReadonlyMap<number, number>;
+  /** Names of the topics of which retention has deleted records. */
+  readonly truncatedTopics: ReadonlySet<string>;
 }
 
 export interface LockFact {

@@ -15,6 +15,7 @@ export const rules = {
   'epoch-not-rising': 'The epoch of a seat did not increase from one buyer to the next.',
   'order-unfinished': 'An order is still pending.',
   'order-inconsistent': 'The status of an order does not match its reservations.',
+  'rejected-without-cause': 'A paid order was rejected, but the log and the other orders show no cause.',
   'outbox-not-empty': 'A message was not published.',
   'refund-missing': 'A reservation has ended, but was not refunded.',
   'refund-duplicated': 'A reservation was refunded more than once.',

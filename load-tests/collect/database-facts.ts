@@ -22,6 +22,7 @@ interface ReservationRow {
   readonly reason: EndReason | null;
   readonly price: number;
   readonly currency: string;
+  readonly occurred_at: Date;
   readonly source_partition: number | null;
   readonly source_offset: number | null;
 }
@@ -39,7 +40,7 @@ interface RefundRow {
 /** bigint columns are cast, because the driver returns them as text. All values are below 2^53. */
 const ORDERS = 'SELECT id, user_id, seats, status, reason, payment_reference FROM orders';
 const RESERVATIONS = `
-  SELECT id, order_id, seat_id, user_id, epoch::float8, status, reason, price, currency,
+  SELECT id, order_id, seat_id, user_id, epoch::float8, status, reason, price, currency, occurred_at,
          source_partition, source_offset::float8
   FROM reservations`;
 const REFUNDS = 'SELECT id, reservation_id, order_id, amount, currency, reason, payment_reference FROM refunds';
@@ -92,6 +93,7 @@ function toReservation(row: ReservationRow): DatabaseFacts['reservations'][numbe
     status: row.status,
     reason: row.reason,
     price: { amount: row.price, currency: row.currency },
+    occurredAt: row.occurred_at.getTime(),
     source: partition === null || offset === null ? null : { partition, offset },
   };
 }

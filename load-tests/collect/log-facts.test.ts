@@ -95,7 +95,14 @@ describe('facts from the log of a broker', () => {
     await client.admin().deleteRecords([{ topic: reservationEvents.name, partition, offset: 1 }]);
     const facts = await factsWithLog();
     expect(facts.log.firstOffsets.get(partition)).toBe(1);
+    expect([...facts.log.truncatedTopics]).toEqual([reservationEvents.name]);
     expect(found(facts)).toEqual([]);
+  });
+
+  it('refuse a record of a later release', async () => {
+    await using producer = client.producer();
+    await producer.send({ topic: refundEvents.name, partition: 2, value: '{"version":2}' });
+    await expect(collectLog(client)).rejects.toThrow(/refund-events-2 at offset 0: .*format version 2/);
   });
 
   it('show dead letters, and records that no group has read', async () => {

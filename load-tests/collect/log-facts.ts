@@ -1,4 +1,5 @@
 import {
+  NewerRecordError,
   refundEvents,
   reservationDeadLetters,
   reservationEvents,
@@ -6,6 +7,7 @@ import {
   waitingRoom,
 } from '@seatlog/booking';
 import type { Admin, Codec, KafkaClient } from '@seatlog/kafka-client';
+import { CommandError } from '@seatlog/local-stack';
 import type { Logged, LogFacts } from '../audit/facts.ts';
 
 /** A log of this size is read in seconds, so after this time the broker is unresponsive. */
@@ -21,15 +23,22 @@ export async function collectLog(client: KafkaClient): Promise<LogFacts> {
   const admin = client.admin();
   try {
     const offsetRanges = await fetchOffsetRanges(admin, reservationEvents.name);
-    const read = async (topic: string): Promise<readonly Logged<Uint8Array | null>[]> =>
-      readAll(client, topic, topic === reservationEvents.name ? offsetRanges : await fetchOffsetRanges(admin, topic));
+    const truncatedTopics = new Set<string>();
+    const read = async (topic: string): Promise<readonly Logged<Uint8Array | null>[]> => {
+      const ranges = topic === reservationEvents.name ? offsetRanges : await fetchOffsetRanges(admin, topic);
+      if (ranges.some(({ first }) => first > 0)) truncatedTopics.add(topic);
+      return readAll(client, topic, ranges);
+    };
+    const readValues = async <V>({ name, value }: { readonly name: string; readonly value: Codec<never, V> }) =>
+      decodeValues(name, await read(name), value);
     return {
-      reservationEvents: decodeValues(await read(reservationEvents.name), reservationEvents.value),
-      refundEvents: decodeValues(await read(refundEvents.name), refundEvents.value),
-      payments: decodeValues(await read(simulatedPayments.name), simulatedPayments.value),
-      waitingRoom: decodeValues(await read(waitingRoom.name), waitingRoom.value),
+      reservationEvents: await readValues(reservationEvents),
+      refundEvents: await readValues(refundEvents),
+      payments: await readValues(simulatedPayments),
+      waitingRoom: await readValues(waitingRoom),
       deadLetters: await read(reservationDeadLetters.name),
       firstOffsets: new Map(offsetRanges.map(({ partition, first }) => [partition, first] as const)),
+      truncatedTopics,
     };
   } finally {
     await admin.close();
@@ -39,11 +48,18 @@ export async function collectLog(client: KafkaClient): Promise<LogFacts> {
 /**
  * Omits records that cannot be decoded. The worker sends them to the dead-letter topic, which is reported separately.
  */
-function decodeValues<V>(records: readonly Logged<Uint8Array | null>[], codec: Codec<never, V>): readonly Logged<V>[] {
+function decodeValues<V>(
+  topic: string,
+  records: readonly Logged<Uint8Array | null>[],
+  codec: Codec<never, V>,
+): readonly Logged<V>[] {
   return records.flatMap(({ partition, offset, value }) => {
     try {
       return [{ partition, offset, value: codec.decode(value) }];
-    } catch {
+    } catch (error) {
+      if (error instanceof NewerRecordError) {
+        throw new CommandError(`Cannot read ${topic}-${partition} at offset ${offset}: ${error.message}`);
+      }
       return [];
     }
   });
@@ -75,7 +91,7 @@ async function readAll(
   );
   const records: Logged<Uint8Array | null>[] = [];
   if (remaining.size === 0) return records;
-  const consumer = client.consumer();
+  const consumer = client.consumer({ autoOffsetReset: 'earliest' });
   consumer.assign(
     offsetRanges
       .filter(({ partition }) => remaining.has(partition))

@@ -170,6 +170,7 @@ function apply(sale: Sale, { partitions, payments }: Published): Pick<AuditFacts
       waitingRoom: [],
       deadLetters: [],
       firstOffsets: new Map(partitions.map((_, partition) => [partition, 0] as const)),
+      truncatedTopics: new Set(),
     },
     locks,
   };

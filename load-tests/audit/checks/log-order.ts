@@ -5,11 +5,9 @@
  * More cannot be checked. The seats of an order may be in several partitions, and there is no order between
  * partitions, so a seat that was freed by the event of another seat is not checked within its own partition.
  */
-import type { ReservationEvent } from '@seatlog/booking';
-import type { AuditFacts, Logged, LogFacts, LogPosition, ReservationFact } from '../facts.ts';
+import type { AuditFacts, LogPosition, ReservationFact } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
-
-type LoggedEvent = Logged<ReservationEvent>;
+import { EventsByReservation, isAt, isBefore, positionOf } from './events-by-reservation.ts';
 
 export function checkLogOrder({ database, log }: AuditFacts): readonly Violation[] {
   const events = new EventsByReservation(log);
@@ -21,33 +19,6 @@ export function checkLogOrder({ database, log }: AuditFacts): readonly Violation
     ...database.reservations.flatMap((row) => rowWithoutEvent(row, events)),
     ...[...bySeat.values()].flatMap((ofSeat) => orderViolations(ofSeat, events)),
   ];
-}
-
-class EventsByReservation {
-  readonly #byReservation: ReadonlyMap<string, readonly LoggedEvent[]>;
-  readonly #firstOffsets: ReadonlyMap<number, number>;
-
-  constructor(log: LogFacts) {
-    const ordered = log.reservationEvents.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset);
-    this.#byReservation = Map.groupBy(ordered, ({ value }) => value.reservationId);
-    this.#firstOffsets = log.firstOffsets;
-  }
-
-  all(): IterableIterator<readonly [string, readonly LoggedEvent[]]> {
-    return this.#byReservation.entries();
-  }
-
-  of(reservationId: string): readonly LoggedEvent[] {
-    return this.#byReservation.get(reservationId) ?? [];
-  }
-
-  cancellationOf(reservationId: string): LoggedEvent | undefined {
-    return this.of(reservationId).find(({ value }) => value.type === 'ReservationCancelled');
-  }
-
-  isDeleted({ partition, offset }: LogPosition): boolean {
-    return offset < (this.#firstOffsets.get(partition) ?? 0);
-  }
 }
 
 function eventsWithoutRow(
@@ -65,10 +36,8 @@ function eventsWithoutRow(
       found.push(violation('event-without-row', `${first.value.type} of ${id} at ${where} had no effect`, [id, where]));
       continue;
     }
-    const cancelled = events.cancellationOf(id);
+    const [cancelled] = events.cancellationsOf(row);
     if (cancelled === undefined || row.status !== 'CONFIRMED') continue;
-    const { value } = cancelled;
-    if (value.userId !== row.userId || value.epoch < row.epoch) continue;
     const at = positionOf(cancelled);
     found.push(violation('event-without-row', `ReservationCancelled of ${id} at ${at} had no effect`, [id, at]));
   }
@@ -95,7 +64,8 @@ function rowWithoutEvent(row: ReservationFact, events: EventsByReservation): rea
     const message = `${reservationId} was recorded from ${where}, but its first event is at ${positionOf(first)}`;
     return [violation('order-swapped', message, [reservationId, where])];
   }
-  if (row.status === 'CANCELLED' && row.reason === 'BUYER' && events.cancellationOf(reservationId) === undefined) {
+  const mayBeCancelled = events.cancellationsOf(row).length > 0 || events.isTruncatedOutside(source.partition);
+  if (row.status === 'CANCELLED' && row.reason === 'BUYER' && !mayBeCancelled) {
     const message = `${reservationId} was cancelled by its buyer, but the log has no cancellation`;
     return [violation('row-without-event', message, [reservationId])];
   }
@@ -107,29 +77,12 @@ type LocatedReservation = ReservationFact & { readonly source: LogPosition };
 function orderViolations(ofSeat: readonly ReservationFact[], events: EventsByReservation): readonly Violation[] {
   const located = ofSeat.filter((row): row is LocatedReservation => row.source !== null);
   const byPartition = Map.groupBy(located, (row) => row.source.partition);
-  return [...byPartition.values()].flatMap((rows) => {
-    const inOrder = rows.toSorted((a, b) => a.source.offset - b.source.offset);
-    return [
-      ...inOrder.flatMap((row, index) => rejectedTooEarly(row, inOrder.slice(0, index), events)),
-      ...ownerViolations(inOrder, events),
-    ];
-  });
-}
-
-function rejectedTooEarly(
-  row: LocatedReservation,
-  before: readonly LocatedReservation[],
-  events: EventsByReservation,
-): readonly Violation[] {
-  if (row.status !== 'REJECTED') return [];
-  const isReason =
-    row.reason === 'STALE_EPOCH'
-      ? (other: LocatedReservation) => other.epoch >= row.epoch
-      : (other: LocatedReservation) => mayHaveBeenLive(other, events);
-  const needsOne = row.reason === 'STALE_EPOCH' || row.reason === 'SEAT_SOLD';
-  if (!needsOne || before.some(isReason)) return [];
-  const message = `${row.reservationId} was rejected (${row.reason}) at ${positionOf(row.source)}, before any other reservation of ${row.seatId}`;
-  return [violation('order-swapped', message, [row.seatId, row.reservationId])];
+  return [...byPartition.values()].flatMap((rows) =>
+    ownerViolations(
+      rows.toSorted((a, b) => a.source.offset - b.source.offset),
+      events,
+    ),
+  );
 }
 
 /** Checks consecutive owners of a seat: the first one cancels before the second one buys, and the epoch increases. */
@@ -144,12 +97,10 @@ function ownerViolations(inOrder: readonly LocatedReservation[], events: EventsB
       const message = `The epoch of ${owner.seatId} changed from ${previous.epoch} to ${owner.epoch}`;
       found.push(violation('epoch-not-rising', message, ids));
     }
-    const cancellation = previous.reason === 'BUYER' ? events.cancellationOf(previous.reservationId) : undefined;
-    if (
-      cancellation !== undefined &&
-      cancellation.partition === owner.source.partition &&
-      cancellation.offset > owner.source.offset
-    ) {
+    const cancellations = previous.reason === 'BUYER' ? events.cancellationsOf(previous) : [];
+    const [cancellation] = cancellations;
+    // A repeated cancellation can be in another partition than the first one.
+    if (cancellation !== undefined && cancellations.every((each) => isBefore(owner.source, each))) {
       const message = `${owner.seatId} was sold again at ${positionOf(owner.source)}, but only cancelled at ${positionOf(cancellation)}`;
       found.push(violation('order-swapped', message, ids));
     }
@@ -158,21 +109,5 @@ function ownerViolations(inOrder: readonly LocatedReservation[], events: EventsB
 }
 
 function wasLive(row: LocatedReservation, events: EventsByReservation): boolean {
-  return row.status === 'CONFIRMED' || (row.reason === 'BUYER' && isCreatedAt(row, events));
+  return row.status === 'CONFIRMED' || (row.reason === 'BUYER' && events.isCreatedAt(row.reservationId, row.source));
 }
-
-/**
- * Returns whether the reservation may have owned the seat. If its order failed because of another seat, that may have
- * happened before or after this seat was recorded.
- */
-function mayHaveBeenLive(row: LocatedReservation, events: EventsByReservation): boolean {
-  return row.status !== 'REJECTED' && (events.isDeleted(row.source) || isCreatedAt(row, events));
-}
-
-function isCreatedAt(row: LocatedReservation, events: EventsByReservation): boolean {
-  const source = events.of(row.reservationId).find((event) => isAt(event, row.source));
-  return source?.value.type === 'ReservationCreated';
-}
-
-const isAt = (a: LogPosition, b: LogPosition): boolean => a.partition === b.partition && a.offset === b.offset;
-const positionOf = ({ partition, offset }: LogPosition): string => `${partition}@${offset}`;

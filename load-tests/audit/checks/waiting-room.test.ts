@@ -23,14 +23,18 @@ const place = (buyer: number, number: number | null): PlaceEntry => ({
 const sound = { records: [opened, joined(1), joined(2), admitted], places: [place(1, 1), place(2, 2)], orders: [1] };
 const swapped = { records: [opened, joined(2), joined(1)], places: [place(1, 2), place(2, 1)], orders: [] };
 
-function found(change: Partial<typeof sound>): readonly string[] {
+function found(change: Partial<typeof sound>, truncatedTopics = new Set<string>()): readonly string[] {
   const { records, places, orders } = { ...sound, ...change };
   const actions = orders.map(
     (buyer, index) => ({ type: 'buy', buyer, seats: [index + 1], ignoresLocks: false, repeated: true }) as const,
   );
   const facts = factsOf({ seatCount: 4, actions, turns: [0] });
   const waitingRoom = records.map((value, offset) => ({ partition: 0, offset, value }));
-  const report = audit({ ...facts, log: { ...facts.log, waitingRoom }, journal: [...places, ...facts.journal!] });
+  const report = audit({
+    ...facts,
+    log: { ...facts.log, waitingRoom, truncatedTopics },
+    journal: [...places, ...facts.journal!],
+  });
   return report.violations.map(({ rule }) => rule);
 }
 
@@ -52,4 +56,11 @@ it.each<[string, Partial<typeof sound>, string]>([
   ['a place has two buyers', { places: [place(1, 1), place(2, 1)] }, 'place-used-twice'],
 ])('negative control: %s', (_, change, rule) => {
   expect(found(change)).toContain(rule);
+});
+
+it('T14: does not compare places with a queue whose start retention has deleted', () => {
+  const truncated = new Set(['waiting-room']);
+  expect(found({ records: sound.records.slice(2) }, truncated)).toEqual([]);
+  expect(found({ records: [] }, truncated)).toEqual([]);
+  expect(found({ records: sound.records.toSpliced(2, 1) }, truncated)).toEqual(['place-lost']);
 });

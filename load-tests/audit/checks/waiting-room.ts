@@ -2,7 +2,7 @@
  * Compares the places that buyers received with each other, with the log, and with their orders. Assumes that buyers do not
  * renew their places, have no baskets from before the queue, and have the same clock as the booking API.
  */
-import { applyQueueRecord, orderIdOf, type Queue, type QueueRecord } from '@seatlog/booking';
+import { applyQueueRecord, orderIdOf, type Queue, type QueueRecord, waitingRoom } from '@seatlog/booking';
 import type { AuditFacts } from '../facts.ts';
 import type { PlaceEntry } from '../journal.ts';
 import { type Violation, violation } from '../violation.ts';
@@ -28,11 +28,12 @@ export function checkWaitingRoom(facts: AuditFacts): readonly Violation[] {
   return [...Map.groupBy(entries, keyOf)].flatMap(([key, seen]) => {
     const records = recordsByQueue.get(key) ?? [];
     const places = numberedPlaces(seen);
+    const isDeleted = facts.log.truncatedTopics.has(waitingRoom.name) && records[0]?.type !== 'Opened';
     return [
-      ...lostPlaces(seen, records),
+      ...(isDeleted ? [] : lostPlaces(seen, records)),
       ...sharedNumbers(places),
       ...overtakenBuyers(places),
-      ...misusedPlaces(places, records, ordersByBuyer(facts)),
+      ...(isDeleted ? [] : misusedPlaces(places, records, ordersByBuyer(facts))),
     ];
   });
 }
