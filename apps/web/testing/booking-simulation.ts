@@ -142,9 +142,9 @@ export class BookingSimulation {
     return { reservationId: reservation.reservationId };
   }
 
-  /** Ends an accepted order as if another buyer had been faster. */
-  reject(token: string): void {
-    this.#settleLater(token, 'REJECTED', 'SEAT_SOLD');
+  /** Replaces the decision of the worker. */
+  setStatus(token: string, status: Order['status'], reason: string | null): void {
+    Object.assign(this.#requireOrder(token), { status, reason });
   }
 
   #settleLater(token: string, status: Order['status'], reason: string | null): void {

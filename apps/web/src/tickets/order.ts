@@ -8,10 +8,13 @@ export class Order {
   readonly isMissing = signal(false);
   /** True while the status cannot be loaded. */
   readonly hasFailed = signal(false);
+  /** True while the order is pending for unusually long. */
+  readonly isDelayed = signal(false);
   readonly isCancelling = signal(false);
   /** Why the order was not cancelled. */
   readonly refusal: Signal<Problem | null> = signal(null);
   readonly #url: string;
+  readonly #openedAt = performance.now();
   #isOpen = true;
 
   constructor(token: string) {
@@ -29,6 +32,8 @@ export class Order {
       this.hasFailed.value = !reply.ok;
       if (reply.ok) this.status.value = reply.value;
       const isFinal = reply.ok && reply.value.status !== 'PENDING';
+      this.isDelayed.value =
+        this.status.peek()?.status === 'PENDING' && performance.now() - this.#openedAt > DELAYED_MS;
       if (isFinal && !(this.isCancelling.peek() && reply.value.status === 'CONFIRMED')) return;
       await pause(reply.ok ? (reply.value.nextPollMs ?? CANCELLATION_POLL_MS) : reply.retryAfterMs);
     }
@@ -61,3 +66,4 @@ export class Order {
 }
 
 const CANCELLATION_POLL_MS = 100;
+const DELAYED_MS = 10_000;

@@ -70,14 +70,27 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
     amount: seats.reduce((sum, { price }) => sum + price.amount, 0),
     currency: plan.currency,
   });
-  const title = texts.status(status, seats.length, amount);
+  const title = texts.status(current, amount);
   const hasEnded = status === 'CANCELLED' || status === 'REJECTED';
   const isFinal = plan.refundableUntil !== undefined && Date.parse(plan.refundableUntil) < Date.now();
+
+  const cancellation = isFinal ? (
+    <small>{texts.refundableUntil(plan.refundableUntil ?? '')}</small>
+  ) : (
+    <button
+      type="button"
+      class="button"
+      aria-disabled={order.isCancelling.value}
+      onClick={() => (isAsking.value = !order.isCancelling.value)}
+    >
+      {order.isCancelling.value ? texts.cancelling : texts.cancel}
+    </button>
+  );
 
   useTitle(title);
   useEffect(() => {
     if (status !== 'PENDING') announce(title);
-    if (hasEnded) updateTicket(token, { isCancelled: true });
+    if (hasEnded) updateTicket(token, { isCancelled: true, isRejected: status === 'REJECTED' });
   }, [status, title, hasEnded, token]);
 
   return (
@@ -93,6 +106,14 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
           <code>{order.refusal.value.code}</code>
         </p>
       )}
+      {status === 'PENDING' && order.isDelayed.value && (
+        <>
+          <p class="message" role="status">
+            {texts.delayed}
+          </p>
+          {cancellation}
+        </>
+      )}
       {status !== 'PENDING' && (
         <JourneySection
           key={hasEnded}
@@ -105,17 +126,7 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
               {texts.chooseOthers}
             </a>
           )}
-          {!hasEnded && isFinal && <small>{texts.refundableUntil(plan.refundableUntil ?? '')}</small>}
-          {!hasEnded && !isFinal && (
-            <button
-              type="button"
-              class="button"
-              aria-disabled={order.isCancelling.value}
-              onClick={() => (isAsking.value = !order.isCancelling.value)}
-            >
-              {order.isCancelling.value ? texts.cancelling : texts.cancel}
-            </button>
-          )}
+          {!hasEnded && cancellation}
         </JourneySection>
       )}
       {isAsking.value && (

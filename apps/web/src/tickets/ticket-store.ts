@@ -14,7 +14,9 @@ export interface StoredTicket {
   readonly buyer: string;
   /** Last digits of the card. */
   readonly card: string;
+  /** Also true if the order was rejected. */
   readonly isCancelled: boolean;
+  readonly isRejected?: boolean;
   /** How long the server needed to accept the order and its cancellation: the header `Server-Timing`. */
   readonly timing: string;
   readonly refundTiming: string;

@@ -25,12 +25,12 @@ export function TicketsPage() {
         ) : (
           <>
             <ul class={styles['tickets']}>
-              {tickets.value.map(({ token, eventName, startsAt, seats, isCancelled }) => (
+              {tickets.value.map(({ token, eventName, startsAt, seats, isCancelled, isRejected }) => (
                 <li key={token} data-cancelled={isCancelled}>
                   <a href={`/tickets/${token}`}>
                     <h2>{eventName}</h2>
                     <p>{formatStart(startsAt)}</p>
-                    <p>{isCancelled ? texts.cancelled : seats}</p>
+                    <p>{isRejected ? texts.rejected : isCancelled ? texts.cancelled : seats}</p>
                   </a>
                 </li>
               ))}

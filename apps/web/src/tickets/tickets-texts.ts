@@ -6,21 +6,40 @@ import { formatStart } from '../page/formats.ts';
 const list = (items: readonly (string | number)[]): string =>
   new Intl.ListFormat('en-GB', { type: 'conjunction' }).format(items.map(String));
 
+/** `reason` is a `RejectionReason`. A later server may know others. */
+function rejectionOf(reason: string | null, seats: number): string {
+  const seat = seats === 1 ? 'this seat' : 'one of these seats';
+  switch (reason) {
+    case 'SEAT_SOLD':
+      return `someone else bought ${seat} just before you`;
+    case 'STALE_EPOCH':
+      return `your hold on ${seat} ran out, and someone else ordered it in the meantime`;
+    case 'INCOMPLETE':
+      return 'a fault on our side interrupted your order, and only part of it arrived in time';
+    case 'UNPROCESSABLE':
+      return `a fault on our side kept us from booking ${seat}`;
+    default:
+      return "we couldn't complete your order";
+  }
+}
+
 export const ticketTexts = {
   title: 'My tickets',
   none: "You don't have any tickets yet. Tickets that you buy in this browser appear here.",
   choose: 'Choose seats',
   stored: 'Tickets are kept in this browser. Save the link of a ticket to open it on another device.',
   cancelled: 'Cancelled',
+  rejected: 'Not booked, refunded',
 
   ticket: 'Ticket',
-  status: (status: ReservationStatus['status'], seats: number, amount: string) =>
+  status: ({ status, reason, seats }: ReservationStatus, amount: string) =>
     ({
       PENDING: 'Your order is being recorded …',
       CONFIRMED: 'Your reservation is confirmed',
       CANCELLED: 'Your reservation is cancelled',
-      REJECTED: `Sorry, someone else bought ${seats === 1 ? 'this seat' : 'one of these seats'} just before you. We're refunding ${amount}.`,
+      REJECTED: `Sorry, ${rejectionOf(reason, seats.length)}. We're refunding ${amount}.`,
     })[status],
+  delayed: "This is taking longer than usual. Please don't order again: this page shows the result when there is one.",
   paid: 'Paid',
   refunded: 'Refunded',
   paidWith: (amount: string, card: string) => (card === '' ? amount : `${amount}, card ending in ${card}`),
