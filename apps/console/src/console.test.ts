@@ -183,11 +183,14 @@ it('counts reservations without a row, which are lost once the workers have pass
   expect(await audit()).toEqual({ inFlight: 0, lost: [] });
 });
 
-it('finds refunds that are neither recorded nor in the outbox', async () => {
-  const { services, get } = fixture;
+it('finds refunds that are neither recorded, nor in the outbox, nor unread in the log', async () => {
+  const { services, client, get } = fixture;
   await query(services.databaseUrl, "UPDATE reservations SET ended_at = ended_at - interval '2 minutes'");
   expect(await get('/api/audit')).toMatchObject({ missingRefunds: 0 });
   await query(services.databaseUrl, `DELETE FROM outbox WHERE record_key = '${seatIds[0]}'`);
+  const { topic, partition, offset } = await client.producer().send({ topic: refundEvents.name, value: 'unread' });
+  expect(await get('/api/audit')).toMatchObject({ missingRefunds: 0 });
+  await client.admin().commitOffsets('refund-notifier', [{ topic, partition, offset: offset + 1 }]);
   expect(await get('/api/audit')).toMatchObject({ missingRefunds: 1, seats: { missingRefunds: [seatIds[0]] } });
 });
 

@@ -4,10 +4,12 @@ import { BookingRepository } from '@seatlog/booking-database';
 import type { Audit } from '@seatlog/view-contracts';
 import { ReservationLog } from '../reservation-log.service.ts';
 import { StreamService } from '../stream/stream.service.ts';
+import { LagService } from './lag.service.ts';
 
 /** An audit reads all reservations, so all viewers get the same one for this long. */
 const MAX_AGE_MS = 5000;
 const MAX_SEATS_PER_CHECK = 20;
+const LAG_TIMEOUT_MS = 10_000;
 
 @Controller('api/audit')
 export class AuditController {
@@ -17,6 +19,7 @@ export class AuditController {
   constructor(
     private readonly bookings: BookingRepository,
     private readonly log: ReservationLog,
+    private readonly lags: LagService,
     stream: StreamService,
   ) {
     stream.poll('audit', MAX_AGE_MS, () => this.#run(null));
@@ -40,7 +43,8 @@ export class AuditController {
 
   async #run(eventId: string | null): Promise<Audit> {
     const { lost, inFlight } = await this.log.findUnrecorded(eventId);
-    const { oversold, duplicated, missingRefunds, lateRejections } = await this.bookings.auditEvent(eventId);
+    const { oversold, duplicated, lateRejections, ...rows } = await this.bookings.auditEvent(eventId);
+    const missingRefunds = await this.#withoutRefundsInLog(eventId, rows.missingRefunds);
     const first = (seatIds: readonly string[]) => seatIds.slice(0, MAX_SEATS_PER_CHECK);
     return {
       at: Date.now(),
@@ -57,5 +61,15 @@ export class AuditController {
         missingRefunds: first(missingRefunds),
       },
     };
+  }
+
+  /** A refund that has left the outbox is only missing once the notifier has read the log. */
+  async #withoutRefundsInLog(eventId: string | null, seatIds: readonly string[]): Promise<readonly string[]> {
+    if (seatIds.length === 0) return [];
+    const lags = await this.lags.read(AbortSignal.timeout(LAG_TIMEOUT_MS));
+    if (lags.some(({ service, records }) => service === 'refund-notifier' && records.some((lag) => lag > 0))) return [];
+    // The notifier may have caught up since the first query.
+    const candidates = new Set(seatIds);
+    return (await this.bookings.auditEvent(eventId)).missingRefunds.filter((seatId) => candidates.has(seatId));
   }
 }

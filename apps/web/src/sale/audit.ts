@@ -15,7 +15,7 @@ export const CHECKS = [
   {
     check: 'missingRefunds',
     name: 'missing refunds',
-    meaning: 'Reservations that ended over a minute ago, without a refund in PostgreSQL or in the outbox.',
+    meaning: 'Reservations that ended over a minute ago, without a refund in PostgreSQL, the outbox or the log.',
   },
 ] as const;
 
