@@ -13,12 +13,15 @@ import { OutboxModule } from './outbox.module.ts';
     DatabaseModule,
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],
-      useFactory: (clientId: string, { BROKERS: brokers, LEASE_MS }: Configuration) => {
+      useFactory: (
+        clientId: string,
+        { BROKERS: brokers, LEASE_MS, METADATA_MAX_AGE_MS: metadataMaxAgeMs }: Configuration,
+      ) => {
         // Shorter than the lease. Otherwise a message could still be in flight when its claim expires, and a second
         // relay could send it too.
         const deliveryTimeoutMs = Math.floor(LEASE_MS * 0.8);
         const producer = { deliveryTimeoutMs, requestTimeoutMs: Math.ceil(deliveryTimeoutMs / 2) };
-        return { client: { brokers, clientId, ...securityFromEnvironment() }, producer };
+        return { client: { brokers, clientId, metadataMaxAgeMs, ...securityFromEnvironment() }, producer };
       },
     }),
     OutboxModule,

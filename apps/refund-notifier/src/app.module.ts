@@ -15,7 +15,12 @@ import { RefundsModule } from './refunds.module.ts';
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],
       useFactory: (clientId: string, configuration: Configuration) => ({
-        client: { brokers: configuration.BROKERS, clientId, ...securityFromEnvironment() },
+        client: {
+          brokers: configuration.BROKERS,
+          clientId,
+          metadataMaxAgeMs: configuration.METADATA_MAX_AGE_MS,
+          ...securityFromEnvironment(),
+        },
         consumer: toConsumerOptions(configuration),
         interceptor: traceConsumer,
       }),

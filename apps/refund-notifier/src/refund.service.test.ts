@@ -4,11 +4,12 @@ import { Test } from '@nestjs/testing';
 import { BookingRepository } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
-import { createTestCluster } from '@seatlog/kafka-testkit';
+import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { createLogger, Registry } from '@seatlog/service';
-import { LOGGER } from '@seatlog/service/nest';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { expect, it } from 'vitest';
 import { RefundMetrics } from './refund-metrics.ts';
+import { RefundRecoveryService } from './refund-recovery.service.ts';
 import { RefundService } from './refund.service.ts';
 
 const idOf = (number: number) => `00000000-0000-4000-8000-00000000000${number}`;
@@ -30,6 +31,52 @@ function refundOf(number: number): RefundRequested {
     occurredAt: 1,
   };
 }
+
+async function startNotifier(cluster: TestCluster, repository: object) {
+  const app = await Test.createTestingModule({
+    imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],
+    providers: [
+      RefundService,
+      RefundRecoveryService,
+      RefundMetrics,
+      Registry,
+      { provide: BookingRepository, useValue: repository },
+      { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat' } },
+      { provide: LOGGER, useValue: createLogger({ service: 'test', level: 'silent' }) },
+    ],
+  })
+    .setLogger(new ConsoleLogger({ logLevels: [] }))
+    .compile();
+  return app.init();
+}
+
+it('T14: has a refund requested again whose record was deleted before it was read', async () => {
+  await using cluster = await createTestCluster({ topics: [{ name: refundEvents.name }] });
+  await using client = createClient(cluster.clientOptions);
+  const producer = client.producer();
+  const request = () => producer.send({ topic: refundEvents, key: 'gala:A-1-1', value: refundOf(1) });
+  await request();
+  await client.admin().deleteRecords([{ topic: refundEvents.name, partition: 0, offset: 1 }]);
+  const recorded: string[] = [];
+  let failures = 1;
+  const app = await startNotifier(cluster, {
+    async requestMissingRefunds() {
+      failures -= 1;
+      if (failures >= 0) throw new Error('connection refused');
+      await request();
+      return 1;
+    },
+    async recordRefunds(_inbox: string, refunds: readonly RefundRequested[]) {
+      recorded.push(...refunds.map(({ refundId }) => refundId));
+      return { recorded, duplicates: 0 };
+    },
+  });
+  try {
+    await expect.poll(() => recorded).toEqual([idOf(1)]);
+  } finally {
+    await app.close();
+  }
+});
 
 it('T6, T7: records one notice per refund, and parks requests that cannot be processed', async () => {
   await using cluster = await createTestCluster({ topics: [{ name: refundEvents.name }] });
@@ -61,19 +108,7 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
       parked.push([record.offset, code]);
     },
   };
-  const app = await Test.createTestingModule({
-    imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],
-    providers: [
-      RefundService,
-      RefundMetrics,
-      Registry,
-      { provide: BookingRepository, useValue: repository },
-      { provide: LOGGER, useValue: createLogger({ service: 'test', level: 'silent' }) },
-    ],
-  })
-    .setLogger(new ConsoleLogger({ logLevels: [] }))
-    .compile();
-  await app.init();
+  const app = await startNotifier(cluster, repository);
   try {
     const partitions = [{ topic: refundEvents.name, partition: 0 }];
     const committed = () => client.admin().fetchOffsets('refund-notifier', { partitions });

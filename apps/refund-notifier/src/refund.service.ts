@@ -6,6 +6,7 @@ import { type FailedRecord, KafkaBatch, OnKafkaEvent } from '@seatlog/kafka-nest
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import { RefundMetrics } from './refund-metrics.ts';
+import { RefundRecoveryService } from './refund-recovery.service.ts';
 
 /** Name of the inbox, shared by all instances of this service. */
 const INBOX = 'refund-notifier';
@@ -14,6 +15,7 @@ const INBOX = 'refund-notifier';
 export class RefundService {
   constructor(
     private readonly bookings: BookingRepository,
+    private readonly recovery: RefundRecoveryService,
     private readonly metrics: RefundMetrics,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -37,6 +39,12 @@ export class RefundService {
       if (!newRefundIds.delete(refundId)) continue;
       this.logger.info({ refundId, reservationId, userId, price, reason }, 'refund notice recorded');
     }
+  }
+
+  /** A notifier that was away for long joins its group again. */
+  @OnKafkaEvent('assigned')
+  recoverRefunds(): void {
+    void this.recovery.recover();
   }
 
   /** Parks a request that cannot be decoded, or that the database rejects (T7). */

@@ -10,6 +10,13 @@ const REQUEST_TIMEOUT_MS = 3000;
 /** Offsets of `reservation-events` by partition. */
 export type Offsets = ReadonlyMap<number, number>;
 
+export interface DeletedRange {
+  readonly partition: number;
+  readonly from: number;
+  /** Exclusive. */
+  readonly until: number;
+}
+
 /**
  * How far all workers together have processed `reservation-events`. It asks the brokers and not the consumer of this
  * process, so the result does not depend on who owns a partition, or on whether anybody does.
@@ -50,6 +57,14 @@ export class GroupProgressService {
       const position = offset < start || offset > end ? start : offset;
       return position >= Math.min(target, end);
     });
+  }
+
+  /** Returns the records that were deleted before the group read them. A partition without an offset has none. */
+  async deletedUnread(partitions: readonly TopicPartition[]): Promise<DeletedRange[]> {
+    const [committed, starts] = await Promise.all([this.#committed(partitions), this.#list(partitions, 'earliest')]);
+    return [...committed]
+      .map(([partition, from]) => ({ partition, from, until: starts.get(partition) ?? 0 }))
+      .filter(({ from, until }) => from < until);
   }
 
   /** Omits partitions without an offset. */

@@ -13,7 +13,8 @@ import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { GroupProgressService } from './group-progress.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
@@ -86,7 +87,7 @@ describe('reservation events', () => {
     }
   }
 
-  async function startWorker() {
+  async function startWorker(logger = createLogger({ service: 'test', level: 'silent' })) {
     const app = await Test.createTestingModule({
       imports: [
         KafkaModule.forRoot({
@@ -96,12 +97,13 @@ describe('reservation events', () => {
       ],
       providers: [
         ReservationService,
+        GroupProgressService,
         ReservationMetrics,
         Registry,
         { provide: BookingRepository, useValue: repository },
         { provide: SeatLockSyncService, useValue: { updateSeats: async () => {} } },
-        { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat' } },
-        { provide: LOGGER, useValue: createLogger({ service: 'test', level: 'silent' }) },
+        { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat', CONSUMER_GROUP: GROUP } },
+        { provide: LOGGER, useValue: logger },
       ],
     })
       .setLogger(new ConsoleLogger({ logLevels: [] }))
@@ -128,6 +130,21 @@ describe('reservation events', () => {
     await startWorker();
     await committed(3);
     expect(repository.applied).toEqual([[0, 1, 2]]);
+  });
+
+  it.each([
+    ['is deleted', 1, [[{ deleted: [{ partition: 0, from: 1, until: 2 }] }, expect.any(String)]]],
+    ['has expired', null, []],
+  ])('T14: continue at the first record if the offset of the group %s', async (_, offset, errors) => {
+    await write(1, 2, 3);
+    const partition = { topic: reservationEvents.name, partition: 0 };
+    if (offset !== null) await client.admin().commitOffsets(GROUP, [{ ...partition, offset }]);
+    await client.admin().deleteRecords([{ ...partition, offset: 2 }]);
+    const logger = createLogger({ service: 'test', level: 'silent' });
+    const logError = vi.spyOn(logger, 'error');
+    await startWorker(logger);
+    await committed(3);
+    expect([repository.applied, logError.mock.calls]).toEqual([[[2]], errors]);
   });
 
   it('T7: are retried after a transient failure', async () => {

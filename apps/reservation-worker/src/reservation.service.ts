@@ -1,12 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { type Decision, type EventSource, type ReservationEvent, reservationEvents } from '@seatlog/booking';
 import { BookingRepository, isTransientDatabaseError, parkedKeyOf } from '@seatlog/booking-database';
-import type { ConsumedRecord } from '@seatlog/kafka-client';
+import type { ConsumedRecord, TopicPartition } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaBatch, OnKafkaEvent, UnprocessableRecordError } from '@seatlog/kafka-nest';
 import type { Logger } from '@seatlog/service';
 import { traceCall, traceContextOf } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
+import { GroupProgressService } from './group-progress.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
@@ -20,6 +21,7 @@ export class ReservationService {
   constructor(
     private readonly bookings: BookingRepository,
     private readonly seatLockSync: SeatLockSyncService,
+    private readonly progress: GroupProgressService,
     private readonly metrics: ReservationMetrics,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -70,6 +72,19 @@ export class ReservationService {
   @OnKafkaEvent('assigned')
   forgetParkedKeys(): void {
     this.#parkedKeys = null;
+  }
+
+  /** Runs before the first commit of an assignment, which hides the gap. */
+  @OnKafkaEvent('assigned')
+  async reportDeletedRecords(partitions: readonly TopicPartition[]): Promise<void> {
+    if (partitions.length === 0) return;
+    try {
+      const deleted = await this.progress.deletedUnread(partitions);
+      if (deleted.length === 0) return;
+      this.logger.error({ deleted }, 'records were deleted before they were read, their orders are not recorded');
+    } catch (error) {
+      this.logger.warn({ error }, 'cannot check whether unread records were deleted');
+    }
   }
 
   @OnKafkaEvent('failed')

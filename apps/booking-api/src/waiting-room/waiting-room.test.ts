@@ -105,6 +105,22 @@ it('Q4, F60: keeps the place after a declined card, and for its order after a fa
   expect((await reserve(api.app)).status).toBe(202);
 });
 
+it.each([1, 2])('T14: starts on a topic that has grown, and whose records before %i are deleted', async (offset) => {
+  await using client = createClient({ brokers });
+  const [producer, admin] = [client.producer(), client.admin()];
+  const fields = { eventId: EVENT, queueId: 1, at: 1 };
+  const record = { topic: waitingRoom, key: EVENT };
+  await producer.send({ ...record, value: { type: 'Opened', ...fields, draw: null } });
+  await producer.send({ ...record, value: { type: 'Joined', ...fields, sessionId: 'bob' } });
+  await admin.deleteRecords([{ topic: waitingRoom.name, partition: 0, offset }]);
+  await admin.createPartitions({ [waitingRoom.name]: 12 });
+  const api = await startApi();
+  expect(await phaseOf(api)).toBe('off');
+  await openQueue(api);
+  await turnOf(api, 'ann');
+  expect((await reserve(api.app)).status).toBe(202);
+});
+
 it('Q5: admits nobody until the worker has caught up', async () => {
   let drainMs = 5000;
   const api = await startApi({ estimatedDrainMs: () => drainMs });

@@ -12,6 +12,7 @@ import { readSale } from './statements/read-sale.ts';
 import { readSeatStates } from './statements/read-seat-states.ts';
 import { recordRefunds } from './statements/record-refunds.ts';
 import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
+import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
 
 const statements = {
   applyReservationEvents,
@@ -34,6 +35,7 @@ const statements = {
   readSeats,
   recordRefunds,
   rejectIncompleteOrders,
+  requestMissingRefunds,
   resolveDeadLetters,
   /** Rejects if the database does not respond. */
   ping: async (database: BookingDatabase): Promise<void> => void (await sql`SELECT 1`.execute(database)),

@@ -1,6 +1,14 @@
 import { reservationEvents, type ReservationEvent } from '@seatlog/booking';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { created, databaseFixture, NOW, orderOf, seat, type DatabaseFixture } from '../testing/database-fixture.ts';
+import {
+  cancelled,
+  created,
+  databaseFixture,
+  NOW,
+  orderOf,
+  seat,
+  type DatabaseFixture,
+} from '../testing/database-fixture.ts';
 import { readDeadLetters, resolveDeadLetters } from './dead-letters.ts';
 import { parkedKeys, parkRecord } from './parked-records.ts';
 import { readOrder } from './read-order.ts';
@@ -15,9 +23,9 @@ describe('dead letters', () => {
 
   const order = orderOf('ann', 1, 1);
 
-  async function park(offset: number, event: ReservationEvent | null): Promise<void> {
+  async function park(offset: number, event: ReservationEvent | null, partition = 0): Promise<void> {
     const valueBytes = Buffer.from(event === null ? '{' : JSON.stringify(event));
-    const record = { topic: reservationEvents.name, partition: 0, offset, keyBytes: Buffer.from(seat(1)), valueBytes };
+    const record = { topic: reservationEvents.name, partition, offset, keyBytes: Buffer.from(seat(1)), valueBytes };
     await parkRecord(fixture.database, { record, code: 'X', message: 'failed', attempts: 1 });
   }
   const statusOf = async () => (await readOrder(fixture.database, order.orderId))?.status;
@@ -32,6 +40,12 @@ describe('dead letters', () => {
     expect(await statusOf()).toBe('CONFIRMED');
     expect(await readDeadLetters(fixture.database)).toEqual([]);
     expect(await parkedKeys(fixture.database, reservationEvents.name)).toEqual(new Set());
+  });
+
+  it('T14: a replay keeps the order of a key that has moved to a lower partition', async () => {
+    for (const event of created(order)) await park(7, event, 5);
+    for (const event of cancelled(order)) await park(0, event, 1);
+    expect((await resolve('replay')).decisions).toEqual([{ type: 'confirm' }, { type: 'cancel' }]);
   });
 
   it('F68: discarding rejects and refunds the orders, and reports records without one', async () => {

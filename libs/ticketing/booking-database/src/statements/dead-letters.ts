@@ -71,7 +71,7 @@ export async function resolveDeadLetters(
   if (first !== undefined && action === 'replay') {
     throw new Error(`record ${first.partition}@${first.offset} cannot be decoded; update the software or discard it`);
   }
-  const events = letters.flatMap(({ event, partition, offset }): SourcedEvent[] =>
+  const events = oldestPartitionFirst(letters).flatMap(({ event, partition, offset }): SourcedEvent[] =>
     event === null ? [] : [{ event, source: { partition, offset } }],
   );
   const rejectNew = action === 'discard';
@@ -86,6 +86,14 @@ export async function resolveDeadLetters(
     SELECT gen_random_uuid(), ${reservationEvents.name}, coalesce(${key}, sale ->> 'seatId'), sale
     FROM jsonb_array_elements(${JSON.stringify(sales)}::jsonb) AS sale`.execute(database);
   return { decisions, undecodable };
+}
+
+/** Adding partitions moves a key, possibly to a lower partition. */
+function oldestPartitionFirst(letters: readonly DeadLetter[]): DeadLetter[] {
+  const startOf = (ofPartition: readonly DeadLetter[]): number =>
+    ofPartition.find(({ event }) => event !== null)?.event?.occurredAt ?? 0;
+  const partitions = [...Map.groupBy(letters, ({ partition }) => partition).values()];
+  return partitions.toSorted((a, b) => startOf(a) - startOf(b)).flat();
 }
 
 function decode(value: Buffer | null): ReservationEvent | null {

@@ -2,6 +2,7 @@ import { refundRequestedSchema, type RefundRequested } from '@seatlog/booking';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { cancelled, created, databaseFixture, orderOf, type DatabaseFixture } from '../testing/database-fixture.ts';
 import { recordRefunds } from './record-refunds.ts';
+import { requestMissingRefunds } from './request-missing-refunds.ts';
 
 describe('recording refunds', () => {
   let fixture: DatabaseFixture;
@@ -47,6 +48,18 @@ describe('recording refunds', () => {
     expect(new Set((await stored()).map((refund) => refund.payment_reference))).toEqual(
       new Set(['pay-ann', 'pay-again']),
     );
+  });
+
+  it('T14: requests exactly the refunds again that were published but never recorded', async () => {
+    const [recorded, lost] = await requested(1, 2);
+    await fixture.apply(...created(orderOf('bob', 1, 3)));
+    await fixture.database.deleteFrom('outbox').execute();
+    await recordRefunds(fixture.database, 'notifier', [recorded!]);
+    expect(await requestMissingRefunds(fixture.database, 'seat')).toBe(1);
+    await requestMissingRefunds(fixture.database, 'seat');
+    expect(await fixture.database.selectFrom('outbox').select(['record_key', 'payload']).execute()).toEqual([
+      { record_key: lost!.seatId, payload: { ...lost, occurredAt: expect.any(Number) } },
+    ]);
   });
 
   it('stores the details of the refund', async () => {

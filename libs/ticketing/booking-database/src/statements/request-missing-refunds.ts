@@ -1,0 +1,44 @@
+import { type PartitionKeyType, type RefundRequested, refundIdOf } from '@seatlog/booking';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { inTransaction } from '../transaction.ts';
+import { reservationColumns, type StoredReservationRow, toStoredReservation } from './ledger-rows.ts';
+import { writeLedger } from './write-ledger.ts';
+
+type Row = StoredReservationRow & {
+  readonly reason: string;
+  readonly ended_at: Date;
+  readonly payment_reference: string | null;
+};
+
+/**
+ * Writes the refund requests of ended reservations without a refund to the outbox again, and returns their number. They
+ * have their original ids, so a request that is still on its way is not refunded twice. Refunds of duplicate payments
+ * cannot be restored, because no row has their payment.
+ */
+export function requestMissingRefunds(database: BookingDatabase, keyType: PartitionKeyType): Promise<number> {
+  return inTransaction(database, async (transaction) => {
+    const { rows } = await sql<Row>`
+      SELECT ${sql.join(reservationColumns.map((column) => sql.ref(`r.${column}`)))}, r.ended_at, o.payment_reference
+      FROM reservations AS r JOIN orders AS o ON o.id = r.order_id
+      WHERE r.status <> 'CONFIRMED' AND r.reason <> 'NOT_IN_ORDER'
+        AND NOT EXISTS (SELECT FROM refunds WHERE reservation_id = r.id AND refunds.reason = r.reason)
+      ORDER BY r.ended_at`.execute(transaction);
+    const noRows = { insertedOrders: [], updatedOrders: [], insertedReservations: [], updatedReservations: [] };
+    await writeLedger(transaction, { ...noRows, refunds: rows.map(toRefundRequest) }, keyType);
+    return rows.length;
+  });
+}
+
+function toRefundRequest(row: Row): RefundRequested {
+  const { status: _, ...reservation } = toStoredReservation(row);
+  return {
+    ...reservation,
+    type: 'RefundRequested',
+    version: 1,
+    refundId: refundIdOf(row.id, null),
+    reason: row.reason,
+    occurredAt: row.ended_at.getTime(),
+    paymentReference: row.payment_reference,
+  };
+}
