@@ -1,7 +1,7 @@
 /**
  * Preloaded into a service, so that production code needs no switch that damages its data. With `LAB_TRANSACTIONS=off`,
  * transactions become plain sends followed by a commit. `LAB_FAULT` hits the first transaction: `pause` before its
- * output, or `kill` between its output and its offsets.
+ * output, or `kill` after the totals of `event-statistics`, before the ids of what they count and the offsets.
  */
 import { writeSync } from 'node:fs';
 import { type Consumer, createClient, type Producer, type Transaction } from '@seatlog/kafka-client';
@@ -44,7 +44,10 @@ prototype.transaction = function (body, options) {
   const transaction = run.bind(this);
   const fault = nextFault;
   nextFault = undefined;
-  if (fault === 'kill') return transaction((sender) => body(withCommit(sender, async () => fail('SIGKILL'))), options);
+  if (fault === 'kill') {
+    const die = async (): Promise<never> => fail('SIGKILL') as never;
+    return transaction((sender) => body({ ...withCommit(sender, die), sendAll: die }), options);
+  }
   if (fault !== 'pause') return transaction(body, options);
   fail('SIGSTOP');
   return transaction(body, options).finally(() => writeSync(process.stdout.fd, 'lab: fault ended\n'));

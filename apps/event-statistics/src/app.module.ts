@@ -6,19 +6,28 @@ import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { StatisticsController } from './statistics.controller.ts';
 import { StatisticsService } from './statistics.service.ts';
+import { StoredStatistics } from './stored-statistics.service.ts';
+
+/** The group notices new partitions within this time. */
+const METADATA_MAX_AGE_MS = 5000;
 
 @Module({
   imports: [
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],
       useFactory: (clientId: string, configuration: Configuration) => ({
-        client: { brokers: configuration.BROKERS, clientId, ...securityFromEnvironment() },
+        client: {
+          brokers: configuration.BROKERS,
+          clientId,
+          metadataMaxAgeMs: METADATA_MAX_AGE_MS,
+          ...securityFromEnvironment(),
+        },
         consumer: toConsumerOptions(configuration),
       }),
     }),
   ],
   controllers: [StatisticsController],
-  providers: [StatisticsService],
+  providers: [StatisticsService, StoredStatistics],
 })
 export class AppModule {
   constructor(health: HealthRegistry, consumers: KafkaConsumers) {

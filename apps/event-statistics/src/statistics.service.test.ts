@@ -3,11 +3,14 @@ import { eventStatistics, orderIdOf, reservationCreatedEvents, reservationEvents
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { KafkaModule, type KafkaTransactionContext } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
+import { CONFIGURATION } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { StatisticsController } from './statistics.controller.ts';
 import { StatisticsService } from './statistics.service.ts';
+import { StoredStatistics } from './stored-statistics.service.ts';
 
 const GROUP = 'event-statistics';
+const configuration = { CONSUMER_GROUP: GROUP };
 
 let cluster: TestCluster;
 let client: KafkaClient;
@@ -24,9 +27,13 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** Writes an order of two seats for 100 each, one in each partition. */
-async function write(type: 'ReservationCreated' | 'ReservationCancelled', occurredAt: number): Promise<void> {
-  const orderId = orderIdOf({ sessionId: 'ann', eventId: 'gala', idempotencyKey: `${occurredAt}` });
+/** Writes an order of two seats for 100 each, in this partition and the next. */
+async function write(
+  type: 'ReservationCreated' | 'ReservationCancelled',
+  occurredAt: number,
+  { order = occurredAt, first = 0 } = {},
+): Promise<void> {
+  const orderId = orderIdOf({ sessionId: 'ann', eventId: 'gala', idempotencyKey: `${order}` });
   const seats = [1, 2].map((number) => ({ seatId: `gala:A-1-${number}`, epoch: 1, amount: 100 }));
   const events = reservationCreatedEvents(
     { orderId, eventId: 'gala', userId: 'ann', currency: 'EUR', seats },
@@ -34,26 +41,55 @@ async function write(type: 'ReservationCreated' | 'ReservationCancelled', occurr
   );
   await client.producer().sendAll(
     reservationEvents,
-    events.map((event, partition) => ({ partition, key: event.seatId, value: { ...event, type } })),
+    events.map((event, index) => ({ partition: first + index, key: event.seatId, value: { ...event, type } })),
   );
 }
 
+const minutes = () => new StatisticsController(new StoredStatistics(client)).minutes('gala');
+
+async function inputEnds() {
+  const [input] = await client.admin().describeTopics([reservationEvents.name]);
+  const partitions = input!.partitions.map(({ partition }) => ({ topic: reservationEvents.name, partition }));
+  const ends = await client.admin().listOffsets(partitions, 'latest');
+  return ends.flatMap(({ topic, partition, offset }) => (offset ? [{ topic, partition, offset }] : []));
+}
+
+async function waitForCommit() {
+  const partitions = await inputEnds();
+  await expect
+    .poll(() => client.admin().fetchOffsets(GROUP, { partitions }), { timeout: 60_000 })
+    .toMatchObject(partitions);
+}
+
 /** Runs a new instance until it has committed all offsets. Returns the statistics. */
-async function runInstance() {
+async function runInstance(meanwhile = async () => {}) {
+  const consumer = { groupId: GROUP, fetchMaxWaitMs: 20, heartbeatIntervalMs: 100 };
   const builder = Test.createTestingModule({
-    imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: GROUP, fetchMaxWaitMs: 20 } })],
-    providers: [StatisticsService],
+    imports: [KafkaModule.forRoot({ client: { ...cluster.clientOptions, metadataMaxAgeMs: 100 }, consumer })],
+    providers: [StatisticsService, StoredStatistics, { provide: CONFIGURATION, useValue: configuration }],
   });
   const app = await (await builder.compile()).init();
-  const ends = await client.admin().listOffsets(
-    [0, 1].map((partition) => ({ topic: reservationEvents.name, partition })),
-    'latest',
-  );
-  const committed = async () =>
-    (await client.admin().fetchOffsets(GROUP)).toSorted((left, right) => left.partition - right.partition);
-  await expect.poll(committed, { timeout: 60_000 }).toMatchObject(ends.map(({ offset }) => ({ offset })));
+  await meanwhile();
+  await waitForCommit();
   await app.close();
-  return new StatisticsController(client).minutes('gala');
+  return minutes();
+}
+
+/** Totals as release 52e982ef stored them, for an order of `write`. */
+async function storeVersion1() {
+  for (const partition of [0, 1]) {
+    const totals = {
+      eventId: 'gala',
+      minute: 0,
+      orders: 1 - partition,
+      cancellations: 0,
+      revenue: 100,
+      currency: 'EUR',
+    };
+    await client
+      .producer()
+      .send({ topic: eventStatistics.name, partition, key: `gala/0/${partition}`, value: JSON.stringify(totals) });
+  }
 }
 
 it('T12: counts orders, cancellations and revenue per minute, and continues after a restart', async () => {
@@ -62,18 +98,73 @@ it('T12: counts orders, cancellations and revenue per minute, and continues afte
   await write('ReservationCreated', 61_000);
   await runInstance();
   await write('ReservationCreated', 59_000);
-  await write('ReservationCancelled', 62_000);
+  await write('ReservationCancelled', 62_000, { order: 1000 });
   expect(await runInstance()).toEqual([
-    { eventId: 'gala', minute: 0, orders: 1, cancellations: 0, revenue: 200, currency: 'EUR' },
-    { eventId: 'gala', minute: 60_000, orders: 2, cancellations: 1, revenue: 200, currency: 'EUR' },
+    { eventId: 'gala', minute: 0, orders: 2, cancellations: 0, revenue: 400, currency: 'EUR' },
+    { eventId: 'gala', minute: 60_000, orders: 1, cancellations: 1, revenue: 0, currency: 'EUR' },
   ]);
+});
+
+it('T12: keeps its totals when partitions are added, while it runs and while it is down', async () => {
+  await write('ReservationCreated', 1000);
+  await runInstance(async () => {
+    await waitForCommit();
+    await client.admin().createPartitions({ [reservationEvents.name]: 4 });
+    await write('ReservationCreated', 2000, { first: 2 });
+  });
+  await client.admin().createPartitions({ [reservationEvents.name]: 6, [eventStatistics.name]: 3 });
+  await write('ReservationCreated', 3000);
+  await write('ReservationCancelled', 4000, { order: 1000, first: 4 });
+  expect(await runInstance()).toMatchObject([{ orders: 3, cancellations: 1, revenue: 400 }]);
+});
+
+it('T12: counts repeated orders and cancellations once, in any partition and after its offsets have expired', async () => {
+  await client.admin().createPartitions({ [reservationEvents.name]: 4 });
+  await write('ReservationCreated', 1000);
+  for (const first of [0, 2]) {
+    await write('ReservationCreated', 2000, { first });
+    await write('ReservationCancelled', 3000, { order: 1000, first });
+    await write('ReservationCancelled', 4000, { order: 1000, first });
+    expect(await runInstance()).toMatchObject([{ orders: 2, cancellations: 1, revenue: 200 }]);
+    await client.admin().deleteGroups([GROUP]);
+  }
+});
+
+it('T12: a cancellation whose order is deleted or late does not make the revenue negative', async () => {
+  await write('ReservationCancelled', 2000, { order: 1000 });
+  expect(await runInstance()).toMatchObject([{ orders: 1, cancellations: 1, revenue: 0 }]);
+  await write('ReservationCreated', 1000);
+  expect(await runInstance()).toMatchObject([{ orders: 1, cancellations: 1, revenue: 0 }]);
+});
+
+it.each(['committed', 'expired', 'deleted'])('continues the totals of version 1, whose input is %s', async (input) => {
+  await write('ReservationCreated', 1000);
+  await storeVersion1();
+  if (input === 'committed') await client.admin().commitOffsets(GROUP, await inputEnds());
+  if (input === 'deleted') await client.admin().deleteRecords(await inputEnds());
+  else await write('ReservationCreated', 1000);
+  expect(await minutes()).toEqual([
+    { eventId: 'gala', minute: 0, orders: 1, cancellations: 0, revenue: 200, currency: 'EUR' },
+  ]);
+  await write('ReservationCreated', 61_000);
+  await write('ReservationCancelled', 62_000, { order: 1000 });
+  await write('ReservationCancelled', 63_000, { order: 1000 });
+  expect(await runInstance()).toMatchObject([
+    { orders: 1, cancellations: 0, revenue: 200 },
+    { orders: 1, cancellations: 1, revenue: 0 },
+  ]);
+});
+
+it('refuses totals of a newer version', async () => {
+  await client.producer().send({ topic: eventStatistics.name, key: 'gala', value: '{"version":3}' });
+  await expect(minutes()).rejects.toThrow('format version 3');
 });
 
 it.each([
   { hasTransactions: true, orders: 1 },
   { hasTransactions: false, orders: 3 },
 ])(
-  'T12: counts $orders orders for one after two failures before the commit (transactions: $hasTransactions)',
+  'T12: counts $orders orders for one after two failures after the totals (transactions: $hasTransactions)',
   async ({ hasTransactions, orders }) => {
     await write('ReservationCreated', 1000);
     await using consumer = client.consumer({
@@ -81,12 +172,15 @@ it.each([
       groupId: 'other',
       autoOffsetReset: 'earliest',
     });
-    const service = new StatisticsService(client);
+    const service = new StatisticsService(client, new StoredStatistics(client), configuration);
     for await (const { records, partition, signal } of consumer.batches()) {
       if (partition !== 0) continue;
       const countAndFail = async (transaction: KafkaTransactionContext['transaction']): Promise<void> => {
-        await service.count(records, { transaction, signal });
-        throw new Error('failed');
+        const failing = {
+          send: transaction.send.bind(transaction),
+          sendAll: () => Promise.reject(new Error('failed')),
+        };
+        await service.count(records, { transaction: failing as typeof transaction, signal });
       };
       for (let failures = 0; failures < 2; failures += 1) {
         const attempt = hasTransactions
@@ -97,6 +191,6 @@ it.each([
       await service.count(records, { transaction: client.producer(), signal });
       break;
     }
-    expect(await new StatisticsController(client).minutes('gala')).toMatchObject([{ orders }]);
+    expect(await minutes()).toMatchObject([{ orders }]);
   },
 );

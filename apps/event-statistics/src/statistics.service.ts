@@ -1,39 +1,32 @@
-import { Injectable, Logger } from '@nestjs/common';
-import {
-  countEvent,
-  eventStatistics,
-  type MinuteTotals,
-  type ReservationEvent,
-  reservationEvents,
-} from '@seatlog/booking';
+import { randomUUID } from 'node:crypto';
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import { eventStatistics, type ReservationEvent, reservationEvents } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import {
-  InjectKafkaClient,
-  KafkaBatch,
-  type KafkaTransactionContext,
-  OnKafkaEvent,
-  readCompacted,
-} from '@seatlog/kafka-nest';
+import { InjectKafkaClient, KafkaBatch, type KafkaTransactionContext } from '@seatlog/kafka-nest';
+import { CONFIGURATION } from '@seatlog/service/nest';
+import type { Configuration } from './configuration.ts';
+import { countedInVersion1 } from './migration.ts';
+import { StoredStatistics } from './stored-statistics.service.ts';
+import { Tally } from './tally.ts';
 
 type ReservationRecord = ConsumedRecord<typeof reservationEvents>;
 
-interface PartitionTotals {
-  /** The latest minute of each event. */
-  readonly byEvent: Map<string, MinuteTotals>;
-  lastCountedOffset: number;
-}
+/** A key must stay in its partition when partitions are added, or its old value would never be replaced. */
+const OUTPUT_PARTITION = 0;
 
 /**
- * Counts each record of `reservation-events` exactly once (T12). Adding to a total is not idempotent, so totals and
- * offsets are committed in one transaction. Each input partition has its own totals, in the output partition with the
- * same number, so that each total has one writer.
+ * Counts each order and each cancellation exactly once (T12). Adding to a total is not idempotent, so the totals, the ids
+ * of what they count and the offsets are committed in one transaction.
  */
 @Injectable()
 export class StatisticsService {
   readonly #logger = new Logger(StatisticsService.name);
-  readonly #partitions = new Map<number, PartitionTotals>();
 
-  constructor(@InjectKafkaClient() private readonly kafka: KafkaClient) {}
+  constructor(
+    @InjectKafkaClient() private readonly kafka: KafkaClient,
+    private readonly stored: StoredStatistics,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
+  ) {}
 
   @KafkaBatch({
     topic: reservationEvents,
@@ -44,47 +37,32 @@ export class StatisticsService {
     onFailure: 'crash',
   })
   async count(records: readonly ReservationRecord[], { transaction, signal }: KafkaTransactionContext): Promise<void> {
-    const changed = new Map<string, { readonly partition: number; readonly value: MinuteTotals }>();
-    for (const record of records) {
-      const { partition, offset } = record;
-      let totals = this.#partitions.get(partition);
-      // A record is repeated if its transaction was aborted, and then the totals in memory are too high.
-      if (totals === undefined || offset <= totals.lastCountedOffset) totals = await this.#restore(partition, signal);
-      totals.lastCountedOffset = offset;
-      const event = this.#decode(record);
-      if (event === null) continue;
-      const value = countEvent(totals.byEvent.get(event.eventId), event);
-      totals.byEvent.set(event.eventId, value);
-      changed.set(`${event.eventId}/${value.minute}/${partition}`, { partition, value });
+    const table = await this.stored.read(signal);
+    const tally = new Tally(table);
+    if (table.needsMigration) {
+      const counted = countedInVersion1(this.kafka, this.configuration.CONSUMER_GROUP, table, signal);
+      for await (const event of counted) tally.markCounted(event);
     }
-    await Promise.all(
-      Array.from(changed, ([key, record]) => transaction.send({ topic: eventStatistics, key, ...record })),
+    // By time, because an order and its cancellation are in different partitions after partitions were added.
+    const events = records
+      .flatMap((record) => this.#decode(record))
+      .sort((one, other) => one.event.occurredAt - other.event.occurredAt);
+    for (const { event, partition } of events) tally.count(event, partition);
+    const partition = OUTPUT_PARTITION;
+    await Promise.all(tally.totals.map((record) => transaction.send({ topic: eventStatistics, partition, ...record })));
+    await transaction.sendAll(
+      eventStatistics,
+      tally.ids.map((value) => ({ partition, key: `${value.eventId}/ids/${randomUUID()}`, value })),
     );
   }
 
-  /** Another member may have counted records in the meantime. */
-  @OnKafkaEvent('assigned')
-  forgetTotals(): void {
-    this.#partitions.clear();
-  }
-
-  async #restore(partition: number, signal: AbortSignal): Promise<PartitionTotals> {
-    const stored = await readCompacted(this.kafka, eventStatistics, { partitions: [partition], signal });
-    // The minutes of an event are in order, so the latest one remains.
-    const totals = {
-      byEvent: new Map(Array.from(stored.values(), (each) => [each.eventId, each])),
-      lastCountedOffset: -1,
-    };
-    this.#partitions.set(partition, totals);
-    return totals;
-  }
-
-  #decode(record: ReservationRecord): ReservationEvent | null {
+  #decode(record: ReservationRecord): readonly { readonly event: ReservationEvent; readonly partition: number }[] {
+    const { partition, offset } = record;
     try {
-      return record.value;
+      return [{ event: record.value, partition }];
     } catch (error) {
-      this.#logger.warn('invalid record is not counted', { error, partition: record.partition, offset: record.offset });
-      return null;
+      this.#logger.warn('invalid record is not counted', { error, partition, offset });
+      return [];
     }
   }
 }

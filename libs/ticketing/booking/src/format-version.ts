@@ -28,22 +28,23 @@ export function versionProblem(subject: string, found: unknown, latest: number):
   return `${subject} has format version ${found}, but this release of Seatlog reads only up to version ${latest}. Upgrade Seatlog.`;
 }
 
-/** Like `json`, but writes version 1 into `field`, and throws a `NewerRecordError` for records of a later version. */
+/** Like `json`, but writes version `latest` into `field`, and throws a `NewerRecordError` for records of a later version. */
 export function versionedJson<Schema extends StandardSchema>(
   schema: Schema,
   field = 'version',
+  latest = 1,
 ): Codec<SchemaInput<Schema>, SchemaOutput<Schema>> {
   const plain = json(schema);
   const validate = (value: unknown) => {
     const found = (value as Readonly<Record<string, unknown>> | null)?.[field];
-    const problem = versionProblem('The record', found, 1);
+    const problem = versionProblem('The record', found, latest);
     if (problem === null) return schema['~standard'].validate(value);
-    if (Number.isInteger(found) && Number(found) > 1) throw new NewerRecordError(problem);
+    if (Number.isInteger(found) && Number(found) > latest) throw new NewerRecordError(problem);
     return { issues: [{ message: problem }] };
   };
   const checked = json({ '~standard': { ...schema['~standard'], validate } });
   return {
-    encode: (value) => plain.encode(field in (value as object) ? value : { ...(value as object), [field]: 1 }),
+    encode: (value) => plain.encode(field in (value as object) ? value : { ...(value as object), [field]: latest }),
     decode: (bytes) => checked.decode(bytes),
   };
 }

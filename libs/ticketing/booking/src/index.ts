@@ -30,7 +30,7 @@ export {
 } from './reservation-events.ts';
 export { NewerRecordError, versionProblem } from './format-version.ts';
 export type { PaymentEntry } from './payment-entry.ts';
-export { addTotals, countEvent, type MinuteTotals } from './minute-totals.ts';
+export { addTotals, type MinuteTotals, STATISTICS_VERSION, type StatisticsRecord, totalsOf } from './minute-totals.ts';
 export type { SeatState } from './seat-state.ts';
 export {
   eventStatistics,

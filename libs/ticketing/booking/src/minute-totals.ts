@@ -20,19 +20,29 @@ export const minuteTotalsSchema = z.object({
 export type MinuteTotals = z.infer<typeof minuteTotalsSchema>;
 
 /**
- * Adds a record to the latest totals of its event, or begins a new minute. A late record counts for the latest minute,
- * so that earlier minutes are final and need not be kept in memory.
+ * A record of `event-statistics`: totals, or the ids of reservations that have been counted. A record with ids has totals
+ * of zero, so that readers can add up all records. Version 1 has no ids.
  */
-export function countEvent(latest: MinuteTotals | undefined, event: ReservationEvent): MinuteTotals {
+export const statisticsRecordSchema = minuteTotalsSchema.extend({
+  version: z.int().optional(),
+  ordered: z.array(z.uuid()).optional(),
+  cancelled: z.array(z.uuid()).optional(),
+});
+
+export type StatisticsRecord = z.infer<typeof statisticsRecordSchema>;
+
+export const STATISTICS_VERSION = 2;
+
+/** Returns what the order or the cancellation of the record's seat adds to the minute of the record. */
+export function totalsOf(event: ReservationEvent, fact: 'ordered' | 'cancelled'): MinuteTotals {
   const { eventId, seatId, orderSeats, occurredAt, price } = event;
   // An order has one record per seat.
   const count = orderSeats[0]?.seatId === seatId ? 1 : 0;
   const counts =
-    event.type === 'ReservationCreated'
+    fact === 'ordered'
       ? { orders: count, cancellations: 0, revenue: price.amount }
       : { orders: 0, cancellations: count, revenue: -price.amount };
-  const totals = { eventId, minute: occurredAt - (occurredAt % MINUTE_MS), ...counts, currency: price.currency };
-  return latest === undefined || latest.minute < totals.minute ? totals : addTotals(latest, totals);
+  return { eventId, minute: occurredAt - (occurredAt % MINUTE_MS), ...counts, currency: price.currency };
 }
 
 export function addTotals(totals: MinuteTotals, other: MinuteTotals): MinuteTotals {

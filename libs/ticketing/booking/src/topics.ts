@@ -1,6 +1,6 @@
-import { bytes, defineTopic, json, nullable, string } from '@seatlog/kafka-client/topics';
+import { bytes, defineTopic, nullable, string } from '@seatlog/kafka-client/topics';
 import { versionedJson } from './format-version.ts';
-import { minuteTotalsSchema } from './minute-totals.ts';
+import { STATISTICS_VERSION, statisticsRecordSchema } from './minute-totals.ts';
 import { paymentEntrySchema } from './payment-entry.ts';
 import { refundRequestedSchema, reservationEventSchema } from './reservation-events.ts';
 import { seatStateSchema } from './seat-state.ts';
@@ -32,18 +32,18 @@ export const reservationDeadLetters = defineTopic({
   value: nullable(bytes),
 });
 
-/** Compacted and transactional, by seat id. */
+/** Compacted and transactional, by seat id. The version of the format is `format`, because `version` counts changes. */
 export const seatStates = defineTopic({
   name: 'seat-states',
   key: string,
-  value: nullable(json(seatStateSchema)),
+  value: nullable(versionedJson(seatStateSchema, 'format')),
 });
 
 /** Compacted and transactional, by event, minute and partition of `reservation-events`. */
 export const eventStatistics = defineTopic({
   name: 'event-statistics',
   key: string,
-  value: json(minuteTotalsSchema),
+  value: versionedJson(statisticsRecordSchema, 'version', STATISTICS_VERSION),
 });
 
 /** The queues of all events, by event id. It has one partition, which every booking API reads. */

@@ -1,0 +1,48 @@
+import { type ReservationEvent, reservationEvents, totalsOf } from '@seatlog/booking';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import type { StatisticsTable } from './statistics-table.ts';
+
+/**
+ * Yields the records that the totals of version 1 contain, as far as retention has kept them: those before the offsets of
+ * the group. Where an offset has expired, the latest stored minute is the limit.
+ */
+export async function* countedInVersion1(
+  kafka: KafkaClient,
+  groupId: string,
+  table: StatisticsTable,
+  signal: AbortSignal,
+): AsyncGenerator<ReservationEvent> {
+  const admin = kafka.admin();
+  const [description] = await admin.describeTopics([reservationEvents.name], { signal });
+  const partitions = (description?.partitions ?? []).map(({ partition }) => ({
+    topic: reservationEvents.name,
+    partition,
+  }));
+  for (const { topic, partition, offset: committed } of await admin.fetchOffsets(groupId, { partitions, signal })) {
+    const [first] = await admin.listOffsets([{ topic, partition }], 'earliest', { signal });
+    const [last] = await admin.listOffsets([{ topic, partition }], 'latest', { signal });
+    const end = Math.min(committed ?? Infinity, last?.offset ?? 0);
+    if (end <= (first?.offset ?? 0)) continue;
+    await using consumer = kafka.consumer({ autoOffsetReset: 'earliest' });
+    consumer.assign([{ topic, partition }]);
+    for await (const { records, nextOffset } of consumer.batches({ signal })) {
+      for (const { offset, valueBytes } of records) {
+        const event = offset < end ? decode(valueBytes) : null;
+        if (event === null) continue;
+        const latestMinute = table.version1MinutesOf(event.eventId)?.get(partition) ?? -1;
+        if (committed !== null || totalsOf(event, 'ordered').minute <= latestMinute) yield event;
+      }
+      if (nextOffset >= end) break;
+    }
+    signal.throwIfAborted();
+  }
+}
+
+/** Invalid records were not counted. */
+function decode(value: Uint8Array | null): ReservationEvent | null {
+  try {
+    return reservationEvents.value.decode(value);
+  } catch {
+    return null;
+  }
+}

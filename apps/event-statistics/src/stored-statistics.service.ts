@@ -1,0 +1,68 @@
+import { Injectable } from '@nestjs/common';
+import { eventStatistics } from '@seatlog/booking';
+import type { Consumer, KafkaClient } from '@seatlog/kafka-client';
+import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import { systemSleep } from '@seatlog/runtime';
+import { StatisticsTable } from './statistics-table.ts';
+
+const END_CHECK_INTERVAL_MS = 10;
+
+interface Follower {
+  readonly table: StatisticsTable;
+  readonly consumer: Consumer<typeof eventStatistics>;
+  /** Set when the consumer has ended. */
+  error?: Error;
+}
+
+/** Follows `event-statistics` until the client is closed. The table never contains records of an aborted transaction. */
+@Injectable()
+export class StoredStatistics {
+  #follower: Follower | null = null;
+
+  constructor(@InjectKafkaClient() private readonly kafka: KafkaClient) {}
+
+  /** Waits for the transactions that are open, so that the table contains everything that was committed before. */
+  async read(signal: AbortSignal): Promise<StatisticsTable> {
+    const admin = this.kafka.admin();
+    const [description] = await admin.describeTopics([eventStatistics.name], { signal });
+    const partitions = (description?.partitions ?? []).map(({ partition }) => ({
+      topic: eventStatistics.name,
+      partition,
+    }));
+    const ends = await admin.listOffsets(partitions, 'latest', { signal });
+    if (this.#follower === null || this.#follower.error !== undefined) this.#follower = this.#follow();
+    const follower = this.#follower;
+    if (partitions.length > follower.consumer.assignment.length) follower.consumer.assign(partitions);
+    for (;;) {
+      if (follower.error !== undefined) throw follower.error;
+      // Not from the batches, because markers and aborted records at the end of a partition are in no batch.
+      const positions = new Map(follower.consumer.lag().map(({ partition, position }) => [partition, position]));
+      if (ends.every(({ partition, offset }) => (positions.get(partition) ?? 0) >= (offset ?? 0)))
+        return follower.table;
+      await systemSleep(END_CHECK_INTERVAL_MS, signal);
+    }
+  }
+
+  #follow(): Follower {
+    const consumer = this.kafka.consumer({
+      topics: [eventStatistics],
+      isolationLevel: 'read_committed',
+      autoOffsetReset: 'earliest',
+    });
+    const follower: Follower = { table: new StatisticsTable(), consumer };
+    const run = async (): Promise<never> => {
+      for await (const { records } of consumer.batches()) {
+        try {
+          for (const { key, value } of records) follower.table.add(key, value);
+        } catch (error) {
+          // Before the consumer closes, because its position is already behind the record.
+          follower.error = error as Error;
+          throw error;
+        }
+      }
+      throw new Error('the client is closed');
+    };
+    run().catch((error: unknown) => (follower.error = error as Error));
+    return follower;
+  }
+}
