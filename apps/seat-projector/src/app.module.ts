@@ -12,13 +12,21 @@ import { ProblemFilter } from './halls/problem.filter.ts';
 import { SeatStatePublisher } from './seat-states/seat-state-publisher.service.ts';
 import { TopicReader } from './topics/topic-reader.service.ts';
 
+/** The group notices new partitions within this time. */
+const METADATA_MAX_AGE_MS = 5000;
+
 @Module({
   imports: [
     DatabaseModule,
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],
       useFactory: (clientId: string, configuration: Configuration) => ({
-        client: { brokers: configuration.BROKERS, clientId, ...securityFromEnvironment() },
+        client: {
+          brokers: configuration.BROKERS,
+          clientId,
+          metadataMaxAgeMs: METADATA_MAX_AGE_MS,
+          ...securityFromEnvironment(),
+        },
       }),
     }),
   ],

@@ -289,3 +289,37 @@ it('rebuilds the seat map for the console, from the database if the first record
   await refund(event);
   await receive('', hasStates('....'));
 });
+
+it('follows partitions that are added, without a rebuild', async () => {
+  const { id } = (await receive('', hasStates('....'))).at(-1) ?? {};
+  await client.admin().createPartitions({ [reservationEvents.name]: 3 });
+  const value = created(1, 'new partition');
+  await client.producer().send({ topic: reservationEvents, partition: 2, key: value.seatId, value });
+  expect(await receive(`?after=${id}`, () => true)).toMatchObject([{ type: 'change', data: { seats: [[0, 's']] } }]);
+});
+
+it('frees a seat whose record retention deletes before the workers have read it', async () => {
+  await client.admin().deleteRecords([{ topic: reservationEvents.name, partition: 2, offset: 1 }]);
+  await receive('', hasStates('....'));
+});
+
+it('does not sell a seat again whose refund is deleted, after the offsets of the workers have expired', async () => {
+  const [ended, live] = [created(1, 'refund deleted'), created(4, 'live')];
+  const database = openDatabase({ url: services.databaseUrl, applicationName: 'test' });
+  const events = [
+    ended,
+    { ...ended, type: 'ReservationCancelled' } as const,
+    { ...created(2, 'later'), type: 'ReservationCancelled' } as const,
+  ];
+  await applyReservationEvents(
+    database,
+    events.map((event) => ({ event, source: null })),
+    { now: Date.now() },
+  );
+  await database.destroy();
+  await app.close();
+  await sell(ended, live);
+  await client.admin().deleteGroups(['db-writer']);
+  await startApp();
+  await receive('', hasStates('...s'));
+});

@@ -14,6 +14,7 @@ import { createLogger } from '@seatlog/service';
 import type { Shutdown } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { SeatStatePublisher } from './seat-state-publisher.service.ts';
+import { latestStates, readStatesByPartition } from './read-states.ts';
 
 const SEAT = 'gala:A-1-1';
 const POLL = { timeout: 60_000 };
@@ -35,6 +36,7 @@ function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
   const logger = createLogger({ service: 'test', level: 'silent' });
   const bookings = {
     readSeatStates: async () => new Map([[SEAT, await readState()]]),
+    readSeats: async () => [{ seatId: SEAT }],
     readEvents: async () => [
       { eventId: 'past', startsAt: new Date(0) },
       { eventId: 'gala', startsAt: new Date() },
@@ -102,4 +104,26 @@ it('T11: deletes the states of past events', async () => {
   );
   startPublisher(async () => stateAt(1));
   await expect.poll(readStates, POLL).toEqual({ [SEAT]: stateAt(1) });
+});
+
+it('T11: publishes changes whose records retention has deleted, to the same partition after partitions were added', async () => {
+  await client.admin().createPartitions({ [seatStates.name]: 4 });
+  await client.producer().send({ topic: seatStates, partition: 3, key: SEAT, value: stateAt(1) });
+  await client.producer().send({ topic: refundEvents.name, value: 'never read' });
+  await client.admin().deleteRecords([{ topic: refundEvents.name, partition: 0, offset: 1 }]);
+  // The seat changes again between the first query and the write.
+  const versions = [2];
+  startPublisher(async () => stateAt(versions.pop() ?? 3));
+  const read = () => readStatesByPartition(client, AbortSignal.timeout(POLL.timeout));
+  await expect.poll(async () => (await read())[0]?.get(SEAT), POLL).toEqual(stateAt(3));
+  expect(latestStates(await read()).get(SEAT)).toEqual(stateAt(3));
+});
+
+it('reads states without a format version, and refuses those of a newer one', async () => {
+  const store = (value: object) =>
+    client.producer().send({ topic: seatStates.name, key: SEAT, value: JSON.stringify(value) });
+  await store(stateAt(7));
+  expect(await readStates()).toEqual({ [SEAT]: stateAt(7) });
+  await store({ ...stateAt(8), format: 2 });
+  await expect(readStates()).rejects.toThrow('format version 2');
 });

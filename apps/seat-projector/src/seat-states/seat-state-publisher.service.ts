@@ -1,17 +1,22 @@
 import { randomUUID } from 'node:crypto';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { eventIdOf, refundEvents, reservationEvents, seatStates } from '@seatlog/booking';
+import { eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
 import { BookingRepository } from '@seatlog/booking-database';
-import type { ConsumedBatch, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { InjectKafkaClient, readCompacted } from '@seatlog/kafka-nest';
+import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
+import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import { latestStates, readStatesByPartition } from './read-states.ts';
 
 /** All instances share this group, so that each seat has one publisher. */
 export const SEAT_STATES_GROUP = 'seat-states';
 
+const INPUTS = [reservationEvents.name, refundEvents.name];
+/** A seat must stay in its partition when partitions are added, or its old state would never be replaced. */
+const OUTPUT_PARTITION = 0;
+const SEATS_PER_REPAIR = 1000;
 const HOUR_MS = 3_600_000;
 /** The states of an event are deleted this long after its start. */
 const STATE_RETENTION_MS = 30 * 24 * HOUR_MS;
@@ -25,7 +30,7 @@ const STOP_TIMEOUT_MS = 2000;
 
 /**
  * Copies the state of each seat from the database to `seat-states` (T11). Every change of a seat causes a record in
- * `reservation-events` or `refund-events`, in partitions with the same number.
+ * `reservation-events` or `refund-events`.
  *
  * The transaction serves as a fence. A publisher that was paused and has lost its partitions would otherwise write an old
  * state after a newer one, and compaction would keep the old one forever.
@@ -34,6 +39,7 @@ const STOP_TIMEOUT_MS = 2000;
 export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #stop = new AbortController();
   #running: Promise<unknown> = Promise.resolve();
+  #hasCheckedFormat = false;
 
   constructor(
     private readonly bookings: BookingRepository,
@@ -48,7 +54,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     if (this.configuration.PARTITION_KEY === 'user') return;
     this.#running = Promise.all([
       this.#repeat('publish seat states', RETRY_MS, (signal) => this.#publish(signal)),
-      this.#repeat('delete old seat states', HOUR_MS, (signal) => this.#deleteOldStates(signal)),
+      this.#repeat('maintain seat states', HOUR_MS, (signal) => this.#maintain(signal)),
     ]);
   }
 
@@ -60,21 +66,28 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
   async #repeat(what: string, pauseMs: number, action: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      await action(signal).catch((error: unknown) => {
-        if (!signal.aborted) this.logger.warn({ error }, `cannot ${what}, retrying`);
-      });
-      await systemSleep(pauseMs, signal).catch(() => {});
+      const waitMs = await action(signal).then(
+        () => pauseMs,
+        (error: unknown) => {
+          if (!signal.aborted) this.logger.warn({ error }, `cannot ${what}, retrying`);
+          return Math.max(RETRY_MS, pauseMs / 100);
+        },
+      );
+      await systemSleep(waitMs, signal).catch(() => {});
     }
   }
 
   async #publish(signal: AbortSignal): Promise<void> {
+    // Throws for states of a newer release, which must not be overwritten.
+    if (!this.#hasCheckedFormat) await readStatesByPartition(this.kafka, signal);
+    this.#hasCheckedFormat = true;
     await using producer = this.kafka.producer({
       transactionalId: `${SEAT_STATES_GROUP}-${randomUUID()}`,
       transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
     });
     await using consumer = this.kafka.consumer({
       groupId: SEAT_STATES_GROUP,
-      topics: [reservationEvents.name, refundEvents.name],
+      topics: INPUTS,
       // Assigns the same partitions of both topics to one member.
       assignors: ['range'],
       autoOffsetReset: 'earliest',
@@ -85,11 +98,27 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     for await (const { batches } of consumer.polls({ signal })) {
       await this.#waitForWorkers(batches, signal);
       const states = await this.bookings.readSeatStates(batches.flatMap(({ records }) => records.flatMap(seatOf)));
-      const records = Array.from(states, ([key, value]) => ({ topic: seatStates, key, value }));
-      await producer.transaction((transaction) => Promise.all(records.map((record) => transaction.send(record))), {
-        consumer,
-      });
+      const isOnlyMember = consumer.assignment.length === (await this.#inputPartitions(signal)).length;
+      await producer.transaction(
+        (transaction) => (isOnlyMember ? send(transaction, states) : this.#sendUntilCurrent(transaction, states)),
+        { consumer },
+      );
     }
+  }
+
+  /**
+   * After partitions were added, the records of a seat can belong to several members. Each one reads the seats again after
+   * it has sent them, so that an old state is never the last one.
+   */
+  async #sendUntilCurrent(sender: Sender, states: ReadonlyMap<string, SeatState>): Promise<void> {
+    if (states.size === 0) return;
+    await send(sender, states);
+    await this.#sendUntilCurrent(sender, changedStates(await this.bookings.readSeatStates([...states.keys()]), states));
+  }
+
+  async #inputPartitions(signal: AbortSignal) {
+    const topics = await this.kafka.admin().describeTopics(INPUTS, { signal });
+    return topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
   }
 
   /** A refund is published after its change of the database, but a reservation event before it. */
@@ -109,19 +138,45 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     throw new Error(`the group ${WORKER_GROUP} does not make progress`);
   }
 
-  async #deleteOldStates(signal: AbortSignal): Promise<void> {
+  /** Deletes the states of past events, and publishes the changes whose records retention has deleted. */
+  async #maintain(signal: AbortSignal): Promise<void> {
     const events = await this.bookings.readEvents();
     const over = new Set(
       events
         .filter(({ startsAt }) => Date.now() - startsAt.getTime() > STATE_RETENTION_MS)
         .map(({ eventId }) => eventId),
     );
-    if (over.size === 0) return;
-    const states = await readCompacted(this.kafka, seatStates, { signal });
-    const seatIds = [...states.keys()].filter((seatId) => over.has(eventIdOf(seatId)));
+    const starts = await this.kafka.admin().listOffsets(await this.#inputPartitions(signal), 'earliest', { signal });
+    const isComplete = starts.every(({ offset }) => offset === 0);
+    if (over.size === 0 && isComplete) return;
+    const partitions = await readStatesByPartition(this.kafka, signal);
     await using producer = this.kafka.producer();
-    await Promise.all(seatIds.map((key) => producer.send({ topic: seatStates, key, value: null })));
+    for (const [partition, states] of partitions.entries()) {
+      const seatIds = [...states.keys()].filter((seatId) => over.has(eventIdOf(seatId)));
+      await Promise.all(seatIds.map((key) => producer.send({ topic: seatStates, partition, key, value: null })));
+    }
+    if (isComplete) return;
+    const published = latestStates(partitions);
+    for (const { eventId } of events.filter((event) => !over.has(event.eventId))) {
+      const seatIds = (await this.bookings.readSeats(eventId)).map(({ seatId }) => seatId);
+      while (seatIds.length > 0 && !signal.aborted) {
+        const states = await this.bookings.readSeatStates(seatIds.splice(-SEATS_PER_REPAIR));
+        await this.#sendUntilCurrent(producer, changedStates(states, published));
+      }
+    }
   }
+}
+
+type Sender = Pick<Producer, 'send'>;
+
+async function send(sender: Sender, states: ReadonlyMap<string, SeatState>): Promise<void> {
+  await Promise.all(
+    Array.from(states, ([key, value]) => sender.send({ topic: seatStates, partition: OUTPUT_PARTITION, key, value })),
+  );
+}
+
+function changedStates(states: ReadonlyMap<string, SeatState>, known: ReadonlyMap<string, SeatState>) {
+  return new Map([...states].filter(([seatId, { version }]) => version !== known.get(seatId)?.version));
 }
 
 function seatOf({ topic, valueBytes }: ConsumedRecord): string[] {

@@ -16,6 +16,20 @@ export class TopicPositions {
     this.#positions = new Map(ranges.map((range) => [keyOf(range), { range, offset: range.start, committed: 0 }]));
   }
 
+  /** Adds the partitions that are new, and returns them. They are read from their start. */
+  addNew(partitions: readonly TopicPartition[]): readonly TopicPartition[] {
+    const added = partitions.filter((partition) => !this.#positions.has(keyOf(partition)));
+    for (const partition of added) {
+      this.#positions.set(keyOf(partition), { range: { ...partition, start: 0, end: 0 }, offset: 0, committed: 0 });
+    }
+    return added;
+  }
+
+  /** Makes `uncommitted` return all offsets again. */
+  forgetCommits(): void {
+    for (const position of this.#positions.values()) position.committed = 0;
+  }
+
   /** `offset` is that of the next record to read. */
   advance(partition: TopicPartition, offset: number): void {
     const position = this.#positions.get(keyOf(partition));

@@ -1,23 +1,40 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { refundEvents, reservationDeadLetters, reservationEvents, seatStates, SoldSeats } from '@seatlog/booking';
+import { NewerRecordError, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
 import { BookingRepository } from '@seatlog/booking-database';
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
-import { InjectKafkaClient, readCompacted } from '@seatlog/kafka-nest';
+import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
 import { Gauge, HealthRegistry, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { HallService } from '../halls/hall.service.ts';
+import { latestStates, readStatesByPartition } from '../seat-states/read-states.ts';
 import { SEAT_STATES_GROUP } from '../seat-states/seat-state-publisher.service.ts';
+import { hasLostRecords, type WorkerPosition } from './lost-records.ts';
 import { type PartitionRange, TopicPositions } from './topic-positions.ts';
+import { UnverifiedReservations } from './unverified-reservations.ts';
 
 const TOPICS = [reservationEvents.name, refundEvents.name, reservationDeadLetters.name];
 const RETRY_MS = 1000;
 const PROGRESS_INTERVAL_MS = 250;
 const COMMIT_INTERVAL_MS = 1000;
-const PARTITION_CHECK_INTERVAL_MS = 30_000;
+/** The offsets of a group without members expire, also while the projector runs. */
+const RECOMMIT_INTERVAL_MS = 600_000;
+const PARTITION_CHECK_INTERVAL_MS = 2000;
+const VERIFY_INTERVAL_MS = 1000;
 const SEAT_STATES_TIMEOUT_MS = 20_000;
 const STOP_TIMEOUT_MS = 2000;
+
+/** The state of one attempt to read the topics. */
+interface Reading {
+  readonly consumer: Consumer;
+  readonly positions: TopicPositions;
+  readonly soldSeats: SoldSeats;
+  readonly unverified: UnverifiedReservations;
+  /** Whether the topics had all their records when reading began. */
+  readonly isComplete: boolean;
+  workers: readonly WorkerPosition[];
+}
 
 /**
  * Starts from `seat-states` or from the first events, and keeps the sold seats of the halls up to date. Every instance
@@ -30,7 +47,6 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
   #consumer: Consumer | null = null;
   /** Only the first attempt uses `seat-states`, so that a rebuild or a retry does not depend on it. */
   #isFirstAttempt = true;
-  #isCommitting = false;
   #running: Promise<void> = Promise.resolve();
 
   constructor(
@@ -92,34 +108,49 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     const soldSeats = new SoldSeats();
     this.halls.startBuilding(soldSeats);
     const admin = this.kafka.admin();
-    const ranges = await this.#ranges(admin, soldSeats, signal);
+    const workers = await this.#workerPositions(await listPartitions(admin));
+    const { ranges, isComplete } = await this.#ranges(admin, soldSeats, signal);
     const positions = new TopicPositions(ranges);
-    await using consumer = this.kafka.consumer({ groupId: this.configuration.CONSUMER_GROUP });
+    // Fails if retention overtakes the consumer, so that the next attempt starts from the database.
+    await using consumer = this.kafka.consumer({ groupId: this.configuration.CONSUMER_GROUP, autoOffsetReset: 'none' });
     consumer.assign(ranges.map(({ topic, partition, start }) => ({ topic, partition, offset: start })));
     this.#consumer = consumer;
-    const timers = [
-      setInterval(() => void this.#commit(consumer, positions), COMMIT_INTERVAL_MS),
-      setInterval(() => void this.#rebuildIfPartitionsWereAdded(admin, ranges.length), PARTITION_CHECK_INTERVAL_MS),
-    ];
+    const unverified = new UnverifiedReservations(this.bookings, soldSeats, (seatId) => this.halls.update(seatId));
+    const reading: Reading = { consumer, positions, soldSeats, unverified, isComplete, workers };
+    const ended = new AbortController();
+    const repeat = async (what: string, intervalMs: number, action: () => unknown): Promise<void> => {
+      while (!ended.signal.aborted) {
+        try {
+          await systemSleep(intervalMs, ended.signal);
+          await action();
+        } catch (error) {
+          if (!ended.signal.aborted) this.logger.debug({ error }, `cannot ${what}, retrying`);
+        }
+      }
+    };
+    void repeat('commit offsets', COMMIT_INTERVAL_MS, () => commit(reading));
+    void repeat('renew offsets', RECOMMIT_INTERVAL_MS, () => positions.forgetCommits());
+    void repeat('check the partitions', PARTITION_CHECK_INTERVAL_MS, () =>
+      this.#checkPartitions(reading, ended.signal),
+    );
+    void repeat('verify reservations', VERIFY_INTERVAL_MS, () => unverified.verify());
     try {
-      await this.#consume(consumer, positions, soldSeats, signal);
+      await this.#consume(reading, signal);
     } finally {
-      for (const timer of timers) clearInterval(timer);
+      ended.abort();
     }
   }
 
-  async #consume(
-    consumer: Consumer,
-    positions: TopicPositions,
-    soldSeats: SoldSeats,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #consume(reading: Reading, signal: AbortSignal): Promise<void> {
+    const { consumer, positions, unverified } = reading;
     let isBuilding = true;
     let reportedAt = -Infinity;
-    const report = (): void => {
+    const report = async (): Promise<void> => {
       const { progress } = positions;
       isBuilding = progress.read < progress.of;
       if (!isBuilding) {
+        // Without the database, the seat map is shown anyway, and the timer verifies it later.
+        await unverified.verify().catch(() => {});
         this.halls.finishBuilding();
         this.logger.info({ records: progress.of }, 'seat map is complete');
       } else if (performance.now() - reportedAt > PROGRESS_INTERVAL_MS) {
@@ -127,21 +158,21 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
         this.halls.reportProgress(progress);
       }
     };
-    report();
+    await report();
     for await (const { batches } of consumer.polls({ signal })) {
       for (const batch of batches) {
         for (const record of batch.records) {
-          const seatId = applyRecord(record, soldSeats);
+          const seatId = applyRecord(record, reading, this.logger);
           if (seatId !== null) this.halls.update(seatId);
         }
         positions.advance(batch, batch.nextOffset);
       }
-      if (isBuilding) report();
+      if (isBuilding) await report();
     }
   }
 
   /** If the topics are incomplete, loads the live reservations and continues where the workers are. */
-  async #ranges(admin: Admin, soldSeats: SoldSeats, signal: AbortSignal): Promise<readonly PartitionRange[]> {
+  async #ranges(admin: Admin, soldSeats: SoldSeats, signal: AbortSignal) {
     const partitions = await listPartitions(admin);
     const starts = await admin.listOffsets(partitions, 'earliest');
     const ends = await admin.listOffsets(partitions, 'latest');
@@ -151,11 +182,12 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     const committed = isComplete
       ? await this.#loadSeatStates(admin, soldSeats, signal)
       : await this.#loadLiveReservations(admin, soldSeats);
-    return partitions.map(({ topic, partition }, index) => {
+    const ranges = partitions.map(({ topic, partition }, index): PartitionRange => {
       const processed = committed.find((other) => other.topic === topic && other.partition === partition)?.offset ?? 0;
-      const start = Math.max(starts[index]?.offset ?? 0, processed);
-      return { topic, partition, start, end: Math.max(ends[index]?.offset ?? 0, start) };
+      const end = ends[index]?.offset ?? 0;
+      return { topic, partition, start: Math.max(starts[index]?.offset ?? 0, Math.min(processed, end)), end };
     });
+    return { ranges, isComplete };
   }
 
   /**
@@ -168,7 +200,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(SEAT_STATES_TIMEOUT_MS)]);
     const committed = await admin.fetchOffsets(SEAT_STATES_GROUP, { signal });
     if (committed.length === 0) return [];
-    const states = await readCompacted(this.kafka, seatStates, { signal });
+    const states = latestStates(await readStatesByPartition(this.kafka, signal));
     for (const [seatId, state] of states) {
       if (state.status === 'SOLD') soldSeats.create({ ...state, seatId }, `state ${seatId}`);
     }
@@ -189,28 +221,40 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     return committed;
   }
 
-  /** Makes the lag visible. The offsets are never read. */
-  async #commit(consumer: Consumer, positions: TopicPositions): Promise<void> {
-    const offsets = positions.uncommitted;
-    if (offsets.length === 0 || this.#isCommitting) return;
-    this.#isCommitting = true;
-    try {
-      await consumer.commit(offsets);
-      positions.markCommitted(offsets);
-    } catch (error) {
-      this.logger.debug({ error }, 'cannot commit offsets, retrying');
-    } finally {
-      this.#isCommitting = false;
-    }
+  /** Follows new partitions, and rebuilds if the seat map may have records that the workers will never get. */
+  async #checkPartitions(reading: Reading, ended: AbortSignal): Promise<void> {
+    const { consumer, positions, workers: before } = reading;
+    const partitions = await listPartitions(this.kafka.admin());
+    const added = positions.addNew(partitions).map((partition) => ({ ...partition, offset: 0 }));
+    if (added.length > 0) consumer.assign([...consumer.assignment, ...added]);
+    reading.workers = await this.#workerPositions(partitions);
+    const unknown = { start: 0, committed: null };
+    if (ended.aborted || !reading.workers.some((now, index) => hasLostRecords(before[index] ?? unknown, now))) return;
+    this.logger.warn('retention has deleted records that the workers had not committed, rebuilding the seat map');
+    this.rebuild();
   }
 
-  async #rebuildIfPartitionsWereAdded(admin: Admin, count: number): Promise<void> {
-    try {
-      if ((await listPartitions(admin)).length > count) this.rebuild();
-    } catch (error) {
-      this.logger.debug({ error }, 'cannot list the partitions');
-    }
+  /** In the order of the partition numbers. */
+  async #workerPositions(all: readonly TopicPartition[]): Promise<readonly WorkerPosition[]> {
+    const admin = this.kafka.admin();
+    const partitions = all
+      .filter(({ topic }) => topic === reservationEvents.name)
+      .sort((a, b) => a.partition - b.partition);
+    const starts = await admin.listOffsets(partitions, 'earliest');
+    const committed = await admin.fetchOffsets(this.configuration.WORKER_GROUP, { partitions });
+    return starts.map(({ partition, offset }) => ({
+      start: offset ?? 0,
+      committed: committed.find((other) => other.partition === partition)?.offset ?? null,
+    }));
   }
+}
+
+/** Makes the lag visible. The offsets are never read. */
+async function commit({ consumer, positions }: Reading): Promise<void> {
+  const offsets = positions.uncommitted;
+  if (offsets.length === 0) return;
+  await consumer.commit(offsets);
+  positions.markCommitted(offsets);
 }
 
 async function listPartitions(admin: Admin): Promise<readonly TopicPartition[]> {
@@ -219,7 +263,8 @@ async function listPartitions(admin: Admin): Promise<readonly TopicPartition[]> 
 }
 
 /** Returns the seat whose state may have changed. */
-function applyRecord(record: ConsumedRecord, soldSeats: SoldSeats): string | null {
+function applyRecord(record: ConsumedRecord, reading: Reading, logger: Logger): string | null {
+  const { soldSeats, unverified, isComplete } = reading;
   if (record.topic === reservationDeadLetters.name) {
     const [partition, offset] = ['dlq.partition', 'dlq.offset'].map((name) => headerOf(record, name));
     return soldSeats.addDeadLetter(`${partition}@${offset}`);
@@ -232,9 +277,13 @@ function applyRecord(record: ConsumedRecord, soldSeats: SoldSeats): string | nul
     }
     const event = reservationEvents.value.decode(record.valueBytes);
     // A cancellation takes effect with its refund.
-    if (event.type === 'ReservationCreated') soldSeats.create(event, `${record.partition}@${record.offset}`);
+    if (event.type !== 'ReservationCreated') return null;
+    soldSeats.create(event, `${record.partition}@${record.offset}`);
+    if (!isComplete || soldSeats.hasForgotten) unverified.add(event);
     return event.seatId;
-  } catch {
+  } catch (error) {
+    const { topic, partition, offset } = record;
+    if (error instanceof NewerRecordError) logger.error({ error, topic, partition, offset }, 'cannot apply the record');
     // The consumers of these topics cannot decode it either, and have stored it as a dead letter.
     return null;
   }

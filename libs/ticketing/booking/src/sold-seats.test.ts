@@ -83,6 +83,16 @@ describe('seats that are sold according to the topics', () => {
     expect([first, second].map((seatId) => soldSeats.has(seatId))).toEqual([true, false]);
   });
 
+  it('remember only the latest refunds, and say when they have forgotten one', () => {
+    const soldSeats = new SoldSeats();
+    for (let id = 0; id < 19_999; id += 1) soldSeats.end(`${id}`);
+    soldSeats.create({ reservationId: '0', seatId: 'seat' }, '0@0');
+    expect([soldSeats.has('seat'), soldSeats.hasForgotten]).toEqual([false, false]);
+    soldSeats.end('one more');
+    soldSeats.create({ reservationId: '0', seatId: 'seat' }, '0@1');
+    expect([soldSeats.has('seat'), soldSeats.hasForgotten]).toEqual([true, true]);
+  });
+
   it('F68: do not include dead letters until they are replayed', () => {
     const [event] = created('ann', 'pay', 'gala:A-1-1');
     if (event === undefined) throw new Error('no event');

@@ -8,6 +8,9 @@
  * The database ends a reservation by a cancellation, by a rejection, also of an incomplete order or of a dead letter,
  * and each of them has a refund. Refunds of duplicate payments do not end anything. All facts are sets, so duplicates
  * and the order in which the topics are read do not change the result.
+ *
+ * Only the latest ended reservations are remembered. Once `hasForgotten` is true, a late duplicate can sell a seat again,
+ * so the caller must ask the database about new reservations, and `end` those that have ended.
  */
 import type { RefundRequested, ReservationCreated } from './reservation-events.ts';
 
@@ -17,13 +20,22 @@ interface Reservation {
   readonly records: Set<string>;
 }
 
+/** About 2 MB. */
+const MAX_ENDED_IDS = 20_000;
+
 export class SoldSeats {
   readonly #reservations = new Map<string, Reservation>();
-  readonly #endedIds = new Set<string>();
+  #endedIds = new Set<string>();
+  #olderEndedIds = new Set<string>();
   readonly #idsByRecord = new Map<string, string>();
   readonly #deadRecords = new Set<string>();
   /** Number of reservations of each sold seat. Late rejections can cause more than one. */
   readonly #soldCounts = new Map<string, number>();
+  #hasForgotten = false;
+
+  get hasForgotten(): boolean {
+    return this.#hasForgotten;
+  }
 
   has(seatId: string): boolean {
     return this.#soldCounts.has(seatId);
@@ -31,7 +43,8 @@ export class SoldSeats {
 
   /** `record` is the position of the event, or another unique name of its source. */
   create({ reservationId, seatId }: Pick<ReservationCreated, 'reservationId' | 'seatId'>, record: string): void {
-    if (this.#endedIds.has(reservationId) || this.#deadRecords.has(record)) return;
+    if (this.#endedIds.has(reservationId) || this.#olderEndedIds.has(reservationId) || this.#deadRecords.has(record))
+      return;
     const reservation = this.#reservations.get(reservationId);
     this.#idsByRecord.set(record, reservationId);
     if (reservation !== undefined) return void reservation.records.add(record);
@@ -40,9 +53,15 @@ export class SoldSeats {
   }
 
   refund({ reservationId, reason }: Pick<RefundRequested, 'reservationId' | 'reason'>): void {
-    if (reason === 'DUPLICATE_PAYMENT') return;
-    this.#endedIds.add(reservationId);
+    if (reason !== 'DUPLICATE_PAYMENT') this.end(reservationId);
+  }
+
+  end(reservationId: string): void {
     this.#remove(reservationId);
+    if (this.#endedIds.add(reservationId).size < MAX_ENDED_IDS / 2) return;
+    this.#hasForgotten ||= this.#olderEndedIds.size > 0;
+    this.#olderEndedIds = this.#endedIds;
+    this.#endedIds = new Set();
   }
 
   /** Returns the seat of the record, or null if the record is not known or has no effect. */

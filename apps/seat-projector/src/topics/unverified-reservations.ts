@@ -1,0 +1,53 @@
+import type { SoldSeats } from '@seatlog/booking';
+import type { BookingRepository } from '@seatlog/booking-database';
+
+const RESERVATIONS_PER_QUERY = 5000;
+
+interface Reservation {
+  readonly reservationId: string;
+  readonly seatId: string;
+}
+
+/**
+ * Reservations whose refund may be missing in `SoldSeats`, because retention has deleted it or because it is forgotten.
+ * The database knows whether they have ended. If one ends after the query, its refund follows in the topic.
+ */
+export class UnverifiedReservations {
+  readonly #waiting: Reservation[] = [];
+
+  constructor(
+    private readonly bookings: BookingRepository,
+    private readonly soldSeats: SoldSeats,
+    private readonly onChange: (seatId: string) => void,
+  ) {}
+
+  add({ reservationId, seatId }: Reservation): void {
+    this.#waiting.push({ reservationId, seatId });
+  }
+
+  /** Keeps the reservations if the database fails. */
+  async verify(): Promise<void> {
+    while (this.#waiting.length > 0) {
+      const reservations = this.#waiting.splice(-RESERVATIONS_PER_QUERY);
+      const ended = await this.#findEnded(reservations).catch((error: unknown) => {
+        this.#waiting.push(...reservations);
+        throw error;
+      });
+      for (const { reservationId, seatId } of ended) {
+        this.soldSeats.end(reservationId);
+        this.onChange(seatId);
+      }
+    }
+  }
+
+  async #findEnded(reservations: readonly Reservation[]): Promise<readonly Reservation[]> {
+    // No position, because a parked record has no row yet, and can be replayed.
+    const ids = reservations.map(({ reservationId }) => ({ reservationId, partition: -1, offset: -1 }));
+    const recorded = new Set(await this.bookings.findRecorded(ids));
+    const states = await this.bookings.readSeatStates(reservations.map(({ seatId }) => seatId));
+    return reservations.filter(({ reservationId, seatId }) => {
+      const state = states.get(seatId);
+      return recorded.has(reservationId) && (state?.status !== 'SOLD' || state.reservationId !== reservationId);
+    });
+  }
+}
