@@ -20,7 +20,13 @@ async function start(topics: readonly TestTopic[], prepare: (cluster: TestCluste
   await prepare(cluster);
   const client = resources.use(createClient({ ...cluster.clientOptions, allowAutoTopicCreation: false }));
   const health = new HealthRegistry();
-  const backlog = new BacklogService(client, health, new Shutdown(logger), { CONSUMER_GROUP: GROUP }, logger);
+  const backlog = new BacklogService(
+    client,
+    health,
+    new Shutdown(logger),
+    { CONSUMER_GROUP: GROUP, SEAT_LOCK_TTL_MS: 600_000 },
+    logger,
+  );
   resources.defer(() => backlog.onApplicationShutdown());
   backlog.onApplicationBootstrap();
   return { backlog, health };
@@ -40,6 +46,24 @@ it('the backlog is the sum of all partitions; one without a commit counts from i
   });
   await expect.poll(() => backlog.lag).toBe(2 + 3);
 });
+
+it.each([
+  { isDeleted: true, lag: 0, drainMs: 0 },
+  { isDeleted: false, lag: 1, drainMs: 301_000 },
+])(
+  'an old unread record closes admission at once, unless retention has deleted it ($isDeleted)',
+  async ({ isDeleted, ...expected }) => {
+    const partition = { topic: reservationEvents.name, partition: 0 };
+    const { backlog } = await start([{ name: partition.topic }], async (cluster) => {
+      await using client = createClient(cluster.clientOptions);
+      for (const value of ['read', 'unread'])
+        await client.producer().send({ ...partition, value, timestamp: Date.now() - 400_000 });
+      await client.admin().commitOffsets(GROUP, [{ ...partition, offset: 1 }]);
+      if (isDeleted) await client.admin().deleteRecords([{ ...partition, offset: 2 }]);
+    });
+    await expect.poll(() => ({ lag: backlog.lag, drainMs: backlog.estimatedDrainMs() })).toEqual(expected);
+  },
+);
 
 it('the backlog is unknown while it cannot be read, and the service is not ready', async () => {
   const { backlog, health } = await start([]);

@@ -4,7 +4,7 @@
  */
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { reservationEvents } from '@seatlog/booking';
-import type { Admin, KafkaClient } from '@seatlog/kafka-client';
+import type { Admin, KafkaClient, TopicPartitionOffset } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
 import { HealthRegistry, type Logger } from '@seatlog/service';
@@ -23,13 +23,15 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   readonly #stopping = new AbortController();
   #estimator = new BacklogEstimator();
   #sampledAt = -Infinity;
+  /** A lower limit for the age of the oldest unread record. */
+  #overdueMs = 0;
   #sampling: Promise<void> = Promise.resolve();
 
   constructor(
     @InjectKafkaClient() client: KafkaClient,
     health: HealthRegistry,
     private readonly shutdown: Shutdown,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP' | 'SEAT_LOCK_TTL_MS'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
     this.#admin = client.admin();
@@ -53,7 +55,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   }
 
   estimatedDrainMs(): number | null {
-    return this.#isFresh() ? this.#estimator.drainMs(performance.now()) : null;
+    return this.#isFresh() ? Math.max(this.#estimator.drainMs(performance.now()) ?? 0, this.#overdueMs) : null;
   }
 
   #isFresh(): boolean {
@@ -83,13 +85,38 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
       admin.listOffsets(partitions, 'latest', { signal }),
       admin.listOffsets(partitions, 'earliest', { signal }),
     ]);
-    // A group without a committed offset starts at the beginning of the partition.
-    const startOffsets = new Map(starts.map(({ partition, offset }) => [partition, offset ?? 0]));
-    const positions = committed.map(({ partition, offset }) => offset ?? startOffsets.get(partition) ?? 0);
+    // The group continues at the start of a partition if it has no offset, or if retention has deleted that record.
+    const positions = partitions.map((partition) => {
+      const [start, end] = [offsetIn(starts, partition), offsetIn(ends, partition)];
+      return { ...partition, offset: Math.min(Math.max(offsetIn(committed, partition), start), end), end };
+    });
+    this.#overdueMs = await this.#overdue(positions.filter(({ offset, end }) => offset < end));
     const at = performance.now();
-    this.#estimator.add({ at, committed: sum(positions), end: sum(ends.map(({ offset }) => offset ?? 0)) });
+    this.#estimator.add({
+      at,
+      committed: sum(positions.map(({ offset }) => offset)),
+      end: sum(positions.map(({ end }) => end)),
+    });
     this.#sampledAt = at;
   }
+
+  /**
+   * The estimate knows nothing from before the start of this process, and misses a partition that stalls while the others
+   * advance. So a record that has waited for longer than admission allows counts by itself.
+   */
+  async #overdue(unread: readonly TopicPartitionOffset[]): Promise<number> {
+    if (unread.length === 0) return 0;
+    const limitMs = Math.ceil(this.configuration.SEAT_LOCK_TTL_MS / 2) + SAMPLE_INTERVAL_MS;
+    const firstRecent = await this.#admin.listOffsets(unread, Date.now() - limitMs, { signal: this.#stopping.signal });
+    return unread.some(({ offset }, index) => offset < (firstRecent[index]?.offset ?? Infinity)) ? limitMs : 0;
+  }
+}
+
+function offsetIn(
+  offsets: readonly { readonly partition: number; readonly offset: number | null }[],
+  { partition }: { readonly partition: number },
+): number {
+  return offsets.find((one) => one.partition === partition)?.offset ?? 0;
 }
 
 function sum(values: readonly number[]): number {
