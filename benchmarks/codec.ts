@@ -9,6 +9,7 @@ import { decodeComparison, encodeComparison } from './codec/batches.ts';
 import { checksumComparison } from './codec/checksums.ts';
 import { validationComparison } from './codec/validation.ts';
 import { compare, type Comparison, type ComparisonResult, formatComparison } from './comparison.ts';
+import { codecOutput } from './deprecated.ts';
 import { printReport } from './report.ts';
 
 export interface CodecReport {
@@ -38,5 +39,5 @@ export async function run(rounds: number): Promise<CodecReport> {
 
 if (import.meta.main) {
   const report = await run(Number(process.argv[2] ?? DEFAULT_ROUNDS));
-  printReport(report.results.map(formatComparison).join('\n'), report);
+  printReport(report.results.map(formatComparison).join('\n'), codecOutput(report));
 }

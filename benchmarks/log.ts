@@ -9,6 +9,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { compare, type ComparisonResult, formatComparison } from './comparison.ts';
+import { logOutput } from './deprecated.ts';
 import { appendComparison, type AppendShape, type PreparedComparison } from './log/append-comparison.ts';
 import { closeLog } from './log/log-under-test.ts';
 import { readComparison } from './log/read-comparison.ts';
@@ -86,5 +87,5 @@ export function formatReport({ comparisons, recoveries, cleanOpens }: LogReport)
 
 if (import.meta.main) {
   const report = await run(Number(process.argv[2] ?? DEFAULT_ROUNDS));
-  printReport(formatReport(report), report);
+  printReport(formatReport(report), logOutput(report));
 }

@@ -10,6 +10,7 @@ import { spawnSync } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';
 import { describeMachine, fingerprint } from '@seatlog/load-tests';
+import { replicationExperiment } from './deprecated.ts';
 
 const benchmarks = [
   'codec',
@@ -49,6 +50,15 @@ function isKnown(name: string): name is (typeof benchmarks)[number] {
 }
 
 const [first, ...options] = process.argv.slice(2);
+if (first === '--help' || first === '-h') {
+  const names = [...benchmarks, 'replication  deprecated: runs seatlog lab run acks-price'];
+  console.log(`npm run bench -- [name] [options]\n\n${names.map((name) => `  ${name}`).join('\n')}`);
+  process.exit(0);
+}
+if (first === 'replication') {
+  const args = ['run', '--silent', 'lab', '--', ...replicationExperiment(options)];
+  process.exit(spawnSync('npm', args, { stdio: 'inherit' }).status ?? 1);
+}
 if (first !== undefined && !isKnown(first)) {
   console.error(`Unknown benchmark ${first}. Available: ${benchmarks.join(', ')}.`);
   process.exit(2);

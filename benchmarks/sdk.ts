@@ -175,7 +175,9 @@ export function formatReport(sdk: SdkReport): string {
 }
 
 if (import.meta.main) {
-  const [rounds, seconds, shapes, brokers = 'stub'] = process.argv.slice(2);
+  const [rounds, seconds, shapes, target = 'stub'] = process.argv.slice(2);
+  // `answering` is the deprecated name of the stub broker.
+  const brokers = target === 'answering' ? 'stub' : target;
   const requestedShapes = shapes === undefined || shapes === 'all' ? Object.keys(SHAPES) : shapes.split(',');
   // Only the stub broker has endless topics to consume.
   const names = (requestedShapes as ShapeName[]).filter(

@@ -1,8 +1,4 @@
-/**
- * `npm run audit -- [--journal file] [--data folder] [--json]`: checks that PostgreSQL, Redis and the log agree about
- * a sale. Audits the demo in `--data`, else the servers in DATABASE_URL, REDIS_URL and BROKERS if all three are set,
- * else the running demo. Exit codes: 0 no violations; 1 violations found; 2 the audit could not run.
- */
+/** `npm run audit`: checks that PostgreSQL, Redis and the log agree about a sale. */
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import {
@@ -20,7 +16,17 @@ import { rules } from './audit/violation.ts';
 import { collectFacts } from './collect/collect-facts.ts';
 import { waitUntilIdle } from './collect/idle.ts';
 import { findRunningDemo } from './demo/running-demo.ts';
+import { auditOutput } from './deprecated.ts';
 import { withoutGhostBuyers } from './ghosts/without-ghost-buyers.ts';
+
+const HELP = `npm run audit -- [options]
+
+  --journal file  also check the responses that buyers received
+  --data folder   audit the demo in this folder
+  --json          print the result as one line of JSON
+
+Without --data, audits the servers in DATABASE_URL, REDIS_URL and BROKERS if all three are set, else the running demo.
+Exit code: 0 no violations, 1 violations found, 2 the audit could not run.`;
 
 /** Short, because a demo may never become idle while someone buys tickets. */
 const IDLE_TIMEOUT_MS = 30_000;
@@ -55,8 +61,13 @@ async function main(): Promise<number> {
       journal: { type: 'string' },
       data: { type: 'string' },
       json: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
     },
   });
+  if (values.help) {
+    print(HELP);
+    return 0;
+  }
   const journal = values.journal === undefined ? null : readJournal(values.journal);
   const endpoints = await endpointsToAudit(values.data);
   const consoleUrl = 'apps' in endpoints ? endpoints.apps['console'] : undefined;
@@ -64,7 +75,7 @@ async function main(): Promise<number> {
     await waitUntilIdle(endpoints, IDLE_TIMEOUT_MS);
     return audit(await collectFacts(endpoints, journal));
   });
-  print(values.json ? JSON.stringify(report) : formatReport(report));
+  print(values.json ? JSON.stringify(auditOutput(report)) : formatReport(report));
   return report.ok ? 0 : 1;
 }
 

@@ -43,3 +43,4 @@ export { runLab } from './runner/run-lab.ts';
 export { detectableDifference } from './statistics/difference.ts';
 export { summarizeRun } from './statistics/summarize-run.ts';
 export { serveLab } from './serve/serve-lab.ts';
+export { drillOutput, formerSpikeKeys } from './deprecated.ts';

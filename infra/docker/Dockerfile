@@ -60,6 +60,7 @@ FROM runtime AS ticketing
 COPY --from=ticketing-packages /app ./
 COPY libs libs
 COPY apps/provision apps/provision
+COPY apps/set-up apps/set-up
 COPY --from=build /app/apps/booking-api/dist apps/booking-api/dist
 COPY --from=build /app/apps/console/dist apps/console/dist
 COPY --from=build /app/apps/event-statistics/dist apps/event-statistics/dist

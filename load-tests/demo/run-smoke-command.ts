@@ -12,6 +12,7 @@ import {
 } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/booking-database';
 import { abortable } from '@seatlog/runtime';
+import { smokeOutput } from '../deprecated.ts';
 import { killLeader } from '../smoke/leader-kill.ts';
 import { runSmoke, type SmokeSummary } from '../smoke/run-smoke.ts';
 import { printProgress, startTicketing } from '../ticketing-stack.ts';
@@ -65,7 +66,7 @@ async function runOnNewStack(
   }
   for (const failure of summary.failures) print(`  ✗ ${failure}`);
   for (const { rule, message } of summary.violations) print(`  ✗ ${rule}: ${message}`);
-  print(JSON.stringify(summary));
+  print(JSON.stringify(smokeOutput(summary)));
   return summary.ok ? 0 : 1;
 }
 

@@ -1,5 +1,6 @@
 import { type DrillFaultType, families, familiesOfOneNode, faultTypesOf } from '@seatlog/cluster-faults';
 import { CommandError } from '@seatlog/local-stack';
+import { currentFaultName } from '../deprecated.ts';
 import { configsOf, type Settings } from '../plan/settings.ts';
 import { scriptSubject } from '../runner/script-subject.ts';
 import type { Level } from '../runner/subject.ts';
@@ -49,7 +50,7 @@ export function drillSettings(settings: Settings, seed: number): DrillSettings {
 function faultTypes({ fault, brokers }: Settings): readonly DrillFaultType[] {
   const possible = brokers === 1 ? familiesOfOneNode : families;
   return (fault === 'random' ? possible : fault.split('+')).flatMap((name) => {
-    const types = faultTypesOf(name, possible);
+    const types = faultTypesOf(currentFaultName(name), possible);
     if (types.length > 0) return types;
     throw new CommandError(`Unknown fault ${name}. Available with ${brokers} broker(s): ${possible.join(', ')}`);
   });

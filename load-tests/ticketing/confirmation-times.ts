@@ -17,6 +17,8 @@ export interface ConfirmationTimes {
   readonly histogram: LatencyHistogram;
   /** Time of the last confirmation in milliseconds since the epoch; null if there is none. */
   readonly lastAt: number | null;
+  /** Number of orders that were confirmed before their buyers received the response. */
+  readonly early: number;
 }
 
 const SETTLED = `
@@ -31,12 +33,14 @@ export async function readSettledTimes(databaseUrl: string, eventId: string): Pr
 export function confirmationTimes(journal: readonly JournalEntry[], settled: SettledTimes): ConfirmationTimes {
   const histogram = LatencyHistogram.empty();
   let lastAt: number | null = null;
+  let early = 0;
   for (const entry of journal) {
     if (entry.request !== 'reserve' || entry.outcome.type !== 'accepted') continue;
     const settledAt = settled.get(entry.outcome.orderId);
     if (settledAt === undefined) continue;
     histogram.record(settledAt - entry.at);
+    if (settledAt < entry.at) early += 1;
     lastAt = Math.max(lastAt ?? settledAt, settledAt);
   }
-  return { histogram, lastAt };
+  return { histogram, lastAt, early };
 }

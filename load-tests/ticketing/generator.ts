@@ -50,6 +50,7 @@ export interface GeneratorPorts {
 export interface LoadResult extends TallyResult {
   /** Milliseconds since the epoch. `endedAt` is the time of the last response. */
   readonly beganAt: number;
+  readonly lastStartAt: number;
   readonly endedAt: number;
   /** Only if the buyers went through the waiting room. */
   readonly crowd: ReturnType<Crowd['figures']> | undefined;
@@ -97,6 +98,7 @@ export class Generator {
     const requests = this.#requests[phase].take(schedule.count, rate);
     const tally = new Tally();
     const crowd = profiles[profile].queues && this.#createCrowd(phase, tally);
+    let lastStartAt = clock.now();
     const arrivals = new OpenArrivals({
       clock,
       timers,
@@ -108,7 +110,8 @@ export class Generator {
         tally.counts.dropped += 1;
       },
       start: async ({ index, scheduledAt }) => {
-        tally.counts.started += 1;
+        tally.started(clock.monotonic() - scheduledAt);
+        lastStartAt = clock.now();
         if (crowd) return crowd.visit(this.#earlierBuyers + index, scheduledAt, requests[index] as SeatRequest);
         const visit = this.#visit({ phase, index, scheduledAt }, requests[index] as SeatRequest, tally);
         await Promise.all([visit, ...Array.from({ length: profiles[profile].readers }, () => this.#readSeats(tally))]);
@@ -119,7 +122,7 @@ export class Generator {
     await Promise.all([arrivals.run(), phase === 'measurement' && this.#reportSeconds(seconds, tally)]);
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
-    return { beganAt, endedAt: clock.now(), crowd: crowd?.figures(), ...tally.result() };
+    return { beganAt, lastStartAt, endedAt: clock.now(), crowd: crowd?.figures(), ...tally.result() };
   }
 
   #createCrowd(phase: Phase, tally: Tally): Crowd | undefined {

@@ -1,4 +1,5 @@
 /** One sale on a new system, from the opening order to the audit. */
+import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { reservationEvents } from '@seatlog/booking';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
@@ -23,6 +24,7 @@ import type { GeneratorMethods } from './generator-main.ts';
 import { placeOpeningOrder } from './opening-order.ts';
 import { OrderSampler } from './order-sampler.ts';
 import { profiles } from './profiles.ts';
+import { auditDetails, orderDetails, type SaleDetails } from './sale-details.ts';
 import { createVenues, plannedBuyers, startSaleStack, WARM_UP_SHARE } from './sale-stack.ts';
 import { saleFigures, saleVerdict } from './sale-verdict.ts';
 import { StackGauges } from './stack-gauges.ts';
@@ -131,8 +133,9 @@ export class SaleTrial implements Trial {
     const { endpoints } = this.#stack;
     const { seconds } = this.#settings;
     this.#context.onProgress('waiting until all work is done, then auditing');
+    const loadAverage = loadavg()[0] ?? null;
     // After a timeout, the audit reports what is unfinished.
-    await waitUntilIdle(endpoints);
+    const isIdle = await waitUntilIdle(endpoints);
     this.#sampler.stopWaiting();
     await this.#sampler.close();
     await this.#gauges.readWorkers();
@@ -170,6 +173,23 @@ export class SaleTrial implements Trial {
       saturated: fault === null && !hasKeptUp(load, seconds),
       generatorDelayP99Ms: load.generatorDelayP99Ms,
       recordsByPartition,
+      details: {
+        ...orderDetails(journal, this.#venue.event.eventId),
+        seats: this.#venue.seatIds.length,
+        wallSeconds: (load.endedAt - load.beganAt) / 1000,
+        startSeconds: Math.max(seconds, (load.lastStartAt - load.beganAt) / 1000),
+        drainMs: rows.lastAt === null ? null : Math.max(0, Math.round(rows.lastAt - load.lastStartAt)),
+        refusalMs: load.ofRefusals,
+        seenByBuyerMs: this.#sampler.confirmMs.figures(),
+        generatorDelayMs: load.generatorDelay,
+        startDelayMs: load.startDelay,
+        confirmedEarly: rows.early,
+        samplesSkipped: this.#sampler.skipped,
+        maxEventLoopP99Ms: this.#gauges.maxEventLoopP99Ms,
+        loadAverage,
+        isIdle,
+        audit: auditDetails(reconciled),
+      } satisfies SaleDetails,
       ...(fault === null ? {} : { fault }),
     };
   }

@@ -18,6 +18,8 @@ export class StackGauges implements AsyncDisposable {
   readonly #workers = new Map<number, { name: string; events: number; duplicates: number }>();
   /** Starts with the opening order. */
   #orders = 1;
+  /** Of the worst second, by process. */
+  readonly maxEventLoopP99Ms: Record<string, number> = {};
 
   constructor(stack: Stack, eventId: string) {
     this.#stack = stack;
@@ -35,6 +37,9 @@ export class StackGauges implements AsyncDisposable {
       fetchMetrics(this.#stack.endpoints.bookingApiUrl, TIMEOUT_MS),
       this.#database.query<{ orders: number }>(count, [this.#eventId]).catch(() => null),
     ]);
+    const delay = metricValue(metrics, 'nodejs_eventloop_lag_p99_seconds');
+    const worst = this.maxEventLoopP99Ms;
+    if (delay !== null) worst['booking-api'] = Math.max(worst['booking-api'] ?? 0, delay * 1000);
     const previous = this.#orders;
     this.#orders = result?.rows[0]?.orders ?? previous;
     return { delivered: this.#orders - previous, lag: metricValue(metrics, 'booking_backlog_records') };

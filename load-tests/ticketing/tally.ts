@@ -13,6 +13,9 @@ export interface TallyResult {
   readonly fromSend: Latency;
   /** From the scheduled time. Separate, because refusals are fast and would improve the other latencies. */
   readonly ofRefusals: Latency;
+  readonly generatorDelay: Latency;
+  /** From the scheduled time to the request. */
+  readonly startDelay: Latency;
   readonly generatorDelayP99Ms: number;
   readonly otherRequests: Tally['otherRequests'];
 }
@@ -31,11 +34,17 @@ export class Tally {
   readonly #ofRefusals = LatencyHistogram.empty();
   readonly #ofSecond = LatencyHistogram.empty();
   readonly #delays = LatencyHistogram.empty();
+  readonly #startDelays = LatencyHistogram.empty();
   #previous = { second: 0, offered: 0, acked: 0 };
 
   due(delayMs: number): void {
     this.counts.offered += 1;
     this.#delays.record(delayMs);
+  }
+
+  started(delayMs: number): void {
+    this.counts.started += 1;
+    this.#startDelays.record(delayMs);
   }
 
   responded(outcome: ReservationOutcome, fromScheduleMs: number, fromSendMs: number): void {
@@ -74,6 +83,8 @@ export class Tally {
       fromSchedule: latencyOf(this.#fromSchedule),
       fromSend: latencyOf(this.#fromSend),
       ofRefusals: this.#ofRefusals.figures(),
+      generatorDelay: this.#delays.figures(),
+      startDelay: this.#startDelays.figures(),
       generatorDelayP99Ms: this.#delays.percentile(99),
       otherRequests: this.otherRequests,
     };

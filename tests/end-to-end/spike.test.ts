@@ -33,6 +33,19 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   // The audit includes the warm-up and the opening orders.
   expect(verdict.lost?.examined).toBeGreaterThan(counts.acked);
 
+  // The keys of the first release.
+  const result = command.parseResult() as { readonly file: string; readonly counts: { readonly seats: number } };
+  expect(result).toMatchObject({
+    settings: { rate: 20, partitions: 4, seats: 200, seed: 7, acks: 'all', mix: { popular: 0.5 } },
+    counts: { accepted: counts.acked },
+    latencyMs: { accept: { count: counts.acked }, refuse: { count: refused }, startDelay: { count: counts.started } },
+    audit: { ok: true, violations: [] },
+    offeredPerSecond: 20,
+    atRest: true,
+  });
+  expect(result.counts.seats).toBeGreaterThan(counts.acked);
+  expect(JSON.parse(readFileSync(result.file, 'utf8'))).toEqual(result);
+
   expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('Nothing was lost');
   expect(processesOf(folder)).toEqual([]);
 });

@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { matches, prose, sources } from './tracked-files.ts';
 
 describe('language', () => {
+  /** Names of earlier releases stay as they are. */
+  const current = sources.filter((file) => !/\/deprecated(\.test)?\.ts$/.test(file));
   /** Words that the glossary replaces, as parts of identifiers. */
   const identifiers =
     /(?<![a-z])([Tt]ell|[Tt]old|[Aa]new|[Ff]arewell|[Tt]idings|[Uu]pkeep|[Uu]nderWay|[Cc]arryOut|[Cc]omplaints?)(?![a-z])/;
@@ -36,10 +38,10 @@ describe('language', () => {
   });
 
   it('of identifiers follows the glossary', () => {
-    expect(matches(sources, identifiers)).toEqual([]);
+    expect(matches(current, identifiers)).toEqual([]);
   });
 
   it('of comments, messages and docs is idiomatic', () => {
-    expect(matches([...sources, ...prose], phrases)).toEqual([]);
+    expect(matches([...current, ...prose], phrases)).toEqual([]);
   });
 });

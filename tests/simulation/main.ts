@@ -2,6 +2,7 @@
 import os from 'node:os';
 import { parseArgs } from 'node:util';
 import { DEFAULT_EVENTS } from '@seatlog/simulation';
+import { plainProfile } from './deprecated.ts';
 import { libraryPath, type SimulationLibrary } from './libraries.ts';
 import { runMutants } from './mutants/mutant-run.ts';
 import { runSeeds } from './seed-pool.ts';
@@ -25,6 +26,9 @@ const { values } = parseArgs({
     groups: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     mutants: { type: 'string' },
+    // Deprecated. The simulation always uses the real log.
+    log: { type: 'string' },
+    plain: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
@@ -45,7 +49,12 @@ const library = libraryPath(simulation ?? 'replication');
 
 async function runOne(seed: number): Promise<boolean> {
   const { simulate } = (await import(library)) as SimulationLibrary;
-  const result = await simulate({ seed, events, ...(values.trace ? { trace: print } : {}) });
+  const result = await simulate({
+    seed,
+    events,
+    ...(values.plain ? { profile: plainProfile(seed) } : {}),
+    ...(values.trace ? { trace: print } : {}),
+  });
   if (result.failure !== null) print(result.failure.message);
   print(
     `seed ${seed}: ${result.events} events, ${result.elections} elections, ${result.acknowledged} acknowledged, ` +

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { renamedMutants } from './deprecated.ts';
 import { applyMutant } from './mutants/mutated-copy.ts';
 import { rotation } from './mutants/mutant-run.ts';
 import { mutants } from './mutants/mutants.ts';
@@ -13,6 +14,10 @@ describe('the mutants of the protocol', () => {
   it('have unique ids', () => {
     expect(mutants.length).toBeGreaterThanOrEqual(24);
     expect(new Set(mutants.map(({ id }) => id)).size).toBe(mutants.length);
+  });
+
+  it('keep their former ids', () => {
+    expect(mutants.map(({ id }) => id)).toEqual(expect.arrayContaining(Object.values(renamedMutants)));
   });
 
   it.each(mutants)('$id matches its source exactly once', (mutant) => {

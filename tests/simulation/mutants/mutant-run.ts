@@ -1,3 +1,4 @@
+import { renamedMutants } from '../deprecated.ts';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { MutatedCopy } from './mutated-copy.ts';
@@ -37,7 +38,8 @@ export async function runMutants(options: MutantRunOptions): Promise<boolean> {
 function selectMutants(selection: string): readonly Mutant[] {
   if (selection === 'all') return mutants;
   if (selection === 'rotation') return rotation(mutants, Date.now());
-  return mutants.filter(({ id, simulation }) => id === selection || simulation === selection);
+  const current = renamedMutants[selection] ?? selection;
+  return mutants.filter(({ id, simulation }) => id === current || simulation === selection);
 }
 
 export async function isKilled(mutant: Mutant, options: MutantRunOptions): Promise<boolean> {

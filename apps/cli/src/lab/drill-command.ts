@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { faultFamilies } from '@seatlog/cluster-faults';
-import { commandLine, type DrillReport, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
+import { commandLine, type DrillReport, drillOutput, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/local-stack';
 import { runScript } from './run-script.ts';
 import { asksForHelp, type Write } from './subcommand.ts';
@@ -39,7 +39,7 @@ export async function drillCommand(args: readonly string[], write: Write, signal
   for (const report of reports as DrillReport[]) {
     for (const failure of report.failures) write(`  ✗ ${failure}\n`);
     for (const { type, message } of report.anomalies) write(`  ✗ ${type}: ${message}\n`);
-    write(`${JSON.stringify({ ...report, folder: path })}\n`);
+    write(`${JSON.stringify(drillOutput(report, path))}\n`);
   }
   return exitCode;
 }

@@ -1,11 +1,14 @@
 /** `npm run load -- spike`: a run at the ticketing level with one cell and one attempt. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import {
+  type Attempt,
   commandLine,
   callerPath,
   checkMachineIsFree,
   ExitCode,
+  formerSpikeKeys,
   headline,
   type LabEvent,
   parseMatrix,
@@ -16,7 +19,7 @@ import {
   terminalReport,
   ticketingLevel,
 } from '@seatlog/load-tests';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError, externalServices } from '@seatlog/local-stack';
 import { secondText } from './live-view.ts';
 import { asksForHelp, type Write } from './subcommand.ts';
 
@@ -121,22 +124,32 @@ export async function spikeCommand(args: readonly string[], write: Write, signal
 
   // Unlike an experiment, a load test also fails if theory predicts the damage.
   const ok = headline(summary).type === 'clean';
-  const { counts, latencyMs, figures, verdict, violations, cpuMsPerThousand } = attempt;
-  const result = {
-    ok,
-    seed: plan.seed,
-    grade: summary.grade.name,
-    counts,
-    latencyMs,
-    figures,
-    verdict,
-    violations,
-    cpuMsPerThousand,
-    folder: folder.path,
-  };
+  const result = spikeOutput(folder, attempt, { ok, grade: summary.grade.name });
+  const json = JSON.stringify(result, (key, value: unknown) => (key === 'histogram' ? undefined : value));
+  writeFileSync(result.file, `${json}\n`);
   write(
     `\n${terminalReport(summary)}\n\n${ok ? '✓ audit passed' : '✗ audit failed'}. Report: ${join(folder.path, 'report.html')}\n`,
   );
-  write(`${JSON.stringify(result, (key, value: unknown) => (key === 'histogram' ? undefined : value))}\n`);
+  write(`${json}\n`);
   return ok ? ExitCode.OK : ExitCode.UNEXPECTED;
+}
+
+function spikeOutput(folder: RunFolder, attempt: Attempt, judgement: { readonly ok: boolean; readonly grade: string }) {
+  const plan = folder.plan();
+  const { counts, latencyMs, figures, verdict, violations, cpuMsPerThousand } = attempt;
+  const former = formerSpikeKeys({
+    plan,
+    attempt,
+    external: externalServices(),
+    file: join(folder.path, 'spike.json'),
+  });
+  return {
+    ...judgement,
+    ...former,
+    seed: plan.seed,
+    counts: { ...former.counts, ...counts },
+    latencyMs: { ...former.latencyMs, ...latencyMs },
+    ...{ figures, verdict, violations, cpuMsPerThousand },
+    folder: folder.path,
+  };
 }
