@@ -82,6 +82,7 @@ export type {
   TopicListing,
   NewTopic,
 } from './admin/types.ts';
+export type { FeatureDescription, FeatureUpdate } from './admin/feature-types.ts';
 export type { ConnectionMessage, RebalanceMessage, RequestMessage, RetryMessage } from './diagnostics.ts';
 export type {
   AclBinding,
