@@ -97,8 +97,16 @@ describe('baskets', () => {
     const { token } = await putBasket(lock, 'ann', [SEAT, OTHER_SEAT]);
     await fixture.redis.pexpire(seatKey(EVENT, SEAT), 60_000);
     const extended = await lock.extendBasket(EVENT, 'ann', token);
+    const redisTime = async () => {
+      const [seconds, micros] = await fixture.redis.time();
+      return Number(seconds) * 1000 + Math.floor(Number(micros) / 1000);
+    };
     for (const key of [seatKey(EVENT, SEAT), seatKey(EVENT, OTHER_SEAT), basketKey(EVENT, 'ann')]) {
-      expect(await fixture.redis.pexpiretime(key)).toBe(extended.type === 'extended' && extended.hold.heldUntil);
+      // Redis 6 has no PEXPIRETIME. The key's TTL counts from a moment between the two readings of the clock.
+      const [before, ttl, after] = [await redisTime(), await fixture.redis.pttl(key), await redisTime()];
+      const moment = (extended.type === 'extended' ? extended.hold.heldUntil : 0) - ttl;
+      expect(moment).toBeGreaterThanOrEqual(before);
+      expect(moment).toBeLessThanOrEqual(after);
     }
     const expired = await putBasket(shortHold, 'bob', [THIRD_SEAT]);
     await until(async () => (await owners())[2] === 'FREE');

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SilentRelay, startRedis, type RedisServer } from '@seatlog/local-stack';
+import { freePort, SilentRelay, startRedis, type RedisServer } from '@seatlog/local-stack';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, assert, beforeAll, describe, expect, it } from 'vitest';
 import { SeatLock } from './seat-lock.ts';
@@ -104,7 +104,7 @@ describe('Redis outage', () => {
     const lock = await connect();
     try {
       const before = await connectionOf(admin);
-      await admin.replicaof('127.0.0.1', 1);
+      await admin.replicaof('127.0.0.1', await freePort());
       await until(async () => {
         const error = await failure(lock);
         expect(error).toMatchObject({ code: 'REDIS_UNAVAILABLE', retriable: true });
@@ -116,6 +116,26 @@ describe('Redis outage', () => {
       admin.disconnect();
     }
     await until(() => responses(lock));
+  });
+
+  it('F62: a full memory is transient, also inside a script', async () => {
+    const lock = await connect();
+    const admin = new Redis(server.url);
+    try {
+      await admin.config('SET', 'maxmemory', '1');
+      expect(await failure(lock)).toMatchObject({ code: 'REDIS_UNAVAILABLE', message: expect.stringContaining('OOM') });
+    } finally {
+      await admin.config('SET', 'maxmemory', '0');
+      admin.disconnect();
+    }
+  });
+
+  it.each([
+    ['a wrong password', (url: string) => url.replace('//', '//nobody:wrong@'), 'WRONGPASS'],
+    ['a database that does not exist', (url: string) => `${url}/99`, 'out of range'],
+  ])('does not start with %s, and names the cause', async (_, change, cause) => {
+    const refusal = { code: 'REDIS_REFUSED', message: expect.stringContaining(cause) };
+    await expect(connect(change(server.url))).rejects.toMatchObject(refusal);
   });
 
   it('F62: waits for Redis during the start', async () => {
@@ -143,7 +163,7 @@ describe('Redis outage', () => {
       await admin.config('SET', 'maxmemory-policy', 'noeviction');
       admin.disconnect();
     }
-    const nowhere = { url: 'redis://127.0.0.1:1', clientName: 'x', lockTtlMs: 1000 };
+    const nowhere = { url: `redis://127.0.0.1:${await freePort()}`, clientName: 'x', lockTtlMs: 1000 };
     await expect(SeatLock.connect(nowhere)).rejects.toMatchObject({ code: 'REDIS_UNAVAILABLE' });
   });
 });

@@ -5,9 +5,13 @@
  * The connection also follows a failover. It is replaced if the server stops responding without closing it, or if the
  * server has become a replica. The address is then resolved again.
  */
+import type { EventEmitter } from 'node:events';
+import { isIP } from 'node:net';
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
-import { SeatLockError, seatLockError } from './seat-lock-error.ts';
+import { isReply, replyCodeOf, SeatLockError, seatLockError } from './seat-lock-error.ts';
 
+/** 6.0 is the version of Ubuntu 22.04, and the first with RESP3. */
+const OLDEST_MAJOR_VERSION = 6;
 /** Stays below one second, including one retry by the caller. */
 export const COMMAND_TIMEOUT_MS = 400;
 /** A connection with pending commands is closed after this many command timeouts without any data. */
@@ -46,23 +50,51 @@ export async function connectRedis(options: RedisConnectionOptions): Promise<Red
     ...settings,
     lazyConnect: true,
     enableOfflineQueue: false,
-    reconnectOnError: (error: Error) => error.message.startsWith('READONLY'),
+    reconnectOnError: (error: Error) => replyCodeOf(error.message) === 'READONLY',
     retryStrategy: reconnectPause,
   }).on('error', report);
+  sendServerName(server);
   let redis: RedisClient = server;
   try {
-    if (otherNodes.length === 0) await server.connect();
+    if (otherNodes.length === 0) await connect(server);
     if (otherNodes.length > 0 || (await server.info('cluster')).includes('cluster_enabled:1')) {
       server.disconnect();
       redis = createCluster(server, otherNodes, settings).on('error', report).on('node error', report);
-      await redis.connect();
+      await connect(redis);
     }
-    await Promise.all(primariesOf(redis).map(assertNoEviction));
+    await Promise.all(primariesOf(redis).map(assertSuitable));
     return redis;
   } catch (error) {
     redis.disconnect();
     throw seatLockError(error);
   }
+}
+
+/**
+ * ioredis reports the cause of a failed connection only as an event. It even continues on database 0 if the server
+ * rejects the database in the URL.
+ */
+async function connect(redis: RedisClient): Promise<void> {
+  const errors: Error[] = [];
+  const collect = (error: Error): void => void errors.push(error);
+  const event = redis.isCluster ? 'node error' : 'error';
+  const events: EventEmitter = redis;
+  events.on(event, collect);
+  try {
+    await redis.connect();
+  } catch (error) {
+    throw errors.find(isReply) ?? errors[0] ?? error;
+  } finally {
+    events.off(event, collect);
+  }
+  const refusal = errors.find(isReply);
+  if (refusal !== undefined && !redis.isCluster) throw refusal;
+}
+
+/** Proxies of managed services route by the server name (SNI), which ioredis omits. It must not be an IP address. */
+function sendServerName({ options }: Redis): void {
+  const { tls, host = '' } = options;
+  if (tls) options.tls = isIP(host) === 0 ? { servername: host } : {};
 }
 
 export function primariesOf(redis: RedisClient): readonly Redis[] {
@@ -86,18 +118,36 @@ function createCluster(seed: Redis, otherNodes: readonly string[], settings: obj
     clusterRetryStrategy: reconnectPause,
     // Keeps host names, because TLS verifies them.
     dnsLookup: (name, resolved) => resolved(null, name),
-  });
+  }).on('+node', sendServerName);
 }
 
 function reconnectPause(attempt: number): number {
   return Math.min(50 * attempt, MAX_RECONNECT_PAUSE_MS);
 }
 
+async function assertSuitable(redis: Redis): Promise<void> {
+  const info = await redis.info();
+  assertSupportedVersion(info);
+  assertNoEviction(info);
+}
+
+/** Valkey reports the version of Redis that it is compatible with. A server that hides its version is accepted. */
+function assertSupportedVersion(info: string): void {
+  const version = /^redis_version:(\S+)/m.exec(info)?.[1] ?? '';
+  if (Number.parseInt(version, 10) < OLDEST_MAJOR_VERSION) {
+    throw new SeatLockError(
+      'REDIS_TOO_OLD',
+      `Redis ${version} is too old: the oldest supported version is ${OLDEST_MAJOR_VERSION}.0`,
+      'Install a newer Redis or Valkey, or set REDIS_URL to one.',
+    );
+  }
+}
+
 /**
  * A Redis server that evicts keys could silently remove seat locks, and two buyers could then pay for the same seat.
  */
-async function assertNoEviction(redis: Redis): Promise<void> {
-  const policy = /^maxmemory_policy:(\S+)/m.exec(await redis.info('memory'))?.[1];
+function assertNoEviction(info: string): void {
+  const policy = /^maxmemory_policy:(\S+)/m.exec(info)?.[1];
   if (policy === 'noeviction') return;
   throw new SeatLockError(
     'REDIS_EVICTS',

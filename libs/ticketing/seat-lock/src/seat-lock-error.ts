@@ -12,7 +12,9 @@ export type SeatLockErrorCode =
   /** A later release has written the keys. */
   | 'REDIS_NEWER'
   /** Redis may evict seat locks when its memory is full. */
-  | 'REDIS_EVICTS';
+  | 'REDIS_EVICTS'
+  /** Redis is older than the oldest supported version. */
+  | 'REDIS_TOO_OLD';
 
 export class SeatLockError extends Error {
   override readonly name = 'SeatLockError';
@@ -29,8 +31,32 @@ export class SeatLockError extends Error {
   }
 }
 
-// First words of transient Redis errors.
-const TRANSIENT_ERRORS = ['LOADING', 'READONLY', 'MASTERDOWN', 'OOM', 'BUSY', 'TRYAGAIN', 'CLUSTERDOWN', 'NOREPLICAS'];
+const TRANSIENT_CODES: ReadonlySet<string> = new Set([
+  'BUSY',
+  'CLUSTERDOWN',
+  'LOADING',
+  'MASTERDOWN',
+  // Redis cannot write its files, as on a full disk. It recovers by itself.
+  'MISCONF',
+  'NOREPLICAS',
+  'OOM',
+  'READONLY',
+  'TRYAGAIN',
+  // The server has become a replica during a blocking read.
+  'UNBLOCKED',
+]);
+
+/** Transient errors with the generic code ERR. A script meets the last two during a failover or a move of its slot. */
+const TRANSIENT_TEXTS = /max number of clients|while the cluster is down|non local key in a cluster node/;
+
+export function isReply(error: unknown): boolean {
+  return error instanceof Error && error.name === 'ReplyError';
+}
+
+/** Returns the code of an error reply. Redis 6 wraps the errors of a script's commands in an ERR. */
+export function replyCodeOf(message: string): string {
+  return (/^ERR Error running script .*?: -([A-Z]+) /.exec(message) ?? /^([A-Z]+)/.exec(message))?.[1] ?? '';
+}
 
 export function newerKeysError(problem: string): SeatLockError {
   const hint = 'Upgrade this service. To return to an older release, stop all services and empty Redis.';
@@ -46,14 +72,14 @@ export function versionError(version: number): SeatLockError | null {
 export function seatLockError(cause: unknown): SeatLockError {
   if (cause instanceof SeatLockError) return cause;
   const message = cause instanceof Error ? cause.message : String(cause);
-  const isReply = cause instanceof Error && cause.name === 'ReplyError';
-  const newer = isReply && message.startsWith('NEWER ') ? versionError(Number.parseInt(message.slice(6), 10)) : null;
+  const newer =
+    isReply(cause) && message.startsWith('NEWER ') ? versionError(Number.parseInt(message.slice(6), 10)) : null;
   if (newer !== null) return newer;
-  if (isReply && !TRANSIENT_ERRORS.some((prefix) => message.startsWith(prefix))) {
+  if (isReply(cause) && !TRANSIENT_CODES.has(replyCodeOf(message)) && !TRANSIENT_TEXTS.test(message)) {
     return new SeatLockError(
       'REDIS_REFUSED',
       `Redis rejected a command: ${message}`,
-      'Check the error message and the configuration of Redis.',
+      'Check REDIS_URL and the configuration of Redis.',
       cause,
     );
   }

@@ -72,7 +72,9 @@ end
 
 -- Scripts change seats only through the following functions, so that no change is missing in the stream.
 local function hold_seat(key, value, locked_until)
-  redis.call('SET', key, value, 'PXAT', whole(math.max(now() + 1, locked_until)))
+  -- Two commands, because SET has no PXAT before Redis 6.2.
+  redis.call('SET', key, value)
+  redis.call('PEXPIREAT', key, whole(math.max(now() + 1, locked_until)))
   record(key, 'h|' .. whole(locked_until))
 end
 
