@@ -1,5 +1,6 @@
 import {
   createTicketingTopics,
+  DatabaseRefusedError,
   demoEvents,
   type EventToSeed,
   migrate,
@@ -52,6 +53,7 @@ async function prepareDatabase(databaseUrl: string, isExternal: boolean): Promis
   try {
     await migrate(databaseUrl, { allowOtherTables: process.env['ALLOW_OTHER_TABLES'] === 'true' });
   } catch (error) {
+    if (error instanceof DatabaseRefusedError) throw new CommandError(error.message);
     if (!(error instanceof MigrationError)) throw error;
     throw new CommandError(
       isExternal ? `Cannot use DATABASE_URL: ${error.message}` : `${error.message}. Use --fresh to delete the data.`,

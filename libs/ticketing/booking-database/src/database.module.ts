@@ -2,9 +2,11 @@ import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestj
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
 import { BookingRepository } from './booking-repository.ts';
+import { checkDatabaseAtStart } from './check-database.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
 
 const DATABASE = Symbol('DATABASE');
+const STOPPING = Symbol('STOPPING');
 const CLOSE_TIMEOUT_MS = 1000;
 
 interface DatabaseConfiguration {
@@ -16,32 +18,45 @@ interface DatabaseConfiguration {
 export class DatabaseModule implements OnApplicationShutdown {
   readonly #database: BookingDatabase;
   readonly #shutdown: Shutdown;
+  readonly #stopping: AbortController;
 
-  constructor(database: BookingDatabase, shutdown: Shutdown) {
+  constructor(database: BookingDatabase, shutdown: Shutdown, stopping: AbortController) {
+    this.#stopping = stopping;
     this.#database = database;
     this.#shutdown = shutdown;
   }
 
   onApplicationShutdown(): Promise<void> {
+    this.#stopping.abort();
     return this.#shutdown.step('database', CLOSE_TIMEOUT_MS, () => this.#database.destroy());
   }
 }
 
 // Not in decorator syntax, because Node.js runs libraries from their sources and cannot parse it.
-Dependencies(DATABASE, Shutdown)(DatabaseModule);
+Dependencies(DATABASE, Shutdown, STOPPING)(DatabaseModule);
 Global()(DatabaseModule);
 Module({
   providers: [
+    { provide: STOPPING, useFactory: () => new AbortController() },
     {
       provide: DATABASE,
-      inject: [SERVICE_NAME, CONFIGURATION, LOGGER],
-      useFactory: (applicationName: string, configuration: DatabaseConfiguration, logger: Logger) =>
-        openDatabase({
+      inject: [SERVICE_NAME, CONFIGURATION, LOGGER, STOPPING],
+      useFactory: async (
+        applicationName: string,
+        configuration: DatabaseConfiguration,
+        logger: Logger,
+        stopping: AbortController,
+      ) => {
+        await checkDatabaseAtStart(configuration.DATABASE_URL, stopping.signal, (error) =>
+          logger.warn({ error }, 'database is unavailable'),
+        );
+        return openDatabase({
           url: configuration.DATABASE_URL,
           applicationName,
           poolSize: configuration.DATABASE_POOL_SIZE,
           onIdleError: (error) => logger.warn({ error }, 'idle database connection failed'),
-        }),
+        });
+      },
     },
     {
       provide: BookingRepository,

@@ -12,4 +12,5 @@ it('limits the duration of statements, also by default', async () => {
   };
   expect(await timeoutWith({ statementTimeoutMs: 77_000 })).toBe('77s');
   expect(await timeoutWith({})).not.toBe('0');
+  expect(await timeoutWith({ url: `${services.databaseUrl}?statement_timeout=5000` })).toBe('5s');
 });

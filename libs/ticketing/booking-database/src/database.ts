@@ -35,19 +35,32 @@ export function openDatabase(options: DatabaseOptions): BookingDatabase {
     application_name: options.applicationName,
     max: options.poolSize ?? DEFAULT_POOL_SIZE,
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
-    statement_timeout: statementTimeoutMs,
     query_timeout: statementTimeoutMs + CLIENT_GRACE_MS,
-    idle_in_transaction_session_timeout: statementTimeoutMs + CLIENT_GRACE_MS,
     keepAlive: true,
     types: bigintsAsNumbers,
+    // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its type says void.
+    onConnect: (client) => prepareSession(client, statementTimeoutMs),
   });
-  // Without these two listeners, a reset connection would end the process. The first one receives the errors of idle
-  // connections. The second one receives those of connections in use, whose statements fail as well.
+  // Without a listener, the reset of an idle connection would end the process.
   pool.on('error', options.onIdleError ?? (() => {}));
-  pool.on('connect', (client) => client.on('error', () => {}));
   return new Kysely<BookingSchema>({
     dialect: new PostgresDialect({ pool: new DiscardOnTimeoutPool(pool) }),
   });
+}
+
+/**
+ * Sets the timeouts with a statement, because PgBouncer rejects them as startup parameters. Values in the URL take
+ * precedence.
+ */
+async function prepareSession(client: pg.ClientBase, statementTimeoutMs: number): Promise<void> {
+  // The statement that is running reports a broken connection.
+  client.on('error', () => {});
+  await client.query(
+    `SELECT set_config(name, wanted, false)
+     FROM (VALUES ('statement_timeout', $1), ('idle_in_transaction_session_timeout', $2)) AS timeouts (name, wanted)
+     JOIN pg_settings USING (name) WHERE source <> 'client'`,
+    [statementTimeoutMs, statementTimeoutMs + CLIENT_GRACE_MS],
+  );
 }
 
 /**

@@ -9,10 +9,11 @@
  * ```
  */
 export { BookingRepository } from './booking-repository.ts';
+export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
 export { isConflict, isTransientDatabaseError } from './database-error.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
-export { migrate, MigrationError } from './migrate.ts';
+export { migrate, MigrationError, readMigrations } from './migrate.ts';
 export {
   createTicketingTopics,
   DEFAULT_PARTITIONS,

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import pg from 'pg';
+import { checkDatabase } from './check-database.ts';
 
 export interface Migration {
   readonly version: number;
@@ -40,6 +41,8 @@ export interface MigrateOptions {
  */
 export async function migrate(databaseUrl: string, options: MigrateOptions = {}): Promise<number[]> {
   const { migrations = readMigrations(), allowOtherTables = false } = options;
+  // Behind a pooler in transaction mode, the lock below would stay on a connection that others use.
+  await checkDatabase(databaseUrl);
   const client = new pg.Client({ connectionString: databaseUrl, application_name: 'seatlog-migrate' });
   // The statement that is running reports a broken connection.
   client.on('error', () => {});
