@@ -39,11 +39,14 @@ export async function initializeCluster(options: PostgresClusterOptions): Promis
         `--username=${superuser}`,
         '--auth=trust',
         '--encoding=UTF8',
-        '--locale=C.UTF-8',
+        // macOS has no C.UTF-8 before version 15, so PostgreSQL's own implementation is used.
+        '--locale=C',
+        '--locale-provider=builtin',
+        '--builtin-locale=C.UTF-8',
         ...(durable ? [] : ['--no-sync']),
         '--no-instructions',
       ],
-      { cwd: cluster, env: { PATH: process.env['PATH'], LC_ALL: 'C.UTF-8', TZ: 'UTC' }, ...user },
+      { cwd: cluster, env: { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' }, ...user },
     );
   } catch (cause) {
     throw new LocalStackError('POSTGRES_INITDB_FAILED', `initdb failed in ${cluster}`, {

@@ -75,7 +75,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
         ...(durable ? {} : { fsync: 'off', full_page_writes: 'off', synchronous_commit: 'off' }),
       }),
     ],
-    environment: { PATH: process.env['PATH'], LC_ALL: 'C.UTF-8', TZ: 'UTC' },
+    environment: { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' },
     dataDirectory,
     workingDirectory: cluster,
     // Fast shutdown: ends all sessions and leaves the data directory clean.
