@@ -1,4 +1,5 @@
 // All checks of the CI: static checks, the build of the apps, and all tests.
+import { print, redisProgram } from '@seatlog/local-stack';
 import { staticChecks } from './static-checks.ts';
 import { findChromium } from '../tests/browser/chromium.ts';
 import { runSteps, runTool } from './steps.ts';
@@ -7,6 +8,14 @@ import { runSteps, runTool } from './steps.ts';
 function installBrowser(): true {
   if (findChromium() === undefined) runTool('playwright-core', ['install', '--no-shell', 'chromium']);
   return true;
+}
+
+// Many tests start a Redis of their own, whatever TEST_SERVICES says. Without one, each would fail minutes later.
+try {
+  print(`Redis: ${(await redisProgram(print)).origin}`);
+} catch (error) {
+  print(error instanceof Error ? error.message : String(error));
+  process.exit(1);
 }
 
 const isReady = runSteps([

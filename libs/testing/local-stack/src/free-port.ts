@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { randomInt } from 'node:crypto';
 import { LocalStackError } from './local-stack-error.ts';
 
-const FIRST_PORT = 20_000;
+export const FIRST_PORT = 20_000;
 const LAST_PORT = 32_000;
 const MAX_TRIES = 200;
 

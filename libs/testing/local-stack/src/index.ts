@@ -20,6 +20,7 @@ export { endOrphans } from './process-file.ts';
 export { freePort, isPortFree } from './free-port.ts';
 export { query, startPostgres, type PostgresServer } from './postgres/start-postgres.ts';
 export { wipeDataDirectory } from './wipe-data-directory.ts';
+export { redisProgram } from './redis/redis-program.ts';
 export { startRedis, type RedisServer } from './redis/start-redis.ts';
 export { startRedisCluster, type RedisCluster } from './redis/start-redis-cluster.ts';
 export { type Machine, MachineNetwork, onMachine } from './network/machines.ts';

@@ -39,6 +39,8 @@ export interface ProcessSpecification {
   readonly workingDirectory?: string;
   /** Signal that requests an orderly shutdown. Default SIGTERM. */
   readonly stopSignal?: NodeJS.Signals;
+  /** Delivers a signal, if the child only stands for a process elsewhere. Returns false if it could not. */
+  readonly sendSignal?: (signal: NodeJS.Signals) => boolean;
   readonly user?: { readonly uid: number; readonly gid: number };
   /**
    * Called after each start. Resolves when the process is ready, for example with `until`; a rejection means that
@@ -130,7 +132,8 @@ export class StackProcess implements ManagedProcess {
   }
 
   kill(signal: NodeJS.Signals = 'SIGKILL'): boolean {
-    return this.isRunning && this.#child !== undefined && this.#child.kill(signal);
+    if (!this.isRunning || this.#child === undefined) return false;
+    return this.#specification.sendSignal?.(signal) === true || this.#child.kill(signal);
   }
 
   async restart(): Promise<void> {

@@ -1,17 +1,20 @@
 /**
  * Selects the Redis server program: `redis-server` or `valkey-server` on the PATH, otherwise a private copy from the
- * packages of Debian or Ubuntu (see `debian-redis.ts`), otherwise an error with installation instructions. There is no
- * fake, because tests must use the same server as production.
+ * packages of Debian or Ubuntu (see `debian-redis.ts`), otherwise a container, otherwise an error with installation
+ * instructions. There is no fake, because tests must use the same server as production.
  */
 import { cacheDirectory } from '../repository.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { debianRedis, isDebianLike } from './debian-redis.ts';
 import { findOnPath } from './program-path.ts';
+import { RedisContainers } from './redis-container.ts';
 
 export interface RedisProgram {
   readonly command: string;
   /** Location of its libraries, if they are not installed in the system. */
   readonly libraryPath?: string;
+  /** Set if `command` is the client of a container engine. */
+  readonly container?: RedisContainers;
   /** Where the program comes from, for messages. */
   readonly origin: string;
 }
@@ -21,10 +24,16 @@ const NAMES = ['redis-server', 'valkey-server'] as const;
 export async function redisProgram(onProgress: (message: string) => void = () => {}): Promise<RedisProgram> {
   const onPath = findOnPath(NAMES, process.env['PATH'] ?? '');
   if (onPath !== undefined) return { command: onPath, origin: `${onPath} (on the PATH)` };
-  if (isDebianLike()) return debianRedis(cacheDirectory('redis'), onProgress);
-  throw new LocalStackError('REDIS_NOT_INSTALLED', 'redis-server or valkey-server not found on the PATH', {
-    hint: installHint(),
-  });
+  try {
+    if (isDebianLike()) return await debianRedis(cacheDirectory('redis'), onProgress);
+    throw new LocalStackError('REDIS_NOT_INSTALLED', 'redis-server or valkey-server not found on the PATH', {
+      hint: installHint(),
+    });
+  } catch (error) {
+    const container = await RedisContainers.find(process.env, onProgress);
+    if (container === undefined) throw error;
+    return { command: container.engine, container, origin: `a container of ${container.engine}` };
+  }
 }
 
 export function installHint(platform: NodeJS.Platform = process.platform): string {
@@ -34,5 +43,5 @@ export function installHint(platform: NodeJS.Platform = process.platform): strin
       'Install Redis or Valkey with your package manager: dnf install valkey, apk add valkey, pacman -S valkey or zypper install redis',
     win32: 'Use WSL 2 with Ubuntu, where Redis is downloaded automatically',
   };
-  return `${instructions[platform] ?? 'Install Redis 7 or Valkey 8'}. Alternatively, start a server and set REDIS_URL.`;
+  return `${instructions[platform] ?? 'Install Redis 6.0 or later, or Valkey'}. Alternatively, start Docker or Podman. The demo can also use a server in REDIS_URL.`;
 }

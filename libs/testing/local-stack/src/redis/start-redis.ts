@@ -11,6 +11,7 @@ import { type ChildServer, childServer, StackProcess } from '../managed-process.
 import { type Machine, onMachine } from '../network/machines.ts';
 import { endOrphans } from '../process-file.ts';
 import { until } from '../until.ts';
+import type { ContainerNetwork } from './redis-container.ts';
 import { redisProgram } from './redis-program.ts';
 
 /** Includes loading the append-only file. */
@@ -30,6 +31,8 @@ export interface RedisOptions {
   readonly settings?: Readonly<Record<string, string | number>>;
   /** Listens on this machine instead of 127.0.0.1. Needs a password. */
   readonly machine?: Machine | undefined;
+  /** Used if Redis runs in a container. Default: a network of its own. */
+  readonly network?: ContainerNetwork | undefined;
   readonly onProgress?: (message: string) => void;
   readonly signal?: AbortSignal;
 }
@@ -64,17 +67,16 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
     'protected-mode': 'yes',
     requirepass: password,
     ...options.settings,
+    ...program.container?.settings,
   };
   const url = `redis://${password === '' ? '' : `:${password}@`}${host}:${port}`;
   const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
   const child = new StackProcess({
     name: 'redis',
-    ...onMachine(machine, program.command, args),
-    environment: {
-      PATH: process.env['PATH'],
-      LC_ALL: 'C',
-      ...(program.libraryPath === undefined ? {} : { LD_LIBRARY_PATH: program.libraryPath }),
-    },
+    ...(program.container?.server({ args, folder, port, network: options.network }) ?? {
+      ...onMachine(machine, program.command, args),
+      environment: { PATH: process.env['PATH'], LC_ALL: 'C', LD_LIBRARY_PATH: program.libraryPath },
+    }),
     dataDirectory,
     workingDirectory: folder,
     ready: (_, signal) => until('Redis responds', () => pingRedis(url), { signal }),

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { StartedTestContainer } from 'testcontainers';
+import { REDIS_IMAGE } from '../redis/redis-container.ts';
 import type { RunningServers } from './service-host.ts';
 
 const POSTGRES_IMAGE = 'postgres:18-alpine';
-const REDIS_IMAGE = 'redis:7-alpine';
 const POSTGRES_PORT = 5432;
 const REDIS_PORT = 6379;
 
@@ -15,17 +15,20 @@ const REDIS_PORT = 6379;
  * there are signs of an engine.
  */
 export async function probeContainerEngine(): Promise<string | null> {
-  const sockets = [
+  const runtimeFolder = process.env['XDG_RUNTIME_DIR'] ?? `/run/user/${process.getuid?.() ?? 0}`;
+  const signsOfDocker = [
     '/var/run/docker.sock',
     join(homedir(), '.docker/run/docker.sock'),
     join(homedir(), '.docker/desktop/docker.sock'),
-    join(process.env['XDG_RUNTIME_DIR'] ?? `/run/user/${process.getuid?.() ?? 0}`, 'docker.sock'),
-    join(process.env['XDG_RUNTIME_DIR'] ?? `/run/user/${process.getuid?.() ?? 0}`, 'podman/podman.sock'),
+    join(runtimeFolder, 'docker.sock'),
+    join(homedir(), '.testcontainers.properties'),
   ];
   const configured = ['DOCKER_HOST', 'TESTCONTAINERS_HOST_OVERRIDE'].some((name) => process.env[name] !== undefined);
-  const properties = existsSync(join(homedir(), '.testcontainers.properties'));
-  if (!configured && !properties && !sockets.some((socket) => existsSync(socket))) {
-    return 'no Docker or Podman socket found, and DOCKER_HOST is not set';
+  if (!configured && !signsOfDocker.some((file) => existsSync(file))) {
+    const podman = join(runtimeFolder, 'podman/podman.sock');
+    if (!existsSync(podman)) return 'no Docker or Podman socket found, and DOCKER_HOST is not set';
+    // testcontainers does not look for this socket.
+    process.env['DOCKER_HOST'] = `unix://${podman}`;
   }
   const { getContainerRuntimeClient } = await import('testcontainers');
   try {

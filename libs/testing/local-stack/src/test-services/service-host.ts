@@ -11,7 +11,7 @@ import { endOrphans } from '../process-file.ts';
 import { startRedis } from '../redis/start-redis.ts';
 import { layoutDirectory } from '../repository.ts';
 import { wipeDataDirectory } from '../wipe-data-directory.ts';
-import { chooseTestServices, requireExternal, type TestServicesType } from './test-services-choice.ts';
+import { requireExternal, startTestServices, type TestServicesType } from './test-services-choice.ts';
 import { probeContainerEngine, startContainers } from './containers.ts';
 import { dropDatabases } from './test-database.ts';
 
@@ -60,8 +60,8 @@ export class ServiceHost {
   }
 
   async #start(): Promise<{ shared: SharedServers; running: RunningServers }> {
-    const { type, reason } = await chooseTestServices(this.#environment, probeContainerEngine);
-    const running = await this.#run(type);
+    const start = (chosen: TestServicesType): Promise<RunningServers> => this.#run(chosen);
+    const { type, reason, running } = await startTestServices(this.#environment, probeContainerEngine, start);
     this.#log(`test services: ${type} (${reason}): ${running.description}`);
     const { adminUrl, redisUrl } = running;
     return { shared: { type, adminUrl, redisUrl, runId: this.#runId }, running };

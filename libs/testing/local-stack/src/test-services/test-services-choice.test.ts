@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseTestServices } from './test-services-choice.ts';
+import { chooseTestServices, startTestServices } from './test-services-choice.ts';
 
 const engine = (): Promise<null> => Promise.resolve(null);
 const noEngine = (): Promise<string> => Promise.resolve('no socket');
@@ -13,6 +13,19 @@ describe('TEST_SERVICES', () => {
       type: 'embedded',
       reason: 'no container engine: no socket',
     });
+  });
+
+  it('auto falls back to embedded servers if containers cannot start, and containers does not', async () => {
+    const start = (type: string) =>
+      type === 'containers' ? Promise.reject(new Error('pull denied')) : Promise.resolve(type);
+    expect(await startTestServices({}, engine, start)).toEqual({
+      type: 'embedded',
+      reason: 'containers could not start: pull denied',
+      running: 'embedded',
+    });
+    await expect(startTestServices({ TEST_SERVICES: 'containers' }, engine, start)).rejects.toThrow(
+      /pull denied.*TEST_SERVICES=embedded/,
+    );
   });
 
   it('auto never uses the servers in DATABASE_URL and REDIS_URL', async () => {

@@ -1,8 +1,9 @@
 /**
  * Selects the PostgreSQL and Redis servers for tests: `TEST_SERVICES=auto|containers|embedded|external`. `auto` uses
- * containers if a container engine is available, otherwise embedded servers. `external` uses DATABASE_URL and
+ * containers if they can be started, otherwise embedded servers. `external` uses DATABASE_URL and
  * REDIS_URL. `auto` never does, because they may refer to data that must be kept.
  */
+import { errorMessage } from '@seatlog/runtime';
 import { LocalStackError } from '../local-stack-error.ts';
 
 export type TestServicesType = 'containers' | 'embedded' | 'external';
@@ -43,6 +44,24 @@ export async function chooseTestServices(
       throw new LocalStackError('TEST_SERVICES_INVALID', `Unknown value: TEST_SERVICES=${requested}`, {
         hint: 'Use auto, containers, embedded or external.',
       });
+  }
+}
+
+/** Starts the chosen servers. An engine that responds may still fail to pull an image or to run a container. */
+export async function startTestServices<T>(
+  environment: Environment,
+  probeEngine: () => Promise<string | null>,
+  start: (type: TestServicesType) => Promise<T>,
+): Promise<TestServicesChoice & { readonly running: T }> {
+  const choice = await chooseTestServices(environment, probeEngine);
+  try {
+    return { ...choice, running: await start(choice.type) };
+  } catch (cause) {
+    if (choice.type !== 'containers') throw cause;
+    const reason = `containers could not start: ${errorMessage(cause)}`;
+    if (environment['TEST_SERVICES'] !== 'containers')
+      return { type: 'embedded', reason, running: await start('embedded') };
+    throw new LocalStackError('NO_CONTAINER_ENGINE', `The ${reason}`, { hint: 'Use TEST_SERVICES=embedded.', cause });
   }
 }
 
