@@ -131,7 +131,7 @@ export default {
         path: '^(libs|apps)\\/',
         pathNot: [
           '^$1\\/',
-          '^libs\\/[^/]+\\/[^/]+\\/src\\/(command|index|nest|pages|tracing|testing|text|topics)\\.ts$',
+          '^libs\\/[^/]+\\/[^/]+\\/src\\/(command|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
           '^apps\\/broker\\/src\\/embedded\\.ts$',
           '^apps\\/web\\/testing\\/index\\.ts$',
         ],

@@ -20,6 +20,7 @@ import type {
   StreamListener,
   TlsSettings,
 } from '@seatlog/runtime';
+import { sharedLookup } from '@seatlog/runtime/dns';
 import { reachableHostname } from './reachable-hostname.ts';
 import { descriptorOf, receiveByEvents, receiveInto } from './socket-receiver.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
@@ -49,6 +50,7 @@ function connect({ host, port, tls }: ConnectAddress, receiver: ConnectingReceiv
   const options: TcpNetConnectOpts = {
     host,
     port,
+    lookup: sharedLookup,
     noDelay: true,
     onread: {
       buffer: () => receiver.memory(),

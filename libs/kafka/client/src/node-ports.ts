@@ -8,6 +8,7 @@ import {
   createSecureContext,
   type SecureContextOptions,
 } from 'node:tls';
+import { sharedLookup } from '@seatlog/runtime/dns';
 import type { Connector, Link, LinkEvents, Ports } from './ports.ts';
 
 /** Smaller frames are concatenated before they are written, because one small write costs less than a vectored one. */
@@ -19,7 +20,8 @@ export type TlsOptions = SecureContextOptions &
   Pick<ConnectionOptions, 'checkServerIdentity' | 'rejectUnauthorized' | 'secureContext' | 'servername'>;
 
 export const nodeConnector: Connector = {
-  open: (host, port, events) => linkOf(connect({ host, port, onread: readInto(events) }), 'connect', events),
+  open: (host, port, events) =>
+    linkOf(connect({ host, port, lookup: sharedLookup, onread: readInto(events) }), 'connect', events),
 };
 
 /** Throws if a certificate or key is invalid. */
@@ -31,7 +33,15 @@ export function tlsConnector(options: TlsOptions): Connector {
     open(host, port, events) {
       // Managed services route by the server name (SNI), which must not be an IP address.
       const name = isIP(host) === 0 ? { servername: host } : {};
-      const socketOptions = { ...name, ...options, secureContext, host, port, onread: readInto(events) };
+      const socketOptions = {
+        ...name,
+        ...options,
+        secureContext,
+        host,
+        port,
+        lookup: sharedLookup,
+        onread: readInto(events),
+      };
       return linkOf(connectTls(socketOptions), 'secureConnect', events);
     },
   };
