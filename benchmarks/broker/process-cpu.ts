@@ -1,6 +1,8 @@
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 
 export function cpuNanoseconds(processId: number): number {
+  if (process.platform !== 'linux') return fromPs(processId);
   let total = 0;
   for (const task of readdirSync(`/proc/${processId}/task`)) {
     try {
@@ -11,4 +13,10 @@ export function cpuNanoseconds(processId: number): number {
     }
   }
   return total;
+}
+
+/** macOS has no /proc. Its `ps` prints minutes and seconds, with a resolution of 10 ms. */
+function fromPs(processId: number): number {
+  const time = execFileSync('ps', ['-o', 'time=', '-p', String(processId)], { encoding: 'utf8' });
+  return time.split(':').reduce((seconds, part) => seconds * 60 + Number(part), 0) * 1e9;
 }

@@ -2,14 +2,13 @@
  * Processes that serve `GET /healthz`, with the time from spawn to the first 200: the broker and, for comparison, a
  * minimal Node.js server.
  */
-import { existsSync } from 'node:fs';
 import { startBrokerProcess } from '../broker/broker-process.ts';
 import { type Child, startChild } from '../broker/child.ts';
 import { cpuNanoseconds } from '../broker/process-cpu.ts';
 
 export interface ReadyProcess extends Child {
   readonly readyMs: number;
-  /** CPU time until the first 200. NaN on platforms without `/proc`. */
+  /** CPU time until the first 200. */
   readonly cpuMs: number;
 }
 
@@ -57,5 +56,5 @@ async function timeToReady(start: () => Promise<Child>): Promise<ReadyProcess> {
 }
 
 function cpuMilliseconds(processId: number): number {
-  return existsSync(`/proc/${processId}`) ? cpuNanoseconds(processId) / 1e6 : Number.NaN;
+  return cpuNanoseconds(processId) / 1e6;
 }
