@@ -21,11 +21,12 @@ x-health: &health
   start_period: 60s
   start_interval: 1s
 
+# Only `set-up` and `broker-1` build an image. Several builds of one tag would race, and give it different ids.
+# `never` keeps Compose from looking for the images in a registry, and from building them again on each `up`.
 x-ticketing: &ticketing
   <<: *process
   image: seatlog-ticketing:0.1.0
-  pull_policy: build
-  build: { context: ., dockerfile: infra/docker/Dockerfile, target: ticketing }
+  pull_policy: never
   # A service limits its shutdown to 10 s.
   stop_grace_period: 15s
   deploy: { resources: { limits: { memory: 512m, pids: 128 } } }
@@ -37,8 +38,7 @@ x-ticketing: &ticketing
 x-broker: &broker
   <<: *process
   image: seatlog-broker:0.1.0
-  pull_policy: build
-  build: { context: ., dockerfile: infra/docker/Dockerfile, target: broker }
+  pull_policy: never
   ulimits: { nofile: 65536 }
   deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
   # A broker limits its shutdown to 30 s.
@@ -174,6 +174,7 @@ services:
   # Runs once and creates the schema, the topics, the demo events and the token secret. Idempotent.
   set-up:
     <<: *ticketing
+    build: { context: ., dockerfile: infra/docker/Dockerfile, target: ticketing }
     command: [node, apps/provision/src/main.ts]
     restart: 'no'
     healthcheck: { disable: true }
@@ -191,6 +192,7 @@ services:
 
   broker-1:
     <<: *broker
+    build: { context: ., dockerfile: infra/docker/Dockerfile, target: broker }
     environment:
       <<: *broker-environment
       KAFKA_NODE_ID: '1'

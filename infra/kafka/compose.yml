@@ -22,6 +22,9 @@ x-kafka: &kafka
     start_interval: 5s
 
 services:
+  # Apache Kafka has no HTTP listener. Without this variable, the console reads the cluster through Kafka's protocol.
+  console: { environment: { BROKER_HTTP_URLS: !reset null } }
+
   broker-1:
     <<: *kafka
     build: !reset null
@@ -32,14 +35,12 @@ services:
 
   broker-2:
     <<: *kafka
-    build: !reset null
     tmpfs: !reset []
     ports: !override ['127.0.0.1:${BROKER_2_PORT:-9093}:9092']
     volumes: !override ['broker-2-data:/var/lib/kafka/data']
 
   broker-3:
     <<: *kafka
-    build: !reset null
     tmpfs: !reset []
     ports: !override ['127.0.0.1:${BROKER_3_PORT:-9094}:9092']
     volumes: !override ['broker-3-data:/var/lib/kafka/data']

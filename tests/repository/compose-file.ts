@@ -20,6 +20,7 @@ export interface Dependency {
 export interface Service {
   readonly image: string;
   readonly build?: { readonly context: string; readonly dockerfile: string; readonly target: string };
+  readonly pull_policy?: string;
   readonly command?: readonly string[];
   /** Null: taken from the environment of Docker Compose, if it is set there. */
   readonly environment?: Readonly<Record<string, string | null>>;
@@ -46,7 +47,14 @@ export function readText(file: string): string {
 export function readCompose(file: string, variables: Readonly<Record<string, string>> = {}): ComposeFile {
   // These two tags only affect how files are merged.
   const text = readText(file).replaceAll(/^.*!reset .*$|!override /gm, '');
-  return parse(interpolate(text, variables), { merge: true }) as ComposeFile;
+  return parse(interpolate(text, variables), environmentAsText, { merge: true }) as ComposeFile;
+}
+
+/** A container gets `48` as text. */
+function environmentAsText(key: unknown, value: unknown): unknown {
+  if (key !== 'environment') return value;
+  const variables = Object.entries(value as Record<string, string | number | boolean | null>);
+  return Object.fromEntries(variables.map(([name, one]) => [name, one?.toString() ?? null]));
 }
 
 /**
@@ -66,8 +74,13 @@ export function servicesOf(compose: ComposeFile): readonly (readonly [string, Se
   return Object.entries(compose.services);
 }
 
+/** Returns the services that run an image of this repository, each with the `build` of the service that builds it. */
 export function builtServicesOf(compose: ComposeFile): readonly (readonly [string, Service])[] {
-  return servicesOf(compose).filter(([, service]) => service.build !== undefined);
+  const builders = Object.values(compose.services).filter(({ build }) => build !== undefined);
+  return servicesOf(compose).flatMap(([name, service]) => {
+    const build = builders.find(({ image }) => image === service.image)?.build;
+    return build === undefined ? [] : [[name, { ...service, build }] as const];
+  });
 }
 
 export interface PublishedPort {

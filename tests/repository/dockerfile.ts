@@ -7,9 +7,13 @@ export interface Copy {
   readonly target: string;
 }
 
+export type Instruction = readonly [keyword: string, rest: string];
+
 export interface Stage {
   readonly name: string;
   readonly base: string;
+  /** All instructions after FROM, in their order. */
+  readonly instructions: readonly Instruction[];
   readonly copies: readonly Copy[];
   readonly commands: readonly string[];
   readonly user: string | null;
@@ -18,6 +22,7 @@ export interface Stage {
 interface MutableStage {
   readonly name: string;
   readonly base: string;
+  readonly instructions: Instruction[];
   readonly copies: Copy[];
   readonly commands: string[];
   user: string | null;
@@ -33,11 +38,13 @@ export class Dockerfile {
       if (instruction === 'FROM') {
         const [, base, name] = /^(\S+) AS (\S+)$/.exec(rest) ?? [];
         if (base === undefined || name === undefined) throw new Error(`FROM ${rest}: the stage needs a name`);
-        stage = { name, base, copies: [], commands: [], user: null };
+        stage = { name, base, instructions: [], copies: [], commands: [], user: null };
         stages.set(name, stage);
-      } else if (stage === undefined) {
-        throw new Error(`${instruction} ${rest}: must follow a FROM`);
-      } else if (instruction === 'COPY') stage.copies.push(parseCopy(rest));
+        continue;
+      }
+      if (stage === undefined) throw new Error(`${instruction} ${rest}: must follow a FROM`);
+      stage.instructions.push([instruction, rest]);
+      if (instruction === 'COPY') stage.copies.push(parseCopy(rest));
       else if (instruction === 'RUN') stage.commands.push(rest);
       else if (instruction === 'USER') stage.user = rest;
     }
@@ -50,13 +57,18 @@ export class Dockerfile {
     return stage === undefined ? [] : [stage, ...this.stageChain(stage.base)];
   }
 
+  defaultCommand(name: string): readonly string[] {
+    const instructions = this.stageChain(name).flatMap((stage) => stage.instructions.toReversed());
+    return JSON.parse(instructions.find(([keyword]) => keyword === 'CMD')?.[1] ?? '[]') as string[];
+  }
+
   /** Images that are not stages of this file. */
   get images(): readonly string[] {
     return [...this.stages.values()].map(({ base }) => base).filter((base) => !this.stages.has(base));
   }
 }
 
-function parseInstructions(text: string): readonly (readonly [string, string])[] {
+function parseInstructions(text: string): readonly Instruction[] {
   return text
     .split('\n')
     .filter((line) => !line.trimStart().startsWith('#'))
@@ -69,7 +81,7 @@ function parseInstructions(text: string): readonly (readonly [string, string])[]
     });
 }
 
-function parseCopy(rest: string): Copy {
+export function parseCopy(rest: string): Copy {
   const [, from, paths = ''] = /^(?:--from=(\S+) )?(.*)$/.exec(rest) ?? [];
   const words = paths.split(/\s+/);
   return { from: from ?? null, sources: words.slice(0, -1), target: words.at(-1) ?? '' };

@@ -40,15 +40,20 @@ const isSent = (file: string): boolean => !context.ignores(file);
 
 const imageOf = (service: Service): readonly Stage[] => dockerfile.stageChain(service.build?.target ?? '');
 
-const defaultCommand = (service: Service): readonly string[] => {
-  const commands = readText(FILE).split(`AS ${service.build?.target}\n`)[1]?.split('\nFROM')[0] ?? '';
-  return JSON.parse(/^CMD (\[.*\])$/m.exec(commands)?.[1] ?? '[]') as string[];
-};
-
 const programOf = (service: Service): string =>
-  (service.command ?? defaultCommand(service)).find((word) => word.startsWith('apps/')) ?? '';
+  (service.command ?? dockerfile.defaultCommand(service.build?.target ?? '')).find((word) =>
+    word.startsWith('apps/'),
+  ) ?? '';
 
 describe('the images', () => {
+  it('are each built by one service, and neither pulled nor built again by a later `up`', () => {
+    const all = Object.values(readCompose('docker-compose.yml').services);
+    const built = all.filter(({ build }) => build !== undefined).map(({ image }) => image);
+    const used = new Set(all.map(({ image }) => image).filter((image) => image.startsWith('seatlog-')));
+    expect(built.toSorted()).toEqual([...used].toSorted());
+    expect(ownServices.filter(([, service]) => service.pull_policy !== 'never')).toEqual([]);
+  });
+
   it.each(ownServices)('of %s are a stage of the Dockerfile, and do not run as root', (_, service) => {
     expect(service.build).toMatchObject({ context: '.', dockerfile: FILE });
     const users = imageOf(service).map(({ user }) => user);
