@@ -2,21 +2,24 @@
 // Runs a command of this project. First installs Node.js 24 and the packages in the lock file if they are missing,
 // into .cache/ and node_modules/. Forwards signals to the command and exits with its exit code.
 //
-// Plain JavaScript without dependencies, because it also runs on Node.js 20, before any package is installed.
+// Plain JavaScript without dependencies, because it also runs on Node.js 20.0, before any package is installed.
 import { spawn } from 'node:child_process';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { ensureNode } from './toolchain/node-release.mjs';
 import { ensurePackages } from './toolchain/packages.mjs';
 
-const root = path.resolve(import.meta.dirname, '..');
+const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
 
 /** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
 const commands = {
   demo: 'load-tests/demo.ts',
+  'add-release': 'tests/compatibility/releases/add-release.ts',
   audit: 'load-tests/audit.ts',
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
   check: 'scripts/check.ts',
+  deployment: 'tests/deployment/main.ts',
   format: 'scripts/format.ts',
   oxlint: 'node_modules/oxlint/bin/oxlint',
   pack: 'scripts/pack.ts',

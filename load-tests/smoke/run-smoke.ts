@@ -6,7 +6,7 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { isLive } from '@seatlog/booking';
-import type { StackEndpoints } from '@seatlog/local-stack';
+import type { ServiceEndpoints } from '@seatlog/local-stack';
 import { errorMessage } from '@seatlog/runtime';
 import { audit, countViolations, type AuditReport } from '../audit/audit.ts';
 import { Journal } from '../audit/journal.ts';
@@ -29,7 +29,7 @@ const MAX_LISTED = 20;
 const FAULT_AT = 1 / 3;
 
 export interface SmokeOptions {
-  readonly endpoints: StackEndpoints;
+  readonly endpoints: ServiceEndpoints & { readonly bookingApiUrl: string };
   readonly eventId: string;
   readonly directory: string;
   readonly seed?: number;
