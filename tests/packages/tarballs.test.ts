@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { createClient } from '@seatlog/kafka-client';
 import { type BrokerServer, createClusterSecurity, repositoryRoot, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -16,6 +17,12 @@ const COMPILER_OPTIONS = {
   types: ['node'],
   experimentalDecorators: true,
 };
+
+/** Later examples need the records of earlier ones. */
+const RELEASED_EXAMPLES = Array.from(
+  readFileSync(join(import.meta.dirname, 'examples/c6ecf27.txt'), 'utf8').matchAll(/```ts\n(.*?)```/gs),
+  ([, code = ''], index) => ({ name: `c6ecf27-${index + 1}`, code }),
+);
 
 const project = folderOfSuite();
 const data = folderOfSuite();
@@ -38,7 +45,7 @@ async function installTarballs(): Promise<void> {
   const locked = Object.entries(JSON.parse(read(repositoryRoot, 'package-lock.json')).packages);
   const packages = Object.fromEntries(locked.filter(([location]) => /^node_modules\/(?!@seatlog)/.test(location)));
   writeJson('package-lock.json', { lockfileVersion: 3, packages });
-  writeJson('package.json', { type: 'module', dependencies: { '@types/node': '*' } });
+  writeJson('package.json', { type: 'module', dependencies: { '@types/node': '*', zod: '*' } });
   const options = ['--prefer-offline', '--ignore-scripts', '--no-audit'];
   await run('npm', ['install', ...options, ...tarballs.trim().split('\n')]);
 }
@@ -64,6 +71,7 @@ beforeAll(async () => {
       /```ts\n(.*?)```/s.exec(read(project, `node_modules/@seatlog/kafka-${name}/README.md`)) ?? [];
     writeFileSync(join(project, `${name}.ts`), example);
   }
+  for (const { name, code } of RELEASED_EXAMPLES) writeFileSync(join(project, `${name}.ts`), code);
   // Without skipLibCheck, this also checks all declarations in the packages.
   writeJson('tsconfig.json', { compilerOptions: COMPILER_OPTIONS });
   await run(join(repositoryRoot, 'node_modules/.bin/tsc'), []);
@@ -89,6 +97,19 @@ it('installs no private packages and no TypeScript sources', () => {
   expect(
     readdirSync(scope, { recursive: true, encoding: 'utf8' }).filter((file) => /(?<!\.d)\.ts$/.test(file)),
   ).toEqual([]);
+});
+
+it('runs the examples of release c6ecf27 unchanged', async () => {
+  await using client = createClient({ brokers: broker.address });
+  await client.admin().createTopics([{ name: 'reservations' }, { name: 'refunds' }]);
+  let output = '';
+  for (const { name } of RELEASED_EXAMPLES) {
+    const { stdout, stderr } = await run(process.execPath, [`${name}.js`], { BROKERS: broker.address });
+    expect(stderr, name).toBe('');
+    output += stdout;
+  }
+  expect(RELEASED_EXAMPLES).toHaveLength(10);
+  expect(output).toMatch(/1000 written\nMETADATA_TIMEOUT not-written.*consumed 1100\d\n.*\n25\n/s);
 });
 
 describe.each([...OLDER_RELEASES, 'of this repository'])('Node.js %s', (release) => {
