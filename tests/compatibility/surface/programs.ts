@@ -1,0 +1,87 @@
+/** Starts and loads the parts of the product. Only this file knows where their sources are. */
+import { execFile, spawnSync } from 'node:child_process';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { repositoryRoot } from '@seatlog/local-stack';
+
+export interface Outcome {
+  readonly ok: boolean;
+  /** stdout and stderr. */
+  readonly output: string;
+}
+
+export type Program = (args: readonly string[]) => Promise<Outcome>;
+
+/** Loads a module with Node.js itself, which is several times faster than the test runner. */
+const load = (file: string): unknown => createRequire(import.meta.url)(join(repositoryRoot, file));
+
+export function run(command: string, args: readonly string[]): Promise<Outcome> {
+  return new Promise((resolve) => {
+    execFile(command, args, { cwd: repositoryRoot }, (error, stdout, stderr) =>
+      resolve({ ok: error === null, output: stdout + stderr }),
+    );
+  });
+}
+
+export const npmScript =
+  (name: string): Program =>
+  (args) =>
+    run('npm', ['run', '--silent', name, '--', ...args]);
+
+const nodeScript =
+  (file: string): Program =>
+  (args) =>
+    run(process.execPath, [file, ...args]);
+
+/** Runs in this process, because it is called about a hundred times. */
+async function seatlog(args: readonly string[]): Promise<Outcome> {
+  const cli = load('apps/cli/src/seatlog.ts') as {
+    seatlog(args: readonly string[], terminal: object): Promise<number>;
+  };
+  let output = '';
+  const stdout = new PassThrough().on('data', (chunk) => (output += String(chunk)));
+  const terminal = { stdin: Readable.from([]), stdout, stderr: stdout, env: {}, signal: AbortSignal.timeout(60_000) };
+  const code = await cli.seatlog(args, terminal).catch((error: unknown) => void stdout.write(String(error)));
+  await new Promise((resolve) => stdout.end(resolve));
+  return { ok: code === 0, output };
+}
+
+/** By the name that users type. */
+export const programs: Readonly<Record<string, Program>> = {
+  seatlog,
+  broker: nodeScript('apps/broker/src/main.ts'),
+  'npm run audit': npmScript('audit'),
+  'npm run bench': npmScript('bench'),
+  'npm run demo': npmScript('demo'),
+  'npm run drill': npmScript('drill'),
+  'npm run lab': npmScript('lab'),
+  'npm run load': npmScript('load'),
+  'npm run simulate': npmScript('simulate'),
+};
+
+/** Paths that deployments start. They cannot move without leaving a program behind. */
+export const PROVISIONING_PATHS = ['apps/provision/src/main.ts', 'apps/set-up/src/main.ts'];
+
+const SOURCES = ['*.ts', '*.mjs', ':!*.test.ts', ':!tests/'];
+
+/** Searches the sources of the product with an extended regular expression. Returns files (`-l`) or matches (`-oh`). */
+export function searchSources(output: '-l' | '-oh', pattern: string): string[] {
+  const args = ['grep', '--untracked', output, '-E', pattern, '--', ...SOURCES];
+  const { stdout } = spawnSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
+  return stdout.split('\n').filter((line) => line !== '');
+}
+
+export interface EnvironmentSchema {
+  safeParse(input: unknown): { readonly error?: { readonly issues: readonly { readonly path: readonly unknown[] }[] } };
+}
+
+/** By the name of the service, which is that of its folder. */
+export function configurationSchemas(): ReadonlyMap<string, EnvironmentSchema> {
+  return new Map(
+    searchSources('-l', 'export const configurationSchema').map((file) => [
+      /([^/]+)\/src\//.exec(file)?.[1] ?? file,
+      (load(file) as { readonly configurationSchema: EnvironmentSchema }).configurationSchema,
+    ]),
+  );
+}
