@@ -1,17 +1,56 @@
 /** Parsers of option values. Commander passes the previous result when an option is repeated. */
 import { InvalidArgumentError } from '@commander-js/extra-typings';
+import {
+  InputError,
+  inputAt,
+  parseBoolean,
+  parseDuration,
+  parseInteger,
+  parseList,
+  parseNumber,
+  parseNumberList,
+  parseSize,
+  trimSpaces,
+} from '@seatlog/runtime';
 import { UsageError } from './failures.ts';
 
 export type KeyValue = readonly [key: string, value: string];
 
 export const MAX_INT32 = 2 ** 31 - 1;
 
-export function integer(min: number, max = MAX_INT32): (text: string) => number {
+/** Turns a parser of `@seatlog/runtime` into one whose errors Commander reports with the name of the option. */
+export function optionValue<Value>(parse: (text: string) => Value, expected?: string): (text: string) => Value {
   return (text) => {
-    const value = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
-    if (value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
+    try {
+      return parse(text);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      throw new InvalidArgumentError(`${expected === undefined ? '' : `Expected ${expected}: `}${error.message}.`);
+    }
   };
+}
+
+export function integer(min: number, max = MAX_INT32): (text: string) => number {
+  return optionValue((text) => parseInteger(text, { min, max }), `an integer from ${min} to ${max}`);
+}
+
+export function decimal(min: number, max: number): (text: string) => number {
+  return optionValue((text) => parseNumber(text, { min, max }), `a number from ${min} to ${max}`);
+}
+
+/** Accepts a number of bytes, or a size such as `16KiB`. */
+export function bytes(min: number, max = MAX_INT32): (text: string) => number {
+  return optionValue((text) => parseSize(text, { min, max }));
+}
+
+/** Accepts a number of milliseconds, or a duration such as `5s`. */
+export const milliseconds = optionValue((text) =>
+  Math.round(parseDuration(text, { unit: 'ms', min: 1, max: MAX_INT32 })),
+);
+
+/** Accepts a number of seconds, or a duration such as `2m`. */
+export function seconds(max = MAX_INT32): (text: string) => number {
+  return optionValue((text) => Math.ceil(parseDuration(text, { unit: 's', max: max * 1000 }) / 1000));
 }
 
 export function repeated(text: string, previous: readonly string[] = []): readonly string[] {
@@ -19,17 +58,36 @@ export function repeated(text: string, previous: readonly string[] = []): readon
 }
 
 export function commaSeparated(text: string, previous: readonly string[] = []): readonly string[] {
-  return [...previous, ...text.split(',').map((item) => item.trim())];
+  const items = parseList(text);
+  // An empty filter must not select everything.
+  return [...previous, ...(items.length === 0 ? [''] : items)];
 }
 
 export function integers(text: string, previous: readonly number[] = []): readonly number[] {
+  optionValue(parseNumberList)(text);
   return [...previous, ...commaSeparated(text).map(integer(0))];
 }
 
+/** For configs. Spaces around the value are removed, unless it is a password. */
 export function keyValue(text: string, previous: readonly KeyValue[] = []): readonly KeyValue[] {
+  const [name, value] = splitKeyValue(text);
+  return [...previous, [name, name.endsWith('password') ? value : trimSpaces(value)]];
+}
+
+/** For headers and separators, whose spaces are data. */
+export function exactKeyValue(text: string, previous: readonly KeyValue[] = []): readonly KeyValue[] {
+  return [...previous, splitKeyValue(text)];
+}
+
+function splitKeyValue(text: string): KeyValue {
   const separator = text.indexOf('=');
   if (separator < 1) throw new InvalidArgumentError('Expected name=value.');
-  return [...previous, [text.slice(0, separator).trim(), text.slice(separator + 1)]];
+  return [trimSpaces(text.slice(0, separator)), text.slice(separator + 1)];
+}
+
+/** Returns false if the property is absent or empty. */
+export function isEnabled<Name extends string>(properties: Partial<Record<Name, string>>, name: Name): boolean {
+  return inputAt(name, () => parseBoolean(properties[name] || 'false'));
 }
 
 /** Replaces `\n`, `\r`, `\t` and `\\`, which are hard to type in a shell. */

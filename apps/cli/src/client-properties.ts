@@ -6,38 +6,59 @@ import {
   securityFromEnvironment,
   securityFromProperties,
 } from '@seatlog/kafka-client';
-import { UsageError } from './failures.ts';
+import {
+  bareValue,
+  InputError,
+  inputAt,
+  parseBoolean,
+  parseDuration,
+  parseInteger,
+  parseLong,
+  parseSize,
+  quoted,
+} from '@seatlog/runtime';
 
 export type Properties = ReadonlyMap<string, string>;
 
-type Parser = (value: string, name: string) => unknown;
+type Parser = (value: string) => unknown;
 type Mapping<Options> = Readonly<Record<string, readonly [option: keyof Options, parse: Parser]>>;
 
 const text: Parser = (value) => value;
 
-const number: Parser = (value, name) => {
-  if (!/^\d+$/.test(value)) throw new UsageError(`${name} is ${value}`, 'use an integer of at least 0');
-  return Number(value);
+const word: Parser = (value) => bareValue(value).toLowerCase();
+const boolean: Parser = (value) => parseBoolean(value);
+
+/** Kafka's Long.MAX_VALUE stands for "unlimited", and is larger than the parsers of durations and sizes accept. */
+const numberWith =
+  (parse: (value: string) => number): Parser =>
+  (value) =>
+    /^\d{16,}$/.test(value) ? Number(parseLong(value)) : parse(value);
+
+const number = numberWith((value) => parseInteger(value, { min: 0 }));
+const duration = numberWith((value) => parseDuration(value, { unit: 'ms' }));
+const size = numberWith(parseSize);
+
+const ACKS = new Map<unknown, ProducerOptions['acks']>([
+  ['0', 0],
+  ['1', 1],
+  ['all', 'all'],
+  ['-1', 'all'],
+]);
+
+const acks: Parser = (value) => {
+  const count = ACKS.get(word(value));
+  if (count !== undefined) return count;
+  throw new InputError('INVALID_VALUE', `${quoted(value)} is not valid`, 'use 0, 1, all or -1');
 };
-
-const oneOf =
-  (values: Readonly<Record<string, unknown>>): Parser =>
-  (value, name) => {
-    if (Object.hasOwn(values, value)) return values[value];
-    throw new UsageError(`${name} is ${value}`, `use ${Object.keys(values).join(', ')}`);
-  };
-
-const boolean = oneOf({ true: true, false: false });
-const acks = oneOf({ 0: 0, 1: 1, all: 'all', '-1': 'all' });
 
 const CLIENT: Mapping<ClientOptions> = {
   'bootstrap.servers': ['brokers', text],
   'client.id': ['clientId', text],
-  'request.timeout.ms': ['requestTimeoutMs', number],
-  'socket.connection.setup.timeout.ms': ['connectTimeoutMs', number],
-  'retry.backoff.ms': ['retryBackoffMs', number],
-  'retry.backoff.max.ms': ['retryBackoffMaxMs', number],
-  'metadata.max.age.ms': ['metadataMaxAgeMs', number],
+  'request.timeout.ms': ['requestTimeoutMs', duration],
+  'socket.connection.setup.timeout.ms': ['connectTimeoutMs', duration],
+  'retry.backoff.ms': ['retryBackoffMs', duration],
+  'retry.backoff.max.ms': ['retryBackoffMaxMs', duration],
+  'metadata.max.age.ms': ['metadataMaxAgeMs', duration],
   'allow.auto.create.topics': ['allowAutoTopicCreation', boolean],
 };
 
@@ -45,33 +66,33 @@ const PRODUCER: Mapping<ProducerOptions> = {
   acks: ['acks', acks],
   'request.required.acks': ['acks', acks],
   'enable.idempotence': ['enableIdempotence', boolean],
-  'linger.ms': ['lingerMs', number],
-  'batch.size': ['batchSize', number],
-  'buffer.memory': ['bufferMemory', number],
-  'max.request.size': ['maxRequestSize', number],
+  'linger.ms': ['lingerMs', duration],
+  'batch.size': ['batchSize', size],
+  'buffer.memory': ['bufferMemory', size],
+  'max.request.size': ['maxRequestSize', size],
   'max.in.flight.requests.per.connection': ['maxInFlightRequestsPerConnection', number],
   retries: ['retries', number],
-  'delivery.timeout.ms': ['deliveryTimeoutMs', number],
-  'max.block.ms': ['maxBlockMs', number],
-  'compression.type': ['compression', text],
-  'compression.codec': ['compression', text],
+  'delivery.timeout.ms': ['deliveryTimeoutMs', duration],
+  'max.block.ms': ['maxBlockMs', duration],
+  'compression.type': ['compression', word],
+  'compression.codec': ['compression', word],
 };
 
 const CONSUMER: Mapping<ConsumerOptions> = {
   'group.id': ['groupId', text],
-  'group.protocol': ['groupProtocol', (value) => value.toLowerCase()],
+  'group.protocol': ['groupProtocol', word],
   'group.remote.assignor': ['remoteAssignor', text],
   'group.instance.id': ['groupInstanceId', text],
-  'auto.offset.reset': ['autoOffsetReset', text],
-  'isolation.level': ['isolationLevel', text],
-  'session.timeout.ms': ['sessionTimeoutMs', number],
-  'heartbeat.interval.ms': ['heartbeatIntervalMs', number],
-  'max.poll.interval.ms': ['maxPollIntervalMs', number],
+  'auto.offset.reset': ['autoOffsetReset', word],
+  'isolation.level': ['isolationLevel', word],
+  'session.timeout.ms': ['sessionTimeoutMs', duration],
+  'heartbeat.interval.ms': ['heartbeatIntervalMs', duration],
+  'max.poll.interval.ms': ['maxPollIntervalMs', duration],
   'max.poll.records': ['maxPollRecords', number],
-  'fetch.min.bytes': ['fetchMinBytes', number],
-  'fetch.max.bytes': ['fetchMaxBytes', number],
-  'fetch.max.wait.ms': ['fetchMaxWaitMs', number],
-  'max.partition.fetch.bytes': ['maxPartitionFetchBytes', number],
+  'fetch.min.bytes': ['fetchMinBytes', size],
+  'fetch.max.bytes': ['fetchMaxBytes', size],
+  'fetch.max.wait.ms': ['fetchMaxWaitMs', duration],
+  'max.partition.fetch.bytes': ['maxPartitionFetchBytes', size],
   'check.crcs': ['checkCrcs', boolean],
   'client.rack': ['rackId', text],
 };
@@ -94,14 +115,14 @@ export const producerOptions = (properties: Properties): ProducerOptions => opti
 export const consumerOptions = (properties: Properties): ConsumerOptions => optionsOf(CONSUMER, properties);
 
 export function isAutoCommitEnabled(properties: Properties): boolean {
-  return boolean(properties.get('enable.auto.commit') ?? 'true', 'enable.auto.commit') === true;
+  return inputAt('enable.auto.commit', () => parseBoolean(properties.get('enable.auto.commit') ?? 'true'));
 }
 
 function optionsOf<Options>(mapping: Mapping<Options>, properties: Properties): Options {
   const options: Partial<Record<keyof Options, unknown>> = {};
   for (const [name, value] of properties) {
-    const [option, parse] = mapping[name] ?? [];
-    if (option !== undefined) options[option] = parse?.(value, name);
+    const [option, parse] = (Object.hasOwn(mapping, name) ? mapping[name] : undefined) ?? [];
+    if (option !== undefined) options[option] = inputAt(name, () => parse?.(value));
   }
   return options as Options;
 }

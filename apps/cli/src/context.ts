@@ -1,14 +1,13 @@
-import { readFileSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
 import { type Admin, type ClientOptions, createClient, type KafkaClient } from '@seatlog/kafka-client';
-import { parseProperties } from '@seatlog/runtime';
+import { parseProperties, readTextFile, terminalLines, terminalText, trimSpaces } from '@seatlog/runtime';
 import type { KeyValue } from './arguments.ts';
 import { clientOptions, isKnownProperty, type Properties, PROPERTY_NAMES } from './client-properties.ts';
 import { hasCode, OperationError, UsageError } from './failures.ts';
 
 export interface Terminal {
   readonly stdin: Readable & { readonly isTTY?: boolean };
-  readonly stdout: Writable;
+  readonly stdout: Writable & { readonly isTTY?: boolean };
   readonly stderr: Writable;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Aborts on Ctrl-C. */
@@ -77,9 +76,10 @@ export class Context implements AsyncDisposable {
     return (await this.connect()).admin();
   }
 
-  /** Prints the result of a command: `lines` as text, otherwise `data`. */
+  /** Prints the result of a command: `lines` as text, otherwise `data`. Control characters but tabs are escaped. */
   async result(command: string, data: object, lines: readonly string[]): Promise<void> {
-    if (this.isText) await this.write(lines.map((line) => `${line}\n`).join(''));
+    if (this.isText)
+      await this.write(lines.map((line) => `${line.split('\t').map(terminalText).join('\t')}\n`).join(''));
     else await this.documents([{ _command: command, _version: OUTPUT_VERSION, ...data }]);
   }
 
@@ -98,7 +98,7 @@ export class Context implements AsyncDisposable {
   }
 
   note(line: string): void {
-    this.terminal.stderr.write(`${line}\n`);
+    this.terminal.stderr.write(`${terminalLines(line)}\n`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -107,10 +107,13 @@ export class Context implements AsyncDisposable {
 
   #readProperties(): Properties {
     const { bootstrapServer, commandConfig, commandProperty = [], timeout } = this.#options();
-    const file = parseProperties(commandConfig === undefined ? '' : readFileSync(commandConfig, 'utf8'));
+    const file = parseProperties(commandConfig === undefined ? '' : readTextFile(commandConfig), commandConfig);
     // Files are shared with other clients, so only an unknown name on the command line is an error.
-    for (const name of file.keys()) {
+    for (const [name, value] of file) {
       if (!isKnownProperty(name)) this.note(`warning: ignoring ${name} in ${commandConfig}`);
+      else if (/\.(?:id|rack)$/.test(name) && /\s#|^["'“]/.test(value)) {
+        this.note(`warning: quotes and comments are part of the value of ${name} in ${commandConfig}`);
+      }
     }
     for (const [name] of commandProperty) {
       if (!isKnownProperty(name)) {
@@ -121,7 +124,7 @@ export class Context implements AsyncDisposable {
       }
     }
     return new Map([
-      ['bootstrap.servers', this.terminal.env['BROKERS'] || 'localhost:9092'],
+      ['bootstrap.servers', trimSpaces(this.terminal.env['BROKERS'] ?? '') || 'localhost:9092'],
       ...file,
       ...commandProperty,
       ...definedEntries({ 'bootstrap.servers': bootstrapServer, 'request.timeout.ms': timeout }),

@@ -1,7 +1,8 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { AdminError, KafkaClientError } from '@seatlog/kafka-client';
+import { ProtocolError } from '@seatlog/kafka-protocol';
 import { LocalStackError } from '@seatlog/local-stack/command';
-import { InputError } from '@seatlog/runtime';
+import { InputError, terminalLines } from '@seatlog/runtime';
 import type { Terminal } from './context.ts';
 
 const ExitCode = { failed: 1, invalidUsage: 2, interrupted: 130 } as const;
@@ -40,7 +41,7 @@ export function reportFailure(error: unknown, { stderr, signal }: Terminal): num
   // Commander has printed its message already.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : ExitCode.invalidUsage;
   const errors = error instanceof AdminError ? error.failures.map((failure) => failure.error) : [error];
-  for (const text of new Set(errors.map(failureText))) stderr.write(`error: ${text}\n`);
+  for (const text of new Set(errors.map(failureText))) stderr.write(`error: ${terminalLines(text)}\n`);
   const isUsage = error instanceof UsageError || error instanceof InputError || hasCode(error, 'INVALID_CONFIGURATION');
   return isUsage ? ExitCode.invalidUsage : ExitCode.failed;
 }
@@ -49,6 +50,9 @@ function failureText(error: unknown): string {
   if (error instanceof KafkaClientError) return `${error.message}\nhint: ${HINTS[error.code] ?? error.hint}`;
   if (error instanceof OperationError) return `${error.message}\nhint: ${error.hint}`;
   if (error instanceof LocalStackError || error instanceof InputError) return `${error.problem}\nhint: ${error.hint}`;
+  if (error instanceof ProtocolError && error.code === 'VALUE_OUT_OF_RANGE') {
+    return `a name or number exceeds a limit of Kafka's protocol: ${error.message}\nhint: use a shorter name or a smaller number`;
+  }
   if (error instanceof Error && 'syscall' in error) return `${error.message}\nhint: check the path and its permissions`;
   throw error;
 }

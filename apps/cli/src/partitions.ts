@@ -1,4 +1,5 @@
 import type { Admin, OffsetSpec, TopicPartition } from '@seatlog/kafka-client';
+import { trimSpaces } from '@seatlog/runtime';
 import { OperationError, UsageError } from './failures.ts';
 
 export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
@@ -10,7 +11,13 @@ export function byPartition(a: TopicPartition, b: TopicPartition): number {
 /** Returns the partitions of `topic` or `topic:0,1,2`. Rejects if one of them does not exist. */
 export async function selectPartitions(admin: Admin, selectors: readonly string[]): Promise<TopicPartition[]> {
   const selected = selectors.map(async (selector) => {
-    const [, topic, list] = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(selector) ?? [];
+    const [, topic, list] =
+      /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(
+        selector
+          .split(/([:,])/)
+          .map(trimSpaces)
+          .join(''),
+      ) ?? [];
     if (topic === undefined) throw new UsageError(`invalid topic "${selector}"`, 'use topic or topic:0,1,2');
     const [description] = await admin.describeTopics([topic]);
     const existing = description?.partitions.map(({ partition }) => partition) ?? [];

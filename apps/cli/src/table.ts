@@ -1,8 +1,10 @@
+import { terminalText } from '@seatlog/runtime';
+
 type Cell = string | number | null;
 
 /** Formats a table as Kafka's tools do. `columns` maps each heading to its minimum width. null is printed as `-`. */
 export function table(columns: Readonly<Record<string, number>>, rows: readonly (readonly Cell[])[]): string[] {
-  const lines = [Object.keys(columns), ...rows.map((row) => row.map((cell) => String(cell ?? '-')))];
+  const lines = [Object.keys(columns), ...rows.map((row) => row.map((cell) => terminalText(String(cell ?? '-'))))];
   const widths = Object.values(columns).map((minWidth, column) =>
     lines.reduce((width, cells) => Math.max(width, cells[column]?.length ?? 0), minWidth),
   );

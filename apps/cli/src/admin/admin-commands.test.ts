@@ -82,6 +82,13 @@ describe('groups', () => {
     expect((await member).code).toBe(0);
   });
 
+  it('prints a group id as one line of text, and names the limit of its length', async () => {
+    const { ok, run } = await withGroup();
+    await ok('groups reset-offsets a\x1b[31m\nb -t seats --to-earliest --execute');
+    expect(await ok('groups list')).toBe('a\\x1b[31m\\nb\ng\n');
+    expect((await run(`groups describe ${'g'.repeat(40_000)}`)).stderr).toContain('at most 32767 bytes');
+  });
+
   it('deletes offsets and groups, except in a dry run', async () => {
     const { ok, run, lag } = await withGroup();
     await ok('groups delete g --dry-run');

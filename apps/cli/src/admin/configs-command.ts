@@ -1,5 +1,6 @@
-import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Admin, ConfigEntry, ConfigResource } from '@seatlog/kafka-client';
+import { trimSpaces } from '@seatlog/runtime';
 import { commaSeparated, type KeyValue, keyValue } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
@@ -112,9 +113,28 @@ function addAlter(parent: CommandUnknownOpts, context: Context): void {
 }
 
 function configList(text: string, previous: readonly KeyValue[] = []): readonly KeyValue[] {
-  const commaOutsideBrackets = /,(?![^[]*\])/;
-  const pairs = text.split(commaOutsideBrackets).flatMap((pair) => keyValue(pair));
+  const items = splitOutsideBrackets(text).filter((item) => trimSpaces(item) !== '');
+  if (items.slice(1).some((item) => !item.includes('='))) {
+    throw new InvalidArgumentError(
+      'A comma separates configs. Put a list in brackets: cleanup.policy=[compact,delete].',
+    );
+  }
+  const pairs = items.flatMap((item) => keyValue(item));
   return [...previous, ...pairs.map(([name, value]): KeyValue => [name, value.replace(/^\[(.*)\]$/, '$1')])];
+}
+
+/** A comma is part of a value if the next bracket is a closing one. */
+function splitOutsideBrackets(text: string): string[] {
+  const items: string[] = [];
+  let end = text.length;
+  let isInside = false;
+  for (let index = text.length - 1; index >= 0; index--) {
+    if (text[index] === '[' || text[index] === ']') isInside = text[index] === ']';
+    if (text[index] !== ',' || isInside) continue;
+    items.push(text.slice(index + 1, end));
+    end = index;
+  }
+  return [text.slice(0, end), ...items.reverse()];
 }
 
 function dynamicSource({ type, name }: ConfigResource): string {

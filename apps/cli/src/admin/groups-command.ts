@@ -1,6 +1,7 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { Admin, GroupDescription, TopicPartition } from '@seatlog/kafka-client';
 import { repeated } from '../arguments.ts';
+import { parseList } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { byPartition, listOffsets, offsetLookup, partitionName, selectPartitions } from '../partitions.ts';
 import { table } from '../table.ts';
@@ -36,13 +37,7 @@ function addList(parent: CommandUnknownOpts, context: Context): void {
 }
 
 function matches(filter: string | true | undefined, value: string | null): boolean {
-  return (
-    typeof filter !== 'string' ||
-    filter
-      .toLowerCase()
-      .split(',')
-      .includes(value?.toLowerCase() ?? '')
-  );
+  return typeof filter !== 'string' || parseList(filter.toLowerCase()).includes(value?.toLowerCase() ?? '');
 }
 
 function addDescribe(parent: CommandUnknownOpts, context: Context): void {

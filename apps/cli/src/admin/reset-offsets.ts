@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Admin, TopicPartition, TopicPartitionOffset } from '@seatlog/kafka-client';
-import { integer, repeated } from '../arguments.ts';
+import { parseDate, parseDuration, readTextFile, terminalLines } from '@seatlog/runtime';
+import { integer, optionValue, repeated } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import {
@@ -36,7 +36,11 @@ function defineCommand(parent: CommandUnknownOpts) {
       integer(MIN_SAFE_INTEGER, MAX_SAFE_INTEGER),
     )
     .option('--to-datetime <time>', 'first record since 2026-05-01T18:00:00.000 (UTC without a zone)', parseDatetime)
-    .option('--by-duration <duration>', 'first record within an ISO 8601 duration, such as PT15M', parseDurationMs)
+    .option(
+      '--by-duration <duration>',
+      'first record within a duration, such as 15m or PT15M',
+      optionValue(parseDuration),
+    )
     .addOption(new Option('--from-file <file>', 'offsets from the output of --export').conflicts('topic'))
     .option('--export', 'print the plan as CSV')
     .addOption(new Option('--dry-run', 'only print the plan (default)').conflicts('execute'))
@@ -46,11 +50,19 @@ function defineCommand(parent: CommandUnknownOpts) {
 export function addResetOffsets(parent: CommandUnknownOpts, context: Context): void {
   defineCommand(parent).action(async (args, options) => {
     validate(options);
+    // The CSV library is loaded on demand, to keep the start of other commands short.
+    const csv = await import('./offsets-csv.ts');
+    const note = (line: string): void => context.note(line);
+    const { fromFile } = options;
+    const fileRows = fromFile === undefined ? null : csv.parseOffsetsCsv(readTextFile(fromFile), fromFile, note);
     const admin = await context.admin();
+    const groupIds = await selectGroups(admin, args, options);
+    const fileOffsets = fileRows === null ? null : csv.offsetsByGroup(fileRows, groupIds, note);
     const plans = new Map<string, TopicPartitionOffset[]>();
-    for (const groupId of await selectGroups(admin, args, options)) {
+    for (const groupId of groupIds) {
       rejectActiveGroup(await findGroup(admin, groupId));
-      plans.set(groupId, await planReset(admin, groupId, options, context));
+      const base = fileOffsets?.get(groupId) ?? (await admin.fetchOffsets(groupId));
+      plans.set(groupId, await planReset(admin, base, options, context));
     }
     const offsets = [...plans].flatMap(([groupId, plan]) => plan.map((entry) => ({ groupId, ...entry })));
     if (offsets.length === 0) {
@@ -59,10 +71,14 @@ export function addResetOffsets(parent: CommandUnknownOpts, context: Context): v
     if (options.execute) for (const [groupId, plan] of plans) await admin.commitOffsets(groupId, plan);
 
     const rows = offsets.map(({ groupId, topic, partition, offset }) => [groupId, topic, partition, offset]);
-    const lines = options.export
-      ? rows.map((row) => row.slice(plans.size === 1 ? 1 : 0).join(','))
-      : ['', ...table({ GROUP: 15, TOPIC: 15, PARTITION: 10, 'NEW-OFFSET': 0 }, rows)];
-    await context.result('groups.reset-offsets', { dryRun: !options.execute, offsets }, lines);
+    if (options.export && context.isText) {
+      const text = csv.formatOffsetsCsv(rows.map((row) => row.slice(plans.size === 1 ? 1 : 0)));
+      // A file must have the exact group ids, so that it can be read again.
+      await context.write(context.terminal.stdout.isTTY ? terminalLines(text) : text);
+    } else {
+      const lines = ['', ...table({ GROUP: 15, TOPIC: 15, PARTITION: 10, 'NEW-OFFSET': 0 }, rows)];
+      await context.result('groups.reset-offsets', { dryRun: !options.execute, offsets }, lines);
+    }
     if (!options.execute) context.note('Nothing was changed. Add --execute to commit these offsets.');
   });
 }
@@ -82,11 +98,10 @@ function validate(options: ResetOptions): void {
 /** Returns the new offsets, limited to the range of each log. */
 async function planReset(
   admin: Admin,
-  groupId: string,
+  base: Parameters<typeof offsetLookup>[0],
   options: ResetOptions,
   context: Context,
 ): Promise<TopicPartitionOffset[]> {
-  const base = options.fromFile === undefined ? await admin.fetchOffsets(groupId) : readPlan(options.fromFile, groupId);
   const partitions = options.topic === undefined ? base : await selectPartitions(admin, options.topic);
   const [earliest, latest, target] = await Promise.all([
     listOffsets(admin, partitions, 'earliest'),
@@ -113,7 +128,7 @@ async function targetOffsets(
   if (toLatest) return () => null;
   if (toOffset !== undefined) return () => toOffset;
   if (toDatetime !== undefined) return listOffsets(admin, partitions, toDatetime);
-  if (byDuration !== undefined) return listOffsets(admin, partitions, Math.max(Date.now() - byDuration, 0));
+  if (byDuration !== undefined) return listOffsets(admin, partitions, Math.max(Date.now() - Math.round(byDuration), 0));
   if (shiftBy === undefined) return current;
   return (partition) => {
     const offset = current(partition);
@@ -122,28 +137,8 @@ async function targetOffsets(
   };
 }
 
-function readPlan(file: string, groupId: string): TopicPartitionOffset[] {
-  const lines = readFileSync(file, 'utf8')
-    .split(/\r?\n/)
-    .filter((line) => line !== '');
-  return lines.flatMap((line) => {
-    const [, group = groupId, topic, partition, offset] = /^(?:"?(.+?)"?,)?"?([\w.-]+)"?,(\d+),(\d+)$/.exec(line) ?? [];
-    if (topic === undefined)
-      throw new UsageError(`invalid line in ${file}: ${line}`, 'use [group,]topic,partition,offset');
-    return group === groupId ? [{ topic, partition: Number(partition), offset: Number(offset) }] : [];
-  });
-}
-
 function parseDatetime(text: string): number {
-  const match = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-][\d:]+)?$/.exec(text);
-  const time = Date.parse(match?.[1] === undefined ? `${text}Z` : text);
-  if (match === null || !(time >= 0)) throw new InvalidArgumentError('Expected a time like 2026-05-01T18:00:00.000.');
+  const time = optionValue(parseDate)(text);
+  if (time < 0) throw new InvalidArgumentError('Expected a time since 1970.');
   return time;
-}
-
-function parseDurationMs(text: string): number {
-  const match = /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/i.exec(text);
-  if (match === null) throw new InvalidArgumentError('Expected a duration like PT15M or P1DT12H.');
-  const [days = 0, hours = 0, minutes = 0, seconds = 0] = match.slice(1).map((part) => Number(part ?? 0));
-  return (((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1000;
 }

@@ -35,7 +35,7 @@ function alterationOf(user: string, config: string, value: string | null): Scram
   const mechanism = MECHANISMS.find((name) => name === config.toLowerCase());
   if (mechanism === undefined) throw new UsageError('unknown config of a user', 'use SCRAM-SHA-256 or SCRAM-SHA-512');
   if (value === null) return { user, mechanism, password: null };
-  const [, iterations, password] = /^(?:iterations=(\d+),)?password=(.+)$/.exec(value) ?? [];
+  const [, iterations, password] = /^\s*(?:iterations\s*=\s*(\d+)\s*,\s*)?password=(.+)$/.exec(value) ?? [];
   if (password === undefined) {
     throw new UsageError(`invalid value of ${config}`, 'use [password=secret] or [iterations=8192,password=secret]');
   }

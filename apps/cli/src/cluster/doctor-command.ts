@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { integer } from '../arguments.ts';
+import { seconds } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
 import { checkCluster, type Finding } from './cluster-checks.ts';
@@ -14,7 +14,7 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
   program
     .command('doctor')
     .description('check connections, advertised listeners, replicas and disks')
-    .option('--wait <seconds>', 'repeat the checks until the cluster is healthy, at most for this time', integer(0), 0)
+    .option('--wait <seconds>', 'repeat the checks until the cluster is healthy, at most for this time', seconds(), 0)
     .action(async ({ wait }) => {
       const deadline = performance.now() + wait * 1000;
       let findings = await checkCluster(context);
@@ -23,9 +23,10 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
         findings = await checkCluster(context);
       }
       const healthy = isHealthy(findings);
-      const lines = findings.map(
-        ({ status, message, hint }) => `${MARKS[status]} ${message}${hint ? `\n  hint: ${hint}` : ''}`,
-      );
+      const lines = findings.flatMap(({ status, message, hint }) => [
+        `${MARKS[status]} ${message}`,
+        ...(hint ? [`  hint: ${hint}`] : []),
+      ]);
       await context.result('doctor', { healthy, findings }, lines);
       if (!healthy) throw new OperationError('the cluster is not healthy', 'if it is still starting, add --wait 60');
     });

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { type DeadLetter, openDatabase, readDeadLetters, resolveDeadLetters } from '@seatlog/booking-database';
 import { CommandError, externalServices, layoutDirectory, readRunningStack } from '@seatlog/local-stack';
+import { terminalText } from '@seatlog/runtime';
 
 const HELP = `seatlog dead-letters list
 seatlog dead-letters replay <key>...
@@ -35,10 +36,14 @@ export async function deadLettersCommand(args: readonly string[], write: (text: 
       return 0;
     }
     for (const name of keys) {
-      const key = name === '-' ? null : name;
+      // The list escapes control characters, so a key that is copied from it has that form.
+      const listed =
+        letters.find((letter) => letter.key === name) ??
+        letters.find((letter) => terminalText(letter.key ?? '-') === name);
+      const key = name === '-' ? null : (listed?.key ?? name);
       if (!letters.some((letter) => letter.key === key)) throw new CommandError(`No dead letters with the key ${name}`);
       const { decisions, undecodable } = await resolveDeadLetters(database, key, { action, now: Date.now() });
-      write(`${name}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
+      write(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
       for (const letter of undecodable) {
         write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
       }
@@ -51,7 +56,8 @@ export async function deadLettersCommand(args: readonly string[], write: (text: 
 
 function describe({ key, partition, offset, parkedAt, code, message, event }: DeadLetter): string {
   const order = event === null ? '' : `  ${event.type} of order ${event.orderId}`;
-  return `${key ?? '-'}  ${partition}@${offset}  ${parkedAt.toISOString()}  ${code}: ${message}${order}\n`;
+  const line = `${key ?? '-'}  ${partition}@${offset}  ${parkedAt.toISOString()}  ${code}: ${message}${order}`;
+  return `${terminalText(line)}\n`;
 }
 
 function databaseUrl(): string {

@@ -1,3 +1,5 @@
+import { terminalText } from '@seatlog/runtime';
+
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** One line of a dump. `problem` entries describe corrupt data. */
@@ -11,7 +13,7 @@ const OPTIONAL_FIELDS = new Set(['deleteHorizonMs', 'currentTxnFirstOffset']);
 /** Returns the line that kafka-dump-log.sh prints. */
 export function dumpLine({ type, fields }: Extract<DumpEntry, { fields: Fields }>): string {
   const pairs = Object.entries(fields).map(([name, value]) => `${name}: ${fieldText(name, value)}`);
-  return `${type === 'record' ? '| ' : ''}${pairs.join(' ')}\n`;
+  return `${type === 'record' ? '| ' : ''}${terminalText(pairs.join(' '))}\n`;
 }
 
 function fieldText(name: string, value: unknown): string {

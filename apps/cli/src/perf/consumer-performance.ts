@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { integer, requiredNames } from '../arguments.ts';
+import { bytes, integer, milliseconds, requiredNames } from '../arguments.ts';
 import { consumerOptions } from '../client-properties.ts';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
@@ -28,10 +28,10 @@ export function addConsumerPerformance(parent: CommandUnknownOpts, context: Cont
     .option('-t, --topic <topic>', 'same as the argument')
     .option('--num-records <n>', 'records to read', integer(1), 100_000)
     .option('-G, --group <group>', 'group to join; nothing is committed (default: a new group)')
-    .option('--fetch-size <bytes>', 'max.partition.fetch.bytes', integer(1))
+    .option('--fetch-size <bytes>', 'max.partition.fetch.bytes', bytes(1))
     .option('--from-latest', 'read only new records')
     .option('--show-detailed-stats', 'print a line per interval instead of the total')
-    .option('--reporting-interval <ms>', 'length of an interval', integer(1), 5000)
+    .option('--reporting-interval <ms>', 'length of an interval', milliseconds, 5000)
     .option('--hide-header', 'do not print the names of the columns')
     .action(async (name, { numRecords, showDetailedStats: isDetailed, ...options }, command) => {
       const [topic] = requiredNames('topic', name, options.topic);

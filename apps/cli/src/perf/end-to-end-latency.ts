@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { integer, requiredNames } from '../arguments.ts';
+import { bytes, integer, requiredNames } from '../arguments.ts';
 import { consumerOptions, producerOptions } from '../client-properties.ts';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
@@ -19,7 +19,7 @@ export function addEndToEndLatency(parent: CommandUnknownOpts, context: Context)
     .argument('[topic]', 'topic that nobody else writes to')
     .option('-t, --topic <topic>', 'same as the argument')
     .option('--num-records <n>', 'records to send', integer(1), 10_000)
-    .option('--record-size <bytes>', 'size of each value', integer(0, MAX_RECORD_BYTES), 1024)
+    .option('--record-size <bytes>', 'size of each value', bytes(0, MAX_RECORD_BYTES), 1024)
     .option('--producer-acks, --acks <0|1|all>', 'acknowledgements to wait for (default: all)')
     .action(async (name, { numRecords, recordSize, acks, ...options }) => {
       const [topic] = requiredNames('topic', name, options.topic);

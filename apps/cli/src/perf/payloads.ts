@@ -1,9 +1,11 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readInputFile } from '@seatlog/runtime';
 import { UsageError } from '../failures.ts';
+import { inputLines, type LineOptions } from '../records/input-lines.ts';
 import { MEGABYTE } from './throughput.ts';
 
 export const MAX_RECORD_BYTES = 100 * MEGABYTE;
+const MAX_FILE_BYTES = 512 * 2 ** 20;
 /** Larger than a batch, so that compression finds no repetitions. */
 const POOL_BYTES = 4 * MEGABYTE;
 const LETTER_A = 65;
@@ -20,9 +22,14 @@ export function randomPayloads(size: number): () => Uint8Array {
 }
 
 /** Returns a source of random lines of a file. */
-export function filePayloads(file: string, delimiter: string): () => Uint8Array {
-  const lines = readFileSync(file, 'utf8').split(delimiter);
-  const payloads = lines.filter((line) => line !== '').map((line) => Buffer.from(line));
+export async function filePayloads(
+  file: string,
+  options: Pick<LineOptions, 'delimiter' | 'raw' | 'note'>,
+): Promise<() => Uint8Array> {
+  const content = Buffer.from(readInputFile(file, { maxBytes: MAX_FILE_BYTES }));
+  const limit = { maxLineBytes: MAX_RECORD_BYTES, limitHint: 'check the file and --payload-delimiter' };
+  const lines = await Array.fromAsync(inputLines([content], { ...options, ...limit }));
+  const payloads = lines.flat().filter((line) => line.length > 0);
   if (payloads.length === 0) throw new UsageError(`${file} is empty`, 'write one payload per line');
   return () => payloads[randomInt(payloads.length)] as Buffer;
 }

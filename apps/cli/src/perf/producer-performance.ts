@@ -2,7 +2,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { Admin, KafkaClientError, Producer } from '@seatlog/kafka-client';
 import { LatencyHistogram } from '@seatlog/load-tests/latency-histogram';
-import { integer, requiredNames, unescaped } from '../arguments.ts';
+import { bytes, integer, milliseconds, requiredNames, unescaped } from '../arguments.ts';
 import { producerOptions } from '../client-properties.ts';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
@@ -26,12 +26,13 @@ function defineCommand(parent: CommandUnknownOpts) {
     .argument('[topic]', 'topic that nobody else writes to')
     .option('-t, --topic <topic>', 'same as the argument')
     .option('--num-records <n>', 'records to send, including the warm-up', integer(1), 100_000)
-    .option('--record-size <bytes>', 'size of each value', integer(0, MAX_RECORD_BYTES), 1024)
+    .option('--record-size <bytes>', 'size of each value', bytes(0, MAX_RECORD_BYTES), 1024)
     .addOption(new Option('--payload-file <file>', 'send random lines of this file').conflicts('recordSize'))
     .option('--payload-delimiter <text>', 'end of a line', unescaped, '\n')
+    .option('--raw', 'send the bytes of the payload file unchanged')
     .option('--throughput <n>', 'records per second; -1 for no limit', integer(-1), -1)
     .option('--warmup-records <n>', 'also report the steady state after n records', integer(0), 0)
-    .option('--reporting-interval <ms>', 'time between progress lines', integer(1), 5000)
+    .option('--reporting-interval <ms>', 'time between progress lines', milliseconds, 5000)
     .option('--acks <0|1|all>', 'acknowledgements to wait for (default: all)');
 }
 
@@ -75,7 +76,11 @@ async function measure(context: Context, producer: Producer, topic: string, opti
   const nextPayload =
     payloadFile === undefined
       ? randomPayloads(options.recordSize)
-      : filePayloads(payloadFile, options.payloadDelimiter);
+      : await filePayloads(payloadFile, {
+          delimiter: options.payloadDelimiter || '\n',
+          raw: options.raw ?? false,
+          note: (line) => context.note(line),
+        });
   const intervalMs = throughput > 0 ? 1000 / throughput : 0;
   const fromSchedule = LatencyHistogram.empty();
   const startedAt = performance.now();

@@ -1,5 +1,5 @@
-import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { integer } from '../arguments.ts';
+import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import { decimal, integer, seconds } from '../arguments.ts';
 import type { Context } from '../context.ts';
 
 const EXAMPLES = `
@@ -21,7 +21,7 @@ export function addPlanCommand(program: CommandUnknownOpts, context: Context): v
     .requiredOption('--minutes <n>', 'period in which the buyers arrive', decimal(0.1, 600))
     .option('--rush <share>', 'buyers who arrive in the first tenth of the period', decimal(0.1, 1), 0.5)
     .option('--seats-per-order <n>', 'mean size of an order', decimal(1, 6), 2)
-    .option('--shopping-seconds <n>', 'mean time from choosing seats to paying', integer(0, 160), 60)
+    .option('--shopping-seconds <n>', 'mean time from choosing seats to paying', seconds(160), 60)
     .option('--abandoned <share>', 'baskets that expire', decimal(0, 0.9), 0.1)
     .option('--declined <share>', 'payments that are declined', decimal(0, 0.9), 0.05)
     .option('--max-shoppers <n>', 'WAITING_ROOM_MAX_SHOPPERS of the booking API', integer(1, 100_000), 5000)
@@ -41,12 +41,4 @@ export function addPlanCommand(program: CommandUnknownOpts, context: Context): v
       const { runPlanner } = await import('./run-planner.ts');
       await runPlanner(context, sale, { cores, calibrate, calibration, check, repeats });
     });
-}
-
-function decimal(min: number, max: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (text.trim() !== '' && value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`Expected a number from ${min} to ${max}.`);
-  };
 }

@@ -7,7 +7,7 @@ import type {
   TopicPartition,
   TopicPartitionOffset,
 } from '@seatlog/kafka-client';
-import { integer, integers, keyValue, repeated, requiredNames, unescaped } from '../arguments.ts';
+import { integer, integers, milliseconds, exactKeyValue, repeated, requiredNames, unescaped } from '../arguments.ts';
 import { consumerOptions, isAutoCommitEnabled } from '../client-properties.ts';
 import type { Context } from '../context.ts';
 import { hasCode, OperationError } from '../failures.ts';
@@ -43,7 +43,7 @@ function defineCommand(program: CommandUnknownOpts) {
     )
     .option('-e, --exit', 'exit at the current end of the partitions; implies --from-beginning')
     .option('-c, --max-messages <n>', 'exit after n records', integer(1))
-    .option('--timeout-ms <ms>', 'exit after this time without a record', integer(1))
+    .option('--timeout-ms <ms>', 'exit after this time without a record', milliseconds)
     .option('--isolation-level <level>', 'read_uncommitted (default) or read_committed')
     .option(
       '-f, --template <text>',
@@ -53,8 +53,8 @@ function defineCommand(program: CommandUnknownOpts) {
     .option('-K, --key-separator <text>', 'print the key and this text before the value', unescaped)
     .option('-Z, --print-null', 'with -f or -K: print NULL for a missing key or value')
     .option('-J, --json', 'print each record as a line of JSON')
-    .option('--formatter-property <name=value>', FORMATTER_PROPERTIES.join(', '), keyValue)
-    .addOption(new Option('--property <name=value>').argParser(keyValue).hideHelp())
+    .option('--formatter-property <name=value>', FORMATTER_PROPERTIES.join(', '), exactKeyValue)
+    .addOption(new Option('--property <name=value>').argParser(exactKeyValue).hideHelp())
     .option('-q, --quiet', 'print only records and errors');
 }
 

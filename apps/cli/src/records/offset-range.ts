@@ -1,5 +1,6 @@
-import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Admin, ConsumerOptions, TopicPartition } from '@seatlog/kafka-client';
+import { bareValue, parseDate, parseInteger } from '@seatlog/runtime';
+import { optionValue } from '../arguments.ts';
 import { listOffsets, type OffsetLookup, offsetLookup } from '../partitions.ts';
 
 /** Values of `--offset`. Times are in milliseconds since the epoch. */
@@ -9,15 +10,21 @@ export interface OffsetRange {
   readonly endTime?: number;
 }
 
-export function parseOffset(text: string, previous: OffsetRange = {}): OffsetRange {
+export function parseOffset(typed: string, previous: OffsetRange = {}): OffsetRange {
+  const text = bareValue(typed).toLowerCase();
   if (text === 'stored') return previous;
   if (text === 'beginning' || text === 'earliest') return { ...previous, start: 'earliest' };
   if (text === 'end' || text === 'latest') return { ...previous, start: 'latest' };
-  if (/^-?\d{1,15}$/.test(text)) return { ...previous, start: Number(text) };
-  if (/^s@\d{1,15}$/.test(text)) return { ...previous, start: { time: Number(text.slice(2)) } };
-  if (/^e@\d{1,15}$/.test(text)) return { ...previous, endTime: Number(text.slice(2)) };
-  throw new InvalidArgumentError('Expected beginning, end, stored, an offset, -n, s@<ms> or e@<ms>.');
+  if (text.startsWith('s@')) return { ...previous, start: { time: parseTime(text.slice(2)) } };
+  if (text.startsWith('e@')) return { ...previous, endTime: parseTime(text.slice(2)) };
+  const expected = 'beginning, end, stored, an offset, -n, s@<ms> or e@<ms>';
+  return { ...previous, start: optionValue(parseInteger, expected)(text) };
 }
+
+/** Milliseconds since the epoch, or a date. */
+const parseTime = optionValue((text) =>
+  /\d[-/]\d/.test(text) ? Math.max(parseDate(text), 0) : parseInteger(text, { min: 0 }),
+);
 
 /** Returns the first offset of each partition, or null if the range has no start, and the offset after the last. */
 export async function resolveRange(

@@ -1,14 +1,20 @@
-import { Readable } from 'node:stream';
 import { createClient } from '@seatlog/kafka-client';
 import { describe, expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';
-import { splitLines } from './record-reader.ts';
 
 describe('produce', () => {
-  it('finds delimiters that span chunks', async () => {
-    const chunks = Readable.from(['a|', '|b||||', 'c'].map((chunk) => Buffer.from(chunk)));
-    const lines = await Array.fromAsync(splitLines(chunks, Buffer.from('||')));
-    expect(lines.flat().map(String)).toEqual(['a', 'b', '', 'c']);
+  it('reads lines from Windows, unless they are raw', async () => {
+    const { cluster, ok } = await withBroker();
+    await ok(
+      'produce seats --property parse.key=True --property key.separator=: -Z -X acks=ALL',
+      '\ufeffa:1\r\nb:\r\n\r\n',
+    );
+    await ok('produce seats -K: --raw', 'c:3\r\n');
+    expect(cluster.records('seats')).toMatchObject([
+      { key: 'a', value: '1' },
+      { key: 'b', value: null },
+      { key: 'c', value: '3\r' },
+    ]);
   });
 
   it('sends the lines before an invalid one, and names it', async () => {

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { ConsumedRecord } from '@seatlog/kafka-client';
-import { type KeyValue, knownProperties } from '../arguments.ts';
+import { isEnabled, type KeyValue, knownProperties } from '../arguments.ts';
 import { UsageError } from '../failures.ts';
 
 /** Returns the output for a record. Keys and values pass through as bytes. */
@@ -65,7 +65,7 @@ export function consoleFormat(pairs: readonly KeyValue[]): RecordFormat {
     ['print.value', ({ valueBytes }) => valueBytes],
   ];
   const separator: Field = () => properties['key.separator'] ?? '\t';
-  const fields = columns.filter(([name]) => properties[name] === 'true').flatMap(([, field]) => [separator, field]);
+  const fields = columns.filter(([name]) => isEnabled(properties, name)).flatMap(([, field]) => [separator, field]);
   return concatenate([...fields.slice(1), () => properties['line.separator'] ?? '\n'], nullText);
 }
 

@@ -25,7 +25,7 @@ export { errorMessage } from './node-errors.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { watchParent } from './parent-watch.ts';
 export * from './text.ts';
-export { readInputFile, readTextFile } from './text-file.ts';
+export { checkInputFile, readInputFile, readTextFile } from './text-file.ts';
 export { retry } from './retry.ts';
 export { type Random, systemRandom } from './random.ts';
 export { systemSleep } from './system-sleep.ts';

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { accessSync, closeSync, constants, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { errorMessage } from './node-errors.ts';
 import { decodeText } from './text/decode-text.ts';
 import { InputError } from './text/input-error.ts';
@@ -30,6 +30,20 @@ export function readInputFile(path: string, { maxBytes = DEFAULT_MAX_BYTES }: Te
   throw new InputError('FILE_TOO_LARGE', problem, 'check the path, or use a smaller file');
 }
 
+/** Throws the errors of `readTextFile` for a file that will be read as a stream. Does not open it: it may be a pipe. */
+export function checkInputFile(path: string): void {
+  try {
+    accessSync(path, constants.R_OK);
+  } catch (error) {
+    throw readError(path, error);
+  }
+  if (statSync(path).isDirectory()) throw folderError(path);
+}
+
+function folderError(path: string): InputError {
+  return new InputError('FILE_IS_FOLDER', `${path} is a folder`, 'give the path of a file');
+}
+
 /** Returns null above the limit. Reads in chunks, because a pipe or device has no size. */
 function readUpTo(path: string, maxBytes: number): Uint8Array | null {
   const descriptor = openSync(path, 'r');
@@ -55,7 +69,7 @@ function readError(path: string, error: unknown): InputError {
   if (code === 'ENOENT' || code === 'ENOTDIR') {
     return new InputError('FILE_NOT_FOUND', `${path} does not exist`, 'check the path');
   }
-  if (code === 'EISDIR') return new InputError('FILE_IS_FOLDER', `${path} is a folder`, 'give the path of a file');
+  if (code === 'EISDIR') return folderError(path);
   const problem = `${path} cannot be read (${errorMessage(error)})`;
   return new InputError('FILE_UNREADABLE', problem, 'check the path and its permissions');
 }
