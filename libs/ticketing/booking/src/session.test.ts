@@ -27,6 +27,12 @@ describe('sessions', () => {
     );
   });
 
+  it('are refused with the reason if a newer release has signed them', () => {
+    const session = signSession('2.other.fields', SECRET);
+    expect(() => verifySession(session, SECRET)).toThrow('The session has format version 2');
+    expect(verifySession(session, SECRET.toUpperCase())).toBeNull();
+  });
+
   it('are rejected if they are malformed, even with a valid signature', () => {
     fc.assert(fc.property(fc.string(), (text) => verifySession(text, SECRET) === null));
     for (const id of ['', 'short', 'a|b'.padEnd(22, 'x')]) {

@@ -2,8 +2,10 @@
  * Signed session of a buyer. Its id owns the buyer's seat locks and idempotency keys. The id alone gives no access,
  * because only the shop can sign it.
  *
- * Format: `<id>.<HMAC-SHA256 of "session." and the id, base64url>`
+ * Format: `<id>.<HMAC-SHA256 of "session." and the id, base64url>`. This is version 1. Later versions must start with
+ * `<version>.`, and sign everything before the last dot in the same way.
  */
+import { refuseNewerToken } from './newer-token.ts';
 import { createSignature, isSignatureValid } from './signature.ts';
 
 const FORMAT = /^([A-Za-z0-9_-]{22})\.([A-Za-z0-9_-]{43})$/;
@@ -16,8 +18,9 @@ export function signSession(sessionId: string, secret: string): string {
   return `${sessionId}.${createSignature(signedText(sessionId), secret)}`;
 }
 
-/** Returns the session id, or null if the session is invalid or was signed with another secret. */
+/** Returns the session id, or null if the session is invalid or was signed with another secret. Throws `NEWER_VERSION`. */
 export function verifySession(session: string, secret: string): string | null {
+  refuseNewerToken('The session', session, (body, signature) => isSignatureValid(signedText(body), signature, secret));
   const [, sessionId = '', signature = ''] = FORMAT.exec(session) ?? [];
   return isSignatureValid(signedText(sessionId), signature, secret) ? sessionId : null;
 }

@@ -35,10 +35,12 @@ describe('status tokens', () => {
     expect(token.length).toBeLessThanOrEqual(MAX_TOKEN_LENGTH);
   });
 
-  it('are rejected if they have another version, although their signature is valid', () => {
+  it('are refused with the reason if a newer release has signed them', () => {
     const [, payload] = signStatusToken(orderOf(1, 5), SECRET).split('.');
     const body = `2.${payload}`;
-    expect(verifyStatusToken(`${body}.${createSignature(body, SECRET)}`, SECRET)).toBeNull();
+    const token = `${body}.${createSignature(body, SECRET)}`;
+    expect(() => verifyStatusToken(token, SECRET)).toThrow('The token has format version 2');
+    expect(verifyStatusToken(token, SECRET.toUpperCase())).toBeNull();
   });
 
   it('are rejected with another secret', () => {

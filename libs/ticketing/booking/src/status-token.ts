@@ -3,11 +3,13 @@
  * before any row exists, and cancel without querying the database. Anyone who has the token can read and cancel the
  * order. The same order always has the same token.
  *
- * Format: `<version>.<base64url of a JSON array>.<HMAC-SHA256, base64url>`
+ * Format: `<version>.<base64url of a JSON array>.<HMAC-SHA256, base64url>`. Later versions must keep the first and
+ * the last part.
  */
 import { z } from 'zod';
 import { MAX_SEATS_PER_ORDER } from './limits.ts';
 import { amountSchema, currencySchema } from './money.ts';
+import { refuseNewerToken } from './newer-token.ts';
 import type { PlacedOrder } from './order-request.ts';
 import { userIdSchema } from './reservation-events.ts';
 import { eventIdSchema, seatIdSchema, seatLabelOf } from './seat-id.ts';
@@ -36,9 +38,10 @@ export function signStatusToken(order: PlacedOrder, secret: string): string {
   return `${body}.${createSignature(body, secret)}`;
 }
 
-/** Returns the order, or null if the token is invalid or was signed with another secret. */
+/** Returns the order, or null if the token is invalid or was signed with another secret. Throws `NEWER_VERSION`. */
 export function verifyStatusToken(token: string, secret: string): PlacedOrder | null {
   if (token.length > MAX_TOKEN_LENGTH) return null;
+  refuseNewerToken('The token', token, (body, signature) => isSignatureValid(body, signature, secret));
   const [version, payload, mac, ...rest] = token.split('.');
   if (version !== VERSION || payload === undefined || mac === undefined || rest.length > 0) return null;
   return isSignatureValid(`${version}.${payload}`, mac, secret) ? decodePayload(payload) : null;
