@@ -10,6 +10,7 @@ import {
   saleProblem,
   signStatusToken,
   type PlacedOrder,
+  verifyStatusToken,
 } from '@seatlog/booking';
 import { errorMessage } from '@seatlog/runtime';
 import { type AcquireResult, type Attempt, SeatLock, type TakenSeat } from '@seatlog/seat-lock';
@@ -136,6 +137,11 @@ export class ReservationService {
     }
     stepTimer.pause();
     if (result.type === 'completed') return { body: result.response, isReplayed: true };
+    if (result.type === 'taken' && command.isSessionDerived) {
+      // The seats may be the buyer's own, from a request whose response was lost during an upgrade.
+      const body = await this.seatLock.readUserResponse(command.userId, request);
+      if (body !== null && this.#userOf(body) === command.userId) return { body, isReplayed: true };
+    }
     if (result.type === 'not-loaded') void this.catalogue.refresh();
     if (result.type === 'basket-gone' && !mayStart) throw new BookingProblem('PLACE_REQUIRED');
     if (!('attempt' in result)) throw seatLockProblem(result, command);
@@ -157,6 +163,12 @@ export class ReservationService {
       throw problem;
     }
     return type === 'sold' ? this.#rebuildResponse(context) : this.#sell(context);
+  }
+
+  /** Keys of users and of sessions look alike, so a user could otherwise have the name of another buyer's session. */
+  #userOf(response: string): string | undefined {
+    const { token } = JSON.parse(response) as AcceptedReservation;
+    return verifyStatusToken(token, this.configuration.TOKEN_SECRET)?.userId;
   }
 
   async #sell(context: ReservationContext): Promise<ReserveResponse> {

@@ -1,5 +1,5 @@
 import { exec } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { apiFixture, EVENT, reserve, seat, withApi, type ApiFixture } from '../testing/api-fixture.ts';
@@ -55,6 +55,12 @@ describe('orders without a session', () => {
     await reserve(fixture.app);
     expect((await reserve(fixture.app, noSession)).body['code']).toBe('SEAT_TAKEN');
     expect((await reserve(fixture.app, { ...noSession, basketToken: randomUUID() })).status).toBe(401);
+  });
+
+  it('do not get the stored response of a session whose id is their user id', async () => {
+    const userId = hash('sha256', 'ann', 'base64url').slice(0, 22);
+    expect((await reserve(fixture.app, { buyer: 'ann' })).status).toBe(202);
+    expect((await reserve(fixture.app, { ...noSession, userId })).body['code']).toBe('SEAT_TAKEN');
   });
 
   it('do not open a queue, in which they could not take a place', async () => {

@@ -32,7 +32,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { seatLabelOf, type SeatUpdate } from '@seatlog/booking';
 import { SectionBaskets } from './cluster/section-baskets.ts';
 import { SectionOrders } from './cluster/section-orders.ts';
-import { changesKey, epochsKey, seatKey, tagOf } from './keys.ts';
+import { changesKey, epochsKey, requestKey, seatKey, tagOf } from './keys.ts';
 import { findNotLoaded, type ReadSold, reconcile } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { loadScripts, runScript } from './redis-scripts.ts';
@@ -115,6 +115,20 @@ export class SeatLock {
 
   acquire(request: AcquireRequest): Promise<AcquireResult> {
     return this.#orders.acquire(request);
+  }
+
+  /**
+   * Returns the response that release c6ecf27 stored for the same request, or null. That release had no sessions, so its
+   * idempotency keys belong to the user. It did not run on a Redis Cluster.
+   */
+  async readUserResponse(userId: string, request: AcquireRequest): Promise<string | null> {
+    const key = requestKey(request.eventId, userId, request.idempotencyKey);
+    try {
+      const [fingerprint, response = null] = await this.#redis.hmget(key, 'fingerprint', 'response');
+      return fingerprint === request.fingerprint ? response : null;
+    } catch (error) {
+      throw seatLockError(error);
+    }
   }
 
   /**
