@@ -47,9 +47,8 @@ describe('calibration files', () => {
     ['has format version 2', { ...calibration, version: 2 }],
     ['machine.cores: Invalid input', { ...calibration, machine: { ...calibration.machine, cores: '2' } }],
     ['pollCpuMs: Invalid input', { ...calibration, version: 1, pollCpuMs: undefined }],
-    [/line 2 of .* has a number with a comma/, text.replace('"version": 1', '"version": 1,0')],
-    [/line 2 of .* has a comma after the last entry/, '{\n"machine": ",}",\n}'],
-    ['is not JSON', text.slice(0, 100)],
+    [/line 2: .* decimal points/, text.replace('"version": 1', '"version": 1,0')],
+    [/line 3: .* trailing commas/, '{\n"machine": ",}",\n}'],
   ] as const)('are refused with the cause: %s', ([message, content]) => {
     expect(() => read(content)).toThrow(message);
   });

@@ -1,7 +1,7 @@
 /** A calibration as JSON. Costs that an older file does not contain are estimated from those that it has. */
 import { writeFileSync } from 'node:fs';
 import { versionProblem } from '@seatlog/booking';
-import { errorMessage, InputError, readTextFile } from '@seatlog/runtime';
+import { InputError, parseJson, readTextFile } from '@seatlog/runtime';
 import { z } from 'zod';
 import { byRole, type Calibration, calibrationSchema, capacityOf, type Cost } from './calibration.ts';
 
@@ -34,20 +34,6 @@ export function readCalibration(file: string): Calibration {
   if (error === undefined) return withEstimates(data);
   const issues = error.issues.slice(0, 3).map(({ path, message }) => `${path.join('.') || 'content'}: ${message}`);
   throw new InputError('INVALID_VALUE', `${file} is not a valid calibration: ${issues.join('; ')}`, FIX);
-}
-
-function parseJson(text: string, file: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    const code = text.replaceAll(/"(?:[^"\\\n]|\\.)*"/g, '""');
-    const comma = /(?<=:\s*\d+),\d|,(?=\s*[}\]])/.exec(code);
-    if (comma === null) throw new InputError('INVALID_LINE', `${file} is not JSON: ${errorMessage(error)}`, FIX);
-    const place = `line ${code.slice(0, comma.index).split('\n').length} of ${file}`;
-    throw comma[0] === ','
-      ? new InputError('INVALID_LINE', `${place} has a comma after the last entry`, 'remove the comma')
-      : new InputError('INVALID_LINE', `${place} has a number with a comma`, 'write numbers like 1234.5');
-  }
 }
 
 function withEstimates({ queueFactor, ...stored }: Unversioned): Calibration {
