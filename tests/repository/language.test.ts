@@ -11,7 +11,8 @@ describe('language', () => {
   /** Phrases that have a shorter and clearer equivalent in every context. */
   const phrases = new RegExp(
     [
-      String.raw`\b(tells?|told|telling)\b`,
+      // The changelog lists the deprecated audit rule of this name.
+      String.raw`\b(tells?|told|telling)\b(?!-otherwise)`,
       String.raw`\banew\b`,
       String.raw`\b(any|no) more[.,;:)]`,
       String.raw`\bso many\b(?! \w+ that)`,
