@@ -1,0 +1,59 @@
+/**
+ * The data of one release, as `<release>.tar.zst` in this folder. `tar -xf` unpacks it:
+ *
+ *     demo/              the demo's folder: the broker's log directory, the layout and the secret of the tokens
+ *     database.json      all rows
+ *     redis.json         all keys
+ *     expected.json      what the release reported about this data, with its tokens
+ *     journal.jsonl      the journal of the smoke test
+ *     lab-run/           if the release has a lab
+ *     calibration.json   if the release has a planner
+ */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import type { LogDigest } from './log-digest.ts';
+
+const EXTENSION = '.tar.zst';
+const MAX_TAR_BYTES = 2 ** 28;
+
+export interface Expected {
+  /** A data directory opens only in the major version of PostgreSQL that wrote it. */
+  readonly postgresMajor: number;
+  readonly logs: LogDigest;
+  /** The body of `GET /events`. */
+  readonly events: readonly { readonly eventId: string; readonly seats: number; readonly priceFrom: number }[];
+  /** The status of orders by their status URL, once the work that the release has left is done. */
+  readonly statuses: Readonly<Record<string, string>>;
+  /** An order that was accepted, with its session if the release has sessions. */
+  readonly accepted: { readonly request: OrderRequest; readonly response: unknown };
+}
+
+export interface OrderRequest {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+export function listReleases(): readonly string[] {
+  const archives = readdirSync(import.meta.dirname).filter((file) => file.endsWith(EXTENSION));
+  return archives.map((file) => file.slice(0, -EXTENSION.length));
+}
+
+export const archiveOf = (release: string): string => join(import.meta.dirname, release + EXTENSION);
+
+/** Throws if the files contain one of the `privateTexts`. */
+export function pack(release: string, folder: string, privateTexts: readonly string[]): void {
+  const tar = execFileSync('tar', ['--numeric-owner', '-cf', '-', '-C', folder, '.'], { maxBuffer: MAX_TAR_BYTES });
+  const found = privateTexts.find((text) => tar.includes(text));
+  if (found !== undefined) throw new Error(`The data of ${release} contains ${found}`);
+  const params = { [constants.ZSTD_c_compressionLevel]: 19 };
+  writeFileSync(archiveOf(release), zstdCompressSync(tar, { params }));
+}
+
+export function unpack(release: string, folder: string): void {
+  const input = zstdDecompressSync(readFileSync(archiveOf(release)));
+  execFileSync('tar', ['--no-same-owner', '-xf', '-', '-C', folder], { input });
+}
+
+export const readJson = (...path: readonly string[]): unknown => JSON.parse(readFileSync(join(...path), 'utf8'));

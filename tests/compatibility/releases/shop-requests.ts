@@ -1,0 +1,40 @@
+/** Requests that the booking API of every release understands. */
+import { until } from '@seatlog/local-stack';
+import type { OrderRequest } from './archive.ts';
+
+export const EVENT = 'spring-gala';
+
+export interface ShopResponse {
+  readonly status: number;
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
+export async function send(url: string, method = 'GET', request?: Partial<OrderRequest>): Promise<ShopResponse> {
+  const response = await fetch(url, { method, ...request });
+  return { status: response.status, body: (await response.json()) as ShopResponse['body'] };
+}
+
+/** Returns the headers of a new session, or none if the release has no sessions. */
+export async function newSession(api: string): Promise<OrderRequest['headers']> {
+  const { session } = (await send(`${api}/session`, 'POST')).body;
+  return typeof session === 'string' ? { authorization: `Bearer ${session}` } : {};
+}
+
+export async function orderOf(api: string, userId: string, seats: readonly string[]): Promise<OrderRequest> {
+  return {
+    headers: { 'content-type': 'application/json', 'idempotency-key': 'first', ...(await newSession(api)) },
+    body: JSON.stringify({ userId, seats, payment: { method: 'card', cardToken: 'tok_ok' } }),
+  };
+}
+
+/** Repeats the order while the API is starting. */
+export function placeOrder(api: string, order: OrderRequest): Promise<ShopResponse> {
+  return until('the API takes orders', async () => {
+    const response = await send(`${api}/events/${EVENT}/reservations`, 'POST', order);
+    return response.status !== 503 && response;
+  });
+}
+
+export async function untilStatus(url: string, status: string): Promise<void> {
+  await until(`the order is ${status}`, async () => (await send(url)).body['status'] === status, { timeoutMs: 60_000 });
+}
