@@ -2,7 +2,7 @@ import { NO_LEADER, preferredReplicaImbalanceCount } from '@seatlog/metadata-quo
 import type { BrokerMetrics } from './metrics.ts';
 import type { DescribedQuorum } from '../raft/metadata-quorum.ts';
 import type { ProcessMetrics } from './process-metrics.ts';
-import { PrometheusText } from './prometheus-text.ts';
+import { PrometheusText, type Sample } from './prometheus-text.ts';
 
 export function controllerMetricsText(
   quorum: DescribedQuorum,
@@ -62,14 +62,18 @@ export function writeController(text: PrometheusText, quorum: DescribedQuorum, m
 
 export function writeQuorum(text: PrometheusText, quorum: DescribedQuorum): void {
   const { leader, votedId, highWatermark, logEndOffset, voters } = quorum.description;
-  const raft = 'kafka_server_raft_metrics';
-  text.gauge(`${raft}_current_leader`, 'Node id of the leader of the metadata quorum; -1 if unknown.', leader.leaderId);
-  text.gauge(`${raft}_current_epoch`, 'Current epoch of the metadata quorum.', leader.epoch);
-  text.gauge(`${raft}_current_vote`, 'Node id that this node voted for in the current epoch; -1 if none.', votedId);
-  text.gauge(`${raft}_high_watermark`, 'High watermark of the metadata log.', highWatermark);
-  text.gauge(`${raft}_log_end_offset`, 'Log end offset of the metadata log on this node.', logEndOffset);
-  text.gauge(
-    'kafka_server_raft_metrics_voter_lag',
+  const gauge = (name: string, help: string, samples: readonly Sample[] | number): void => {
+    const metric = `kafka_server_raft_metrics_${name}`;
+    text.gauge(metric, help, samples);
+    text.gauge(`kafka_server_raftmetrics_${name.replaceAll('_', '')}`, `Deprecated name of ${metric}.`, samples);
+  };
+  gauge('current_leader', 'Node id of the leader of the metadata quorum; -1 if unknown.', leader.leaderId);
+  gauge('current_epoch', 'Current epoch of the metadata quorum.', leader.epoch);
+  gauge('current_vote', 'Node id that this node voted for in the current epoch; -1 if none.', votedId);
+  gauge('high_watermark', 'High watermark of the metadata log.', highWatermark);
+  gauge('log_end_offset', 'Log end offset of the metadata log on this node.', logEndOffset);
+  gauge(
+    'voter_lag',
     'Records of the metadata log that a voter lacks, as seen by the leader.',
     voters.map((voter) => ({
       labels: { voter: voter.id },
