@@ -8,6 +8,7 @@
 import {
   type MetadataImage,
   decodeSnapshot,
+  MetadataError,
   encodeSnapshot,
   type LoadedSnapshot,
   parseSnapshotFileName,
@@ -158,6 +159,7 @@ export class SnapshotFiles {
     try {
       return decodeSnapshot(this.#files.readFile(this.#path(snapshotFileName(id))), id);
     } catch (error) {
+      if (error instanceof MetadataError && error.code === 'UNKNOWN_RECORD') throw error;
       const path = this.#path(snapshotFileName(id));
       this.#log.error('Cannot read a metadata snapshot; trying the previous one', { path, error });
       return null;

@@ -8,6 +8,7 @@ import {
 } from '@seatlog/kafka-protocol';
 import type { FileHandle } from '@seatlog/runtime';
 import type { CooperativeTask } from './cooperative-task.ts';
+import { isNewerBinaryVersion, newerVersionError } from './format-version.ts';
 
 /** What is wrong with a batch; `truncated` if the bytes end before it does. */
 export type BatchCorruption = 'truncated' | 'length' | 'magic' | 'offset' | 'checksum';
@@ -15,6 +16,9 @@ export type BatchCorruption = 'truncated' | 'length' | 'magic' | 'offset' | 'che
 /** The CRC covers everything from the attributes to the end of the batch. */
 const ATTRIBUTES_OFFSET = 21;
 const MAGIC = 2;
+/** Base offset, length, leader epoch and magic, which batches of all versions begin with. */
+const COMMON_HEADER_BYTES = 17;
+const MAX_OFFSET_GAP = 2 ** 31;
 
 /**
  * Returns what is wrong with the header of the batch at `position`, or null. `available` is the number of bytes from
@@ -90,6 +94,7 @@ const HEADER_WINDOW_BYTES = 64 * 1024;
 /** Bytes that `walkBatchesCooperatively` walks before it yields. */
 const SLICE_BYTES = 1024 * 1024;
 
+/** All walks throw LOG_VERSION_UNSUPPORTED at a batch of a newer format. */
 export function walkBatches(file: FileHandle, options: WalkOptions, visit: BatchVisitor): WalkEnd {
   return new BatchWalk(file, options, visit).to(options.to);
 }
@@ -126,6 +131,7 @@ export function* readBatches(file: FileHandle, options: Omit<WalkOptions, 'depth
 
 class BatchWalk {
   isStopped = false;
+  readonly #path: string;
   readonly #options: WalkOptions;
   readonly #visit: BatchVisitor;
   readonly #window: FileWindow;
@@ -134,6 +140,7 @@ class BatchWalk {
 
   constructor(file: FileHandle, options: WalkOptions, visit: BatchVisitor) {
     const { from, to, expectedOffset, depth } = options;
+    this.#path = file.path;
     this.#options = options;
     this.#visit = visit;
     this.#window = new FileWindow(file, to, depth === 'bodies' ? BODY_WINDOW_BYTES : HEADER_WINDOW_BYTES);
@@ -153,7 +160,10 @@ class BatchWalk {
       const remaining = to - position;
       let at = window.at(position, Math.min(RECORD_BATCH_OVERHEAD, remaining));
       corruption = findFrameCorruption(window.headers, at, remaining);
-      if (corruption !== null) break;
+      if (corruption !== null) {
+        this.#assertKnownMagic(at, position, expected);
+        break;
+      }
       // Read each field only once, because a file can contain millions of small batches.
       const size = window.headers.sizeInBytes(at);
       if (hasBodies || window.headers.isControl(at)) at = window.at(position, size);
@@ -172,6 +182,19 @@ class BatchWalk {
     this.#position = position;
     this.#expected = expected;
     return { position, nextOffset: expected, corruption };
+  }
+
+  /** A whole batch that continues the log with a newer magic is not corrupt, so recovery must not truncate it. */
+  #assertKnownMagic(at: number, position: number, expected: number): void {
+    const remaining = this.#options.to - position;
+    if (remaining < COMMON_HEADER_BYTES) return;
+    const { headers } = this.#window;
+    const magic = headers.magic(at);
+    const size = headers.sizeInBytes(at);
+    const gap = baseOffsetOf(headers, at) - expected;
+    const isFramed = size >= COMMON_HEADER_BYTES && size <= remaining && gap >= 0 && gap < MAX_OFFSET_GAP;
+    if (!isFramed || !isNewerBinaryVersion(magic, MAGIC)) return;
+    throw newerVersionError(`the batch at position ${position} of ${this.#path}`, magic, MAGIC);
   }
 }
 

@@ -1,4 +1,5 @@
 import { type FileSystem, readFileIfExists } from '@seatlog/runtime';
+import { assertKnownVersion } from './format-version.ts';
 
 /**
  * Contents of Kafka's `.kafka_cleanshutdown` file, which is written last in a clean shutdown and removed before any
@@ -10,28 +11,33 @@ export interface CleanShutdown {
 }
 
 const FILE_NAME = '.kafka_cleanshutdown';
+const VERSION = 0;
 
-/** Removes the marker and returns its contents; null if the last shutdown was not clean. */
-export function consumeCleanShutdownMarker(files: FileSystem, directory: string): CleanShutdown | null {
+/** Returns null if the last shutdown was not clean. Throws LOG_VERSION_UNSUPPORTED. */
+export function readCleanShutdownMarker(files: FileSystem, directory: string): CleanShutdown | null {
   const bytes = readFileIfExists(files, `${directory}/${FILE_NAME}`);
   if (bytes === null) return null;
+  const { version, brokerEpoch } = parseFields(new TextDecoder().decode(bytes));
+  assertKnownVersion(`${directory}/${FILE_NAME}`, Number(version), VERSION);
+  return { brokerEpoch: typeof brokerEpoch === 'number' ? brokerEpoch : -1 };
+}
+
+export function removeCleanShutdownMarker(files: FileSystem, directory: string): void {
   files.unlink(`${directory}/${FILE_NAME}`);
   files.syncDirectory(directory);
-  return { brokerEpoch: parseBrokerEpoch(new TextDecoder().decode(bytes)) };
 }
 
 export function writeCleanShutdownMarker(files: FileSystem, directory: string, shutdown: CleanShutdown): void {
-  const text = JSON.stringify({ version: 0, brokerEpoch: shutdown.brokerEpoch });
+  const text = JSON.stringify({ version: VERSION, brokerEpoch: shutdown.brokerEpoch });
   files.replaceFile(`${directory}/${FILE_NAME}`, new TextEncoder().encode(text));
 }
 
-function parseBrokerEpoch(text: string): number {
+function parseFields(text: string): { readonly version?: unknown; readonly brokerEpoch?: unknown } {
   try {
     const parsed: unknown = JSON.parse(text);
-    if (typeof parsed !== 'object' || parsed === null || !('brokerEpoch' in parsed)) return -1;
-    return typeof parsed.brokerEpoch === 'number' ? parsed.brokerEpoch : -1;
+    return typeof parsed === 'object' && parsed !== null ? parsed : {};
   } catch {
     // Older brokers write an empty file.
-    return -1;
+    return {};
   }
 }

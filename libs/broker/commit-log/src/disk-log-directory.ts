@@ -1,6 +1,10 @@
 import { uuidFromBytes } from '@seatlog/kafka-protocol';
 import { type Cancel, type FileLock, FileSystemError } from '@seatlog/runtime';
-import { consumeCleanShutdownMarker, writeCleanShutdownMarker } from './clean-shutdown-marker.ts';
+import {
+  readCleanShutdownMarker,
+  removeCleanShutdownMarker,
+  writeCleanShutdownMarker,
+} from './clean-shutdown-marker.ts';
 import { LogCleaner } from './cleaner/log-cleaner.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import { DirectoryDeleter } from './directory-deleter.ts';
@@ -36,7 +40,10 @@ import { RetentionClock } from './retention-clock.ts';
 import type { UnifiedLog } from './unified-log.ts';
 import { runSync, runCooperatively, type CooperativeTask } from './cooperative-task.ts';
 
-/** Opens and locks a log directory; see `LogDirectory`. Throws LOG_DIRECTORY_LOCKED or LOG_DIRECTORY_FOREIGN. */
+/**
+ * Opens and locks a log directory; see `LogDirectory`. Throws LOG_DIRECTORY_LOCKED, LOG_DIRECTORY_FOREIGN or
+ * LOG_VERSION_UNSUPPORTED.
+ */
 export function openLogDirectory(options: LogDirectoryOptions): LogDirectory {
   const { fileSystem: files, path, random } = options;
   return withLogErrors(() => {
@@ -100,7 +107,7 @@ class DiskLogDirectory implements LogDirectory {
     this.directoryId = directoryId;
     this.#options = options;
     this.#lock = lock;
-    const shutdown = consumeCleanShutdownMarker(files, path);
+    const shutdown = readCleanShutdownMarker(files, path);
     this.hadCleanShutdown = shutdown !== null;
     this.#environment = createLogEnvironment(options, { ...DEFAULT_LOG_LIMITS, ...options.limits }, listener);
     this.#checkpoints = new DirectoryCheckpoints(files, path, {
@@ -111,7 +118,9 @@ class DiskLogDirectory implements LogDirectory {
     this.#retentionClock = new RetentionClock(options.clock);
     this.#scanDirectory();
     this.previousBrokerEpoch = shutdown === null || this.#hasMissingPartitions() ? null : shutdown.brokerEpoch;
-    if (!this.hadCleanShutdown) files.syncDirectory(path);
+    // The marker is removed last, so that a directory with files of a newer version stays unchanged.
+    if (this.hadCleanShutdown) removeCleanShutdownMarker(files, path);
+    else files.syncDirectory(path);
     this.#startPeriodicTasks();
     this.#cleaner = new LogCleaner({ ...DEFAULT_CLEANER_CONFIG, ...options.cleaner }, options, {
       logs: () => this.#logs.values(),

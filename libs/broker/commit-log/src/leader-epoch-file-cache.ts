@@ -1,6 +1,11 @@
 import { type FileSystem, type FileSystemError, readFileIfExists } from '@seatlog/runtime';
 import type { BackgroundWrites } from './background-writes.ts';
-import { decodeCheckpoint, encodeCheckpoint, parseNonNegativeInteger } from './checkpoint-format.ts';
+import {
+  assertCheckpointVersion,
+  decodeCheckpoint,
+  encodeCheckpoint,
+  parseNonNegativeInteger,
+} from './checkpoint-format.ts';
 import { LeaderEpochCache } from './leader-epoch-cache.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { LeaderEpochEntry } from './partition-log.ts';
@@ -109,7 +114,9 @@ export function readLeaderEpochs(
   directory: string,
 ): readonly LeaderEpochEntry[] | 'missing' | 'malformed' {
   const bytes = readFileIfExists(files, leaderEpochPath(directory));
-  return bytes === null ? 'missing' : (decodeLeaderEpochs(bytes) ?? 'malformed');
+  if (bytes === null) return 'missing';
+  assertCheckpointVersion(leaderEpochPath(directory), bytes);
+  return decodeLeaderEpochs(bytes) ?? 'malformed';
 }
 
 function leaderEpochPath(directory: string): string {

@@ -73,6 +73,11 @@ const ERROR_DETAILS = {
     kafka: KAFKA_STORAGE_ERROR,
     hint: 'delete this replica so that it is fetched from the leader again, or restore the file from a backup',
   },
+  /** A newer release wrote a file. It is left unchanged. */
+  LOG_VERSION_UNSUPPORTED: {
+    kafka: KAFKA_STORAGE_ERROR,
+    hint: 'start the release that wrote this data, or a newer one',
+  },
   LOG_IO_FAILED: {
     kafka: KAFKA_STORAGE_ERROR,
     hint: 'check the disk and the permissions of the log directory',

@@ -1,4 +1,5 @@
 import { decodeText, type FileSystem, InputError, parseProperties, readFileIfExists } from '@seatlog/runtime';
+import { assertKnownVersion } from './format-version.ts';
 import { LogError } from './log-error.ts';
 
 /** Contents of `meta.properties`, version 1, as in Kafka: the owner of a log directory. */
@@ -9,12 +10,14 @@ export interface MetaProperties {
 }
 
 const FILE_NAME = 'meta.properties';
+const VERSION = 1;
 
 /** Returns null if the file does not exist. Throws LOG_DIRECTORY_FOREIGN if it is malformed. */
 export function readMetaProperties(files: FileSystem, directory: string): MetaProperties | null {
   const bytes = readFileIfExists(files, `${directory}/${FILE_NAME}`);
   if (bytes === null) return null;
   const properties = propertiesOf(bytes, `${directory}/${FILE_NAME}`);
+  assertKnownVersion(`${directory}/${FILE_NAME}`, Number(properties.get('version')), VERSION);
   const clusterId = properties.get('cluster.id');
   const nodeId = properties.get('node.id') ?? properties.get('broker.id');
   if (clusterId === undefined || nodeId === undefined || !/^\d+$/.test(nodeId)) {
@@ -33,7 +36,7 @@ function propertiesOf(bytes: Uint8Array, path: string): Map<string, string> {
 }
 
 export function writeMetaProperties(files: FileSystem, directory: string, meta: MetaProperties): void {
-  const lines = [`cluster.id=${meta.clusterId}`, `node.id=${meta.nodeId}`, 'version=1'];
+  const lines = [`cluster.id=${meta.clusterId}`, `node.id=${meta.nodeId}`, `version=${VERSION}`];
   if (meta.directoryId !== null) lines.push(`directory.id=${meta.directoryId}`);
   const text = `#\n${lines.sort().join('\n')}\n`;
   files.replaceFile(`${directory}/${FILE_NAME}`, new TextEncoder().encode(text));

@@ -1,5 +1,10 @@
 import { type FileSystem, readFileIfExists } from '@seatlog/runtime';
-import { decodeCheckpoint, encodeCheckpoint, parseNonNegativeInteger } from './checkpoint-format.ts';
+import {
+  assertCheckpointVersion,
+  decodeCheckpoint,
+  encodeCheckpoint,
+  parseNonNegativeInteger,
+} from './checkpoint-format.ts';
 import type { LogError } from './log-error.ts';
 import { toLogError } from './log-error-conversion.ts';
 import type { FlushCallback } from './partition-log.ts';
@@ -29,7 +34,9 @@ export class OffsetCheckpointFile {
   /** Returns the offset of each partition; null if the file is malformed. A missing or empty file has no entries. */
   read(): Map<string, number> | null {
     const bytes = readFileIfExists(this.#files, this.path);
-    return bytes === null || bytes.length === 0 ? new Map() : decodeOffsetCheckpoint(bytes);
+    if (bytes === null || bytes.length === 0) return new Map();
+    assertCheckpointVersion(this.path, bytes);
+    return decodeOffsetCheckpoint(bytes);
   }
 
   write(done: FlushCallback): void {

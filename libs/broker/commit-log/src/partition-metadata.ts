@@ -1,4 +1,5 @@
 import { type FileSystem, readFileIfExists } from '@seatlog/runtime';
+import { assertKnownVersion } from './format-version.ts';
 
 const FILE_NAME = 'partition.metadata';
 
@@ -6,6 +7,7 @@ const FILE_NAME = 'partition.metadata';
 export function readTopicId(files: FileSystem, directory: string): string | null {
   const bytes = readFileIfExists(files, `${directory}/${FILE_NAME}`);
   const text = new TextDecoder().decode(bytes ?? undefined);
+  assertKnownVersion(`${directory}/${FILE_NAME}`, Number(/^version: (\d+)\n/.exec(text)?.[1]), 0);
   return /^version: 0\ntopic_id: ([A-Za-z0-9_-]{22})\n?$/.exec(text)?.[1] ?? null;
 }
 

@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter, crc32c, ProtocolError } from '@seatlog/kafka-protocol';
+import { isNewerBinaryVersion, newerVersionError } from './format-version.ts';
 import { NUM_BATCHES_TO_RETAIN, type ProducerBatchMetadata, type ProducerStateEntry } from './producer-state-entry.ts';
 
 /**
@@ -35,10 +36,16 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerStateEntry>): U
   return snapshot.toBytes();
 }
 
-export function decodeProducerSnapshot(bytes: Uint8Array): Map<number, ProducerStateEntry> | null {
+/** Returns null if the snapshot is corrupt. Throws LOG_VERSION_UNSUPPORTED. */
+export function decodeProducerSnapshot(
+  bytes: Uint8Array,
+  path = 'the snapshot',
+): Map<number, ProducerStateEntry> | null {
   try {
     const reader = new ByteReader(bytes);
-    if (reader.int16() !== VERSION) return null;
+    const version = reader.int16();
+    if (isNewerBinaryVersion(version, VERSION)) throw newerVersionError(path, version, VERSION);
+    if (version !== VERSION) return null;
     if (reader.uint32() !== crc32c(bytes, HEADER_BYTES)) return null;
     const count = reader.int32();
     if (count < 0 || reader.remaining !== count * ENTRY_BYTES) return null;

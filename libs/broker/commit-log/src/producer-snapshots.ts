@@ -94,8 +94,9 @@ export class ProducerSnapshots {
   }
 
   #load(offset: number): Map<number, ProducerStateEntry> | null {
-    const bytes = readFileIfExists(this.#files, segmentFilePath(this.#directory, offset, 'snapshot'));
-    return bytes === null ? null : decodeProducerSnapshot(bytes);
+    const path = segmentFilePath(this.#directory, offset, 'snapshot');
+    const bytes = readFileIfExists(this.#files, path);
+    return bytes === null ? null : decodeProducerSnapshot(bytes, path);
   }
 
   #offsets(): number[] {

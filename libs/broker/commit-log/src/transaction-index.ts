@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, ProtocolError } from '@seatlog/kafka-protocol';
 import { type FileHandle, type FileSystem, FileSystemError } from '@seatlog/runtime';
+import { isNewerBinaryVersion, newerVersionError } from './format-version.ts';
 import type { AbortedTransaction } from './partition-log.ts';
 
 const VERSION = 0;
@@ -127,7 +128,7 @@ export class TransactionIndex {
   #load(): AbortedTransaction[] {
     if (this.#entries !== null) return this.#entries;
     const bytes = this.#files.stat(this.#path) === null ? new Uint8Array(0) : this.#files.readFile(this.#path);
-    this.#entries = decodeValidEntries(bytes);
+    this.#entries = decodeValidEntries(bytes, this.#path);
     this.#savedCount = this.#entries.length;
     this.#hasMalformedTail = bytes.length > this.#savedCount * ENTRY_BYTES;
     return this.#entries;
@@ -159,11 +160,14 @@ export function encodeTransactionIndex(entries: readonly AbortedTransaction[]): 
 }
 
 /** Stops at the first entry that is incomplete or out of order, which a power failure can leave behind. */
-function decodeValidEntries(bytes: Uint8Array): AbortedTransaction[] {
+function decodeValidEntries(bytes: Uint8Array, path: string): AbortedTransaction[] {
   const reader = new ByteReader(bytes);
   const entries: AbortedTransaction[] = [];
   try {
-    while (reader.remaining >= ENTRY_BYTES && reader.int16() === VERSION) {
+    while (reader.remaining >= ENTRY_BYTES) {
+      const version = reader.int16();
+      if (isNewerBinaryVersion(version, VERSION)) throw newerVersionError(path, version, VERSION);
+      if (version !== VERSION) break;
       const entry = {
         producerId: reader.int64(),
         firstOffset: reader.int64(),

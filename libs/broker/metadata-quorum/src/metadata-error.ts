@@ -5,7 +5,7 @@
 export type MetadataErrorCode =
   /** A record does not fit the image: records are missing, duplicated or from another log. */
   | 'FOLD_MISMATCH'
-  /** Unknown record type or version, written by a newer release. */
+  /** Unknown record type, format version or feature level, written by a newer release. */
   | 'UNKNOWN_RECORD'
   /** Bytes that are not a valid metadata record or batch. */
   | 'MALFORMED_RECORD'

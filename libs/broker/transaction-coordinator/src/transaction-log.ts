@@ -47,8 +47,8 @@ export function transactionRecord(metadata: TransactionMetadata, featureLevel: n
 }
 
 /**
- * Applies a record to `transactions`. Skips keys of unknown types, like Kafka. Throws if the record is malformed,
- * because it may contain a decision that must not be reversed.
+ * Applies a record to `transactions`. Throws if the record is malformed or from a newer release, because it may
+ * contain a decision that must not be reversed.
  */
 export function replayTransactionRecord(
   transactions: Map<string, TransactionMetadata>,
@@ -56,14 +56,22 @@ export function replayTransactionRecord(
   value: Uint8Array | null,
 ): void {
   const typedKey = key === null ? null : splitPrefix(key);
-  if (typedKey?.prefix !== KEY_TYPE) return;
+  if (typedKey === null || (typedKey.prefix !== KEY_TYPE && value === null)) return;
+  if (typedKey.prefix !== KEY_TYPE) throw newerRecord(`type ${typedKey.prefix}`);
   const { transactionalId } = transactionLogKey.decode(typedKey.body, 0);
   transactions.delete(transactionalId);
   if (value === null) return;
   const { prefix: version, body } = splitPrefix(value);
+  if (version > transactionLogValue.maxVersion) throw newerRecord(`version ${version}`);
   const { status, topics, ...fields } = transactionLogValue.decode(body, version);
   const state = TRANSACTION_STATES[status];
   if (state === undefined) throw new Error(`transactional id ${transactionalId} has the unknown state ${status}`);
   if (state === 'Dead') return;
   transactions.set(transactionalId, { ...fields, transactionalId, state, topics: topics ?? [], lastProducer: null });
+}
+
+function newerRecord(format: string): Error {
+  return new Error(
+    `A newer release wrote a record of ${format} to __transaction_state. Start that release, or a later one.`,
+  );
 }

@@ -80,13 +80,19 @@ describe('replaying a partition of __consumer_offsets', () => {
   it('skips records of other types, and counts malformed ones', () => {
     const contents = replay(
       { key: Uint8Array.of(0, 11, 0, 1, 103), value: Uint8Array.of(0, 0) },
-      { key: Uint8Array.of(0, 2, 0, 1, 103), value: Uint8Array.of(0, 9) },
+      { key: Uint8Array.of(0, 2, 0, 1, 103), value: Uint8Array.of(0, 3) },
       { key: Uint8Array.of(0), value: null },
       offsetCommitRecord('g', 't', 0, at(5)),
     );
     contents.replay(null, Uint8Array.of(1));
     expect(contents.summary()).toMatchObject({ records: 5, commits: 1, skipped: 2, unreadable: 2 });
-    expect(contents.summary().firstProblem).toMatch(/GroupMetadataValue/);
+    expect(contents.summary().firstProblem).not.toBeNull();
+  });
+
+  it('refuses records of a newer version or type', () => {
+    const { key } = offsetCommitRecord('g', 't', 0, at(5));
+    expect(() => replay({ key, value: Uint8Array.of(0, 9) })).toThrow(/newer release.*OffsetCommitValue/);
+    expect(() => replay({ key: Uint8Array.of(0, 99), value: Uint8Array.of(0, 0) })).toThrow('type 99');
   });
 
   it('keeps no views of the bytes that it reads', () => {

@@ -24,6 +24,8 @@ import type { GroupSnapshot } from './group-snapshot.ts';
 import { ReplayedConsumerGroups } from './replayed-consumer-groups.ts';
 
 const KEY_VERSION = 0;
+/** The last record type of Kafka's share and streams groups, which do not affect other groups. */
+const MAX_KAFKA_KEY_TYPE = 23;
 
 export interface LoadSummary {
   readonly records: number;
@@ -62,7 +64,10 @@ export class ReplayedState {
     visitRecords(batch, (record) => this.replay(record.key(), record.value(), producerId));
   }
 
-  /** Applies the next record without retaining its bytes. A malformed record is counted and skipped. */
+  /**
+   * Applies the next record without retaining its bytes. A malformed record is counted and skipped. Throws at a record
+   * of a newer release, because groups would otherwise resume at older offsets.
+   */
   replay(key: Uint8Array | null, value: Uint8Array | null, producerId: number | null = null): void {
     this.#records += 1;
     try {
@@ -70,6 +75,7 @@ export class ReplayedState {
       else this.#replayRecord(key, value, producerId);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      if (error.code === 'UNSUPPORTED_VERSION') throw newerRecord(error.message);
       this.#unreadable += 1;
       this.#firstProblem ??= error.message;
     }
@@ -101,6 +107,7 @@ export class ReplayedState {
         this.#replayGroupMetadata(body, value);
         return;
       default:
+        if (type > MAX_KAFKA_KEY_TYPE && value !== null) throw newerRecord(`record type ${type} is unknown`);
         if (!this.consumerGroups.replay(type, body, value)) this.#skipped += 1;
     }
   }
@@ -129,4 +136,8 @@ export class ReplayedState {
     const { prefix: version, body: content } = splitPrefix(value);
     this.groups.set(group, decodeGroupSnapshot(content, version));
   }
+}
+
+function newerRecord(problem: string): Error {
+  return new Error(`A newer release wrote to __consumer_offsets (${problem}). Start that release, or a later one.`);
 }

@@ -3,6 +3,7 @@
  * support them.
  */
 import type { MetadataImage } from '../image/metadata-image.ts';
+import { MetadataError } from '../metadata-error.ts';
 import type { FeatureRange, MetadataRecord } from '../records/metadata-record.ts';
 
 export const METADATA_VERSION_FEATURE = 'metadata.version';
@@ -17,6 +18,19 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: TRANSACTION_VERSION_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 2 },
   { name: GROUP_VERSION_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 1 },
 ];
+
+/** Features that Apache Kafka enables by default. Their level 1 adds only records that a broker without them can skip. */
+const KAFKA_ONLY_FEATURES = ['share.version', 'streams.version'];
+
+/** Throws UNKNOWN_RECORD, because the data of a cluster with this level can have formats that this release misreads. */
+export function assertKnownLevel(name: string, level: number): void {
+  const max = KAFKA_ONLY_FEATURES.includes(name) ? 1 : supportedRange(supportedFeatures, name).maxSupportedVersion;
+  if (level <= max) return;
+  throw new MetadataError(
+    'UNKNOWN_RECORD',
+    `the cluster has ${name}=${level}, but this release supports at most ${max}`,
+  );
+}
 
 /** A node that does not know a feature supports only level 0. */
 export function supportedRange(ranges: readonly FeatureRange[], name: string): FeatureRange {

@@ -5,6 +5,7 @@
  * maps. The controller validated the records before it wrote them. A record that cannot be applied means that the log
  * and the image do not match, and throws `MetadataError` FOLD_MISMATCH.
  */
+import { assertKnownLevel } from '../controller/features.ts';
 import { MetadataError } from '../metadata-error.ts';
 import type {
   AccessControlEntryRecord,
@@ -221,6 +222,7 @@ class ImageDraft {
   }
 
   #setFeature(name: string, level: number): void {
+    assertKnownLevel(name, level);
     this.#features ??= new Map(this.#base.features);
     if (level === 0) this.#features.delete(name);
     else this.#features.set(name, level);

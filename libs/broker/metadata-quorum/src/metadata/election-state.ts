@@ -4,6 +4,8 @@
  * A voter writes and syncs the file before it acts on the new state. An epoch is therefore never reused, even if the
  * log lost the tail in which the epoch began (F26).
  */
+import { MetadataError } from '../metadata-error.ts';
+
 export interface ElectionState {
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -11,6 +13,8 @@ export interface ElectionState {
 }
 
 export const QUORUM_STATE_FILE = 'quorum-state';
+/** Kafka's version 1 has the same three fields. */
+const MAX_DATA_VERSION = 1;
 
 export function encodeElectionState(state: ElectionState, voters: readonly number[]): string {
   return JSON.stringify({
@@ -24,6 +28,7 @@ export function encodeElectionState(state: ElectionState, voters: readonly numbe
   });
 }
 
+/** Returns null if the text is corrupt. Throws UNKNOWN_RECORD for a newer version, whose vote must not be forgotten. */
 export function parseElectionState(text: string): ElectionState | null {
   let parsed: unknown;
   try {
@@ -32,7 +37,11 @@ export function parseElectionState(text: string): ElectionState | null {
     return null;
   }
   if (typeof parsed !== 'object' || parsed === null) return null;
-  const { leaderId, leaderEpoch, votedId } = parsed as Record<string, unknown>;
+  const { leaderId, leaderEpoch, votedId, data_version: version } = parsed as Record<string, unknown>;
+  if (typeof version === 'number' && version > MAX_DATA_VERSION) {
+    const message = `${QUORUM_STATE_FILE} has version ${version}, but this release reads only up to version ${MAX_DATA_VERSION}`;
+    throw new MetadataError('UNKNOWN_RECORD', message);
+  }
   if (typeof leaderId !== 'number' || typeof leaderEpoch !== 'number' || typeof votedId !== 'number') return null;
   return { leaderId, leaderEpoch, votedId };
 }

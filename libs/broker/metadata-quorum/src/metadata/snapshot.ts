@@ -59,16 +59,22 @@ export function encodeSnapshot(image: MetadataImage, lastTimestamp: number): rea
   return batches;
 }
 
+const LENGTH_OFFSET = 8;
+const LENGTH_END = 12;
+const MAGIC_OFFSET = 16;
+const MAGIC = 2;
+
 export interface LoadedSnapshot {
   readonly image: MetadataImage;
   readonly lastTimestamp: number;
 }
 
-/** Throws `MetadataError` INCOMPLETE_SNAPSHOT if the file is truncated or corrupt. */
+/** Throws `MetadataError` INCOMPLETE_SNAPSHOT if the file is truncated or corrupt, UNKNOWN_RECORD if it is newer. */
 export function decodeSnapshot(bytes: Uint8Array, id: SnapshotId): LoadedSnapshot {
   const { end } = scanBatches(bytes, (position) => batchRecordCount(bytes, position) > 0, {
     verifyCrc: true,
   });
+  assertKnownMagic(bytes, id);
   if (end !== bytes.length) throw incomplete(id, `corrupt data at byte ${end}`);
   const batches = decodeMetadataBatches(bytes);
   const [header] = batches;
@@ -83,6 +89,15 @@ export function decodeSnapshot(bytes: Uint8Array, id: SnapshotId): LoadedSnapsho
     image: applyRecords(emptyImage, records, id.endOffset - 1, id.epoch),
     lastTimestamp: headerRecord.lastContainedLogTimestamp,
   };
+}
+
+/** No checksum covers the magic. Two batches in a row with the same one distinguish a newer format from corruption. */
+function assertKnownMagic(bytes: Uint8Array, id: SnapshotId): void {
+  const magic = bytes[MAGIC_OFFSET] ?? 0;
+  if (magic <= MAGIC) return;
+  const second = LENGTH_END + new DataView(bytes.buffer, bytes.byteOffset).getUint32(LENGTH_OFFSET);
+  if (bytes[second + MAGIC_OFFSET] !== magic) return;
+  throw new MetadataError('UNKNOWN_RECORD', `snapshot ${snapshotFileName(id)} has batches of version ${magic}`);
 }
 
 function incomplete(id: SnapshotId, reason: string): MetadataError {

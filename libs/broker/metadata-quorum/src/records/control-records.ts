@@ -123,10 +123,11 @@ function valueOf(record: QuorumControlRecord): Uint8Array {
 }
 
 export function decodeControlRecord(type: number, value: Uint8Array): QuorumControlRecord {
+  // Every message begins with its version.
+  const version = new ByteReader(value).int16();
   switch (type) {
     case controlTypes.LeaderChange: {
-      // Every message begins with its version.
-      const message = leaderChangeMessage.decode(value, new ByteReader(value).int16());
+      const message = leaderChangeMessage.decode(value, version);
       return {
         type: 'LeaderChange',
         leaderId: message.leaderId,
@@ -135,15 +136,15 @@ export function decodeControlRecord(type: number, value: Uint8Array): QuorumCont
       };
     }
     case controlTypes.SnapshotHeader: {
-      const { lastContainedLogTimestamp } = snapshotHeaderRecord.decode(value, 0);
+      const { lastContainedLogTimestamp } = snapshotHeaderRecord.decode(value, version);
       return { type: 'SnapshotHeader', lastContainedLogTimestamp };
     }
     case controlTypes.SnapshotFooter:
       return { type: 'SnapshotFooter' };
     case controlTypes.KraftVersion:
-      return { type: 'KraftVersion', kraftVersion: kraftVersionRecord.decode(value, 0).kRaftVersion };
+      return { type: 'KraftVersion', kraftVersion: kraftVersionRecord.decode(value, version).kRaftVersion };
     case controlTypes.KraftVoters:
-      return { type: 'KraftVoters', voters: votersRecord.decode(value, 0).voters };
+      return { type: 'KraftVoters', voters: votersRecord.decode(value, version).voters };
     default:
       throw new MetadataError('UNKNOWN_RECORD', `the metadata log contains an unknown control record of type ${type}`);
   }

@@ -79,7 +79,8 @@ export function decodeMetadataBatches(bytes: Uint8Array): readonly MetadataBatch
     return [...batchesIn(bytes)].map(decodeBatch);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    throw new MetadataError('MALFORMED_RECORD', `invalid metadata batch: ${error.message}`, error);
+    const code = error.code === 'UNSUPPORTED_VERSION' ? 'UNKNOWN_RECORD' : 'MALFORMED_RECORD';
+    throw new MetadataError(code, `invalid metadata batch: ${error.message}`, error);
   }
 }
 
