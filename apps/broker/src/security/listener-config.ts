@@ -1,8 +1,7 @@
 /** Reads and validates the security configs of one listener. All methods throw `ConfigError`. */
-import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import { parseJaasOptions, restorePemLines } from '@seatlog/kafka-protocol';
-import type { TlsSettings } from '@seatlog/runtime';
+import { normalizePem, parseJaasOptions } from '@seatlog/kafka-protocol';
+import { InputError, readTextFile, type TlsSettings } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { ConfigError } from '../config/config-error.ts';
 import type { BrokerConfigValues } from '../config/definitions.ts';
@@ -12,6 +11,7 @@ import { type SecurityProtocol, securityProtocolOf } from '../config/security-pr
 type ListenerConfigName = keyof typeof listenerDefinitions;
 
 const USER_OPTION = 'user_';
+const PEM_HINT = 'export it again, and convert a PKCS12 store with openssl pkcs12 -nodes';
 
 export class ListenerConfig {
   readonly name: string;
@@ -33,7 +33,7 @@ export class ListenerConfig {
   value<Name extends ListenerConfigName>(name: Name): BrokerConfigValues[Name] {
     const text = this.#config.configured(this.#prefix + name);
     if (text === undefined) return this.#config.values[name];
-    const parsed = listenerDefinitions[name].parse(text);
+    const parsed = listenerDefinitions[name].parse(text, true);
     if ('problem' in parsed) throw this.invalid(name, parsed.problem);
     // The cast is safe: the value was parsed by the definition of this name.
     return parsed.value as BrokerConfigValues[Name];
@@ -115,13 +115,17 @@ export class ListenerConfig {
     const name = this.#overrides(fileName) || !this.value(textName) ? fileName : textName;
     const value = this.value(name);
     if (!value) return undefined;
-    let pem: string;
+    const result = normalizePem(name === fileName ? this.#readPemFile(fileName, value) : value);
+    if ('pem' in result) return result.pem;
+    throw this.invalid(name, `${result.problem}; ${PEM_HINT}`);
+  }
+
+  #readPemFile(name: ListenerConfigName, path: string): string {
     try {
-      pem = name === fileName ? readFileSync(value, 'utf8') : restorePemLines(value);
+      return readTextFile(path);
     } catch (error) {
-      throw this.invalid(name, (error as Error).message);
+      if (!(error instanceof InputError)) throw error;
+      throw this.invalid(name, error.code === 'FILE_NOT_TEXT' ? `is not a PEM file; ${PEM_HINT}` : error.message);
     }
-    if (pem.includes('-----BEGIN')) return pem;
-    throw this.invalid(name, 'is not in PEM format; convert a PKCS12 store with openssl pkcs12 -nodes');
   }
 }

@@ -8,6 +8,7 @@ import {
   createSecureContext,
   type SecureContextOptions,
 } from 'node:tls';
+import { normalizePem } from '@seatlog/kafka-protocol';
 import { sharedLookup } from '@seatlog/runtime/dns';
 import type { Connector, Link, LinkEvents, Ports } from './ports.ts';
 
@@ -25,9 +26,9 @@ export const nodeConnector: Connector = {
 };
 
 /** Throws if a certificate or key is invalid. */
-export function tlsConnector(options: TlsOptions): Connector {
-  // Node ignores an authority that it cannot parse, and every handshake would fail.
-  if ([options.ca ?? []].flat().some((ca) => !ca.includes('-----BEGIN'))) throw new Error('ca is not in PEM format');
+export function tlsConnector(given: TlsOptions): Connector {
+  const options =
+    given.ca === undefined || given.ca === null ? given : { ...given, ca: [given.ca].flat().map(readableAuthority) };
   const secureContext = options.secureContext ?? createSecureContext(options);
   return {
     open(host, port, events) {
@@ -45,6 +46,13 @@ export function tlsConnector(options: TlsOptions): Connector {
       return linkOf(connectTls(socketOptions), 'secureConnect', events);
     },
   };
+}
+
+/** Node ignores an authority that it cannot parse, and every handshake would fail. */
+function readableAuthority(ca: string | Buffer): string {
+  const result = normalizePem(ca.toString());
+  if ('pem' in result) return result.pem;
+  throw new Error(`ca is not in PEM format: it ${result.problem}`);
 }
 
 function linkOf(socket: Socket, connectEvent: 'connect' | 'secureConnect', events: LinkEvents): Link {

@@ -92,7 +92,7 @@ export {
   encodeSubscription,
 } from './consumer-protocol.ts';
 export { AclOperation, AclPatternType, AclPermissionType, AclResourceType, nameOfCode } from './security/acl-codes.ts';
-export { parseJaasOptions, restorePemLines } from './security/config-values.ts';
+export { normalizePem, parseJaasOptions } from './security/config-values.ts';
 export {
   authenticate,
   passwordClient,

@@ -1,5 +1,6 @@
 /** Reads `ssl` and `sasl` from the config names of Kafka's Java client and of librdkafka. */
-import { parseJaasOptions, restorePemLines } from '@seatlog/kafka-protocol';
+import { normalizePem, parseJaasOptions } from '@seatlog/kafka-protocol';
+import { bareValue, decodeText, InputError } from '@seatlog/runtime/text';
 import type { KafkaClientError } from '../errors.ts';
 import { processEnvironment, readFile, type TlsOptions } from '../node-ports.ts';
 import { invalidOption } from '../options.ts';
@@ -9,6 +10,9 @@ type Values = Readonly<Record<string, string | undefined>>;
 
 const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 const MECHANISMS = ['plain', 'scram-sha-256', 'scram-sha-512'] as const;
+/** Node.js decodes the environment as UTF-8, and puts this character in place of other bytes. */
+const REPLACEMENT_CHARACTER = '\uFFFD';
+const PEM_HINT = 'export it again, or convert it with keytool -list -rfc or openssl pkcs12';
 
 /**
  * Returns the client options for properties such as `security.protocol`, `sasl.jaas.config` and `ssl.ca.location`, and
@@ -42,7 +46,7 @@ class SecurityProperties {
       // Ignoring these would send data without the protection that the user expects.
       const prefixes = ['ssl.', 'sasl.'].map(this.#keyOf);
       const unused = Object.keys(this.#values).find(
-        (key) => this.#values[key] && prefixes.some((prefix) => key.startsWith(prefix)),
+        (key) => bareValue(this.#values[key] ?? '') !== '' && prefixes.some((prefix) => key.startsWith(prefix)),
       );
       if (unused !== undefined) throw this.#invalid('security.protocol', `is required, because ${unused} is set`, hint);
       return {};
@@ -60,7 +64,7 @@ class SecurityProperties {
       this.#pemFile('ssl.ca.location') ??
       this.#pemFile('ssl.truststore.location');
     const keystore = this.#pemFile('ssl.keystore.location');
-    const hostnameCheck = this.#values[this.#keyOf('ssl.endpoint.identification.algorithm')];
+    const hostnameCheck = bareValue(this.#values[this.#keyOf('ssl.endpoint.identification.algorithm')] ?? 'https');
     return {
       ca,
       cert:
@@ -87,26 +91,43 @@ class SecurityProperties {
     }
     const required = (option: string): string => {
       const value = this.#text(`sasl.${option}`) ?? jaas?.get(option);
+      if (value?.includes(REPLACEMENT_CHARACTER)) {
+        throw this.#invalid(`sasl.${option}`, 'has bytes that are not UTF-8', 'set it from UTF-8 text');
+      }
       if (value !== undefined) return value;
       throw this.#invalid(`sasl.${option}`, 'is missing', `set it, or ${this.#keyOf('sasl.jaas.config')}`);
     };
     return { mechanism, username: required('username'), password: required('password') };
   }
 
-  /** Returns the first of the properties that is set and not empty. */
+  /** Returns the first of the properties that is set and not empty. Spaces and quotes can be part of a password. */
   #text(...names: string[]): string | undefined {
-    return names.map((name) => this.#values[this.#keyOf(name)]).find((value) => value !== undefined && value !== '');
+    return names
+      .map((name) => {
+        const value = this.#values[this.#keyOf(name)] ?? '';
+        return name.endsWith('.password') ? value.replace(/\r?\n$|\r$/, '') : bareValue(value);
+      })
+      .find((value) => value !== '');
   }
 
   #pem(...names: string[]): string | undefined {
-    const text = this.#text(...names);
-    return text === undefined ? undefined : restorePemLines(text);
+    const name = names.find((candidate) => this.#text(candidate) !== undefined);
+    return name === undefined ? undefined : this.#normalized(name, this.#text(name) ?? '');
   }
 
   #pemFile(name: string): Buffer | undefined {
     const content = this.#file(name);
-    if (content === undefined || content.includes('-----BEGIN')) return content;
-    throw this.#invalid(name, 'is not a PEM file', 'convert it with keytool -list -rfc or openssl pkcs12');
+    try {
+      return content === undefined ? undefined : Buffer.from(this.#normalized(name, decodeText(content, name)));
+    } catch (error) {
+      throw error instanceof InputError ? this.#invalid(name, 'is not a PEM file', PEM_HINT) : error;
+    }
+  }
+
+  #normalized(name: string, text: string): string {
+    const result = normalizePem(text);
+    if ('pem' in result) return result.pem;
+    throw this.#invalid(name, result.problem, PEM_HINT);
   }
 
   #file(name: string): Buffer | undefined {
