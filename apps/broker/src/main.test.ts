@@ -119,9 +119,9 @@ describe('the broker command', () => {
   });
 
   it.each([
-    [['--override', 'num.partitions=none'], "num.partitions: 'none' is not a whole number"],
+    [['--override', 'num.partitions=none'], 'num.partitions: "none" is not a whole number'],
     [['--config', '/no/such/file'], '/no/such/file'],
-    [['--wrong'], 'unknown argument --wrong'],
+    [['--wrong'], 'unknown argument "--wrong"'],
   ])('reports what is wrong with %j and exits with 2', (given, message) => {
     const { status, stderr } = spawnSync(process.execPath, [MAIN, ...given], {
       encoding: 'utf8',

@@ -4,11 +4,12 @@
  * configuration.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { InputError, parseProperties, readTextFile, systemClock, watchParent } from '@seatlog/runtime';
+import { InputError, systemClock, watchParent } from '@seatlog/runtime';
 import { nodePorts } from './broker-ports.ts';
 import { NodeCleanerThread } from './cleaner/node-cleaner-thread.ts';
 import { CommandLineError, parseCommandLine, usage } from './config/command-line.ts';
 import { ConfigError } from './config/config-error.ts';
+import { readConfigFile } from './config/config-file.ts';
 import { settingsFromEnvironment } from './config/environment.ts';
 import { type LoadedConfig, loadConfig } from './config/load.ts';
 import { createLogger, type Logger } from './logger.ts';
@@ -24,7 +25,7 @@ function loadSettings(): LoadedConfig | null {
   if (commandLine.help) return null;
   const { configFile } = commandLine;
   return loadConfig({
-    ...(configFile === null ? {} : { file: parseProperties(readTextFile(configFile), configFile) }),
+    ...(configFile === null ? {} : { file: readConfigFile(configFile) }),
     environment: settingsFromEnvironment(process.env),
     overrides: commandLine.overrides,
   });

@@ -5,7 +5,7 @@ import type { AdvertisedListener } from '../requests/services.ts';
 
 /**
  * Returns the addresses that clients connect to: `advertised.listeners`, or else the bound listeners. `hostname` is
- * called only if a listener binds all interfaces and has no advertised address, because the lookup can be slow.
+ * called only if a listener has no specific host, because the lookup can be slow.
  */
 export async function advertisedListeners(
   values: BrokerConfigValues,
@@ -19,7 +19,11 @@ export async function advertisedListeners(
     const advertised = explicitListeners.find((listener) => listener.name === name);
     const host = configured.find((listener) => listener.name === name)?.host ?? '';
     if (advertised !== undefined) {
-      listeners.push({ ...advertised, port: advertised.port === 0 ? port : advertised.port });
+      listeners.push({
+        name,
+        host: advertised.host === '' ? await hostname() : advertised.host,
+        port: advertised.port === 0 ? port : advertised.port,
+      });
     } else listeners.push({ name, host: isWildcardHost(host) ? await hostname() : host, port });
   }
   return listeners;

@@ -1,3 +1,5 @@
+import { quoted, trimSpaces } from '@seatlog/runtime';
+
 export interface CommandLine {
   readonly configFile: string | null;
   readonly overrides: ReadonlyMap<string, string>;
@@ -34,7 +36,7 @@ export function parseCommandLine(commandArguments: readonly string[]): CommandLi
         const [, key, text] = /^([^=]+)=(.*)$/s.exec(value()) ?? [];
         if (key === undefined || text === undefined)
           throw new CommandLineError('--override must have the form key=value');
-        overrides.set(key.trim(), text);
+        overrides.set(trimSpaces(key), text);
         break;
       }
       case '--help':
@@ -42,7 +44,7 @@ export function parseCommandLine(commandArguments: readonly string[]): CommandLi
         help = true;
         break;
       default:
-        throw new CommandLineError(`unknown argument ${argument}`);
+        throw new CommandLineError(`unknown argument ${quoted(argument)}; use --config FILE or --override key=value`);
     }
   }
   return { configFile, overrides, help };

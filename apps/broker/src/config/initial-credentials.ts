@@ -11,6 +11,7 @@ const SALT_BYTES = 16;
 
 export function parseInitialCredentials(values: BrokerConfigValues) {
   const text = values[KEY] ?? '';
+  if (/=\s*[“”„‘]/.test(text)) throw new ConfigError(KEY, 'has typographic quotes; replace them with "');
   if (text.replace(CREDENTIAL, '') !== '') {
     throw new ConfigError(KEY, 'must be a list of entries such as SCRAM-SHA-512=[name=admin,password="secret"]');
   }

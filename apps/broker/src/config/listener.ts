@@ -1,4 +1,5 @@
 /** Listeners in Kafka's format: `NAME://host:port`, with an IPv6 host in brackets. */
+import { quoted } from '@seatlog/runtime';
 import { ConfigError } from './config-error.ts';
 
 export interface Listener {
@@ -9,10 +10,10 @@ export interface Listener {
 }
 
 function parseListener(key: string, text: string): Listener {
-  const match = /^([A-Za-z][A-Za-z0-9_]*):\/\/(\[[0-9a-fA-F:.%]*\]|[^:/[\]]*):(\d{1,5})$/.exec(text);
+  const match = /^([A-Za-z][\w-]*):\/\/(\[[0-9a-fA-F:.%]*\]|[^:/[\]\s]*):(\d{1,5})$/.exec(text);
   const [, name, host, port] = match ?? [];
   if (name === undefined || host === undefined || port === undefined || Number(port) > 65_535) {
-    throw new ConfigError(key, `'${text}' is not of the form NAME://host:port`);
+    throw new ConfigError(key, `${quoted(text)} is not of the form NAME://host:port`);
   }
   return { name: name.toUpperCase(), host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
 }

@@ -84,7 +84,7 @@ describe('loadConfig', () => {
     ['num.partitions', 'three'],
     ['num.partitions', '0'],
     ['log.segment.bytes', '13'],
-    ['auto.create.topics.enable', 'yes'],
+    ['auto.create.topics.enable', 'maybe'],
     ['log.cleanup.policy', 'shred'],
     ['log.cleaner.min.cleanable.ratio', '1.5'],
     ['listeners', 'PLAINTEXT:9092'],

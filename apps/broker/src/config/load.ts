@@ -4,6 +4,8 @@
  * inconsistent configs throw a `ConfigError` that names the key.
  */
 import { type BrokerConfig, type ConfigEntry, ConfigSource, ConfigTypeCode, listedSynonyms } from './broker-config.ts';
+import { votersFromBootstrapServers } from './bootstrap-servers.ts';
+import { type ConfigSources, configuredTexts } from './configured-texts.ts';
 import { ConfigError } from './config-error.ts';
 import { type BrokerConfigName, type BrokerConfigValues, brokerDefinitions } from './definitions.ts';
 import { nearestName } from './nearest-name.ts';
@@ -11,12 +13,6 @@ import { hasNoEffect } from './no-effect.ts';
 import { nodeRoles } from './node-roles.ts';
 import { checkRelations } from './relations.ts';
 import { isListenerConfig } from './security-definitions.ts';
-
-export interface ConfigSources {
-  readonly file?: ReadonlyMap<string, string>;
-  readonly environment?: ReadonlyMap<string, string>;
-  readonly overrides?: ReadonlyMap<string, string>;
-}
 
 export interface LoadedConfig {
   readonly config: BrokerConfig;
@@ -26,25 +22,43 @@ export interface LoadedConfig {
 const configNames = Object.keys(brokerDefinitions) as readonly BrokerConfigName[];
 
 export function loadConfig(sources: ConfigSources): LoadedConfig {
-  const configured = new Map<string, string>();
-  for (const source of [sources.file, sources.environment, sources.overrides]) {
-    for (const [name, text] of source ?? []) configured.set(name, text);
+  const configured = configuredTexts(sources);
+  if (sources.file?.size === 0 && configured.size === 0) {
+    throw new ConfigError('--config', 'the file sets no config; omit --config to start with the defaults');
   }
-  deriveListeners(configured);
-  const values: Record<string, unknown> = {};
-  for (const name of configNames) values[name] = parseValue(name, configured.get(name));
+  const voters = votersFromBootstrapServers(
+    typedValues(configured),
+    configured.get('controller.quorum.bootstrap.servers'),
+  );
+  if (voters !== null) configured.set('controller.quorum.voters', voters);
+  const values = typedValues(configured);
+  checkRelations(values);
+  const warnings = [
+    ...(sources.file?.size === 0 ? ['The configuration file sets no config.'] : []),
+    ...commentWarnings(sources.file),
+    ...unknownConfigWarnings(configured, values),
+  ];
+  return { config: freezeConfig(values, configured), warnings };
+}
+
+function typedValues(configured: ReadonlyMap<string, string>): BrokerConfigValues {
+  const values = Object.fromEntries(configNames.map((name) => [name, parseValue(name, configured.get(name))]));
   // The cast is safe: each value was parsed by the definition of its own key.
-  const typed = Object.freeze(values) as BrokerConfigValues;
-  checkRelations(typed);
-  return { config: freezeConfig(typed, configured), warnings: unknownConfigWarnings(configured, typed) };
+  return Object.freeze(values) as BrokerConfigValues;
 }
 
 function parseValue(name: BrokerConfigName, text: string | undefined): unknown {
   const definition = brokerDefinitions[name];
-  if (text === undefined || (text === '' && definition.defaultText === null)) return definition.defaultValue;
+  if (text === undefined) return definition.defaultValue;
   const parsed = definition.parse(text);
   if ('problem' in parsed) throw new ConfigError(name, parsed.problem);
   return parsed.value;
+}
+
+function commentWarnings(file: ConfigSources['file']): string[] {
+  return [...(file ?? [])]
+    .filter(([name, text]) => isKnown(name) && /\s#/.test(text))
+    .map(([name]) => `The # in ${name} is part of its value. A comment needs a line of its own.`);
 }
 
 function unknownConfigWarnings(configured: ReadonlyMap<string, string>, values: BrokerConfigValues): string[] {
@@ -59,13 +73,6 @@ function unknownConfigWarnings(configured: ReadonlyMap<string, string>, values: 
     warnings.push(`Unknown config ${name} is ignored.${nearest === null ? '' : ` Did you mean ${nearest}?`}`);
   }
   return warnings;
-}
-
-/** Like Kafka's Docker images, listens on all interfaces if only `advertised.listeners` is set. */
-function deriveListeners(configured: Map<string, string>): void {
-  const advertised = configured.get('advertised.listeners');
-  if (advertised === undefined || advertised === '' || configured.has('listeners')) return;
-  configured.set('listeners', advertised.replace(/:\/\/(\[[^\]]*\]|[^:,]*):/g, '://0.0.0.0:'));
 }
 
 function freezeConfig(values: BrokerConfigValues, configured: ReadonlyMap<string, string>): BrokerConfig {

@@ -12,7 +12,6 @@ const exact = new Set([
   'socket.send.buffer.bytes',
   'socket.receive.buffer.bytes',
   'replica.socket.receive.buffer.bytes',
-  'broker.id',
   'broker.id.generation.enable',
   'reserved.broker.max.id',
   'inter.broker.protocol.version',
@@ -47,6 +46,9 @@ const exact = new Set([
   'controller.quorum.retry.backoff.max.ms',
 ]);
 
+/** These are read only to derive `node.id` and `controller.quorum.voters`. */
+const alternatives = ['broker.id', 'controller.quorum.bootstrap.servers'];
+
 const prefixes = [
   'zookeeper.',
   'remote.log.',
@@ -62,5 +64,5 @@ const prefixes = [
 ];
 
 export function hasNoEffect(name: string): boolean {
-  return exact.has(name) || prefixes.some((prefix) => name.startsWith(prefix));
+  return exact.has(name) || alternatives.includes(name) || prefixes.some((prefix) => name.startsWith(prefix));
 }

@@ -63,7 +63,7 @@ describe('the roles of a node', () => {
     ['a duplicate role', { 'process.roles': 'broker,broker' }, /^process\.roles: /],
     ['an unknown role', { 'process.roles': 'zookeeper' }, /^process\.roles: /],
     ['a broker without voters', { 'process.roles': 'broker' }, /^controller\.quorum\.voters: name/],
-    ['a voter without a port', { ...broker, 'controller.quorum.voters': '1@a' }, /'1@a' is not of the form/],
+    ['a voter without a port', { ...broker, 'controller.quorum.voters': '1@a' }, /"1@a" is not of the form/],
     ['port 0', { ...broker, 'controller.quorum.voters': '1@a:0' }, /is not of the form/],
     ['a duplicate voter', { ...broker, 'controller.quorum.voters': '1@a:1,1@b:1,2@c:1' }, /duplicate node id 1/],
     ['two voters', { ...broker, 'controller.quorum.voters': '1@a:1,2@b:1' }, /1 or 3 voters, not 2/],

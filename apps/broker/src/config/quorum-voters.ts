@@ -1,3 +1,4 @@
+import { InputError, parseAddress, quoted } from '@seatlog/runtime';
 import { ConfigError } from './config-error.ts';
 
 export interface VoterAddress {
@@ -7,6 +8,7 @@ export interface VoterAddress {
 }
 
 const KEY = 'controller.quorum.voters';
+const MAX_NODE_ID = 2_147_483_647;
 
 export function parseVoters(texts: readonly string[]): readonly VoterAddress[] {
   const voters = texts.map(parseVoter);
@@ -19,11 +21,11 @@ export function parseVoters(texts: readonly string[]): readonly VoterAddress[] {
 }
 
 function parseVoter(text: string): VoterAddress {
-  const match = /^(\d{1,10})@(\[[0-9a-fA-F:.%]+\]|[^:/[\]@]+):(\d{1,5})$/.exec(text);
-  const [, id, host, port] = match ?? [];
-  const isPort = Number(port) >= 1 && Number(port) <= 65_535;
-  if (id === undefined || host === undefined || !isPort || Number(id) > 2_147_483_647) {
-    throw new ConfigError(KEY, `'${text}' is not of the form id@host:port`);
+  const [, id, address = ''] = /^(\d{1,10})\s*@(.*)$/.exec(text) ?? [];
+  try {
+    if (Number(id) <= MAX_NODE_ID) return { id: Number(id), ...parseAddress(address) };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
   }
-  return { id: Number(id), host: host.replace(/^\[|\]$/g, ''), port: Number(port) };
+  throw new ConfigError(KEY, `${quoted(text)} is not of the form id@host:port`);
 }

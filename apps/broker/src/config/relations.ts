@@ -24,7 +24,7 @@ function checkListeners(values: BrokerConfigValues): void {
     if (!brokerNames.includes(listener.name)) {
       throw new ConfigError('advertised.listeners', `${listener.name} is not one of the configured listeners`);
     }
-    if (listener.host === '' || listener.host === '0.0.0.0') {
+    if (listener.host === '0.0.0.0') {
       throw new ConfigError('advertised.listeners', `${listener.name} must have a host that clients can reach`);
     }
   }

@@ -1,3 +1,4 @@
+import { trimSpaces } from '@seatlog/runtime';
 import { ConfigError } from './config-error.ts';
 import type { BrokerConfigValues } from './definitions.ts';
 import { nodeRoles } from './node-roles.ts';
@@ -12,7 +13,7 @@ const MAP = 'listener.security.protocol.map';
 export function securityProtocolOf(values: BrokerConfigValues, listenerName: string): SecurityProtocol {
   const protocols = new Map<string, string>();
   for (const pair of values[MAP]) {
-    const [name, protocol, rest] = pair.toUpperCase().split(':');
+    const [name, protocol, rest] = pair.toUpperCase().split(':').map(trimSpaces);
     if (!name || !protocol || rest !== undefined)
       throw new ConfigError(MAP, `'${pair}' is not of the form NAME:PROTOCOL`);
     protocols.set(name, protocol);

@@ -103,7 +103,10 @@ export interface TopicConfigProblem {
 export function checkTopicConfig(overrides: TopicConfigOverrides): TopicConfigProblem | null {
   for (const [name, text] of overrides) {
     if (!isTopicConfigName(name)) return { name, message: `Unknown topic config name: ${name}` };
-    const parsed = definitionOf(name).parse(text);
+    // The text is stored as it is, and other readers trim only ASCII spaces.
+    const parsed = /[^\t\n\r -~]/.test(text)
+      ? { problem: 'it has an invisible or non-ASCII character' }
+      : definitionOf(name).parse(text);
     if ('problem' in parsed) {
       return { name, message: `Invalid value ${text} for configuration ${name}: ${parsed.problem}` };
     }

@@ -3,13 +3,30 @@
  * `Number.MAX_SAFE_INTEGER`, because Kafka uses Long.MAX_VALUE for "unlimited". DescribeConfigs returns the original
  * text.
  */
+import {
+  InputError,
+  parseBoolean,
+  parseChoice,
+  parseList,
+  parseLong,
+  parseNumber,
+  quoted,
+  trimSpaces,
+} from '@seatlog/runtime';
+
 export type ConfigTypeName = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'password';
+
+type Parsed<Value> = { readonly value: Value } | { readonly problem: string };
 
 export interface ConfigDefinition<Value> {
   readonly type: ConfigTypeName;
   readonly defaultText: string | null;
   readonly defaultValue: Value;
-  readonly parse: (text: string) => { readonly value: Value } | { readonly problem: string };
+  /**
+   * Accepts Kafka's spellings, because the text of a topic config is stored and returned to clients. `isLenient` adds
+   * those of Seatlog's other settings, such as `yes` and `10_000`.
+   */
+  readonly parse: (text: string, isLenient?: boolean) => Parsed<Value>;
   /** Configs that provide the value if this one is unset, highest precedence first (`log.retention.minutes`). */
   readonly synonyms: readonly string[];
   readonly documentation: string;
@@ -25,9 +42,21 @@ const LONG_MAX_TEXT = '9223372036854775807';
 /** Stands for "never" and "unlimited": larger than any offset, size or time. */
 export const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
-function parseInteger(text: string, min: number, max: number): { value: number } | { problem: string } {
-  if (!/^[+-]?\d+$/.test(text)) return { problem: `'${text}' is not a whole number` };
-  const value = Math.min(Number(text), UNLIMITED);
+function attempt<Value>(parse: () => Value): Parsed<Value> {
+  try {
+    return { value: parse() };
+  } catch (error) {
+    if (error instanceof InputError) return { problem: error.message };
+    throw error;
+  }
+}
+
+function parseInteger(spelled: string, isLenient: boolean, min: number, max: number): Parsed<number> {
+  const text = trimSpaces(spelled);
+  // Stored topic configs can exceed 64 bits, such as Long.MAX_VALUE after a conversion to a JavaScript number.
+  const parsed = attempt(() => Number(/^[+-]?\d+$/.test(text) ? text : parseLong(text, { plain: !isLenient })));
+  if ('problem' in parsed) return parsed;
+  const value = Math.min(parsed.value, UNLIMITED);
   if (value < min) return { problem: `${text} is less than ${min}` };
   if (value > max) return { problem: `${text} is greater than ${max}` };
   return { value };
@@ -46,7 +75,7 @@ function integer(
     type,
     defaultText,
     defaultValue: Math.min(Number(defaultText), UNLIMITED),
-    parse: (text) => parseInteger(text, min, max),
+    parse: (text, isLenient = false) => parseInteger(text, isLenient, min, max),
     synonyms,
     documentation,
   };
@@ -78,15 +107,10 @@ export function double(value: number, bounds: Bounds, documentation: string): Co
     type: 'double',
     defaultText: String(value),
     defaultValue: value,
-    parse: (text) => {
-      const parsed = Number(text);
-      if (text.trim() === '' || !Number.isFinite(parsed)) return { problem: `'${text}' is not a number` };
-      if (bounds.min !== undefined && parsed < bounds.min) return { problem: `${text} is less than ${bounds.min}` };
-      if (bounds.max !== undefined && parsed > bounds.max) {
-        return { problem: `${text} is greater than ${bounds.max}` };
-      }
-      return { value: parsed };
-    },
+    parse: (text, isLenient = false) =>
+      isLenient || Number.isFinite(Number(trimSpaces(text)))
+        ? attempt(() => parseNumber(text, bounds))
+        : { problem: `${quoted(text)} is not a number; use a point before a fraction` },
     synonyms: [],
     documentation,
   };
@@ -97,12 +121,7 @@ export function boolean(value: boolean, documentation: string): ConfigDefinition
     type: 'boolean',
     defaultText: String(value),
     defaultValue: value,
-    parse: (text) => {
-      const lower = text.toLowerCase();
-      if (lower === 'true') return { value: true };
-      if (lower === 'false') return { value: false };
-      return { problem: `'${text}' is neither true nor false` };
-    },
+    parse: (text, isLenient = false) => attempt(() => parseBoolean(text, { plain: !isLenient })),
     synonyms: [],
     documentation,
   };
@@ -135,6 +154,12 @@ export function password(documentation: string): ConfigDefinition<string | null>
   return { ...optionalString(documentation), type: 'password' };
 }
 
+function choose<Choice extends string>(text: string, choices: readonly Choice[], isLenient: boolean): Parsed<Choice> {
+  const parsed = attempt(() => parseChoice(text, choices));
+  if ('value' in parsed && (isLenient || parsed.value === text)) return parsed;
+  return { problem: `${quoted(text)} is not one of ${choices.join(', ')}` };
+}
+
 export function oneOf<const Choice extends string>(
   choices: readonly Choice[],
   value: Choice,
@@ -144,10 +169,7 @@ export function oneOf<const Choice extends string>(
     type: 'string',
     defaultText: value,
     defaultValue: value,
-    parse: (text) => {
-      const choice = choices.find((candidate) => candidate === text);
-      return choice === undefined ? { problem: `'${text}' is not one of ${choices.join(', ')}` } : { value: choice };
-    },
+    parse: (text, isLenient = false) => choose(trimSpaces(text), choices, isLenient),
     synonyms: [],
     documentation,
   };
@@ -162,15 +184,21 @@ export function list<const Choice extends string>(
     type: 'list',
     defaultText: value.join(','),
     defaultValue: value,
-    parse: (text) => {
-      const parts = text
-        .split(',')
-        .map((part) => part.trim())
-        .filter((part) => part !== '');
-      const invalid = choices && parts.find((part) => !choices.some((choice) => choice === part));
-      if (invalid !== undefined) return { problem: `'${invalid}' is not one of ${choices?.join(', ')}` };
-      // The cast is safe: the values were checked against `choices`; without `choices`, `Choice` is string.
-      return { value: parts as Choice[] };
+    parse: (text, isLenient = false) => {
+      const parts = isLenient
+        ? parseList(text)
+        : text
+            .split(',')
+            .map(trimSpaces)
+            .filter((part) => part !== '');
+      // The cast is safe: without `choices`, `Choice` is string.
+      if (choices === undefined) return { value: parts as Choice[] };
+      const parsed = parts.map((part) => choose(part, choices, isLenient));
+      return (
+        parsed.find((part) => 'problem' in part) ?? {
+          value: parsed.flatMap((part) => ('value' in part ? part.value : [])),
+        }
+      );
     },
     synonyms: [],
     documentation,

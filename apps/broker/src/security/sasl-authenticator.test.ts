@@ -120,7 +120,7 @@ it('S2: closes a connection that is used after its session has expired', async (
 
 it.each([
   [{ 'sasl.enabled.mechanisms': '' }, 'sasl.enabled.mechanisms: is required'],
-  [{ 'sasl.enabled.mechanisms': 'GSSAPI' }, "'GSSAPI' is not one of"],
+  [{ 'sasl.enabled.mechanisms': 'GSSAPI' }, '"GSSAPI" is not one of'],
   [
     { 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-256' },
     'scram-sha-256.sasl.jaas.config: must contain the username',

@@ -164,12 +164,12 @@ describe('leadership and ISR', () => {
   });
 
   it('R20: elects any active replica only if unclean elections are enabled', () => {
-    for (const allowed of ['false', 'true']) {
+    for (const allowed of ['false', 'true', ' True']) {
       const cluster = threeBrokers({ 'unclean.leader.election.enable': allowed });
       for (const id of [3, 2, 1]) fence(cluster, id);
       unfence(cluster, 2);
       expect(cluster.partition('a')).toMatchObject(
-        allowed === 'true' ? { leader: 2, isr: [2], leaderRecoveryState: 1 } : { leader: -1, isr: [] },
+        allowed !== 'false' ? { leader: 2, isr: [2], leaderRecoveryState: 1 } : { leader: -1, isr: [] },
       );
     }
   });

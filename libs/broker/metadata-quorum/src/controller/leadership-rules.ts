@@ -45,17 +45,18 @@ export function minInsyncReplicas(image: MetadataImage, schema: ConfigSchema, to
 }
 
 function uncleanLeaderElection(image: MetadataImage, schema: ConfigSchema, topic: string): boolean {
-  return effectiveConfig(image, schema, topic, 'unclean.leader.election.enable') === 'true';
+  return effectiveConfig(image, schema, topic, 'unclean.leader.election.enable').trim().toLowerCase() === 'true';
 }
 
 /**
  * The topic's value takes precedence over the cluster-wide dynamic value, which takes precedence over the default of the
  * schema (the node's configuration file, or Kafka's default).
  */
-function effectiveConfig(image: MetadataImage, schema: ConfigSchema, topic: string, name: string): string | null {
+function effectiveConfig(image: MetadataImage, schema: ConfigSchema, topic: string, name: string): string {
   return (
     configsOf(image, ResourceType.TOPIC, topic).get(name) ??
     configsOf(image, ResourceType.BROKER, '').get(name) ??
-    schema.defaultValue(ResourceType.TOPIC, name)
+    schema.defaultValue(ResourceType.TOPIC, name) ??
+    ''
   );
 }
