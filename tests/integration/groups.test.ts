@@ -287,6 +287,25 @@ describe('a member of a group', () => {
     expect(await start()).toBe(before);
   });
 
+  it.each(['before', 'after'])('gets partitions that are added %s its restart as a static leader', async (when) => {
+    const topic = await createUniqueTopic(client, `growing-${when}`, { partitions: 2 });
+    await using own = createClient({ brokers: cluster.address, metadataMaxAgeMs: 200 });
+    const start = () => {
+      const consumer = own.consumer({ groupId: topic, topics: [topic], groupInstanceId: 'one', ...SESSION });
+      void consumer.batches().next();
+      return consumer;
+    };
+    const grow = () => client.admin().createPartitions({ [topic]: 3 });
+    const first = start();
+    await until('the first assignment', () => first.assignment.length === 2);
+    await first.close();
+    if (when === 'before') await grow();
+    await using second = start();
+    await until('the second assignment', () => second.assignment.length > 0);
+    if (when === 'after') await grow();
+    await expect.poll(() => second.assignment.length, { timeout: 60_000 }).toBe(3);
+  });
+
   it('F28: a member fails and loses its partitions if another one takes over its instance id', async () => {
     const topic = await createUniqueTopic(client, 'fenced');
     await client.producer().sendAll(topic, [{ value: 'a', partition: 0 }]);

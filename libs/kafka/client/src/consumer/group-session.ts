@@ -7,6 +7,7 @@
  */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { asClientError, KafkaClientError } from '../errors.ts';
+import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import { hasCoordinatorMoved } from './coordinator.ts';
 import type { JoinedMember, MemberEffectResult, MemberAssignment, MemberEffect, MemberEvent } from './group-events.ts';
@@ -145,10 +146,23 @@ export class GroupSession extends MemberSession {
         { timeoutMs: this.settings.maxPollIntervalMs + JOIN_GRACE_MS },
       );
       this.recordContact();
+      if (response.skipAssignment) await this.#adoptAssignment(connection);
       this.#completeEffect({ type: 'joined', response });
     } catch (cause) {
       this.#requestFailed(cause);
     }
+  }
+
+  /**
+   * A static leader that restarts keeps the assignment of its predecessor (KIP-814). It must know how many partitions that
+   * covers, or the group would never get new ones. If the coordinator does not tell, the group rebalances once.
+   */
+  async #adoptAssignment(connection: BrokerConnection): Promise<void> {
+    const { groups } = await connection.request(apis.describeGroups, { groups: [this.groupId] });
+    const assigned = (groups[0]?.members ?? []).flatMap(({ memberAssignment }) =>
+      memberAssignment.length === 0 ? [] : decodePartitions(memberAssignment),
+    );
+    await this.#counts.adopt(this.topics, assigned);
   }
 
   /** Runs on the group leader only. */
@@ -205,6 +219,8 @@ export class GroupSession extends MemberSession {
       if (!hasCoordinatorMoved(errorCode)) this.recordContact();
       // Ignore responses to heartbeats of an earlier generation.
       if (generation === this.member.generation) this.#completeEffect({ type: 'heartbeat-completed', errorCode });
+      // A change that was seen during a join has not caused a rebalance.
+      if (this.member.state === 'stable') this.onMetadata();
     } catch (cause) {
       this.#requestFailed(cause);
     } finally {

@@ -3,6 +3,7 @@
  */
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { TopicPartition } from './types.ts';
 
 /** Errors that mean that the topic does not exist. With any other error the last known count remains valid. */
 const MISSING_TOPIC_ERRORS: ReadonlySet<number> = new Set([
@@ -35,6 +36,14 @@ export class PartitionCounts {
     }
     this.#assignedCounts = new Map(names.map((name) => [name, counts.get(name) ?? 0]));
     return counts;
+  }
+
+  /** Takes the counts from the assignment of an earlier leader. `assigned` has the partitions of all members. */
+  async adopt(topics: readonly string[], assigned: readonly TopicPartition[]): Promise<void> {
+    const byTopic = Map.groupBy(assigned, ({ topic }) => topic);
+    const names = [...topics, ...byTopic.keys()];
+    await this.refresh(names);
+    this.#assignedCounts = new Map(names.map((name) => [name, byTopic.get(name)?.length ?? 0]));
   }
 
   /** Returns whether the metadata differs from the counts at the last assignment. */
