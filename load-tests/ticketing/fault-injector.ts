@@ -109,7 +109,7 @@ export class FaultInjector implements Disposable {
 
   async #flushRedis(): Promise<void> {
     this.onMessage('FLUSHALL in Redis');
-    const redis = new Redis(this.#stack.endpoints.redisUrl);
+    const redis = new Redis(this.#stack.endpoints.redisUrl).on('error', () => undefined);
     await redis.flushall().finally(() => redis.disconnect());
   }
 

@@ -77,3 +77,14 @@ it('sends nothing more to a client that does not read, and then a snapshot', asy
   stream.publish({ type: 'change', data: {} });
   expect(client.events.at(-1)).toBe('change');
 });
+
+it('writes nothing after it is closed, and keeps no client that has already left', () => {
+  const [slow, gone, late] = [new FakeClient(), new FakeClient().destroy(), new FakeClient()];
+  slow.isReading = false;
+  for (const client of [slow, gone]) stream.connect(client as unknown as ServerResponse);
+  expect(stream.clientCount).toBe(1);
+  stream.close();
+  stream.connect(late as unknown as ServerResponse);
+  stream.publishSnapshot();
+  expect([slow.errored, late.errored, late.writableEnded, stream.clientCount]).toEqual([null, null, true, 0]);
+});

@@ -42,6 +42,7 @@ export class EventStream {
   #events: StoredEvent[] = [];
   #storedBytes = 0;
   #lastNumber = 0;
+  #isClosed = false;
   /** Valid until the next event. */
   #encodedSnapshot: Buffer | null = null;
 
@@ -78,6 +79,8 @@ export class EventStream {
 
   /** Adds a client. `after` is the id of the last event that it has received. */
   connect(response: ServerResponse, after?: string): void {
+    // Its `close` event may already have been emitted.
+    if (response.destroyed) return;
     response.writeHead(200, {
       'content-type': 'text/event-stream',
       'cache-control': 'no-store',
@@ -85,6 +88,7 @@ export class EventStream {
       'x-accel-buffering': 'no',
     });
     response.write(this.#missedSince(after) ?? this.#currentSnapshot());
+    if (this.#isClosed) return void response.end();
     this.#clients.add(response);
     response.on('close', () => {
       this.#clients.delete(response);
@@ -95,10 +99,13 @@ export class EventStream {
     });
   }
 
-  /** Ends all connections. */
+  /** Ends all connections. Later events are not sent, because a write after the end would emit an error. */
   close(): void {
     clearInterval(this.#heartbeat);
     for (const client of this.#clients) client.end();
+    this.#clients.clear();
+    this.#slowClients.clear();
+    this.#isClosed = true;
   }
 
   /** Returns null if the events are no longer stored. */
