@@ -1,7 +1,9 @@
-import { HttpException, ServiceUnavailableException } from '@nestjs/common';
+import { BadRequestException, HttpException, ServiceUnavailableException } from '@nestjs/common';
 import { errorMessage } from '@seatlog/runtime';
 
 const TIMEOUT_MS = 15_000;
+/** `JSON.stringify` is recursive, and overflows the stack at a few thousand levels. */
+const MAX_DEPTH = 32;
 
 export interface ControlRequest {
   readonly method?: string;
@@ -15,6 +17,8 @@ export interface ControlRequest {
 /** Sends a request to the stage or the lab. Their errors are passed on to the client of the console. */
 export async function requestControl(name: string, url: URL, key: string, request: ControlRequest): Promise<Response> {
   const { method = 'GET', body = {}, headers, signal = AbortSignal.timeout(TIMEOUT_MS) } = request;
+  if (isDeeperThan(body, MAX_DEPTH))
+    throw new BadRequestException(`The body is nested more than ${MAX_DEPTH} levels deep.`);
   const response = await fetch(url, {
     method,
     headers: { ...headers, authorization: `Bearer ${key}`, 'content-type': 'application/json' },
@@ -26,4 +30,9 @@ export async function requestControl(name: string, url: URL, key: string, reques
   if (response.ok) return response;
   const { detail = response.statusText } = (await response.json()) as { detail?: string };
   throw new HttpException(detail, response.status);
+}
+
+function isDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((child) => isDeeperThan(child, levels - 1));
 }
