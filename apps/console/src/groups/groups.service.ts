@@ -24,18 +24,21 @@ export class GroupsService {
 
   async #list(): Promise<readonly GroupView[]> {
     const { admin } = this.cluster;
-    const summaries = (await this.cluster.current()).summaries();
+    const summaries = new Map((await this.cluster.current()).summaries().map((one) => [keyOf(one), one]));
     const groups = await admin.describeGroups((await admin.listGroups()).map(({ groupId }) => groupId));
     return Promise.all(groups.map((group) => this.#describe(group, summaries)));
   }
 
-  async #describe(group: GroupDescription, summaries: readonly PartitionSummary[]): Promise<GroupView> {
+  async #describe(group: GroupDescription, summaries: ReadonlyMap<string, PartitionSummary>): Promise<GroupView> {
     const { groupId, type, state, coordinator, members } = group;
     const offsets = new Map((await this.cluster.admin.fetchOffsets(groupId)).map((one) => [keyOf(one), one.offset]));
     const owners = new Map(
       members.flatMap((member) => (member.assignment ?? []).map((one) => [keyOf(one), nameOf(member)])),
     );
-    const partitions = summaries.flatMap((summary) => {
+    const used = [...new Set([...offsets.keys(), ...owners.keys()])]
+      .flatMap((key) => summaries.get(key) ?? [])
+      .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
+    const partitions = used.flatMap((summary) => {
       const { topic, partition, logStartOffset, highWatermark } = summary;
       const member = owners.get(keyOf(summary)) ?? null;
       const committed = offsets.get(keyOf(summary)) ?? null;
