@@ -98,7 +98,7 @@ describe('facts from the servers', () => {
     const byId = (rows: readonly { readonly reservationId: string }[]): readonly unknown[] =>
       rows.toSorted((a, b) => a.reservationId.localeCompare(b.reservationId));
     const without = sampleFacts.database.reservations.map(
-      ({ reservationId, orderId, seatId, userId, epoch, status, reason, price, source }) => ({
+      ({ reservationId, orderId, seatId, userId, epoch, status, reason, price, source, occurredAt }) => ({
         reservationId,
         orderId,
         seatId,
@@ -108,6 +108,7 @@ describe('facts from the servers', () => {
         reason,
         price,
         source,
+        occurredAt,
       }),
     );
     expect(byId(database.reservations)).toEqual(byId(without));

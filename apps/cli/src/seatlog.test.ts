@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createClient } from '@seatlog/kafka-client';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it } from 'vitest';
 import { runSeatlog, withBroker } from './testing/run-seatlog.ts';
@@ -42,6 +43,16 @@ describe('creates, produces, consumes, shows the lag and resets offsets', () => 
     await ok(reset);
     expect(await ok('consume orders -G mailer -e')).toBe('1\n2\n3\n');
   });
+});
+
+it('does not count records that retention has deleted as lag', async () => {
+  const { cluster, ok } = await withBroker();
+  await ok('topic create orders -p 1');
+  await ok('produce orders', '1\n2\n3\n4\n');
+  await ok('consume orders -G mailer -o beginning -c1');
+  await using client = createClient(cluster.clientOptions);
+  await client.admin().deleteRecords([{ topic: 'orders', partition: 0, offset: 3 }]);
+  expect(await ok('group lag mailer')).toMatch(/orders +0 +1 +4 +1 /);
 });
 
 it.each([

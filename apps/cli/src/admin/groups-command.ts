@@ -108,16 +108,20 @@ async function readLag(admin: Admin, { groupId, members }: GroupDescription) {
   const all = [...committed.map((one) => ({ ...one, member: null })), ...assigned];
   const partitions = [...new Map(all.map((one) => [partitionName(one), one])).values()].sort(byPartition);
   const committedOffset = offsetLookup(committed);
-  const endOffset = await listOffsets(admin, await withLeader(admin, partitions), 'latest');
+  const available = await withLeader(admin, partitions);
+  const startOffset = await listOffsets(admin, available, 'earliest');
+  const endOffset = await listOffsets(admin, available, 'latest');
   return partitions.map(({ topic, partition, member }) => {
     const currentOffset = committedOffset({ topic, partition });
     const logEndOffset = endOffset({ topic, partition });
+    // Records that retention has deleted are no lag.
+    const next = Math.max(currentOffset ?? 0, startOffset({ topic, partition }) ?? 0);
     return {
       topic,
       partition,
       currentOffset,
       logEndOffset,
-      lag: currentOffset === null || logEndOffset === null ? null : logEndOffset - currentOffset,
+      lag: currentOffset === null || logEndOffset === null ? null : logEndOffset - next,
       consumerId: member?.memberId ?? null,
       host: member?.clientHost ?? null,
       clientId: member?.clientId ?? null,

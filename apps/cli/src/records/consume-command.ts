@@ -69,7 +69,8 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
       'auto.offset.reset': options.fromBeginning && 'earliest',
     });
     const settings: ConsumerOptions = {
-      autoOffsetReset: isBounded ? 'earliest' : 'latest',
+      // After a chosen start, a reader that retention overtakes continues with the oldest record.
+      autoOffsetReset: isBounded || range.start !== undefined ? 'earliest' : 'latest',
       ...consumerOptions(properties),
     };
     const commits = settings.groupId !== undefined && isAutoCommitEnabled(properties);
