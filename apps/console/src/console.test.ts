@@ -22,6 +22,8 @@ import type { HallSummary, SeatingPlan } from '@seatlog/view-contracts';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { AppModule } from './app.module.ts';
 import { ReservationLog } from './reservation-log.service.ts';
+import { findStuck } from './sale/find-stuck.ts';
+import { LagService } from './sale/lag.service.ts';
 
 const GROUP = 'db-writer';
 const seatIds = ['gala:A-1-1', 'gala:A-1-2'];
@@ -231,4 +233,35 @@ it('finds seats that were sold twice', async () => {
   await query(services.databaseUrl, 'DROP INDEX reservations_one_live_per_seat');
   await query(services.databaseUrl, "UPDATE reservations SET status = 'CONFIRMED', reason = NULL");
   expect(await get('/api/audit/gala')).toMatchObject({ oversold: 2, lost: 0, duplicated: 0, lateRefusals: 0 });
+});
+
+it('reports every group of the sale that stalls, and one that has no consumer although nothing waits', async () => {
+  const { client, app } = fixture;
+  const commit = (group: string, offset: number) =>
+    client.admin().commitOffsets(group, [{ topic: reservationEvents.name, partition: 0, offset }]);
+  const read = () => app.get(LagService).read(AbortSignal.timeout(WAIT.timeout));
+  expect((await read()).map(({ group }) => group)).not.toContain('event-statistics');
+  await Promise.all([commit('event-statistics', 6), commit('seat-states', 6), commit('seat-map', 7), commit(GROUP, 7)]);
+  await using member = client.consumer({ groupId: GROUP, topics: [reservationEvents] });
+  member.batches();
+  await expect.poll(() => member.health().state, WAIT).toBe('stable');
+  await read();
+  const later = (await read()).map((lag) => ({ ...lag, emptyMs: lag.emptyMs === null ? null : 60_000 }));
+  expect(findStuck(later, undefined, []).map(({ type, id }) => `${type} ${id}`)).toEqual([
+    'group-empty refund-notifier',
+    'group-stalled event-statistics',
+    'group-stalled seat-states',
+  ]);
+});
+
+it('audits partitions that are added, and counts a reservation as lost when retention deletes it unread', async () => {
+  const { client, app } = fixture;
+  const audit = () => app.get(ReservationLog).findUnrecorded('gala');
+  const { lost } = await audit();
+  await client.admin().createPartitions({ [reservationEvents.name]: 2 });
+  const [value] = created(orderOf('4'));
+  await client.producer().send({ topic: reservationEvents, partition: 1, key: seatIds[0]!, value: value! });
+  await expect.poll(audit, WAIT).toEqual({ inFlight: 1, lost });
+  await client.admin().deleteRecords([{ topic: reservationEvents.name, partition: 1, offset: 1 }]);
+  expect(await audit()).toEqual({ inFlight: 0, lost: [...lost, seatIds[0]] });
 });

@@ -1,7 +1,7 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { reservationEvents, type ReservationEvent } from '@seatlog/booking';
 import { BookingRepository, type ReservationRecord } from '@seatlog/booking-database';
-import type { Consumer, KafkaClient } from '@seatlog/kafka-client';
+import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
@@ -10,6 +10,7 @@ import type { Configuration } from './configuration.ts';
 import type { CancellationRecord } from './journeys/journey.ts';
 
 const RETRY_MS = 1000;
+const PARTITION_CHECK_INTERVAL_MS = 2000;
 const REQUEST_TIMEOUT_MS = 10_000;
 const STOP_TIMEOUT_MS = 2000;
 /** Reading pauses while this many reservations have no row. */
@@ -55,7 +56,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
 
   /**
    * Finds the reservations without a row, of one event or of all. They are in flight until the workers commit an offset
-   * behind them. After that, they are lost, and their seats are returned.
+   * behind them, or until retention deletes them. After that, they are lost, and their seats are returned.
    */
   async findUnrecorded(
     eventId: string | null,
@@ -68,6 +69,9 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
         .filter(({ topic }) => topic === reservationEvents.name)
         .map(({ partition, offset }) => [partition, offset] as const),
     );
+    const starts = await admin.listOffsets(await this.#partitions(), 'earliest', { timeoutMs: REQUEST_TIMEOUT_MS });
+    for (const { partition, offset } of starts)
+      committed.set(partition, Math.max(offset ?? 0, committed.get(partition) ?? 0));
     // Records that arrive during the query have not been compared with the rows.
     const compared = [...this.#unrecorded.values()].filter((one) => eventId === null || one.eventId === eventId);
     await this.#removeRecorded();
@@ -93,13 +97,28 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     }
   }
 
+  async #partitions(): Promise<readonly TopicPartition[]> {
+    const [topic] = await this.kafka
+      .admin()
+      .describeTopics([reservationEvents.name], { timeoutMs: REQUEST_TIMEOUT_MS });
+    return (topic?.partitions ?? []).map(({ partition }) => ({ topic: reservationEvents.name, partition }));
+  }
+
   async #read(signal: AbortSignal): Promise<void> {
-    const [topic] = await this.kafka.admin().describeTopics([reservationEvents.name]);
-    await using consumer: Consumer = this.kafka.consumer();
-    const partitions = topic?.partitions ?? [];
-    consumer.assign(
-      partitions.map(({ partition }) => ({ topic: reservationEvents.name, partition, offset: 'earliest' })),
-    );
+    await using consumer: Consumer = this.kafka.consumer({ autoOffsetReset: 'earliest' });
+    // Partitions that are already assigned keep their position.
+    const assignAll = async (): Promise<void> =>
+      consumer.assign([...consumer.assignment, ...(await this.#partitions())]);
+    await assignAll();
+    const timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
+    try {
+      await this.#consume(consumer, signal);
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async #consume(consumer: Consumer, signal: AbortSignal): Promise<void> {
     for await (const { partition, records } of consumer.batches({ signal })) {
       for (const { offset, valueBytes } of records) {
         const event = decode(valueBytes);

@@ -19,6 +19,7 @@ import {
 } from '@seatlog/view-contracts';
 import { EventSourceParserStream } from 'eventsource-parser/stream';
 import type { Configuration } from '../configuration.ts';
+import type { KnownSeats } from '../sale/compare-seats.ts';
 
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 5000;
@@ -75,13 +76,18 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   }
 
   /** Returns null while the seat map is being built. Throws if it is not available. */
-  seatsOf(eventId: string): ReadonlyMap<string, { readonly isSold: boolean; readonly ageMs: number }> | null {
+  seatsOf(eventId: string): KnownSeats | null {
     if (this.#building !== null) return null;
     const hall = this.#halls.get(eventId);
     if (hall === undefined)
       throw new Error(`There is no seat map of ${eventId} at ${this.configuration.MAP_URL ?? 'MAP_URL'}`);
     const now = Date.now();
-    return new Map(Array.from(hall, ([seatId, { isSold, at }]) => [seatId, { isSold, ageMs: now - at }]));
+    return {
+      get(seatId) {
+        const change = hall.get(seatId);
+        return change && { isSold: change.isSold, ageMs: now - change.at };
+      },
+    };
   }
 
   /** Makes the seat projector discard its state and read the topics from the start. */

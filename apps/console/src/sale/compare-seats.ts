@@ -9,7 +9,9 @@ const LATEST_SEATS = 44;
 const MAX_DIFFERENCES = 10;
 const LOCK_STATES = { SOLD: 'sold', HELD: 'held', FREE: 'free' } as const;
 
-type KnownSeats = ReadonlyMap<string, Pick<SeatSale, 'isSold' | 'ageMs'>>;
+export interface KnownSeats {
+  get(seatId: string): Pick<SeatSale, 'isSold' | 'ageMs'> | undefined;
+}
 
 /** Null if a copy is not available. Seats that a copy does not know are free. */
 export interface SeatCopies {
@@ -24,21 +26,22 @@ export function compareSeats(
   copies: SeatCopies,
 ): SeatComparison {
   const { log, database, lock } = copies;
-  const soldAnywhere = seats
-    .map(({ seatId, price }, index): ComparedSeat => {
-      const ages = [log, database].flatMap((copy) => copy?.get(seatId)?.ageMs ?? []);
-      const states = {
-        log: stateIn(log, seatId),
-        database: stateIn(database, seatId),
-        lock: lock === null ? null : LOCK_STATES[lock[index]?.state ?? 'FREE'],
-      };
-      const isSettled = Object.values(states).every((state) => state === 'sold');
-      // A sale dates from its first copy, and a difference from the latest change.
-      const ageMs = ages.length === 0 ? STUCK_AFTER_MS : isSettled ? Math.max(...ages) : Math.min(...ages);
-      return { label: seatLabelOf(seatId), price, ageMs, ...states };
-    })
-    .filter((seat) => statesOf(seat).includes('sold'))
-    .sort((one, other) => other.ageMs - one.ageMs);
+  const soldAnywhere: ComparedSeat[] = [];
+  for (const [index, { seatId, price }] of seats.entries()) {
+    const [inLog, inDatabase, inLock] = [log?.get(seatId), database?.get(seatId), lock?.[index]?.state ?? 'FREE'];
+    if (inLog?.isSold !== true && inDatabase?.isSold !== true && inLock !== 'SOLD') continue;
+    const states = {
+      log: stateIn(log, seatId),
+      database: stateIn(database, seatId),
+      lock: lock === null ? null : LOCK_STATES[inLock],
+    };
+    const ages = [inLog?.ageMs, inDatabase?.ageMs].filter((age) => age !== undefined);
+    const isSettled = states.log === 'sold' && states.database === 'sold' && states.lock === 'sold';
+    // A sale dates from its first copy, and a difference from the latest change.
+    const ageMs = ages.length === 0 ? STUCK_AFTER_MS : isSettled ? Math.max(...ages) : Math.min(...ages);
+    soldAnywhere.push({ label: seatLabelOf(seatId), price, ageMs, ...states });
+  }
+  soldAnywhere.sort((one, other) => other.ageMs - one.ageMs);
   const differing = soldAnywhere.filter((seat) => statesOf(seat).some((state) => state !== 'sold' && state !== null));
   const stuck = differing.filter(({ ageMs }) => ageMs >= STUCK_AFTER_MS);
   const count = (copy: SeatCopy) =>

@@ -9,22 +9,36 @@ export function findStuck(
   orders: readonly PendingOrder[],
 ): readonly StuckItem[] {
   const items = [
-    ...lags.map(stalledGroup),
+    ...Map.groupBy(lags, ({ group }) => group)
+      .values()
+      .flatMap(stuckGroup),
     ...(outbox === undefined ? [] : [oldOutbox(outbox)]),
     ...orders.map(pendingOrder),
   ];
   return items.filter(({ sinceMs }) => sinceMs >= STUCK_AFTER_MS);
 }
 
-function stalledGroup({ group, service, records, oldestMs }: ServiceLag): StuckItem {
+/** `lags` has an entry for each topic of one group. */
+function stuckGroup(lags: readonly ServiceLag[]): readonly StuckItem[] {
+  const [slowest] = lags.toSorted((one, other) => (other.oldestMs ?? 0) - (one.oldestMs ?? 0));
+  if (slowest === undefined) return [];
+  const { group: id, service, topic, records, oldestMs, emptyMs } = slowest;
+  const remedy = `Check that ${service} is running, and read its log. It will continue where it stopped.`;
+  const noMembers = 'No consumer is a member of the group.';
+  if (oldestMs === null || oldestMs < STUCK_AFTER_MS) {
+    return [{ type: 'group-empty', id, sinceMs: emptyMs ?? 0, cause: noMembers, remedy }];
+  }
   const partitions = records.flatMap((count, partition) => (count > 0 ? [partition] : []));
-  return {
-    type: 'group-stalled',
-    id: group,
-    sinceMs: oldestMs ?? 0,
-    cause: `Records are waiting in ${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}.`,
-    remedy: `Check that ${service} is running and can reach the database. It will continue where it stopped.`,
-  };
+  const waiting = `Records of ${topic} are waiting in ${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}.`;
+  return [
+    {
+      type: 'group-stalled',
+      id,
+      sinceMs: oldestMs,
+      cause: emptyMs === null ? waiting : `${waiting} ${noMembers}`,
+      remedy,
+    },
+  ];
 }
 
 function oldOutbox({ messages, oldestMs }: SaleStatistics['outbox']): StuckItem {

@@ -5,74 +5,137 @@ import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { ServiceLag } from '@seatlog/view-contracts';
 import type { Configuration } from '../configuration.ts';
+import { readRange } from '../records/read-range.ts';
 
 /** A group with fewer unread records in a partition keeps up, as long as its offset advances. */
 const MAX_USUAL_LAG = 500;
+/** An older reading does not show whether an offset still advances. */
+const MAX_READING_AGE_MS = 5000;
+const RESERVATIONS = reservationEvents.name;
+const REFUNDS = refundEvents.name;
+
+interface Reader extends Pick<ServiceLag, 'service' | 'group' | 'topic'> {
+  /** The seat projector assigns partitions to itself, so its group is always empty. */
+  readonly hasNoMembers?: boolean;
+  /** A system can run without it, so it is reported only if the cluster knows its group. */
+  readonly isOptional?: boolean;
+}
+
+interface PartitionRange {
+  readonly start: number;
+  readonly end: number;
+}
 
 /** Measures how far the consumers of the sale are behind. */
 @Injectable()
 export class LagService {
   /** The first unread record at the previous reading, by group and partition. */
-  readonly #firstUnread = new Map<string, { readonly offset: number; readonly timestamp: number | null }>();
+  readonly #firstUnread = new Map<string, { readonly offset: number; readonly since: number | null }>();
+  /** When each group was first seen without members. */
+  readonly #emptySince = new Map<string, number>();
+  #readAt = -Infinity;
 
   constructor(
     @InjectKafkaClient() private readonly kafka: KafkaClient,
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP' | 'MAP_GROUP' | 'REFUND_GROUP'>,
+    private readonly configuration: Pick<
+      Configuration,
+      'CONSUMER_GROUP' | 'MAP_GROUP' | 'REFUND_GROUP' | 'PARTITION_KEY'
+    >,
   ) {}
 
-  read(signal: AbortSignal): Promise<readonly ServiceLag[]> {
-    const { CONSUMER_GROUP, MAP_GROUP, REFUND_GROUP } = this.configuration;
-    return Promise.all([
-      this.#lagOf('reservation-worker', CONSUMER_GROUP, reservationEvents.name, signal),
-      this.#lagOf('seat-projector', MAP_GROUP, reservationEvents.name, signal),
-      this.#lagOf('refund-notifier', REFUND_GROUP, refundEvents.name, signal),
-    ]);
-  }
-
-  async #lagOf(service: string, group: string, topic: string, signal: AbortSignal): Promise<ServiceLag> {
+  async read(signal: AbortSignal): Promise<readonly ServiceLag[]> {
     const admin = this.kafka.admin();
-    const [description] = await admin.describeTopics([topic], { signal });
-    const partitions = Array.from(description?.partitions ?? [], (_, partition) => ({ topic, partition }));
-    const starts = await admin.listOffsets(partitions, 'earliest', { signal });
-    const ends = await admin.listOffsets(partitions, 'latest', { signal });
-    const committed = await admin.fetchOffsets(group, { partitions, signal });
-    const records: number[] = [];
-    const timestamps: number[] = [];
-    for (const { partition } of partitions) {
-      const [start = 0, end = 0, position = 0] = [starts, ends, committed].map(
-        (offsets) => offsets.find((one) => one.partition === partition)?.offset ?? 0,
-      );
-      const offset = Math.max(start, position);
-      records.push(Math.max(0, end - offset));
-      const timestamp =
-        end > offset ? await this.#waitingSince(group, { topic, partition, offset }, end, signal) : null;
-      if (timestamp !== null) timestamps.push(timestamp);
-    }
-    return { group, service, records, oldestMs: timestamps.length === 0 ? null : Date.now() - Math.min(...timestamps) };
+    const known = new Map((await admin.listGroups({ signal })).map(({ groupId, state }) => [groupId, state]));
+    const ranges = await this.#ranges(signal);
+    const readers = this.#readers().filter(({ group, isOptional }) => !isOptional || known.has(group));
+    const lags = await Promise.all(
+      readers.map(async (reader): Promise<ServiceLag> => {
+        const { service, group, topic, hasNoMembers } = reader;
+        const isEmpty = !hasNoMembers && ['Empty', 'Dead'].includes(known.get(group) ?? 'Dead');
+        const lag = await this.#lagOf(reader, ranges.get(topic) ?? [], signal);
+        return { group, service, topic, ...lag, emptyMs: this.#emptyMs(group, isEmpty) };
+      }),
+    );
+    this.#readAt = Date.now();
+    return lags;
   }
 
-  /** Fetches the first unread record only if the group does not keep up, and only once. */
-  async #waitingSince(
-    group: string,
-    unread: TopicPartitionOffset,
-    end: number,
+  #readers(): readonly Reader[] {
+    const { CONSUMER_GROUP, MAP_GROUP, REFUND_GROUP, PARTITION_KEY } = this.configuration;
+    const map = { service: 'seat-projector', group: MAP_GROUP, hasNoMembers: true };
+    const states = { service: 'seat-projector', group: 'seat-states', isOptional: true };
+    return [
+      { service: 'reservation-worker', group: CONSUMER_GROUP, topic: RESERVATIONS },
+      { ...map, topic: RESERVATIONS },
+      { service: 'refund-notifier', group: REFUND_GROUP, topic: REFUNDS },
+      { service: 'event-statistics', group: 'event-statistics', topic: RESERVATIONS, isOptional: true },
+      { ...map, topic: REFUNDS },
+      ...(PARTITION_KEY === 'user' ? [] : [RESERVATIONS, REFUNDS].map((topic) => ({ ...states, topic }))),
+    ];
+  }
+
+  /** By topic, in the order of the partitions. */
+  async #ranges(signal: AbortSignal): Promise<ReadonlyMap<string, readonly PartitionRange[]>> {
+    const admin = this.kafka.admin();
+    const ranges = new Map<string, readonly PartitionRange[]>();
+    for (const { name: topic, partitions: described } of await admin.describeTopics([RESERVATIONS, REFUNDS], {
+      signal,
+    })) {
+      const partitions = described.map((_, partition) => ({ topic, partition }));
+      const starts = await admin.listOffsets(partitions, 'earliest', { signal });
+      const ends = await admin.listOffsets(partitions, 'latest', { signal });
+      ranges.set(
+        topic,
+        starts.map(({ offset }, index) => ({ start: offset ?? 0, end: ends[index]?.offset ?? 0 })),
+      );
+    }
+    return ranges;
+  }
+
+  #emptyMs(group: string, isEmpty: boolean): number | null {
+    const since = this.#emptySince.get(group) ?? Date.now();
+    if (isEmpty) this.#emptySince.set(group, since);
+    else this.#emptySince.delete(group);
+    return isEmpty ? Date.now() - since : null;
+  }
+
+  async #lagOf(
+    { group, topic }: Reader,
+    ranges: readonly PartitionRange[],
     signal: AbortSignal,
-  ): Promise<number | null> {
-    const { partition, offset } = unread;
-    const key = `${group} ${partition}`;
+  ): Promise<Pick<ServiceLag, 'records' | 'oldestMs'>> {
+    const partitions = ranges.map((_, partition) => ({ topic, partition }));
+    const committed = await this.kafka.admin().fetchOffsets(group, { partitions, signal });
+    const records: number[] = [];
+    let oldest = Infinity;
+    for (const [partition, { start, end }] of ranges.entries()) {
+      const offset = Math.max(start, committed.find((one) => one.partition === partition)?.offset ?? 0);
+      records.push(Math.max(0, end - offset));
+      if (end <= offset) continue;
+      oldest = Math.min(oldest, (await this.#waitingSince(group, { topic, partition, offset }, end)) ?? Infinity);
+    }
+    return { records, oldestMs: oldest === Infinity ? null : Date.now() - oldest };
+  }
+
+  /** Fetches the first unread record only if the group may not keep up, and only once. */
+  async #waitingSince(group: string, unread: TopicPartitionOffset, end: number): Promise<number | null> {
+    const { topic, partition, offset } = unread;
+    const key = `${group} ${topic} ${partition}`;
     const previous = this.#firstUnread.get(key);
     const isStalled = previous?.offset === offset;
-    let timestamp = isStalled ? previous.timestamp : null;
-    if (isStalled || end - offset > MAX_USUAL_LAG) timestamp ??= await this.#timestampAt(unread, signal);
-    this.#firstUnread.set(key, { offset, timestamp });
-    return timestamp;
+    const isFirstReading = Date.now() - this.#readAt > MAX_READING_AGE_MS;
+    let since = isStalled ? previous.since : null;
+    // A producer chooses the timestamp, so it can be in the future.
+    if (isStalled || isFirstReading || end - offset > MAX_USUAL_LAG)
+      since ??= Math.min(await this.#timestampAt(unread), Date.now());
+    this.#firstUnread.set(key, { offset, since });
+    return since;
   }
 
-  async #timestampAt(position: TopicPartitionOffset, signal: AbortSignal): Promise<number | null> {
-    await using consumer = this.kafka.consumer();
-    consumer.assign([position]);
-    for await (const { records } of consumer.batches({ signal })) return records[0]?.timestamp ?? null;
-    return null;
+  async #timestampAt(position: TopicPartitionOffset): Promise<number> {
+    const { offset } = position;
+    for await (const { timestamp } of readRange(this.kafka.admin(), position, offset, offset + 1)) return timestamp;
+    return Infinity;
   }
 }

@@ -1,8 +1,14 @@
 import { Injectable, NotFoundException } from '@nestjs/common';
-import { BookingRepository, type CatalogueEvent, type CatalogueSeat, type SaleRows } from '@seatlog/booking-database';
+import {
+  BookingRepository,
+  type CatalogueEvent,
+  type CatalogueSeat,
+  type PendingOrder,
+  type SaleRows,
+} from '@seatlog/booking-database';
 import { abortable, errorMessage } from '@seatlog/runtime';
-import { SeatLock } from '@seatlog/seat-lock';
-import type { Sale, SaleSource, SaleStatistics } from '@seatlog/view-contracts';
+import { SeatLock, type SeatState } from '@seatlog/seat-lock';
+import type { Sale, SaleSource, SaleStatistics, SeatComparison } from '@seatlog/view-contracts';
 import { SeatMapService } from '../journeys/seat-map.service.ts';
 import { compareSeats } from './compare-seats.ts';
 import { DeadLetterService } from './dead-letter.service.ts';
@@ -11,6 +17,20 @@ import { LagService } from './lag.service.ts';
 
 const TIMEOUT_MS = 3000;
 const MAX_PARKED_KEYS = 10;
+/** Limits the load: a hall of 100,000 seats is compared every 10 s. */
+const COMPARED_SEATS_PER_MS = 10;
+/** Smaller halls are compared for every request. */
+const MIN_SEATS_TO_REUSE = 10_000;
+const SEATS_PER_LOCK_READ = 5000;
+const LOCKS = { SOLD: { state: 'SOLD' }, HELD: { state: 'HELD' }, FREE: { state: 'FREE' } } as const;
+
+/** The part of a sale whose cost grows with the hall. */
+interface HallReading {
+  readonly comparison: SeatComparison;
+  readonly statistics: Omit<SaleStatistics, 'outbox'> | null;
+  readonly pendingOrders: readonly PendingOrder[];
+  readonly prices: readonly number[];
+}
 
 interface Catalogue {
   readonly events: readonly CatalogueEvent[];
@@ -23,6 +43,8 @@ interface Catalogue {
 export class SaleService {
   /** Keyed by the requested event id. */
   readonly #catalogues = new Map<string, Catalogue>();
+  /** Keyed by event id. */
+  readonly #halls = new Map<string, { readonly reading: Promise<HallReading>; readonly expiresAt: number }>();
   readonly #unavailable = new Map<SaleSource, { readonly since: number; readonly reason: string }>();
 
   constructor(
@@ -38,34 +60,59 @@ export class SaleService {
     const { events, event, seats } = this.#catalogues.get(requestedId) ?? (await this.#loadCatalogue(requestedId));
     const { eventId, name, currency } = event;
     const lag = await this.#from('brokers', (signal) => this.lags.read(signal));
-    // The lock comes first, because it has no times. If a seat changes meanwhile, a later copy shows that it is in flight.
-    const lock = await this.#from('lock', () => this.seatLock.readSeats(seats.map(({ seatId }) => seatId)));
     const stored = await this.#from('database', async () => {
       await this.#loadCatalogue(requestedId);
       const { messages, oldestAgeMs: oldestMs } = await this.bookings.outboxBacklog();
-      return {
-        outbox: { messages, oldestMs },
-        parked: await this.deadLetters.parkedKeys(),
-        ...(await this.bookings.readSale(eventId)),
-      };
+      return { outbox: { messages, oldestMs }, parked: await this.deadLetters.parkedKeys() };
     });
-    const log = await this.#from('log', async () => this.seatMap.seatsOf(eventId));
-    const database = stored === null ? null : new Map(stored.seats.map((seat) => [seat.seatId, seat]));
-    const prices = [...new Set(seats.map(({ price }) => price))].sort((one, other) => other - one);
+    const { comparison, statistics, pendingOrders, prices } = await this.#recentHall(eventId, seats, stored !== null);
     return {
       at: Date.now(),
       event: { eventId, name, currency, prices, startsAt: event.startsAt.toISOString() },
       events: events.map((other) => ({ eventId: other.eventId, name: other.name })),
-      ...compareSeats(seats, { log, database, lock }),
-      statistics: stored === null ? null : { ...statisticsOf(stored, seats), outbox: stored.outbox },
+      ...comparison,
+      statistics: stored === null || statistics === null ? null : { ...statistics, outbox: stored.outbox },
       lag,
-      attention: findStuck(lag ?? [], stored?.outbox, stored?.pendingOrders ?? []),
+      attention: findStuck(lag ?? [], stored?.outbox, pendingOrders),
       parked: stored?.parked.slice(0, MAX_PARKED_KEYS) ?? [],
       parkedCount: stored?.parked.length ?? 0,
       building: this.seatMap.building,
       rebuilt: this.seatMap.rebuilt,
       unavailable: Object.fromEntries(this.#unavailable),
     };
+  }
+
+  #recentHall(eventId: string, seats: readonly CatalogueSeat[], hasDatabase: boolean): Promise<HallReading> {
+    const recent = this.#halls.get(eventId);
+    if (recent !== undefined && performance.now() < recent.expiresAt) return recent.reading;
+    const reading = this.#readHall(eventId, seats, hasDatabase);
+    const expiresAt = performance.now() + seats.length / COMPARED_SEATS_PER_MS;
+    if (seats.length >= MIN_SEATS_TO_REUSE) this.#halls.set(eventId, { reading, expiresAt });
+    return reading;
+  }
+
+  async #readHall(eventId: string, seats: readonly CatalogueSeat[], hasDatabase: boolean): Promise<HallReading> {
+    // The lock comes first, because it has no times. If a seat changes meanwhile, a later copy shows that it is in flight.
+    const lock = await this.#from('lock', () => this.#readLock(seats));
+    const rows = hasDatabase ? await this.#from('database', () => this.bookings.readSale(eventId)) : null;
+    const log = await this.#from('log', async () => this.seatMap.seatsOf(eventId));
+    const database = rows === null ? null : new Map(rows.seats.map((seat) => [seat.seatId, seat]));
+    return {
+      comparison: compareSeats(seats, { log, database, lock }),
+      statistics: rows === null ? null : statisticsOf(rows, seats),
+      pendingOrders: rows?.pendingOrders ?? [],
+      prices: [...new Set(seats.map(({ price }) => price))].sort((one, other) => other - one),
+    };
+  }
+
+  /** Reads in parts and keeps only the states, so that a large hall needs little memory. */
+  async #readLock(seats: readonly CatalogueSeat[]): Promise<readonly Pick<SeatState, 'state'>[]> {
+    const states: Pick<SeatState, 'state'>[] = [];
+    while (states.length < seats.length) {
+      const seatIds = seats.slice(states.length, states.length + SEATS_PER_LOCK_READ).map(({ seatId }) => seatId);
+      for (const { state } of await this.seatLock.readSeats(seatIds)) states.push(LOCKS[state]);
+    }
+    return states;
   }
 
   async #loadCatalogue(requestedId: string): Promise<Catalogue> {

@@ -66,7 +66,7 @@ export function Attention({ sale }: { readonly sale: Sale }) {
           </p>
         )}
         {selected !== undefined && <DeadLetters key={selected.key} parked={selected} onResolved={setResolution} />}
-        <Services />
+        <Services sale={sale} />
         {stuck > 0 && <Differences sale={sale} />}
       </div>
     </div>

@@ -92,6 +92,21 @@ function Minutes({ minutes }: Pick<SaleStatistics, 'minutes'>) {
   return <BarChart label="Seats sold in each minute" bars={bars} from={`${minutes.length} min ago`} to="now" />;
 }
 
+/** Adds up the topics of each group. */
+function byGroup(lags: readonly ServiceLag[]): readonly ServiceLag[] {
+  const groups = new Map<string, ServiceLag>();
+  for (const lag of lags) {
+    const { records = [], oldestMs = null } = groups.get(lag.group) ?? {};
+    const length = Math.max(records.length, lag.records.length);
+    groups.set(lag.group, {
+      ...lag,
+      records: Array.from({ length }, (_, partition) => (records[partition] ?? 0) + (lag.records[partition] ?? 0)),
+      oldestMs: oldestMs === null ? lag.oldestMs : Math.max(oldestMs, lag.oldestMs ?? 0),
+    });
+  }
+  return [...groups.values()];
+}
+
 function Lag({ sale, lags }: { readonly sale: Sale; readonly lags: readonly ServiceLag[] }) {
   const partitions = Array.from(
     { length: Math.max(...lags.map(({ records }) => records.length)) },
@@ -103,30 +118,30 @@ function Lag({ sale, lags }: { readonly sale: Sale; readonly lags: readonly Serv
         <thead>
           <tr>
             <th>group</th>
+            <th class="num">oldest</th>
             {partitions.map((partition) => (
               <th key={partition} class="num">
                 {partition}
               </th>
             ))}
-            <th class="num">oldest</th>
           </tr>
         </thead>
         <tbody>
-          {lags.map(({ group, records, oldestMs }) => {
+          {byGroup(lags).map(({ group, records, oldestMs }) => {
             const waiting = sale.attention.some(({ id }) => id === group) ? 'num bad' : 'num';
             return (
               <tr key={group}>
                 <th scope="row">
                   <a href={`/groups/${encodeURIComponent(group)}`}>{group}</a>
                 </th>
+                <td class={oldestMs === null ? 'num quiet' : waiting}>
+                  {oldestMs === null ? '–' : formatDuration(oldestMs)}
+                </td>
                 {partitions.map((partition) => (
                   <td key={partition} class={records[partition] ? waiting : 'num quiet'}>
                     {formatNumber(records[partition] ?? 0)}
                   </td>
                 ))}
-                <td class={oldestMs === null ? 'num quiet' : waiting}>
-                  {oldestMs === null ? '–' : formatDuration(oldestMs)}
-                </td>
               </tr>
             );
           })}

@@ -47,6 +47,8 @@ export function titleOf({ type, id, sinceMs }: StuckItem): string {
   switch (type) {
     case 'group-stalled':
       return `The group ${id} is ${duration} behind`;
+    case 'group-empty':
+      return `The group ${id} has had no consumer for ${duration}`;
     case 'order-pending':
       return `Order ${id.slice(0, 8)} has been pending for ${duration}`;
     case 'outbox-old':

@@ -1,4 +1,4 @@
-import type { StageAction, StageProcess } from '@seatlog/view-contracts';
+import type { Sale, StageAction, StageProcess } from '@seatlog/view-contracts';
 import { useState } from 'preact/hooks';
 import { capabilities } from '../console/capabilities.ts';
 import { FailureMessage } from '../console/page.tsx';
@@ -10,7 +10,7 @@ const INTERVAL_MS = 1000;
 const LABELS = { pause: 'Pause', resume: 'Resume', kill: 'Kill', stop: 'Stop', start: 'Start' };
 
 /** The processes of the sale, if the console can control them. The brokers have pages of their own. */
-export function Services() {
+export function Services({ sale }: { readonly sale: Sale }) {
   const hasStage = capabilities.value?.mode === 'lab' && capabilities.value.stage;
   const { value: processes, refresh } = usePolled<readonly StageProcess[]>(
     hasStage ? '/api/stage/processes' : null,
@@ -38,7 +38,7 @@ export function Services() {
         {services.map((process) => (
           <li key={process.name}>
             <span>{process.name}</span>
-            <span class={process.state === 'running' ? 'quiet' : 'bad'}>{process.state}</span>
+            <span class={stateOf(process, sale) === 'running' ? 'quiet' : 'bad'}>{stateOf(process, sale)}</span>
             {actionsOf(process).map((action, index) =>
               action === null ? (
                 <span key={index} />
@@ -60,6 +60,16 @@ export function Services() {
       <FailureMessage failure={failure} />
     </section>
   );
+}
+
+/** A process can run although its work has stopped. */
+function stateOf({ name, state }: StageProcess, { attention, lag }: Sale): string {
+  const isStalled = attention.some(
+    ({ id, type }) =>
+      (type === 'outbox-old' && name === 'outbox-relay') ||
+      lag?.some(({ group, service }) => group === id && service === name),
+  );
+  return state === 'running' && isStalled ? 'stalled' : state;
 }
 
 /** An action and its opposite have the same place, so that the button keeps the focus. */

@@ -44,14 +44,18 @@ export interface ServiceLag {
   readonly group: string;
   /** The app that consumes in this group. */
   readonly service: string;
+  /** A group that reads two topics has two entries. */
+  readonly topic: string;
   /** Records without a committed offset, by partition. */
   readonly records: readonly number[];
   /** Age of the oldest of them. Null while the group keeps up. */
   readonly oldestMs: number | null;
+  /** Time since the console first saw the group without members. Null if it has members, or needs none. */
+  readonly emptyMs: number | null;
 }
 
 export interface StuckItem {
-  readonly type: 'group-stalled' | 'order-pending' | 'outbox-old';
+  readonly type: 'group-stalled' | 'group-empty' | 'order-pending' | 'outbox-old';
   /** A group, an order, or `outbox`. */
   readonly id: string;
   readonly sinceMs: number;
