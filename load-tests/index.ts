@@ -44,3 +44,4 @@ export { detectableDifference } from './statistics/difference.ts';
 export { summarizeRun } from './statistics/summarize-run.ts';
 export { serveLab } from './serve/serve-lab.ts';
 export { drillOutput, formerSpikeKeys } from './deprecated.ts';
+export { markdownText } from './report/tables.ts';

@@ -8,7 +8,7 @@ export function jsonLines(values: readonly unknown[]): string {
   return values.map((value) => `${JSON.stringify(value)}\n`).join('');
 }
 
-/** One row per cell (RFC 4180). Unknown values are empty, never 0. */
+/** One row per cell (RFC 4180). Unknown values are empty, never 0. Text never begins like a formula. */
 export function csvReport({ plan, cells }: RunSummary): string {
   const dimensions = plan.dimensions.map(({ name }) => name);
   const names = [...new Set(cells.flatMap(({ figures }) => Object.keys(figures)))];
@@ -30,8 +30,12 @@ export function csvReport({ plan, cells }: RunSummary): string {
     ...verdictNames.map((name) => verdict[name]?.found),
     ...names.flatMap((name) => [figures[name]?.median, figures[name]?.low, figures[name]?.high]),
   ]);
-  const quote = (text: string): string => (/[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
-  return [header, ...rows].map((row) => `${row.map((value) => quote(String(value ?? ''))).join(',')}\r\n`).join('');
+  // Configs are text, but -1 is a number to a spreadsheet too.
+  const guard = (text: string): string => (/^[=+\-@\t\r]/.test(text) && !/^-\d+$/.test(text) ? `'${text}` : text);
+  const quote = (text: string): string => (/[",;\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
+  const field = (value: string | number | null | undefined): string =>
+    typeof value === 'string' ? quote(guard(value)) : String(value ?? '');
+  return [header, ...rows].map((row) => `${row.map(field).join(',')}\r\n`).join('');
 }
 
 /** Returns the attempt with the median latency. Its quantiles and its series belong together, unlike their medians. */

@@ -34,6 +34,15 @@ describe('the headline', () => {
   });
 });
 
+it('keeps the text of users from becoming markup or a formula', async () => {
+  const run = syntheticRun({ 'broker.broker.rack': ['=1+1', 'a|b'] }, () => ({}));
+  const summary = summarizeRun({ ...run, plan: { ...run.plan, question: 'Q<i>\n# b \x1b[31m' } });
+  const markdown = (await renderReport(summary, 'md'))['report.md'];
+  expect(markdown).toContain(String.raw`# Q&lt;i>\\n# b \\x1b[31m`);
+  expect(markdown).toContain(String.raw`| a\|b |`);
+  expect((await renderReport(summary, 'csv'))['cells.csv']).toContain(",'=1+1,");
+});
+
 describe('the HTML report', () => {
   it('has all charts for 30 cells in 300 kB, without warnings of the chart library', () => {
     const page = htmlReport(summarizeRun(large));

@@ -1,4 +1,5 @@
 /** The results as tables of text. The first row of a table has the names of the columns. */
+import { terminalText } from '@seatlog/runtime';
 import type { Attempt } from '../run-folder/attempt.ts';
 import { isSpeed } from '../statistics/attempt-figures.ts';
 import type { Cell } from '../statistics/cell.ts';
@@ -88,14 +89,22 @@ export function cpuTable({ timedAttempts }: RunSummary): Table {
   return total === 0 ? [] : [['process', figureLabel('cpuMsPerThousand'), 'share'], ...rows];
 }
 
-export function alignedText(table: Table): string {
+export function alignedText(cells: Table): string {
+  const table = cells.map((row) => row.map(terminalText));
   const widths = (table[0] ?? []).map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));
   return table
     .map((row) => `  ${row.map((text, column) => text.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd())
     .join('\n');
 }
 
+/** Returns the text as one line that has no HTML, links, emphasis or column borders. */
+export function markdownText(text: string): string {
+  return terminalText(text)
+    .replaceAll(/[\\`*|]|~(?=\S)|\](?=[([])|&(?=#?\w)|(?<![\p{L}\p{N}])_/gu, '\\$&')
+    .replaceAll(/<(?=[a-z/!?])/gi, '&lt;');
+}
+
 export function markdownTable([header, ...rows]: Table): string {
   if (header === undefined) return '';
-  return [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+  return [header, header.map(() => '---'), ...rows].map((row) => `| ${row.map(markdownText).join(' | ')} |`).join('\n');
 }

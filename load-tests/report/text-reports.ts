@@ -1,3 +1,4 @@
+import { terminalLines, terminalText } from '@seatlog/runtime';
 import type { RunSummary } from '../statistics/summarize-run.ts';
 import { missedThresholds } from '../statistics/thresholds.ts';
 import { figureLabel, formatFigure, plural } from './labels.ts';
@@ -11,7 +12,7 @@ import {
   headline,
   problems,
 } from './sentences.ts';
-import { alignedText, cpuTable, figureTable, markdownTable, type Table, verdictTable } from './tables.ts';
+import { alignedText, cpuTable, figureTable, markdownTable, markdownText, type Table, verdictTable } from './tables.ts';
 
 const symbols: Readonly<Record<Headline['type'], string>> = { clean: '✓', damage: '✗', unexpected: '✗', unknown: '?' };
 
@@ -26,7 +27,7 @@ export function bullets(texts: readonly (string | null)[]): string {
 export function terminalReport(summary: RunSummary): string {
   const { type, text, detail } = headline(summary);
   const isMatrix = summary.cells.length > 1;
-  return paragraphs(
+  const report = paragraphs(
     `${symbols[type]} ${text}\n  ${detail}`,
     alignedText(verdictTable(summary)),
     isMatrix ? answer(summary) : null,
@@ -39,6 +40,7 @@ export function terminalReport(summary: RunSummary): string {
       ...caveats(summary),
     ]),
   );
+  return terminalLines(report);
 }
 
 function allFigures({ cells }: RunSummary): Table {
@@ -55,22 +57,24 @@ export function markdownFigures(summary: RunSummary): string {
   const { type, text, detail } = headline(summary);
   const figures = markdownTable(figureTable(summary));
   return paragraphs(
-    `\`\`\`\n${plan.command}\n\`\`\``,
-    `**${text}** ${detail}`,
+    `\`\`\`\n${terminalText(plan.command)}\n\`\`\``,
+    `**${markdownText(text)}** ${markdownText(detail)}`,
     type === 'clean' && plan.asks === 'speed' && figures !== '' ? null : markdownTable(verdictTable(summary)),
     figures === '' ? null : 'Figures are medians of the attempts, with the lowest and the highest value in brackets.',
     figures,
-    bullets([
-      ...problems(summary),
-      gradeSentences(summary),
-      confidenceSentence(summary),
-      ...caveats(summary),
-      `${plural(attempts.length, 'attempt')} on ${plan.createdAt.slice(0, 10)}: ${describeMachine(plan.fingerprint)}.`,
-    ]),
+    bullets(
+      [
+        ...problems(summary),
+        gradeSentences(summary),
+        confidenceSentence(summary),
+        ...caveats(summary),
+        `${plural(attempts.length, 'attempt')} on ${plan.createdAt.slice(0, 10)}: ${describeMachine(plan.fingerprint)}.`,
+      ].map((line) => line && markdownText(line)),
+    ),
   );
 }
 
 export function markdownReport(summary: RunSummary): string {
   const { question, run } = summary.plan;
-  return `${paragraphs(`# ${question ?? run}`, markdownFigures(summary), answer(summary))}\n`;
+  return `${paragraphs(`# ${markdownText(question ?? run)}`, markdownFigures(summary), markdownText(answer(summary) ?? ''))}\n`;
 }

@@ -1,4 +1,5 @@
 import { detectableDifference, type Fitness, formatPercent, levelOf, type Plan, plural } from '@seatlog/load-tests';
+import { terminalText } from '@seatlog/runtime';
 
 export function formatDuration(seconds: number): string {
   if (seconds < 90) return `${Math.round(seconds)} s`;
@@ -14,7 +15,7 @@ export function planText({ question, level, cells, order, rounds, estimatedSecon
   const bytes = Math.max(...cells.map(({ settings }) => levelOf(level).estimateBytes?.(settings) ?? 0));
   const disk = bytes > 0 ? `, ${Math.ceil(bytes / 1e8) / 10} GB on disk` : '';
   return [
-    question === null ? '' : `${question}\n`,
+    question === null ? '' : `${terminalText(question.trim())}\n`,
     `${round} × ${plural(rounds, 'round')} = ${plural(order.length, 'attempt')}; ${duration}${disk}\n`,
     cells.length === 1 ? `  seed ${seed}\n` : `  random order from seed ${seed}; baseline: ${cellText(baseline)}\n`,
   ].join('');

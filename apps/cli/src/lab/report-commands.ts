@@ -1,5 +1,5 @@
 /** The commands that read finished runs. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs, type ParseArgsOptionsConfig } from 'node:util';
 import {
@@ -7,6 +7,7 @@ import {
   compareRuns,
   findRun,
   keptFiles,
+  markdownText,
   pageWithFigures,
   renderComparison,
   reportFormats,
@@ -18,6 +19,7 @@ import {
   writeReports,
 } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/local-stack';
+import { decodeCharacters, readInputFile, terminalText, trimSpaces } from '@seatlog/runtime';
 import { asksForHelp, type Subcommand, type Write } from './subcommand.ts';
 
 const RUN_NAMES = 'A run is last, last~1, a name, an id from seatlog lab list, or the path of a folder.';
@@ -59,7 +61,7 @@ export const showCommand = command(
   },
   ({ values, positionals: [name] }, write) => {
     const summary = summarizeRun(findRun(name).read(), { showAnyway: values['show-anyway'] });
-    write(`${summary.plan.run}: ${summary.plan.command}\n\n${terminalReport(summary)}\n`);
+    write(`${summary.plan.run}: ${terminalText(summary.plan.command)}\n\n${terminalReport(summary)}\n`);
   },
 );
 
@@ -75,11 +77,15 @@ ${SHOW_ANYWAY}`,
     counts: [0, 1],
   },
   async ({ values, positionals: [name] }, write) => {
-    const formats = values.format?.split(',').map((text) => {
-      const format = reportFormats.find((known) => known === text);
-      if (format === undefined) throw unknownName('format', text, reportFormats);
-      return format;
-    });
+    const formats = values.format
+      ?.toLowerCase()
+      .split(',')
+      .map(trimSpaces)
+      .map((text) => {
+        const format = reportFormats.find((known) => known === text);
+        if (format === undefined) throw unknownName('format', text, reportFormats);
+        return format;
+      });
     const folder = findRun(name);
     const files = await writeReports(folder, { formats, showAnyway: values['show-anyway'] });
     if (files.length === 0)
@@ -125,7 +131,9 @@ docs/lab/NAME.md, between <!-- figures --> and <!-- /figures -->.`,
     mkdirSync(target.path, { recursive: true });
     for (const [file, text] of Object.entries(files)) target.write(file, text);
     const page = `${target.path}.md`;
-    const text = existsSync(page) ? readFileSync(page, 'utf8') : `# ${run.plan.question ?? run.plan.name}\n`;
+    const text = existsSync(page)
+      ? decodeCharacters(readInputFile(page), page)
+      : `# ${markdownText(run.plan.question ?? run.plan.name)}\n`;
     writeFileSync(page, pageWithFigures(text, target.read()));
     write(`Kept ${run.plan.run} in ${target.path}.\nCheck that the text of ${page} agrees with its new figures.\n`);
   },
