@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { CommandError, print, runCommand } from '@seatlog/local-stack';
+import { inputAt, parseInteger } from '@seatlog/runtime';
 import { buildApps } from './demo/build-apps.ts';
 import { runDemo } from './demo/run-demo.ts';
 import { runSmokeCommand } from './demo/run-smoke-command.ts';
@@ -42,11 +43,8 @@ function readOptions() {
     },
     allowNegative: true,
   });
-  const parseWholeNumber = (name: 'brokers' | 'workers' | 'seed', text: string): number => {
-    const value = Number(text);
-    if (Number.isInteger(value) && value >= 0 && value < 2 ** 32) return value;
-    throw new CommandError(`--${name} must be a whole number, not ${text}`);
-  };
+  const parseWholeNumber = (name: 'brokers' | 'workers' | 'seed', text: string): number =>
+    inputAt(`--${name}`, () => parseInteger(text, { min: 0, max: 2 ** 32 - 1 }));
   const brokers = parseWholeNumber('brokers', values.brokers);
   if (brokers !== 1 && brokers !== 3) throw new CommandError('--brokers must be 1 or 3');
   if (values.secure && !values.smoke) throw new CommandError('--secure requires --smoke');

@@ -16,6 +16,7 @@ import {
   type StackProgress,
   startStack,
 } from '@seatlog/local-stack';
+import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
 export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
@@ -51,7 +52,8 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
 
 async function prepareDatabase(databaseUrl: string, isExternal: boolean): Promise<void> {
   try {
-    await migrate(databaseUrl, { allowOtherTables: process.env['ALLOW_OTHER_TABLES'] === 'true' });
+    const allowed = trimSpaces(process.env['ALLOW_OTHER_TABLES'] ?? '') || 'false';
+    await migrate(databaseUrl, { allowOtherTables: inputAt('ALLOW_OTHER_TABLES', () => parseBoolean(allowed)) });
   } catch (error) {
     if (error instanceof DatabaseRefusedError) throw new CommandError(error.message);
     if (!(error instanceof MigrationError)) throw error;

@@ -4,6 +4,7 @@ import { planRun } from '../runner/plan-run.ts';
 import { pairCombinations } from './combinations.ts';
 import { listExperiments } from './experiments.ts';
 import { parseMatrix } from './matrix.ts';
+import { parseMatrixFile } from './matrix-file.ts';
 import { defaultSettings } from './settings.ts';
 
 const plan = (matrix: object) => planRun(parseMatrix({ seed: 1, ...matrix }), { name: 'test', command: '' });
@@ -72,9 +73,30 @@ describe('a plan', () => {
     [{ fault: 'kill-leader@10s' }, 'after the measurement'],
     [{ thresholds: { p99ms: 1 } }, 'Did you mean p99Ms?'],
     [{ baseline: { acks: 0 } }, 'is not a cell'],
+    [{ rate: ['10', '000'] }, 'write 10000'],
+    [{ rate: '10.000' }, 'is ambiguous'],
+    [{ batch: [16, 32], baseline: { batch: 23 } }, 'batch 23, which is not in its list'],
     [{ for: '5s' }, 'too short'],
   ])('is rejected for %j', (invalid, message) => {
     expect(() => plan(invalid)).toThrow(message);
+  });
+
+  it('has the values that were typed into a file', () => {
+    const text =
+      'acks:\u00a0All\nbatch: 16KiB\nseconds: 1m\nretries: False\ntopic: { retention.bytes: 9223372036854775807 }';
+    expect(plan(parseMatrixFile(text, 'f') as object).cells[0]?.settings).toMatchObject({
+      acks: 'all',
+      batch: 16_384,
+      seconds: 60,
+      retries: 'off',
+      'topic.retention.bytes': '9223372036854775807',
+    });
+    expect(parseMatrixFile('a: 10.000\nb: [10,000]', 'f')).toEqual({ a: '10.000', b: [10, '000'] });
+    expect(() => parseMatrixFile('a: 1\na: 2', 'f')).toThrow('f, line 2: "a" is set twice');
+  });
+
+  it('drops a value of the baseline that the command line removes', () => {
+    expect(parseMatrix({ acks: [1, 0], baseline: { acks: 1 } }, { acks: ['all'] }).baseline).toEqual({});
   });
 
   it('names a setting that external brokers do not support', () => {

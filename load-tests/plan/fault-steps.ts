@@ -1,4 +1,5 @@
 import { CommandError } from '@seatlog/local-stack';
+import * as values from '@seatlog/runtime/text';
 
 export interface FaultStep {
   readonly name: string;
@@ -7,20 +8,23 @@ export interface FaultStep {
   readonly atMs: number | null;
 }
 
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** Parses `20ms`, `1.5s`, `15m` or `2h` into milliseconds. */
+/** Returns the milliseconds of a duration with a unit. Throws a `CommandError`. */
 export function parseDuration(text: string): number {
-  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? [];
-  const factor = UNITS_MS[unit];
-  if (factor === undefined) throw new CommandError(`"${text}" is not a duration. Use a unit, as in 20ms, 5s or 15m.`);
-  return Number(amount) * factor;
+  try {
+    return values.parseDuration(text);
+  } catch (error) {
+    throw error instanceof values.InputError ? new CommandError(`${error.message}.`) : error;
+  }
 }
 
 /** Parses `none`, or steps of the form `name[:argument][@time]` that are joined by `+`. */
 export function parseFault(text: string): readonly FaultStep[] {
-  if (text === 'none') return [];
-  return text.split('+').map((step) => {
+  if (text.toLowerCase() === 'none') return [];
+  return text.split('+').map((typed) => {
+    const step = typed
+      .split(/([:@])/)
+      .map(values.trimSpaces)
+      .join('');
     const [, name, argument = null, at] = /^([a-z][a-z0-9-]*)(?::([^@]+))?(?:@(.+))?$/.exec(step) ?? [];
     if (name === undefined) {
       throw new CommandError(`"${step}" is not a fault. Use name[:argument][@time], as in kill-leader@5s.`);

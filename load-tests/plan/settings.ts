@@ -2,15 +2,25 @@
  * The settings of a cell. The command line, matrix files, result files and the forms of the console all use these
  * names.
  */
-import { z } from 'zod';
+import {
+  bareValue,
+  InputError,
+  parseBoolean,
+  parseChoice,
+  parseDuration,
+  parseInteger,
+  parseNumber,
+  parseSize,
+  quoted,
+} from '@seatlog/runtime';
 
 export const levels = ['broker', 'ticketing', 'drill', 'replay', 'storage', 'derived', 'bench'] as const;
 export type LevelName = (typeof levels)[number];
 export type SettingValue = string | number;
 
 export interface SettingDefinition<Value = SettingValue> {
-  /** Validates the text of one value. */
-  readonly schema: z.ZodType<Value>;
+  /** Parses the text of one value. Throws an `InputError`. */
+  readonly parse: (text: string) => Value;
   /** Valid values, for help texts and error messages. */
   readonly accepts: string;
   readonly choices?: readonly SettingValue[];
@@ -22,18 +32,48 @@ export interface SettingDefinition<Value = SettingValue> {
 
 type Values<Value> = Omit<SettingDefinition<Value>, 'levels' | 'description'>;
 
+const MAX_TEXT_LENGTH = 500;
+
 /** The first choice is the default. */
 function oneOf<const Value extends string>(...choices: [Value, ...Value[]]): Values<Value> {
-  return { schema: z.enum(choices), accepts: `one of ${choices.join(', ')}`, choices, default: choices[0] };
+  const parse = (text: string): Value => parseChoice(text, choices);
+  return { parse, accepts: `one of ${choices.join(', ')}`, choices, default: choices[0] };
+}
+
+/** Also accepts `true`, `no` and the like. */
+function onOrOff(initial: 'on' | 'off'): Values<'on' | 'off'> {
+  return { ...oneOf(initial, initial === 'on' ? 'off' : 'on'), parse: (text) => (parseBoolean(text) ? 'on' : 'off') };
+}
+
+/** -1 is Kafka's other name of `all`. */
+function acks(): Values<'all' | '1' | '0'> {
+  const values = oneOf('all', '1', '0');
+  return { ...values, parse: (text) => (bareValue(text) === '-1' ? 'all' : values.parse(text)) };
 }
 
 function integer(initial: number, min: number, max: number): Values<number> {
-  const schema = z.coerce.number().int().min(min).max(max);
-  return { schema, accepts: `an integer from ${min} to ${max}`, default: initial };
+  const parse = (text: string): number => parseInteger(text, { min, max });
+  return { parse, accepts: `an integer from ${min} to ${max}`, default: initial };
+}
+
+function bytes(initial: number, min: number, max: number): Values<number> {
+  return { ...integer(initial, min, max), parse: (text) => parseSize(text, { min, max }) };
+}
+
+/** A whole number of `unit`, or a duration that equals one. */
+function time(unit: 'ms' | 's', initial: number, min: number, max: number): Values<number> {
+  const values = integer(initial, min, max);
+  const unitMs = unit === 's' ? 1000 : 1;
+  return { ...values, parse: (text) => values.parse(String(parseDuration(text, { unit }) / unitMs)) };
 }
 
 function text(initial: string, accepts: string): Values<string> {
-  return { schema: z.string().max(500), accepts, default: initial };
+  const parse = (value: string): string => {
+    if (value.length <= MAX_TEXT_LENGTH && !/\p{Cc}/u.test(value)) return value;
+    const problem = `${quoted(value)} is too long, or has control characters`;
+    throw new InputError('INVALID_VALUE', problem, `use one line of at most ${MAX_TEXT_LENGTH} characters`);
+  };
+  return { parse, accepts, default: initial };
 }
 
 function setting<Value>(
@@ -55,14 +95,14 @@ export const settingDefinitions = {
   'min-isr': setting(BROKER, 'min.insync.replicas', integer(2, 1, 3)),
   durability: setting(UNDER_LOAD, 'where a record is when it is acknowledged', oneOf('page-cache', 'synced')),
 
-  acks: setting(BOTH, 'replicas that acknowledge a record', oneOf('all', '1', '0')),
-  batch: setting(BROKER, 'batch.size in bytes', integer(16_384, 1, 1_000_000)),
-  linger: setting(BROKER, 'linger.ms', integer(0, 0, 1000)),
+  acks: setting(BOTH, 'replicas that acknowledge a record', acks()),
+  batch: setting(BROKER, 'batch.size in bytes', bytes(16_384, 1, 1_000_000)),
+  linger: setting(BROKER, 'linger.ms', time('ms', 0, 0, 1000)),
   compression: setting(BROKER, 'compression.type', oneOf('none', 'gzip', 'snappy', 'lz4', 'zstd')),
-  idempotence: setting(BROKER, 'enable.idempotence; needs acks=all', oneOf('on', 'off')),
-  transactions: setting(['broker', 'derived'], 'whether records are written in transactions', oneOf('off', 'on')),
+  idempotence: setting(BROKER, 'enable.idempotence; needs acks=all', onOrOff('on')),
+  transactions: setting(['broker', 'derived'], 'whether records are written in transactions', onOrOff('off')),
   client: setting(BROKER, 'the SDK, or prepared batches of --per-send records', oneOf('sdk', 'raw')),
-  retries: setting(BROKER, 'whether producers retry; needed for idempotence', oneOf('on', 'off')),
+  retries: setting(BROKER, 'whether producers retry; needed for idempotence', onOrOff('on')),
   'in-flight': setting(BROKER, 'requests in flight per connection', integer(5, 1, 5)),
   'per-send': setting(BROKER, 'records per send', integer(1, 1, 10_000)),
   concurrency: setting(BROKER, 'unacknowledged sends per producer; 0 is unlimited', integer(0, 0, 100_000)),
@@ -72,43 +112,48 @@ export const settingDefinitions = {
   'read-from': setting(BROKER, 'replica of partition 0 that consumers prefer', oneOf('leader', 'follower')),
 
   rate: setting<number | 'auto' | 'max'>(UNDER_LOAD, 'records or buyers per second', {
-    schema: z.union([z.enum(['auto', 'max']), integer(0, 0, 5_000_000).schema]),
+    parse: (text) =>
+      /^\W*[a-z]/i.test(text) ? parseChoice(text, ['auto', 'max']) : parseInteger(text, { min: 0, max: 5_000_000 }),
     accepts: 'auto, max or an integer up to 5000000',
     default: 'auto',
   }),
-  'record-bytes': setting(BROKER, 'size of a value', integer(1024, 24, 500_000)),
+  'record-bytes': setting(BROKER, 'size of a value', bytes(1024, 24, 500_000)),
   load: setting(BROKER, 'write records, or read at random offsets', oneOf('produce', 'seek')),
   payload: setting(BROKER, 'content of the values', oneOf('events', 'random')),
   key: setting(BOTH, 'record keys', oneOf('even', 'zipf', 'one', 'none', 'seat', 'section', 'event', 'user')),
 
   brokers: setting(UNDER_LOAD, 'broker processes', {
-    schema: z.enum(['3', '1']).transform(Number),
+    parse: (text) => Number(parseChoice(text, ['3', '1'])),
     accepts: '3 or 1',
     choices: [3, 1],
     default: 3,
   }),
   fault: setting(UNDER_LOAD, 'what fails during the measurement', text('none', 'name[:argument][@time], joined by +')),
-  'session-timeout': setting(UNDER_LOAD, 'broker.session.timeout.ms in runs with faults', integer(3000, 500, 60_000)),
+  'session-timeout': setting(
+    UNDER_LOAD,
+    'broker.session.timeout.ms in runs with faults',
+    time('ms', 3000, 500, 60_000),
+  ),
   injections: setting(['drill'], 'number of faults; 0 injects them for the duration', integer(0, 0, 100_000)),
   replay: setting(['replay'], 'script to replay', text('lost-acks1', 'the name of a replay')),
   pace: setting(['replay'], 'factor for the waiting times of a replay', {
-    schema: z.coerce.number().min(0.1).max(10),
+    parse: (text) => parseNumber(text, { min: 0.1, max: 10 }),
     accepts: 'a number from 0.1 to 10',
     default: 1,
   }),
-  wait: setting(['replay'], 'milliseconds before the write of parked-fetch', integer(250, 0, 5000)),
+  wait: setting(['replay'], 'milliseconds before the write of parked-fetch', time('ms', 250, 0, 5000)),
   task: setting(['storage'], 'fetch old records, or restart a coordinator', oneOf('fetch', 'restart')),
   'read-path': setting(
     ['storage'],
     'how fetched bytes reach the socket',
     oneOf('copy', 'copy-unchecked', 'sendfile', 'tail-cache'),
   ),
-  'fetch-bytes': setting(['storage'], 'size of a fetch', integer(1_048_576, 1024, 16_777_216)),
+  'fetch-bytes': setting(['storage'], 'size of a fetch', bytes(1_048_576, 1024, 16_777_216)),
   readers: setting(['storage'], 'connections that fetch', integer(1, 1, 64)),
   commits: setting(['storage'], 'offset commits before the restart', integer(10_000, 1000, 100_000_000)),
   output: setting(['derived'], 'derived topic whose writer fails', oneOf('event-statistics', 'seat-states')),
-  seconds: setting([...UNDER_LOAD, 'storage'], 'duration of a measurement', integer(10, 1, 86_400)),
-  'warm-up': setting(BOTH, 'minimum seconds of load before a measurement', integer(3, 0, 3600)),
+  seconds: setting([...UNDER_LOAD, 'storage'], 'duration of a measurement', time('s', 10, 1, 86_400)),
+  'warm-up': setting(BOTH, 'minimum seconds of load before a measurement', time('s', 3, 0, 3600)),
 
   workers: setting(TICKETING, 'reservation worker processes', integer(1, 1, 64)),
   mode: setting(TICKETING, 'write rows through the log, or during the request', oneOf('async', 'sync')),
@@ -136,8 +181,8 @@ export const settingDefinitions = {
     text('pairs=0.5', 'shares joined by +'),
   ),
   connections: setting(TICKETING, 'maximum number of concurrent requests', integer(512, 1, 4096)),
-  'keep-alive': setting(TICKETING, 'whether buyers reuse connections', oneOf('on', 'off')),
-  web: setting(TICKETING, 'whether the seat projector and the console run', oneOf('off', 'on')),
+  'keep-alive': setting(TICKETING, 'whether buyers reuse connections', onOrOff('on')),
+  web: setting(TICKETING, 'whether the seat projector and the console run', onOrOff('off')),
   guards: setting(TICKETING, 'what prevents a second sale of a seat', oneOf('all', 'index', 'none')),
 
   script: setting(['bench'], 'benchmark and its options', text('codec', 'the arguments of npm run bench')),

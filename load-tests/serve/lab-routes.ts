@@ -91,8 +91,12 @@ function planOf(experiment: string | undefined, overrides: Record<string, unknow
   const file = listExperiments().find(({ name }) => name === experiment);
   if (experiment !== undefined && file === undefined)
     throw new ControlError(404, `There is no experiment ${experiment}.`);
-  const matrix = { ...file?.matrix, ...overrides };
-  const parsed = parseMatrix(matrix);
+  const parsed = parseMatrix(file?.matrix ?? {}, overrides);
+  const matrix = {
+    ...file?.matrix,
+    ...overrides,
+    ...(file?.matrix['baseline'] !== undefined && { baseline: parsed.baseline }),
+  };
   // Maps such as `thresholds` can only be written in a file. The run folder has a copy.
   const needsFile = Object.values(overrides)
     .flat()

@@ -1,5 +1,6 @@
 /** Shares of special buyers among all arrivals, from 0 to 1. */
 import { CommandError } from '@seatlog/local-stack';
+import { InputError, parseNumber, trimSpaces } from '@seatlog/runtime';
 
 export interface Mix {
   /** Buyers that request two seats. All others request one. */
@@ -15,13 +16,17 @@ export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0 };
 export function parseMix(text: string): Mix {
   const mix: Record<keyof Mix, number> = { ...defaultMix };
   for (const part of text.split(/[,+]/)) {
-    const [name = '', value = ''] = part.split('=');
+    const [name = '', value = ''] = part.split('=').map(trimSpaces);
     if (!isShareName(name)) {
       throw new CommandError(`--mix ${part}: unknown share. Available shares: ${Object.keys(defaultMix).join(', ')}`);
     }
-    const share = value.trim() === '' ? Number.NaN : Number(value);
-    if (!(share >= 0 && share <= 1)) throw new CommandError(`--mix ${part}: a share must be a number from 0 to 1`);
-    mix[name] = share;
+    try {
+      mix[name] = parseNumber(value, { min: 0, max: 1 });
+    } catch (error) {
+      throw error instanceof InputError
+        ? new CommandError(`--mix ${part}: a share must be a number from 0 to 1`)
+        : error;
+    }
   }
   return mix;
 }

@@ -7,7 +7,7 @@ import { addFeaturesCommand } from './admin/features-command.ts';
 import { addGroupsCommand } from './admin/groups-command.ts';
 import { addLogDirsCommand } from './admin/log-dirs-command.ts';
 import { addTopicsCommand } from './admin/topics-command.ts';
-import { integer, keyValue } from './arguments.ts';
+import { keyValue, milliseconds } from './arguments.ts';
 import { addDoctorCommand } from './cluster/doctor-command.ts';
 import { addUpCommand } from './cluster/up-command.ts';
 import { addCompletionCommand } from './completion-command.ts';
@@ -79,7 +79,7 @@ function createProgram({ stdout, stderr }: Terminal) {
     .option('-b, --bootstrap-server <host:port>', 'brokers to connect to (default: $BROKERS, or localhost:9092)')
     .option('-F, --command-config <file>', "file with Kafka's client properties")
     .option('-X, --command-property <name=value>', 'client property, such as linger.ms=5 (repeatable)', keyValue)
-    .option('--timeout <ms>', 'time limit of a request (default: 30000)', integer(1))
+    .option('--timeout <ms>', 'time limit of a request (default: 30000)', milliseconds)
     .addOption(new Option('--format <format>', 'output format').choices(['text', 'json', 'yaml']).default('text'))
     .version(manifest.version)
     .helpCommand(true)

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { faultFamilies } from '@seatlog/cluster-faults';
 import { commandLine, type DrillReport, drillOutput, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
+import { inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
 import { CommandError } from '@seatlog/local-stack';
 import { runScript } from './run-script.ts';
 import { asksForHelp, type Write } from './subcommand.ts';
@@ -64,15 +65,16 @@ export function planDrill(args: readonly string[]): { readonly plan: Plan; reado
   const { minutes = '1', rounds, faults = 'random', fsync, data, ...settings } = values;
   if (values.minutes !== undefined && rounds !== undefined)
     throw new CommandError('Use either --minutes or --rounds, not both.');
-  if (!(Number(minutes) > 0 && Number(minutes) <= MAX_MINUTES))
+  const seconds = inputAt('--minutes', () => parseDuration(minutes, { unit: 'm' })) / 1000;
+  if (seconds === 0 || seconds > MAX_MINUTES * 60)
     throw new CommandError(`--minutes must be a number up to ${MAX_MINUTES}, not ${minutes}.`);
-  if (rounds !== undefined && !/^[1-9]\d*$/.test(rounds))
+  if (rounds !== undefined && inputAt('--rounds', () => parseInteger(rounds)) < 1)
     throw new CommandError(`--rounds must be a positive integer, not ${rounds}.`);
   const matrix = parseMatrix({
     ...settings,
     level: 'drill',
     repeats: 1,
-    seconds: Math.ceil(Number(minutes) * 60),
+    seconds: Math.ceil(seconds),
     injections: rounds ?? 0,
     fault: faults.replaceAll(',', '+'),
     durability: fsync ? 'synced' : 'page-cache',

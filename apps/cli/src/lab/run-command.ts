@@ -103,7 +103,15 @@ async function runAll(args: readonly string[], write: Write, signal: AbortSignal
 
 function planOf({ source, name, overrides }: RunArguments, args: readonly string[]): Plan {
   const file = source === undefined ? undefined : findExperiment(source);
-  const matrix = parseMatrix({ ...file?.matrix, ...('repeats' in overrides ? { for: undefined } : {}), ...overrides });
+  const matrix = parseMatrix({ ...file?.matrix, ...('repeats' in overrides ? { for: undefined } : {}) }, overrides);
+  for (const { name: setting, values } of matrix.lists) {
+    // 16,384 is a valid list, but may be meant as one number.
+    const list = values.join();
+    if (!/^[1-9]\d?,\d{3}$/.test(list) || !args.some((arg) => arg.endsWith(list))) continue;
+    process.stderr.write(
+      `warning: ${setting} has the values ${values.join(' and ')}; for one number, write ${values.join('')}\n`,
+    );
+  }
   return planRun(matrix, { name: name ?? file?.name ?? matrix.level, command: commandLine('run', args) });
 }
 

@@ -9,11 +9,16 @@ interface SettingFieldProps {
   readonly onChange: (values: readonly string[]) => void;
 }
 
+/** `10,000`, `16.384` or `10 000`, which may be one number or two. */
+const GROUPED_NUMBER =
+  /(?<![\d.,])[1-9]\d?[.,]\d{3}(?:[.,]\d{3})*(?![\d.,])|(?<![\d.])[1-9]\d{0,2}(?:[\s.,]0\d\d)+(?!\d)/;
+
 /** Each value is a chip that can be switched on and off. */
 export function SettingField({ setting, values, onChange }: SettingFieldProps) {
   const { name, description, choices, suggestions } = setting;
   // A chip that is switched off keeps its place, and with it the focus.
   const [earlier, setEarlier] = useState<readonly string[]>([]);
+  const [ambiguous, setAmbiguous] = useState<string | undefined>();
   const chips = [...new Set([...(choices ?? [setting.default]), ...earlier, ...values])].filter((chip) => chip !== '');
   if (chips.every((chip) => Number.isFinite(Number(chip)))) chips.sort((one, other) => Number(one) - Number(other));
   const toggle = (chip: string) => {
@@ -22,7 +27,12 @@ export function SettingField({ setting, values, onChange }: SettingFieldProps) {
     if (changed.length > 0) onChange(changed);
   };
   const add = (input: HTMLInputElement) => {
-    const added = input.value.split(/[\s,]+/).filter((value) => value !== '');
+    // Faults and factors have fractions, as in kill-leader@1.500s.
+    const isWhole = name !== 'pace' && !/[a-z]/i.test(input.value);
+    const grouped = isWhole ? GROUPED_NUMBER.exec(input.value)?.[0] : undefined;
+    setAmbiguous(grouped);
+    if (grouped !== undefined) return;
+    const added = input.value.split(/[\s,;]+/).filter((value) => value !== '');
     input.value = '';
     onChange([...new Set([...values, ...added])]);
   };
@@ -48,6 +58,7 @@ export function SettingField({ setting, values, onChange }: SettingFieldProps) {
             class="field small"
             aria-label={`Add a value of ${name}`}
             placeholder="+ add"
+            aria-invalid={ambiguous !== undefined}
             list={`${name}-values`}
             onChange={({ currentTarget }) => add(currentTarget)}
           />
@@ -58,6 +69,12 @@ export function SettingField({ setting, values, onChange }: SettingFieldProps) {
                 <option key={value} value={value} />
               ))}
           </datalist>
+          {ambiguous !== undefined && (
+            <p class="message alarm" role="alert">
+              {ambiguous} is ambiguous. Write {ambiguous.replaceAll(/\D/g, '')} for one number, or add one value at a
+              time.
+            </p>
+          )}
         </>
       )}
     </div>
