@@ -2,6 +2,7 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
 import { CommandError } from '@seatlog/local-stack';
+import { parseBodies } from '@seatlog/service/request-body';
 import { type FastifyError, fastify } from 'fastify';
 import { prettifyError, ZodError } from 'zod';
 
@@ -27,6 +28,7 @@ export class ControlServer implements AsyncDisposable {
   readonly routes = fastify({ forceCloseConnections: true });
 
   constructor() {
+    parseBodies(this.routes);
     this.routes.addHook<{ Querystring: { token?: string } }>('onRequest', async ({ headers, query }) => {
       const key = String(headers.authorization?.replace(/^Bearer /, '') ?? query.token);
       if (!timingSafeEqual(digest(key), digest(this.key)))

@@ -12,8 +12,12 @@ interface Issue {
 
 @Injectable()
 export class SchemaPipe implements PipeTransform<unknown, unknown> {
-  transform(value: unknown, { schema }: ArgumentMetadata): unknown {
+  transform(value: unknown, { schema, type }: ArgumentMetadata): unknown {
     if (schema === undefined) return value;
+    if (type === 'body' && typeof value !== 'object') {
+      const message = `The body is ${value === undefined ? 'missing' : 'not a JSON object'}`;
+      throw validationProblem([{ message }]);
+    }
     const result = schema['~standard'].validate(value);
     if (result instanceof Promise) throw new TypeError('route schemas must validate synchronously');
     if (result.issues !== undefined) throw validationProblem(result.issues);

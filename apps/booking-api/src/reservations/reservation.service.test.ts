@@ -297,10 +297,10 @@ describe('POST /events/:id/reservations', () => {
   });
 
   it.each([
-    [400, 'VALIDATION', 'application/json', '{'],
-    [413, 'BODY_TOO_LARGE', 'application/json', JSON.stringify({ x: 'y'.repeat(10_000) })],
-    [415, 'UNSUPPORTED_MEDIA_TYPE', 'application/xml', '<order/>'],
-  ])('responds %i %s to a body that it cannot read', async (status, code, type, payload) => {
+    [400, 'VALIDATION', 'not valid JSON', 'application/json', '{'],
+    [413, 'BODY_TOO_LARGE', 'limit of 8 KiB', 'application/json', JSON.stringify({ x: 'y'.repeat(10_000) })],
+    [415, 'UNSUPPORTED_MEDIA_TYPE', 'send JSON', 'application/xml', '<order/>'],
+  ])('responds %i %s to a body that it cannot read', async (status, code, cause, type, payload) => {
     const headers = { 'content-type': type, 'idempotency-key': 'k' };
     const response = await fixture.app.inject({
       method: 'POST',
@@ -308,6 +308,6 @@ describe('POST /events/:id/reservations', () => {
       headers,
       payload,
     });
-    expect(response.json()).toMatchObject({ status, code });
+    expect(response.json()).toMatchObject({ status, code, detail: expect.stringContaining(cause) });
   });
 });

@@ -1,7 +1,7 @@
 /**
  * What every service needs: configuration, logger, metrics, health checks, an ordered shutdown, and the routes
  * `/health/live`, `/health/ready` and `/metrics`. A service with an HTTP API serves them on the same port; for other
- * services this module starts a server.
+ * services this module starts a server. It also installs the parser of request bodies.
  *
  * Import it before all other modules: Nest then initializes it first and shuts it down last.
  */
@@ -18,6 +18,7 @@ import type { ServiceConfiguration } from './environment-fields.ts';
 import { type HealthReport, HealthRegistry } from './health-registry.ts';
 import type { Logger } from './logger.ts';
 import { createMetrics, Registry } from './metrics.ts';
+import { parseBodies } from './request-body.ts';
 import { Shutdown } from './shutdown.ts';
 import type { Tracing } from './tracing/start-tracing.ts';
 
@@ -81,7 +82,10 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
   async onModuleInit(): Promise<void> {
     // Standalone applications have no adapter.
     const adapter = this.#adapterHost.httpAdapter as HttpAdapterHost['httpAdapter'] | undefined;
-    if (adapter?.getType() === 'fastify') return this.#addRoutes(adapter.getInstance());
+    if (adapter?.getType() === 'fastify') {
+      parseBodies(adapter.getInstance());
+      return this.#addRoutes(adapter.getInstance());
+    }
     const { HTTP_HOST: host, HTTP_PORT: port } = this.#configuration;
     this.#server = fastify({ forceCloseConnections: true });
     this.#addRoutes(this.#server);
