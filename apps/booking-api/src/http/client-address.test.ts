@@ -1,5 +1,19 @@
 import { expect, it } from 'vitest';
-import { toNetwork } from './client-address.ts';
+import { lastAddress, toNetwork } from './client-address.ts';
+
+it.each([
+  ['198.51.100.7, 203.0.113.6', '203.0.113.6'],
+  ['203.0.113.6:50001', '203.0.113.6'],
+  ['203.0.113.6, ', '203.0.113.6'],
+  ['2001:db8::1', '2001:db8::1'],
+  ['[2001:db8::1]', '2001:db8::1'],
+  ['[2001:db8::1]:443', '2001:db8::1'],
+  ['2001:db8:0:1:2:3:4:5:50001', '2001:db8:0:1:2:3:4:5'],
+  ['for=198.51.100.7, proto=https;For="[2001:db8::1]:4711";by=192.0.2.1', '2001:db8::1'],
+  ['unknown', 'unknown'],
+])('the last address of %s is %s', (header, address) => {
+  expect(lastAddress(header)).toBe(address);
+});
 
 it.each([
   ['192.0.2.1', '192.0.2.1'],

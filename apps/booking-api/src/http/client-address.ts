@@ -1,7 +1,8 @@
 /** `@ClientAddress()` passes the address of the client to a route parameter. An IPv6 address is reduced to its network. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { isIPv6 } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import { createParamDecorator, Inject, Injectable, type PipeTransform } from '@nestjs/common';
+import { bareValue } from '@seatlog/runtime';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyRequest } from 'fastify';
 import type { Configuration } from '../configuration.ts';
@@ -23,11 +24,22 @@ class AddressPipe implements PipeTransform<Source, string> {
     const { CLIENT_ADDRESS_HEADER: header } = this.configuration;
     const forwarded = header === undefined ? undefined : headers[header];
     // Clients can send the header too. The proxy appends the address that it sees.
-    return toNetwork(forwarded?.toString().split(',').at(-1)?.trim() || ip);
+    return toNetwork(lastAddress(forwarded?.toString() ?? '') || ip);
   }
 }
 
 export const ClientAddress = (): ParameterDecorator => RequestSource(AddressPipe);
+
+/** Returns the last address of a header such as `X-Forwarded-For` or `Forwarded` (RFC 7239), without its port. */
+export function lastAddress(header: string): string {
+  const last = header.split(',').findLast((entry) => entry.trim() !== '') ?? '';
+  const parameter = last.split(';').find((part) => /^\s*for=/i.test(part));
+  const address = bareValue(parameter?.slice(parameter.indexOf('=') + 1) ?? last);
+  if (isIP(address) !== 0) return address;
+  // CloudFront appends the port to an IPv6 address without brackets.
+  const host = address.replace(/:\w+$/, '').replace(/^\[(.*)\]$/, '$1');
+  return isIP(host) === 0 ? address : host;
+}
 
 /** A client usually has a whole IPv6 network of 64 bits. */
 export function toNetwork(address: string): string {
