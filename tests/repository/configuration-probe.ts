@@ -15,12 +15,14 @@ export interface Probe {
   /** Variables that the application does not know, for example because of a typo. */
   readonly unknown: readonly string[];
   readonly required: readonly string[];
+  /** Variables of a ticketing service that have no description. */
+  readonly undescribed: readonly string[];
 }
 
 type ProbedEnvironment = Readonly<Record<string, string>>;
 
 interface Schema {
-  readonly shape: object;
+  readonly shape: Readonly<Record<string, { readonly description?: string }>>;
   safeParse(input: unknown): {
     readonly error?: {
       readonly issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];
@@ -48,6 +50,7 @@ async function probeTicketing(app: string, environment: ProbedEnvironment): Prom
     problems: issuesOf(environment).map((issue) => `${issue.path.map(String).join('.')}: ${issue.message}`),
     unknown: Object.keys(environment).filter((variable) => !Object.hasOwn(schema.shape, variable)),
     required: Object.keys(environment).filter((variable) => issuesOf(without(environment, variable)).length > 0),
+    undescribed: Object.keys(schema.shape).filter((variable) => schema.shape[variable]?.description === undefined),
   };
 }
 
@@ -72,6 +75,7 @@ async function probeBroker(app: string, environment: ProbedEnvironment): Promise
     required: Object.keys(environment).filter(
       (variable) => configurationError(without(environment, variable)) !== null,
     ),
+    undescribed: [],
   };
 }
 

@@ -1,41 +1,50 @@
 import { fileURLToPath } from 'node:url';
 import { partitionKeyTypes } from '@seatlog/booking';
-import { groupName, httpUrl, milliseconds, redisFields, serviceFields } from '@seatlog/service';
+import { field, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 export const configurationSchema = z.object({
   ...serviceFields(3005),
   ...redisFields,
-  /** Address of the shop in browsers. Its pages may read journeys and audits, and set the ghost buyers. */
-  SHOP_URL: httpUrl,
-  /** Address of this console in browsers. */
-  CONSOLE_URL: httpUrl,
-  /** The seat projector. Without it, journeys end at the database. */
-  MAP_URL: httpUrl.optional(),
-  /** Key of the seat projector, for rebuilding the seat map. */
-  CONSOLE_KEY: z.string().optional(),
-  /** HTTP ports of Seatlog's brokers, separated by commas. Without them, the console uses only Kafka's protocol. */
-  BROKER_HTTP_URLS: z
-    .string()
-    .transform((text) => text.split(','))
-    .pipe(z.array(httpUrl))
-    .optional(),
-  /** Pages of the console, as built by `apps/web`. The default is the same from `src` and from `dist`. */
-  PAGES_FOLDER: z.string().default(fileURLToPath(new URL('../../web/dist/console', import.meta.url))),
-  /** Lab mode: the console may change the system. Otherwise it only watches. */
-  SEATLOG_LAB: z.stringbool().default(false),
-  /** Control port of the process that started the system. Without it, ghost buyers and processes cannot be controlled. */
-  STAGE_URL: httpUrl.optional(),
-  STAGE_KEY: z.string().optional(),
-  /** The address that `seatlog lab serve` prints, with its token. */
-  LAB_URL: httpUrl.optional(),
-  /** Consumer group of the reservation workers. */
-  CONSUMER_GROUP: groupName('db-writer'),
-  MAP_GROUP: groupName('seat-map'),
-  REFUND_GROUP: groupName('refund-notifier'),
-  /** As in the reservation workers. */
-  PARTITION_KEY: z.enum(partitionKeyTypes).default('seat'),
-  SEAT_LOCK_TTL_MS: milliseconds(120_000),
+  SHOP_URL: field.httpUrl.describe(
+    'Address of the shop in browsers, whose pages may read journeys and audits and set the ghost buyers.',
+  ),
+  CONSOLE_URL: field.httpUrl.describe('Address of this console in browsers.'),
+  MAP_URL: field.httpUrl
+    .optional()
+    .describe('Address of the seat projector, without which journeys end at the database.'),
+  CONSOLE_KEY: field.key().optional().describe('Key of the seat projector, for rebuilding the seat map.'),
+  BROKER_HTTP_URLS: field.httpUrls
+    .optional()
+    .describe(
+      "URLs of the HTTP ports of Seatlog's brokers, separated by commas, without which the console uses only Kafka's protocol.",
+    ),
+  // The default is the same from `src` and from `dist`.
+  PAGES_FOLDER: field.path
+    .default(fileURLToPath(new URL('../../web/dist/console', import.meta.url)))
+    .describe('Folder with the built pages of the console.'),
+  SEATLOG_LAB: field.boolean
+    .default(false)
+    .describe('Allows the console to change the system, which it otherwise only watches.'),
+  STAGE_URL: field.httpUrl
+    .optional()
+    .describe(
+      'Control port of the process that started the system, without which ghost buyers and processes cannot be controlled.',
+    ),
+  STAGE_KEY: field.key().optional().describe('Key of the control port in STAGE_URL.'),
+  LAB_URL: field.httpUrl.optional().describe('The address that `seatlog lab serve` prints, with its token.'),
+  CONSUMER_GROUP: field.name.default('db-writer').describe('Consumer group of the reservation workers.'),
+  MAP_GROUP: field.name.default('seat-map').describe('Consumer group of the seat projector.'),
+  REFUND_GROUP: field.name.default('refund-notifier').describe('Consumer group of the refund notifiers.'),
+  STATISTICS_GROUP: field.name.default('event-statistics').describe('Consumer group of the event statistics.'),
+  PARTITION_KEY: field
+    .choice(partitionKeyTypes)
+    .default('seat')
+    .describe('Key of the reservation records, which must be the same as in the reservation workers.'),
+  SEAT_LOCK_TTL_MS: field
+    .duration()
+    .default(120_000)
+    .describe('How long the seats of an order stay locked, which must be the same as in the booking API.'),
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;

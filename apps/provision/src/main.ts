@@ -5,7 +5,7 @@
  * Exit codes: 0 success, 78 invalid environment, 1 failure or timeout.
  */
 import { createTicketingTopics, demoEvents, migrate, putOnSale } from '@seatlog/booking-database';
-import { createLogger, readConfigurationOrExit } from '@seatlog/service';
+import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
 import { ensureTokenSecret } from './token-secret.ts';
 
@@ -22,12 +22,12 @@ setTimeout(() => {
 }, DEADLINE_MS).unref();
 try {
   await Promise.all([
-    migrate(DATABASE_URL, { allowOtherTables: configuration.ALLOW_OTHER_TABLES === 'true' }).then((versions) =>
+    migrate(DATABASE_URL, { allowOtherTables: configuration.ALLOW_OTHER_TABLES }).then((versions) =>
       logger.info({ versions }, 'database schema is up to date'),
     ),
     createTicketingTopics(BROKERS, REPLICATION_FACTOR).then(() => logger.info('topics are ready')),
   ]);
-  if (SEED_DEMO_EVENT === 'true') {
+  if (SEED_DEMO_EVENT) {
     for (const event of demoEvents) {
       const { seats } = await putOnSale(DATABASE_URL, event);
       logger.info({ eventId: event.eventId, seats }, 'event is on sale');
@@ -39,5 +39,5 @@ try {
 } catch (error) {
   logger.fatal({ error }, 'provisioning failed');
   // Exit without waiting for the steps that are still running.
-  process.exit(1);
+  process.exit(exitCodeOf(error));
 }

@@ -1,5 +1,5 @@
 import { partitionKeyTypes } from '@seatlog/booking';
-import { groupName, httpUrl, milliseconds, redisFields, serviceFields } from '@seatlog/service';
+import { field, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 /** Shorter keys could be guessed. */
@@ -8,18 +8,25 @@ const MIN_KEY_LENGTH = 16;
 export const configurationSchema = z.object({
   ...serviceFields(3004),
   ...redisFields,
-  /** The committed offsets only show the lag. Each instance needs a group of its own. */
-  CONSUMER_GROUP: groupName('seat-map'),
-  /** Group of the reservation workers. Its offsets are the starting point if the topics are incomplete. */
-  WORKER_GROUP: groupName('db-writer'),
-  /** Must be the same as in the booking API. With `user`, the topic `seat-states` is not used. */
-  PARTITION_KEY: z.enum(partitionKeyTypes).default('seat'),
-  /** Address of the shop in browsers. Only its pages can open the live streams. */
-  SHOP_URL: httpUrl.default('http://localhost:8080'),
-  /** Allows `POST /halls/rebuild` for requests with this bearer token. Without it, the route does not exist. */
-  CONSOLE_KEY: z.string().min(MIN_KEY_LENGTH).optional(),
-  CATALOGUE_REFRESH_MS: milliseconds(1000),
-  MAX_VIEWERS: z.coerce.number().int().positive().default(5000),
+  CONSUMER_GROUP: field.name
+    .default('seat-map')
+    .describe('Group whose committed offsets only show the lag, and which must differ between instances.'),
+  WORKER_GROUP: field.name
+    .default('db-writer')
+    .describe('Group of the reservation workers, whose offsets are the starting point if the topics are incomplete.'),
+  PARTITION_KEY: field
+    .choice(partitionKeyTypes)
+    .default('seat')
+    .describe('Key of the reservation records as in the booking API; with user, the topic seat-states is not used.'),
+  SHOP_URL: field.httpUrl
+    .default('http://localhost:8080')
+    .describe('Address of the shop in browsers, whose pages alone can open the live streams.'),
+  CONSOLE_KEY: field
+    .key(MIN_KEY_LENGTH)
+    .optional()
+    .describe('Bearer token for `POST /halls/rebuild`, without which that route does not exist.'),
+  CATALOGUE_REFRESH_MS: field.delay().default(1000).describe('Interval at which events are read from the database.'),
+  MAX_VIEWERS: field.integer({ min: 1 }).default(5000).describe('Maximum number of open live streams.'),
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;

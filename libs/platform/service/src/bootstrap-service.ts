@@ -10,7 +10,7 @@ import { type INestApplicationContext, ShutdownSignal, type Type } from '@nestjs
 import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
 import { watchParent } from '@seatlog/runtime';
-import { type EnvironmentSchema, readConfigurationOrExit, EXIT_CONFIGURATION } from './configuration.ts';
+import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from './configuration.ts';
 import type { ServiceConfiguration } from './environment-fields.ts';
 import { createLogger, type Logger } from './logger.ts';
 import { NestLogger } from './nest-logger.ts';
@@ -41,9 +41,7 @@ export async function bootstrapService<T extends ServiceConfiguration>(
   const fail = async (reason: string, error?: unknown): Promise<void> => {
     logger.fatal({ error }, reason);
     await app?.close();
-    // The Kafka client validates its own variables, those for TLS and SASL.
-    const isMisconfigured = error instanceof Error && 'code' in error && error.code === 'INVALID_CONFIGURATION';
-    process.exit(isMisconfigured ? EXIT_CONFIGURATION : 1);
+    process.exit(exitCodeOf(error));
   };
   process.on('unhandledRejection', (error) => void fail('unhandled promise rejection', error));
   const { SEATLOG_PARENT_PID: parentPid } = configuration;

@@ -1,8 +1,9 @@
+import { bareValue } from '@seatlog/runtime';
 import { createLogger } from './logger.ts';
 
 /**
- * Thrown if the environment of a process is invalid. The message says for each field what is expected, but contains no
- * values, because some are secrets.
+ * Thrown if the environment of a process is invalid. The message says for each field what is expected, and contains no
+ * URLs, keys or secrets.
  */
 export class ConfigurationError extends Error {
   override readonly name = 'ConfigurationError';
@@ -29,14 +30,14 @@ export interface EnvironmentSchema<T> {
 
 /**
  * Validates the environment and returns a frozen configuration. Empty variables count as absent, as in shells and
- * Compose files.
+ * Compose files, and so do those with only spaces or quotes.
  */
 export function readConfiguration<T extends object>(
   schema: EnvironmentSchema<T>,
   environment: Readonly<Record<string, string | undefined>>,
 ): Readonly<T> {
   const variables = Object.fromEntries(
-    Object.entries(environment).filter(([, value]) => value !== undefined && value !== ''),
+    Object.entries(environment).filter(([, value]) => value !== undefined && bareValue(value) !== ''),
   );
   const result = schema.safeParse(variables);
   if (result.success) return Object.freeze(result.data);
@@ -51,7 +52,12 @@ export function readConfiguration<T extends object>(
 }
 
 /** EX_CONFIG in sysexits.h: the configuration is invalid, so a restart will not help. */
-export const EXIT_CONFIGURATION = 78;
+const EXIT_CONFIGURATION = 78;
+
+/** Libraries validate some settings themselves, such as the Kafka client those for TLS and SASL. */
+export function exitCodeOf(error: unknown): number {
+  return error instanceof Error && 'code' in error && error.code === 'INVALID_CONFIGURATION' ? EXIT_CONFIGURATION : 1;
+}
 
 /** Reads the configuration from `process.env`. If it is invalid, logs the reason and exits with code 78. */
 export function readConfigurationOrExit<T extends object>(service: string, schema: EnvironmentSchema<T>): Readonly<T> {

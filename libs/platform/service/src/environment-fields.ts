@@ -1,21 +1,28 @@
 /** Environment variables that several processes share. Each process spreads the ones it needs into its schema. */
-import { z } from 'zod';
+import { field } from './field-types.ts';
 import { type LogLevel, logLevels } from './logger.ts';
 
-export const httpUrl = z.url({ protocol: /^https?$/, error: 'an http:// URL' });
-
 export const clientFields = {
-  BROKERS: z.string().regex(/^[^\s,:]+:\d+(,[^\s,:]+:\d+)*$/, 'host:port, or several separated by commas'),
-  DATABASE_URL: z.url({ protocol: /^postgres(ql)?$/, error: 'a postgres:// URL' }),
-  LOG_LEVEL: z.enum(logLevels).default('info'),
+  BROKERS: field.addresses.describe('Addresses of the brokers as host:port, separated by commas.'),
+  DATABASE_URL: field.url('postgres', 'postgresql').describe('URL of the PostgreSQL database.'),
+  LOG_LEVEL: field
+    .choice(logLevels)
+    .default('info')
+    .describe('Lowest level that is logged: trace, debug, info, warn, error, fatal or silent.'),
 };
 
 export function serviceFields(httpPort: number) {
   return {
     ...clientFields,
-    HTTP_HOST: z.string().default('127.0.0.1'),
-    HTTP_PORT: z.coerce.number().int().min(0).max(65_535).default(httpPort),
-    SEATLOG_PARENT_PID: z.coerce.number().int().positive().optional(),
+    HTTP_HOST: field.host.default('127.0.0.1').describe('Address on which the HTTP server listens.'),
+    HTTP_PORT: field
+      .integer({ min: 0, max: 65_535 })
+      .default(httpPort)
+      .describe('Port of the HTTP server, which also serves health checks and metrics.'),
+    SEATLOG_PARENT_PID: field
+      .integer({ min: 1 })
+      .optional()
+      .describe('Id of a process whose exit shuts the service down.'),
   };
 }
 
@@ -28,16 +35,21 @@ export interface ServiceConfiguration {
 }
 
 export const redisFields = {
-  REDIS_URL: z.url({ protocol: /^rediss?$/, error: 'a redis:// URL' }),
+  REDIS_URL: field.url('redis', 'rediss').describe('URL of the Redis server, or of a node of a Redis Cluster.'),
 };
 
 export function groupFields(consumerGroup: string) {
   return {
-    CONSUMER_GROUP: groupName(consumerGroup),
-    /** Static membership: a restart within the session timeout keeps the partitions. Must be unique per process. */
-    GROUP_INSTANCE_ID: z.string().min(1).max(249).optional(),
-    /** A member that sends no heartbeat for this long loses its partitions. */
-    SESSION_TIMEOUT_MS: z.coerce.number().int().min(6000).max(1_800_000).default(10_000),
+    CONSUMER_GROUP: field.name.default(consumerGroup).describe('Consumer group that the service joins.'),
+    GROUP_INSTANCE_ID: field.name
+      .optional()
+      .describe(
+        'Unique id of this process for static membership, with which a restart within the session timeout keeps the partitions.',
+      ),
+    SESSION_TIMEOUT_MS: field
+      .duration({ min: 6000, max: 1_800_000 })
+      .default(10_000)
+      .describe('Time without a heartbeat after which a member loses its partitions.'),
   };
 }
 
@@ -55,10 +67,6 @@ export function toConsumerOptions(configuration: {
   return { groupId, sessionTimeoutMs, ...(groupInstanceId === undefined ? {} : { groupInstanceId }) };
 }
 
-export function groupName(fallback: string) {
-  return z.string().min(1).max(249).default(fallback);
-}
-
 export function milliseconds(fallback: number) {
-  return z.coerce.number().int().positive().default(fallback);
+  return field.duration().default(fallback);
 }

@@ -2,17 +2,16 @@
  * Configuration, logs, metrics and health checks of the ticketing processes. `@seatlog/service/nest` builds a Nest
  * application on them.
  */
-export { readConfiguration, readConfigurationOrExit } from './configuration.ts';
+export { exitCodeOf, readConfiguration, readConfigurationOrExit } from './configuration.ts';
 export {
   clientFields,
   groupFields,
-  groupName,
-  httpUrl,
   milliseconds,
   redisFields,
   serviceFields,
   toConsumerOptions,
 } from './environment-fields.ts';
+export { field } from './field-types.ts';
 export { HealthRegistry } from './health-registry.ts';
 export { encodeJson, type JsonText, respondWithJson } from './json-text.ts';
 export { createLogger, type Logger } from './logger.ts';

@@ -1,5 +1,5 @@
 import { diag, DiagLogLevel } from '@opentelemetry/api';
-import { withTimeout } from '@seatlog/runtime';
+import { bareValue, withTimeout } from '@seatlog/runtime';
 import type { Logger } from '../logger.ts';
 
 const STOP_TIMEOUT_MS = 1000;
@@ -12,6 +12,8 @@ export interface Tracing {
 /** Returns null without loading the SDK, unless the environment names an exporter or an endpoint. */
 export async function startTracing(service: string, logger: Logger): Promise<Tracing | null> {
   const { env } = process;
+  // The SDK reads its variables itself, and keeps spaces and quotes.
+  for (const [name, value = ''] of Object.entries(env)) if (name.startsWith('OTEL_')) env[name] = bareValue(value);
   const endpoint = env['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT'] || env['OTEL_EXPORTER_OTLP_ENDPOINT'];
   const exporter = env['OTEL_TRACES_EXPORTER'] || (endpoint ? 'otlp' : 'none');
   if (exporter === 'none' || env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true') return null;

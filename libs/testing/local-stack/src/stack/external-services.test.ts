@@ -8,13 +8,18 @@ describe('external services', () => {
     expect(externalServices(environment)).toEqual({ databaseUrl: 'postgres://a' });
   });
 
+  it('are read as the services read them', () => {
+    const environment = { DATABASE_URL: '\r', REDIS_URL: '"redis://a"', BROKERS: 'PLAINTEXT://a:1, [::1]:2\r' };
+    expect(externalServices(environment)).toEqual({ redisUrl: 'redis://a', brokers: 'a:1,[::1]:2' });
+  });
+
   it.each([
-    ['DATABASE_URL', { databaseUrl: 'secret' }],
-    ['REDIS_URL', { redisUrl: 'secret' }],
-    ['BROKERS', { brokers: 'secret' }],
-  ])('are rejected with the name of the variable if %s is invalid', async (variable, services) => {
+    ['DATABASE_URL', { databaseUrl: 'postgres://user:secret#1@host/x' }, '%23'],
+    ['REDIS_URL', { redisUrl: 'secret' }, 'redis://'],
+    ['BROKERS', { brokers: 'user:secret@host:9092' }, 'host:port'],
+  ])('are rejected with the name of the variable if %s is invalid', async (variable, services, remedy) => {
     const check = checkExternalServices(services);
-    await expect(check).rejects.toThrow(`Cannot use the server in ${variable}: the format is `);
+    await expect(check).rejects.toThrow(new RegExp(`^Cannot use the server in ${variable}: .*${remedy}`));
     await expect(check).rejects.not.toThrow('secret');
   });
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { abortable } from '@seatlog/runtime';
+import { abortable, bareValue, errorMessage, formatAddress, parseAddresses, parseUrl } from '@seatlog/runtime';
 import { LocalStackError } from '../local-stack-error.ts';
 import { query } from '../postgres/start-postgres.ts';
 import { pingRedis } from '../redis/start-redis.ts';
@@ -14,9 +14,28 @@ export interface ExternalServices {
 
 const CHECK_TIMEOUT_MS = 10_000;
 
-/** Reads DATABASE_URL, REDIS_URL and BROKERS. Empty variables count as absent. */
+const PARSERS = {
+  DATABASE_URL: (text: string): string => parseUrl(text, ['postgres', 'postgresql']),
+  REDIS_URL: (text: string): string => parseUrl(text, ['redis', 'rediss']),
+  BROKERS: (text: string): string => parseAddresses(text).map(formatAddress).join(','),
+};
+
+type Variable = keyof typeof PARSERS;
+
+/**
+ * Reads DATABASE_URL, REDIS_URL and BROKERS as the services do. Empty variables count as absent. An invalid value is
+ * left to `checkExternalServices`, because a command may not need that server.
+ */
 export function externalServices(environment: NodeJS.ProcessEnv = process.env): ExternalServices {
-  const { DATABASE_URL: databaseUrl = '', REDIS_URL: redisUrl = '', BROKERS: brokers = '' } = environment;
+  const read = (variable: Variable): string => {
+    const text = bareValue(environment[variable] ?? '');
+    try {
+      return PARSERS[variable](text);
+    } catch {
+      return text;
+    }
+  };
+  const [databaseUrl, redisUrl, brokers] = [read('DATABASE_URL'), read('REDIS_URL'), read('BROKERS')];
   return {
     ...(databaseUrl === '' ? {} : { databaseUrl }),
     ...(redisUrl === '' ? {} : { redisUrl }),
@@ -26,41 +45,35 @@ export function externalServices(environment: NodeJS.ProcessEnv = process.env): 
 
 /** Throws an error that names the variable if a value is invalid or its server cannot be reached. */
 export async function checkExternalServices({ databaseUrl, redisUrl, brokers }: ExternalServices): Promise<void> {
-  await checkServer('DATABASE_URL', databaseUrl, 'postgres://user@host:5432/database', (url) => query(url, 'SELECT 1'));
-  await checkServer('REDIS_URL', redisUrl, 'redis://host:6379', pingRedis);
-  await checkServer('BROKERS', brokers, 'host:9092,host:9093', connectToAny);
+  await checkServer('DATABASE_URL', databaseUrl, (url) => query(url, 'SELECT 1'));
+  await checkServer('REDIS_URL', redisUrl, pingRedis);
+  await checkServer('BROKERS', brokers, connectToAny);
 }
 
-const FORMATS = {
-  DATABASE_URL: /^postgres(ql)?:\/\/./,
-  REDIS_URL: /^rediss?:\/\/./,
-  BROKERS: /^[^\s,:]+:\d+(,[^\s,:]+:\d+)*$/,
-} as const;
-
 async function checkServer(
-  variable: keyof typeof FORMATS,
+  variable: Variable,
   value: string | undefined,
-  example: string,
   connectTo: (value: string) => Promise<unknown>,
 ): Promise<void> {
   if (value === undefined) return;
   try {
-    if (!FORMATS[variable].test(value)) throw new Error(`the format is ${example}`);
-    await abortable(connectTo(value), AbortSignal.timeout(CHECK_TIMEOUT_MS));
+    await abortable(connectTo(PARSERS[variable](value)), AbortSignal.timeout(CHECK_TIMEOUT_MS));
   } catch (cause) {
     // Without the value, because it may contain a password.
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new LocalStackError('EXTERNAL_SERVICE_INVALID', `Cannot use the server in ${variable}: ${reason}`, {
-      hint: `Correct the variable ${variable}, or unset it.`,
-      cause,
-    });
+    throw new LocalStackError(
+      'EXTERNAL_SERVICE_INVALID',
+      `Cannot use the server in ${variable}: ${errorMessage(cause)}`,
+      {
+        hint: `Correct the variable ${variable}, or unset it.`,
+        cause,
+      },
+    );
   }
 }
 
 async function connectToAny(brokers: string): Promise<void> {
-  const attempts = brokers.split(',').map(async (address) => {
-    const [host = '', port] = address.split(':');
-    const socket = connect(Number(port), host);
+  const attempts = parseAddresses(brokers).map(async ({ host, port }) => {
+    const socket = connect(port, host);
     await once(socket, 'connect');
     socket.destroy();
   });
