@@ -90,9 +90,10 @@ describe('the format', () => {
 
 describe('the environment', () => {
   it.each(ownServices.map(([name]) => name))('of %s is accepted by its program', (name) => {
-    const { problems, unknown, required } = probeConfiguration(appOf(name), environmentOf(name));
+    const { problems, unknown, required, undescribed } = probeConfiguration(appOf(name), environmentOf(name));
     expect(problems).toEqual([]);
     expect(unknown).toEqual([]);
+    expect(undescribed).toEqual([]);
     // Proves that this test can fail: the program rejects an environment without this variable.
     const needed = name.startsWith('broker') ? 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP' : 'BROKERS';
     expect(required).toContain(needed);

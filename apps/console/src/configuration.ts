@@ -36,7 +36,6 @@ export const configurationSchema = z.object({
   CONSUMER_GROUP: field.name.default('db-writer').describe('Consumer group of the reservation workers.'),
   MAP_GROUP: field.name.default('seat-map').describe('Consumer group of the seat projector.'),
   REFUND_GROUP: field.name.default('refund-notifier').describe('Consumer group of the refund notifiers.'),
-  STATISTICS_GROUP: field.name.default('event-statistics').describe('Consumer group of the event statistics.'),
   PARTITION_KEY: field
     .choice(partitionKeyTypes)
     .default('seat')

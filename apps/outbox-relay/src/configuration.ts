@@ -1,16 +1,24 @@
-import { milliseconds, serviceFields } from '@seatlog/service';
+import { field, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 export const configurationSchema = z.object({
   ...serviceFields(3002),
-  /** Maximum delay between two polls of the outbox when no notification arrives. */
-  POLL_INTERVAL_MS: z.coerce.number().int().min(10).default(250),
-  /** Maximum number of messages per claim. */
-  BATCH_MAX_MESSAGES: z.coerce.number().int().min(1).max(1000).default(100),
-  /** How long a claim is valid. Must be longer than publishing can take. */
-  LEASE_MS: z.coerce.number().int().min(1000).default(30_000),
-  /** Maximum time until the service notices new partitions. */
-  METADATA_MAX_AGE_MS: milliseconds(5000),
+  POLL_INTERVAL_MS: field
+    .delay({ min: 10 })
+    .default(250)
+    .describe('Maximum delay between two polls of the outbox when no notification arrives.'),
+  BATCH_MAX_MESSAGES: field
+    .integer({ min: 1, max: 1000 })
+    .default(100)
+    .describe('Maximum number of messages per claim.'),
+  LEASE_MS: field
+    .duration({ min: 1000 })
+    .default(30_000)
+    .describe('How long a claim is valid, which must be longer than publishing can take.'),
+  METADATA_MAX_AGE_MS: field
+    .duration()
+    .default(5000)
+    .describe('Maximum time until the service notices new partitions.'),
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;

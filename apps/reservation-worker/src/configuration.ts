@@ -1,22 +1,35 @@
 import { partitionKeyTypes } from '@seatlog/booking';
-import { groupFields, milliseconds, redisFields, serviceFields } from '@seatlog/service';
+import { field, groupFields, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 export const configurationSchema = z.object({
   ...serviceFields(3001),
   ...redisFields,
   ...groupFields('db-writer'),
-  /** Maximum number of events per transaction. */
-  BATCH_MAX_RECORDS: z.coerce.number().int().min(1).max(1000).default(500),
-  /**
-   * Must be the same as in the booking API, because both use the same seat lock. The worker itself renews no locks.
-   */
-  SEAT_LOCK_TTL_MS: milliseconds(120_000),
-  /** Time to publish the missing seats of an order. It is rejected once all records of that time have been processed. */
-  ORDER_COMPLETION_TIMEOUT_MS: milliseconds(120_000),
-  /** Maximum time until the service notices new partitions. Must be much shorter than a seat lock lasts. */
-  METADATA_MAX_AGE_MS: milliseconds(5000),
-  PARTITION_KEY: z.enum(partitionKeyTypes).default('seat'),
+  BATCH_MAX_RECORDS: field
+    .integer({ min: 1, max: 1000 })
+    .default(500)
+    .describe('Maximum number of events per transaction.'),
+  SEAT_LOCK_TTL_MS: field
+    .duration()
+    .default(120_000)
+    .describe('How long the seats of an order stay locked, which must be the same as in the booking API.'),
+  ORDER_COMPLETION_TIMEOUT_MS: field
+    .duration()
+    .default(120_000)
+    .describe(
+      'Time to publish the missing seats of an order, which is rejected once all records of that time have been processed.',
+    ),
+  METADATA_MAX_AGE_MS: field
+    .duration()
+    .default(5000)
+    .describe(
+      'Maximum time until the service notices new partitions, which must be much shorter than a seat lock lasts.',
+    ),
+  PARTITION_KEY: field
+    .choice(partitionKeyTypes)
+    .default('seat')
+    .describe('Key of the records, which must be the same as in the booking API.'),
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;

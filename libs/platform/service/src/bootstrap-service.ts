@@ -10,6 +10,7 @@ import { type INestApplicationContext, ShutdownSignal, type Type } from '@nestjs
 import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
 import { watchParent } from '@seatlog/runtime';
+import { shareLookupsInProcess } from '@seatlog/runtime/dns';
 import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from './configuration.ts';
 import type { ServiceConfiguration } from './environment-fields.ts';
 import { createLogger, type Logger } from './logger.ts';
@@ -36,6 +37,7 @@ export async function bootstrapService<T extends ServiceConfiguration>(
 ): Promise<void> {
   const configuration = readConfigurationOrExit(name, schema);
   const logger = createLogger({ service: name, level: configuration.LOG_LEVEL });
+  shareLookupsInProcess();
   const shutdown = new Shutdown(logger);
   let app: INestApplicationContext | null = null;
   const fail = async (reason: string, error?: unknown): Promise<void> => {

@@ -66,7 +66,3 @@ export function toConsumerOptions(configuration: {
   } = configuration;
   return { groupId, sessionTimeoutMs, ...(groupInstanceId === undefined ? {} : { groupInstanceId }) };
 }
-
-export function milliseconds(fallback: number) {
-  return field.duration().default(fallback);
-}

@@ -6,7 +6,6 @@ export { exitCodeOf, readConfiguration, readConfigurationOrExit } from './config
 export {
   clientFields,
   groupFields,
-  milliseconds,
   redisFields,
   serviceFields,
   toConsumerOptions,
