@@ -20,7 +20,7 @@ const stepSchema = z.object({
 });
 
 export const calibrationSchema = z.object({
-  measuredAt: z.iso.datetime(),
+  measuredAt: z.iso.datetime({ offset: true }),
   machine: z.object({ cpu: z.string(), cores: z.int().positive(), node: z.string() }),
   /** Time for a fixed computation. On a shared host, it changes with the load of the neighbors. */
   probeMs: positive.optional(),

@@ -145,6 +145,9 @@ describe.runIf(hasBrowser)('the console', () => {
       });
       await expect.poll(() => terminal.output).toContain('"type":"second"');
       const page = await system.open('/lab');
+      await page.getByLabel('Add a value of rate').fill('10,000');
+      await page.keyboard.press('Enter');
+      await page.getByText('10,000 is ambiguous. Write 10000').waitFor();
       await page.getByRole('link', { name: 'Watch broker' }).click();
       await page.getByRole('heading', { name: 'Attempt 1 of 1' }).waitFor();
       const [second, offered, acked] = (await page.getByRole('definition').allTextContents()).map((text) =>

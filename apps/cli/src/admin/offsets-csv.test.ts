@@ -20,8 +20,9 @@ it.each([
 });
 
 it('notes the rows that it ignores', () => {
+  expect(read('Plan,,\nt,0,3')).toEqual({ offsets: ['t-0@3'], notes: ['warning: ignoring 1 title row(s) in f'] });
   expect(read('Plan for Monday\ngroup,topic,partition,offset\ng,t,0,3\nh,t,0,4').notes).toEqual([
-    'warning: ignoring 1 row(s) above the header in f',
+    'warning: ignoring 1 title row(s) in f',
     'warning: ignoring 1 row(s) of other groups: "h"',
   ]);
 });

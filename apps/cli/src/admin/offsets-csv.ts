@@ -37,8 +37,11 @@ export function parseOffsetsCsv(text: string, file: string, note: Note): OffsetR
   const rows = rowsOf(text, file);
   const headerIndex = rows.findIndex((row) => columnsOf(row) !== null);
   const header = rows[headerIndex];
-  const titles = rows.slice(0, Math.max(headerIndex, 0)).filter(({ cells }) => cells.filter(Boolean).length < 3);
-  if (titles.length > 0) note(`warning: ignoring ${titles.length} row(s) above the header in ${file}`);
+  // Without a header, a title must not end in a number, because it could be a damaged row.
+  const firstData =
+    header === undefined ? rows.findIndex(({ cells }) => cells.length > 1 || /\d\W*$/.test(cells.join())) : headerIndex;
+  const titles = rows.slice(0, Math.max(firstData, 0)).filter(({ cells }) => cells.filter(Boolean).length < 3);
+  if (titles.length > 0) note(`warning: ignoring ${titles.length} title row(s) in ${file}`);
   const skipped = new Set(titles);
   const columns = header === undefined ? null : columnsOf(header);
   const offsets = rows
