@@ -155,7 +155,7 @@ export class GroupSession extends MemberSession {
 
   /**
    * A static leader that restarts keeps the assignment of its predecessor (KIP-814). It must know how many partitions that
-   * covers, or the group would never get new ones. If the coordinator does not tell, the group rebalances once.
+   * covers, or the group would never get new ones. If DescribeGroups is denied, the group rebalances once.
    */
   async #adoptAssignment(connection: BrokerConnection): Promise<void> {
     const { groups } = await connection.request(apis.describeGroups, { groups: [this.groupId] });
