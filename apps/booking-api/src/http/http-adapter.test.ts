@@ -45,6 +45,17 @@ describe.skipIf(process.platform !== 'linux')('HTTP server with several sockets'
     return String(bytes).slice(0, 12);
   }
 
+  it('closes connections whose request is incomplete when it shuts down', async () => {
+    await withServer(async (port, { app }) => {
+      const socket = connectClient(port).resume();
+      socket.write(`POST /session HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 9\r\n\r\n{`);
+      await once(app.getHttpServer(), 'request');
+      const closed = new Promise((resolve) => socket.once('close', resolve));
+      await app.getHttpAdapter().close();
+      await expect(closed).resolves.toBeDefined();
+    });
+  });
+
   it('F70: accepts many connections of a burst in one event loop iteration, and serves each of them', async () => {
     await withServer(async (port, fixture) => {
       const turns = await countAcceptingTurns(fixture, CROWD, () => connectClient(port));

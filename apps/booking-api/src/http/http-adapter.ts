@@ -8,7 +8,8 @@
  * `listen` fails if another process uses the port, even if that process also sets SO_REUSEPORT.
  */
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { callbackify } from 'node:util';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { MAX_TOKEN_LENGTH } from '@seatlog/booking';
@@ -25,6 +26,8 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const TIMEOUT_CHECK_INTERVAL_MS = 1000;
 const KEEP_ALIVE_MS = 65_000;
 const CLOSE_TIMEOUT_MS = 6000;
+/** At shutdown, a client has this long to finish sending its request. */
+const SEND_GRACE_MS = 1000;
 
 interface ListenAddress {
   readonly port: number;
@@ -37,6 +40,8 @@ export class HttpAdapter extends FastifyAdapter {
   readonly #methods = new Map<string, readonly string[]>();
   /** Sockets in addition to the one of Fastify. */
   readonly #extraServers: Server[] = [];
+  /** The latest response of each connection. */
+  readonly #connections = new Map<Socket, ServerResponse | null>();
 
   constructor(shutdown: Shutdown, requestTimeoutMs = REQUEST_TIMEOUT_MS) {
     super({
@@ -59,6 +64,14 @@ export class HttpAdapter extends FastifyAdapter {
       clientErrorHandler: rejectConnection,
     });
     this.#shutdown = shutdown;
+    const { server } = this.getInstance();
+    server.on('connection', (socket: Socket) => {
+      this.#connections.set(socket, null);
+      socket.once('close', () => this.#connections.delete(socket));
+    });
+    server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) =>
+      this.#connections.set(socket, response),
+    );
     this.getInstance().addHook('onRoute', ({ url, method }) => {
       const methods = this.#methods.get(url) ?? [];
       this.#methods.set(url, methods.concat(method));
@@ -86,7 +99,15 @@ export class HttpAdapter extends FastifyAdapter {
   /** Stops accepting connections, and resolves when all requests in flight have been served. */
   override close(): Promise<void> {
     const closeAll = () => Promise.all([...this.#extraServers.map(closeServer), super.close()]);
-    return this.#shutdown.step('HTTP', CLOSE_TIMEOUT_MS, closeAll);
+    const timer = setTimeout(() => this.#closeUnservedConnections(), SEND_GRACE_MS);
+    return this.#shutdown.step('HTTP', CLOSE_TIMEOUT_MS, closeAll).finally(() => clearTimeout(timer));
+  }
+
+  /** A closing server no longer checks its request timeout, so it would wait for every client that stops sending. */
+  #closeUnservedConnections(): void {
+    for (const [socket, response] of this.#connections) {
+      if (response === null || response.writableFinished || !response.req.complete) socket.destroy();
+    }
   }
 
   async #listen(address: ListenAddress): Promise<void> {

@@ -129,7 +129,10 @@ export class ClusterService implements OnApplicationBootstrap, BeforeApplication
         this.state.apply(brokerId, event, Date.now());
       }
     } catch (error) {
-      this.logger[brokerId === -1 ? 'debug' : 'info']({ error, url }, 'cannot read the events of a broker');
+      this.logger[brokerId === -1 || this.#stopping.signal.aborted ? 'debug' : 'info'](
+        { error, url },
+        'cannot read the events of a broker',
+      );
     }
     this.state.brokers.lost(brokerId);
   }

@@ -11,6 +11,7 @@ import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
 import { watchParent } from '@seatlog/runtime';
 import { shareLookupsInProcess } from '@seatlog/runtime/dns';
+import { ignoreAbortedRequests } from './aborted-requests.ts';
 import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from './configuration.ts';
 import type { ServiceConfiguration } from './environment-fields.ts';
 import { createLogger, type Logger } from './logger.ts';
@@ -61,6 +62,7 @@ export async function bootstrapService<T extends ServiceConfiguration>(
       const httpApp = await NestFactory.create<NestFastifyApplication>(module, http.createAdapter(shutdown), options);
       app = httpApp;
       if (tracing !== null) httpApp.getHttpAdapter().getInstance().addHook('onRequest', traceRequest);
+      ignoreAbortedRequests(httpApp.getHttpAdapter().getInstance());
       http.configure?.(httpApp);
       await httpApp.listen(configuration.HTTP_PORT, configuration.HTTP_HOST);
     }
