@@ -77,7 +77,7 @@ export const compactionMutants: readonly Mutant[] = [
   {
     id: 'accept-unsynced-gaps',
     rule: 'F2: a compacted log ends at an unsynced segment that has lost its last batches',
-    file: 'libs/broker/commit-log/src/log-loader.ts',
+    file: 'libs/broker/commit-log/src/recovery/log-loader.ts',
     find: 'if (!mayHaveGaps) return false;',
     replace: 'if (mayHaveGaps) return true;',
   },

@@ -3,7 +3,7 @@ import type { Mutant } from './mutants.ts';
 const ALTER_PARTITION = 'libs/broker/metadata-quorum/src/controller/alter-partition.ts';
 const LIFECYCLE = 'libs/broker/metadata-quorum/src/controller/broker-lifecycle.ts';
 const LEADERSHIP = 'libs/broker/metadata-quorum/src/controller/partition-change-builder.ts';
-const PRODUCERS = 'libs/broker/commit-log/src/producer-state-manager.ts';
+const PRODUCERS = 'libs/broker/commit-log/src/producers/producer-state-manager.ts';
 
 export const controllerMutants: readonly Mutant[] = [
   {

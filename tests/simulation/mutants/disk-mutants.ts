@@ -55,7 +55,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     id: 'serve-corrupt-batches',
     rule: 'F3: a leader validates the checksums of the batches that it reads',
-    file: 'libs/broker/commit-log/src/log-reader.ts',
+    file: 'libs/broker/commit-log/src/read/log-reader.ts',
     find: "return hasValidChecksum(this.#buffer, at) ? null : 'checksum';",
     replace: "return hasValidChecksum(this.#buffer, at) || at >= 0 ? null : 'checksum';",
     scenario: 'corrupt-leader',
@@ -63,7 +63,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     id: 'trust-page-cache',
     rule: 'F8: records are rewritten after a failed sync before they are trusted',
-    file: 'libs/broker/commit-log/src/log-loader.ts',
+    file: 'libs/broker/commit-log/src/recovery/log-loader.ts',
     find: 'if (hadCleanShutdown || config.flushMessages === Number.POSITIVE_INFINITY) return;',
     replace: 'if (config.flushMessages >= 0) return;',
     scenario: 'restart-after-failed-sync',

@@ -4,7 +4,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'stable-before-marker-replicated',
     rule: 'X2: a transaction is unstable until its marker is replicated',
-    file: 'libs/broker/commit-log/src/open-transactions.ts',
+    file: 'libs/broker/commit-log/src/producers/open-transactions.ts',
     find: 'return lowestOf(this.#unstable);',
     replace: 'return lowestOf(this.#open);',
     scenario: 'leader-dies-before-replication',
@@ -20,7 +20,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'guard-is-boolean',
     rule: 'X12: a guard is never reused',
-    file: 'libs/broker/commit-log/src/verification-guards.ts',
+    file: 'libs/broker/commit-log/src/producers/verification-guards.ts',
     find: '++this.#lastGuard',
     replace: '1',
     scenario: 'late-confirmation',
@@ -36,7 +36,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'equal-epoch-marker-accepted',
     rule: 'X4: a version 2 marker has a higher epoch than its data',
-    file: 'libs/broker/commit-log/src/transaction-validation.ts',
+    file: 'libs/broker/commit-log/src/producers/transaction-validation.ts',
     find: 'marker.producerEpoch === entry.producerEpoch',
     replace: 'false',
     scenario: 'late-marker',
@@ -44,7 +44,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'equal-epoch-marker-rejected',
     rule: 'X4: the retry of a marker succeeds',
-    file: 'libs/broker/commit-log/src/transaction-validation.ts',
+    file: 'libs/broker/commit-log/src/producers/transaction-validation.ts',
     find: '(lacksBump && entry.currentTransactionFirstOffset >= 0)',
     replace: 'lacksBump',
     scenario: 'lost-marker-response',
@@ -60,7 +60,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'coordinator-epoch-ignored',
     rule: 'X4: markers of an earlier coordinator are rejected',
-    file: 'libs/broker/commit-log/src/transaction-validation.ts',
+    file: 'libs/broker/commit-log/src/producers/transaction-validation.ts',
     find: 'marker.coordinatorEpoch < entry.coordinatorEpoch',
     replace: 'false',
     scenario: 'coordinator-dies-after-decision',

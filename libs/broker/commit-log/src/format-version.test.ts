@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { testBatch } from './testing/test-batch.ts';
 import { openTestDirectory, type TestDirectory } from './testing/test-directory.ts';
-import { encodeTransactionIndex } from './transaction-index.ts';
+import { encodeTransactionIndex } from './indexes/transaction-index.ts';
 
 const SEGMENT = '/logs/seats-0/00000000000000000000';
 const text = (content: string) => () => new TextEncoder().encode(content);

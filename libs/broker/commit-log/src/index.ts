@@ -7,8 +7,8 @@ export {
   type CleanerThread,
 } from './cleaner/remote-segment-cleaner.ts';
 export { type CleanupPolicy, DEFAULT_LOG_CONFIG, type LogConfig } from './log-config.ts';
-export { type CleanerStats, type LogDirectory, type LogListener } from './log-directory.ts';
-export { openLogDirectory } from './disk-log-directory.ts';
+export { type CleanerStats, type LogDirectory, type LogListener } from './directory/log-directory.ts';
+export { openLogDirectory } from './directory/disk-log-directory.ts';
 export { LogError } from './log-error.ts';
 export type {
   AbortedTransaction,
@@ -24,4 +24,4 @@ export type {
   ProducerSequence,
   ReadOptions,
 } from './partition-log.ts';
-export { readProducerSequence } from './producer-state-manager.ts';
+export { readProducerSequence } from './producers/producer-state-manager.ts';

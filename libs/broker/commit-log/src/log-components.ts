@@ -1,10 +1,10 @@
-import type { LeaderEpochFileCache } from './leader-epoch-file-cache.ts';
-import type { LocalLog } from './local-log.ts';
+import type { LeaderEpochFileCache } from './indexes/leader-epoch-file-cache.ts';
+import type { LocalLog } from './segments/local-log.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogEnvironment } from './log-environment.ts';
-import type { ProducerSnapshots } from './producer-snapshots.ts';
-import type { ProducerStateManager } from './producer-state-manager.ts';
-import type { PartitionTail } from './tail-cache.ts';
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
+import type { ProducerStateManager } from './producers/producer-state-manager.ts';
+import type { PartitionTail } from './read/tail-cache.ts';
 
 export interface LogComponents {
   readonly environment: LogEnvironment;

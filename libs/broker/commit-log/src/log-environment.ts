@@ -1,11 +1,11 @@
 import type { Clock, FileSystem, Timers, Turns } from '@seatlog/runtime';
 import { BackgroundWrites } from './background-writes.ts';
-import type { LogLimits, LogListener } from './log-directory.ts';
-import { OpenSegmentCache } from './open-segment-cache.ts';
-import { BufferPool } from './buffer-pool.ts';
-import { SegmentDeleter } from './segment-deleter.ts';
-import { TailCache } from './tail-cache.ts';
-import { WriteSchedule } from './write-schedule.ts';
+import type { LogLimits, LogListener } from './directory/log-directory.ts';
+import { OpenSegmentCache } from './segments/open-segment-cache.ts';
+import { BufferPool } from './read/buffer-pool.ts';
+import { SegmentDeleter } from './retention/segment-deleter.ts';
+import { TailCache } from './read/tail-cache.ts';
+import { WriteSchedule } from './append/write-schedule.ts';
 
 /** Less than the number of I/O threads of the process, so that other file operations are not blocked. */
 const MAX_BACKGROUND_WRITES = 2;

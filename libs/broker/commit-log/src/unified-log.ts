@@ -1,12 +1,12 @@
 import type { CleanableLog, CleaningState } from './cleaner/cleanable-log.ts';
 import type { CleanedSegment } from './cleaner/cleaned-segment.ts';
-import { LogAppender } from './log-appender.ts';
+import { LogAppender } from './append/log-appender.ts';
 import { catchLogError } from './log-error-conversion.ts';
 import type { LogConfig } from './log-config.ts';
 import { LogError } from './log-error.ts';
 import type { LogComponents } from './log-components.ts';
-import { LogReader } from './log-reader.ts';
-import type { LogSegment } from './log-segment.ts';
+import { LogReader } from './read/log-reader.ts';
+import type { LogSegment } from './segments/log-segment.ts';
 import type {
   AbortedTransaction,
   AppendCallback,
@@ -24,10 +24,10 @@ import type {
   ReadOptions,
   SegmentDescription,
 } from './partition-log.ts';
-import { ReadGuard } from './read-guard.ts';
-import { countDeletableSegments } from './retention.ts';
-import { checkFreeSpace } from './free-space-check.ts';
-import { type OffsetRange, TimeLookup } from './time-lookup.ts';
+import { ReadGuard } from './read/read-guard.ts';
+import { countDeletableSegments } from './retention/retention.ts';
+import { checkFreeSpace } from './directory/free-space-check.ts';
+import { type OffsetRange, TimeLookup } from './read/time-lookup.ts';
 
 export interface InitialOffsets {
   readonly logStartOffset: number;

@@ -9,7 +9,7 @@ import {
   filterBatch,
   RecordCursor,
 } from '@seatlog/kafka-protocol';
-import type { ProducerStateEntry } from '../producer-state-entry.ts';
+import type { ProducerStateEntry } from '../producers/producer-state-entry.ts';
 import type { AbortedTransaction } from '../partition-log.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import type { OffsetMap } from './offset-map.ts';

@@ -1,6 +1,6 @@
 import type { LogComponents } from '../log-components.ts';
 import type { LogError } from '../log-error.ts';
-import type { LogSegment } from '../log-segment.ts';
+import type { LogSegment } from '../segments/log-segment.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { CleanedSegment } from './cleaned-segment.ts';
 

@@ -1,4 +1,4 @@
-import type { LogSegment } from '../log-segment.ts';
+import type { LogSegment } from '../segments/log-segment.ts';
 import type { CleanableLog } from './cleanable-log.ts';
 
 /** About 7,500 offset commits. */

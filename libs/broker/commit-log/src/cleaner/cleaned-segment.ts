@@ -1,10 +1,10 @@
 import { batchLastOffset, batchMaxTimestamp } from '@seatlog/kafka-protocol';
 import type { FileHandle, FileSystem } from '@seatlog/runtime';
-import { LogSegment, type SegmentState } from '../log-segment.ts';
+import { LogSegment, type SegmentState } from '../segments/log-segment.ts';
 import type { AbortedTransaction } from '../partition-log.ts';
-import { CLEANED_SUFFIX, segmentFilePath, type SegmentFileType, SWAP_SUFFIX } from '../segment-files.ts';
-import { SegmentIndexes } from '../segment-indexes.ts';
-import { encodeTransactionIndex } from '../transaction-index.ts';
+import { CLEANED_SUFFIX, segmentFilePath, type SegmentFileType, SWAP_SUFFIX } from '../segments/segment-files.ts';
+import { SegmentIndexes } from '../indexes/segment-indexes.ts';
+import { encodeTransactionIndex } from '../indexes/transaction-index.ts';
 import type { CleaningTask } from './cleaning-task.ts';
 
 const WRITE_BUFFER_BYTES = 128 * 1024;

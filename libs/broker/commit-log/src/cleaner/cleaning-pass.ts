@@ -1,10 +1,10 @@
 import { RECORD_BATCH_OVERHEAD } from '@seatlog/kafka-protocol';
 import type { LogConfig } from '../log-config.ts';
-import type { CleanerConfig } from '../log-directory.ts';
-import { type LogSegment, MAX_RELATIVE_OFFSET } from '../log-segment.ts';
+import type { CleanerConfig } from '../directory/log-directory.ts';
+import { type LogSegment, MAX_RELATIVE_OFFSET } from '../segments/log-segment.ts';
 import type { FlushCallback } from '../partition-log.ts';
-import { segmentFilePath } from '../segment-files.ts';
-import { TimeIndex } from '../time-index.ts';
+import { segmentFilePath } from '../segments/segment-files.ts';
+import { TimeIndex } from '../indexes/time-index.ts';
 import type { CleanableLog } from './cleanable-log.ts';
 import { type CleanableRange, sizeOf } from './cleanable-range.ts';
 import { deleteCleanedFiles } from './cleaned-segment.ts';

@@ -1,5 +1,5 @@
 import { type Cancel, errorMessage } from '@seatlog/runtime';
-import type { CleanerConfig, CleanerStats } from '../log-directory.ts';
+import type { CleanerConfig, CleanerStats } from '../directory/log-directory.ts';
 import type { LogPorts } from '../log-environment.ts';
 import { toLogError } from '../log-error-conversion.ts';
 import type { FlushCallback } from '../partition-log.ts';

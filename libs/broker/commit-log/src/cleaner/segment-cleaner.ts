@@ -7,8 +7,8 @@ import {
   RecordCursor,
 } from '@seatlog/kafka-protocol';
 import type { FileSystem } from '@seatlog/runtime';
-import { type BatchCorruption, readBatches } from '../batch-walk.ts';
-import { segmentFilePath } from '../segment-files.ts';
+import { type BatchCorruption, readBatches } from '../segments/batch-walk.ts';
+import { segmentFilePath } from '../segments/segment-files.ts';
 import { BatchCleaner, type BatchCleanerOptions } from './batch-cleaner.ts';
 import type { CleanableRange } from './cleanable-range.ts';
 import { type CleanedSegment, CleanedSegmentWriter } from './cleaned-segment.ts';

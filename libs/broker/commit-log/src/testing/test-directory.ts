@@ -1,8 +1,8 @@
 import { ManualClock, ManualTurns, MemoryFileSystem, SeededRandom } from '@seatlog/runtime/testing';
 import { CleanerServer } from '../cleaner/remote-segment-cleaner.ts';
-import { openLogDirectory } from '../disk-log-directory.ts';
+import { openLogDirectory } from '../directory/disk-log-directory.ts';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config.ts';
-import type { CleanerConfig, LogDirectory, LogEvent, LogIntervals, LogLimits } from '../log-directory.ts';
+import type { CleanerConfig, LogDirectory, LogEvent, LogIntervals, LogLimits } from '../directory/log-directory.ts';
 import type { LogError } from '../log-error.ts';
 import type { LogAppendInfo, AppendOptions, PartitionLog } from '../partition-log.ts';
 

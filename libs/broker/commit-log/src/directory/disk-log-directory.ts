@@ -1,0 +1,376 @@
+import { uuidFromBytes } from '@seatlog/kafka-protocol';
+import { type Cancel, type FileLock, FileSystemError } from '@seatlog/runtime';
+import {
+  readCleanShutdownMarker,
+  removeCleanShutdownMarker,
+  writeCleanShutdownMarker,
+} from './clean-shutdown-marker.ts';
+import { LogCleaner } from '../cleaner/log-cleaner.ts';
+import { DirectoryCheckpoints } from './directory-checkpoints.ts';
+import { DirectoryDeleter } from './directory-deleter.ts';
+import { hasGapMarker } from '../segments/gap-marker.ts';
+import { toLogError, withLogErrors, catchLogError } from '../log-error-conversion.ts';
+import type { LogConfig } from '../log-config.ts';
+import {
+  type CleanerStats,
+  type CloseOptions,
+  type CreatePartitionOptions,
+  DEFAULT_CLEANER_CONFIG,
+  DEFAULT_LOG_INTERVALS,
+  DEFAULT_LOG_LIMITS,
+  type LogDirectory,
+  type LogDirectoryOptions,
+  type PartitionOnDisk,
+} from './log-directory.ts';
+import { createLogEnvironment, type LogEnvironment } from '../log-environment.ts';
+import { LogError } from '../log-error.ts';
+import { readMetaProperties, assertOwnDirectory, writeMetaProperties } from './meta-properties.ts';
+import type { FlushCallback, PartitionLog } from '../partition-log.ts';
+import { readTopicId, writeTopicId } from './partition-metadata.ts';
+import {
+  type DirectorySuffix,
+  suffixedDirectoryName,
+  directorySuffixOf,
+  parsePartitionName,
+  partitionName,
+  validPartitionName,
+} from './partition-name.ts';
+import { openPartitionLog, type InitialLogState } from './partition-log-factory.ts';
+import { RetentionClock } from '../retention/retention-clock.ts';
+import type { UnifiedLog } from '../unified-log.ts';
+import { runSync, runCooperatively, type CooperativeTask } from '../cooperative-task.ts';
+
+/**
+ * Opens and locks a log directory; see `LogDirectory`. Throws LOG_DIRECTORY_LOCKED, LOG_DIRECTORY_FOREIGN or
+ * LOG_VERSION_UNSUPPORTED.
+ */
+export function openLogDirectory(options: LogDirectoryOptions): LogDirectory {
+  const { fileSystem: files, path, random } = options;
+  return withLogErrors(() => {
+    // Validate before the first write, so that the directory of another node stays unchanged.
+    const existing = readMetaProperties(files, path);
+    if (existing !== null) assertOwnDirectory(path, existing, options);
+    files.makeDirectory(path);
+    const lock = acquireLock(options);
+    try {
+      const directoryId = existing?.directoryId ?? uuidFromBytes(random.bytes(16), 0);
+      if (existing?.directoryId !== directoryId) {
+        writeMetaProperties(files, path, {
+          clusterId: options.clusterId,
+          nodeId: options.nodeId,
+          directoryId,
+        });
+      }
+      return new DiskLogDirectory(options, lock, directoryId);
+    } catch (error) {
+      lock.release();
+      throw error;
+    }
+  });
+}
+
+function acquireLock({ fileSystem, path }: LogDirectoryOptions): FileLock {
+  try {
+    return fileSystem.lock(`${path}/.lock`);
+  } catch (cause) {
+    if (!(cause instanceof FileSystemError) || cause.code !== 'ELOCKED') throw cause;
+    throw new LogError('LOG_DIRECTORY_LOCKED', `${path} is in use: ${cause.message}`, { cause });
+  }
+}
+
+class DiskLogDirectory implements LogDirectory {
+  readonly path: string;
+  readonly clusterId: string;
+  readonly nodeId: number;
+  readonly directoryId: string;
+  readonly hadCleanShutdown: boolean;
+  readonly previousBrokerEpoch: number | null;
+  readonly failures = new Map<string, LogError>();
+  readonly shortened = new Set<string>();
+  readonly #options: LogDirectoryOptions;
+  readonly #environment: LogEnvironment;
+  readonly #lock: FileLock;
+  readonly #checkpoints: DirectoryCheckpoints;
+  readonly #removal: DirectoryDeleter;
+  readonly #retentionClock: RetentionClock;
+  readonly #cleaner: LogCleaner;
+  readonly #logs = new Map<string, UnifiedLog>();
+  readonly #onDisk = new Map<string, PartitionOnDisk>();
+  #periodicTasks: Cancel[] = [];
+  #isClosed = false;
+
+  constructor(options: LogDirectoryOptions, lock: FileLock, directoryId: string) {
+    const { fileSystem: files, path, timers, listener = {} } = options;
+    this.path = path;
+    this.clusterId = options.clusterId;
+    this.nodeId = options.nodeId;
+    this.directoryId = directoryId;
+    this.#options = options;
+    this.#lock = lock;
+    const shutdown = readCleanShutdownMarker(files, path);
+    this.hadCleanShutdown = shutdown !== null;
+    this.#environment = createLogEnvironment(options, { ...DEFAULT_LOG_LIMITS, ...options.limits }, listener);
+    this.#checkpoints = new DirectoryCheckpoints(files, path, {
+      logs: () => this.#logs,
+      warn: (message) => this.#warn(message),
+    });
+    this.#removal = new DirectoryDeleter(files, timers, listener);
+    this.#retentionClock = new RetentionClock(options.clock);
+    this.#scanDirectory();
+    this.previousBrokerEpoch = shutdown === null || this.#hasMissingPartitions() ? null : shutdown.brokerEpoch;
+    // The marker is removed last, so that a directory with files of a newer version stays unchanged.
+    if (this.hadCleanShutdown) removeCleanShutdownMarker(files, path);
+    else files.syncDirectory(path);
+    this.#startPeriodicTasks();
+    this.#cleaner = new LogCleaner({ ...DEFAULT_CLEANER_CONFIG, ...options.cleaner }, options, {
+      logs: () => this.#logs.values(),
+      now: () => this.#retentionClock.now(),
+      saveCheckpoints: (done) => this.#checkpoints.saveRecoveryPoints(done),
+    });
+  }
+
+  get cleanerStats(): CleanerStats {
+    return this.#cleaner.stats;
+  }
+
+  get queuedBytes(): number {
+    let total = 0;
+    for (const log of this.#logs.values()) total += log.queuedBytes;
+    return total;
+  }
+
+  unloadedPartitions(): readonly PartitionOnDisk[] {
+    return [...this.#onDisk.values()];
+  }
+
+  load(topic: string, partition: number, config: LogConfig): PartitionLog | null {
+    const name = validPartitionName(topic, partition);
+    const found = this.#onDisk.get(name);
+    if (found === undefined) return this.#logs.get(name) ?? null;
+    return runSync(this.#load(name, found, config));
+  }
+
+  loadAll(configOf: (found: PartitionOnDisk) => LogConfig): void {
+    runSync(this.#loadEach(configOf));
+  }
+
+  loadAllCooperatively(configOf: (found: PartitionOnDisk) => LogConfig, done: () => void): void {
+    const { turns, clock } = this.#options;
+    runCooperatively(this.#loadEach(configOf), { turns, clock, isCancelled: () => this.#isClosed }, done);
+  }
+
+  /** The partition counts as unloaded until this ends, so that a shutdown in between leaves it as it was. */
+  *#load(name: string, found: PartitionOnDisk, config: LogConfig): CooperativeTask<PartitionLog> {
+    try {
+      const checkpointed = this.#checkpoints.of(name);
+      const log = yield* this.#open(found, config, {
+        hadCleanShutdown: this.hadCleanShutdown,
+        mayHaveGaps:
+          this.#checkpoints.mayHaveGaps(name, config) ||
+          hasGapMarker(this.#options.fileSystem, this.#directoryOf(name)),
+        ...checkpointed,
+      });
+      // A clean shutdown syncs everything, so its recovery point was the log end offset.
+      if (this.hadCleanShutdown && log.logEndOffset < checkpointed.recoveryPoint) this.shortened.add(name);
+      return log;
+    } catch (cause) {
+      const failure = toLogError(cause);
+      this.failures.set(name, failure);
+      throw failure;
+    } finally {
+      this.#onDisk.delete(name);
+    }
+  }
+
+  *#loadEach(configOf: (found: PartitionOnDisk) => LogConfig): CooperativeTask<void> {
+    for (const found of this.unloadedPartitions()) {
+      yield null;
+      const name = partitionName(found.topic, found.partition);
+      try {
+        yield* this.#load(name, found, configOf(found));
+      } catch (error) {
+        if (!(error instanceof LogError)) throw error;
+        this.#environment.listener.report?.({
+          level: 'error',
+          partition: name,
+          message: `Cannot load the log: ${error.message}`,
+        });
+      }
+    }
+  }
+
+  get(topic: string, partition: number): PartitionLog | undefined {
+    return this.#logs.get(partitionName(topic, partition));
+  }
+
+  partitions(): Iterable<PartitionLog> {
+    return this.#logs.values();
+  }
+
+  create(topic: string, partition: number, { topicId, config }: CreatePartitionOptions): PartitionLog {
+    const name = validPartitionName(topic, partition);
+    if (this.#logs.has(name) || this.#onDisk.has(name) || this.failures.has(name)) {
+      throw new LogError('PARTITION_EXISTS', `${name} already exists in ${this.path}`);
+    }
+    return withLogErrors(() => {
+      const { fileSystem: files } = this.#options;
+      files.makeDirectory(this.#directoryOf(name));
+      if (topicId !== null) writeTopicId(files, this.#directoryOf(name), topicId);
+      this.#checkpoints.remove(name);
+      const start = {
+        hadCleanShutdown: true,
+        isNew: true,
+        recoveryPoint: 0,
+        logStartOffset: 0,
+        highWatermark: 0,
+        cleanedOffset: null,
+      };
+      const log = runSync(this.#open({ topic, partition, topicId }, config, start));
+      log.scheduleParentSync(this.path);
+      return log;
+    });
+  }
+
+  delete(topic: string, partition: number): void {
+    const name = validPartitionName(topic, partition);
+    const log = this.#logs.get(name);
+    const directory = this.#detach(name, 'delete');
+    if (directory !== null) this.#removal.scheduleRemoval(directory, log?.config.fileDeleteDelayMs ?? 0);
+  }
+
+  markStray(topic: string, partition: number): void {
+    this.#detach(validPartitionName(topic, partition), 'stray');
+  }
+
+  checkpoint(done: FlushCallback = () => undefined): void {
+    this.#checkpoints.saveAll(done);
+  }
+
+  applyRetention(): number {
+    let deleted = 0;
+    for (const log of this.#logs.values()) deleted += log.applyRetention(this.#retentionClock.now());
+    return deleted;
+  }
+
+  compact(done: () => void): void {
+    this.#cleaner.clean(done);
+  }
+
+  close(options: CloseOptions, done: FlushCallback): void {
+    if (this.#isClosed) return done(null);
+    this.#isClosed = true;
+    for (const cancel of this.#periodicTasks) cancel();
+    this.#environment.removal.unlinkPending();
+    this.#removal.stop();
+    const logs = [...this.#logs.values()];
+    let failure: LogError | null = null;
+    let remaining = logs.length + 1;
+    const onClosed = (error: LogError | null): void => {
+      failure ??= error;
+      remaining -= 1;
+      if (remaining <= 0) this.#finishClose(options, failure, done);
+    };
+    this.#cleaner.stop(() => onClosed(null));
+    for (const log of logs) log.close(onClosed);
+    return undefined;
+  }
+
+  #finishClose(options: CloseOptions, failure: LogError | null, done: FlushCallback): void {
+    this.#checkpoints.saveAll((error) => {
+      let outcome = failure ?? error;
+      // Partitions that were never loaded are as clean as they were at the start.
+      const isClean =
+        outcome === null &&
+        this.failures.size === 0 &&
+        this.shortened.size === 0 &&
+        (this.hadCleanShutdown || this.#onDisk.size === 0);
+      if (isClean)
+        outcome = catchLogError(() => writeCleanShutdownMarker(this.#options.fileSystem, this.path, options));
+      this.#lock.release();
+      done(outcome);
+    });
+  }
+
+  *#open(found: PartitionOnDisk, config: LogConfig, from: InitialLogState): CooperativeTask<UnifiedLog> {
+    const name = partitionName(found.topic, found.partition);
+    const identity = { ...found, directory: this.#directoryOf(name) };
+    const log = yield* openPartitionLog(identity, config, from, this.#environment, (done) =>
+      this.#checkpoints.saveRecoveryPoints(done),
+    );
+    this.#logs.set(name, log);
+    return log;
+  }
+
+  #detach(name: string, reason: DirectorySuffix): string | null {
+    const directory = this.#directoryOf(name);
+    this.#logs.get(name)?.abandon();
+    this.#logs.delete(name);
+    this.#onDisk.delete(name);
+    this.failures.delete(name);
+    this.#checkpoints.remove(name);
+    const { fileSystem: files, random } = this.#options;
+    return withLogErrors(() => {
+      if (files.stat(directory) === null) return null;
+      const target = this.#directoryOf(suffixedDirectoryName(name, random.bytes(16), reason));
+      files.rename(directory, target);
+      return target;
+    });
+  }
+
+  #hasMissingPartitions(): boolean {
+    const missing = this.#checkpoints.partitionsWithRecords().filter((name) => !this.#onDisk.has(name));
+    for (const name of missing) this.#warn(`${name} existed at the last clean shutdown but is missing now`);
+    return missing.length > 0;
+  }
+
+  #scanDirectory(): void {
+    const { fileSystem: files } = this.#options;
+    for (const { name, type } of files.readDirectory(this.path)) {
+      if (type !== 'directory') continue;
+      const parsed = parsePartitionName(name);
+      const suffix = directorySuffixOf(name);
+      if (parsed !== null) {
+        this.#onDisk.set(name, { ...parsed, topicId: readTopicId(files, this.#directoryOf(name)) });
+      } else if (suffix === 'delete') {
+        this.#removal.scheduleRemoval(this.#directoryOf(name), 0);
+      } else {
+        this.#warn(`${this.#directoryOf(name)} is not a partition directory and will be ignored`);
+      }
+    }
+  }
+
+  #startPeriodicTasks(): void {
+    const intervals = { ...DEFAULT_LOG_INTERVALS, ...this.#options.intervals };
+    const warnOnError: FlushCallback = (error) => {
+      if (error !== null) this.#warn(`Cannot write a checkpoint: ${error.message}`);
+    };
+    this.#runPeriodically(intervals.retentionCheckMs, () => {
+      this.applyRetention();
+      for (const log of this.#logs.values()) log.removeExpiredProducers(intervals.producerIdExpirationMs);
+    });
+    this.#runPeriodically(intervals.recoveryPointCheckpointMs, () => this.#checkpoints.saveRecoveryPoints(warnOnError));
+    this.#runPeriodically(intervals.logStartOffsetCheckpointMs, () =>
+      this.#checkpoints.saveLogStartOffsets(warnOnError),
+    );
+    this.#runPeriodically(intervals.highWatermarkCheckpointMs, () => this.#checkpoints.saveHighWatermarks(warnOnError));
+  }
+
+  #runPeriodically(intervalMs: number, action: () => void): void {
+    const index = this.#periodicTasks.length;
+    const scheduleNext = (): void => {
+      this.#periodicTasks[index] = this.#options.timers.schedule(intervalMs, () => {
+        scheduleNext();
+        action();
+      });
+    };
+    scheduleNext();
+  }
+
+  #directoryOf(name: string): string {
+    return `${this.path}/${name}`;
+  }
+
+  #warn(message: string): void {
+    this.#environment.listener.report?.({ level: 'warn', message });
+  }
+}

@@ -1,0 +1,57 @@
+import { LocalLog, type LogIdentity } from '../segments/local-log.ts';
+import { LeaderEpochFileCache } from '../indexes/leader-epoch-file-cache.ts';
+import type { LogConfig } from '../log-config.ts';
+import type { LogEnvironment } from '../log-environment.ts';
+import { loadLog } from '../recovery/log-loader.ts';
+import type { LogComponents } from '../log-components.ts';
+import { type SaveRecoveryPoints, UnifiedLog } from '../unified-log.ts';
+import type { CooperativeTask } from '../cooperative-task.ts';
+import { PartitionTail } from '../read/tail-cache.ts';
+
+export interface InitialLogState {
+  readonly hadCleanShutdown: boolean;
+  readonly isNew?: boolean;
+  readonly recoveryPoint: number;
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+  readonly cleanedOffset: number | null;
+  readonly mayHaveGaps?: boolean;
+}
+
+export function* openPartitionLog(
+  identity: LogIdentity,
+  config: LogConfig,
+  initialState: InitialLogState,
+  environment: LogEnvironment,
+  saveRecoveryPoints: SaveRecoveryPoints,
+): CooperativeTask<UnifiedLog> {
+  const loaded = yield* loadLog(identity, environment, { config, ...initialState });
+  const local = new LocalLog(identity, environment, loaded.segments);
+  const epochs = new LeaderEpochFileCache(environment, identity.directory, loaded.epochs, (error) => {
+    if (error === null) log.onEpochsSaved();
+    else local.report('warn', `Cannot write leader-epoch-checkpoint: ${error.message}`);
+  });
+  const components: LogComponents = {
+    environment,
+    local,
+    tail: new PartitionTail(environment.tailCache, () => local.endOffset),
+    producers: loaded.producers,
+    snapshots: loaded.snapshots,
+    epochs,
+    config,
+  };
+  const { logStartOffset } = loaded;
+  const highWatermark = Math.max(logStartOffset, Math.min(initialState.highWatermark, local.endOffset));
+  let { cleanedOffset } = initialState;
+  // A checkpoint beyond the trusted data may describe records that have been replaced since (C1).
+  if (cleanedOffset !== null && cleanedOffset > Math.min(local.endOffset, initialState.recoveryPoint))
+    cleanedOffset = logStartOffset;
+  // Everything is synced: by the recovery, or by the clean shutdown.
+  const log: UnifiedLog = new UnifiedLog(
+    components,
+    { logStartOffset, highWatermark, recoveryPoint: local.endOffset, cleanedOffset },
+    saveRecoveryPoints,
+  );
+  if (loaded.hasChangedEpochs) epochs.save();
+  return log;
+}

@@ -1,0 +1,131 @@
+import { type FileSystem, readFileIfExists } from '@seatlog/runtime';
+import { OffsetIndex } from './offset-index.ts';
+import { segmentFilePath } from '../segments/segment-files.ts';
+import { TimeIndex } from './time-index.ts';
+
+/** Maximum number of entries that are not yet in the file. By default this is a write of 64 KiB for 32 MiB of log. */
+const MAX_UNSAVED_ENTRIES = 8192;
+
+/**
+ * Offset index and time index of a segment, with their files. Both are derived from the log: a start rebuilds files
+ * that are incomplete or missing.
+ */
+export class SegmentIndexes {
+  readonly #files: FileSystem;
+  readonly #directory: string;
+  readonly #baseOffset: number;
+  readonly offsets: OffsetIndex;
+  readonly times: TimeIndex;
+  #savedOffsets = 0;
+  #savedTimes = 0;
+  #hasStaleFiles = false;
+
+  private constructor(
+    files: FileSystem,
+    directory: string,
+    baseOffset: number,
+    offsets = new OffsetIndex(),
+    times = new TimeIndex(),
+  ) {
+    this.#files = files;
+    this.#directory = directory;
+    this.#baseOffset = baseOffset;
+    this.offsets = offsets;
+    this.times = times;
+  }
+
+  /** Returns empty indexes. `save` overwrites existing files. */
+  static empty(files: FileSystem, directory: string, baseOffset: number): SegmentIndexes {
+    const indexes = new SegmentIndexes(files, directory, baseOffset);
+    indexes.#hasStaleFiles = true;
+    return indexes;
+  }
+
+  /** Returns null if a file is missing or malformed. The caller must check that the indexes match the log. */
+  static load(files: FileSystem, directory: string, baseOffset: number): SegmentIndexes | null {
+    const offsetBytes = readFileIfExists(files, segmentFilePath(directory, baseOffset, 'index'));
+    const timeBytes = readFileIfExists(files, segmentFilePath(directory, baseOffset, 'timeindex'));
+    const offsets = offsetBytes === null ? null : OffsetIndex.decode(offsetBytes);
+    const times = timeBytes === null ? null : TimeIndex.decode(timeBytes);
+    if (offsets === null || times === null) return null;
+    const indexes = new SegmentIndexes(files, directory, baseOffset, offsets, times);
+    indexes.#savedOffsets = offsets.entryCount;
+    indexes.#savedTimes = times.entryCount;
+    return indexes;
+  }
+
+  get memoryBytes(): number {
+    return this.offsets.memoryBytes + this.times.memoryBytes;
+  }
+
+  get isSaved(): boolean {
+    return (
+      !this.#hasStaleFiles &&
+      this.#savedOffsets === this.offsets.entryCount &&
+      this.#savedTimes === this.times.entryCount
+    );
+  }
+
+  get isSaveDue(): boolean {
+    return this.offsets.entryCount - this.#savedOffsets >= MAX_UNSAVED_ENTRIES;
+  }
+
+  isFull(segmentIndexBytes: number, entriesAhead = 0): boolean {
+    return (
+      this.offsets.entryCount + entriesAhead >= Math.floor(segmentIndexBytes / OffsetIndex.ENTRY_BYTES) ||
+      this.times.entryCount + entriesAhead >= Math.floor(segmentIndexBytes / TimeIndex.ENTRY_BYTES)
+    );
+  }
+
+  positionFor(offset: number): number {
+    return this.offsets.lookup(offset - this.#baseOffset);
+  }
+
+  /** Adds an entry for the first batch of the segment, and then for one batch per interval. */
+  maybeAppend(
+    position: number,
+    lastOffset: number,
+    intervalBytes: number,
+    maxTimestamp: number,
+    offsetOfMax: number,
+  ): void {
+    const lastPosition = this.offsets.lastPosition;
+    if (lastPosition >= 0 && position - lastPosition < intervalBytes) return;
+    this.offsets.append(lastOffset - this.#baseOffset, position);
+    this.appendMaxTimestamp(maxTimestamp, offsetOfMax);
+  }
+
+  /** Must be called before a segment is closed, so that the next start finds its largest timestamp in the index. */
+  appendMaxTimestamp(maxTimestamp: number, offsetOfMax: number): void {
+    if (offsetOfMax >= 0) this.times.maybeAppend(maxTimestamp, offsetOfMax - this.#baseOffset);
+  }
+
+  truncate(offset: number): void {
+    this.offsets.truncate(offset - this.#baseOffset);
+    this.times.truncate(offset - this.#baseOffset);
+    this.#savedOffsets = Math.min(this.#savedOffsets, this.offsets.entryCount);
+    this.#savedTimes = Math.min(this.#savedTimes, this.times.entryCount);
+    this.#hasStaleFiles = true;
+  }
+
+  save(): void {
+    const atOffsets = this.#hasStaleFiles ? 0 : this.#savedOffsets;
+    const atTimes = this.#hasStaleFiles ? 0 : this.#savedTimes;
+    this.#saveFile('index', this.offsets.encode(atOffsets), atOffsets * OffsetIndex.ENTRY_BYTES);
+    this.#saveFile('timeindex', this.times.encode(atTimes), atTimes * TimeIndex.ENTRY_BYTES);
+    this.#savedOffsets = this.offsets.entryCount;
+    this.#savedTimes = this.times.entryCount;
+    this.#hasStaleFiles = false;
+  }
+
+  #saveFile(type: 'index' | 'timeindex', bytes: Uint8Array, position: number): void {
+    if (bytes.length === 0 && !this.#hasStaleFiles) return;
+    const file = this.#files.open(segmentFilePath(this.#directory, this.#baseOffset, type), 'create');
+    try {
+      if (bytes.length > 0) file.writeNow([bytes], position);
+      if (this.#hasStaleFiles) file.truncate(position + bytes.length);
+    } finally {
+      file.close();
+    }
+  }
+}

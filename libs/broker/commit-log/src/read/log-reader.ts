@@ -1,0 +1,340 @@
+import {
+  batchBaseOffset,
+  BatchHeaderView,
+  batchLastOffset,
+  batchSizeInBytes,
+  RECORD_BATCH_OVERHEAD,
+} from '@seatlog/kafka-protocol';
+import { type BatchCorruption, hasValidChecksum, findHeaderCorruption, walkBatches } from '../segments/batch-walk.ts';
+import { LogError } from '../log-error.ts';
+import type { LogSegment } from '../segments/log-segment.ts';
+import type { OpenSegmentCache } from '../segments/open-segment-cache.ts';
+import type { BatchPosition, FileRegion, LogRead, LookupTrace, ReadOptions } from '../partition-log.ts';
+import type { BufferPool } from './buffer-pool.ts';
+import type { SegmentList } from '../segments/segment-list.ts';
+import type { TailBlock } from './tail-block.ts';
+import type { PartitionTail } from './tail-cache.ts';
+import type { VerifiedRanges } from './verified-ranges.ts';
+
+/** Read-ahead for the search, because the index leads to a position up to one index interval before the batch. */
+const SEARCH_BYTES = 8 * 1024;
+
+/** Maximum size of one file read, unless a single batch is larger. Larger results are assembled from several reads. */
+const MAX_READ_BYTES = 4 * 1024 * 1024;
+
+/** Smaller reads are copied, because the additional system calls would cost more than the copy (Z2). */
+const MIN_ZERO_COPY_READ_BYTES = 64 * 1024;
+/** A region ends at an index entry, so it is smaller than its read. */
+const MIN_REGION_BYTES = MIN_ZERO_COPY_READ_BYTES / 2;
+
+export interface ReadRange extends Pick<ReadOptions, 'regionAsChunk'> {
+  readonly offset: number;
+  /** Only batches that end before this offset are read. */
+  readonly bound: number;
+  readonly maxBytes: number;
+  readonly minOneBatch: boolean;
+}
+
+interface ReadLimits {
+  readonly bound: number;
+  readonly maxBytes: number;
+  /** Returns the first batch even if it is larger than `maxBytes`. */
+  readonly minOneBatch: boolean;
+}
+
+interface BatchChunk {
+  readonly position: number;
+  readonly bytes: Uint8Array;
+  readonly nextOffset: number;
+  readonly buffer: Uint8Array;
+}
+
+interface BatchRegion extends FileRegion {
+  readonly nextOffset: number;
+  /** Whether the next batch would exceed the size limit. */
+  readonly fillsRead: boolean;
+}
+
+/** Reads whole batches, from the tail cache if possible and otherwise from the files, across segment boundaries. */
+export class LogReader {
+  readonly #segments: SegmentList;
+  readonly #tail: PartitionTail;
+  readonly #openSegments: OpenSegmentCache;
+  readonly #buffers: BufferPool;
+
+  constructor(segments: SegmentList, tail: PartitionTail, openSegments: OpenSegmentCache, buffers: BufferPool) {
+    this.#segments = segments;
+    this.#tail = tail;
+    this.#openSegments = openSegments;
+    this.#buffers = buffers;
+  }
+
+  read(range: ReadRange): LogRead {
+    const result = new AssembledRead(range.offset, this.#buffers);
+    while (result.nextOffset < range.bound) {
+      const minOneBatch = range.minOneBatch && result.sizeBytes === 0;
+      const limits = { bound: range.bound, maxBytes: range.maxBytes - result.sizeBytes, minOneBatch };
+      if (limits.maxBytes <= 0 && !minOneBatch) break;
+      const block = this.#tail.find(result.nextOffset);
+      const mayContinue =
+        block === null ? this.#addFromFile(result, limits, range) : addFromMemory(result, block, limits);
+      if (!mayContinue) break;
+    }
+    return result;
+  }
+
+  traceLookup(offset: number): LookupTrace | null {
+    const segment = this.#segmentContaining(offset);
+    if (segment === null) return null;
+    const { indexes, baseOffset } = segment;
+    const batches: BatchPosition[] = [];
+    const range = { from: indexes.positionFor(offset), to: segment.sizeBytes, expectedOffset: baseOffset };
+    walkBatches(segment.file, { ...range, depth: 'headers' }, (_, at, lastOffset, position, headers) => {
+      batches.push({ position, sizeBytes: headers.sizeInBytes(at), baseOffset: headers.baseOffset(at), lastOffset });
+      return lastOffset < offset;
+    });
+    if (!this.#segments.isActive(segment)) this.#openSegments.touch(segment);
+    return { segment: baseOffset, index: indexes.offsets.encode(), batches };
+  }
+
+  /** Returns whether the read may continue. */
+  #addFromFile(result: AssembledRead, limits: ReadLimits, { regionAsChunk, maxBytes }: ReadRange): boolean {
+    const segment = this.#segmentContaining(result.nextOffset);
+    if (segment === null) return false;
+    const allowsRegion =
+      regionAsChunk !== undefined && maxBytes >= MIN_ZERO_COPY_READ_BYTES && !this.#segments.isActive(segment);
+    const verified = allowsRegion ? segment.verifiedRanges() : null;
+    let chunk: BatchChunk | null;
+    try {
+      const region = verified && this.#findRegion(segment, verified, result.nextOffset, limits);
+      if (allowsRegion && region !== null) {
+        result.addRegion(segment, regionAsChunk(region), region.nextOffset);
+        this.#openSegments.touch(segment);
+        return !region.fillsRead;
+      }
+      chunk = this.#readSegment(segment, result.nextOffset, limits);
+    } catch (error) {
+      // Return the valid batches. The next read starts at the corrupt one and throws.
+      if (error instanceof LogError && result.sizeBytes > 0) return false;
+      throw error;
+    }
+    if (!this.#segments.isActive(segment)) this.#openSegments.touch(segment);
+    if (chunk === null) return false;
+    verified?.add(chunk.position, chunk.position + chunk.bytes.length);
+    result.add(chunk);
+    return true;
+  }
+
+  #segmentContaining(offset: number): LogSegment | null {
+    const all = this.#segments.all;
+    let index = this.#segments.indexOf(offset);
+    while ((all[index]?.nextOffset ?? Number.POSITIVE_INFINITY) <= offset) index += 1;
+    return all[index] ?? null;
+  }
+
+  /** Returns verified batches from the offset on, up to an index entry or the end of the segment. */
+  #findRegion(
+    segment: LogSegment,
+    verified: VerifiedRanges,
+    offset: number,
+    { maxBytes, bound }: ReadLimits,
+  ): BatchRegion | null {
+    if (maxBytes < MIN_REGION_BYTES) return null;
+    const { indexes, file, sizeBytes } = segment;
+    const view = new SegmentView(segment, this.#buffers);
+    try {
+      const from = indexes.positionFor(offset);
+      view.load(from, SEARCH_BYTES);
+      const position = findBatch(view, from, offset) ?? sizeBytes;
+      const readableEnd = bound >= segment.nextOffset ? sizeBytes : indexes.positionFor(bound);
+      const limit = Math.min(position + maxBytes, verified.endFrom(position), readableEnd);
+      const end = limit === sizeBytes ? limit : indexes.offsets.floorPosition(limit);
+      const length = end - position;
+      if (length < MIN_REGION_BYTES) return null;
+      if (end === sizeBytes) return { file, position, length, nextOffset: segment.nextOffset, fillsRead: false };
+      view.load(end, RECORD_BATCH_OVERHEAD);
+      const next = view.headerAt(end);
+      const fillsRead = length + batchSizeInBytes(view.bytes, next) > maxBytes;
+      return { file, position, length, nextOffset: batchBaseOffset(view.bytes, next), fillsRead };
+    } finally {
+      view.release();
+    }
+  }
+
+  #readSegment(segment: LogSegment, offset: number, limits: ReadLimits): BatchChunk | null {
+    const from = segment.indexes.positionFor(offset);
+    const view = new SegmentView(segment, this.#buffers);
+    try {
+      const bytesToRead = Math.min(MAX_READ_BYTES, Math.max(limits.maxBytes, RECORD_BATCH_OVERHEAD));
+      view.load(from, bytesToRead + SEARCH_BYTES);
+      const start = findBatch(view, from, offset);
+      return start === null ? view.release() : takeBatches(view, start, limits);
+    } catch (error) {
+      view.release();
+      throw error;
+    }
+  }
+}
+
+function addFromMemory(result: AssembledRead, block: TailBlock, limits: ReadLimits): boolean {
+  const start = block.positionOf(result.nextOffset);
+  const end = block.endOf(start, limits.maxBytes, limits.bound, limits.minOneBatch);
+  if (end === start) return false;
+  result.addCached(block, block.view(start, end), block.offsetAt(end));
+  return true;
+}
+
+function findBatch(view: SegmentView, from: number, offset: number): number | null {
+  let position = from;
+  while (position < view.segment.sizeBytes) {
+    const at = view.headerAt(position);
+    if (batchLastOffset(view.bytes, at) >= offset) return position;
+    position += batchSizeInBytes(view.bytes, at);
+  }
+  return null;
+}
+
+function takeBatches(view: SegmentView, start: number, limits: ReadLimits): BatchChunk | null {
+  const first = batchSizeInBytes(view.bytes, view.headerAt(start));
+  if (first > limits.maxBytes && !limits.minOneBatch) return view.release();
+  const bytesToRead = Math.min(limits.maxBytes, MAX_READ_BYTES, view.segment.sizeBytes - start);
+  view.ensure(start, Math.max(first, bytesToRead));
+  let position = start;
+  let nextOffset = -1;
+  while (view.hasBytes(position, RECORD_BATCH_OVERHEAD)) {
+    const corruption = view.findCorruption(position);
+    // Return the valid batches. The next read starts at the corrupt one and throws.
+    if (corruption !== null && position > start) break;
+    if (corruption !== null) throw view.segment.corruptionError(position, corruption);
+    const at = view.headerAt(position);
+    const size = batchSizeInBytes(view.bytes, at);
+    if (batchLastOffset(view.bytes, at) >= limits.bound || !view.hasBytes(position, size)) break;
+    if (position > start && position + size - start > limits.maxBytes) break;
+    nextOffset = batchLastOffset(view.bytes, at) + 1;
+    position += size;
+  }
+  return position === start ? view.release() : view.take(start, position, nextOffset);
+}
+
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+const NO_HEADERS = new BatchHeaderView(NO_BYTES);
+
+class SegmentView {
+  readonly segment: LogSegment;
+  readonly #buffers: BufferPool;
+  #buffer = NO_BYTES;
+  #headers = NO_HEADERS;
+  #start = 0;
+  #length = 0;
+
+  constructor(segment: LogSegment, buffers: BufferPool) {
+    this.segment = segment;
+    this.#buffers = buffers;
+  }
+
+  get bytes(): Uint8Array {
+    return this.#buffer;
+  }
+
+  load(position: number, length: number): void {
+    const bytesToRead = Math.min(length, this.segment.sizeBytes - position);
+    if (bytesToRead > this.#buffer.length) {
+      this.release();
+      this.#buffer = this.#buffers.allocate(bytesToRead);
+      this.#headers = new BatchHeaderView(this.#buffer);
+    }
+    this.#start = position;
+    this.#length = this.segment.file.read(this.#buffer, position, 0, bytesToRead);
+  }
+
+  hasBytes(position: number, length: number): boolean {
+    return position >= this.#start && position + length <= this.#start + this.#length;
+  }
+
+  ensure(position: number, length: number): void {
+    if (!this.hasBytes(position, length)) this.load(position, length);
+  }
+
+  /** Returns the position in `bytes` of the batch header at the file position; throws if there is no valid header. */
+  headerAt(position: number): number {
+    if (!this.hasBytes(position, RECORD_BATCH_OVERHEAD)) this.load(position, this.#buffer.length);
+    const at = position - this.#start;
+    const available = this.hasBytes(position, RECORD_BATCH_OVERHEAD) ? this.segment.sizeBytes - position : 0;
+    const corruption = findHeaderCorruption(this.#headers, at, available, this.segment.baseOffset);
+    if (corruption !== null) throw this.segment.corruptionError(position, corruption);
+    return at;
+  }
+
+  /** Returns what is wrong with the batch, or null. The CRC is checked only if the window contains the whole batch. */
+  findCorruption(position: number): BatchCorruption | null {
+    const at = position - this.#start;
+    const remaining = this.segment.sizeBytes - position;
+    const corruption = findHeaderCorruption(this.#headers, at, remaining, this.segment.baseOffset);
+    if (corruption !== null || !this.hasBytes(position, batchSizeInBytes(this.#buffer, at))) return corruption;
+    return hasValidChecksum(this.#buffer, at) ? null : 'checksum';
+  }
+
+  take(start: number, end: number, nextOffset: number): BatchChunk {
+    const bytes = this.#buffer.subarray(start - this.#start, end - this.#start);
+    return { position: start, bytes, nextOffset, buffer: this.#buffer };
+  }
+
+  release(): null {
+    if (this.#buffer.length > 0) this.#buffers.deallocate(this.#buffer);
+    this.#buffer = NO_BYTES;
+    this.#headers = NO_HEADERS;
+    this.#length = 0;
+    return null;
+  }
+}
+
+class AssembledRead implements LogRead {
+  readonly records: Uint8Array[] = [];
+  sizeBytes = 0;
+  cachedBytes = 0;
+  regionBytes = 0;
+  nextOffset: number;
+  readonly #pool: BufferPool;
+  #buffers: Uint8Array[] = [];
+  #blocks: TailBlock[] = [];
+  #pinned: LogSegment[] | null = null;
+
+  constructor(offset: number, pool: BufferPool) {
+    this.nextOffset = offset;
+    this.#pool = pool;
+  }
+
+  addCached(block: TailBlock, bytes: Uint8Array, nextOffset: number): void {
+    block.retain();
+    this.#blocks.push(block);
+    this.records.push(bytes);
+    this.sizeBytes += bytes.length;
+    this.cachedBytes += bytes.length;
+    this.nextOffset = nextOffset;
+  }
+
+  addRegion(segment: LogSegment, chunk: Uint8Array, nextOffset: number): void {
+    segment.pin();
+    this.#pinned ??= [];
+    this.#pinned.push(segment);
+    this.records.push(chunk);
+    this.sizeBytes += chunk.length;
+    this.regionBytes += chunk.length;
+    this.nextOffset = nextOffset;
+  }
+
+  add(chunk: BatchChunk): void {
+    this.records.push(chunk.bytes);
+    this.sizeBytes += chunk.bytes.length;
+    this.nextOffset = chunk.nextOffset;
+    this.#buffers.push(chunk.buffer);
+  }
+
+  release(): void {
+    for (const buffer of this.#buffers) this.#pool.deallocate(buffer);
+    for (const block of this.#blocks) block.release();
+    if (this.#pinned !== null) for (const segment of this.#pinned.splice(0)) segment.unpin();
+    this.#buffers = [];
+    this.#blocks = [];
+  }
+}
