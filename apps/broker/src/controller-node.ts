@@ -10,7 +10,7 @@ import { listenHttp, type NodeHttp } from './http/node-http.ts';
 import { readProcessMetrics } from './http/process-metrics.ts';
 import { controllerState } from './http/quorum-state.ts';
 import { waitForControlledShutdowns } from './lifecycle/controlled-shutdowns.ts';
-import { type BrokerMetrics, createMetrics } from './http/metrics.ts';
+import { type BrokerMetrics, createMetrics } from './metrics.ts';
 import type { BoundListener } from './network/socket-server.ts';
 import type { HttpAddress, NodeOptions, NodeState, RunningNode } from './config/node-options.ts';
 import type { DescribedQuorum } from './raft/metadata-quorum.ts';

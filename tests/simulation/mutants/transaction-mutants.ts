@@ -99,7 +99,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'aborted-records-not-reported',
     rule: 'X6: a fetch lists the aborted transactions',
-    file: 'apps/broker/src/requests/01-fetch.ts',
+    file: 'apps/broker/src/handlers/01-fetch.ts',
     find: '(fetch.aborted ?? [])',
     replace: '[]',
   },

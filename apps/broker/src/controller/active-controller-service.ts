@@ -23,7 +23,7 @@ import type { Cancel, Clock, Random, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { initialCredentialRecords } from '../config/initial-credentials.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { ControllerTerm, MetadataQuorum } from '../raft/metadata-quorum.ts';
 import { BrokerSessions } from './broker-sessions.ts';
 import { LeaderRebalancer } from './leader-rebalancer.ts';

@@ -1,10 +1,10 @@
 import { type Api, apis, ByteReader, ByteWriter, ErrorCode } from '@seatlog/kafka-protocol';
 import type { ManualClock } from '@seatlog/runtime/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createPartitions } from '../requests/37-create-partitions.ts';
-import { createTopics } from '../requests/19-create-topics.ts';
-import { deleteTopics } from '../requests/20-delete-topics.ts';
-import { incrementalAlterConfigs } from '../requests/44-incremental-alter-configs.ts';
+import { createPartitions } from '../handlers/37-create-partitions.ts';
+import { createTopics } from '../handlers/19-create-topics.ts';
+import { deleteTopics } from '../handlers/20-delete-topics.ts';
+import { incrementalAlterConfigs } from '../handlers/44-incremental-alter-configs.ts';
 import { MemoryBroker } from '../metadata/testing/memory-broker.ts';
 import type { PeerOutcome } from '../network/peer-channel.ts';
 import type { AdministrationDefinition } from './administration.ts';

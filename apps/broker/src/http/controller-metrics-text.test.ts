@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { createMetrics } from './metrics.ts';
+import { createMetrics } from '../metrics.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import { controllerMetricsText } from './controller-metrics-text.ts';
 import { controllerState } from './quorum-state.ts';

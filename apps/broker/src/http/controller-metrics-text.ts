@@ -1,5 +1,5 @@
 import { NO_LEADER, preferredReplicaImbalanceCount } from '@seatlog/metadata-quorum';
-import type { BrokerMetrics } from './metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { DescribedQuorum } from '../raft/metadata-quorum.ts';
 import type { ProcessMetrics } from './process-metrics.ts';
 import { PrometheusText, type Sample } from './prometheus-text.ts';

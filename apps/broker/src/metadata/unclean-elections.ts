@@ -6,7 +6,7 @@
  */
 import { computeDelta, LeaderRecoveryState, type PartitionDelta, type PartitionImage } from '@seatlog/metadata-quorum';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
 
 const MAX_LOGGED_PARTITIONS = 50;

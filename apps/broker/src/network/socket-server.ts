@@ -5,7 +5,7 @@
 import type { Cancel, Clock, IncomingStream, Network, StreamListener, Timers, TlsSettings } from '@seatlog/runtime';
 import type { Listener } from '../config/listener.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import { Connection, type ConnectionLimits, type ConnectionOwner, type RequestProcessor } from './connection.ts';
 import type { Authenticator } from './exchange.ts';
 import { FramePool } from './frame-pool.ts';

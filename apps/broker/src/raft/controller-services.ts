@@ -9,7 +9,7 @@ import type { AdministrationServices } from '../controller/administration.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ActiveControllerService } from '../controller/active-controller-service.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { MetadataQuorum } from './metadata-quorum.ts';
 import type { QuorumRequests } from './quorum-driver.ts';
 

@@ -21,7 +21,7 @@ import { readControllerFeatures } from '../controller/controller-features.ts';
 import { controllerHandlers } from '../controller/handlers/index.ts';
 import { LocalController } from '../controller/local-controller.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { PeerNetwork } from '../network/peer-channel.ts';
 import { serverLimits } from '../network/server-limits.ts';
 import { type BoundListener, SocketServer } from '../network/socket-server.ts';

@@ -15,7 +15,7 @@ import { openNodeDirectory } from '../lifecycle/node-directory.ts';
 import { controllerSchema } from '../config/controller-schema.ts';
 import { loadConfig } from '../config/load.ts';
 import { silentLogger } from '../logger.ts';
-import { createMetrics } from '../http/metrics.ts';
+import { createMetrics } from '../metrics.ts';
 import { BrokerMetadataPublisher } from './broker-metadata-publisher.ts';
 import { ReplicaManager } from './replica-manager.ts';
 

@@ -1,7 +1,7 @@
 import type { Clock } from '@seatlog/runtime';
 import type { ClusterView } from '@seatlog/replication';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { EffectQueue } from './effect-queue.ts';
 import type { FetcherConnections } from './fetcher-connections.ts';
 import type { AlterPartitionSender } from './alter-partition-sender.ts';

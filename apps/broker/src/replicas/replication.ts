@@ -2,7 +2,7 @@ import type { Clock, Network, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { interBrokerListener } from '../config/security-protocol.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import { EffectQueue } from './effect-queue.ts';
 import { FetcherConnections } from './fetcher-connections.ts';
 import { ImageClusterView } from './image-cluster-view.ts';

@@ -2,7 +2,7 @@ import { apis, ByteWriter, decodeResponse, encodeRequest } from '@seatlog/kafka-
 import { describe, expect, it } from 'vitest';
 import { defineHandler, type HandlerDefinition } from './handler.ts';
 import { createLogger, type Logger } from '../logger.ts';
-import { createMetrics } from '../http/metrics.ts';
+import { createMetrics } from '../metrics.ts';
 import { Exchange, type ExchangeOwner } from '../network/exchange.ts';
 import type { RequestInterceptor } from './request-interceptor.ts';
 import { Router } from './router.ts';

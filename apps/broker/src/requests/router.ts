@@ -18,7 +18,7 @@ import {
 } from '@seatlog/kafka-protocol';
 import type { DirectHandler, Handler, HandlerDefinition, RequestContext, Respond } from './handler.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics, RequestCounter } from '../http/metrics.ts';
+import type { BrokerMetrics, RequestCounter } from '../metrics.ts';
 import type { RequestProcessor } from '../network/connection.ts';
 import type { Sendfile } from '../network/sendfile.ts';
 import { ANONYMOUS, type Exchange } from '../network/exchange.ts';

@@ -15,7 +15,7 @@ import type { ControllerRequests } from '../controller/controller-requests.ts';
 import type { GroupService } from '../groups/group-service.ts';
 import type { Logger } from '../logger.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
-import type { BrokerMetrics } from '../http/metrics.ts';
+import type { BrokerMetrics } from '../metrics.ts';
 import type { ReplicaService } from '../replicas/replica-service.ts';
 import type { ProducerIdManager } from '../metadata/producer-id-manager.ts';
 import type { TransactionCoordinator } from '../transactions/transaction-coordinator.ts';

@@ -9,7 +9,7 @@ import {
   ErrorCode,
 } from '@seatlog/kafka-protocol';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { handlerTable } from '../requests/index.ts';
+import { handlerTable } from '../handlers/index.ts';
 import { batchOf, type TestBroker } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 import { authorizationCases, NAME, type Permission } from './testing/authorization-cases.ts';

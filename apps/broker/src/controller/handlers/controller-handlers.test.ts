@@ -13,7 +13,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
 import { silentLogger } from '../../logger.ts';
-import { createMetrics } from '../../http/metrics.ts';
+import { createMetrics } from '../../metrics.ts';
 import type { ControllerServices } from '../../raft/controller-services.ts';
 import { ActiveControllerService } from '../active-controller-service.ts';
 import { LocalController } from '../local-controller.ts';

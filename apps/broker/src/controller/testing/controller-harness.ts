@@ -7,7 +7,7 @@ import { ManualClock, SeededRandom } from '@seatlog/runtime/testing';
 import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
 import { silentLogger } from '../../logger.ts';
-import { createMetrics } from '../../http/metrics.ts';
+import { createMetrics } from '../../metrics.ts';
 import { ActiveControllerService } from '../active-controller-service.ts';
 import type { HeartbeatResponse } from '../heartbeat-decision.ts';
 import { MemoryQuorum } from './memory-quorum.ts';

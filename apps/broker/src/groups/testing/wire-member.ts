@@ -1,16 +1,16 @@
 /** A group member that uses the given API versions. Each request passes through its codec. */
 import { apis, encodeAssignment, encodeSubscription, ErrorCode } from '@seatlog/kafka-protocol';
-import { offsetCommit } from '../../requests/08-offset-commit.ts';
-import { offsetFetch } from '../../requests/09-offset-fetch.ts';
-import { findCoordinator } from '../../requests/10-find-coordinator.ts';
-import { joinGroup } from '../../requests/11-join-group.ts';
-import { heartbeat } from '../../requests/12-heartbeat.ts';
-import { leaveGroup } from '../../requests/13-leave-group.ts';
-import { syncGroup } from '../../requests/14-sync-group.ts';
-import { describeGroups } from '../../requests/15-describe-groups.ts';
-import { listGroups } from '../../requests/16-list-groups.ts';
-import { deleteGroups } from '../../requests/42-delete-groups.ts';
-import { offsetDelete } from '../../requests/47-offset-delete.ts';
+import { offsetCommit } from '../../handlers/08-offset-commit.ts';
+import { offsetFetch } from '../../handlers/09-offset-fetch.ts';
+import { findCoordinator } from '../../handlers/10-find-coordinator.ts';
+import { joinGroup } from '../../handlers/11-join-group.ts';
+import { heartbeat } from '../../handlers/12-heartbeat.ts';
+import { leaveGroup } from '../../handlers/13-leave-group.ts';
+import { syncGroup } from '../../handlers/14-sync-group.ts';
+import { describeGroups } from '../../handlers/15-describe-groups.ts';
+import { listGroups } from '../../handlers/16-list-groups.ts';
+import { deleteGroups } from '../../handlers/42-delete-groups.ts';
+import { offsetDelete } from '../../handlers/47-offset-delete.ts';
 import type { GroupBroker } from './group-broker.ts';
 
 export const GROUP = 'db-writer';

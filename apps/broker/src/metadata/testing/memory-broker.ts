@@ -13,7 +13,7 @@ import { directRequests } from '../../controller/testing/direct-requests.ts';
 import { MemoryQuorum } from '../../controller/testing/memory-quorum.ts';
 import type { HandlerDefinition, RequestContext } from '../../requests/handler.ts';
 import { silentLogger } from '../../logger.ts';
-import { createMetrics } from '../../http/metrics.ts';
+import { createMetrics } from '../../metrics.ts';
 import type { ControllerServices } from '../../raft/controller-services.ts';
 import type { ReplicaService } from '../../replicas/replica-service.ts';
 import type { BrokerServices } from '../../requests/services.ts';

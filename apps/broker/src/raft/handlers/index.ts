@@ -1,7 +1,7 @@
 /** The quorum's own APIs on the controller listener, by key. */
-import { saslHandshake } from '../../requests/17-sasl-handshake.ts';
-import { controllerApiVersions } from '../../requests/18-api-versions.ts';
-import { saslAuthenticate } from '../../requests/36-sasl-authenticate.ts';
+import { saslHandshake } from '../../handlers/17-sasl-handshake.ts';
+import { controllerApiVersions } from '../../handlers/18-api-versions.ts';
+import { saslAuthenticate } from '../../handlers/36-sasl-authenticate.ts';
 import type { HandlerDefinition } from '../../requests/handler.ts';
 import type { ControllerServices } from '../controller-services.ts';
 import { fetchMetadata } from './01-fetch.ts';

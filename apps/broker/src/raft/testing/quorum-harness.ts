@@ -22,7 +22,7 @@ import { ManualClock, ManualTurns, MemoryFileSystem, MemoryNetwork, SeededRandom
 import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
 import { silentLogger } from '../../logger.ts';
-import { type BrokerMetrics, createMetrics } from '../../http/metrics.ts';
+import { type BrokerMetrics, createMetrics } from '../../metrics.ts';
 import { watchUncleanElections } from '../../metadata/unclean-elections.ts';
 import { RaftManager } from '../raft-manager.ts';
 import type { SnapshotPolicy } from '../snapshot-generator.ts';

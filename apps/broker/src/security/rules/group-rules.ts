@@ -1,7 +1,7 @@
 import { type apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
-import { failedTopics } from '../../requests/09-offset-fetch.ts';
-import { type AuthorizedHeartbeat, failedHeartbeat } from '../../requests/68-consumer-group-heartbeat.ts';
-import { type DescribedGroup, failedDescription } from '../../requests/69-consumer-group-describe.ts';
+import { failedTopics } from '../../handlers/09-offset-fetch.ts';
+import { type AuthorizedHeartbeat, failedHeartbeat } from '../../handlers/68-consumer-group-heartbeat.ts';
+import { type DescribedGroup, failedDescription } from '../../handlers/69-consumer-group-describe.ts';
 import type { Access } from '../access.ts';
 import { appending, partitionErrors, type Rules, split } from './rule.ts';
 

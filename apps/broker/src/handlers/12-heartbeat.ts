@@ -1,0 +1,7 @@
+/** Heartbeat: keeps a member's session alive and reports whether its group is rebalancing. */
+import { apis } from '@seatlog/kafka-protocol';
+import { defineHandler } from '../requests/handler.ts';
+
+export const heartbeat = defineHandler(apis.heartbeat, ({ groups }) => (request, _context, respond) => {
+  groups.handleRequest('heartbeat', request, ({ errorCode }) => respond({ errorCode }));
+});

@@ -1,0 +1,84 @@
+/**
+ * DescribeConfigs 1-4: the configs of a topic or of this broker, with value, source and type, and on request with
+ * synonyms and documentation.
+ *
+ * If the keys are null or empty, all configs are returned. A broker can describe only itself and the cluster-wide
+ * broker defaults (empty name).
+ */
+import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
+import { configsOf, ResourceType, validateTopicName } from '@seatlog/metadata-quorum';
+import type { ConfigEntry } from '../config/broker-config.ts';
+import { describeTopicConfig } from '../config/topic-config.ts';
+import type { BrokerServices } from '../requests/services.ts';
+import { defineHandler } from '../requests/handler.ts';
+
+type DescribeConfigsRequest = RequestOf<typeof apis.describeConfigs>;
+type Resource = DescribeConfigsRequest['resources'][number];
+type DescribedResource = ResponseInput<typeof apis.describeConfigs>['results'][number];
+
+interface Lookup {
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+  readonly entries: readonly ConfigEntry[];
+}
+
+export const describeConfigs = defineHandler(apis.describeConfigs, (services) => (request, _context, respond) => {
+  const results = request.resources.map((resource) => result(request, resource, describeResource(services, resource)));
+  respond({ throttleTimeMs: 0, results });
+});
+
+function describeResource(services: BrokerServices, { resourceType, resourceName }: Resource): Lookup {
+  switch (resourceType) {
+    case ResourceType.TOPIC:
+      return describeTopic(services, resourceName);
+    case ResourceType.BROKER:
+      return describeBroker(services, resourceName);
+    default:
+      return failed(ErrorCode.INVALID_REQUEST, `Resources of type ${resourceType} have no configs.`);
+  }
+}
+
+function describeTopic({ config, metadata: { image } }: BrokerServices, name: string): Lookup {
+  const problem = validateTopicName(name);
+  if (problem !== null) return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
+  if (!image.topics.has(name)) return failed(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name} does not exist.`);
+  return found(describeTopicConfig(config, configsOf(image, ResourceType.TOPIC, name)));
+}
+
+function describeBroker({ config, metadata: { nodeId } }: BrokerServices, name: string): Lookup {
+  // Brokers are configured only by their own files, so there are no cluster-wide defaults.
+  if (name === '') return found([]);
+  if (name === String(nodeId)) return found(config.describe());
+  return failed(ErrorCode.INVALID_REQUEST, `Broker ${nodeId} can describe only its own configs.`);
+}
+
+function found(entries: readonly ConfigEntry[]): Lookup {
+  return { errorCode: ErrorCode.NONE, errorMessage: null, entries };
+}
+
+function failed(errorCode: number, errorMessage: string): Lookup {
+  return { errorCode, errorMessage, entries: [] };
+}
+
+function result(request: DescribeConfigsRequest, resource: Resource, lookup: Lookup): DescribedResource {
+  const { resourceType, resourceName, configurationKeys } = resource;
+  const keys = configurationKeys === null || configurationKeys.length === 0 ? null : new Set(configurationKeys);
+  return {
+    errorCode: lookup.errorCode,
+    errorMessage: lookup.errorMessage,
+    resourceType,
+    resourceName,
+    configs: lookup.entries
+      .filter(({ name }) => keys === null || keys.has(name))
+      .map((entry) => ({
+        name: entry.name,
+        value: entry.value,
+        readOnly: entry.readOnly,
+        configSource: entry.source,
+        isSensitive: entry.isSensitive,
+        synonyms: request.includeSynonyms ? entry.synonyms : [],
+        configType: entry.type,
+        documentation: request.includeDocumentation ? entry.documentation : null,
+      })),
+  };
+}

@@ -1,0 +1,49 @@
+/**
+ * OffsetDelete: deletes committed offsets, unless members of the group subscribe to the topic
+ * (GROUP_SUBSCRIBED_TO_TOPIC). An unknown partition gets UNKNOWN_TOPIC_OR_PARTITION; a partition without a committed
+ * offset is not an error.
+ */
+import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
+import type { MetadataImage } from '@seatlog/metadata-quorum';
+import { defineHandler } from '../requests/handler.ts';
+
+type OffsetDeleteRequestTopic = RequestOf<typeof apis.offsetDelete>['topics'][number];
+type OffsetDeleteTopicResponse = ResponseInput<typeof apis.offsetDelete>['topics'][number];
+
+export const offsetDelete = defineHandler(apis.offsetDelete, ({ groups, metadata }) => (request, _context, respond) => {
+  const topics = request.topics.map((topic) => existingPartitions(metadata.image, topic));
+  groups.handleRequest('delete-offsets', { groupId: request.groupId, topics }, (response) => {
+    if (response.errorCode !== ErrorCode.NONE) {
+      respond({ errorCode: response.errorCode, topics: [] });
+      return;
+    }
+    respond({
+      errorCode: ErrorCode.NONE,
+      topics: request.topics.map((topic, index) => topicResponse(topic, response.topics[index])),
+    });
+  });
+});
+
+function existingPartitions(image: MetadataImage, { name, partitions }: OffsetDeleteRequestTopic) {
+  const topic = image.topics.get(name);
+  return {
+    name,
+    partitions: partitions
+      .map(({ partitionIndex }) => partitionIndex)
+      .filter((partitionIndex) => topic?.partitions[partitionIndex] !== undefined),
+  };
+}
+
+function topicResponse(
+  { name, partitions }: OffsetDeleteRequestTopic,
+  response: OffsetDeleteTopicResponse | undefined,
+): OffsetDeleteTopicResponse {
+  const codes = new Map(response?.partitions.map((each) => [each.partitionIndex, each.errorCode]));
+  return {
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      errorCode: codes.get(partitionIndex) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    })),
+  };
+}

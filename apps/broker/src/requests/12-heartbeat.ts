@@ -1,7 +1,0 @@
-/** Heartbeat: keeps a member's session alive and reports whether its group is rebalancing. */
-import { apis } from '@seatlog/kafka-protocol';
-import { defineHandler } from './handler.ts';
-
-export const heartbeat = defineHandler(apis.heartbeat, ({ groups }) => (request, _context, respond) => {
-  groups.handleRequest('heartbeat', request, ({ errorCode }) => respond({ errorCode }));
-});
