@@ -80,13 +80,10 @@ export default {
     ...projectRules,
     {
       name: 'no-imports-of-apps',
-      comment:
-        'Applications run as processes. Only the test kit embeds one, see `embedded-broker-only`. The simulated servers ' +
-        'of the web pages are made for tests.',
+      comment: 'Applications run as processes. The simulated servers of the web pages are made for tests.',
       severity: 'error',
       from: {
         path: `^(${projects.map(({ folder }) => escapePath(folder)).join('|')}|scripts)\\/`,
-        pathNot: '^libs\\/kafka\\/testkit\\/',
       },
       to: { path: '^apps\\/', pathNot: ['^$1\\/', '^apps\\/web\\/testing\\/index\\.ts$'] },
     },
@@ -94,8 +91,8 @@ export default {
       name: 'embedded-broker-only',
       comment: 'The test kit runs brokers in the process of a test, through the one entry point for this purpose.',
       severity: 'error',
-      from: { path: '^libs\\/kafka\\/testkit\\/' },
-      to: { path: '^apps\\/', pathNot: '^apps\\/broker\\/src\\/embedded\\.ts$' },
+      from: { path: '^libs\\/kafka\\/testkit\\/', pathNot: isTest },
+      to: { path: '^libs\\/broker\\/', pathNot: '^libs\\/broker\\/server\\/src\\/embedded\\.ts$' },
     },
     {
       name: 'ports-are-types-in-pure-cores',
@@ -131,8 +128,7 @@ export default {
         path: '^(libs|apps)\\/',
         pathNot: [
           '^$1\\/',
-          '^libs\\/[^/]+\\/[^/]+\\/src\\/(command|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
-          '^apps\\/broker\\/src\\/embedded\\.ts$',
+          '^libs\\/[^/]+\\/[^/]+\\/src\\/(command|embedded|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
           '^apps\\/web\\/testing\\/index\\.ts$',
         ],
       },

@@ -13,7 +13,7 @@ import { CommandError, print, repositoryRoot, runCommand } from '@seatlog/local-
 const groups: readonly (readonly string[])[] = [
   ['libs/kafka/client'],
   ['libs/ticketing/*', 'apps/booking-api', 'apps/outbox-relay', 'apps/refund-notifier', 'apps/reservation-worker'],
-  ['apps/broker'],
+  ['libs/broker/server'],
 ];
 
 const USAGE = 'npm run mutate -- [--count N] [--seed N] [folder ...]';

@@ -14,7 +14,7 @@ const projects: readonly PlantedProject[] = [
     folder: 'libs/kafka/testkit',
     name: 'kafka-testkit',
     group: 'kafka',
-    dependencies: ['broker', 'booking-api'],
+    dependencies: ['broker-server', 'booking-api'],
   },
   { folder: 'libs/broker/commit-log', name: 'commit-log', group: 'broker', dependencies: ['kafka-protocol'] },
   { folder: 'libs/broker/replication', name: 'replication', group: 'broker', dependencies: ['runtime'] },
@@ -24,6 +24,7 @@ const projects: readonly PlantedProject[] = [
     group: 'ticketing',
     dependencies: ['kafka-client', 'commit-log'],
   },
+  { folder: 'libs/broker/server', name: 'broker-server', group: 'broker' },
   { folder: 'apps/broker', name: 'broker', group: 'broker' },
   { folder: 'apps/web', name: 'web', group: 'ticketing', dependencies: ['runtime'] },
   { folder: 'apps/booking-api', name: 'booking-api', group: 'ticketing', dependencies: ['broker'] },
@@ -34,7 +35,7 @@ const importOf = (specifier: string): string =>
 
 function plantedRepository(files: Readonly<Record<string, string>>): PlantedRepository {
   const planted = new PlantedRepository(projects);
-  planted.plant('apps/broker/src/embedded.ts', 'export const value = 1;\n');
+  planted.plant('libs/broker/server/src/embedded.ts', 'export const value = 1;\n');
   for (const [file, source] of Object.entries(files)) planted.plant(file, source);
   return planted;
 }
@@ -45,7 +46,7 @@ describe('module boundaries', () => {
       'libs/broker/commit-log/src/log.ts': importOf('@seatlog/kafka-protocol'),
       'libs/broker/replication/src/ports.ts':
         "import type { value } from '@seatlog/runtime';\nexport type Port = typeof value;\n",
-      'libs/kafka/testkit/src/cluster.ts': importOf('@seatlog/broker/embedded'),
+      'libs/kafka/testkit/src/cluster.ts': importOf('@seatlog/broker-server/embedded'),
     });
     expect(planted.checkImports()).toMatchObject({ exitCode: 0 });
   });
@@ -55,9 +56,14 @@ describe('module boundaries', () => {
       ['an undeclared dependency', 'libs/kafka/protocol', '@seatlog/kafka-client', 'undeclared-dependency'],
       ['broker code in the SDK', 'libs/kafka/client', '@seatlog/commit-log', 'group-boundary-of-kafka'],
       ['broker code in a booking rule', 'libs/ticketing/booking', '@seatlog/commit-log', 'group-boundary-of-ticketing'],
-      ['an app that imports an app', 'apps/booking-api', '@seatlog/broker/embedded', 'no-imports-of-apps'],
-      ['other code of the broker in the test kit', 'libs/kafka/testkit', '@seatlog/broker', 'embedded-broker-only'],
-      ['another app in the test kit', 'libs/kafka/testkit', '@seatlog/booking-api', 'embedded-broker-only'],
+      ['an app that imports an app', 'apps/booking-api', '@seatlog/broker', 'no-imports-of-apps'],
+      [
+        'other code of the broker in the test kit',
+        'libs/kafka/testkit',
+        '@seatlog/broker-server',
+        'embedded-broker-only',
+      ],
+      ['an app in the test kit', 'libs/kafka/testkit', '@seatlog/booking-api', 'no-imports-of-apps'],
       ['the client in a booking rule', 'libs/ticketing/booking', '@seatlog/kafka-client', 'booking-uses-topics-only'],
       ['a value of a library in a web page', 'apps/web', '@seatlog/runtime', 'pages-import-types'],
       ['an adapter in a pure core', 'libs/broker/replication', '@seatlog/runtime', 'ports-are-types-in-pure-cores'],
@@ -118,7 +124,7 @@ describe('pure libraries', () => {
     'libs/ticketing/booking',
   ];
   const violatingFile = (folder: string, what: string): string => `${folder}/src/uses-${what.replaceAll(' ', '-')}.ts`;
-  const edgeFile = 'apps/broker/src/edge.ts';
+  const edgeFile = 'libs/broker/server/src/edge.ts';
   let findings: readonly string[] = [];
 
   beforeAll(() => {

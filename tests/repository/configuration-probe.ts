@@ -54,10 +54,10 @@ async function probeTicketing(app: string, environment: ProbedEnvironment): Prom
   };
 }
 
-async function probeBroker(app: string, environment: ProbedEnvironment): Promise<Probe> {
+async function probeBroker(_app: string, environment: ProbedEnvironment): Promise<Probe> {
   const { settingsFromEnvironment, loadConfig } = {
-    ...((await load(app, 'config/environment.ts')) as object),
-    ...((await load(app, 'config/load.ts')) as object),
+    ...((await load('libs/broker/server', 'config/environment.ts')) as object),
+    ...((await load('libs/broker/server', 'config/load.ts')) as object),
   } as BrokerConfigModules;
   const configurationError = (input: ProbedEnvironment): string | null => {
     try {

@@ -148,7 +148,7 @@ describe('the build context', () => {
       'node_modules/pg/package.json',
       'apps/booking-api/node_modules/x/package.json',
       'apps/booking-api/dist/main.js',
-      'apps/broker/src/requests/router.test.ts',
+      'libs/broker/server/src/requests/router.test.ts',
       'tests/repository/language.test.ts',
       'load-tests/demo.ts',
       'libs/testing/local-stack/src/index.ts',

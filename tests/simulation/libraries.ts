@@ -4,8 +4,8 @@ import type { SimulationOptions, SimulationResult } from '@seatlog/simulation';
 /** Entry points of the simulations. Those that run whole brokers are part of their test code. */
 const ENTRY_POINTS = {
   replication: 'libs/testing/simulation/src/index.ts',
-  transactions: 'apps/broker/src/transactions/testing/simulation.ts',
-  groups: 'apps/broker/src/groups/testing/simulation.ts',
+  transactions: 'libs/broker/server/src/transactions/testing/simulation.ts',
+  groups: 'libs/broker/server/src/groups/testing/simulation.ts',
 };
 
 export type SimulationName = keyof typeof ENTRY_POINTS;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { createInterface } from 'node:readline';
 import { apis } from '@seatlog/kafka-protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { WireClient } from './testing/wire-client.ts';
+import { WireClient } from '@seatlog/broker-server/testing';
 
 const MAIN = new URL('./main.ts', import.meta.url).pathname;
 const DEADLINE_MS = 60_000;

@@ -5,17 +5,24 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { InputError, systemClock, watchParent } from '@seatlog/runtime';
-import { nodePorts } from './broker-ports.ts';
-import { NodeCleanerThread } from './cleaner/node-cleaner-thread.ts';
-import { CommandLineError, parseCommandLine, usage } from './config/command-line.ts';
-import { ConfigError } from './config/config-error.ts';
-import { readConfigFile } from './config/config-file.ts';
-import { settingsFromEnvironment } from './config/environment.ts';
-import { type LoadedConfig, loadConfig } from './config/load.ts';
-import { createLogger, type Logger } from './logger.ts';
-import { maxConnectionsFor, parseOpenFilesLimit } from './network/descriptor-limit.ts';
-import { startNode } from './node.ts';
-import type { RunningNode } from './config/node-options.ts';
+import {
+  CommandLineError,
+  ConfigError,
+  createLogger,
+  loadConfig,
+  type LoadedConfig,
+  type Logger,
+  maxConnectionsFor,
+  NodeCleanerThread,
+  nodePorts,
+  parseCommandLine,
+  parseOpenFilesLimit,
+  readConfigFile,
+  type RunningNode,
+  settingsFromEnvironment,
+  startNode,
+  usage,
+} from '@seatlog/broker-server';
 
 const PROCESS_LIMITS = '/proc/self/limits';
 const STOP_DEADLINE_MS = 30_000;

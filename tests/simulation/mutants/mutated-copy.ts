@@ -7,11 +7,7 @@ import type { Mutant } from './mutants.ts';
 
 const repository = path.resolve(import.meta.dirname, '..', '..', '..');
 /** Projects that import one another. Their other imports resolve to the originals. */
-const COPIED_PROJECTS = [
-  ...fs.globSync('libs/broker/*', { cwd: repository }),
-  'libs/testing/simulation',
-  'apps/broker',
-];
+const COPIED_PROJECTS = [...fs.globSync('libs/broker/*', { cwd: repository }), 'libs/testing/simulation'];
 
 export class MutatedCopy implements Disposable {
   readonly folder: string;

@@ -28,7 +28,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'verification-skipped',
     rule: 'X11: the first batch waits for the coordinator',
-    file: 'apps/broker/src/transactions/transaction-verifier.ts',
+    file: 'libs/broker/server/src/transactions/transaction-verifier.ts',
     find: '!this.#isEnabled && ',
     replace: '',
     scenario: 'late-batch',
@@ -99,7 +99,7 @@ const changes: readonly Mutant[] = [
   {
     id: 'aborted-records-not-reported',
     rule: 'X6: a fetch lists the aborted transactions',
-    file: 'apps/broker/src/handlers/01-fetch.ts',
+    file: 'libs/broker/server/src/handlers/01-fetch.ts',
     find: '(fetch.aborted ?? [])',
     replace: '[]',
   },

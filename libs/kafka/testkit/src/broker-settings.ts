@@ -1,4 +1,4 @@
-import { type LoadedConfig, loadConfig } from '@seatlog/broker/embedded';
+import { type LoadedConfig, loadConfig } from '@seatlog/broker-server/embedded';
 
 export const NODE_ID = 1;
 /** No resolver knows this name, so a client without the cluster's ports fails immediately. */

@@ -1,5 +1,5 @@
 /** Reads a topic's log directly from the broker and not through the protocol, so that request hooks do not apply. */
-import type { RunningBroker } from '@seatlog/broker/embedded';
+import type { RunningBroker } from '@seatlog/broker-server/embedded';
 import { batchesIn, batchIsControl, batchProducerId, decodeRecords } from '@seatlog/kafka-protocol';
 
 export interface LoggedHeader {

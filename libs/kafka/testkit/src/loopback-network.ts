@@ -1,4 +1,4 @@
-import { nodeNetwork } from '@seatlog/broker/embedded';
+import { nodeNetwork } from '@seatlog/broker-server/embedded';
 import type { Network } from '@seatlog/runtime';
 import type { MemoryNetwork } from '@seatlog/runtime/testing';
 

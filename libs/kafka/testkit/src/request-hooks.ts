@@ -1,4 +1,4 @@
-import type { InterceptedRequest, RequestInterceptor } from '@seatlog/broker/embedded';
+import type { InterceptedRequest, RequestInterceptor } from '@seatlog/broker-server/embedded';
 import { type AnyApi, apis, ErrorCode, type ErrorName, type RequestOf } from '@seatlog/kafka-protocol';
 import type { Timers } from '@seatlog/runtime';
 import { errorResponse, withTopicErrors } from './error-response.ts';

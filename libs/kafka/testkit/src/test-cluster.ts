@@ -2,7 +2,7 @@
  * A cluster of one real broker. Its disk and its network are in memory and survive a restart. Its time is real or
  * virtual.
  */
-import { createLogger, type RunningBroker, silentLogger, startBroker } from '@seatlog/broker/embedded';
+import { createLogger, type RunningBroker, silentLogger, startBroker } from '@seatlog/broker-server/embedded';
 import { type ClientOptions, createClient } from '@seatlog/kafka-client';
 import {
   type Clock,
