@@ -128,7 +128,7 @@ export default {
         path: '^(libs|apps)\\/',
         pathNot: [
           '^$1\\/',
-          '^libs\\/[^/]+\\/[^/]+\\/src\\/(command|embedded|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
+          '^libs\\/[^/]+\\/[^/]+\\/src\\/(chromium|command|embedded|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
           '^apps\\/web\\/testing\\/index\\.ts$',
         ],
       },

@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config';
 const shared = {
   exclude: ['**/node_modules/**', '**/dist/**'],
   /** One PostgreSQL and one Redis per run, which start when the first test needs them. */
-  globalSetup: ['./libs/testing/local-stack/src/vitest-global-setup.ts'],
+  globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts'],
   /** Conditions that hold after milliseconds on an idle machine may need seconds on a busy one. */
   expect: { poll: { timeout: 60_000 } },
 };

@@ -7,7 +7,7 @@
  * JSON line.
  */
 import { buildPages, createPlan, galaPlan } from '@seatlog/web/testing';
-import { launchChromium } from '../tests/browser/chromium.ts';
+import { launchChromium } from '@seatlog/test-services/chromium';
 import { median, percent, printReport, table } from './report.ts';
 import { type ChangesMeasurement, measureChanges, measureFirstPaint, measureZoom } from './web/pages.ts';
 import { measureViewers } from './web/viewers.ts';

@@ -3,9 +3,8 @@
  * audit on separate data instead, and stops everything; the last line is JSON, the exit code 0 or 1.
  */
 import { parseArgs } from 'node:util';
-import { CommandError, print, runCommand } from '@seatlog/local-stack';
+import { buildApps, CommandError, print, runCommand } from '@seatlog/local-stack';
 import { inputAt, parseInteger } from '@seatlog/runtime';
-import { buildApps } from './demo/build-apps.ts';
 import { runDemo } from './demo/run-demo.ts';
 import { runSmokeCommand } from './demo/run-smoke-command.ts';
 

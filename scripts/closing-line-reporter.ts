@@ -1,6 +1,6 @@
 // Ends the output with the failures, because CI may keep only the last lines, and with the counts, for tools.
 import type { Reporter, TestModule } from 'vitest/node';
-import { findChromium } from '../tests/browser/chromium.ts';
+import { findChromium } from '@seatlog/test-services/chromium';
 
 const NO_BROWSER = `
 CHROMIUM IS MISSING: THE TESTS OF THE WEB PAGES WERE SKIPPED.

@@ -1,7 +1,7 @@
 // All checks of the CI: static checks, the build of the apps, and all tests.
 import { print, redisProgram } from '@seatlog/local-stack';
 import { staticChecks } from './static-checks.ts';
-import { findChromium } from '../tests/browser/chromium.ts';
+import { findChromium } from '@seatlog/test-services/chromium';
 import { runSteps, runTool } from './steps.ts';
 
 /** Without a browser, the tests of the web pages are skipped, and the last lines of the run report it. */

@@ -10,7 +10,7 @@ import {
   seedEvent,
 } from '@seatlog/booking-database';
 import { refundRequestedSchema } from '@seatlog/booking';
-import { type TestServices, testServices } from '@seatlog/local-stack';
+import { type TestServices, testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import pg from 'pg';
 import { beforeEach, describe, expect, it } from 'vitest';

@@ -1,12 +1,19 @@
 import { once } from 'node:events';
 import { join, relative } from 'node:path';
-import { externalServices, isPortFree, print, type Stack, type StackPorts } from '@seatlog/local-stack';
+import {
+  externalServices,
+  isPortFree,
+  print,
+  type Stack,
+  type StackPorts,
+  supervise,
+  type SupervisedProcess,
+} from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/booking-database';
 import { GhostBuyers } from '../ghosts/ghost-buyers.ts';
 import { printProgress, startTicketing } from '../ticketing-stack.ts';
 import { recordDemo } from './running-demo.ts';
 import { Stage } from './stage.ts';
-import { type SupervisedProcess, supervise } from './supervise.ts';
 
 export interface DemoOptions {
   readonly fresh: boolean;

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ScriptedProcess } from '../testing/scripted-process.ts';
+import { ScriptedProcess } from '@seatlog/local-stack/testing';
 import { Stage } from './stage.ts';
-import { supervise } from './supervise.ts';
+import { supervise } from '@seatlog/local-stack';
 
 async function openStage() {
   const stage = await Stage.open();

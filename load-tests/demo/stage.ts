@@ -1,7 +1,7 @@
 /** The stage: a control port through which the console controls what the demo has started. */
 import { globSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StackOptions } from '@seatlog/local-stack';
+import type { StackOptions, SupervisedProcess } from '@seatlog/local-stack';
 import {
   ghostBuyersSchema,
   type GhostBuyers as Settings,
@@ -13,7 +13,6 @@ import {
 } from '@seatlog/view-contracts';
 import { ControlError, ControlServer } from '../control/control-server.ts';
 import { addLabRoutes } from '../serve/lab-routes.ts';
-import type { SupervisedProcess } from './supervise.ts';
 
 export interface StagedSystem {
   readonly dataDirectory: string;

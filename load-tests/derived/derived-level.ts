@@ -1,6 +1,5 @@
 /** The derived level: the services that write the derived topics, with and without their transactions. */
-import { CommandError } from '@seatlog/local-stack';
-import { buildApps } from '../demo/build-apps.ts';
+import { buildApps, CommandError } from '@seatlog/local-stack';
 import { configsOf } from '../plan/settings.ts';
 import { scriptSubject } from '../runner/script-subject.ts';
 import type { Level } from '../runner/subject.ts';

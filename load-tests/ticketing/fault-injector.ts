@@ -2,9 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { reservationEvents } from '@seatlog/booking';
 import { FaultTarget, NamedFaults } from '@seatlog/cluster-faults';
-import { type Stack, until } from '@seatlog/local-stack';
+import { type Stack, supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
 import { Redis } from 'ioredis';
-import { supervise, type SupervisedProcess } from '../demo/supervise.ts';
 import type { Settings } from '../plan/settings.ts';
 import type { FaultRecord } from '../run-folder/attempt.ts';
 import { type SaleFault, saleFaults, victimOf } from './sale-faults.ts';

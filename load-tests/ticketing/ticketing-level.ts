@@ -1,7 +1,6 @@
 /** The ticketing level: buyers against the whole application, with an audit of each sale. */
 import { partitionKeyTypes } from '@seatlog/booking';
-import { CommandError, type ExternalServices } from '@seatlog/local-stack';
-import { buildApps } from '../demo/build-apps.ts';
+import { buildApps, CommandError, type ExternalServices } from '@seatlog/local-stack';
 import { configsOf, type Settings } from '../plan/settings.ts';
 import type { Level } from '../runner/subject.ts';
 import { parseMix } from './mix.ts';

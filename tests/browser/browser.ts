@@ -2,7 +2,7 @@
 import { buildPages, occupyHall, ShopServer, type ShopServerOptions } from '@seatlog/web/testing';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
-import { findChromium, launchChromium } from './chromium.ts';
+import { findChromium, launchChromium } from '@seatlog/test-services/chromium';
 
 /** How long a condition is waited for. */
 const TIMEOUT_MS = 60_000;

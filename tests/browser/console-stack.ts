@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
 import { Stage } from '../../load-tests/demo/stage.ts';
-import { supervise } from '../../load-tests/demo/supervise.ts';
+import { supervise } from '@seatlog/local-stack';
 import { GhostBuyers } from '../../load-tests/ghosts/ghost-buyers.ts';
 import type { TicketingOptions } from '../../load-tests/ticketing-stack.ts';
 import { SaleStack } from '../faults/sale-stack.ts';

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { htmlReport } from '../../load-tests/report/html-report.ts';
 import { summarizeRun } from '../../load-tests/statistics/summarize-run.ts';
 import { runWithAllCharts } from '../../load-tests/testing/synthetic-run.ts';
-import { findChromium, launchChromium } from './chromium.ts';
+import { findChromium, launchChromium } from '@seatlog/test-services/chromium';
 
 it.runIf(findChromium() !== undefined)('the report of the lab is accessible on a phone without a network', async () => {
   const file = join(folderOfTest(), 'report.html');

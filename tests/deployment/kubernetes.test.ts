@@ -14,8 +14,8 @@ import {
   repositoryRoot,
   startApp,
   startBroker,
-  testServices,
 } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';

@@ -4,15 +4,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { demoEvent, openDatabase, readSeats, ticketingTopics } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
-import {
-  type BrokerServer,
-  childEnvironment,
-  freePort,
-  repositoryRoot,
-  startBroker,
-  testServices,
-  type TestServices,
-} from '@seatlog/local-stack';
+import { type BrokerServer, childEnvironment, freePort, repositoryRoot, startBroker } from '@seatlog/local-stack';
+import { testServices, type TestServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 

@@ -151,7 +151,7 @@ describe('the build context', () => {
       'libs/broker/server/src/requests/router.test.ts',
       'tests/repository/language.test.ts',
       'load-tests/demo.ts',
-      'libs/testing/local-stack/src/index.ts',
+      'libs/platform/local-stack/src/index.ts',
       'load-tests/replication-experiments/index.ts',
       'libs/testing/simulation/src/index.ts',
       'apps/cli/src/main.ts',

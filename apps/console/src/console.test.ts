@@ -15,7 +15,8 @@ import {
 import { applyReservationEvents, migrate, openDatabase, putOnSale } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
-import { query, testServices } from '@seatlog/local-stack';
+import { query } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
 import type { HallSummary, SeatingPlan } from '@seatlog/view-contracts';

@@ -7,7 +7,7 @@ import {
   type SeatUpdate,
 } from '@seatlog/booking';
 import { applyReservationEvents, BookingRepository, migrate, openDatabase, seedEvent } from '@seatlog/booking-database';
-import { testServices } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { SeatLock } from '@seatlog/seat-lock';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -16,7 +16,7 @@ import { applyReservationEvents, type EventToSeed, migrate, openDatabase, putOnS
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { readCompacted } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
-import { type TestServices, testServices } from '@seatlog/local-stack';
+import { type TestServices, testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';

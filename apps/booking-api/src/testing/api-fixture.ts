@@ -13,7 +13,7 @@ import {
   type LiveReservation,
   type OrderState,
 } from '@seatlog/booking-database';
-import { testServices } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, HealthRegistry, type Logger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';

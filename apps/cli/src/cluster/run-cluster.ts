@@ -2,9 +2,16 @@ import { once } from 'node:events';
 import { readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createClient, type NewTopic } from '@seatlog/kafka-client';
-import { supervise } from '@seatlog/load-tests/supervise';
+import {
+  combinedNodes,
+  isLock,
+  layoutDirectory,
+  type LocalCluster,
+  startCluster,
+  supervise,
+  tryLock,
+} from '@seatlog/local-stack';
 import { upgradeOwnCluster } from '@seatlog/load-tests/upgrade-cluster';
-import { combinedNodes, isLock, layoutDirectory, type LocalCluster, startCluster, tryLock } from '@seatlog/local-stack';
 import type { KeyValue } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';

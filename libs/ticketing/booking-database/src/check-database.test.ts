@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort, query, StackProcess, testServices, type TestServices, until } from '@seatlog/local-stack';
+import { freePort, query, StackProcess, until } from '@seatlog/local-stack';
+import { testServices, type TestServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { testServices } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { sql } from 'kysely';
 import { expect, it } from 'vitest';
 import { type DatabaseOptions, openDatabase } from './database.ts';

@@ -1,4 +1,5 @@
-import { query, testServices, type TestServices } from '@seatlog/local-stack';
+import { query } from '@seatlog/local-stack';
+import { testServices, type TestServices } from '@seatlog/test-services';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { migrate, readMigrations, type Migration } from './migrate.ts';
 

@@ -6,7 +6,7 @@ import {
   type PlacedOrder,
   type ReservationEvent,
 } from '@seatlog/booking';
-import { testServices } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { sql } from 'kysely';
 import { openDatabase, type BookingDatabase } from '../database.ts';
 import { migrate } from '../migrate.ts';

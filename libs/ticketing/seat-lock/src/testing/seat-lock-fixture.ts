@@ -1,6 +1,7 @@
 /** A real Redis server or cluster with a seat lock, for a test file. */
 import { orderIdOf, requestFingerprint } from '@seatlog/booking';
-import { startRedisCluster, testServices } from '@seatlog/local-stack';
+import { startRedisCluster } from '@seatlog/local-stack';
+import { testServices } from '@seatlog/test-services';
 import { connectRedis, primariesOf, type RedisClient } from '../redis-connection.ts';
 import { SeatLock, type SeatLockOptions } from '../seat-lock.ts';
 import type { AcquireRequest, Attempt } from '../types.ts';

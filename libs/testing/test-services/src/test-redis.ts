@@ -4,7 +4,7 @@
  * to a database, so all callers of a run share them.
  */
 import { Redis } from 'ioredis';
-import { LocalStackError } from '../local-stack-error.ts';
+import { LocalStackError } from '@seatlog/local-stack';
 import { REDIS_DATABASES, type SharedServers } from './service-host.ts';
 
 const COUNTER = 'seatlog:test-databases';

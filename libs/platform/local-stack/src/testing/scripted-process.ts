@@ -1,4 +1,4 @@
-import type { ManagedProcess, ProcessExit } from '@seatlog/local-stack';
+import type { ManagedProcess, ProcessExit } from '../managed-process.ts';
 
 /** Like a managed process: `exited` belongs to the latest run, also after a failed start. */
 export class ScriptedProcess implements ManagedProcess {

@@ -2,15 +2,15 @@
  * Global setup of Vitest. Provides one pair of servers for the whole run. They start when the first test file calls
  * `testServices()`, and stop after the last one. Each project in the vitest.config.ts of the root must include it:
  *
- *     globalSetup: ['./libs/testing/local-stack/src/vitest-global-setup.ts']
+ *     globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts']
  *
  * Workers find the host through the variable SEATLOG_TEST_SERVICES, which they inherit.
  */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { LocalStackError } from './local-stack-error.ts';
-import { ServiceHost } from './test-services/service-host.ts';
-import { HOST_VARIABLE, type HostResponse } from './test-services/test-services.ts';
+import { LocalStackError } from '@seatlog/local-stack';
+import { ServiceHost } from './service-host.ts';
+import { HOST_VARIABLE, type HostResponse } from './test-services.ts';
 
 export default async function setup(): Promise<() => Promise<void>> {
   // All projects of a workspace run the setup in the same process and share one host.

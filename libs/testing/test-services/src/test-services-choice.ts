@@ -4,7 +4,7 @@
  * REDIS_URL. `auto` never does, because they may refer to data that must be kept.
  */
 import { errorMessage } from '@seatlog/runtime';
-import { LocalStackError } from '../local-stack-error.ts';
+import { LocalStackError } from '@seatlog/local-stack';
 
 export type TestServicesType = 'containers' | 'embedded' | 'external';
 

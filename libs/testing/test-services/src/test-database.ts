@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import pg from 'pg';
-import { query } from '../postgres/start-postgres.ts';
+import { query } from '@seatlog/local-stack';
 import type { SharedServers } from './service-host.ts';
 
 export interface DatabaseTemplate {

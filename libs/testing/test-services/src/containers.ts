@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { StartedTestContainer } from 'testcontainers';
-import { REDIS_IMAGE } from '../redis/redis-container.ts';
+import { REDIS_IMAGE } from '@seatlog/local-stack';
 import type { RunningServers } from './service-host.ts';
 
 const POSTGRES_IMAGE = 'postgres:18-alpine';

@@ -24,3 +24,5 @@ function createFolder(): string {
   chmodSync(folder, 0o755);
   return folder;
 }
+export { ScriptedProcess } from './testing/scripted-process.ts';
+export { startSleeper } from './testing/sleeper.ts';

@@ -5,12 +5,15 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLock, tryLock } from '../folder-lock.ts';
-import { startPostgres } from '../postgres/start-postgres.ts';
-import { endOrphans } from '../process-file.ts';
-import { startRedis } from '../redis/start-redis.ts';
-import { layoutDirectory } from '../repository.ts';
-import { wipeDataDirectory } from '../wipe-data-directory.ts';
+import {
+  endOrphans,
+  isLock,
+  layoutDirectory,
+  startPostgres,
+  startRedis,
+  tryLock,
+  wipeDataDirectory,
+} from '@seatlog/local-stack';
 import { requireExternal, startTestServices, type TestServicesType } from './test-services-choice.ts';
 import { probeContainerEngine, startContainers } from './containers.ts';
 import { dropDatabases } from './test-database.ts';

@@ -8,7 +8,7 @@
  * With the global setup (`vitest-global-setup.ts`), all callers of a Vitest run share one pair of servers. Without it,
  * each process starts its own pair, which ends with the process.
  */
-import { LocalStackError, type LocalStackErrorCode } from '../local-stack-error.ts';
+import { LocalStackError, type LocalStackErrorCode } from '@seatlog/local-stack';
 import type { TestServicesType } from './test-services-choice.ts';
 import { ServiceHost, type SharedServers } from './service-host.ts';
 import { createTestDatabase, type DatabaseTemplate, dropTestDatabase } from './test-database.ts';

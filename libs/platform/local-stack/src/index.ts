@@ -5,7 +5,6 @@
  *     await using postgres = await startPostgres({ dataDirectory, durable: false });
  *     await using broker = await startBroker({ dataDirectory });
  *     await using cluster = await startCluster({ dataDirectory, nodes: combinedNodes(3), proxied: true });
- *     const services = await testServices({ template: { name: 'booking', prepare: migrate } });
  *     await using stack = await startStack({ steps, fresh: true });
  */
 export { childEnvironment } from './child-environment.ts';
@@ -43,4 +42,8 @@ export type {
   StackPorts,
   StackProgress,
 } from './stack/stack-types.ts';
-export { testServices, type TestServices } from './test-services/test-services.ts';
+export { buildApps } from './build-apps.ts';
+export { LocalStackError, type LocalStackErrorCode } from './local-stack-error.ts';
+export { processStartTime } from './process-identity.ts';
+export { REDIS_IMAGE } from './redis/redis-container.ts';
+export { supervise, type SupervisedProcess } from './supervise.ts';

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { CommandError, print, repositoryRoot } from '@seatlog/local-stack';
+import { repositoryRoot } from './repository.ts';
+import { CommandError, print } from './run-command.ts';
 
 const MAX_OUTPUT = 8_000;
 

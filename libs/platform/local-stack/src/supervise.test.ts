@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ScriptedProcess } from '../testing/scripted-process.ts';
+import { ScriptedProcess } from './testing/scripted-process.ts';
 import { supervise } from './supervise.ts';
 
 function start() {

@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { query } from '../postgres/start-postgres.ts';
+import { query } from '@seatlog/local-stack';
 import { HOST_VARIABLE, testServices, type TestServices } from './test-services.ts';
 
 describe('testServices', () => {

@@ -2,7 +2,8 @@
  * Restarts processes that exit or are killed, like a cluster manager, so that users can kill them and see that nothing
  * is lost. A process that keeps exiting is restarted less often.
  */
-import type { ManagedProcess, Stack } from '@seatlog/local-stack';
+import type { ManagedProcess } from './managed-process.ts';
+import type { Stack } from './stack/stack-types.ts';
 import { abortable, errorMessage } from '@seatlog/runtime';
 import type { StageProcess } from '@seatlog/view-contracts';
 

@@ -1,0 +1,2 @@
+/** One PostgreSQL and one Redis per test run, with a database for each test file. */
+export { testServices, type TestServices } from './test-services.ts';
