@@ -70,7 +70,7 @@ const projectRules = projects.flatMap((project) => {
       name: `group-boundary-of-${group}`,
       severity: 'error',
       from: { path: from, pathNot: [isTest, '^libs\\/kafka\\/testkit\\/', ...nested(folder)] },
-      to: { path: within(foreignGroups.map((other) => other.folder)) },
+      to: { path: within(foreignGroups.map((other) => other.folder)), pathNot: from },
     },
   ];
 });
@@ -80,12 +80,16 @@ export default {
     ...projectRules,
     {
       name: 'no-imports-of-apps',
-      comment: 'Applications run as processes. The simulated servers of the web pages are made for tests.',
+      comment:
+        'Applications run as processes. The command line starts the demo, and the simulated servers of the web pages are made for tests.',
       severity: 'error',
       from: {
         path: `^(${projects.map(({ folder }) => escapePath(folder)).join('|')}|scripts)\\/`,
       },
-      to: { path: '^apps\\/', pathNot: ['^$1\\/', '^apps\\/web\\/testing\\/index\\.ts$'] },
+      to: {
+        path: '^apps\\/',
+        pathNot: ['^$1\\/', '^apps\\/demo\\/src\\/index\\.ts$', '^apps\\/web\\/testing\\/index\\.ts$'],
+      },
     },
     {
       name: 'embedded-broker-only',
@@ -129,6 +133,7 @@ export default {
         pathNot: [
           '^$1\\/',
           '^libs\\/[^/]+\\/[^/]+\\/src\\/(chromium|command|embedded|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
+          '^apps\\/demo\\/src\\/index\\.ts$',
           '^apps\\/web\\/testing\\/index\\.ts$',
         ],
       },

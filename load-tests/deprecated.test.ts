@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
-import type { AuditReport } from './audit/audit.ts';
-import { violation } from './audit/violation.ts';
+import { type AuditReport, violation } from '@seatlog/audit';
 import { auditOutput, drillOutput, smokeOutput } from './deprecated.ts';
-import type { DrillReport } from './drill/drill.ts';
-import { drillSettings } from './drill/drill-level.ts';
-import { defaultSettings } from './plan/settings.ts';
-import type { SmokeSummary } from './smoke/run-smoke.ts';
+import type { DrillReport } from './levels/drill/drill.ts';
+import { drillSettings } from './levels/drill/drill-level.ts';
+import { defaultSettings } from './engine/plan/settings.ts';
+import type { SmokeSummary } from '@seatlog/demo';
 
 it.each([
   ['answers', ['lost-responses', 'lost-node-responses']],

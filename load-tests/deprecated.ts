@@ -1,16 +1,15 @@
 /** Names and JSON keys of earlier releases. They are accepted or printed beside the current ones, and never removed. */
-import type { DrillFaultType } from '@seatlog/cluster-faults';
+import type { DrillFaultType } from './levels/faults/index.ts';
 import type { ExternalServices } from '@seatlog/local-stack';
-import type { AuditReport } from './audit/audit.ts';
-import type { Rule, Violation } from './audit/violation.ts';
-import type { DrillReport } from './drill/drill.ts';
-import type { LatencyFigures } from './generator/latency-histogram.ts';
-import type { Plan } from './plan/plan.ts';
-import type { Settings } from './plan/settings.ts';
-import type { Attempt } from './run-folder/attempt.ts';
-import type { SmokeSummary } from './smoke/run-smoke.ts';
-import { parseMix } from './ticketing/mix.ts';
-import type { SaleDetails } from './ticketing/sale-details.ts';
+import type { AuditReport, Rule, Violation } from '@seatlog/audit';
+import type { DrillReport } from './levels/drill/drill.ts';
+import type { LatencyFigures } from './engine/generator/latency-histogram.ts';
+import type { Plan } from './engine/plan/plan.ts';
+import type { Settings } from './engine/plan/settings.ts';
+import type { Attempt } from './engine/run-folder/attempt.ts';
+import type { SmokeSummary } from '@seatlog/demo';
+import { parseMix } from './levels/sale/mix.ts';
+import type { SaleDetails } from './levels/sale/sale-details.ts';
 
 const FORMER_RULES = {
   'refund-duplicated': 'refund-doubled',

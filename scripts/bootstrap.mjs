@@ -13,9 +13,9 @@ const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
 
 /** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
 const commands = {
-  demo: 'load-tests/demo.ts',
+  demo: 'apps/demo/src/main.ts',
   'add-release': 'tests/compatibility/releases/add-release.ts',
-  audit: 'load-tests/audit.ts',
+  audit: 'apps/demo/src/audit-main.ts',
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
   check: 'scripts/check.ts',

@@ -5,7 +5,7 @@
 import { apis, batchLastOffset, batchSizeInBytes, encodeRequest, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
 import { type Child, startChild } from './child.ts';
 import { cpuNanoseconds } from './process-cpu.ts';
-import { RawClient } from '@seatlog/load-tests/raw-client';
+import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
 import { createTopic } from './topics.ts';
 import { median } from '../report.ts';
 

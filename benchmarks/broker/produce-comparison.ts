@@ -6,7 +6,7 @@
 import { apis, encodeRequest, ErrorCode, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
 import { type Child, startChild } from './child.ts';
 import { cpuNanoseconds } from './process-cpu.ts';
-import { RawClient } from '@seatlog/load-tests/raw-client';
+import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
 import { createTopic, deleteTopic, endOffset, waitForFileDeletion } from './topics.ts';
 import { median } from '../report.ts';
 

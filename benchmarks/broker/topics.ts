@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { until } from '@seatlog/local-stack';
-import { RawClient } from '@seatlog/load-tests/raw-client';
+import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
 
 const CREATE_VERSION = 4;
 const DELETE_VERSION = 3;

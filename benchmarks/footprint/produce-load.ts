@@ -1,7 +1,7 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { type Child, startChild } from '../broker/child.ts';
 import { responseSize, makeBatch, makeFrame, pieceOf } from '../broker/produce-comparison.ts';
-import { RawClient } from '@seatlog/load-tests/raw-client';
+import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
 import { createTopic, endOffset } from '../broker/topics.ts';
 
 export const RECORDS_PER_BATCH = 16;

@@ -24,7 +24,8 @@ RUN npm run build --workspaces --if-present
 # stay as locked: npm works offline here and fails if a package is missing from the lock file.
 FROM base AS production-manifests
 COPY --from=manifests /app ./
-RUN rm -r benchmarks load-tests tests apps/cli libs/testing libs/platform/local-stack \
+RUN rm -r benchmarks load-tests tests apps/cli apps/demo libs/testing libs/platform/local-stack \
+      libs/ticketing/audit libs/ticketing/shop-client libs/ticketing/stack \
  && npm pkg delete devDependencies --workspaces --include-workspace-root \
  && npm install --package-lock-only --offline
 

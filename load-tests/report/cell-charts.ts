@@ -1,8 +1,8 @@
 /** The charts with one row or field per cell. They are HTML tables, so they fit any width and screen readers can read them. */
-import { isSpeed } from '../statistics/attempt-figures.ts';
-import type { Cell, Figure } from '../statistics/cell.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import type { VerdictName } from '../verdict/outcome.ts';
+import { isSpeed } from '../engine/statistics/attempt-figures.ts';
+import type { Cell, Figure } from '../engine/statistics/cell.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import type { VerdictName } from '../engine/verdict.ts';
 import {
   capitalize,
   cellLabel,

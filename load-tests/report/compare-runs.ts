@@ -1,11 +1,11 @@
 /** Compares the cells of two runs that have the same settings. Pure. */
 import { CommandError } from '@seatlog/local-stack';
-import type { Settings } from '../plan/settings.ts';
-import type { Run } from '../run-folder/attempt.ts';
-import { isLatency, isSpeed } from '../statistics/attempt-figures.ts';
-import type { Cell, Figure } from '../statistics/cell.ts';
-import { classifyRatios, MIN_ROUNDS } from '../statistics/difference.ts';
-import { type RunSummary, summarizeRun } from '../statistics/summarize-run.ts';
+import type { Settings } from '../engine/plan/settings.ts';
+import type { Run } from '../engine/run-folder/attempt.ts';
+import { isLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
+import type { Cell, Figure } from '../engine/statistics/cell.ts';
+import { classifyRatios, MIN_ROUNDS } from '../engine/statistics/difference.ts';
+import { type RunSummary, summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { cellLabel, figureLabel, formatComparison, formatFigure, listOf, plural } from './labels.ts';
 import { describeCommit } from './sentences.ts';
 import { alignedText, outcomeText, shownVerdicts, type Table } from './tables.ts';

@@ -1,8 +1,8 @@
 /** The formats for other programs. */
-import type { Attempt, Latency } from '../run-folder/attempt.ts';
-import { hasLatency } from '../statistics/attempt-figures.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import { verdictNames } from '../verdict/outcome.ts';
+import type { Attempt, Latency } from '../engine/run-folder/attempt.ts';
+import { hasLatency } from '../engine/statistics/attempt-figures.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import { verdictNames } from '../engine/verdict.ts';
 
 export function jsonLines(values: readonly unknown[]): string {
   return values.map((value) => `${JSON.stringify(value)}\n`).join('');

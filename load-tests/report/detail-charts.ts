@@ -1,10 +1,10 @@
 /** The charts that explain the figures: timelines, quantiles, capacity steps, CPU time, partitions and noise. */
 import * as Plot from '@observablehq/plot';
-import type { Attempt, SeriesPoint } from '../run-folder/attempt.ts';
-import { hasLatency, type Quantile, quantileOf } from '../statistics/attempt-figures.ts';
-import type { Cell } from '../statistics/cell.ts';
-import { sum } from '../statistics/sum.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
+import type { Attempt, SeriesPoint } from '../engine/run-folder/attempt.ts';
+import { hasLatency, type Quantile, quantileOf } from '../engine/statistics/attempt-figures.ts';
+import type { Cell } from '../engine/statistics/cell.ts';
+import { sum } from '../engine/statistics/sum.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { typicalAttempt } from './data-reports.ts';
 import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, unitOfWork } from './labels.ts';
 import { type Content, foldedTable, html, type Markup, section } from './markup.ts';

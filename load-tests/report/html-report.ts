@@ -1,9 +1,9 @@
 /** The report as one HTML file that needs neither scripts nor a network. */
 import { readFileSync } from 'node:fs';
-import { type SettingName, settingDefinitions } from '../plan/settings.ts';
-import type { GradeName } from '../statistics/cell.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import { missedThresholds } from '../statistics/thresholds.ts';
+import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
+import type { GradeName } from '../engine/statistics/cell.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import { missedThresholds } from '../engine/statistics/thresholds.ts';
 import { heatMap, intervalChart, verdictGrid } from './cell-charts.ts';
 import { type Comparison, verdictChanges } from './compare-runs.ts';
 import {

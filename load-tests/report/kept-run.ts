@@ -1,9 +1,9 @@
 /** A kept run is a small copy of a run, next to the page that shows its figures. Pure. */
 import { CommandError } from '@seatlog/local-stack';
-import { planFile } from '../plan/plan.ts';
-import type { Attempt, Run } from '../run-folder/attempt.ts';
-import { figureOf } from '../statistics/attempt-figures.ts';
-import { summarizeRun } from '../statistics/summarize-run.ts';
+import { planFile } from '../engine/plan/plan.ts';
+import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
+import { figureOf } from '../engine/statistics/attempt-figures.ts';
+import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { markdownFigures } from './text-reports.ts';
 
 export const MAX_KEPT_BYTES = 300_000;

@@ -1,8 +1,8 @@
 /** Words and number formats that all reports share. */
-import { parseFault } from '../plan/fault-steps.ts';
-import type { Plan, PlannedCell } from '../plan/plan.ts';
-import { isFromBenchmark } from '../statistics/attempt-figures.ts';
-import type { CellOutcome, Figure } from '../statistics/cell.ts';
+import { parseFault } from '../engine/plan/fault-steps.ts';
+import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
+import { isFromBenchmark } from '../engine/statistics/attempt-figures.ts';
+import type { CellOutcome, Figure } from '../engine/statistics/cell.ts';
 
 const figureLabels: Readonly<Record<string, string>> = {
   offeredPerSecond: 'offered rate',

@@ -1,5 +1,5 @@
-import type { Run } from '../run-folder/attempt.ts';
-import { type RunSummary, summarizeRun, type SummaryOptions } from '../statistics/summarize-run.ts';
+import type { Run } from '../engine/run-folder/attempt.ts';
+import { type RunSummary, summarizeRun, type SummaryOptions } from '../engine/statistics/summarize-run.ts';
 import type { Comparison } from './compare-runs.ts';
 import { csvReport, jsonLines, ombReports } from './data-reports.ts';
 import { markdownReport } from './text-reports.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Attempt, Run } from '../run-folder/attempt.ts';
-import { summarizeRun } from '../statistics/summarize-run.ts';
-import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../testing/synthetic-run.ts';
+import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
+import { summarizeRun } from '../engine/statistics/summarize-run.ts';
+import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
 import { compareRuns, terminalComparison } from './compare-runs.ts';
 import { htmlReport } from './html-report.ts';
 import { keptFiles, MAX_KEPT_BYTES, pageWithFigures } from './kept-run.ts';

@@ -1,11 +1,11 @@
 /** States the results of a run in words. */
-import type { Fingerprint } from '../machine/fingerprint.ts';
-import { hasLatency, isSpeed } from '../statistics/attempt-figures.ts';
-import type { Cell, GradeName } from '../statistics/cell.ts';
-import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../statistics/difference.ts';
-import { sum } from '../statistics/sum.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import type { VerdictName } from '../verdict/outcome.ts';
+import type { Fingerprint } from '../engine/machine/fingerprint.ts';
+import { hasLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
+import type { Cell, GradeName } from '../engine/statistics/cell.ts';
+import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../engine/statistics/difference.ts';
+import { sum } from '../engine/statistics/sum.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import type { VerdictName } from '../engine/verdict.ts';
 import {
   capitalize,
   cellLabel,

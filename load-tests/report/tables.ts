@@ -1,12 +1,12 @@
 /** The results as tables of text. The first row of a table has the names of the columns. */
 import { terminalText } from '@seatlog/runtime';
-import type { Attempt } from '../run-folder/attempt.ts';
-import { isSpeed } from '../statistics/attempt-figures.ts';
-import type { Cell } from '../statistics/cell.ts';
-import { median } from '../statistics/median.ts';
-import { sum } from '../statistics/sum.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import { type VerdictName, verdictNames } from '../verdict/outcome.ts';
+import type { Attempt } from '../engine/run-folder/attempt.ts';
+import { isSpeed } from '../engine/statistics/attempt-figures.ts';
+import type { Cell } from '../engine/statistics/cell.ts';
+import { median } from '../engine/statistics/median.ts';
+import { sum } from '../engine/statistics/sum.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import { type VerdictName, verdictNames } from '../engine/verdict.ts';
 import {
   figureLabel,
   formatComparison,

@@ -1,6 +1,6 @@
 import { terminalLines, terminalText } from '@seatlog/runtime';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import { missedThresholds } from '../statistics/thresholds.ts';
+import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import { missedThresholds } from '../engine/statistics/thresholds.ts';
 import { figureLabel, formatFigure, plural } from './labels.ts';
 import {
   answer,

@@ -10,8 +10,8 @@ import {
 } from '@seatlog/booking';
 import type { Page } from 'playwright-core';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { findRun } from '../../load-tests/run-folder/run-folder.ts';
-import { sum } from '../../load-tests/statistics/sum.ts';
+import { findRun } from '@seatlog/load-tests/engine/run-folder/run-folder';
+import { sum } from '@seatlog/load-tests/engine/statistics/sum';
 import { Command, isolateLab } from '../end-to-end/command.ts';
 import { Shop } from '../faults/shop.ts';
 import { expectAccessible } from './axe.ts';

@@ -2,10 +2,9 @@
 import { join } from 'node:path';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
-import { Stage } from '../../load-tests/demo/stage.ts';
+import { GhostBuyers, Stage } from '@seatlog/demo';
 import { supervise } from '@seatlog/local-stack';
-import { GhostBuyers } from '../../load-tests/ghosts/ghost-buyers.ts';
-import type { TicketingOptions } from '../../load-tests/ticketing-stack.ts';
+import type { TicketingOptions } from '@seatlog/ticketing-stack';
 import { SaleStack } from '../faults/sale-stack.ts';
 import { openPage, useBrowser } from './browser.ts';
 

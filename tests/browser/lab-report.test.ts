@@ -4,9 +4,9 @@ import { pathToFileURL } from 'node:url';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import axe from 'axe-core';
 import { expect, it } from 'vitest';
-import { htmlReport } from '../../load-tests/report/html-report.ts';
-import { summarizeRun } from '../../load-tests/statistics/summarize-run.ts';
-import { runWithAllCharts } from '../../load-tests/testing/synthetic-run.ts';
+import { htmlReport } from '@seatlog/load-tests/report/html-report';
+import { summarizeRun } from '@seatlog/load-tests/engine/statistics/summarize-run';
+import { runWithAllCharts } from '@seatlog/load-tests/engine/testing/synthetic-run';
 import { findChromium, launchChromium } from '@seatlog/test-services/chromium';
 
 it.runIf(findChromium() !== undefined)('the report of the lab is accessible on a phone without a network', async () => {

@@ -1,9 +1,9 @@
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BookingApi } from '../../load-tests/smoke/booking-api.ts';
-import { createSession } from '../../load-tests/smoke/buyer.ts';
-import { Generator } from '../../load-tests/ticketing/generator.ts';
-import { createVenue } from '../../load-tests/ticketing/venue.ts';
+import { BookingApi } from '@seatlog/shop-client';
+import { createSession } from '@seatlog/load-tests/levels/sale/buyer';
+import { Generator } from '@seatlog/load-tests/levels/sale/generator';
+import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { SaleStack } from '../faults/sale-stack.ts';
 import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';

@@ -17,7 +17,7 @@ import {
   stoppedFollower,
   textReporter,
   tooSlow,
-} from '@seatlog/replication-experiments';
+} from '@seatlog/load-tests/levels/replay';
 
 const PACE = paceOf(0.4);
 const EXPERIMENT_TIMEOUT_MS = 300_000;

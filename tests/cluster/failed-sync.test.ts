@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
-import { dumpLog } from '@seatlog/replication-experiments';
+import { dumpLog } from '@seatlog/load-tests/levels/replay';
 import { type ClusterNode, until } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';
 import { AckedJournal } from '../faults/storage/acked-journal.ts';

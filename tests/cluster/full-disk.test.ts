@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createClient, type Producer } from '@seatlog/kafka-client';
 import { type ClusterNode, combinedNodes, separateNodes } from '@seatlog/local-stack';
-import { dumpLog } from '@seatlog/replication-experiments';
+import { dumpLog } from '@seatlog/load-tests/levels/replay';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isMissing, tmpfs } from '../faults/storage/fault-tools.ts';
 import { ThreeNodeCluster } from './three-node-cluster.ts';

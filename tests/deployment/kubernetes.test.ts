@@ -19,7 +19,7 @@ import { testServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { BookingApi } from '../../load-tests/smoke/booking-api.ts';
+import { BookingApi } from '@seatlog/shop-client';
 import { readCompose, readText } from '../repository/compose-file.ts';
 
 interface Manifest<Spec> {

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { demoEvent } from '@seatlog/booking-database';
 import { checkExternalServices, CommandError, print, runCommand, wipeDataDirectory } from '@seatlog/local-stack';
 import { abortable } from '@seatlog/runtime';
-import { runSmoke } from '../../load-tests/smoke/run-smoke.ts';
+import { runSmoke } from '@seatlog/demo';
 import {
   type ComposeFile,
   parsePublishedPort,

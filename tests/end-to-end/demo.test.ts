@@ -8,7 +8,7 @@ import { readRunningStack, type RunningStack } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import type { HallSummary } from '@seatlog/view-contracts';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import { BookingApi } from '../../load-tests/smoke/booking-api.ts';
+import { BookingApi } from '@seatlog/shop-client';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
 import { Command, runCommand } from './command.ts';
 import { stillRunning } from './processes-of.ts';
@@ -37,7 +37,7 @@ describe('the demo', () => {
   const data = join(folder, 'data');
   const commands: Command[] = [];
   const start = async (): Promise<Command> => {
-    const command = new Command('load-tests/demo.ts', ['--no-build', '--data', data]);
+    const command = new Command('apps/demo/src/main.ts', ['--no-build', '--data', data]);
     commands.push(command);
     await command.waitForOutput('Press Ctrl-C to stop', START_TIMEOUT_MS);
     return command;
@@ -47,7 +47,7 @@ describe('the demo', () => {
     if (stack === undefined) throw new Error('no stack is running');
     return stack;
   };
-  const audit = () => runCommand('load-tests/audit.ts', ['--data', data]);
+  const audit = () => runCommand('apps/demo/src/audit-main.ts', ['--data', data]);
 
   afterAll(async () => {
     for (const command of commands) command.kill('SIGTERM');
@@ -82,7 +82,7 @@ describe('the demo', () => {
     const soldSeats = async () => (await halls()).find(({ eventId }) => eventId === EVENT_ID)?.counts.sold;
     await expect.poll(soldSeats, WAIT).toBeGreaterThan(1);
 
-    const second = await runCommand('load-tests/demo.ts', ['--no-build', '--data', data]);
+    const second = await runCommand('apps/demo/src/main.ts', ['--no-build', '--data', data]);
     expect(second.code).toBe(1);
     expect(second.output).toContain('FOLDER_IN_USE');
 

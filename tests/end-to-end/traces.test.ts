@@ -5,9 +5,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Journal } from '../../load-tests/audit/journal.ts';
-import { type ApiRequest, BookingApi } from '../../load-tests/smoke/booking-api.ts';
-import { Buyer } from '../../load-tests/smoke/buyer.ts';
+import { Journal } from '@seatlog/audit';
+import { type ApiRequest, BookingApi } from '@seatlog/shop-client';
+import { Buyer } from '@seatlog/load-tests/levels/sale/buyer';
 import { SaleStack } from '../faults/sale-stack.ts';
 
 interface WithAttributes {

@@ -1,6 +1,6 @@
 /** One round: starts a sale, kills the victim at a crash point, restarts it, finishes the sale and runs the audit. */
 import { type ProcessExit, until } from '@seatlog/local-stack';
-import type { Violation } from '../../load-tests/audit/violation.ts';
+import type { Violation } from '@seatlog/audit';
 import { waitForCrashPoint } from './crash-points.ts';
 import type { CrashRound } from './crash-rounds.ts';
 import { RunningSale } from './running-sale.ts';

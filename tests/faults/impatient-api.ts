@@ -1,7 +1,7 @@
 /** Client of the booking API that often disconnects: while it sends a request, before the response, or while it arrives. */
 import { connect } from 'node:net';
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { type ApiRequest, type ApiResponse, BookingApi, type NoResponse } from '../../load-tests/smoke/booking-api.ts';
+import { type ApiRequest, type ApiResponse, BookingApi, type NoResponse } from '@seatlog/shop-client';
 
 const MAX_PATIENCE_MS = 200;
 

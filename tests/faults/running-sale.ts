@@ -4,10 +4,9 @@
  * progress.
  */
 import { eventIdOf, seatLabelOf } from '@seatlog/booking';
-import { type JournalEntry, Journal } from '../../load-tests/audit/journal.ts';
-import { Buyer, createSession, sessionIdOf } from '../../load-tests/smoke/buyer.ts';
-import { planSmoke, type SmokeSize } from '../../load-tests/smoke/plan.ts';
-import { TaskRunner } from '../../load-tests/smoke/task-runner.ts';
+import { type JournalEntry, Journal } from '@seatlog/audit';
+import { Buyer, createSession, sessionIdOf } from '@seatlog/load-tests/levels/sale/buyer';
+import { planSmoke, type SmokeSize, TaskRunner } from '@seatlog/demo';
 import { ImpatientApi } from './impatient-api.ts';
 import type { SaleStack } from './sale-stack.ts';
 

@@ -19,12 +19,8 @@ import {
 } from '@seatlog/local-stack';
 import { putOnSale } from '@seatlog/booking-database';
 import pg from 'pg';
-import { audit, type AuditReport } from '../../load-tests/audit/audit.ts';
-import type { JournalEntry } from '../../load-tests/audit/journal.ts';
-import { collectFacts } from '../../load-tests/collect/collect-facts.ts';
-import { collectLags } from '../../load-tests/collect/lag-facts.ts';
-import { waitUntilIdle } from '../../load-tests/collect/idle.ts';
-import { startTicketing, type TicketingOptions } from '../../load-tests/ticketing-stack.ts';
+import { audit, type AuditReport, collectFacts, collectLags, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
+import { startTicketing, type TicketingOptions } from '@seatlog/ticketing-stack';
 
 const apps = ['booking-api', 'reservation-worker', 'outbox-relay', 'refund-notifier'] as const;
 export type AppName = (typeof apps)[number];

@@ -1,9 +1,9 @@
 /** Buyers of one event, for scenarios with individual buyers. The journal contains all responses for the audit. */
 import { until } from '@seatlog/local-stack';
 import { onTestFinished } from 'vitest';
-import { type JournalEntry, Journal } from '../../load-tests/audit/journal.ts';
-import { BookingApi } from '../../load-tests/smoke/booking-api.ts';
-import { type PurchaseResult, Buyer, type Order } from '../../load-tests/smoke/buyer.ts';
+import { type JournalEntry, Journal } from '@seatlog/audit';
+import { BookingApi } from '@seatlog/shop-client';
+import { type PurchaseResult, Buyer, type Order } from '@seatlog/load-tests/levels/sale/buyer';
 import type { SaleStack } from './sale-stack.ts';
 
 const CONNECTIONS = 32;

@@ -2,11 +2,11 @@
 import { until } from '@seatlog/local-stack';
 import type { PoolClient } from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { collectLog } from '../../load-tests/collect/log-facts.ts';
+import { collectLog } from '@seatlog/audit';
 import { reportLogTails } from '../log-tails.ts';
 import { LOSERS, RunningSale } from './running-sale.ts';
 import { type ProcessName, SaleStack } from './sale-stack.ts';
-import type { Order } from '../../load-tests/smoke/buyer.ts';
+import type { Order } from '@seatlog/load-tests/levels/sale/buyer';
 import { Shop } from './shop.ts';
 import { restartVictim, kill, type Victim } from './victims.ts';
 

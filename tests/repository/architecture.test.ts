@@ -114,7 +114,7 @@ describe('pure libraries', () => {
     ['unseeded randomness', 'export const dice = Math.random();\n', 'no-restricted-properties'],
   ];
   const pureLibraries = [
-    'libs/testing/history',
+    'load-tests/levels/history',
     'libs/kafka/client',
     'libs/kafka/protocol',
     'libs/broker/commit-log',

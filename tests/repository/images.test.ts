@@ -150,9 +150,9 @@ describe('the build context', () => {
       'apps/booking-api/dist/main.js',
       'libs/broker/server/src/requests/router.test.ts',
       'tests/repository/language.test.ts',
-      'load-tests/demo.ts',
+      'apps/demo/src/main.ts',
       'libs/platform/local-stack/src/index.ts',
-      'load-tests/replication-experiments/index.ts',
+      'load-tests/levels/replay/index.ts',
       'libs/testing/simulation/src/index.ts',
       'apps/cli/src/main.ts',
     ];

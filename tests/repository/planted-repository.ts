@@ -46,7 +46,7 @@ export class PlantedRepository implements Disposable {
 
   /** Prints one line per finding. */
   lint(): ToolResult {
-    return this.#run('oxlint', ['--quiet', '--format=unix', 'libs', 'apps']);
+    return this.#run('oxlint', ['--quiet', '--format=unix', '.']);
   }
 
   [Symbol.dispose](): void {

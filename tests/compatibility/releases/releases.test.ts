@@ -11,13 +11,8 @@ import { readCalibration, RunFolder, summarizeRun, terminalReport } from '@seatl
 import { query, repositoryRoot, type Stack } from '@seatlog/local-stack';
 import { testServices } from '@seatlog/test-services';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { audit } from '../../../load-tests/audit/audit.ts';
-import { checkAcceptance } from '../../../load-tests/audit/checks/acceptance.ts';
-import type { AuditFacts } from '../../../load-tests/audit/facts.ts';
-import { readJournal } from '../../../load-tests/audit/read-journal.ts';
-import { collectFacts } from '../../../load-tests/collect/collect-facts.ts';
-import { waitUntilIdle } from '../../../load-tests/collect/idle.ts';
-import { startTicketing } from '../../../load-tests/ticketing-stack.ts';
+import { audit, type AuditFacts, checkAcceptance, collectFacts, readJournal, waitUntilIdle } from '@seatlog/audit';
+import { startTicketing } from '@seatlog/ticketing-stack';
 import { type Expected, listReleases, readJson, unpack } from './archive.ts';
 import { type DatabaseDump, findMissingRows, restoreDatabase } from './database-dump.ts';
 import { digestLogs } from './log-digest.ts';

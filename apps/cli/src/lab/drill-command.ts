@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { faultFamilies } from '@seatlog/cluster-faults';
+import { faultFamilies } from '@seatlog/load-tests/levels/faults';
 import { commandLine, type DrillReport, drillOutput, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
 import { inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
 import { CommandError } from '@seatlog/local-stack';

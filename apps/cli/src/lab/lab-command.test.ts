@@ -1,4 +1,4 @@
-import type { Finding } from '@seatlog/replication-experiments';
+import type { Finding } from '@seatlog/load-tests/levels/replay';
 import { describe, expect, it } from 'vitest';
 import { planDrill } from './drill-command.ts';
 import { labCommand } from './lab-command.ts';

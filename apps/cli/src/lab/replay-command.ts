@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { commandLine, parseMatrix, planRun } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/local-stack';
-import { experiments, isExperimentName, type Replay } from '@seatlog/replication-experiments';
+import { experiments, isExperimentName, type Replay } from '@seatlog/load-tests/levels/replay';
 import { runScript } from './run-script.ts';
 import { asksForHelp, type Write } from './subcommand.ts';
 import { verdictLines, verdictSummary } from './verdict-text.ts';

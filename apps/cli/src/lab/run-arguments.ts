@@ -1,4 +1,4 @@
-import { namedFaultTraits } from '@seatlog/cluster-faults';
+import { namedFaultTraits } from '@seatlog/load-tests/levels/faults';
 import { type LevelName, saleFaultNames, type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/local-stack';
 

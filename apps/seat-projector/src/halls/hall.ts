@@ -7,7 +7,7 @@ import {
   type SeatState,
   seatIdsOf,
 } from '@seatlog/view-contracts';
-import { createSeatingPlan } from './seating-plan.ts';
+import { createSeatingPlan } from '@seatlog/seating-plans';
 
 /** The seat states of one event. Collects changes until `takeChange`. */
 export class Hall {

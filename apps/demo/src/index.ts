@@ -1,0 +1,6 @@
+/** The demo, for the command line and for tests. */
+export { GhostBuyers } from './ghosts/ghost-buyers.ts';
+export { planSmoke, type SmokeSize } from './smoke/plan.ts';
+export { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
+export { TaskRunner } from './smoke/task-runner.ts';
+export { Stage } from './stage.ts';

@@ -1,0 +1,114 @@
+import { once } from 'node:events';
+import { join, relative } from 'node:path';
+import {
+  externalServices,
+  isPortFree,
+  print,
+  type Stack,
+  type StackPorts,
+  supervise,
+  type SupervisedProcess,
+} from '@seatlog/local-stack';
+import { demoEvent } from '@seatlog/booking-database';
+import { GhostBuyers } from './ghosts/ghost-buyers.ts';
+import { printProgress, startTicketing } from '@seatlog/ticketing-stack';
+import { recordDemo } from './running-demo.ts';
+import { Stage } from './stage.ts';
+
+export interface DemoOptions {
+  readonly fresh: boolean;
+  readonly brokers: number;
+  readonly workers: number;
+  readonly console: boolean;
+  readonly data?: string | undefined;
+}
+
+const BROKER_PORTS = [9092, 9093, 9094] as const;
+const PORTS = { bookingApi: 8080, console: 8081, seatProjector: 8082, eventStatistics: 8083 } as const;
+/** The demo listens on loopback, so it can trust the header with the addresses of the ghost buyers. */
+const HOLD_LIMITS = {
+  MAX_HELD_SEATS_PER_ADDRESS: process.env['MAX_HELD_SEATS_PER_ADDRESS'] ?? '48',
+  MAX_SEATS_PER_SESSION: process.env['MAX_SEATS_PER_SESSION'] ?? '12',
+  CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
+};
+
+/** Runs until `signal` aborts. */
+export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
+  await using stage = options.console ? await Stage.open() : null;
+  const stack = await startTicketing({
+    fresh: options.fresh,
+    ...(options.data === undefined ? {} : { dataDirectory: options.data }),
+    brokers: options.brokers,
+    workers: options.workers,
+    ports: await usualPorts(),
+    seatMap: true,
+    ...stage?.stackOptions,
+    appEnvironment: { ...HOLD_LIMITS, WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto' },
+    external: externalServices(),
+    signal,
+    onProgress: printProgress,
+  });
+  recordDemo(stack.dataDirectory);
+  const processes = supervise(stack, signal, print);
+  const ghostBuyers = stage === null ? null : openShop(stack, stage, processes);
+  print(welcome(stack));
+  if (!signal.aborted) await once(signal, 'abort');
+  await ghostBuyers?.stop();
+  await stack.stop();
+  print('Stopped.');
+  return 0;
+}
+
+/** Ports that are in use are null, so that the stack selects free ones. */
+async function usualPorts(): Promise<StackPorts> {
+  const ports = [PORTS.bookingApi, PORTS.console, PORTS.seatProjector, PORTS.eventStatistics, ...BROKER_PORTS];
+  const free = ports.map(async (port) => ((await isPortFree(port)) ? port : null));
+  const [bookingApi = null, console = null, seatProjector = null, eventStatistics = null, ...brokers] =
+    await Promise.all(free);
+  return { bookingApi, console, seatProjector, eventStatistics, brokers };
+}
+
+function openShop(
+  { endpoints, dataDirectory }: Stack,
+  stage: Stage,
+  processes: readonly SupervisedProcess[],
+): GhostBuyers {
+  const { bookingApiUrl } = endpoints;
+  const ticketFile = join(dataDirectory, 'ghost-tickets.json');
+  const ghostBuyers = new GhostBuyers({ bookingApiUrl, eventId: demoEvent.eventId, ticketFile });
+  stage.attach({ dataDirectory, processes, ghostBuyers });
+  return ghostBuyers;
+}
+
+function welcome({ endpoints, dataDirectory }: Stack): string {
+  const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl } = endpoints;
+  const brokerPorts = BROKER_PORTS.slice(0, brokerHttpUrls.length);
+  const addresses = [
+    ['API', `${bookingApiUrl}/docs`],
+    ...(apps['console'] === undefined ? [] : [['Console', `${apps['console']}  (back office, brokers, lab)`]]),
+    ['Statistics', `${apps['event-statistics']}/statistics/${demoEvent.eventId}`],
+    ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],
+    ...brokerHttpUrls.map((url, index) => ['', `broker-${index + 1}: ${url}/state`]),
+    ['PostgreSQL', databaseUrl],
+    ['Redis', redisUrl],
+    ['Data, logs', relative(process.cwd(), dataDirectory) || dataDirectory],
+  ];
+  return `
+Seatlog is running. Open the ticket shop and buy a seat:
+
+  ${bookingApiUrl}${portNote([PORTS.bookingApi], bookingApiUrl)}
+
+Behind it:
+
+${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join('\n')}
+
+Run \`npm run audit\` in another terminal to audit the sale. Press Ctrl-C to stop.
+`;
+}
+
+/** Explains why an address does not have its usual port. */
+export function portNote(usualPorts: readonly number[], addresses: string): string {
+  const inUse = usualPorts.filter((port) => !addresses.includes(`:${port}`));
+  if (inUse.length === 0) return '';
+  return inUse.length === 1 ? `  (port ${inUse[0]} is in use)` : `  (ports ${inUse.join(', ')} are in use)`;
+}

@@ -1,0 +1,84 @@
+/** Runs the smoke test on separate data, so that it does not affect a running demo. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  externalServices,
+  layoutDirectory,
+  print,
+  type Stack,
+  CommandError,
+  createClusterSecurity,
+} from '@seatlog/local-stack';
+import { demoEvent } from '@seatlog/booking-database';
+import { abortable } from '@seatlog/runtime';
+import { smokeOutput } from '@seatlog/load-tests';
+import { killLeader } from './smoke/leader-kill.ts';
+import { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
+import { printProgress, startTicketing } from '@seatlog/ticketing-stack';
+
+export interface SmokeCommandOptions {
+  readonly brokers: number;
+  readonly workers: number;
+  readonly secure: boolean;
+  readonly seed?: number | undefined;
+  readonly data?: string | undefined;
+}
+
+export async function runSmokeCommand(options: SmokeCommandOptions, signal: AbortSignal): Promise<number> {
+  if (!options.secure) return runOnNewStack(options, {}, signal);
+  if (externalServices().brokers !== undefined) {
+    throw new CommandError('--secure starts its own brokers. For BROKERS, set KAFKA_SECURITY_PROTOCOL instead.');
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'seatlog-certificates-'));
+  try {
+    const { properties, environment } = await createClusterSecurity(folder);
+    // The audit in this process reads these variables, and the apps inherit them.
+    Object.assign(process.env, environment);
+    return await runOnNewStack(options, properties, signal);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function runOnNewStack(
+  options: SmokeCommandOptions,
+  brokerProperties: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+): Promise<number> {
+  const external = externalServices();
+  const stack = await startTicketing({
+    dataDirectory: options.data ?? layoutDirectory('smoke'),
+    fresh: true,
+    brokers: options.brokers,
+    workers: options.workers,
+    brokerProperties,
+    seatMap: true,
+    external,
+    signal,
+    onProgress: printProgress,
+  });
+  let summary: SmokeSummary;
+  try {
+    summary = await abortable(sell(stack, options), signal);
+  } finally {
+    await stack.stop();
+  }
+  for (const failure of summary.failures) print(`  ✗ ${failure}`);
+  for (const { rule, message } of summary.violations) print(`  ✗ ${rule}: ${message}`);
+  print(JSON.stringify(smokeOutput(summary)));
+  return summary.ok ? 0 : 1;
+}
+
+function sell(stack: Stack, options: SmokeCommandOptions): Promise<SmokeSummary> {
+  // Kill a leader only if these are our own brokers and others can take over.
+  const cluster = options.brokers > 1 ? stack.cluster : null;
+  return runSmoke({
+    endpoints: stack.endpoints,
+    eventId: demoEvent.eventId,
+    directory: stack.dataDirectory,
+    ...(options.seed === undefined ? {} : { seed: options.seed }),
+    ...(cluster === null ? {} : { fault: () => killLeader(cluster, print) }),
+    print,
+  });
+}

@@ -1,0 +1,142 @@
+/** The stage: a control port through which the console controls what the demo has started. */
+import { globSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { StackOptions, SupervisedProcess } from '@seatlog/local-stack';
+import {
+  ghostBuyersSchema,
+  type GhostBuyers as Settings,
+  type GhostCrowd,
+  type StageAction,
+  type StageProcess,
+  type StageRequest,
+  stageRequestSchema,
+} from '@seatlog/view-contracts';
+import { ControlError, ControlServer } from '@seatlog/load-tests/server/control-server';
+import { addLabRoutes } from '@seatlog/load-tests/server/lab-routes';
+
+export interface StagedSystem {
+  readonly dataDirectory: string;
+  readonly processes: readonly SupervisedProcess[];
+  readonly ghostBuyers: { readonly settings: Settings; configure(settings: Settings): void; sendCrowd(): GhostCrowd };
+}
+
+export class Stage implements AsyncDisposable {
+  readonly #server = new ControlServer();
+  #attached: StagedSystem | null = null;
+  #suspendedGhostBuyers: Settings | null = null;
+
+  private constructor() {
+    const { routes } = this.#server;
+    addLabRoutes(routes, { suspend: () => this.#suspend(), resume: () => this.#resume() });
+    routes.get('/ghosts', () => this.#system.ghostBuyers.settings);
+    routes.put('/ghosts', ({ body }) => {
+      this.#system.ghostBuyers.configure(ghostBuyersSchema.parse(body));
+      return this.#system.ghostBuyers.settings;
+    });
+    routes.put('/crowd', () => this.#system.ghostBuyers.sendCrowd());
+    routes.get('/processes', () => this.#system.processes.map((process) => this.#statusOf(process)));
+    routes.post<{ Params: { name: string } }>('/processes/:name', ({ params, body }) =>
+      this.#act(params.name, stageRequestSchema.parse(body)),
+    );
+  }
+
+  static async open(): Promise<Stage> {
+    const stage = new Stage();
+    await stage.#server.listen();
+    return stage;
+  }
+
+  /** Options for a stack with a console in lab mode. Only the console gets the key. */
+  get stackOptions() {
+    return {
+      // Retention runs often, so that a visitor can watch it delete a segment.
+      brokerProperties: { 'seatlog.http.records': 'true', 'log.retention.check.interval.ms': '2000' },
+      console: {
+        STAGE_URL: this.#server.url,
+        STAGE_KEY: this.#server.key,
+        LAB_URL: this.#server.urlWithToken('/lab'),
+        SEATLOG_LAB: '1',
+      },
+    } satisfies Partial<StackOptions>;
+  }
+
+  /** The console itself is left out, because nobody could start it again. */
+  attach(system: StagedSystem): void {
+    this.#attached = { ...system, processes: system.processes.filter(({ status }) => status.name !== 'console') };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#server[Symbol.asyncDispose]();
+  }
+
+  get #system(): StagedSystem {
+    if (this.#attached === null) throw new ControlError(503, 'The demo is still starting.');
+    return this.#attached;
+  }
+
+  /** Stops each process before those that it depends on. PostgreSQL and Redis are idle without them. */
+  async #suspend(): Promise<void> {
+    const { ghostBuyers, processes } = this.#system;
+    this.#suspendedGhostBuyers = ghostBuyers.settings;
+    ghostBuyers.configure({ perMinute: 0 });
+    for (const names of [/^booking-api$/, /^(?!broker-|postgres|redis)/, /^broker-/]) {
+      await Promise.all(processes.filter(({ status }) => names.test(status.name)).map((process) => process.stop()));
+    }
+  }
+
+  #resume(): void {
+    if (this.#suspendedGhostBuyers === null) return;
+    for (const process of this.#system.processes) process.start();
+    this.#system.ghostBuyers.configure(this.#suspendedGhostBuyers);
+    this.#suspendedGhostBuyers = null;
+  }
+
+  #statusOf({ status }: SupervisedProcess): StageProcess {
+    if (!status.name.startsWith('broker-')) return status;
+    return { ...status, logDirectory: join(this.#system.dataDirectory, status.name) };
+  }
+
+  async #act(name: string, request: StageRequest): Promise<StageAction> {
+    const process = this.#system.processes.find(({ status }) => status.name === name);
+    if (this.#suspendedGhostBuyers !== null)
+      throw new ControlError(409, 'The demo is stopped until the run of the lab has ended.');
+    if (process === undefined) throw new ControlError(404, `The demo does not control a process named ${name}.`);
+    return { at: Date.now(), name, action: request.action, command: await this.#execute(process, request) };
+  }
+
+  /** Returns the equivalent shell command. */
+  async #execute(process: SupervisedProcess, request: StageRequest): Promise<string | null> {
+    const { name, pid, state } = process.status;
+    if (request.action === 'zero-indexes') return zeroIndexes(this.#statusOf(process), request.partition);
+    if (state === 'down' && request.action !== 'start') throw new ControlError(409, `${name} is down. Start it first.`);
+    switch (request.action) {
+      case 'start':
+        process.start();
+        return null;
+      case 'pause':
+        process.pause();
+        return `kill -STOP ${pid}`;
+      case 'resume':
+        process.resume();
+        return `kill -CONT ${pid}`;
+      case 'stop':
+        void process.stop();
+        return `kill ${pid}`;
+      case 'kill':
+      case 'kill-and-return':
+        await process.kill();
+        if (request.action === 'kill-and-return') process.start();
+        return `kill -9 ${pid}`;
+    }
+  }
+}
+
+function zeroIndexes({ name, state, logDirectory }: StageProcess, partition: string): string {
+  if (logDirectory === undefined) throw new ControlError(409, `${name} is not a broker.`);
+  if (state !== 'down') throw new ControlError(409, `${name} is ${state}. Stop it first.`);
+  const folder = join(logDirectory, partition);
+  const files = globSync('*.index', { cwd: folder }).map((file) => join(folder, file));
+  if (files.length === 0) throw new ControlError(404, `${name} has no replica of ${partition}.`);
+  for (const file of files) writeFileSync(file, Buffer.alloc(statSync(file).size));
+  return `shred --exact --iterations 0 --zero ${folder}/*.index`;
+}

@@ -1,0 +1,137 @@
+import { type ReservationEvent, refundEvents, reservationEvents } from '@seatlog/booking';
+import { createTicketingTopics } from '@seatlog/booking-database';
+import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import { type BrokerServer, startBroker } from '@seatlog/local-stack';
+import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { audit } from '../audit.ts';
+import type { AuditFacts, Logged } from '../facts.ts';
+import type { Rule } from '../violation.ts';
+import { factsOf, type Sale } from '../testing/sale.ts';
+import { collectLags } from './lag-facts.ts';
+import { collectLog } from './log-facts.ts';
+
+const order = (buyer: number, seats: readonly number[]) =>
+  ({ type: 'buy', buyer, seats, ignoresLocks: false, repeated: false }) as const;
+/** Buyer 1 buys and cancels seat 1, then buyer 2 buys it. */
+const sale: Sale = {
+  seatCount: 4,
+  actions: [order(1, [1]), order(3, [2, 3]), { type: 'cancel', order: 0 }, order(2, [1])],
+  turns: [0],
+};
+const sampleFacts = factsOf(sale);
+const topics = [reservationEvents.name, refundEvents.name, `${reservationEvents.name}.dlq`];
+
+describe('facts from the log of a broker', () => {
+  const dataDirectory = folderOfSuite();
+  let broker: BrokerServer;
+  let client: KafkaClient;
+
+  beforeAll(async () => {
+    broker = await startBroker({ dataDirectory });
+    client = createClient({ brokers: broker.address, clientId: 'test' });
+  });
+  afterAll(async () => {
+    await client.close();
+    await broker.stop();
+  });
+  beforeEach(() => createTicketingTopics(broker.address, 1));
+  afterEach(() => client.admin().deleteTopics(topics));
+
+  async function publish(events: readonly Logged<ReservationEvent>[]): Promise<void> {
+    const producer = client.producer();
+    for (const { partition, value } of events) {
+      await producer.send({ topic: reservationEvents, key: value.seatId, value, partition });
+    }
+    for (const { value } of sampleFacts.log.refundEvents) {
+      await producer.send({ topic: refundEvents, key: value.seatId, value });
+    }
+    await producer.close();
+  }
+
+  async function factsWithLog(): Promise<AuditFacts> {
+    return { ...sampleFacts, log: await collectLog(client) };
+  }
+
+  const found = (facts: AuditFacts): readonly Rule[] => [...new Set(audit(facts).violations.map(({ rule }) => rule))];
+  const at = (type: ReservationEvent['type'], buyer: string): number =>
+    sampleFacts.log.reservationEvents.findIndex(({ value }) => value.type === type && value.userId === buyer);
+
+  it('match a correct sale', async () => {
+    await publish(sampleFacts.log.reservationEvents);
+    const facts = await factsWithLog();
+    const byPlace = (a: Logged<unknown>, b: Logged<unknown>): number =>
+      a.partition - b.partition || a.offset - b.offset;
+    expect(facts.log.reservationEvents.toSorted(byPlace)).toEqual(sampleFacts.log.reservationEvents.toSorted(byPlace));
+    expect(facts.log.refundEvents).toHaveLength(sampleFacts.log.refundEvents.length);
+    expect(facts.log.deadLetters).toEqual([]);
+    expect(found(facts)).toEqual([]);
+  });
+
+  it('show a missing event', async () => {
+    const lost = at('ReservationCreated', 'buyer-2');
+    await publish(sampleFacts.log.reservationEvents.toSpliced(lost, 1));
+    expect(found(await factsWithLog())).toEqual(expect.arrayContaining(['accepted-not-in-log', 'row-without-event']));
+  });
+
+  it('show events of a seat that were not applied in log order', async () => {
+    const [given, sold] = [at('ReservationCancelled', 'buyer-1'), at('ReservationCreated', 'buyer-2')];
+    const events = [...sampleFacts.log.reservationEvents];
+    const [first, second] = [events[given], events[sold]];
+    if (first === undefined || second === undefined) throw new Error('the sale has both');
+    await publish(events.with(given, second).with(sold, first));
+    const reservations = sampleFacts.database.reservations.map((row) =>
+      row.userId === 'buyer-2' && row.source !== null
+        ? { ...row, source: { partition: first.partition, offset: first.offset } }
+        : row,
+    );
+    const facts = await factsWithLog();
+    expect(found({ ...facts, database: { ...facts.database, reservations } })).toEqual(['order-swapped']);
+  });
+
+  it('distinguish records that retention has deleted from lost ones', async () => {
+    await publish(sampleFacts.log.reservationEvents);
+    const { partition } = sampleFacts.log.reservationEvents[0] ?? { partition: 0 };
+    await client.admin().deleteRecords([{ topic: reservationEvents.name, partition, offset: 1 }]);
+    const facts = await factsWithLog();
+    expect(facts.log.firstOffsets.get(partition)).toBe(1);
+    expect([...facts.log.truncatedTopics]).toEqual([reservationEvents.name]);
+    expect(found(facts)).toEqual([]);
+  });
+
+  it('refuse a record of a later release', async () => {
+    await using producer = client.producer();
+    await producer.send({ topic: refundEvents.name, partition: 2, value: '{"version":2}' });
+    await expect(collectLog(client)).rejects.toThrow(/refund-events-2 at offset 0: .*format version 2/);
+  });
+
+  it('show dead letters, and records that no group has read', async () => {
+    await publish(sampleFacts.log.reservationEvents);
+    const producer = client.producer();
+    await producer.send({ topic: `${reservationEvents.name}.dlq`, key: null, value: 'garbage' });
+    await producer.send({ topic: reservationEvents.name, key: null, value: 'garbage', partition: 5 });
+    await producer.close();
+    const facts = await factsWithLog();
+    expect(facts.log.reservationEvents).toHaveLength(sampleFacts.log.reservationEvents.length);
+    expect(found({ ...facts, lags: await collectLags(client) })).toEqual(['dead-letter', 'lag']);
+  });
+
+  it('show the lag of a group', async () => {
+    await publish(sampleFacts.log.reservationEvents);
+    const ends = Map.groupBy(sampleFacts.log.reservationEvents, ({ partition }) => partition);
+    const read = [...ends].map(([partition, events], index) => ({
+      topic: reservationEvents.name,
+      partition,
+      // The group is one record behind on the first partition.
+      offset: events.length - (index === 0 ? 1 : 0),
+    }));
+    await client.admin().commitOffsets('db-writer', read);
+    const behind = (await collectLags(client)).filter(
+      ({ topic, lag }) => topic === reservationEvents.name && lag !== 0,
+    );
+    expect(behind).toEqual([
+      { group: 'db-writer', topic: reservationEvents.name, partition: read[0]?.partition, lag: 1 },
+    ]);
+    await client.admin().deleteGroups(['db-writer']);
+  });
+});

@@ -1,0 +1,2 @@
+/** Facts of a small sale, for tests. */
+export { factsOf } from './testing/sale.ts';

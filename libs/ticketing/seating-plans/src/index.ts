@@ -1,0 +1,2 @@
+/** Seating plans, as the pages draw them. */
+export { createSeatingPlan } from './seating-plan.ts';

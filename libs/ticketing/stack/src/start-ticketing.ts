@@ -1,0 +1,69 @@
+import {
+  createTicketingTopics,
+  DatabaseRefusedError,
+  demoEvents,
+  type EventToSeed,
+  migrate,
+  MigrationError,
+  putOnSale,
+} from '@seatlog/booking-database';
+import {
+  checkExternalServices,
+  CommandError,
+  print,
+  type Stack,
+  type StackOptions,
+  type StackProgress,
+  startStack,
+} from '@seatlog/local-stack';
+import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
+import { upgradeOwnCluster } from '@seatlog/load-tests';
+
+export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
+  /** Events to put on sale. Default: those of the demo. */
+  readonly events?: readonly EventToSeed[];
+  /** Number of partitions of new topics. Existing topics are not changed. */
+  readonly partitions?: number;
+}
+
+export async function startTicketing(options: TicketingOptions): Promise<Stack> {
+  const { events = demoEvents, partitions, ...stack } = options;
+  await checkExternalServices(stack.external ?? {});
+  return startStack({
+    ...stack,
+    // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
+    appEnvironment: { WAITING_ROOM: 'off', ...stack.appEnvironment },
+    steps: {
+      migrate: ({ databaseUrl }) => prepareDatabase(databaseUrl, stack.external?.databaseUrl !== undefined),
+      createTopics: async ({ brokers, replicationFactor }) => {
+        if (stack.external?.brokers === undefined) {
+          await upgradeOwnCluster(brokers, (detail) =>
+            stack.onProgress?.({ step: 'features', state: 'started', detail }),
+          );
+        }
+        await createTicketingTopics(brokers, replicationFactor, partitions);
+      },
+      seed: async ({ databaseUrl }) => {
+        for (const event of events) await putOnSale(databaseUrl, event);
+      },
+    },
+  });
+}
+
+async function prepareDatabase(databaseUrl: string, isExternal: boolean): Promise<void> {
+  try {
+    const allowed = trimSpaces(process.env['ALLOW_OTHER_TABLES'] ?? '') || 'false';
+    await migrate(databaseUrl, { allowOtherTables: inputAt('ALLOW_OTHER_TABLES', () => parseBoolean(allowed)) });
+  } catch (error) {
+    if (error instanceof DatabaseRefusedError) throw new CommandError(error.message);
+    if (!(error instanceof MigrationError)) throw error;
+    throw new CommandError(
+      isExternal ? `Cannot use DATABASE_URL: ${error.message}` : `${error.message}. Use --fresh to delete the data.`,
+    );
+  }
+}
+
+export function printProgress({ step, state, tookMs = 0, detail }: StackProgress): void {
+  if (state !== 'started') print(`  ${state === 'done' ? '✓' : '✗'} ${step}  ${(tookMs / 1000).toFixed(1)} s`);
+  else if (detail !== undefined) print(`  … ${step}: ${detail}`);
+}

@@ -1,4 +1,0 @@
-import { serveObject } from '../generator/remote-object.ts';
-import { Generator } from './generator.ts';
-
-serveObject((emit) => new Generator(emit));

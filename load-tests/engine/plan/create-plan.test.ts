@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest';
+import { brokerLevel } from '../../levels/broker/broker-level.ts';
+import { planRun } from '../runner/plan-run.ts';
+import { pairCombinations } from './combinations.ts';
+import { listExperiments } from './experiments.ts';
+import { parseMatrix } from './matrix.ts';
+import { parseMatrixFile } from './matrix-file.ts';
+import { defaultSettings } from './settings.ts';
+
+const plan = (matrix: object) => planRun(parseMatrix({ seed: 1, ...matrix }), { name: 'test', command: '' });
+const cellsOf = (matrix: object) => plan(matrix).cells.map(({ cell }) => cell);
+
+describe('a plan', () => {
+  const matrix = { partitions: [1, 6], acks: [1, 'all'], rate: 100 };
+
+  it('measures every cell and the twin of the baseline in each round, in an order that the seed determines', () => {
+    const { order, baseline, cells } = plan(matrix);
+    expect(baseline).toBe('acks=all,partitions=6');
+    const rounds = [...Map.groupBy(order, ({ round }) => round).values()].map((round) => round.map(({ cell }) => cell));
+    expect(rounds.map((round) => round.toSorted())).toEqual(
+      Array(5).fill([...cells.map(({ cell }) => cell), baseline].toSorted()),
+    );
+    expect(new Set(rounds.map(String)).size).toBeGreaterThan(1);
+    expect(plan(matrix).order).toEqual(order);
+    expect(plan({ ...matrix, seed: 2 }).order).not.toEqual(order);
+  });
+
+  it('measures equivalent combinations once', () => {
+    expect(cellsOf({ replicas: [1, 3], 'min-isr': [1, 2] })).toEqual([
+      'min-isr=1,replicas=1',
+      'min-isr=1,replicas=3',
+      'min-isr=2,replicas=3',
+    ]);
+    expect(cellsOf({ acks: 1, idempotence: ['on', 'off'] })).toEqual(['all']);
+  });
+
+  it('varies one setting at a time as a star', () => {
+    expect(cellsOf({ ...matrix, plan: 'star', baseline: { acks: 1 } })).toEqual([
+      'acks=1,partitions=6',
+      'acks=1,partitions=1',
+      'acks=all,partitions=6',
+    ]);
+  });
+
+  it('covers all pairs of values with few cells', () => {
+    const lists = [4, 4, 3, 3, 3, 3, 3, 3, 2, 2, 2, 2].map((length) => Array.from({ length }, (_, value) => value));
+    const rows = pairCombinations(
+      lists,
+      lists.map(() => 0),
+    );
+    expect(rows.length).toBeLessThan(32);
+    for (const [a, first] of lists.entries()) {
+      for (const [b, second] of lists.slice(0, a).entries())
+        expect(new Set(rows.map((row) => `${row[a]} ${row[b]}`)).size).toBe(first.length * second.length);
+    }
+  });
+
+  it('has as many whole rounds as fit into a time', () => {
+    const { rounds, estimatedSeconds } = plan({ ...matrix, for: '15m' });
+    expect(estimatedSeconds).toBeLessThanOrEqual(900);
+    expect(plan({ ...matrix, repeats: rounds + 1 }).estimatedSeconds).toBeGreaterThan(900);
+  });
+
+  it.each([
+    [{ partitons: 3 }, 'Unknown setting partitons. Did you mean partitions?'],
+    [{ acks: [1, 2] }, 'acks must be one of all, 1, 0, not "2"'],
+    [{ rate: '' }, 'rate must be'],
+    [{ workers: 2 }, 'Use it with --level ticketing'],
+    [{ broker: { 'node.id': '1\nlog.dirs=/' } }, 'printable text'],
+    [{ fault: 'kil-leader' }, 'Did you mean kill-leader?'],
+    [{ fault: 'slow-followers:20' }, 'not a duration'],
+    [{ fault: 'hold-followers', brokers: 1 }, 'needs followers'],
+    [{ fault: 'kill-leader@10s' }, 'after the measurement'],
+    [{ thresholds: { p99ms: 1 } }, 'Did you mean p99Ms?'],
+    [{ baseline: { acks: 0 } }, 'is not a cell'],
+    [{ rate: ['10', '000'] }, 'write 10000'],
+    [{ rate: '10.000' }, 'is ambiguous'],
+    [{ batch: [16, 32], baseline: { batch: 23 } }, 'batch 23, which is not in its list'],
+    [{ for: '5s' }, 'too short'],
+  ])('is rejected for %j', (invalid, message) => {
+    expect(() => plan(invalid)).toThrow(message);
+  });
+
+  it('has the values that were typed into a file', () => {
+    const text =
+      'acks:\u00a0All\nbatch: 16KiB\nseconds: 1m\nretries: False\ntopic: { retention.bytes: 9223372036854775807 }';
+    expect(plan(parseMatrixFile(text, 'f') as object).cells[0]?.settings).toMatchObject({
+      acks: 'all',
+      batch: 16_384,
+      seconds: 60,
+      retries: 'off',
+      'topic.retention.bytes': '9223372036854775807',
+    });
+    expect(parseMatrixFile('a: 10.000\nb: [10,000]', 'f')).toEqual({ a: '10.000', b: [10, '000'] });
+    expect(() => parseMatrixFile('a: 1\na: 2', 'f')).toThrow('f, line 2: "a" is set twice');
+  });
+
+  it('drops a value of the baseline that the command line removes', () => {
+    expect(parseMatrix({ acks: [1, 0], baseline: { acks: 1 } }, { acks: ['all'] }).baseline).toEqual({});
+  });
+
+  it('names a setting that external brokers do not support', () => {
+    expect(() =>
+      brokerLevel.normalize({ ...defaultSettings, fault: 'kill-leader' }, { brokers: 'kafka:9092' }),
+    ).toThrow('--fault kill-leader needs');
+  });
+
+  it.each(listExperiments())('of the experiment $name takes at most 30 minutes', (experiment) => {
+    expect(plan(experiment.matrix).estimatedSeconds).toBeLessThanOrEqual(30 * 60);
+  });
+});

@@ -1,0 +1,142 @@
+/** The content of the files in `attempts/`, and of `capacities.json`. */
+import type { LatencyFigures } from '../generator/latency-histogram.ts';
+import type { Fingerprint } from '../machine/fingerprint.ts';
+import type { Plan, PlannedAttempt } from '../plan/plan.ts';
+import type { Verdict } from '../verdict.ts';
+
+/** Records or orders of the measurement, without the warm-up. */
+export interface Counts {
+  readonly offered: number;
+  readonly started: number;
+  readonly acked: number;
+  /** By error code. */
+  readonly refused: Readonly<Record<string, number>>;
+  readonly undecided: number;
+  readonly dropped: number;
+  readonly delivered: number;
+}
+
+export interface Latency extends LatencyFigures {
+  /** An encoded `LatencyHistogram`. Kept runs do not have it. */
+  readonly histogram?: string;
+}
+
+/** The counts of one second only. */
+export interface SeriesPoint {
+  /** From 1. */
+  readonly second: number;
+  readonly offered: number;
+  readonly acked: number;
+  readonly delivered: number;
+  readonly lag: number | null;
+  readonly p99Ms: number | null;
+  /** Size of the smallest ISR. */
+  readonly isr: number | null;
+}
+
+export interface FaultRecord {
+  readonly name: string;
+  /** Since the start of the measurement. */
+  readonly atMs: number;
+  /** From the fault until the partition has a leader again. */
+  readonly leaderlessMs: number | null;
+  /** From the fault until everything runs again and all replicas are in sync. */
+  readonly wholeMs: number | null;
+  /** Names of the affected processes. */
+  readonly killed: readonly string[];
+  /** Whether one of them was the active controller. */
+  readonly wasController?: boolean;
+}
+
+/** What a subject reports about an attempt. */
+export interface Measurement {
+  readonly seconds: number;
+  readonly counts: Counts;
+  readonly latencyMs: Readonly<Partial<Record<'fromSchedule' | 'fromSend' | 'toConsumer' | 'toRow', Latency>>>;
+  /** Figures that do not follow from the other fields, such as `recordsPerBatch`. */
+  readonly figures: Readonly<Record<string, number>>;
+  readonly verdict: Verdict;
+  /** Failed checks that the verdict has no name for, such as replicas that differ. Each one fails the run. */
+  readonly violations: readonly string[];
+  /** Whether the system could not keep up with the rate. */
+  readonly saturated?: boolean;
+  /** p99 of the time by which the generator noticed arrivals late. */
+  readonly generatorDelayP99Ms?: number;
+  readonly fault?: FaultRecord;
+  readonly recordsByPartition?: readonly number[];
+  /** The subject's own report, such as the findings of a replay. */
+  readonly details?: unknown;
+}
+
+export const emptyMeasurement: Measurement = {
+  seconds: 0,
+  counts: { offered: 0, started: 0, acked: 0, refused: {}, undecided: 0, dropped: 0, delivered: 0 },
+  latencyMs: {},
+  figures: {},
+  verdict: {},
+  violations: [],
+};
+
+/** Shares are fractions of the whole machine during the measurement. null if the system does not report them. */
+export interface MachineNoise {
+  readonly othersShare: number | null;
+  readonly stealShare: number | null;
+  readonly cpuPressure: number | null;
+  readonly ioPressure: number | null;
+  /** Milliseconds for a fixed amount of work. */
+  readonly probeBefore: number;
+  readonly probeAfter: number;
+  /** Median time of an fdatasync. Only measured with `synced`. */
+  readonly syncMs: number | null;
+  readonly swappedPages: number | null;
+  readonly clockJumpMs: number;
+  readonly freeDiskShare: number;
+}
+
+export type NoiseSign = 'others' | 'steal' | 'generator' | 'dropped' | 'probe' | 'sync' | 'swap' | 'clock' | 'disk';
+
+/** An attempt that repeats a noisy one has the same `round` and `place`, and a higher `number`. */
+export interface Attempt extends PlannedAttempt, Measurement {
+  /** From 1, in the order of execution. */
+  readonly number: number;
+  readonly startedAt: string;
+  /** The verdict of a noisy attempt counts, but its speed does not. A failed attempt has neither. */
+  readonly status: 'counted' | 'noisy' | 'saturated' | 'failed';
+  readonly why?: string;
+  readonly signs: readonly NoiseSign[];
+  /** The offered rate, with `auto` resolved. */
+  readonly rate: number | 'max';
+  readonly warmUpSeconds: number;
+  /** Whether the rate of the last third differs from that of the first by more than 10 %. */
+  readonly unsteady: boolean;
+  /** CPU time per 1,000 acknowledged records or orders, by process. */
+  readonly cpuMsPerThousand: Readonly<Record<string, number>>;
+  /** null if the attempt failed. */
+  readonly machine: MachineNoise | null;
+  readonly series: readonly SeriesPoint[];
+  /** Only present if it differs from that of the plan, after `resume --mixed`. */
+  readonly fingerprint?: Fingerprint;
+}
+
+export interface CapacityStep {
+  readonly offeredPerSecond: number;
+  readonly ackedPerSecond: number;
+  readonly p99Ms: number;
+  readonly held: boolean;
+}
+
+/** The capacity of a cell with `--rate auto` is between `low` and `high` per second. */
+export interface Capacity {
+  readonly cell: string;
+  readonly low: number;
+  /** null if every step held. */
+  readonly high: number | null;
+  readonly steps: readonly CapacityStep[];
+}
+
+/** Everything that a report needs. */
+export interface Run {
+  readonly plan: Plan;
+  readonly attempts: readonly Attempt[];
+  readonly capacities: readonly Capacity[];
+}

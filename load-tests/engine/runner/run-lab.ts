@@ -1,0 +1,243 @@
+/** Executes the attempts of a run that have no file yet. Always stops what it has started. */
+import { cpSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { CommandError, endOrphans, externalServices, wipeDataDirectory } from '@seatlog/local-stack';
+import { abortable } from '@seatlog/runtime';
+import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
+import { capacityGroups } from '../plan/create-plan.ts';
+import type { Plan, PlannedAttempt } from '../plan/plan.ts';
+import type { Settings } from '../plan/settings.ts';
+import type { Attempt, Capacity, CapacityStep } from '../run-folder/attempt.ts';
+import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
+import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
+import { isAsExpected } from '../verdict.ts';
+import { conclude, ExitCode } from './conclude.ts';
+import { levelOf } from '../../levels/levels.ts';
+import { commonRate, findCapacity } from './load-steps.ts';
+import { lockMachine } from './machine-lock.ts';
+import { failedTrial, measureTrial } from './measure-trial.ts';
+import { remainingAttempts } from './remaining-attempts.ts';
+import type { Level, Subject, Trial } from './subject.ts';
+
+const MAX_CONSECUTIVE_FAILURES = 3;
+const CAPACITY_STEP_SECONDS = 2;
+const DEFAULT_FIRST_STEP = 100;
+
+export interface RunOptions {
+  readonly signal: AbortSignal;
+  readonly onEvent: (event: LabEvent) => void;
+  /** Allows a run to continue on another commit or machine. */
+  readonly mixed?: boolean;
+  /** Keeps the data of the processes in a subfolder of this folder. Default: it is deleted. */
+  readonly keepDataIn?: string;
+  /** Default: the level of the plan. */
+  readonly level?: Level;
+}
+
+/** Returns the exit code. */
+export async function runLab(folder: RunFolder, options: RunOptions): Promise<number> {
+  using _lock = lockMachine(folder);
+  return await new Runner(folder, options).run();
+}
+
+class Runner {
+  readonly #folder: RunFolder;
+  readonly #options: RunOptions;
+  readonly #plan: Plan;
+  readonly #level: Level;
+  readonly #attempts: Attempt[];
+  readonly #capacities: Capacity[];
+  readonly #dataDirectory: string;
+  readonly #otherFingerprint: Fingerprint | null;
+  readonly #appendEvent: (body: LabEventBody) => LabEvent;
+  #subject: Subject | null = null;
+  #hasEnded = false;
+
+  constructor(folder: RunFolder, options: RunOptions) {
+    const { plan, attempts, capacities } = folder.read();
+    const current = fingerprint();
+    this.#otherFingerprint = isDeepStrictEqual(current, plan.fingerprint) ? null : current;
+    if (this.#otherFingerprint !== null && attempts.length > 0 && options.mixed !== true) {
+      throw new CommandError(
+        'The code or the machine has changed since this run started. Start a new run, or use --mixed to continue anyway.',
+      );
+    }
+    this.#folder = folder;
+    this.#options = options;
+    this.#plan = plan;
+    this.#level = options.level ?? levelOf(plan.level);
+    this.#attempts = [...attempts];
+    this.#capacities = [...capacities];
+    this.#dataDirectory =
+      options.keepDataIn === undefined ? join(folder.path, 'data') : join(options.keepDataIn, `${folder.id}-data`);
+    this.#appendEvent = folder.openEvents();
+  }
+
+  async run(): Promise<number> {
+    const { run, rounds } = this.#plan;
+    this.#emit({
+      type: 'planned',
+      run,
+      pid: process.pid,
+      rounds,
+      attempts: this.#attempts.length + this.#remaining().length,
+    });
+    try {
+      await this.#measureAll();
+    } catch (error) {
+      if (this.#attempts.length > 0) await conclude(this.#folder);
+      if (this.#options.signal.aborted) return this.#end('interrupted', ExitCode.INTERRUPTED);
+      this.#end('failed', ExitCode.NO_RESULT);
+      throw error;
+    }
+    return this.#end('finished', await conclude(this.#folder));
+  }
+
+  async #measureAll(): Promise<void> {
+    await endOrphans(this.#dataDirectory);
+    wipeDataDirectory(this.#dataDirectory);
+    try {
+      await this.#findCapacities();
+      await this.#measureRounds();
+    } finally {
+      await this.#stopSubject();
+    }
+  }
+
+  async #findCapacities(): Promise<void> {
+    for (const group of capacityGroups(this.#plan.cells)) {
+      const [first] = group;
+      if (first === undefined || this.#capacities.some(({ cell }) => cell === first.cell)) continue;
+      const settings = { ...first.settings, fault: 'none' };
+      const capacity = await this.#withTrial(settings, this.#plan.seed, (trial) => {
+        const offer = (rate: number): Promise<CapacityStep> => {
+          if (trial.offer === undefined) throw new CommandError('This level needs a number as its --rate.');
+          this.#emit({ type: 'progress', message: `finding the capacity of ${first.cell}: ${rate}/s` });
+          return trial.offer(rate, CAPACITY_STEP_SECONDS, 'capacity');
+        };
+        return findCapacity(offer, this.#level.firstCapacityStep?.(settings) ?? DEFAULT_FIRST_STEP);
+      });
+      this.#capacities.push(...group.map(({ cell }) => ({ cell, ...capacity })));
+      this.#folder.write('capacities.json', JSON.stringify(this.#capacities));
+    }
+  }
+
+  async #measureRounds(): Promise<void> {
+    const startedAt = performance.now();
+    let failures = 0;
+    for (let done = 0; ; done += 1) {
+      const remaining = this.#remaining();
+      const [planned] = remaining;
+      if (planned === undefined) return;
+      const secondsEach =
+        done === 0
+          ? this.#level.estimateSeconds(this.#settingsOf(planned))
+          : (performance.now() - startedAt) / 1000 / done;
+      const number = (this.#attempts.at(-1)?.number ?? 0) + 1;
+      const etaSeconds = Math.round(secondsEach * remaining.length);
+      this.#emit({ type: 'attempt-began', ...planned, number, attempts: number - 1 + remaining.length, etaSeconds });
+      const attempt = await this.#attempt(planned, number);
+      this.#record(attempt);
+      failures = attempt.status === 'failed' ? failures + 1 : 0;
+      if (failures === MAX_CONSECUTIVE_FAILURES)
+        throw new CommandError(`${failures} attempts in a row failed: ${attempt.why}`);
+      if (failures > 0 || attempt.violations.length > 0) await this.#stopSubject();
+      if (this.#remaining()[0]?.round !== planned.round) {
+        await conclude(this.#folder);
+        this.#emit({ type: 'round-ended', round: planned.round });
+      }
+    }
+  }
+
+  async #attempt(planned: PlannedAttempt, number: number): Promise<Attempt> {
+    const settings = this.#settingsOf(planned);
+    const rate = settings.rate === 'auto' ? commonRate(this.#capacities) : settings.rate;
+    const startedAt = new Date().toISOString();
+    const measure = (trial: Trial) =>
+      measureTrial(trial, {
+        settings,
+        rate,
+        asks: this.#plan.asks,
+        directory: this.#folder.path,
+        earlierNoise: this.#attempts.flatMap(({ machine }) => machine ?? []),
+        onSecond: (point) => this.#emit({ type: 'second', number, ...point }),
+        onFault: (message) => this.#emit({ type: 'fault', number, message }),
+      });
+    // All cells of a round get the same requests and the same random faults.
+    const seed = this.#plan.seed + planned.round - 1;
+    const result = await this.#withTrial(settings, seed, measure).catch((error: unknown) => {
+      if (this.#options.signal.aborted || error instanceof CommandError) throw error;
+      const cause: unknown = error instanceof SuppressedError ? error.suppressed : error;
+      return failedTrial(cause instanceof Error ? cause.message : String(cause));
+    });
+    const origin = this.#otherFingerprint === null ? {} : { fingerprint: this.#otherFingerprint };
+    return { number, ...planned, startedAt, rate, ...result, ...origin };
+  }
+
+  #record(attempt: Attempt): void {
+    const { number, round, cell, twin, status, why, signs, verdict, violations, counts, seconds } = attempt;
+    this.#folder.writeAttempt(attempt);
+    this.#attempts.push(attempt);
+    const isUnexpected = status === 'failed' || violations.length > 0 || !Object.values(verdict).every(isAsExpected);
+    const logs = join(this.#dataDirectory, 'logs');
+    if (isUnexpected && existsSync(logs))
+      cpSync(logs, join(this.#folder.path, 'logs', attemptName(attempt)), { recursive: true });
+    if (status === 'noisy') this.#emit({ type: 'noise', number, signs, why: why ?? '' });
+    this.#emit({
+      type: 'attempt-ended',
+      number,
+      round,
+      cell,
+      twin,
+      status,
+      verdict,
+      violations,
+      ...(why === undefined ? {} : { why }),
+      ratePerSecond: seconds === 0 ? 0 : counts.acked / seconds,
+      p99Ms: attempt.latencyMs.fromSchedule?.p99 ?? null,
+    });
+  }
+
+  async #withTrial<Result>(settings: Settings, seed: number, use: (trial: Trial) => Promise<Result>): Promise<Result> {
+    const { signal } = this.#options;
+    signal.throwIfAborted();
+    this.#subject ??= this.#level.createSubject({
+      plan: this.#plan,
+      dataDirectory: this.#dataDirectory,
+      external: externalServices(),
+      signal,
+      onProgress: (message) => this.#emit({ type: 'progress', message }),
+    });
+    await using trial = await this.#subject.prepare(settings, seed);
+    return await abortable(use(trial), signal);
+  }
+
+  async #stopSubject(): Promise<void> {
+    await this.#subject?.[Symbol.asyncDispose]();
+    this.#subject = null;
+    await endOrphans(this.#dataDirectory);
+    if (this.#options.keepDataIn === undefined) wipeDataDirectory(this.#dataDirectory);
+  }
+
+  #remaining(): readonly PlannedAttempt[] {
+    return remainingAttempts({ plan: this.#plan, attempts: this.#attempts });
+  }
+
+  #settingsOf({ cell }: PlannedAttempt): Settings {
+    const found = this.#plan.cells.find((one) => one.cell === cell);
+    if (found === undefined) throw new CommandError(`plan.json is corrupt, because it has no cell ${cell}.`);
+    return found.settings;
+  }
+
+  #end(state: 'finished' | 'interrupted' | 'failed', exitCode: number): number {
+    this.#emit({ type: 'ended', state, exitCode });
+    this.#hasEnded = true;
+    return exitCode;
+  }
+
+  /** An interrupted trial may still report something, but `ended` must be the last event. */
+  #emit(body: LabEventBody): void {
+    if (!this.#hasEnded) this.#options.onEvent(this.#appendEvent(body));
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Final check after all partitions are in sync and all producers have finished. Reads all records, compares the logs
+ * of the replicas, and checks that the group has read everything.
+ */
+import { until } from '@seatlog/local-stack';
+import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import type { HistoryRecorder } from '@seatlog/history';
+import { compareReplicas, type FaultTarget } from '../faults/index.ts';
+import { readEndOffsets, readToEnd } from '../checks/read-to-end.ts';
+import { GROUP, partitionName, type Readers, toPolledRecords } from './readers.ts';
+import { TOPIC } from './writers.ts';
+
+/** Returns the checks that failed. */
+export async function checkEndState(
+  target: FaultTarget,
+  readers: Readers,
+  recorder: HistoryRecorder,
+): Promise<readonly string[]> {
+  await using client = createClient({ brokers: target.cluster.bootstrap, clientId: 'drill-final-reader' });
+  const endOffsets = await readEndOffsets(client, TOPIC);
+  await readToEnd(client, TOPIC, endOffsets, (batch) =>
+    recorder.polled('final-reader', partitionName(batch), toPolledRecords(batch)),
+  );
+  return [...(await groupLag(client, readers, endOffsets)), ...(await compareReplicas(target)).differences];
+}
+
+/** F28: the group has read all records, and no acknowledged commit is lost. */
+async function groupLag(
+  client: KafkaClient,
+  readers: Readers,
+  endOffsets: readonly number[],
+): Promise<readonly string[]> {
+  const findLag = async (): Promise<readonly string[]> => {
+    const offsets = await client.admin().fetchOffsets(GROUP);
+    const committed = new Map(offsets.map(({ partition, offset }) => [partition, offset ?? 0]));
+    return endOffsets.flatMap((offset, partition) => {
+      const committedOffset = committed.get(partition) ?? 0;
+      if (committedOffset < (readers.committed.get(partition) ?? 0))
+        return [
+          `the committed offset of ${TOPIC}-${partition} is ${committedOffset}, lower than an acknowledged commit`,
+        ];
+      return committedOffset < offset
+        ? [`the group has read ${TOPIC}-${partition} only up to offset ${committedOffset} of ${offset}`]
+        : [];
+    });
+  };
+  return until('group without lag', async () => (await findLag()).length === 0 && []).catch(findLag);
+}

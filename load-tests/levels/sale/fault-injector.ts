@@ -1,0 +1,118 @@
+/** Injects the faults of a sale. Also restarts processes that users kill, so that they can see whether data is lost. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { reservationEvents } from '@seatlog/booking';
+import { FaultTarget, NamedFaults } from '../faults/index.ts';
+import { type Stack, supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
+import { Redis } from 'ioredis';
+import type { Settings } from '../../engine/plan/settings.ts';
+import type { FaultRecord } from '../../engine/run-folder/attempt.ts';
+import { type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
+
+const STOPPED_MS = 2000;
+/** Lets a restarted process get back to work before it is killed again. */
+const MIN_UPTIME_MS = 1000;
+
+export class FaultInjector implements Disposable {
+  onMessage: (message: string) => void = () => undefined;
+  readonly problems: string[] = [];
+  readonly #stack: Stack;
+  readonly #settings: Settings;
+  readonly #faults: readonly SaleFault[];
+  readonly #processes: readonly SupervisedProcess[];
+  readonly #target: FaultTarget | null;
+  readonly #stopping = new AbortController();
+
+  constructor(stack: Stack, settings: Settings) {
+    this.#stack = stack;
+    this.#settings = settings;
+    this.#faults = saleFaults(settings);
+    const print = (line: string): void => this.onMessage(line.trim());
+    // The faults of brokers decide when these restart.
+    const hasBrokerFaults = this.#faults.some(({ type }) => type === 'broker');
+    const processes = new Map(
+      [...stack.processes].filter(([name]) => !(hasBrokerFaults && name.startsWith('broker-'))),
+    );
+    this.#processes = supervise({ processes }, this.#stopping.signal, print);
+    this.#target =
+      stack.cluster &&
+      new FaultTarget(stack.cluster, {
+        topic: reservationEvents.name,
+        sessionTimeoutMs: settings['session-timeout'],
+        producers: ['booking-api'],
+        print,
+        reportProblem: (problem) => this.problems.push(problem),
+      });
+  }
+
+  /** Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. */
+  async run(seed: number, beforeFault: () => Promise<void>): Promise<FaultRecord | null> {
+    const [first] = this.#faults;
+    if (first === undefined) return null;
+    const startedAt = performance.now();
+    const elapsedMs = (): number => performance.now() - startedAt;
+    const durationMs = this.#settings.seconds * 1000;
+    const brokers = this.#target && new NamedFaults(this.#target, seed);
+    const killed: string[] = [];
+    const injectInOrder = async (faults: readonly SaleFault[]): Promise<void> => {
+      for (const [index, fault] of faults.entries()) {
+        const isRepetition = index > 0 && fault.type !== 'broker';
+        await this.#sleep(Math.max(fault.atMs - elapsedMs(), isRepetition ? MIN_UPTIME_MS : 0));
+        if (isRepetition && elapsedMs() > durationMs)
+          return this.onMessage('the load has ended before the remaining faults');
+        if (fault.type === 'broker') {
+          await brokers?.inject(fault.fault);
+          if (fault.fault.type === 'slow-followers' && fault === faults.at(-1))
+            await this.#sleep(durationMs - elapsedMs());
+        } else {
+          await beforeFault();
+          await (fault.type === 'flush' ? this.#flushRedis() : this.#restart(fault.process, fault.type));
+          killed.push(fault.process);
+        }
+      }
+    };
+    const byProcess = Map.groupBy(this.#faults, (fault) => (fault.type === 'broker' ? fault.type : fault.process));
+    await Promise.all([...byProcess.values()].map(injectInOrder));
+    this.#target?.heal();
+    await this.#target?.waitUntilInSync();
+    return {
+      name: this.#settings.fault,
+      atMs: first.atMs,
+      leaderlessMs: brokers?.leaderlessMs ?? null,
+      wholeMs: elapsedMs() - first.atMs,
+      killed: [...killed, ...(brokers?.affected ?? [])],
+      wasController: brokers?.wasController ?? false,
+    };
+  }
+
+  /** null unless a fault affects the brokers. */
+  async smallestIsr(): Promise<number | null> {
+    if (this.#target === null || !this.#faults.map(victimOf).includes('broker')) return null;
+    const sizes = (await this.#target.partitions()).map(({ isr }) => isr.length);
+    return sizes.length === 0 ? null : Math.min(...sizes);
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopping.abort();
+    this.#target?.[Symbol.dispose]();
+  }
+
+  async #restart(name: string, how: 'kill' | 'stop'): Promise<void> {
+    const process = this.#processes.find(({ status }) => status.name === name);
+    if (process === undefined) throw new Error(`${name} is not a supervised process`);
+    this.onMessage(`${how} ${name}`);
+    await process[how]();
+    if (how === 'stop') await this.#sleep(STOPPED_MS);
+    process.start();
+    await until(`${name} runs again`, () => process.status.state === 'running', { signal: this.#stopping.signal });
+  }
+
+  async #flushRedis(): Promise<void> {
+    this.onMessage('FLUSHALL in Redis');
+    const redis = new Redis(this.#stack.endpoints.redisUrl).on('error', () => undefined);
+    await redis.flushall().finally(() => redis.disconnect());
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return sleep(Math.max(0, ms), undefined, { signal: this.#stopping.signal });
+  }
+}

@@ -1,0 +1,81 @@
+/** The faults of a sale: those of the brokers, and those of the other processes. Pure. */
+import { type NamedFault, namedFaultTraits } from '../faults/index.ts';
+import { CommandError } from '@seatlog/local-stack';
+import { brokerFaults } from '../broker/broker-faults.ts';
+import { type FaultStep, parseFault } from '../../engine/plan/fault-steps.ts';
+import { unknownName } from '../../engine/plan/matrix.ts';
+import type { Settings } from '../../engine/plan/settings.ts';
+
+type Action =
+  | { readonly type: 'broker'; readonly fault: NamedFault }
+  | { readonly type: 'kill' | 'stop' | 'flush'; readonly process: string };
+
+/** `atMs` is the earliest start, since the start of the measurement. */
+export type SaleFault = Action & { readonly atMs: number };
+
+const processFaults = new Map<string, Action>([
+  ['kill-worker', { type: 'kill', process: 'reservation-worker' }],
+  ['kill-api', { type: 'kill', process: 'booking-api' }],
+  ['kill-relay', { type: 'kill', process: 'outbox-relay' }],
+  ['kill-redis', { type: 'kill', process: 'redis' }],
+  ['flush-redis', { type: 'flush', process: 'redis' }],
+  ['stop-postgres', { type: 'stop', process: 'postgres' }],
+]);
+
+export const saleFaultNames: readonly string[] = [...processFaults.keys()];
+
+/** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */
+export function saleFaults(settings: Settings): readonly SaleFault[] {
+  const durationMs = settings.seconds * 1000;
+  const faults = parseFault(settings.fault).flatMap((step) => {
+    const actions = actionsOf(step, settings);
+    const firstMs = step.atMs ?? durationMs / (actions.length + 2);
+    if (firstMs >= durationMs) {
+      throw new CommandError(
+        `The fault ${step.name} would start after the measurement. Use an earlier time or more --seconds.`,
+      );
+    }
+    const intervalMs = (durationMs - firstMs) / (actions.length + 1);
+    return actions.map((action, index) => ({ ...action, atMs: firstMs + index * intervalMs }));
+  });
+  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly Action[] {
+  if (name === 'kill') {
+    const names = processNames(settings);
+    if (argument !== null && names.includes(argument)) return [{ type: 'kill', process: argument }];
+    throw new CommandError(`Cannot kill ${argument ?? 'without a process'}. Available processes: ${names.join(', ')}.`);
+  }
+  const action = processFaults.get(name);
+  if (action !== undefined) {
+    if (/^[1-9]\d{0,2}$/.test(argument ?? '1')) return Array.from({ length: Number(argument ?? 1) }, () => action);
+    throw new CommandError(`The argument of ${name} is a number of times from 1 to 999, not ${argument}.`);
+  }
+  if (!Object.hasOwn(namedFaultTraits, name))
+    throw unknownName('fault', name, [...saleFaultNames, ...Object.keys(namedFaultTraits)]);
+  return brokerFaults({ ...settings, fault: argument === null ? name : `${name}:${argument}` }).map((fault) => {
+    if (!namedFaultTraits[fault.type].needs.includes('separate-controller')) return { type: 'broker', fault };
+    throw new CommandError(`The fault ${name} needs a separate controller. Use it with --level broker.`);
+  });
+}
+
+function processNames({ brokers, workers, web }: Settings): readonly string[] {
+  return [
+    ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
+    ...Array.from({ length: workers }, (_, index) => `reservation-worker${index === 0 ? '' : `-${index + 1}`}`),
+    ...['booking-api', 'outbox-relay', 'refund-notifier', 'postgres', 'redis'],
+    ...(web === 'on' ? ['seat-projector', 'console'] : []),
+  ];
+}
+
+/** Returns the name of the affected process, or `broker` for any broker. */
+export function victimOf(fault: SaleFault): string {
+  return fault.type === 'broker' || fault.process.startsWith('broker-') ? 'broker' : fault.process;
+}
+
+export function needsProxies(cells: readonly Settings[]): boolean {
+  return cells
+    .flatMap(saleFaults)
+    .some((each) => each.type === 'broker' && namedFaultTraits[each.fault.type].needs.includes('proxies'));
+}

@@ -1,0 +1,105 @@
+/** Starts the system for one sale. */
+import { sessionProperties } from '../faults/index.ts';
+import type { Stack } from '@seatlog/local-stack';
+import { configsOf, type Settings } from '../../engine/plan/settings.ts';
+import type { SubjectContext } from '../../engine/runner/subject.ts';
+import { startTicketing } from '@seatlog/ticketing-stack';
+import type { GeneratorJob } from './generator.ts';
+import { parseMix } from './mix.ts';
+import { profiles } from './profiles.ts';
+import { needsProxies, saleFaults, victimOf } from './sale-faults.ts';
+import { BASKET_HOLD_MS } from './seat-requests.ts';
+import { createVenue } from './venue.ts';
+
+/** Cold processes cannot handle the full rate. */
+export const WARM_UP_SHARE = 0.5;
+const MIN_SEATS = 20_000;
+const MAX_SEATS = 200_000;
+/** More seats than requested, so that buyers are not rejected because the event is sold out. */
+const SPARE_SEATS = 1.05;
+/** With `--rate auto`, the halls are created before the rate is known. */
+const AUTO = { rate: 3000, warmUpSeconds: 30 };
+/** The warm-up continues until its rate is steady. */
+const EXTRA_WARM_UP_SECONDS = 5;
+
+/** Timeouts that would otherwise make an attempt with a fault take minutes. */
+const shortTimeouts = [
+  {
+    fault: /relay/,
+    variables: { LEASE_MS: '3000' },
+    note: 'With a killed relay, the lease of an outbox row is 3 s instead of 30 s.',
+  },
+  {
+    fault: /add-partitions/,
+    variables: { METADATA_MAX_AGE_MS: '1000' },
+    note: 'With new partitions, clients refresh their metadata every second instead of every 5 minutes.',
+  },
+  {
+    fault: /api|leader|broker|two|controller|random/,
+    variables: { ORDER_COMPLETION_TIMEOUT_MS: '20000' },
+    note: 'If the booking API or a broker fails, incomplete orders are rejected after 20 s instead of 120 s.',
+  },
+];
+
+export function shortTimeoutsOf(settings: Settings): typeof shortTimeouts {
+  return shortTimeouts.filter(({ fault }) => fault.test(settings.fault));
+}
+
+export function plannedBuyers({ rate }: Settings, seconds: number): number {
+  return (typeof rate === 'number' ? rate : AUTO.rate) * seconds;
+}
+
+export function createVenues(eventId: string, settings: Settings): GeneratorJob['venues'] {
+  const seatsFor = (seconds: number): number =>
+    Math.min(MAX_SEATS, Math.ceil(plannedBuyers(settings, seconds) * (1 + parseMix(settings.mix).pairs) * SPARE_SEATS));
+  const warmUpSeconds = settings['warm-up'] + (settings.rate === 'auto' ? AUTO.warmUpSeconds : EXTRA_WARM_UP_SECONDS);
+  const seats = settings.seats || (profiles[settings.profile].seats ?? Math.max(MIN_SEATS, seatsFor(settings.seconds)));
+  return {
+    'warm-up': createVenue(`${eventId}-warm-up`, seatsFor(warmUpSeconds * WARM_UP_SHARE)),
+    measurement: createVenue(eventId, seats),
+  };
+}
+
+export function startSaleStack(
+  context: SubjectContext,
+  settings: Settings,
+  venues: GeneratorJob['venues'],
+): Promise<Stack> {
+  const { plan, dataDirectory, external, signal } = context;
+  const { partitions, brokers, workers } = settings;
+  return startTicketing({
+    dataDirectory,
+    fresh: true,
+    external,
+    signal,
+    events: Object.values(venues).map(({ event }) => event),
+    partitions,
+    brokers,
+    workers,
+    proxied: needsProxies(plan.cells.map((cell) => cell.settings)),
+    ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
+    appEnvironment: {
+      SEATLOG_LAB: '1',
+      WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
+      PRODUCER_ACKS: settings.acks,
+      PARTITION_KEY: settings.key,
+      BOOKING_MODE: settings.guards === 'all' ? settings.mode : 'unguarded',
+      BASKET_HOLD_MS: String(BASKET_HOLD_MS),
+      ...Object.fromEntries(shortTimeoutsOf(settings).flatMap(({ variables }) => Object.entries(variables))),
+    },
+    brokerProperties: {
+      ...(settings.durability === 'synced' ? { 'log.flush.interval.messages': '1' } : {}),
+      ...(failsBroker(settings) ? sessionProperties(settings['session-timeout']) : {}),
+      ...configsOf(settings, 'broker'),
+    },
+    onProgress({ step, state, detail }) {
+      if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
+    },
+  });
+}
+
+export function failsBroker(settings: Settings): boolean {
+  return saleFaults(settings).some(
+    (each) => victimOf(each) === 'broker' && !(each.type === 'broker' && each.fault.type === 'add-partitions'),
+  );
+}

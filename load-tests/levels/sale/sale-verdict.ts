@@ -1,0 +1,113 @@
+/** Turns the audit of a sale into a verdict. Pure. */
+import { isLive } from '@seatlog/booking';
+import { audit, type AuditFacts, type Rule, type Violation } from '@seatlog/audit';
+import type { Settings } from '../../engine/plan/settings.ts';
+import type { Measurement } from '../../engine/run-folder/attempt.ts';
+import { expectedOutcome } from '../checks/expected-outcome.ts';
+import { type Expectation, MAX_EXAMPLES, type Outcome, type VerdictName } from '../../engine/verdict.ts';
+import { saleFaults, victimOf } from './sale-faults.ts';
+import type { Venue } from './venue.ts';
+
+type Damage = Exclude<VerdictName, 'undecided'>;
+
+const damageRules: Readonly<Record<Damage, readonly Rule[]>> = {
+  lost: ['accepted-lost', 'accepted-not-in-log', 'cancellation-lost'],
+  duplicated: ['row-duplicated', 'refund-duplicated', 'key-with-two-orders'],
+  reordered: ['order-swapped', 'epoch-not-rising'],
+  oversold: ['double-sold'],
+};
+
+function expectations(settings: Settings): Readonly<Record<Damage, Expectation>> {
+  const faults = saleFaults(settings)
+    .filter((fault) => victimOf(fault) === 'broker')
+    .map((each) => (each.type === 'broker' ? each.fault : ({ type: 'kill-leader', amount: 0 } as const)));
+  const mayLoseRecords = settings.mode === 'async' && expectedOutcome(settings, faults).lost !== 'none';
+  const splitsSeats = settings.key === 'user' || faults.some(({ type }) => type === 'add-partitions');
+  return {
+    // Never certain, because the event may be sold out before the fault.
+    lost: mayLoseRecords ? 'possible' : 'none',
+    duplicated: 'none',
+    reordered: splitsSeats || (settings.acks !== 'all' && faults.length > 0) ? 'possible' : 'none',
+    oversold: settings.guards !== 'none' ? 'none' : settings.profile === 'hot-seat' ? 'certain' : 'possible',
+  };
+}
+
+/** Returns the rules that do not apply to a sale with these settings. */
+function suspendedRules({ mode, guards }: Settings, lost: Expectation): readonly Rule[] {
+  const rules: Rule[] = [];
+  if (mode === 'sync') rules.push('accepted-not-in-log', 'row-without-event');
+  if (guards !== 'all') rules.push('redis-differs');
+  // The ledger of the simulated payment provider is a topic, so it loses records as well.
+  if (lost !== 'none') rules.push('payment-unaccounted');
+  return rules;
+}
+
+export function saleVerdict(facts: AuditFacts, settings: Settings): Pick<Measurement, 'verdict' | 'violations'> {
+  const expected = expectations(settings);
+  const suspended = suspendedRules(settings, expected.lost);
+  const found = audit(facts).violations.filter(({ rule }) => !suspended.includes(rule));
+  const outcomes = (facts.journal ?? []).flatMap((entry) => (entry.request === 'reserve' ? entry.outcome : []));
+  const examined = outcomes.filter(({ type }) => type === 'accepted').length;
+  const outcomeOf = (damage: Damage): Outcome => {
+    const own = found.filter(({ rule }) => damageRules[damage].includes(rule));
+    // The first id is the order or the seat, which several rules may report.
+    const count = new Set(own.map(({ ids }) => ids[0])).size;
+    return {
+      found: count,
+      examined,
+      expected: expected[damage],
+      examples: own.slice(0, MAX_EXAMPLES).map(({ message }) => message),
+    };
+  };
+  const reasons = outcomes.flatMap((outcome) => (outcome.type === 'unknown' ? outcome.reason : []));
+  const examples = [...new Set(reasons)].slice(0, MAX_EXAMPLES);
+  return {
+    verdict: {
+      lost: outcomeOf('lost'),
+      duplicated: outcomeOf('duplicated'),
+      reordered: outcomeOf('reordered'),
+      oversold: outcomeOf('oversold'),
+      undecided: { found: reasons.length, examined: outcomes.length, expected: 'possible', examples },
+    },
+    violations: otherViolations(found),
+  };
+}
+
+function otherViolations(found: readonly Violation[]): readonly string[] {
+  const counted = Object.values(damageRules).flat();
+  return [...Map.groupBy(found, ({ rule }) => rule)]
+    .filter(([rule]) => !counted.includes(rule))
+    .map(
+      ([rule, [first, ...others]]) =>
+        `${rule}: ${first?.message}${others.length > 0 ? `, and ${others.length} more` : ''}`,
+    );
+}
+
+/** Counts only what belongs to the seats of the measurement. */
+export function saleFigures({ database, log }: AuditFacts, venue: Venue) {
+  const seatIds = new Set(venue.seatIds);
+  const isOwn = ({ seatId }: { readonly seatId: string }): boolean => seatIds.has(seatId);
+  const orders = database.orders.filter(({ seats }) => seats.some(isOwn));
+  const rows = database.reservations.filter(isOwn);
+  const ended = new Set(rows.filter((row) => !isLive(row)).map(({ reservationId }) => reservationId));
+  const events = log.reservationEvents.filter(({ value }) => isOwn(value));
+  const byPartition = Map.groupBy(events, ({ partition }) => partition);
+  const bySeat = [...Map.groupBy(events, ({ value }) => value.seatId).values()];
+  const messages = log.refundEvents.filter(({ value }) => isOwn(value));
+  return {
+    storedOrders: orders.length,
+    recordsByPartition: Array.from(
+      { length: log.firstOffsets.size },
+      (_, index) => byPartition.get(index)?.length ?? 0,
+    ),
+    figures: {
+      seatsSold: new Set(rows.filter(isLive).map(({ seatId }) => seatId)).size,
+      lateRejections: orders.filter(({ status }) => status === 'REJECTED').length,
+      seatsInSeveralPartitions: bySeat.filter((own) => new Set(own.map(({ partition }) => partition)).size > 1).length,
+      refundsDue: ended.size,
+      refundMessages: messages.length,
+      repeatedMessages: messages.length - new Set(messages.map(({ value }) => value.refundId)).size,
+      refundsPaid: database.refunds.filter(({ reservationId }) => ended.has(reservationId)).length,
+    },
+  };
+}

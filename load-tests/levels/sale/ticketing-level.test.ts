@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { defaultSettings, type Settings } from '../../engine/plan/settings.ts';
+import { saleFaults } from './sale-faults.ts';
+import { ticketingLevel } from './ticketing-level.ts';
+
+const level = ticketingLevel();
+const settingsWith = (change: object) => ({ ...defaultSettings, ...level.defaults, ...change }) as Settings;
+
+it.each([
+  [{ key: 'even' }, 'needs --level broker'],
+  [{ rate: 'max' }, 'Use --rate auto'],
+  [{ rate: 5000, seconds: 100 }, 'at most 300000 buyers'],
+  [{ fault: 'kill-wroker' }, 'Did you mean kill-worker?'],
+  [{ fault: 'kill-worker:0' }, 'from 1 to 999'],
+  [{ fault: 'kill-api@10s' }, 'would start after the measurement'],
+  [{ fault: 'kill:broker-4' }, 'Available processes: broker-1, broker-2, broker-3, reservation-worker,'],
+  [{ fault: 'lose-leader' }, 'Use it with --level broker'],
+])('the ticketing level rejects %j', (change, message) => {
+  expect(() => level.normalize(settingsWith(change), {})).toThrow(message);
+});
+
+it.each([
+  [{ fault: 'flush-redis' }, { redisUrl: 'redis://other' }, 'unset REDIS_URL'],
+  [{ guards: 'none' }, { databaseUrl: 'postgres://other' }, 'unset DATABASE_URL'],
+  [{ fault: 'add-partitions' }, { brokers: 'other:9092' }, 'unset BROKERS'],
+])('%j never damages an external server', (change, external, message) => {
+  expect(() => level.normalize(settingsWith(change), external)).toThrow(message);
+  expect(() => level.normalize(settingsWith({ fault: 'kill-worker' }), external)).not.toThrow();
+});
+
+it('repeated faults are spread over the measurement', () => {
+  const faults = saleFaults(settingsWith({ fault: 'kill-worker:3+flush-redis@5s' }));
+  expect(faults.map(({ type, atMs }) => `${type} ${atMs}`)).toEqual([
+    'kill 2000',
+    'kill 4000',
+    'flush 5000',
+    'kill 6000',
+  ]);
+});

@@ -1,0 +1,124 @@
+/** The ticketing level: buyers against the whole application, with an audit of each sale. */
+import { partitionKeyTypes } from '@seatlog/booking';
+import { buildApps, CommandError, type ExternalServices } from '@seatlog/local-stack';
+import { configsOf, type Settings } from '../../engine/plan/settings.ts';
+import type { Level } from '../../engine/runner/subject.ts';
+import { parseMix } from './mix.ts';
+import { needsProxies, saleFaults, victimOf } from './sale-faults.ts';
+import { failsBroker, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
+
+/** The generator and the audit keep all orders in memory. */
+const MAX_BUYERS = 300_000;
+/** Starting the system, auditing the sale, and stopping. */
+const OVERHEAD_SECONDS = 8;
+
+const figures = [
+  ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions', 'lastRowMs', 'refusalP99Ms', 'seenByBuyerP50Ms'],
+  ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid'],
+  ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
+  ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'soldOutSpreadMs'],
+  ...['queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
+  ...['faults', 'redeliveredEvents', 'restartsWithRedelivery', 'idleWorkers', 'busiestWorkerShare'],
+];
+
+/** Without `build`, the sales use the existing build of the apps. */
+export function ticketingLevel({ build = true } = {}): Level {
+  return {
+    defaults: { key: 'seat', rate: 500 },
+    figures,
+    normalize,
+    notes,
+    estimateSeconds: (settings) => OVERHEAD_SECONDS + settings.workers + settings['warm-up'] + settings.seconds,
+    firstCapacityStep: () => 200,
+    createSubject(context) {
+      let built: Promise<void> | undefined;
+      return {
+        async prepare(settings, seed) {
+          if (build) await (built ??= buildApps(context.signal, context.onProgress));
+          // Other commands of the lab do not need the clients of HTTP and Redis.
+          const { SaleTrial } = await import('./sale-trial.ts');
+          return SaleTrial.start(context, settings, seed);
+        },
+        // No process outlives a sale.
+        [Symbol.asyncDispose]: () => Promise.resolve(),
+      };
+    },
+  };
+}
+
+function normalize(requested: Settings, external: ExternalServices): Settings {
+  const { brokers, guards, profile, rate, seconds, key } = requested;
+  const settings: Settings = {
+    ...requested,
+    replicas: brokers,
+    'min-isr': Math.max(1, brokers - 1),
+    mode: guards === 'all' ? requested.mode : 'sync',
+    seats: profile === 'hot-seat' ? 1 : requested.seats,
+  };
+  parseMix(settings.mix);
+  if (!partitionKeyTypes.some((type) => type === key)) {
+    throw new CommandError(
+      `--key ${key} needs --level broker. The ticketing level has ${partitionKeyTypes.join(', ')}.`,
+    );
+  }
+  if (rate === 'max' || rate === 0)
+    throw new CommandError('Buyers arrive at a fixed rate. Use --rate auto, or a number above 0.');
+  if (rate === 'auto' && profile === 'crowd') {
+    throw new CommandError('The waiting room hides the capacity that --rate auto searches for. Use a number.');
+  }
+  if (rate !== 'auto' && rate * (seconds + settings['warm-up'] * WARM_UP_SHARE) > MAX_BUYERS) {
+    throw new CommandError(
+      `The audit supports at most ${MAX_BUYERS} buyers per sale. Use a lower --rate or fewer --seconds.`,
+    );
+  }
+  if (Object.keys(configsOf(settings, 'topic')).length > 0) {
+    throw new CommandError(
+      'The application creates its own topics. Use --broker to change their defaults, instead of --topic.',
+    );
+  }
+  if (
+    new Set(
+      saleFaults(settings)
+        .filter((fault) => victimOf(fault) === 'broker')
+        .map(({ type }) => type),
+    ).size > 1
+  ) {
+    throw new CommandError('kill:broker-n cannot be combined with other faults of brokers. Use kill-leader instead.');
+  }
+  checkExternal(settings, external);
+  return settings;
+}
+
+function checkExternal(settings: Settings, external: ExternalServices): void {
+  const victims = saleFaults(settings).map(victimOf);
+  const fault = (victim: string) => victims.includes(victim) && `--fault ${settings.fault}`;
+  const configs = Object.keys(configsOf(settings, 'broker')).map((name) => `--broker ${name}`);
+  const conflicts = {
+    BROKERS:
+      external.brokers &&
+      (fault('broker') || configs[0] || (settings.durability === 'synced' && '--durability synced')),
+    // Rows without events would fail every later audit of that database.
+    DATABASE_URL:
+      external.databaseUrl && (fault('postgres') || (settings.mode === 'sync' && '--mode sync or --guards')),
+    REDIS_URL: external.redisUrl && fault('redis'),
+  };
+  for (const [variable, flag] of Object.entries(conflicts)) {
+    if (flag) throw new CommandError(`${flag} needs a server that the lab starts. Remove it, or unset ${variable}.`);
+  }
+}
+
+function notes(cells: readonly Settings[]): readonly string[] {
+  const all = cells.flatMap((settings) => [
+    ...shortTimeoutsOf(settings).map(({ note }) => note),
+    failsBroker(settings) &&
+      `The session timeout of ${settings['session-timeout'] / 1000} s determines most of the failover time.`,
+    settings.mode === 'sync' &&
+      'With mode=sync, the booking API writes the rows itself. Only refunds and the ledger of the simulated payments use the brokers.',
+    settings.guards !== 'all' &&
+      'With guards=index or none, neither the seat lock nor the booking rules reject a sold seat.',
+  ]);
+  const proxies =
+    needsProxies(cells) &&
+    'All traffic goes through proxies, so the speeds cannot be compared with those of other runs.';
+  return [...new Set([...all, proxies])].filter((note) => note !== false);
+}

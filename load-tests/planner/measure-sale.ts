@@ -1,0 +1,44 @@
+import { CommandError } from '@seatlog/local-stack';
+import { commandLine } from '../engine/plan/command-line.ts';
+import { parseMatrix } from '../engine/plan/matrix.ts';
+import type { Plan } from '../engine/plan/plan.ts';
+import type { Settings } from '../engine/plan/settings.ts';
+import type { Attempt } from '../engine/run-folder/attempt.ts';
+import { RunFolder } from '../engine/run-folder/run-folder.ts';
+import { checkMachineIsFree } from '../engine/runner/machine-lock.ts';
+import { planRun } from '../engine/runner/plan-run.ts';
+import { runLab } from '../engine/runner/run-lab.ts';
+import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
+import { isAsExpected } from '../engine/verdict.ts';
+
+const WARM_UP_SECONDS = 10;
+
+export type SaleSettings = Pick<Settings, 'profile' | 'rate' | 'seconds'> & Partial<Pick<Settings, 'seats'>>;
+export type MeasureSale = (settings: SaleSettings) => Promise<Attempt>;
+
+/** Throws a `CommandError` if the lab cannot run the sale. */
+export function planSale(settings: SaleSettings): Plan {
+  const matrix = { level: 'ticketing', repeats: 1, 'warm-up': WARM_UP_SECONDS, ...settings };
+  const args = Object.entries(matrix).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  return planRun(parseMatrix(matrix), { name: 'plan', command: commandLine('run', args) });
+}
+
+/** Each sale is a run of the lab with one attempt. A failed sale or audit rejects with a `CommandError`. */
+export function labSales(signal: AbortSignal, onStart: (settings: SaleSettings) => void): MeasureSale {
+  let isBuilt = false;
+  return async (settings) => {
+    checkMachineIsFree();
+    const folder = RunFolder.create(planSale(settings));
+    onStart(settings);
+    await runLab(folder, { signal, onEvent: () => {}, level: ticketingLevel({ build: !isBuilt }) });
+    signal.throwIfAborted();
+    isBuilt = true;
+    const [attempt] = folder.read().attempts;
+    const hint = `For details, run npx seatlog lab show ${folder.id}`;
+    if (attempt === undefined || attempt.status === 'failed') throw new CommandError(`The sale failed. ${hint}`);
+    if (attempt.violations.length > 0 || !Object.values(attempt.verdict).every(isAsExpected)) {
+      throw new CommandError(`The audit of the sale failed. ${hint}`);
+    }
+    return attempt;
+  };
+}

@@ -1,0 +1,44 @@
+import { experiments as replays } from '../levels/replay/index.ts';
+import type { LabCatalogue, LabExperiment, LabSetting } from '@seatlog/view-contracts';
+import { type ExperimentFile, listExperiments } from '../engine/plan/experiments.ts';
+import { parseMatrix } from '../engine/plan/matrix.ts';
+import {
+  type LevelName,
+  levels,
+  type SettingDefinition,
+  settingDefinitions,
+  type SettingName,
+} from '../engine/plan/settings.ts';
+import { levelOf } from '../levels/levels.ts';
+
+/** Describes the settings from the definitions that validate them, so that forms need no list of their own. */
+export function describeCatalogue(): Omit<LabCatalogue, 'stopsDemo'> {
+  const experiments = listExperiments().map(describeExperiment);
+  return {
+    experiments,
+    replays: Object.values(replays).map(({ name, title }) => ({ name, question: title })),
+    settings: Object.fromEntries(levels.map((level) => [level, settingsOf(level, experiments)])),
+  };
+}
+
+function describeExperiment({ name, question, matrix }: ExperimentFile): LabExperiment {
+  const { level, repeats, lists } = parseMatrix(matrix);
+  const settings = Object.fromEntries(lists.map((list) => [list.name, list.values.map(String)]));
+  return { name, question, values: { level: [level], repeats: [String(repeats)], ...settings } };
+}
+
+function settingsOf(level: LevelName, experiments: readonly LabExperiment[]): readonly LabSetting[] {
+  const examples = experiments.filter(({ values }) => values['level']?.[0] === level);
+  return Object.entries<SettingDefinition>(settingDefinitions)
+    .filter(([, definition]) => definition.levels.includes(level))
+    .map(([name, definition]) => {
+      const initial = String(levelOf(level).defaults[name as SettingName] ?? definition.default);
+      return {
+        name,
+        description: definition.description,
+        default: initial,
+        choices: definition.choices?.map(String) ?? null,
+        suggestions: [...new Set([initial, ...examples.flatMap(({ values }) => values[name] ?? [])])],
+      };
+    });
+}

@@ -1,0 +1,57 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { LabPlan } from '@seatlog/view-contracts';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { ControlServer } from './control-server.ts';
+import { findRun, listRuns } from '../engine/run-folder/run-folder.ts';
+import { activeRun } from '../engine/runner/machine-lock.ts';
+import { serveLab } from './serve-lab.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'seatlog-serve-'));
+let server: ControlServer;
+
+beforeAll(async () => {
+  // The lock of the machine is in the temporary directory.
+  vi.stubEnv('TMPDIR', directory).stubEnv('SEATLOG_LAB_DIR', directory);
+  server = await serveLab(0);
+});
+afterAll(async () => {
+  await server[Symbol.asyncDispose]();
+  vi.unstubAllEnvs();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function post(matrix: object, query = '') {
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(matrix) };
+  const response = await fetch(`${server.urlWithToken('/lab/runs')}&${query}`, request);
+  return { status: response.status, ...((await response.json()) as LabPlan) };
+}
+
+it('plans a matrix or a changed experiment without starting it, and explains invalid settings', async () => {
+  expect(await post({ acks: [1, 'all'], repeats: 2 }, 'dryRun=true')).toMatchObject({
+    cells: 2,
+    attempts: 6,
+    command: 'npx seatlog lab run --acks 1,all --repeats 2',
+  });
+  expect(await post({ repeats: 1 }, 'dryRun=true&experiment=acks-and-death')).toMatchObject({
+    rounds: 1,
+    command: 'npx seatlog lab run acks-and-death --repeats 1',
+  });
+  expect(await post({ akcs: 1 })).toEqual({ status: 400, detail: expect.stringContaining('Did you mean acks?') });
+  expect(listRuns()).toEqual([]);
+});
+
+it('starts one run at a time, which a terminal can interrupt, and resumes its events', async () => {
+  const matrix = { brokers: 1, rate: 10, seconds: 600, repeats: 1 };
+  const { id } = await post(matrix);
+  expect(await post(matrix)).toEqual({ status: 409, detail: expect.stringContaining(id) });
+  const folder = findRun(id);
+  expect((await fetch(server.urlWithToken(`/lab/runs/${encodeURIComponent(`./${id}`)}`))).status).toBe(404);
+  const stream = await fetch(server.urlWithToken(`/lab/runs/${id}/events`), { headers: { 'last-event-id': '1' } });
+  await expect.poll(() => folder.events().length).toBeGreaterThan(1);
+  process.kill(activeRun()!.pid, 'SIGINT');
+  const events = Array.from((await stream.text()).matchAll(/^data: (.*)$/gm), ([, data]) => JSON.parse(data!));
+  expect(events).toEqual(folder.events().slice(1));
+  expect(events.at(-1)).toMatchObject({ type: 'ended', state: 'interrupted' });
+});
