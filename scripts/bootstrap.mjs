@@ -19,7 +19,7 @@ const commands = {
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
   check: 'scripts/check.ts',
-  deployment: 'tests/deployment/main.ts',
+  deployment: 'tests/packaging/main.ts',
   format: 'scripts/format.ts',
   oxlint: 'node_modules/oxlint/bin/oxlint',
   pack: 'scripts/pack.ts',
@@ -27,7 +27,7 @@ const commands = {
   test: 'scripts/test.ts',
   typecheck: 'scripts/typecheck.ts',
   vitest: 'node_modules/vitest/vitest.mjs',
-  mutate: 'tests/mutation/main.ts',
+  mutate: 'scripts/mutation/main.ts',
   seatlog: 'apps/cli/src/main.ts',
 };
 

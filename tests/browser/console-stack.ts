@@ -5,7 +5,7 @@ import { afterAll, beforeAll } from 'vitest';
 import { GhostBuyers, Stage } from '@seatlog/demo';
 import { supervise } from '@seatlog/local-stack';
 import type { TicketingOptions } from '@seatlog/ticketing-stack';
-import { SaleStack } from '../faults/sale-stack.ts';
+import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { openPage, useBrowser } from './browser.ts';
 
 export interface ConsoleStack {

@@ -2,8 +2,8 @@
 import { freePort, SilentRelay, until } from '@seatlog/local-stack';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { SaleStack } from '../faults/sale-stack.ts';
-import { Shop } from '../faults/shop.ts';
+import { SaleStack } from '../sale/faults/sale-stack.ts';
+import { Shop } from '../sale/faults/shop.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
 import {
   basketSeats,

@@ -4,7 +4,7 @@ import { BookingApi } from '@seatlog/shop-client';
 import { createSession } from '@seatlog/load-tests/levels/sale/buyer';
 import { Generator } from '@seatlog/load-tests/levels/sale/generator';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
-import { SaleStack } from '../faults/sale-stack.ts';
+import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, pay } from './shop-page.ts';

@@ -5,7 +5,7 @@
  */
 import { until } from '@seatlog/local-stack';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ThreeNodeCluster } from '../cluster/three-node-cluster.ts';
+import { ThreeNodeCluster } from '../broker/three-node-cluster.ts';
 import { GroupMemberProcess, writeToTopic } from './group-members.ts';
 import { ScriptProcess } from './script-process.ts';
 import type { WriterLine, WriterOptions } from './writer-script.ts';

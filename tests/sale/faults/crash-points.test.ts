@@ -1,13 +1,13 @@
 /**
  * Kills processes at defined points of a running sale. Each round prints the variables that repeat it:
  *
- *     CRASH_SEED=3 CRASH_VICTIM=broker CRASH_POINT='while draining' npx vitest run tests/faults/crash-points.test.ts
+ *     CRASH_SEED=3 CRASH_VICTIM=broker CRASH_POINT='while draining' npx vitest run tests/sale/faults/crash-points.test.ts
  *
  * `CRASH_ROUNDS=100` runs 100 random rounds.
  */
 import { randomInt } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { reportLogTails } from '../log-tails.ts';
+import { reportLogTails } from '../../log-tails.ts';
 import { runCrashRound } from './crash-round.ts';
 import { replayVariables, roundsFor } from './crash-rounds.ts';
 import { saleSize } from './running-sale.ts';

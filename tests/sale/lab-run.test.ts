@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { findRun } from '@seatlog/load-tests';
 import { until } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
-import { Command, isolateLab, runCommand } from './command.ts';
-import { processesOf } from './processes-of.ts';
+import { Command, isolateLab, runCommand } from '../command.ts';
+import { processesOf } from '../processes-of.ts';
 
 const SEATLOG = 'apps/cli/src/main.ts';
 const SHORT = ['--partitions=1', '--rate=200', '--seconds=1', '--warm-up=1', '--repeats=1'];

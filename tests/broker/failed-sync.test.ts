@@ -3,9 +3,9 @@ import { createClient } from '@seatlog/kafka-client';
 import { dumpLog } from '@seatlog/load-tests/levels/replay';
 import { type ClusterNode, until } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';
-import { AckedJournal } from '../faults/storage/acked-journal.ts';
-import { isMissing, tracing } from '../faults/storage/fault-tools.ts';
-import { attach } from '../faults/storage/tracer.ts';
+import { AckedJournal } from './storage/acked-journal.ts';
+import { isMissing, tracing } from './storage/fault-tools.ts';
+import { attach } from './storage/tracer.ts';
 import { ThreeNodeCluster } from './three-node-cluster.ts';
 
 const TOPIC = 'seats';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
-import { type Command, runCommand } from './command.ts';
-import { processesOf } from './processes-of.ts';
+import { type Command, runCommand } from '../command.ts';
+import { processesOf } from '../processes-of.ts';
 
 interface SmokeSummary {
   readonly ok: boolean;

@@ -1,7 +1,7 @@
 /**
  * Runs infra/nginx and the services on machines that are network namespaces. Needs Linux, root, iproute2 and nginx:
  *
- *     TEST_MACHINES=true npx vitest run tests/scaling/machines.test.ts
+ *     TEST_MACHINES=true npx vitest run tests/sale/scaling/machines.test.ts
  *
  * Three machines each have a booking API, a Redis primary and the replica of another. Two of them also have a projector and
  * a worker. nginx has a fourth machine. PostgreSQL, the broker and the buyers are on the host.
@@ -22,7 +22,7 @@ import {
 import { Pool } from 'undici';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { SaleStack } from '../faults/sale-stack.ts';
-import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
+import { loggingProcessesIn, reportLogTails } from '../../log-tails.ts';
 import { startRelay } from './relay.ts';
 import { expectCleanSale, type Instances, startSharedSale, TOKEN_SECRET } from './shared-sale.ts';
 

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Journal } from '@seatlog/audit';
 import { type ApiRequest, BookingApi } from '@seatlog/shop-client';
 import { Buyer } from '@seatlog/load-tests/levels/sale/buyer';
-import { SaleStack } from '../faults/sale-stack.ts';
+import { SaleStack } from './faults/sale-stack.ts';
 
 interface WithAttributes {
   readonly attributes: readonly { key: string; value: object }[];

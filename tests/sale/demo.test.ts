@@ -10,8 +10,8 @@ import type { HallSummary } from '@seatlog/view-contracts';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { BookingApi } from '@seatlog/shop-client';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
-import { Command, runCommand } from './command.ts';
-import { stillRunning } from './processes-of.ts';
+import { Command, runCommand } from '../command.ts';
+import { stillRunning } from '../processes-of.ts';
 
 const START_TIMEOUT_MS = 180_000;
 const EVENT_ID = 'spring-gala';

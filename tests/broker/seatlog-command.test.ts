@@ -1,7 +1,7 @@
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Command, isolateLab, runCommand } from './command.ts';
-import { processesOf } from './processes-of.ts';
+import { Command, isolateLab, runCommand } from '../command.ts';
+import { processesOf } from '../processes-of.ts';
 
 const seatlog = (...parameters: readonly string[]) => runCommand('apps/cli/src/main.ts', parameters);
 

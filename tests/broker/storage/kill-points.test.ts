@@ -2,7 +2,7 @@
  * Kills a broker during its n-th sync or rename since its start (F5). By default, tests a few values of n. To test a
  * range, which takes about four seconds per value and system call:
  *
- *     KILL_POINTS=1-100 npx vitest run tests/faults/storage/kill-points.test.ts
+ *     KILL_POINTS=1-100 npx vitest run tests/broker/storage/kill-points.test.ts
  */
 import { until } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';

@@ -8,7 +8,7 @@ import { type Anomaly, checkHistory, HistoryRecorder } from '@seatlog/history';
 import { type Consumer, createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { latestPartitions, until } from '@seatlog/local-stack';
 import { expect, it, onTestFinished } from 'vitest';
-import { ThreeNodeCluster } from '../cluster/three-node-cluster.ts';
+import { ThreeNodeCluster } from './three-node-cluster.ts';
 import { ScriptProcess } from '../compatibility/script-process.ts';
 import type { WorkerLine, WorkerOptions } from './transform-worker.ts';
 

@@ -2,7 +2,7 @@
 import { externalServices, startRedisCluster } from '@seatlog/local-stack';
 import { expect, it, onTestFinished } from 'vitest';
 import { SaleStack } from '../faults/sale-stack.ts';
-import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
+import { loggingProcessesIn, reportLogTails } from '../../log-tails.ts';
 import { startRelay } from './relay.ts';
 import { expectCleanSale, startSharedSale, TOKEN_SECRET } from './shared-sale.ts';
 

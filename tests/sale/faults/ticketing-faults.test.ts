@@ -3,7 +3,7 @@ import { until } from '@seatlog/local-stack';
 import type { PoolClient } from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { collectLog } from '@seatlog/audit';
-import { reportLogTails } from '../log-tails.ts';
+import { reportLogTails } from '../../log-tails.ts';
 import { LOSERS, RunningSale } from './running-sale.ts';
 import { type ProcessName, SaleStack } from './sale-stack.ts';
 import type { Order } from '@seatlog/load-tests/levels/sale/buyer';

@@ -13,8 +13,8 @@ import {
   ticketingLevel,
 } from '@seatlog/load-tests';
 import { expect, it } from 'vitest';
-import { isolateLab, runCommand } from './command.ts';
-import { processesOf } from './processes-of.ts';
+import { isolateLab, runCommand } from '../command.ts';
+import { processesOf } from '../processes-of.ts';
 
 it('a spike accounts for every arrival, passes the audit, and leaves a report but no process', async () => {
   const folder = isolateLab();

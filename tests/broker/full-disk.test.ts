@@ -6,7 +6,7 @@ import { createClient, type Producer } from '@seatlog/kafka-client';
 import { type ClusterNode, combinedNodes, separateNodes } from '@seatlog/local-stack';
 import { dumpLog } from '@seatlog/load-tests/levels/replay';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isMissing, tmpfs } from '../faults/storage/fault-tools.ts';
+import { isMissing, tmpfs } from './storage/fault-tools.ts';
 import { ThreeNodeCluster } from './three-node-cluster.ts';
 
 const TOPIC = 'seats';
