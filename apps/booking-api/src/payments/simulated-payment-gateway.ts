@@ -10,12 +10,9 @@
  * Records authorizations and voids in a topic, which the audit reads.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Inject, Injectable } from '@nestjs/common';
 import { type PaymentEntry, simulatedPayments } from '@seatlog/booking';
 import type { ProducerOptions, ProducerRecord } from '@seatlog/kafka-client';
-import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import type { Logger } from '@seatlog/service';
-import { LOGGER } from '@seatlog/service/nest';
 import { PaymentGateway, type PaymentRequest, type PaymentResult } from './payment-gateway.ts';
 
 const DECLINE_REASONS = ['insufficient_funds', 'declined'] as const;
@@ -27,16 +24,14 @@ interface LedgerProducer {
   flush(): Promise<void>;
 }
 
-@Injectable()
 export class SimulatedPaymentGateway extends PaymentGateway {
   /** A separate producer, because reservations in the same request would wait for the replication of the ledger. */
   readonly #producer: LedgerProducer;
+  readonly #logger: Logger;
 
-  constructor(
-    @InjectKafkaClient() kafka: { producer(options: ProducerOptions): LedgerProducer },
-    @Inject(LOGGER) private readonly logger: Logger,
-  ) {
+  constructor(kafka: { producer(options: ProducerOptions): LedgerProducer }, logger: Logger) {
     super();
+    this.#logger = logger;
     this.#producer = kafka.producer({ lingerMs: LEDGER_LINGER_MS });
   }
 
@@ -62,7 +57,7 @@ export class SimulatedPaymentGateway extends PaymentGateway {
     const sent = this.#producer.send({ topic: simulatedPayments, key: value.attemptId, value });
     // The audit would report the payment if a crash lost its void.
     Promise.all([sent, value.type === 'voided' && this.#producer.flush()]).catch((error: unknown) => {
-      this.logger.warn({ error, attemptId: value.attemptId }, 'cannot record simulated payment');
+      this.#logger.warn({ error, attemptId: value.attemptId }, 'cannot record simulated payment');
     });
   }
 }

@@ -1,5 +1,8 @@
 import { Module } from '@nestjs/common';
-import { CONFIGURATION } from '@seatlog/service/nest';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import type { Configuration } from '../configuration.ts';
 import { PaymentGateway } from '../payments/payment-gateway.ts';
@@ -32,7 +35,11 @@ const LOG_PUBLISHER = Symbol('LOG_PUBLISHER');
     },
     ReservationMetrics,
     HoldLimits,
-    { provide: PaymentGateway, useClass: SimulatedPaymentGateway },
+    {
+      provide: PaymentGateway,
+      inject: [KAFKA_CLIENT, LOGGER],
+      useFactory: (kafka: KafkaClient, logger: Logger) => new SimulatedPaymentGateway(kafka, logger),
+    },
   ],
   exports: [ReservationMetrics, HoldLimits],
 })

@@ -19,6 +19,7 @@ export {
   type ConsumerStep,
   InjectKafkaClient,
   InjectKafkaProducer,
+  KAFKA_CLIENT,
   type KafkaModuleOptions,
 } from './kafka-options.ts';
 export { KafkaModule } from './kafka.module.ts';
