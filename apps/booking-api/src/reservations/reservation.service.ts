@@ -19,7 +19,7 @@ import { traceCall } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { assertKnown, type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
-import { PaymentGateway, type PaymentRequest, type PaymentResult } from '../payments/payment-gateway.ts';
+import { PaymentGateway, type PaymentRequest, type PaymentResult } from '@seatlog/payments';
 import { mayHoldSeats, WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 import { HoldLimits, holdLimitProblem } from './hold-limits.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';

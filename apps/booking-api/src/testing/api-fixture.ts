@@ -25,8 +25,7 @@ import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
 import { addDocumentation } from '../http/documentation.ts';
 import { HttpAdapter } from '../http/http-adapter.ts';
-import { PaymentGateway, type PaymentRequest, type PaymentResult } from '../payments/payment-gateway.ts';
-import { SimulatedPaymentGateway } from '../payments/simulated-payment-gateway.ts';
+import { PaymentGateway, type PaymentRequest, type PaymentResult, SimulatedPaymentGateway } from '@seatlog/payments';
 import { type PublishOutcome, ReservationPublisher } from '../reservations/reservation-publisher.ts';
 
 export const TOKEN_SECRET = 'a secret of thirty-two characters';
