@@ -16,6 +16,15 @@ const groups = {
   tools: ['tools', 'testing', 'ticketing', 'broker', 'kafka', 'platform'],
 };
 
+/** Folders of `load-tests` that each of them may import. `lab.ts` joins the engine with the levels and the reports. */
+const labLayers = {
+  engine: [],
+  levels: ['engine'],
+  report: ['engine'],
+  planner: ['engine', 'levels', 'lab'],
+  server: ['engine', 'levels', 'report', 'lab'],
+};
+
 const root = import.meta.dirname;
 const readManifest = (folder) => JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
 const projects = readManifest('.')
@@ -127,17 +136,19 @@ export default {
       name: 'no-deep-imports',
       comment: 'Other projects are imported by their package name, not by a path into them.',
       severity: 'error',
-      from: { path: '^((?:libs\\/[^/]+|apps)\\/[^/]+)\\/' },
+      from: { path: '^((?:libs\\/[^/]+|apps)\\/[^/]+|load-tests|benchmarks|tests)\\/' },
       to: {
-        path: '^(libs|apps)\\/',
-        pathNot: [
-          '^$1\\/',
-          '^libs\\/[^/]+\\/[^/]+\\/src\\/(chromium|command|embedded|dns|index|nest|pages|tracing|testing|text|topics)\\.ts$',
-          '^apps\\/demo\\/src\\/index\\.ts$',
-          '^apps\\/web\\/testing\\/index\\.ts$',
-        ],
+        path: '^(libs|apps|load-tests|benchmarks|tests)\\/',
+        dependencyTypes: ['local'],
+        pathNot: '^$1/',
       },
     },
+    ...Object.entries(labLayers).map(([layer, allowed]) => ({
+      name: `lab-layer-${layer}`,
+      severity: 'error',
+      from: { path: `^load-tests\\/${layer}\\/`, pathNot: isTest },
+      to: { path: '^load-tests\\/', pathNot: `^load-tests\\/(${[layer, ...allowed].join('|')})[/.]` },
+    })),
     {
       name: 'no-circular-imports',
       severity: 'error',

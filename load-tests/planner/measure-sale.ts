@@ -6,8 +6,7 @@ import type { Settings } from '../engine/plan/settings.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { RunFolder } from '../engine/run-folder/run-folder.ts';
 import { checkMachineIsFree } from '../engine/runner/machine-lock.ts';
-import { planRun } from '../engine/runner/plan-run.ts';
-import { runLab } from '../engine/runner/run-lab.ts';
+import { planRun, runLab } from '../lab.ts';
 import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
 import { isAsExpected } from '../engine/verdict.ts';
 

@@ -11,7 +11,7 @@ import type { Plan } from '../engine/plan/plan.ts';
 import { compareRuns } from '../report/compare-runs.ts';
 import { renderComparison, renderReport } from '../report/render-report.ts';
 import { listRuns, type RunFolder } from '../engine/run-folder/run-folder.ts';
-import { planRun } from '../engine/runner/plan-run.ts';
+import { planRun } from '../lab.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { describeCatalogue } from './describe-catalogue.ts';
 import { describeResults } from './describe-results.ts';

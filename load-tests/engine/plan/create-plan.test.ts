@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { brokerLevel } from '../../levels/broker/broker-level.ts';
-import { planRun } from '../runner/plan-run.ts';
+import { planRun } from '../../lab.ts';
 import { pairCombinations } from './combinations.ts';
 import { listExperiments } from './experiments.ts';
 import { parseMatrix } from './matrix.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it } from 'vitest';
 import { parseMatrix } from '../plan/matrix.ts';
-import { planRun } from '../runner/plan-run.ts';
+import { planRun } from '../../lab.ts';
 import { findRun, RunFolder } from './run-folder.ts';
 
 const plan = planRun(parseMatrix({ rate: 100, repeats: 1 }), { name: 'known', command: 'test' });

@@ -6,18 +6,17 @@ import { type Matrix, unknownName } from '../plan/matrix.ts';
 import type { Plan } from '../plan/plan.ts';
 import { figureNames } from '../statistics/attempt-figures.ts';
 import { verdictNames } from '../verdict.ts';
-import { levelOf } from '../../levels/levels.ts';
+import type { Level } from './subject.ts';
 
 const SEED_RANGE = 1_000_000;
 
 /** Plans a run on this machine, without starting or writing anything. Throws a `CommandError` for an invalid matrix. */
-export function planRun(matrix: Matrix, { name, command }: Pick<Plan, 'name' | 'command'>): Plan {
+export function planRunOn(level: Level, matrix: Matrix, { name, command }: Pick<Plan, 'name' | 'command'>): Plan {
   if (!/^\w[\w.-]{0,59}$/.test(name)) {
     throw new CommandError(
       `"${name}" cannot be the name of a run. Use --name with up to 60 letters, digits and dashes.`,
     );
   }
-  const level = levelOf(matrix.level);
   const figures = [...figureNames, ...level.figures];
   checkNames('figure', matrix.figures, figures);
   checkNames('threshold', Object.keys(matrix.thresholds), [...verdictNames, ...figures]);

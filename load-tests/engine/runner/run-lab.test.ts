@@ -13,8 +13,7 @@ import { RunFolder } from '../run-folder/run-folder.ts';
 import type { Expectation } from '../verdict.ts';
 import { findCapacity, warmUp } from './load-steps.ts';
 import { activeRun, lockMachine } from './machine-lock.ts';
-import { planRun } from './plan-run.ts';
-import { runLab, type RunOptions } from './run-lab.ts';
+import { type LabOptions, planRun, runLab } from '../../lab.ts';
 import { scriptSubject } from './script-subject.ts';
 import type { Trial } from './subject.ts';
 
@@ -38,7 +37,7 @@ const step = (rate: number, capacity = Infinity) =>
 function run(
   folder: RunFolder,
   trial: (settings: Settings) => Partial<Trial> = () => ({}),
-  options: Partial<RunOptions> = {},
+  options: Partial<LabOptions> = {},
 ) {
   const start = async (settings: Settings): Promise<Trial> => ({
     pids: () => new Map(),

@@ -11,9 +11,9 @@ import type { Settings } from '../plan/settings.ts';
 import type { Attempt, Capacity, CapacityStep } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
+import { summarizeRun } from '../statistics/summarize-run.ts';
 import { isAsExpected } from '../verdict.ts';
-import { conclude, ExitCode } from './conclude.ts';
-import { levelOf } from '../../levels/levels.ts';
+import { ExitCode, exitCodeOf } from './exit-code.ts';
 import { commonRate, findCapacity } from './load-steps.ts';
 import { lockMachine } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
@@ -31,12 +31,13 @@ export interface RunOptions {
   readonly mixed?: boolean;
   /** Keeps the data of the processes in a subfolder of this folder. Default: it is deleted. */
   readonly keepDataIn?: string;
-  /** Default: the level of the plan. */
-  readonly level?: Level;
+  readonly level: Level;
+  /** Called after each round and at the end, with the attempts so far in the folder. */
+  readonly writeReports: (folder: RunFolder) => Promise<unknown>;
 }
 
 /** Returns the exit code. */
-export async function runLab(folder: RunFolder, options: RunOptions): Promise<number> {
+export async function executeRun(folder: RunFolder, options: RunOptions): Promise<number> {
   using _lock = lockMachine(folder);
   return await new Runner(folder, options).run();
 }
@@ -66,7 +67,7 @@ class Runner {
     this.#folder = folder;
     this.#options = options;
     this.#plan = plan;
-    this.#level = options.level ?? levelOf(plan.level);
+    this.#level = options.level;
     this.#attempts = [...attempts];
     this.#capacities = [...capacities];
     this.#dataDirectory =
@@ -86,12 +87,13 @@ class Runner {
     try {
       await this.#measureAll();
     } catch (error) {
-      if (this.#attempts.length > 0) await conclude(this.#folder);
+      if (this.#attempts.length > 0) await this.#options.writeReports(this.#folder);
       if (this.#options.signal.aborted) return this.#end('interrupted', ExitCode.INTERRUPTED);
       this.#end('failed', ExitCode.NO_RESULT);
       throw error;
     }
-    return this.#end('finished', await conclude(this.#folder));
+    await this.#options.writeReports(this.#folder);
+    return this.#end('finished', exitCodeOf(summarizeRun(this.#folder.read())));
   }
 
   async #measureAll(): Promise<void> {
@@ -144,7 +146,7 @@ class Runner {
         throw new CommandError(`${failures} attempts in a row failed: ${attempt.why}`);
       if (failures > 0 || attempt.violations.length > 0) await this.#stopSubject();
       if (this.#remaining()[0]?.round !== planned.round) {
-        await conclude(this.#folder);
+        await this.#options.writeReports(this.#folder);
         this.#emit({ type: 'round-ended', round: planned.round });
       }
     }

@@ -1,17 +1,9 @@
-import { writeReports } from '../../report/render-report.ts';
-import type { RunFolder } from '../run-folder/run-folder.ts';
-import { type RunSummary, summarizeRun } from '../statistics/summarize-run.ts';
+import type { RunSummary } from '../statistics/summarize-run.ts';
 import { missedThresholds } from '../statistics/thresholds.ts';
 
 export const ExitCode = { OK: 0, UNEXPECTED: 1, NO_RESULT: 2, NOISY: 3, THRESHOLD: 99, INTERRUPTED: 130 } as const;
 
-/** Writes the reports for the attempts so far, and returns their exit code. */
-export async function conclude(folder: RunFolder): Promise<number> {
-  await writeReports(folder);
-  return exitCodeOf(summarizeRun(folder.read()));
-}
-
-function exitCodeOf(summary: RunSummary): number {
+export function exitCodeOf(summary: RunSummary): number {
   const { plan, attempts, cells, grade } = summary;
   const outcomes = cells.flatMap(({ verdict }) => Object.values(verdict).map(({ asExpected }) => asExpected));
   if (outcomes.includes(false) || attempts.some(({ violations }) => violations.length > 0)) return ExitCode.UNEXPECTED;
