@@ -19,7 +19,7 @@ const groups = {
 /** Folders of `load-tests` that each of them may import. `lab.ts` joins the engine with the levels and the reports. */
 const labLayers = {
   engine: [],
-  levels: ['engine'],
+  levels: ['engine', 'deprecated'],
   report: ['engine'],
   planner: ['engine', 'levels', 'lab'],
   server: ['engine', 'levels', 'report', 'lab'],

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
 import { type AuditReport, violation } from '@seatlog/audit';
-import { auditOutput, drillOutput, smokeOutput } from './deprecated.ts';
+import { auditOutput, drillOutput } from './deprecated.ts';
 import type { DrillReport } from './levels/drill/drill.ts';
 import { drillSettings } from './levels/drill/drill-level.ts';
 import { defaultSettings } from './engine/plan/settings.ts';
-import type { SmokeSummary } from '@seatlog/demo';
 
 it.each([
   ['answers', ['lost-responses', 'lost-node-responses']],
@@ -22,13 +21,7 @@ it('the audit lists a violation of a renamed rule under both names', () => {
   ]);
 });
 
-it('the smoke test and the drill print each value under both of its keys', () => {
-  const smoke = { failures: ['late'], violations: [], killed: { electionMs: 1, fullIsrAfterMs: 2 } };
-  expect(smokeOutput(smoke as unknown as SmokeSummary)).toMatchObject({
-    failures: ['late'],
-    complaints: ['late'],
-    killed: { electionMs: 1, leaderlessMs: 1, fullIsrAfterMs: 2, wholeAfterMs: 2 },
-  });
+it('the drill prints each value under both of its keys', () => {
   const drill = { failures: ['late'], faults: { 'lost-responses': 2 }, anomalies: [{ type: 'unseen' }] };
   expect(drillOutput(drill as unknown as DrillReport, 'run')).toEqual({
     failures: ['late'],

@@ -7,7 +7,6 @@ import type { LatencyFigures } from './engine/generator/latency-histogram.ts';
 import type { Plan } from './engine/plan/plan.ts';
 import type { Settings } from './engine/plan/settings.ts';
 import type { Attempt } from './engine/run-folder/attempt.ts';
-import type { SmokeSummary } from '@seatlog/demo';
 import { parseMix } from './levels/sale/mix.ts';
 import type { SaleDetails } from './levels/sale/sale-details.ts';
 
@@ -36,7 +35,7 @@ export const currentFaultName = (name: string): string => FAULT_ALIASES.get(name
 const formerRule = (rule: Rule): PrintedRule => (FORMER_RULES as Partial<Record<Rule, PrintedRule>>)[rule] ?? rule;
 
 /** A field cannot have two values, so a violation of a renamed rule is listed under both names. */
-function withFormerRules(violations: readonly Violation[]): PrintedViolation[] {
+export function withFormerRules(violations: readonly Violation[]): PrintedViolation[] {
   return violations.flatMap((violation): PrintedViolation[] => {
     const rule = formerRule(violation.rule);
     return rule === violation.rule ? [violation] : [violation, { ...violation, rule, aliasOf: violation.rule }];
@@ -45,16 +44,6 @@ function withFormerRules(violations: readonly Violation[]): PrintedViolation[] {
 
 export function auditOutput(report: AuditReport) {
   return { ...report, violations: withFormerRules(report.violations) };
-}
-
-export function smokeOutput(summary: SmokeSummary) {
-  const { killed, failures, violations } = summary;
-  return {
-    ...summary,
-    killed: killed && { ...killed, leaderlessMs: killed.electionMs, wholeAfterMs: killed.fullIsrAfterMs },
-    complaints: failures,
-    violations: withFormerRules(violations),
-  };
 }
 
 export function drillOutput(report: DrillReport, folder: string) {

@@ -42,6 +42,5 @@ export { planRun, runLab } from './lab.ts';
 export { detectableDifference } from './engine/statistics/difference.ts';
 export { summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
-export { auditOutput, drillOutput, formerSpikeKeys, smokeOutput } from './deprecated.ts';
+export { auditOutput, drillOutput, formerSpikeKeys, withFormerRules } from './deprecated.ts';
 export { markdownText } from './report/tables.ts';
-export { upgradeOwnCluster } from './upgrade-cluster.ts';

@@ -12,7 +12,7 @@ import {
 } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/booking-database';
 import { abortable } from '@seatlog/runtime';
-import { smokeOutput } from '@seatlog/load-tests';
+import { smokeOutput } from './deprecated.ts';
 import { killLeader } from './smoke/leader-kill.ts';
 import { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
 import { printProgress, startTicketing } from '@seatlog/ticketing-stack';

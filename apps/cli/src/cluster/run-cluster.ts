@@ -11,7 +11,7 @@ import {
   supervise,
   tryLock,
 } from '@seatlog/local-stack';
-import { upgradeOwnCluster } from '@seatlog/load-tests';
+import { upgradeOwnCluster } from '@seatlog/ticketing-stack';
 import type { KeyValue } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';

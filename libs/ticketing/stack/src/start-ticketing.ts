@@ -17,7 +17,7 @@ import {
   startStack,
 } from '@seatlog/local-stack';
 import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
-import { upgradeOwnCluster } from '@seatlog/load-tests';
+import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
 export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
   /** Events to put on sale. Default: those of the demo. */
