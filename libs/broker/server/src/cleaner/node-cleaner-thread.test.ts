@@ -37,7 +37,8 @@ async function compactWith(thread: NodeCleanerThread) {
   }
   log.updateHighWatermark(RECORDS);
   log.roll();
-  await new Promise((resolve) => log.flush(resolve));
+  // The cleaner stops at the recovery point, which also waits for the leader epoch file. A flush does not.
+  await expect.poll(() => log.recoveryPoint, { timeout: 60_000 }).toBe(RECORDS);
   await new Promise<void>((resolve) => directory.compact(resolve));
   const bytes = Buffer.concat(log.read(0, { maxBytes: 10_000_000, upperBound: RECORDS }).records);
   const offsets = [...batchesIn(bytes)].flatMap((batch) => decodeRecords(batch).map(({ offset }) => offset));
