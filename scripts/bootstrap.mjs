@@ -23,6 +23,7 @@ const commands = {
   format: 'scripts/format.ts',
   oxlint: 'node_modules/oxlint/bin/oxlint',
   pack: 'scripts/pack.ts',
+  serve: 'apps/demo/src/serve-main.ts',
   simulate: 'tests/simulation/main.ts',
   test: 'scripts/test.ts',
   typecheck: 'scripts/typecheck.ts',

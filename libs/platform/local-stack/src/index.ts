@@ -15,7 +15,7 @@ export { issueCertificate } from './security/certificates.ts';
 export { type ClusterSecurity, createClusterSecurity } from './security/cluster-security.ts';
 export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-process.ts';
 export { isLock, lockHolder, tryLock } from './folder-lock.ts';
-export { endOrphans } from './process-file.ts';
+export { endOrphans, requestStop } from './process-file.ts';
 export { freePort, isPortFree } from './free-port.ts';
 export { query, startPostgres, type PostgresServer } from './postgres/start-postgres.ts';
 export { wipeDataDirectory } from './wipe-data-directory.ts';

@@ -30,6 +30,12 @@ export function removeProcessRecord(dataDirectory: string, name: string, pid: nu
   if (readRecord(file)?.pid === pid) rmSync(file, { force: true });
 }
 
+/** Asks the process with this name to shut down, if it is running. Does not wait. */
+export function requestStop(dataDirectory: string, name: string): void {
+  const record = readRecord(fileOf(dataDirectory, name));
+  if (record !== undefined && isAlive(record)) process.kill(record.pid, record.stopSignal);
+}
+
 function readRecord(file: string): ProcessRecord | undefined {
   try {
     const record: unknown = JSON.parse(readFileSync(file, 'utf8'));

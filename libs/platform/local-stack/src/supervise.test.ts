@@ -26,6 +26,15 @@ describe('supervise', () => {
     expect(lines.at(-1)).toContain('reservation-worker restarted');
   });
 
+  it('does not increase the delay after an orderly shutdown', async () => {
+    const { process } = start();
+    for (let stops = 1; stops <= 5; stops += 1) {
+      await process.stop();
+      await vi.advanceTimersByTimeAsync(100);
+      expect(process.restartedAt).toHaveLength(stops);
+    }
+  });
+
   it('retries a failed restart with increasing delays', async () => {
     const { process, lines } = start();
     process.failuresLeft = 5;

@@ -83,7 +83,8 @@ export class SupervisedProcess {
       const { code, signal } = await process.exited;
       this.#state = 'down';
       this.#isPaused = false;
-      if (performance.now() - runningSince > STABLE_AFTER_MS) backoffMs = MIN_BACKOFF_MS;
+      // Code 0 follows an orderly shutdown, for example to load new code.
+      if (code === 0 || performance.now() - runningSince > STABLE_AFTER_MS) backoffMs = MIN_BACKOFF_MS;
       if (!stopping.aborted && !this.#isExitRequested) {
         print(`  ! ${process.name} exited (${signal ?? `code ${code}`}); restarting it. Log: ${process.logFile}`);
         await unlessStopping(new Promise((resolve) => setTimeout(resolve, backoffMs)));

@@ -21,7 +21,7 @@ export class ScriptedProcess implements ManagedProcess {
   kill(signal: NodeJS.Signals = 'SIGKILL'): boolean {
     if (signal === 'SIGSTOP' || signal === 'SIGCONT') return this.isRunning;
     this.isRunning = false;
-    this.#exit.resolve({ code: null, signal });
+    this.#exit.resolve(signal === 'SIGTERM' ? { code: 0, signal: null } : { code: null, signal });
     return true;
   }
 
