@@ -86,7 +86,7 @@ const figures = (ms: number): string[] => [`${ms.toFixed(1)} ms`, thousands((100
 const lines = [
   `1,000 records of 100 bytes (one broker, acks=all, page cache, median of ${rounds} rounds)`,
   table([
-    ['', 'time', 'records/s', 'article'],
+    ['', 'time', 'records/s', 'MyKafka'],
     ['1,000 requests', ...figures(singlesMs), '84 ms'],
     ['one batch', ...figures(batchMs), '1.4 ms'],
     ['ratio', `${(singlesMs / batchMs).toFixed(0)}x`, '', '61x'],
