@@ -1,4 +1,4 @@
-question: Is batching really 60 % of why Kafka is fast?
+question: Which technique adds most to the speed of a broker?
 cells:
   # Every technique on, and then each one off.
   - &on { per-send: 1000, durability: page-cache, compression: lz4, topic.index.interval.bytes: 4096, partitions: 6 }

@@ -21,7 +21,7 @@ export interface Comparison {
   readonly notes: readonly string[];
 }
 
-/** With `anyway`, speeds are compared even if the runs are worthless or were measured under different conditions. */
+/** With `anyway`, speeds are compared even if the runs are too noisy or were measured under different conditions. */
 export function compareRuns(earlier: Run, later: Run, { anyway = false } = {}): Comparison {
   const before = summarizeRun(earlier, { showAnyway: anyway });
   const after = summarizeRun(later, { showAnyway: anyway });
@@ -32,7 +32,7 @@ export function compareRuns(earlier: Run, later: Run, { anyway = false } = {}): 
     before.plan.fingerprint.cores !== after.plan.fingerprint.cores && 'the numbers of cores differ',
     before.plan.fingerprint.node !== after.plan.fingerprint.node && 'the Node.js releases differ',
     changed.includes('durability') && 'the durability settings differ',
-    [before, after].some(({ grade }) => grade.name === 'worthless') && 'a run is graded worthless',
+    [before, after].some(({ grade }) => grade.name === 'worthless') && 'a run is too noisy to compare',
   ].filter((obstacle) => obstacle !== false);
   const ratesDiffer = pairs.some(([a, b]) => a.attempts[0]?.rate !== b.attempts[0]?.rate);
   const dependsOnRate = (name: string): boolean => isLatency(name) || name === 'ratePerSecond';

@@ -40,7 +40,7 @@ const verdictBadges: Readonly<Record<Headline['type'], Markup>> = {
 const gradeBadges: Readonly<Record<GradeName, Markup>> = {
   quotable: html`<b class="badge good">Speeds: quotable</b>`,
   comparable: html`<b class="badge">Speeds: comparable on this machine</b>`,
-  worthless: html`<b class="badge warn">Speeds: worthless, too much noise</b>`,
+  worthless: html`<b class="badge warn">Speeds: too noisy to compare</b>`,
 };
 
 function page(title: string, subtitle: string, introduction: Content, sections: Content): string {
@@ -61,7 +61,7 @@ export function htmlReport(summary: RunSummary): string {
   const failures = list([...problems(summary), ...missedThresholds(summary)]);
   // If a question about correctness finds damage, the headline is the answer.
   const needsAnswer = plan.asks === 'speed' || (type === 'clean' && plan.figures.length > 0);
-  const introduction = html`<p class="badges">${verdictBadges[type]} ${gradeBadges[grade.name]}</p>
+  const introduction = html`<p class="badges">${verdictBadges[type]} ${plan.asks === 'speed' && gradeBadges[grade.name]}</p>
     ${plan.question !== null && html`<p class="question">${plan.question}</p>`}
     <h1>${text}</h1>
     <p class="lead">${detail} ${needsAnswer && html`<b>${answer(summary)}</b>`}</p>
@@ -103,7 +103,7 @@ function readingHelp(summary: RunSummary): Markup {
   return section(
     { title: 'How to read this', guide },
     terms.length > 0 && html`<dl>${terms}</dl>`,
-    list([confidenceSentence(summary) ?? [], gradeSentences(summary), caveats(summary)].flat()),
+    list([confidenceSentence(summary) ?? [], gradeSentences(summary) ?? [], caveats(summary)].flat()),
   );
 }
 
@@ -146,7 +146,7 @@ function notMeasured({ plan }: RunSummary): Markup {
   return section(
     { title: 'What was not measured', guide: 'The results say nothing about the following.' },
     html`<ul><li>Separate machines: all processes of the lab shared ${plural(plan.fingerprint.cores, 'core')}.
-      See <a href="../../../docs/lab/two-cores.md">docs/lab/two-cores.md</a> for the pitfalls.
+      See <a href="../../../docs/lab/method.md#two-shared-cores">docs/lab/method.md</a> for the pitfalls.
       <li>${hasFaults ? 'Power failures: the page cache survives a killed process.' : 'Failures: this run had no fault. Add one with --fault kill-leader.'}
       <li>Rare delays: p99 needs 1,000 samples per attempt, and p99.9 needs 10,000. With fewer, they are omitted.</ul>`,
   );

@@ -42,7 +42,7 @@ export interface SectionOptions {
   /** How to read the content. */
   readonly guide: string;
   readonly isWide?: boolean;
-  /** Writes WORTHLESS across the content. */
+  /** Writes TOO NOISY across the content. */
   readonly isWorthless?: boolean;
 }
 

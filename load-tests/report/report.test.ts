@@ -7,6 +7,7 @@ import { htmlReport } from './html-report.ts';
 import { keptFiles, MAX_KEPT_BYTES, pageWithFigures } from './kept-run.ts';
 import { renderComparison, renderReport } from './render-report.ts';
 import { answer, headline } from './sentences.ts';
+import { markdownFigures, markdownReport, terminalReport } from './text-reports.ts';
 
 const matrix = { acks: ['all', '1'], fault: ['none', 'kill-leader'] };
 const large = runWithAllCharts([1, 3, 6, 12, 48]);
@@ -82,6 +83,25 @@ it.each(['html', 'md', 'csv', 'omb'] as const)(
   },
 );
 
+describe.each([terminalReport, markdownReport, markdownFigures, htmlReport])('%o of a noisy run', (render) => {
+  const run = syntheticRun(matrix, () => ({ ...disturbed, ...withLatency(7.77) }));
+  const report = (plan: Partial<Run['plan']>) =>
+    render(summarizeRun({ ...run, plan: { ...run.plan, ...plan } })).replace(/<style>.*<\/style>/s, '');
+
+  it('calls speeds too noisy to compare', () => {
+    expect(report({ asks: 'speed' })).toContain('Speeds are too noisy to compare');
+    expect(report({ asks: 'speed' })).not.toMatch(/worthless/i);
+  });
+
+  it('has no grade under a question about loss', () => {
+    expect(report({ asks: 'correctness' })).not.toMatch(/Speeds( are|:)|include noise|repeat the run/);
+  });
+
+  it('names the noise in the times that such a question asks for', () => {
+    expect(report({ asks: 'correctness', figures: ['p50Ms'] })).toContain('Times include noise.');
+  });
+});
+
 it('quotes the names of cells in CSV, and leaves unknown verdicts empty', async () => {
   const run = syntheticRun(matrix, () => ({ verdict: { lost: outcome(null), duplicated: outcome(0) } }));
   const files = await renderReport(summarizeRun(run), 'csv');
@@ -128,6 +148,15 @@ describe('a kept run', () => {
     const text = Object.values(keptFiles(large)).join('');
     expect(text.length).toBeLessThan(MAX_KEPT_BYTES);
     expect(text).not.toContain('HIST');
+  });
+
+  it('shows damage beside the figures, and no verdict that is zero everywhere', () => {
+    const run = syntheticRun(matrix, ({ acks }) => ({
+      verdict: { lost: outcome(acks === '1' ? 4 : 0, 'possible'), duplicated: outcome(0) },
+    }));
+    const page = pageWithFigures('', run);
+    expect(page).toMatch(/^\| 1 \| none \|.*✗ 20 in 5 of 5 \|.* 2 ms /m);
+    expect(page).not.toContain('duplicated');
   });
 
   it('replaces only the figures of its page', () => {

@@ -158,18 +158,32 @@ export function answer({ plan, cells, mainFigures: [name] }: RunSummary): string
   return `${label}: from ${describe(lowest)} to ${describe(highest)}.${caveat}`;
 }
 
-const gradeMeanings: Readonly<Record<GradeName, string>> = {
-  quotable: 'Speeds are quotable, together with the machine.',
-  comparable: 'Speeds are comparable: ratios are valid, but absolute numbers hold only for this machine.',
-  worthless: 'Speeds are worthless, so they are not shown. The verdict does not depend on noise.',
+/** How people read a grade. JSON and CSV have its name. */
+const gradeLabels: Readonly<Record<GradeName, string>> = {
+  quotable: 'quotable',
+  comparable: 'comparable',
+  worthless: 'too noisy to compare',
 };
 
-export function gradeSentences({ grade, mainFigures, timedAttempts }: RunSummary): string {
-  const isShownAnyway = grade.name === 'worthless' && (timedAttempts.length > 0 || mainFigures.some(isSpeed));
-  const meaning = isShownAnyway
-    ? 'Speeds are worthless: times and rates include the noise of the machine, so do not quote them.'
-    : gradeMeanings[grade.name];
-  return [meaning, grade.reason, grade.remedy ?? ''].join(' ').trim();
+const gradeMeanings: Readonly<Record<GradeName, string>> = {
+  quotable: ', together with the machine.',
+  comparable: ': ratios are valid, but absolute numbers hold only for this machine.',
+  worthless: ', so they are not shown. The verdict does not depend on noise.',
+};
+
+/**
+ * Only a question about speed gets a grade. For any other, the result is null, unless the report shows times from a
+ * noisy machine. `isBrief` omits the meaning of the grade and the remedy.
+ */
+export function gradeSentences(summary: RunSummary, { isBrief = false } = {}): string | null {
+  const { plan, grade, mainFigures, timedAttempts } = summary;
+  const showsSpeeds = mainFigures.some(isSpeed) || (!isBrief && timedAttempts.length > 0);
+  const showsNoise = grade.name === 'worthless' && showsSpeeds;
+  if (plan.asks !== 'speed') return showsNoise ? `Times include noise. ${grade.reason}` : null;
+  const speeds = `Speeds are ${gradeLabels[grade.name]}`;
+  if (isBrief) return `${speeds}. ${grade.reason}`;
+  const meaning = showsNoise ? ', so do not quote them.' : gradeMeanings[grade.name];
+  return `${speeds}${meaning} ${grade.reason} ${grade.remedy ?? ''}`.trim();
 }
 
 /** Says what the faults without a loss cannot rule out. null if there were none. */

@@ -44,8 +44,7 @@ function tableOfCells({ plan, cells }: RunSummary, header: readonly string[], ro
   return [[...names, ...header], ...rows];
 }
 
-export function verdictTable(summary: RunSummary): Table {
-  const names = shownVerdicts(summary.cells);
+export function verdictTable(summary: RunSummary, names = shownVerdicts(summary.cells)): Table {
   if (names.length === 0) return [];
   return tableOfCells(summary, [`${unitOfWork(summary.plan)}s`, ...names], (cell) => [
     formatNumber(cell.verdict.lost?.examined ?? 0),
@@ -68,6 +67,21 @@ export function figureTable(summary: RunSummary): Table {
       cell.figures[first] === undefined ? '' : formatComparison(cell.figures[first]),
     ),
   );
+}
+
+/** The figures, behind the verdicts that are not an expected zero in every cell. Without figures, all verdicts. */
+export function damageAndFigureTable(summary: RunSummary): Table {
+  const { plan, cells } = summary;
+  const figures = figureTable(summary);
+  if (figures.length === 0) return verdictTable(summary);
+  const damages = shownVerdicts(cells).filter((name) =>
+    cells.some(({ verdict: { [name]: outcome } }) => outcome && (outcome.found !== 0 || outcome.asExpected === false)),
+  );
+  if (damages.length === 0) return figures;
+  return verdictTable(summary, damages).map((row, index) => [
+    ...row,
+    ...(figures[index] ?? []).slice(plan.dimensions.length),
+  ]);
 }
 
 export function whyMissing({ attempts }: Cell): string {

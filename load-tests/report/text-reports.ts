@@ -12,7 +12,16 @@ import {
   headline,
   problems,
 } from './sentences.ts';
-import { alignedText, cpuTable, figureTable, markdownTable, markdownText, type Table, verdictTable } from './tables.ts';
+import {
+  alignedText,
+  cpuTable,
+  damageAndFigureTable,
+  figureTable,
+  markdownTable,
+  markdownText,
+  type Table,
+  verdictTable,
+} from './tables.ts';
 
 const symbols: Readonly<Record<Headline['type'], string>> = { clean: '✓', damage: '✗', unexpected: '✗', unknown: '?' };
 
@@ -51,30 +60,53 @@ function allFigures({ cells }: RunSummary): Table {
   );
 }
 
-/** The part of the Markdown report that the pages in `docs/lab` contain. */
-export function markdownFigures(summary: RunSummary): string {
+export function markdownReport(summary: RunSummary): string {
   const { plan, attempts } = summary;
   const { type, text, detail } = headline(summary);
   const figures = markdownTable(figureTable(summary));
-  return paragraphs(
-    `\`\`\`\n${terminalText(plan.command)}\n\`\`\``,
+  const report = paragraphs(
+    `# ${markdownText(plan.question ?? plan.run)}`,
+    markdownCode(plan.command),
     `**${markdownText(text)}** ${markdownText(detail)}`,
     type === 'clean' && plan.asks === 'speed' && figures !== '' ? null : markdownTable(verdictTable(summary)),
     figures === '' ? null : 'Figures are medians of the attempts, with the lowest and the highest value in brackets.',
     figures,
-    bullets(
-      [
-        ...problems(summary),
-        gradeSentences(summary),
-        confidenceSentence(summary),
-        ...caveats(summary),
-        `${plural(attempts.length, 'attempt')} on ${plan.createdAt.slice(0, 10)}: ${describeMachine(plan.fingerprint)}.`,
-      ].map((line) => line && markdownText(line)),
-    ),
+    markdownBullets([
+      ...problems(summary),
+      gradeSentences(summary),
+      confidenceSentence(summary),
+      ...caveats(summary),
+      `${plural(attempts.length, 'attempt')} on ${plan.createdAt.slice(0, 10)}: ${describeMachine(plan.fingerprint)}.`,
+    ]),
+    markdownText(answer(summary) ?? ''),
+  );
+  return `${report}\n`;
+}
+
+/**
+ * What a page in `docs/lab` shows of its run. The README there explains once what holds for every run, and the date and
+ * the commit stay in `plan.json`.
+ */
+export function markdownFigures(summary: RunSummary): string {
+  const { command, fingerprint } = summary.plan;
+  const { text, detail } = headline(summary);
+  return paragraphs(
+    markdownCode(command.replace(/^npx /, '')),
+    `**${markdownText(text)}** ${markdownText(detail)}`,
+    markdownTable(damageAndFigureTable(summary)),
+    markdownBullets([
+      ...problems(summary),
+      gradeSentences(summary, { isBrief: true }),
+      ...caveats(summary),
+      `Machine: ${plural(fingerprint.cores, 'core')} (${fingerprint.cpu}).`,
+    ]),
   );
 }
 
-export function markdownReport(summary: RunSummary): string {
-  const { question, run } = summary.plan;
-  return `${paragraphs(`# ${markdownText(question ?? run)}`, markdownFigures(summary), markdownText(answer(summary) ?? ''))}\n`;
+function markdownCode(line: string): string {
+  return `\`\`\`\n${terminalText(line)}\n\`\`\``;
+}
+
+function markdownBullets(texts: readonly (string | null)[]): string {
+  return bullets(texts.map((text) => text && markdownText(text)));
 }

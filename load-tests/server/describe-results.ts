@@ -44,6 +44,7 @@ export function describeResults(summary: RunSummary, comparison: Comparison | nu
   return {
     headline: text,
     detail: comparison?.headline ?? script?.summary ?? `${detail} ${answer(summary) ?? ''}`,
+    asks: plan.asks,
     grade: summary.grade.name,
     unit: unitOfWork(plan),
     dimensions,

@@ -14,7 +14,7 @@ const OPEN_NOTES = 2;
 export function RunResults({ id, results }: { readonly id: string; readonly results: LabResults }) {
   const { query, path, route } = useLocation();
   const { value: runs } = usePolled<readonly LabRunSummary[]>('/api/lab/runs', null);
-  const { figures, cells, findings, problems, notes, grade, unit } = results;
+  const { figures, cells, findings, problems, notes, asks, grade, unit } = results;
   const figure = figures.find(({ name }) => name === query['figure']) ?? figures[0];
   const set = (name: string, value: string) =>
     route(`${path}?${new URLSearchParams({ ...query, [name]: value })}`, true);
@@ -68,9 +68,11 @@ export function RunResults({ id, results }: { readonly id: string; readonly resu
               ))}
           </select>
         </label>
-        <a class="quiet" href="#notes">
-          {grade === 'worthless' ? 'Why this run has no reliable speeds' : `Speeds are ${grade}`}
-        </a>
+        {asks === 'speed' && (
+          <a class="quiet" href="#notes">
+            Speeds are {grade === 'worthless' ? 'too noisy to compare' : grade}
+          </a>
+        )}
       </div>
       <CellTable results={results} figure={figure} isComparison={Boolean(query['compare'])} />
       <div class={styles['details']}>

@@ -121,6 +121,8 @@ export interface LabResults {
   readonly headline: string;
   readonly detail: string;
   readonly grade: string;
+  /** Only a question about speed shows its grade. */
+  readonly asks: 'speed' | 'correctness';
   readonly unit: 'order' | 'record';
   /** Settings that vary, except the fault. */
   readonly dimensions: readonly string[];
