@@ -2,14 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '@seatlog/local-stack';
+import { programFile } from '@seatlog/local-stack';
 import { errorMessage } from '@seatlog/runtime';
 import { ControlError } from './control-server.ts';
 import type { Plan } from '../engine/plan/plan.ts';
 import { RunFolder, type RunState } from '../engine/run-folder/run-folder.ts';
 import { activeRun } from '../engine/runner/machine-lock.ts';
 
-const SEATLOG = join(repositoryRoot, 'apps/cli/src/main.ts');
 const MAX_ERROR_LENGTH = 2000;
 
 /** Other work on this machine, which would distort the figures of a run. */
@@ -67,7 +66,7 @@ export class RunLauncher {
     await this.#demo?.suspend();
     if (stopping.aborted) return;
     const errors = openSync(errorFile(folder), 'a');
-    const child = spawn(process.execPath, [SEATLOG, 'lab', 'resume', folder.path], {
+    const child = spawn(process.execPath, [programFile('seatlog'), 'lab', 'resume', folder.path], {
       stdio: ['ignore', 'ignore', errors],
     });
     closeSync(errors);

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { arch, availableParallelism, cpus, platform, release, totalmem } from 'node:os';
-import { repositoryRoot } from '@seatlog/local-stack';
+import { isCheckout, repositoryRoot } from '@seatlog/local-stack';
 
 export interface Fingerprint {
   readonly commit: string | null;
@@ -27,6 +27,8 @@ export function fingerprint(): Fingerprint {
 }
 
 function git(...parameters: readonly string[]): string | null {
+  // The package may be installed in the repository of another project.
+  if (!isCheckout) return null;
   try {
     return execFileSync('git', [...parameters], {
       cwd: repositoryRoot,

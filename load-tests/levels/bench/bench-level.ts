@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { CommandError, repositoryRoot } from '@seatlog/local-stack';
+import { CommandError, isCheckout, repositoryRoot } from '@seatlog/local-stack';
 import type { Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../../engine/run-folder/attempt.ts';
 import { scriptSubject } from '../../engine/runner/script-subject.ts';
@@ -23,6 +23,8 @@ export const benchLevel: Level = {
 };
 
 function argumentsOf({ script }: Settings): readonly string[] {
+  if (!isCheckout)
+    throw new CommandError('The level bench requires a checkout, because the package has no benchmarks.');
   const [name = '', ...options] = script.split(/ +/);
   const file = join(repositoryRoot, 'benchmarks', `${name}.ts`);
   if (/^[a-z-]+$/.test(name) && existsSync(file)) return [file, ...options];

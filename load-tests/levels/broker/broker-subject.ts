@@ -1,6 +1,5 @@
 /** Owns the cluster and the processes of the clients. The cluster is replaced only if its settings change. */
 import { randomInt } from 'node:crypto';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { sessionProperties } from '../faults/index.ts';
 import {
@@ -10,6 +9,7 @@ import {
   separateNodes,
   startCluster,
   wipeDataDirectory,
+  programFile,
 } from '@seatlog/local-stack';
 import { abortable } from '@seatlog/runtime';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
@@ -30,8 +30,8 @@ type ClusterShape = ReturnType<typeof clusterShape>;
 export class BrokerSubject implements Subject {
   readonly #context: SubjectContext;
   readonly #clients: ClientProcesses = {
-    generator: new RemoteObject(join(import.meta.dirname, 'generator-main.ts')),
-    consumers: new RemoteObject(join(import.meta.dirname, 'consumers-main.ts')),
+    generator: new RemoteObject(programFile('lab-producers')),
+    consumers: new RemoteObject(programFile('lab-consumers')),
   };
   #cluster: LocalCluster | null = null;
   #shape: ClusterShape | null = null;

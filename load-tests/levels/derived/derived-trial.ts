@@ -1,9 +1,10 @@
 /** Buyers order seats, the writer of a derived topic fails, the buyers cancel, and a successor takes over. */
+import { pathToFileURL } from 'node:url';
 import { readFileSync } from 'node:fs';
 import { eventStatistics, seatStates } from '@seatlog/booking';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { readCompacted } from '@seatlog/kafka-nest';
-import { type ManagedProcess, type Stack, startApp, until } from '@seatlog/local-stack';
+import { type ManagedProcess, type Stack, startApp, until, programFile } from '@seatlog/local-stack';
 import { Journal } from '@seatlog/audit';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../../engine/run-folder/attempt.ts';
@@ -131,7 +132,7 @@ export class DerivedTrial implements Trial {
       DATABASE_URL: databaseUrl,
       REDIS_URL: redisUrl,
       ...(app === 'seat-projector' ? { CONSUMER_GROUP: name } : { GROUP_INSTANCE_ID: app }),
-      NODE_OPTIONS: `--import ${import.meta.resolve('./faulty-writer.ts')}`,
+      NODE_OPTIONS: `--import ${pathToFileURL(programFile('faulty-writer')).href}`,
       LAB_TRANSACTIONS: this.#settings.transactions,
       LAB_FAULT: fault,
     };

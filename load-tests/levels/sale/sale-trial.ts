@@ -1,9 +1,8 @@
 /** One sale on a new system, from the opening order to the audit. */
 import { loadavg } from 'node:os';
-import { join } from 'node:path';
 import { reservationEvents } from '@seatlog/booking';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { CommandError, query, type Stack } from '@seatlog/local-stack';
+import { CommandError, query, type Stack, programFile } from '@seatlog/local-stack';
 import { abortable, systemSleep } from '@seatlog/runtime';
 import { type AuditFacts, checkRedis, collectFacts, collectLocks, Journal, waitUntilIdle } from '@seatlog/audit';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
@@ -85,9 +84,7 @@ export class SaleTrial implements Trial {
     this.#faults = this.#resources.use(new FaultInjector(stack, settings));
     this.#gauges = this.#resources.use(new StackGauges(stack, eventId));
     this.#sampler = this.#resources.use(new OrderSampler(stack.endpoints.bookingApiUrl, eventId));
-    this.#generator = this.#resources.use(
-      new RemoteObject(join(import.meta.dirname, 'generator-main.ts'), GENERATOR_OPTIONS),
-    );
+    this.#generator = this.#resources.use(new RemoteObject(programFile('lab-buyers'), GENERATOR_OPTIONS));
   }
 
   pids(): ReadonlyMap<string, number> {

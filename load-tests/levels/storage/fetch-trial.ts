@@ -8,6 +8,7 @@ import {
   isBatchCrcValid,
   MemoryRecordsBuilder,
 } from '@seatlog/kafka-protocol';
+import { programFile } from '@seatlog/local-stack';
 import type { RawClient } from '../broker/raw-client.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement } from '../../engine/run-folder/attempt.ts';
@@ -40,7 +41,7 @@ export async function startFetchTrial(settings: Settings, context: SubjectContex
         'seatlog.fetch.zero.copy': String(path === 'sendfile'),
         ...(path === 'tail-cache' ? {} : { 'seatlog.log.tail.cache.bytes': '0' }),
       },
-      nodeArguments: path === 'copy-unchecked' ? ['--import', import.meta.resolve('./skip-checksums.ts')] : [],
+      nodeArguments: path === 'copy-unchecked' ? ['--import', programFile('skip-checksums')] : [],
     }),
   );
   await broker.createTopic(1, { 'segment.bytes': String(SEGMENT_BYTES) });

@@ -1,12 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { repositoryRoot } from './repository.ts';
+import { isCheckout, repositoryRoot } from './repository.ts';
 import { CommandError, print } from './run-command.ts';
 
 const MAX_OUTPUT = 8_000;
 
+/** Does nothing in the package, which is compiled. */
 export async function buildApps(signal: AbortSignal, report = print): Promise<void> {
+  if (!isCheckout) return;
   const begin = performance.now();
   const child = spawn(
     process.execPath,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { appProgram, startApp } from './start-app.ts';
+import { programFile } from './programs.ts';
+import { startApp } from './start-app.ts';
 import { folderOfTest } from './testing.ts';
 
 describe('startApp', () => {
@@ -7,7 +8,7 @@ describe('startApp', () => {
     const dataDirectory = folderOfTest();
     await expect(startApp({ app: 'not-there', dataDirectory, environment: {} })).rejects.toMatchObject({
       code: 'APP_NOT_BUILT',
-      problem: expect.stringContaining(appProgram('not-there')),
+      problem: expect.stringContaining(programFile('not-there')),
       hint: 'Run npm run build.',
     });
   });

@@ -1,13 +1,13 @@
-/** Starts a ticketing app as a child process. Runs `node apps/<name>/dist/main.js`, which must be compiled first. */
+/** Starts a ticketing app as a child process. In a checkout, it must be built first. */
 import { existsSync, mkdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { childEnvironment } from './child-environment.ts';
 import { portOrFree } from './free-port.ts';
 import { LocalStackError } from './local-stack-error.ts';
 import { type ChildServer, childServer, StackProcess } from './managed-process.ts';
 import { type Machine, onMachine } from './network/machines.ts';
 import { endOrphans } from './process-file.ts';
-import { repositoryRoot } from './repository.ts';
+import { programFile } from './programs.ts';
 import { untilHttpOk } from './until.ts';
 
 const APP_START_DEADLINE_MS = 60_000;
@@ -31,10 +31,6 @@ export interface AppServer extends ChildServer {
   readonly url: string;
 }
 
-export function appProgram(app: string): string {
-  return join(repositoryRoot, 'apps', app, 'dist/main.js');
-}
-
 export function localUrl(port: number | undefined): string {
   return `http://127.0.0.1:${port}`;
 }
@@ -42,7 +38,7 @@ export function localUrl(port: number | undefined): string {
 export async function startApp(options: AppOptions): Promise<AppServer> {
   const { app, name = app } = options;
   const dataDirectory = resolve(options.dataDirectory);
-  const program = appProgram(app);
+  const program = programFile(app);
   if (!existsSync(program)) {
     throw new LocalStackError('APP_NOT_BUILT', `${app} has not been built: ${program} does not exist`, {
       hint: 'Run npm run build.',

@@ -9,7 +9,7 @@ import { childEnvironment } from './child-environment.ts';
 import { portOrFree } from './free-port.ts';
 import { type ChildServer, childServer, StackProcess } from './managed-process.ts';
 import { endOrphans } from './process-file.ts';
-import { repositoryRoot } from './repository.ts';
+import { programFile } from './programs.ts';
 import { untilHttpOk } from './until.ts';
 
 /** Includes recovery of the logs after a crash. */
@@ -81,7 +81,7 @@ export async function startBroker(options: LocalBrokerOptions): Promise<BrokerSe
   const child = new StackProcess({
     name,
     command: process.execPath,
-    args: [...(options.nodeArguments ?? []), join(repositoryRoot, 'apps/broker/src/main.ts'), '--config', file],
+    args: [...(options.nodeArguments ?? []), programFile('broker'), '--config', file],
     environment: childEnvironment({}),
     dataDirectory,
     ready: (_, signal) => untilHttpOk(`${httpUrl}/healthz`, signal),

@@ -1,9 +1,14 @@
+import { dirname, extname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import type { CleanerCallback, CleanerRequest, CleanerResponse, CleanerThread } from '@seatlog/commit-log';
 import { errorMessage } from '@seatlog/runtime';
 
 /** Longer than the default of `log.cleaner.backoff.ms`, so that a busy broker keeps the compiled code. */
 const IDLE_TIMEOUT_MS = 60_000;
+
+/** Beside this file, as a source or as a bundle. */
+const SCRIPT = join(dirname(import.meta.filename), `cleaner-worker${extname(import.meta.filename)}`);
 
 interface RunningWorker {
   readonly worker: Worker;
@@ -16,7 +21,7 @@ export class NodeCleanerThread implements CleanerThread {
   #running: RunningWorker | null = null;
   #idleTimer: NodeJS.Timeout | undefined;
 
-  constructor(script = new URL('./cleaner-worker.ts', import.meta.url)) {
+  constructor(script = pathToFileURL(SCRIPT)) {
     this.#script = script;
   }
 

@@ -1,0 +1,31 @@
+import { join } from 'node:path';
+import { isCheckout, repositoryRoot } from './repository.ts';
+
+const APPS = [
+  'booking-api',
+  'console',
+  'event-statistics',
+  'outbox-relay',
+  'refund-notifier',
+  'reservation-worker',
+  'seat-projector',
+];
+
+/** The programs that a checkout runs without a build. */
+const SOURCES: Readonly<Record<string, string>> = {
+  seatlog: 'apps/cli/src/main.ts',
+  broker: 'apps/broker/src/main.ts',
+  'lab-producers': 'load-tests/levels/broker/generator-main.ts',
+  'lab-consumers': 'load-tests/levels/broker/consumers-main.ts',
+  'lab-buyers': 'load-tests/levels/sale/generator-main.ts',
+  'faulty-writer': 'load-tests/levels/derived/faulty-writer.ts',
+  'skip-checksums': 'load-tests/levels/storage/skip-checksums.ts',
+};
+
+/** Everything that runs as a process or is preloaded into one. The package has a bundle of each. */
+export const PROGRAMS = [...APPS, ...Object.keys(SOURCES)];
+
+export function programFile(name: string): string {
+  if (!isCheckout) return join(repositoryRoot, 'dist/seatlog', `${name}.js`);
+  return join(repositoryRoot, SOURCES[name] ?? `apps/${name}/dist/main.js`);
+}
