@@ -71,5 +71,9 @@ export function publicManifest(workspace: Workspace): object {
     exports: { ...Object.fromEntries(exports), './package.json': './package.json' },
     dependencies,
     peerDependencies,
+    // npm asks the registry for a missing peer unless it is optional, and anyone could publish these names there.
+    peerDependenciesMeta: Object.fromEntries(
+      PUBLIC_PACKAGES.filter((peer) => peer in peerDependencies).map((peer) => [peer, { optional: true }]),
+    ),
   };
 }
