@@ -1,4 +1,6 @@
+import path from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { sweepSizes } from './tests/long-run.ts';
 
 const shared = {
   exclude: ['**/node_modules/**', '**/dist/**'],
@@ -6,6 +8,11 @@ const shared = {
   globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts'],
   /** Conditions that hold after milliseconds on an idle machine may need seconds on a busy one. */
   expect: { poll: { timeout: 60_000 } },
+  env: {
+    // Tests start hundreds of processes. Without the cache, each would strip the types of its sources again.
+    NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? path.join(import.meta.dirname, '.cache', 'compiled'),
+    ...sweepSizes,
+  },
 };
 
 export default defineConfig({
@@ -22,6 +29,7 @@ export default defineConfig({
             'tests/repository/**/*.test.ts',
             'load-tests/**/*.test.ts',
           ],
+          setupFiles: ['./tests/property-seed.ts'],
           testTimeout: 120_000,
           hookTimeout: 180_000,
           // Files share the modules of a worker. Importing them per file takes two thirds of the CPU time.
@@ -42,8 +50,6 @@ export default defineConfig({
           // Most tests wait for timeouts half of the time. More than two would compete for the CPUs.
           maxWorkers: 2,
           sequence: { groupOrder: 1 },
-          // A busy machine can stop all processes for seconds. Failed assertions are never retried.
-          retry: { count: 1, condition: /timed out|Timeout \d+ms exceeded/ },
         },
       },
     ],

@@ -28,11 +28,9 @@ function describeFailures(testModule: TestModule): readonly string[] {
 
 export default class ClosingLineReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
-    const retried: string[] = [];
     const counts = { passed: 0, failed: unhandledErrors.length, skipped: 0 };
     for (const testModule of modules) {
       const tests = [...testModule.children.allTests()];
-      retried.push(...tests.filter((test) => test.diagnostic()?.flaky === true).map((test) => test.fullName));
       const states = tests.map((test) => test.result().state);
       for (const state of states) counts[state === 'pending' ? 'failed' : state] += 1;
       // A module that failed to load has no tests, so the module itself counts as failed.
@@ -42,7 +40,6 @@ export default class ClosingLineReporter implements Reporter {
     const isBrowserMissing = ofPages.length > 0 && findChromium() === undefined;
     // Print after the summary of the default reporter, which writes it in the same tick.
     setImmediate(() => {
-      for (const name of retried) process.stdout.write(`\nTIMED OUT, THEN PASSED: ${name}`);
       for (const failure of modules.flatMap(describeFailures)) process.stdout.write(`\nFAILED: ${failure}`);
       if (isBrowserMissing) process.stdout.write(NO_BROWSER);
       process.stdout.write(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
