@@ -13,6 +13,14 @@ export function plainProfile(seed: number): SimulationProfile {
   };
 }
 
+const DAY_MS = 86_400_000;
+
+/** For `--mutants rotation`: two mutants, and the next two on the next day. */
+export function rotation<Mutant>(all: readonly Mutant[], nowMs: number): readonly Mutant[] {
+  const first = (Math.floor(nowMs / DAY_MS) * 2) % all.length;
+  return [...all, ...all].slice(first, first + 2);
+}
+
 /** Current ids by former id. */
 export const renamedMutants: Readonly<Record<string, string>> = {
   'divergence-by-offset-alone': 'divergence-by-offset-only',

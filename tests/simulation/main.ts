@@ -10,7 +10,7 @@ import type { FailedSeed } from './seed-worker.ts';
 
 const USAGE = `npm run simulate -- --seed N [--events N] [--trace]        runs one seed and prints its trace hash
 npm run simulate -- --seeds N [--from N] [--jobs N] [--events N]  runs many seeds
-npm run simulate -- --mutant ID | --mutants all|transactions|groups|rotation [--seeds N] [--jobs N]
+npm run simulate -- --mutant ID | --mutants all|transactions|groups [--seeds N] [--jobs N]
 With --transactions or --groups, seeds run the simulation of transactions or consumer groups on whole brokers.
 `;
 

@@ -1,9 +1,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { renamedMutants } from './deprecated.ts';
+import { renamedMutants, rotation } from './deprecated.ts';
 import { applyMutant } from './mutants/mutated-copy.ts';
-import { rotation } from './mutants/mutant-run.ts';
 import { mutants } from './mutants/mutants.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
@@ -34,7 +33,7 @@ describe('the mutants of the protocol', () => {
     expect(() => applyMutant(mutant, mutant.find + mutant.find)).toThrow(/2 times/);
   });
 
-  it('all take part in the rotation, two per day', () => {
+  it('all take part in `--mutants rotation`', () => {
     const days = Math.ceil(mutants.length / 2);
     const turns = Array.from({ length: days }, (_, day) => rotation(mutants, day * DAY_MS + 1000)).flat();
     expect(new Set(turns).size).toBe(mutants.length);

@@ -1,7 +1,9 @@
+import { endWithParent } from './end-with-parent.ts';
 import type { SimulationLibrary } from './libraries.ts';
 import type { Library } from './scenarios/scenario.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
+endWithParent();
 const [library = '@seatlog/simulation', name = ''] = process.argv.slice(2);
 const loaded = (await import(library)) as Library & SimulationLibrary;
 const scenario = scenarios[name];

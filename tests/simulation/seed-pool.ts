@@ -11,6 +11,8 @@ export interface PoolOptions {
   /** Path of the library to test; default `@seatlog/simulation`. */
   readonly library?: string;
   readonly onReport?: (sums: PoolReport) => void;
+  /** Kills the workers. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface PoolReport {
@@ -54,13 +56,21 @@ export async function runSeeds(options: PoolOptions): Promise<PoolReport> {
     options.onReport?.(sums);
   };
   const jobs = Math.min(options.jobs, Math.ceil(options.seeds / SEEDS_PER_RANGE));
-  await Promise.all(Array.from({ length: jobs }, () => runWorker(options.library, takeRange, add)));
+  const failed = new AbortController();
+  const signal = AbortSignal.any([failed.signal, options.signal ?? failed.signal]);
+  try {
+    await Promise.all(Array.from({ length: jobs }, () => runWorker(options.library, signal, takeRange, add)));
+  } catch (error) {
+    failed.abort();
+    throw error;
+  }
   sums.failures.sort((left, right) => left.seed - right.seed);
   return sums;
 }
 
 function runWorker(
   library: string | undefined,
+  signal: AbortSignal,
   takeRange: () => SeedRange | null,
   add: (report: RangeReport) => void,
 ): Promise<void> {
@@ -69,6 +79,7 @@ function runWorker(
       path.join(import.meta.dirname, 'seed-worker.ts'),
       library === undefined ? [] : [library],
       {
+        signal,
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
         execArgv: ['--disable-warning=ExperimentalWarning'],
       },

@@ -1,5 +1,6 @@
 // Worker process that runs ranges of seeds. Its argument is the path of the library to test, which may be a mutated
 // copy.
+import { endWithParent } from './end-with-parent.ts';
 import type { SimulationLibrary } from './libraries.ts';
 
 export interface SeedRange {
@@ -26,6 +27,7 @@ export interface RangeReport {
   readonly failures: readonly FailedSeed[];
 }
 
+endWithParent();
 const [library = '@seatlog/simulation'] = process.argv.slice(2);
 const { simulate } = (await import(library)) as SimulationLibrary;
 

@@ -1,20 +1,22 @@
 import { DEFAULT_EVENTS, simulate } from '@seatlog/simulation';
 import { describe, expect, it } from 'vitest';
-import { isKilled, rotation } from './mutants/mutant-run.ts';
+import { isLongRun } from '../long-run.ts';
+import { runMutants } from './mutants/mutant-run.ts';
 import { mutants } from './mutants/mutants.ts';
 import { runSeeds } from './seed-pool.ts';
 
-/** `npm run simulate` runs more. */
-const SEEDS = 500;
+const SEEDS = isLongRun ? 5000 : 100;
 const SEEDS_PER_MUTANT = 5000;
-const JOBS = 2;
+/** A scenario kills the first, and a seed the second. */
+const SAMPLE_OF_MUTANTS = ['truncate-to-high-watermark', 'consumers-read-to-log-end'];
+const JOBS = isLongRun ? 2 : 1;
 const MINUTES = 60_000;
 
 describe('brokers and controllers under simulated faults', () => {
   it(`F1, F2, F20 to F26, R1 to R30: keep all invariants in ${SEEDS} seeds`, {
     timeout: 20 * MINUTES,
-  }, async () => {
-    const report = await runSeeds({ from: 1, seeds: SEEDS, events: DEFAULT_EVENTS, jobs: JOBS });
+  }, async ({ signal }) => {
+    const report = await runSeeds({ from: 1, seeds: SEEDS, events: DEFAULT_EVENTS, jobs: JOBS, signal });
     expect(report.failures.map(({ seed, invariant }) => ({ seed, invariant }))).toEqual([]);
     expect(report.seeds).toBe(SEEDS);
     // Make sure that the seeds really exercise the cluster.
@@ -31,17 +33,13 @@ describe('brokers and controllers under simulated faults', () => {
   });
 });
 
-describe('the mutants of the day', () => {
-  it.each(rotation(mutants, Date.now()))('$id is killed', { timeout: 20 * MINUTES }, async (mutant) => {
+describe('the mutant', () => {
+  const ids = isLongRun ? mutants.map(({ id }) => id) : SAMPLE_OF_MUTANTS;
+
+  it.for(ids)('%s is killed', { timeout: 20 * MINUTES }, async (selection, { signal }) => {
     const lines: string[] = [];
     const print = (line: string): void => void lines.push(line);
-    const options = {
-      selection: mutant.id,
-      seeds: SEEDS_PER_MUTANT,
-      events: DEFAULT_EVENTS,
-      jobs: JOBS,
-      print,
-    };
-    expect(await isKilled(mutant, options), lines.join('\n')).toBe(true);
+    const options = { selection, seeds: SEEDS_PER_MUTANT, events: DEFAULT_EVENTS, jobs: JOBS, print, signal };
+    expect(await runMutants(options), lines.join('\n')).toBe(true);
   });
 });
