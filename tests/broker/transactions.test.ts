@@ -1,7 +1,7 @@
 /**
  * Two consume-transform-produce chains run on three broker processes, one with transactions and one without. In each
  * round, the transaction coordinator, the leader of an output partition and the workers are killed.
- * The test runs only if `TRANSACTION_ROUNDS` sets the number of rounds.
+ * `TRANSACTION_ROUNDS` sets the number of rounds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Anomaly, checkHistory, HistoryRecorder } from '@seatlog/history';
@@ -12,7 +12,7 @@ import { ThreeNodeCluster } from './three-node-cluster.ts';
 import { ScriptProcess } from '../compatibility/script-process.ts';
 import type { WorkerLine, WorkerOptions } from './transform-worker.ts';
 
-const ROUNDS = Number(process.env['TRANSACTION_ROUNDS'] ?? 0);
+const ROUNDS = Number(process.env['TRANSACTION_ROUNDS'] ?? 1);
 const PARTITIONS = [0, 1, 2, 3];
 const INPUT_INTERVAL_MS = 20;
 const VALUES_PER_PROCESS = 1_000_000;
@@ -78,7 +78,7 @@ class Chain {
     const name = `worker-${++this.#workerCount}`;
     const options = { ...this.#options, firstValue: this.#workerCount * VALUES_PER_PROCESS };
     let operation: ReturnType<HistoryRecorder['begin']> | undefined;
-    return new ScriptProcess('../../faults/transform-worker.ts', options, (parsed) => {
+    return new ScriptProcess('../../broker/transform-worker.ts', options, (parsed) => {
       const line = parsed as WorkerLine;
       if (line.type === 'begin') {
         this.#recorder.repositioned(name, null);
@@ -121,42 +121,36 @@ class Chain {
   }
 }
 
-it.runIf(ROUNDS > 0)(
-  'F30: each input has one output with transactions, and some have two without',
-  {
-    timeout: ROUNDS * 600_000,
-  },
-  async () => {
-    const nodes = await ThreeNodeCluster.startForTest({
-      properties: { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' },
-    });
-    const brokers = nodes.cluster.bootstrap;
-    await using client = createClient({ brokers, retryBackoffMaxMs: 200 });
-    const names = ['exactly-once', 'at-least-once'] as const;
-    const topics = names.flatMap((name) => [`${name}-in`, `${name}-out`]);
-    await client.admin().createTopics(topics.map((name) => ({ name, partitions: PARTITIONS.length })));
-    const chains = names.map((name) => new Chain(client, brokers, name));
-    const progress = () => Promise.all(chains.map((chain) => chain.waitForProgress()));
-    await progress();
-    for (let round = 0; round < ROUNDS; round += 1) {
-      for (const topic of ['__transaction_state', 'exactly-once-out']) {
-        const leader = await nodes.waitForLeader(topic, 0);
-        await nodes.kill(leader);
-        await progress();
-        await leader.process.restart();
-        await until(
-          'all replicas in sync',
-          async () => (await latestPartitions(nodes.cluster.nodes)).every(({ isr }) => isr.length === 3),
-          PATIENCE,
-        );
-      }
-      await Promise.all(chains.map((chain) => chain.replaceWorker()));
+it('F30: each input has one output with transactions, and some have two without', {
+  timeout: ROUNDS * 600_000,
+}, async () => {
+  const nodes = await ThreeNodeCluster.startForTest({
+    properties: { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' },
+  });
+  const brokers = nodes.cluster.bootstrap;
+  await using client = createClient({ brokers, retryBackoffMaxMs: 200 });
+  const names = ['exactly-once', 'at-least-once'] as const;
+  const topics = names.flatMap((name) => [`${name}-in`, `${name}-out`]);
+  await client.admin().createTopics(topics.map((name) => ({ name, partitions: PARTITIONS.length })));
+  const chains = names.map((name) => new Chain(client, brokers, name));
+  const progress = () => Promise.all(chains.map((chain) => chain.waitForProgress()));
+  await progress();
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const topic of ['__transaction_state', 'exactly-once-out']) {
+      const leader = await nodes.waitForLeader(topic, 0);
+      await nodes.kill(leader);
       await progress();
+      await leader.process.restart();
+      await until(
+        'all replicas in sync',
+        async () => (await latestPartitions(nodes.cluster.nodes)).every(({ isr }) => isr.length === 3),
+        PATIENCE,
+      );
     }
-    const [exactlyOnce, atLeastOnce] = await Promise.all(chains.map((chain) => chain.finish()));
-    expect(exactlyOnce).toEqual([]);
-    expect(atLeastOnce).toContainEqual(
-      expect.objectContaining({ message: expect.stringMatching(/has [2-9] outputs/) }),
-    );
-  },
-);
+    await Promise.all(chains.map((chain) => chain.replaceWorker()));
+    await progress();
+  }
+  const [exactlyOnce, atLeastOnce] = await Promise.all(chains.map((chain) => chain.finish()));
+  expect(exactlyOnce).toEqual([]);
+  expect(atLeastOnce).toContainEqual(expect.objectContaining({ message: expect.stringMatching(/has [2-9] outputs/) }));
+});
