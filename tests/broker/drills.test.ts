@@ -19,6 +19,7 @@ import {
 import type { ClusterNode } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';
 import { logTailOf, loggingProcessesIn } from '../log-tails.ts';
+import { isLongRun } from '../long-run.ts';
 
 const seed = Number(process.env['DRILL_SEED'] ?? '1');
 const DRILL_TIMEOUT_MS = 600_000;
@@ -26,6 +27,8 @@ const DRILL_TIMEOUT_MS = 600_000;
 const MIN_RECORDS = 500;
 /** Shorter pauses between faults than the default. */
 const quick = { sessionTimeoutMs: 2_000, maxCalmMs: 500 } as const;
+
+const KILLS = isLongRun ? { single: 40, cluster: 16 } : { single: 8, cluster: 4 };
 
 async function runDrill(settings: DrillSettings, context: DrillContext, output: string[]): Promise<DrillReport> {
   await using trial = await Drill.start(settings, context);
@@ -65,17 +68,17 @@ async function drill(
 /** In parallel, because one test mostly waits for processes to start, and the other for sessions to expire. */
 describe.concurrent('F20: kill -9', () => {
   it(
-    'a single broker, 20 times: no acknowledged record is lost or duplicated',
+    `a single broker, ${KILLS.single} times: no acknowledged record is lost or duplicated`,
     async () => {
       const report = await drill({
-        ...{ brokers: 1, partitions: 3, end: { rounds: 20 }, faults: ['kill-leader'] },
+        ...{ brokers: 1, partitions: 3, end: { rounds: KILLS.single }, faults: ['kill-leader'] },
         ...{ maxCalmMs: 100, rate: 300 },
       });
       expect(report).toMatchObject({
         ok: true,
         anomalyCount: 0,
         failures: [],
-        faults: { 'kill-leader': 20 },
+        faults: { 'kill-leader': KILLS.single },
       });
       expect(report.acked).toBeGreaterThan(MIN_RECORDS);
     },
@@ -83,10 +86,10 @@ describe.concurrent('F20: kill -9', () => {
   );
 
   it(
-    'nodes of a cluster, 8 times: leaders, controllers, two in succession, two at the same time',
+    `nodes of a cluster, ${KILLS.cluster} times: leaders, controllers, two in succession, two at the same time`,
     async () => {
       const faults = ['kill-leader', 'kill-controller', 'kill-one-after-another', 'kill-two'] as const;
-      const report = await drill({ end: { rounds: 8 }, faults, ...quick });
+      const report = await drill({ end: { rounds: KILLS.cluster }, faults, ...quick });
       expect(report).toMatchObject({ ok: true, anomalyCount: 0, failures: [], failed: 0 });
       expect(Object.keys(report.faults).toSorted()).toEqual(faults.toSorted());
       expect(report.failoverMs.leader.count + report.failoverMs.controller.count).toBeGreaterThan(0);
@@ -96,11 +99,14 @@ describe.concurrent('F20: kill -9', () => {
 });
 
 it(
-  'F20, F21, F22, F29: all faults for 40 seconds: kills, zombies, partitions, lost responses, delays, restarts',
+  'F20, F21, F22, F29: zombies, partitions, lost responses, delays and restarts',
   async () => {
-    const report = await drill({ end: { seconds: 40 }, ...quick });
+    const faults = ['pause-leader', 'cut-off', 'lost-responses', 'slow-node', 'rolling-restart'] as const;
+    // The long run has every type of fault, twice.
+    const sweep = isLongRun ? { end: { rounds: 26 } } : { end: { rounds: faults.length }, faults };
+    const report = await drill({ ...sweep, ...quick });
     expect(report).toMatchObject({ ok: true, anomalyCount: 0, failures: [], failed: 0 });
-    expect(Object.keys(report.faults).length).toBeGreaterThan(1);
+    expect(Object.keys(report.faults)).toEqual(expect.arrayContaining([...faults]));
     expect(report.acked).toBeGreaterThan(MIN_RECORDS);
   },
   DRILL_TIMEOUT_MS,
