@@ -90,7 +90,7 @@ export function createVenue(eventId: string, seats: number) {
   return {
     eventId,
     name: 'Benchmark',
-    startsAt: new Date('2030-05-18T19:30:00Z'),
+    startsAt: new Date('2999-05-18T19:30:00Z'),
     currency: 'EUR',
     sections: [{ name: 'A', rows, seatsPerRow: SEATS_PER_ROW, price: PRICE }],
   };

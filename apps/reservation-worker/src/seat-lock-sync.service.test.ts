@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_MISSED_UPDATES, SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const EVENT = 'gala';
-const NOW = 1_800_000_000_000;
+const NOW = 1_700_000_000_000;
 const seatId = (number: number): string => `${EVENT}:A-1-${number}`;
 const logger = createLogger({ service: 'test', level: 'silent' });
 

@@ -25,7 +25,7 @@ export function createVenue(eventId: string, seats: number): Venue {
     add(Math.floor(inSection / SEATS_PER_ROW), SEATS_PER_ROW);
     add(1, inSection % SEATS_PER_ROW);
   }
-  const startsAt = new Date('2030-05-18T19:30:00Z');
+  const startsAt = new Date('2999-05-18T19:30:00Z');
   const [openingSeatId = '', ...seatIds] = sections.flatMap((section) => seatIdsOf(eventId, section));
   return {
     event: { eventId, name: 'Load test', startsAt, currency: 'EUR', sections },

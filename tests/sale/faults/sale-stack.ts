@@ -28,6 +28,7 @@ export type ProcessName = AppName | 'seat-projector' | 'console' | 'broker-1' | 
 
 const RELAY_LEASE_MS = 5_000;
 const environment = {
+  CATALOGUE_REFRESH_MS: '250',
   LEASE_MS: String(RELAY_LEASE_MS),
   PAYMENT_TIMEOUT_MS: '2000',
   PUBLISH_TIMEOUT_MS: '3000',
@@ -117,7 +118,7 @@ export class SaleStack implements AsyncDisposable {
   async putOnSale(sections = SECTIONS): Promise<string> {
     this.#events += 1;
     const eventId = `gala-${this.#events}`;
-    const startsAt = new Date('2031-04-05T19:30:00Z');
+    const startsAt = new Date('2999-04-05T19:30:00Z');
     const event = { eventId, name: `Gala ${this.#events}`, startsAt, currency: 'EUR', sections };
     await putOnSale(this.endpoints.databaseUrl, event);
     await until(`${eventId} on sale`, () => this.isOnSale(eventId));

@@ -18,12 +18,14 @@ export const DEFAULT_PARTITIONS = 6;
 const TOPIC_DEADLINE_MS = 30_000;
 /** Inserting the seats of a stadium takes much longer than the statements of a sale. */
 const SEED_TIMEOUT_MS = 120_000;
+/** The sale of an event ends when it starts, so a new demo must have its events in the future. */
+const DEMO_YEAR = Math.max(2030, new Date().getUTCFullYear() + 2);
 
 /** A theatre with 1,000 seats. */
 export const demoEvent: EventToSeed = {
   eventId: 'spring-gala',
   name: 'Spring Gala',
-  startsAt: new Date('2030-05-18T19:30:00Z'),
+  startsAt: new Date(`${DEMO_YEAR}-05-18T19:30:00Z`),
   currency: 'EUR',
   sections: [
     {
@@ -47,7 +49,7 @@ export const demoEvents: readonly EventToSeed[] = [
   {
     eventId: 'string-quartets',
     name: 'Haydn and Schubert: String Quartets',
-    startsAt: new Date('2030-06-02T17:00:00Z'),
+    startsAt: new Date(`${DEMO_YEAR}-06-02T17:00:00Z`),
     currency: 'EUR',
     sections: [
       {
@@ -65,7 +67,7 @@ export const demoEvents: readonly EventToSeed[] = [
   {
     eventId: 'midsummer-open-air',
     name: 'Midsummer Open Air',
-    startsAt: new Date('2030-06-22T18:00:00Z'),
+    startsAt: new Date(`${DEMO_YEAR}-06-22T18:00:00Z`),
     currency: 'EUR',
     sections: [
       ...tierOf('Front', ['A', 'B', 'C'], 12, 8_900),

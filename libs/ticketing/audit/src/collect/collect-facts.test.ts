@@ -40,7 +40,7 @@ const sampleFacts = factsOf(sale);
 
 async function writeSale(database: BookingDatabase): Promise<void> {
   const sections = [{ name: 'A', rows: 1, seatsPerRow: sale.seatCount, price: 4_500 }];
-  const startsAt = new Date('2030-01-01T00:00:00Z');
+  const startsAt = new Date('2999-01-01T00:00:00Z');
   await seedEvent(database, { eventId: EVENT_ID, name: 'Gala', startsAt, currency: 'EUR', sections });
   for (const { value, partition, offset } of appliedEvents(sale)) {
     await applyReservationEvents(database, [{ event: value, source: { partition, offset } }], { now: 5_000 });

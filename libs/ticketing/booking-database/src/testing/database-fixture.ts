@@ -14,7 +14,8 @@ import { applyReservationEvents, type AppliedEvents } from '../statements/apply-
 import { seedEvent } from '../statements/seed-event.ts';
 
 export const EVENT = 'gala';
-export const NOW = 1_800_000_000_000;
+/** In the past, so that the clock of the database never passes it. */
+export const NOW = 1_700_000_000_000;
 /** Price of each seat. */
 export const PRICE = 4500;
 
