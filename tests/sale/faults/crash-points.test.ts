@@ -8,14 +8,16 @@
 import { randomInt } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
+import { isLongRun } from '../../long-run.ts';
 import { runCrashRound } from './crash-round.ts';
-import { replayVariables, roundsFor } from './crash-rounds.ts';
+import { replayVariables, roundsFor, fixedRounds, sampleOfRounds } from './crash-rounds.ts';
 import { saleSize } from './running-sale.ts';
 import { SaleStack } from './sale-stack.ts';
 import { victimPlan } from './victims.ts';
 
 const { CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT } = process.env;
-const rounds = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT }, () => randomInt(1, 2 ** 31));
+const selected = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT }, () => randomInt(1, 2 ** 31));
+const rounds = selected === fixedRounds && !isLongRun ? sampleOfRounds : selected;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const TEST_OPTIONS = { timeout: 480_000 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { crashPoints } from './crash-points.ts';
-import { replayVariables, roundsFor, roundsOfCi } from './crash-rounds.ts';
+import { replayVariables, roundsFor, fixedRounds } from './crash-rounds.ts';
 import { victims } from './victims.ts';
 
 const rejectRandomSeed = (): never => {
@@ -8,10 +8,10 @@ const rejectRandomSeed = (): never => {
 };
 
 describe('selection of rounds', () => {
-  it('covers all victims and all crash points in CI', () => {
-    expect(roundsFor({}, rejectRandomSeed)).toBe(roundsOfCi);
-    expect(new Set(roundsOfCi.map(({ victim }) => victim))).toEqual(new Set(victims));
-    expect(new Set(roundsOfCi.map(({ point }) => point))).toEqual(new Set(crashPoints));
+  it('covers all victims and all crash points by default', () => {
+    expect(roundsFor({}, rejectRandomSeed)).toBe(fixedRounds);
+    expect(new Set(fixedRounds.map(({ victim }) => victim))).toEqual(new Set(victims));
+    expect(new Set(fixedRounds.map(({ point }) => point))).toEqual(new Set(crashPoints));
   });
 
   it('repeats a round with the printed variables', () => {

@@ -1,5 +1,5 @@
 /**
- * Selects the rounds. By default those of CI, which kill every victim. `CRASH_ROUNDS=N` runs N random rounds based on
+ * Selects the rounds. By default the fixed ones, which kill every victim. `CRASH_ROUNDS=N` runs N random rounds based on
  * `CRASH_SEED` (default: random). `CRASH_VICTIM` and `CRASH_POINT` restrict the choice. A seed, a victim and a point
  * repeat one round.
  */
@@ -13,7 +13,7 @@ export interface CrashRound {
   readonly point: CrashPoint;
 }
 
-export const roundsOfCi: readonly CrashRound[] = [
+export const fixedRounds: readonly CrashRound[] = [
   { seed: 1, victim: 'broker', point: 'while buyers compete for seats' },
   { seed: 2, victim: 'reservation-worker', point: 'while the worker is behind' },
   { seed: 3, victim: 'booking-api', point: 'after the first 202' },
@@ -27,6 +27,11 @@ export const roundsOfCi: readonly CrashRound[] = [
   { seed: 11, victim: 'redis-failover', point: 'while cancellations are in flight' },
 ];
 
+/** The rounds of `npm test`: one for each victim that ticketing-faults.test.ts does not kill. */
+export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) =>
+  [1, 3, 5, 6, 8, 11].includes(seed),
+);
+
 export interface CrashRoundEnvironment {
   readonly CRASH_ROUNDS?: string | undefined;
   readonly CRASH_SEED?: string | undefined;
@@ -35,7 +40,7 @@ export interface CrashRoundEnvironment {
 }
 
 export function roundsFor(environment: CrashRoundEnvironment, randomSeed: () => number): readonly CrashRound[] {
-  if (Object.values(environment).every((value) => value === undefined)) return roundsOfCi;
+  if (Object.values(environment).every((value) => value === undefined)) return fixedRounds;
   const count = parsePositiveInteger('CRASH_ROUNDS', environment.CRASH_ROUNDS ?? '1');
   const first =
     environment.CRASH_SEED === undefined ? randomSeed() : parsePositiveInteger('CRASH_SEED', environment.CRASH_SEED);
