@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { SlowFirstSequencer } from './scripts/slow-first-sequencer.ts';
 import { sweepSizes } from './tests/long-run.ts';
 
 const shared = {
@@ -18,6 +19,7 @@ const shared = {
 export default defineConfig({
   test: {
     reporters: ['default', './scripts/closing-line-reporter.ts'],
+    sequence: { sequencer: SlowFirstSequencer },
     projects: [
       {
         test: {
@@ -47,8 +49,8 @@ export default defineConfig({
           exclude: [...shared.exclude, 'tests/repository/**'],
           testTimeout: 240_000,
           hookTimeout: 240_000,
-          // Most tests wait for timeouts half of the time. More than two would compete for the CPUs.
-          maxWorkers: 2,
+          // Most tests wait for timeouts half of the time. Three keep two CPUs busy.
+          maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
       },

@@ -1,0 +1,13 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** System tests that take much longer than the size of their files suggests. */
+const SLOW =
+  /\/tests\/(sale|packaging|compatibility\/surface|simulation\/seeds|broker\/(drills|experiments|transactions))\b/;
+
+/** Starts slow files first, so that none runs alone at the end. On a fresh clone, Vitest only knows their sizes. */
+export class SlowFirstSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (SLOW.test(moduleId) ? 0 : 1);
+    return (await super.sort(files)).toSorted((left, right) => rank(left) - rank(right));
+  }
+}
