@@ -150,7 +150,7 @@ describe('the build context', () => {
       'apps/booking-api/dist/main.js',
       'libs/broker/server/src/requests/router.test.ts',
       'tests/repository/language.test.ts',
-      'apps/demo/src/main.ts',
+      'apps/demo/src/index.ts',
       'libs/platform/local-stack/src/index.ts',
       'load-tests/levels/replay/index.ts',
       'libs/testing/simulation/src/index.ts',

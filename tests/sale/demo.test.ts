@@ -37,7 +37,7 @@ describe('the demo', () => {
   const data = join(folder, 'data');
   const commands: Command[] = [];
   const start = async (): Promise<Command> => {
-    const command = new Command('apps/demo/src/main.ts', ['--no-build', '--data', data]);
+    const command = new Command('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data]);
     commands.push(command);
     await command.waitForOutput('Press Ctrl-C to stop', START_TIMEOUT_MS);
     return command;
@@ -47,7 +47,7 @@ describe('the demo', () => {
     if (stack === undefined) throw new Error('no stack is running');
     return stack;
   };
-  const audit = () => runCommand('apps/demo/src/audit-main.ts', ['--data', data]);
+  const audit = () => runCommand('apps/cli/src/main.ts', ['audit', '--data', data]);
 
   afterAll(async () => {
     for (const command of commands) command.kill('SIGTERM');
@@ -82,7 +82,7 @@ describe('the demo', () => {
     const soldSeats = async () => (await halls()).find(({ eventId }) => eventId === EVENT_ID)?.counts.sold;
     await expect.poll(soldSeats, WAIT).toBeGreaterThan(1);
 
-    const second = await runCommand('apps/demo/src/main.ts', ['--no-build', '--data', data]);
+    const second = await runCommand('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data]);
     expect(second.code).toBe(1);
     expect(second.output).toContain('FOLDER_IN_USE');
 

@@ -33,7 +33,7 @@ describe('the smoke sale on brokers with TLS, SCRAM and ACLs', () => {
   let summary: SmokeSummary;
 
   beforeAll(async () => {
-    command = await runCommand('apps/demo/src/main.ts', ['--smoke', '--secure', '--no-build', '--data', data]);
+    command = await runCommand('apps/cli/src/main.ts', ['demo', '--smoke', '--secure', '--no-build', '--data', data]);
     summary = command.parseResult() as SmokeSummary;
   }, 600_000);
   beforeEach(() => reportLogTails(() => loggingProcessesIn(data)));

@@ -1,5 +1,5 @@
 /** Parsers of option values. Commander passes the previous result when an option is repeated. */
-import { InvalidArgumentError } from '@commander-js/extra-typings';
+import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import {
   InputError,
   inputAt,
@@ -84,6 +84,17 @@ function splitKeyValue(text: string): KeyValue {
   if (separator < 1) throw new InvalidArgumentError('Expected name=value.');
   return [trimSpaces(text.slice(0, separator)), text.slice(separator + 1)];
 }
+
+/** Adds an unlisted `--no-x` for each switch `--x`, and the reverse, for commands whose releases accepted both. */
+export function acceptOpposites(command: CommandUnknownOpts): void {
+  for (const option of command.options.filter(({ required }) => !required)) {
+    const name = option.name().replace(/^no-/, '');
+    command.addOption(new Option(option.negate ? `--${name}` : `--no-${name}`).default(option.negate).hideHelp());
+  }
+}
+
+/** Returns the arguments after the name of a command that is running. */
+export const typedArguments = ({ parent }: CommandUnknownOpts): readonly string[] => parent?.args.slice(1) ?? [];
 
 /** Returns false if the property is absent or empty. */
 export function isEnabled<Name extends string>(properties: Partial<Record<Name, string>>, name: Name): boolean {

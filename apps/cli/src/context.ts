@@ -33,6 +33,10 @@ const OUTPUT_VERSION = 1;
 /** Connections and output of one command. Results go to stdout, and everything else to stderr. */
 export class Context implements AsyncDisposable {
   readonly terminal: Terminal;
+  /** Exit code if the command does not throw. */
+  exitCode = 0;
+  /** Exit code of every error, for a command that reserves the other codes for its results. */
+  failureCode: number | undefined;
   readonly #options: () => GlobalOptions;
   readonly #clients: KafkaClient[] = [];
   #properties: Properties | undefined;
@@ -96,6 +100,9 @@ export class Context implements AsyncDisposable {
       this.terminal.stdout.write(data, (error) => (error ? reject(error) : resolve()));
     });
   }
+
+  /** Writes to stdout without waiting. */
+  readonly print = (text: string): void => void this.terminal.stdout.write(text);
 
   note(line: string): void {
     this.terminal.stderr.write(`${terminalLines(line)}\n`);

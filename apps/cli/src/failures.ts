@@ -1,9 +1,10 @@
+import { inspect } from 'node:util';
 import { CommanderError } from '@commander-js/extra-typings';
 import { AdminError, KafkaClientError } from '@seatlog/kafka-client';
 import { ProtocolError } from '@seatlog/kafka-protocol';
-import { LocalStackError } from '@seatlog/local-stack/command';
+import { CommandError, LocalStackError } from '@seatlog/local-stack/command';
 import { InputError, terminalLines } from '@seatlog/runtime';
-import type { Terminal } from './context.ts';
+import type { Context } from './context.ts';
 
 const ExitCode = { failed: 1, invalidUsage: 2, interrupted: 130 } as const;
 
@@ -35,24 +36,30 @@ export function hasCode(error: unknown, ...codes: readonly string[]): error is K
   return error instanceof KafkaClientError && codes.includes(error.code);
 }
 
-/** Prints an expected error and returns the exit code. Rethrows any other error, because it is a bug. */
-export function reportFailure(error: unknown, { stderr, signal }: Terminal): number {
-  if (signal.aborted) return ExitCode.interrupted;
+/** Prints an error and returns the exit code. Rethrows a bug, unless the command has its own `failureCode`. */
+export function reportFailure(error: unknown, { terminal: { stderr, signal }, failureCode }: Context): number {
+  if (signal.aborted) return failureCode ?? ExitCode.interrupted;
   // Commander has printed its message already.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : ExitCode.invalidUsage;
   const errors = error instanceof AdminError ? error.failures.map((failure) => failure.error) : [error];
-  for (const text of new Set(errors.map(failureText))) stderr.write(`error: ${terminalLines(text)}\n`);
+  const texts = errors.map((one) => {
+    const text = failureText(one);
+    if (text === undefined && failureCode === undefined) throw one;
+    return text ?? inspect(one);
+  });
+  for (const text of new Set(texts)) stderr.write(`error: ${terminalLines(text)}\n`);
   const isUsage = error instanceof UsageError || error instanceof InputError || hasCode(error, 'INVALID_CONFIGURATION');
-  return isUsage ? ExitCode.invalidUsage : ExitCode.failed;
+  return failureCode ?? (isUsage ? ExitCode.invalidUsage : ExitCode.failed);
 }
 
-function failureText(error: unknown): string {
+function failureText(error: unknown): string | undefined {
   if (error instanceof KafkaClientError) return `${error.message}\nhint: ${HINTS[error.code] ?? error.hint}`;
   if (error instanceof OperationError) return `${error.message}\nhint: ${error.hint}`;
-  if (error instanceof LocalStackError || error instanceof InputError) return `${error.problem}\nhint: ${error.hint}`;
+  if (error instanceof LocalStackError) return `${error.problem} [${error.code}]\nhint: ${error.hint}`;
+  if (error instanceof InputError) return `${error.problem}\nhint: ${error.hint}`;
   if (error instanceof ProtocolError && error.code === 'VALUE_OUT_OF_RANGE') {
     return `a name or number exceeds a limit of Kafka's protocol: ${error.message}\nhint: use a shorter name or a smaller number`;
   }
   if (error instanceof Error && 'syscall' in error) return `${error.message}\nhint: check the path and its permissions`;
-  throw error;
+  return error instanceof CommandError ? error.message : undefined;
 }

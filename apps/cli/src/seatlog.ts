@@ -18,9 +18,14 @@ import { addPerfCommand } from './perf/perf-command.ts';
 import { addPlanCommand } from './plan/plan-command.ts';
 import { addConsumeCommand } from './records/consume-command.ts';
 import { addProduceCommand } from './records/produce-command.ts';
+import { addAuditCommand } from './sale/audit-command.ts';
+import { addDemoCommand } from './sale/demo-command.ts';
+import { addLoadCommand } from './sale/load-command.ts';
 
 const EXAMPLES = `
 Examples:
+  seatlog demo
+  seatlog load --rate 200 --seconds 10
   seatlog up --brokers 3
   seatlog topics create orders --partitions 6
   echo hello | seatlog produce orders --acks 1
@@ -48,8 +53,12 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['--messages', '--num-records'],
 ]);
 
+/** These commands start or find their own servers, so the global options do not apply to them. */
+const STANDALONE: ReadonlySet<string | undefined> = new Set(['demo', 'load', 'audit', 'lab', 'dead-letters']);
+
 /** Runs the `seatlog` command and returns its exit code. */
-export async function seatlog(args: readonly string[], terminal: Terminal): Promise<number> {
+export async function seatlog(typed: readonly string[], terminal: Terminal): Promise<number> {
+  const args = withCurrentCommandName(typed);
   // These two commands parse their own arguments. They are loaded on demand, because their dependencies are large.
   const write = (text: string): unknown => terminal.stdout.write(text);
   if (args[0] === 'lab') {
@@ -65,11 +74,16 @@ export async function seatlog(args: readonly string[], terminal: Terminal): Prom
   await using context = new Context(terminal, () => program.opts());
   addCommands(program, context);
   try {
-    const { operands, unknown } = program.parseOptions(withCurrentOptionNames(args));
-    await program.parseAsync(withCommandFirst([...operands, ...unknown], program), { from: 'user' });
-    return 0;
+    if (STANDALONE.has(args[0])) {
+      await program.enablePositionalOptions().parseAsync(args, { from: 'user' });
+    } else {
+      const { operands, unknown } = program.parseOptions(withCurrentOptionNames(args));
+      if (STANDALONE.has(operands[0])) program.error(`error: ${operands[0]} must be the first argument`);
+      await program.parseAsync(withCommandFirst([...operands, ...unknown], program), { from: 'user' });
+    }
+    return context.exitCode;
   } catch (error) {
-    return reportFailure(error, terminal);
+    return reportFailure(error, context);
   }
 }
 
@@ -92,6 +106,9 @@ function createProgram({ stdout, stderr }: Terminal) {
 
 function addCommands(program: CommandUnknownOpts, context: Context): void {
   for (const add of [
+    addDemoCommand,
+    addLoadCommand,
+    addAuditCommand,
     addUpCommand,
     addTopicsCommand,
     addProduceCommand,
@@ -109,6 +126,9 @@ function addCommands(program: CommandUnknownOpts, context: Context): void {
   ]) {
     add(program, context);
   }
+  for (const command of program.commands.filter((one) => STANDALONE.has(one.name()))) {
+    command.configureHelp({ ...command.configureHelp(), showGlobalOptions: false });
+  }
   for (const [name, description] of [
     ['lab', 'compare settings and faults on a temporary cluster'],
     ['dead-letters', 'list, replay or discard reservation records that could not be processed'],
@@ -121,6 +141,14 @@ function addCommands(program: CommandUnknownOpts, context: Context): void {
       .configureHelp({ formatHelp: () => `Run seatlog ${name} --help.\n` })
       .action(() => program.error(`error: ${name} must be the first argument`));
   }
+}
+
+/** `load` and `lab` were one command, in which the load test had the name `spike`. */
+function withCurrentCommandName(args: readonly string[]): readonly string[] {
+  const [name, action = '--help', ...rest] = args;
+  if (name !== 'load' && name !== 'lab') return args;
+  if (action === 'spike') return ['load', ...rest];
+  return [action.startsWith('-') ? name : 'lab', action, ...rest];
 }
 
 /** Also repeats `--command-property`, which takes several values in kafka-producer-perf-test.sh. */

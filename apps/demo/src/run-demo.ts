@@ -102,7 +102,7 @@ Behind it:
 
 ${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join('\n')}
 
-Run \`npm run audit\` in another terminal to audit the sale. Press Ctrl-C to stop.
+Run \`seatlog audit\` in another terminal to audit the sale. Press Ctrl-C to stop.
 `;
 }
 

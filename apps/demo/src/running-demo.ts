@@ -26,7 +26,7 @@ export function findRunningDemo(folders = demoFolders(), readStack = readRunning
   });
   const [demo, ...others] = demos;
   if (demo === undefined) {
-    throw new CommandError(`No demo is running in ${folders.join(' or ')}. Start one with npm run demo.`);
+    throw new CommandError(`No demo is running in ${folders.join(' or ')}. Start one with seatlog demo.`);
   }
   if (others.length === 0) return demo;
   const choices = demos.map(({ dataDirectory }) => `--data ${dataDirectory}`);

@@ -4,7 +4,6 @@ import { fitCommand } from './fit-command.ts';
 import { replayCommand } from './replay-command.ts';
 import { compareCommand, keepCommand, reportCommand, showCommand } from './report-commands.ts';
 import { resumeCommand, runCommand } from './run-command.ts';
-import { spikeCommand } from './spike-command.ts';
 import { serveCommand } from './serve-command.ts';
 import { asksForHelp, type Subcommand, type Write } from './subcommand.ts';
 
@@ -18,7 +17,6 @@ const subcommands: Readonly<Record<string, readonly [Subcommand, description: st
   report: [reportCommand, 'write the reports of a run as HTML, Markdown, CSV or JSON'],
   compare: [compareCommand, 'compare two runs'],
   keep: [keepCommand, 'copy a run next to a page, and write its figures into the page'],
-  spike: [spikeCommand, 'load-test one ticket sale and audit it'],
   fit: [fitCommand, 'check in 20 s whether this machine is quiet enough to measure'],
   replay: [replayCommand, 'run a replication experiment and explain each step'],
   drill: [drillCommand, 'inject random faults under load and check the history'],

@@ -1,42 +1,37 @@
-/** `npm run audit`: checks that PostgreSQL, Redis and the log agree about a sale. */
 import { resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import {
   checkExternalServices,
   externalServices,
-  print,
-  runCommand,
   type ServiceEndpoints,
   type StackEndpoints,
 } from '@seatlog/local-stack';
-import { abortable } from '@seatlog/runtime';
 import { audit, type AuditReport, collectFacts, readJournal, rules, waitUntilIdle } from '@seatlog/audit';
-import { findRunningDemo } from './running-demo.ts';
+import { findRunningDemo, withoutGhostBuyers } from '@seatlog/demo';
 import { auditOutput } from '@seatlog/load-tests';
-import { withoutGhostBuyers } from './ghosts/without-ghost-buyers.ts';
+import type { Context } from '../context.ts';
 
-const HELP = `npm run audit -- [options]
-
-  --journal file  also check the responses that buyers received
-  --data folder   audit the demo in this folder
-  --json          print the result as one line of JSON
-
-Without --data, audits the servers in DATABASE_URL, REDIS_URL and BROKERS if all three are set, else the running demo.
-Exit code: 0 no violations, 1 violations found, 2 the audit could not run.`;
+interface AuditOptions {
+  readonly journal?: string;
+  readonly data?: string;
+  readonly json?: true;
+}
 
 /** Short, because a demo may never become idle while someone buys tickets. */
 const IDLE_TIMEOUT_MS = 30_000;
 
-async function endpointsToAudit(dataDirectory: string | undefined): Promise<ServiceEndpoints | StackEndpoints> {
+async function endpointsToAudit(
+  context: Context,
+  dataDirectory: string | undefined,
+): Promise<ServiceEndpoints | StackEndpoints> {
   const { databaseUrl, redisUrl, brokers } = externalServices();
   if (dataDirectory === undefined && databaseUrl !== undefined && redisUrl !== undefined && brokers !== undefined) {
     const endpoints = { databaseUrl, redisUrl, brokers };
     await checkExternalServices(endpoints);
-    process.stderr.write('Auditing the servers in DATABASE_URL, REDIS_URL and BROKERS\n');
+    context.note('Auditing the servers in DATABASE_URL, REDIS_URL and BROKERS');
     return endpoints;
   }
   const demo = findRunningDemo(dataDirectory === undefined ? undefined : [resolve(dataDirectory)]);
-  process.stderr.write(`Auditing the demo in ${demo.dataDirectory}\n`);
+  context.note(`Auditing the demo in ${demo.dataDirectory}`);
   return demo.endpoints;
 }
 
@@ -51,28 +46,14 @@ function formatReport({ ok, figures, violations }: AuditReport): string {
   return lines.join('\n');
 }
 
-async function main(): Promise<number> {
-  const { values } = parseArgs({
-    options: {
-      journal: { type: 'string' },
-      data: { type: 'string' },
-      json: { type: 'boolean', default: false },
-      help: { type: 'boolean', short: 'h', default: false },
-    },
-  });
-  if (values.help) {
-    print(HELP);
-    return 0;
-  }
+export async function runAudit(context: Context, values: AuditOptions): Promise<number> {
   const journal = values.journal === undefined ? null : readJournal(values.journal);
-  const endpoints = await endpointsToAudit(values.data);
+  const endpoints = await endpointsToAudit(context, values.data);
   const consoleUrl = 'apps' in endpoints ? endpoints.apps['console'] : undefined;
   const report = await withoutGhostBuyers(consoleUrl, async () => {
     await waitUntilIdle(endpoints, IDLE_TIMEOUT_MS);
     return audit(await collectFacts(endpoints, journal));
   });
-  print(values.json ? JSON.stringify(auditOutput(report)) : formatReport(report));
+  await context.write(`${values.json ? JSON.stringify(auditOutput(report)) : formatReport(report)}\n`);
   return report.ok ? 0 : 1;
 }
-
-await runCommand((signal) => abortable(main(), signal), 2);

@@ -1,0 +1,39 @@
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { acceptOpposites, integer } from '../arguments.ts';
+import type { Context } from '../context.ts';
+import { UsageError } from '../failures.ts';
+
+const NOTES = `
+If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one. Tables are created in
+DATABASE_URL only if the database has no tables of other applications, or if ALLOW_OTHER_TABLES=true.`;
+
+export function addDemoCommand(program: CommandUnknownOpts, context: Context): void {
+  const command = program
+    .command('demo')
+    .description('run the ticket shop on this machine until Ctrl-C')
+    .option('--smoke', 'sell seats over HTTP, kill a partition leader, audit the sale, print a line of JSON and exit')
+    .option('--secure', 'with --smoke: use TLS, SCRAM and ACLs, with generated certificates and a generated password')
+    .option('--fresh', 'first delete the data of earlier runs (always the case with --smoke)')
+    .option('--brokers <n>', 'number of brokers: 1, or 3 that replicate all topics', integer(1, 3), 3)
+    .option('--workers <n>', 'number of reservation worker processes', integer(0), 1)
+    .option('--seed <n>', 'random seed of the smoke test; the same seed repeats the same plan', integer(0, 2 ** 32 - 1))
+    .option(
+      '--data <folder>',
+      'folder for data and logs: new, empty or of an earlier run (default: .data/3-nodes, .data/one-node or .data/smoke)',
+    )
+    .option('--no-console', 'run only the shop, without the console and the ghost buyers')
+    .option('--no-build', 'in a checkout: use the existing build of the apps')
+    .addHelpText('after', NOTES)
+    .action(async (flags) => {
+      const { smoke = false, secure = false, fresh = false } = flags;
+      if (flags.brokers === 2) throw new UsageError('--brokers must be 1 or 3', 'two brokers cannot outvote a failure');
+      if (secure && !smoke) throw new UsageError('--secure requires --smoke', 'add --smoke');
+      context.failureCode = 1;
+      const { signal } = context.terminal;
+      if (flags.build) await (await import('@seatlog/local-stack')).buildApps(signal);
+      const { runDemo, runSmokeCommand } = await import('@seatlog/demo');
+      const options = { ...flags, secure, fresh, workers: Math.max(1, flags.workers) };
+      context.exitCode = await (smoke ? runSmokeCommand : runDemo)(options, signal);
+    });
+  acceptOpposites(command);
+}
