@@ -13,9 +13,9 @@ const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
 
 /** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
 const commands = {
-  demo: 'apps/demo/src/main.ts',
+  demo: 'apps/cli/src/main.ts',
   'add-release': 'tests/compatibility/releases/add-release.ts',
-  audit: 'apps/demo/src/audit-main.ts',
+  audit: 'apps/cli/src/main.ts',
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
   check: 'scripts/check.ts',
@@ -68,7 +68,8 @@ function run(node, file, parameters) {
     process.exit(1);
   });
   child.on('exit', (code, signal) => {
-    if (signal === null) process.exit(code ?? 1);
+    // Unlike `seatlog demo`, `npm run demo` also exits with 1 after invalid arguments.
+    if (signal === null) process.exit(name === 'demo' && code === 2 ? 1 : (code ?? 1));
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);
   });
@@ -79,7 +80,7 @@ const file = commandFile(name);
 try {
   const node = ensureNode(root);
   ensurePackages(root, node);
-  run(node, file, parameters);
+  run(node, file, name === 'demo' || name === 'audit' ? [name, ...parameters] : parameters);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
   process.exit(1);

@@ -19,7 +19,7 @@ export type MeasureSale = (settings: SaleSettings) => Promise<Attempt>;
 export function planSale(settings: SaleSettings): Plan {
   const matrix = { level: 'ticketing', repeats: 1, 'warm-up': WARM_UP_SECONDS, ...settings };
   const args = Object.entries(matrix).flatMap(([name, value]) => [`--${name}`, String(value)]);
-  return planRun(parseMatrix(matrix), { name: 'plan', command: commandLine('run', args) });
+  return planRun(parseMatrix(matrix), { name: 'plan', command: commandLine('lab run', args) });
 }
 
 /** Each sale is a run of the lab with one attempt. A failed sale or audit rejects with a `CommandError`. */

@@ -103,7 +103,7 @@ function planOf(experiment: string | undefined, overrides: Record<string, unknow
     .some((value) => typeof value === 'object');
   const flags = Object.entries(overrides).flatMap(([name, value]) => [`--${name}`, String(value)]);
   const args = needsFile ? [MATRIX_FILE] : [...(experiment === undefined ? [] : [experiment]), ...flags];
-  return { matrix, plan: planRun(parsed, { name: experiment ?? parsed.level, command: commandLine('run', args) }) };
+  return { matrix, plan: planRun(parsed, { name: experiment ?? parsed.level, command: commandLine('lab run', args) }) };
 }
 
 /** Yields the events after a sequence number, as server-sent events. */

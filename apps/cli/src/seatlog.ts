@@ -1,5 +1,4 @@
 import { Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { abortable } from '@seatlog/runtime';
 import manifest from '../package.json' with { type: 'json' };
 import { addAclsCommand } from './admin/acls-command.ts';
 import { addConfigsCommand } from './admin/configs-command.ts';
@@ -19,6 +18,7 @@ import { addPlanCommand } from './plan/plan-command.ts';
 import { addConsumeCommand } from './records/consume-command.ts';
 import { addProduceCommand } from './records/produce-command.ts';
 import { addAuditCommand } from './sale/audit-command.ts';
+import { addDeadLettersCommand } from './sale/dead-letters-command.ts';
 import { addDemoCommand } from './sale/demo-command.ts';
 import { addLoadCommand } from './sale/load-command.ts';
 
@@ -59,20 +59,9 @@ const STANDALONE: ReadonlySet<string | undefined> = new Set(['demo', 'load', 'au
 /** Runs the `seatlog` command and returns its exit code. */
 export async function seatlog(typed: readonly string[], terminal: Terminal): Promise<number> {
   const args = withCurrentCommandName(typed);
-  // These two commands parse their own arguments. They are loaded on demand, because their dependencies are large.
-  const write = (text: string): unknown => terminal.stdout.write(text);
-  if (args[0] === 'lab') {
-    const { labCommand } = await import('./lab/lab-command.ts');
-    return labCommand(args.slice(1), write, terminal.signal);
-  }
-  if (args[0] === 'dead-letters') {
-    const { deadLettersCommand } = await import('./dead-letters/dead-letters-command.ts');
-    return abortable(deadLettersCommand(args.slice(1), write), terminal.signal);
-  }
-
   const program = createProgram(terminal);
   await using context = new Context(terminal, () => program.opts());
-  addCommands(program, context);
+  await addCommands(program, context, args.includes('lab') || args.includes('completion'));
   try {
     if (STANDALONE.has(args[0])) {
       await program.enablePositionalOptions().parseAsync(args, { from: 'user' });
@@ -87,7 +76,7 @@ export async function seatlog(typed: readonly string[], terminal: Terminal): Pro
   }
 }
 
-function createProgram({ stdout, stderr }: Terminal) {
+export function createProgram({ stdout, stderr }: Terminal) {
   return new Command('seatlog')
     .description('Command line for Seatlog and any other Kafka cluster')
     .option('-b, --bootstrap-server <host:port>', 'brokers to connect to (default: $BROKERS, or localhost:9092)')
@@ -104,11 +93,13 @@ function createProgram({ stdout, stderr }: Terminal) {
     .exitOverride();
 }
 
-function addCommands(program: CommandUnknownOpts, context: Context): void {
+/** The commands of the lab are optional, because their options and help need large modules. */
+export async function addCommands(program: CommandUnknownOpts, context: Context, withLab: boolean): Promise<void> {
   for (const add of [
     addDemoCommand,
     addLoadCommand,
     addAuditCommand,
+    addDeadLettersCommand,
     addUpCommand,
     addTopicsCommand,
     addProduceCommand,
@@ -126,20 +117,11 @@ function addCommands(program: CommandUnknownOpts, context: Context): void {
   ]) {
     add(program, context);
   }
+  const lab = program.command('lab').description('compare settings and faults on a temporary cluster');
+  if (withLab) (await import('./lab/lab-command.ts')).addLabCommands(lab, context);
   for (const command of program.commands.filter((one) => STANDALONE.has(one.name()))) {
-    command.configureHelp({ ...command.configureHelp(), showGlobalOptions: false });
-  }
-  for (const [name, description] of [
-    ['lab', 'compare settings and faults on a temporary cluster'],
-    ['dead-letters', 'list, replay or discard reservation records that could not be processed'],
-  ] as const) {
-    program
-      .command(name)
-      .description(description)
-      .allowUnknownOption()
-      .allowExcessArguments()
-      .configureHelp({ formatHelp: () => `Run seatlog ${name} --help.\n` })
-      .action(() => program.error(`error: ${name} must be the first argument`));
+    for (const one of [command, ...command.commands])
+      one.configureHelp({ ...one.configureHelp(), showGlobalOptions: false });
   }
 }
 
@@ -148,7 +130,15 @@ function withCurrentCommandName(args: readonly string[]): readonly string[] {
   const [name, action = '--help', ...rest] = args;
   if (name !== 'load' && name !== 'lab') return args;
   if (action === 'spike') return ['load', ...rest];
-  return [action.startsWith('-') ? name : 'lab', action, ...rest];
+  if (action !== 'run') return [action.startsWith('-') ? name : 'lab', action, ...rest];
+  // `--topic.name value` is `--topic name=value`, as in a matrix file.
+  const words: string[] = [];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, flag, config = ''] = /^(--topic|--broker)\.(.+)/s.exec(word) ?? [];
+    if (flag === undefined) words.push(word);
+    else words.push(flag, config.includes('=') ? config : `${config}=${rest.shift() ?? ''}`);
+  }
+  return ['lab', 'run', ...words];
 }
 
 /** Also repeats `--command-property`, which takes several values in kafka-producer-perf-test.sh. */

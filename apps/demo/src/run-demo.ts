@@ -43,7 +43,11 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     ports: await usualPorts(),
     seatMap: true,
     ...stage?.stackOptions,
-    appEnvironment: { ...HOLD_LIMITS, WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto' },
+    appEnvironment: {
+      ...HOLD_LIMITS,
+      WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto',
+      PRODUCER_ACKS: process.env['PRODUCER_ACKS'] ?? 'all',
+    },
     external: externalServices(),
     signal,
     onProgress: printProgress,
@@ -102,7 +106,7 @@ Behind it:
 
 ${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join('\n')}
 
-Run \`seatlog audit\` in another terminal to audit the sale. Press Ctrl-C to stop.
+Run \`npx seatlog audit\` in another terminal to audit the sale. Press Ctrl-C to stop.
 `;
 }
 

@@ -1,4 +1,4 @@
-import { parseArgs } from 'node:util';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import {
   checkMachineIsFree,
   ExitCode,
@@ -7,23 +7,21 @@ import {
   labDirectory,
   measureFitness,
 } from '@seatlog/load-tests';
+import type { Context } from '../context.ts';
 import { sensitivityText } from './plan-text.ts';
-import { asksForHelp, type Write } from './subcommand.ts';
 
 const SECONDS = 20;
 const USUAL_ROUNDS = 5;
 
-const HELP = `seatlog lab fit
+export function addFitCommand(lab: CommandUnknownOpts, context: Context): void {
+  lab
+    .command('fit')
+    .description(`check in ${SECONDS} s whether this machine is quiet enough to measure`)
+    .addHelpText('after', '\nRepeats fixed work, and measures what else the machine does. Exit code: 0 quiet, 3 noisy.')
+    .action(async () => void (context.exitCode = await fit(context)));
+}
 
-Repeats fixed work for ${SECONDS} s, and measures what else the machine does. Exit code: 0 if it is quiet, 3 if not.
-`;
-
-export async function fitCommand(args: readonly string[], write: Write, signal: AbortSignal): Promise<number> {
-  if (asksForHelp(args)) {
-    write(HELP);
-    return 0;
-  }
-  parseArgs({ args: [...args] });
+async function fit({ print: write, terminal: { signal } }: Context): Promise<number> {
   checkMachineIsFree();
   write(`Measuring this machine for ${SECONDS} s.\n`);
   const fitness = await measureFitness(labDirectory(), SECONDS, signal);

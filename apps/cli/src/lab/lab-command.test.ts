@@ -1,18 +1,15 @@
+import { Command } from '@commander-js/extra-typings';
 import type { Finding } from '@seatlog/load-tests/levels/replay';
 import { describe, expect, it } from 'vitest';
-import { planDrill } from './drill-command.ts';
-import { labCommand } from './lab-command.ts';
+import { runSeatlog } from '../testing/run-seatlog.ts';
+import { defineDrill, planDrill } from './drill-command.ts';
 import { verdictLines, verdictSummary } from './verdict-text.ts';
 
-async function lab(line: string): Promise<string> {
-  let text = '';
-  await labCommand(line.split(' '), (more) => void (text += more), new AbortController().signal);
-  return text;
-}
+const lab = (line: string) => runSeatlog(`lab ${line}`);
 
 describe('seatlog lab', () => {
   it.each([
-    ['--help', 'npx seatlog lab run --partitions'],
+    ['--help', 'seatlog lab run --partitions'],
     ['list', 'acks-and-death'],
     ['replay --help', 'stopped-follower'],
     ['run --help', 'slow-followers:20ms'],
@@ -21,32 +18,35 @@ describe('seatlog lab', () => {
       '(8 cells + 1 twin) × 5 rounds = 45 attempts',
     ],
     ['run index --topic index.interval.bytes=1,2 --repeats 2 --dry-run', '(2 cells + 1 twin) × 2 rounds'],
+    ['run --topic.segment.ms 1,2 --broker.num.io.threads=2 --dry-run', '(2 cells + 1 twin)'],
+    ['run --acks 1 --dry-run --json --name x', '"npx seatlog lab run --acks 1 --dry-run --json --name x"'],
   ])('%s prints "%s"', async (line, expected) => {
-    expect(await lab(line)).toContain(expected);
+    expect(await lab(line)).toMatchObject({ code: 0, stdout: expect.stringContaining(expected) });
   });
 
   it.each([
     ['rnu', 'Did you mean run?'],
     ['run acks-and-deaths', 'Did you mean acks-and-death?'],
+    ['run --akcs 1', 'Did you mean --acks?'],
+    ['report --format pdf', 'Unknown format pdf'],
     ['run missing.yaml', 'Cannot read'],
-    ['run --acks --partitions 3', '--acks needs a value'],
+    ['run --acks --partitions 3', 'needs a value'],
     ['run --name ../up', 'cannot be the name of a run'],
     ['run --repeats 500', '--yes to start it'],
     ['replay nothing', 'Unknown experiment nothing'],
-    ['replay', 'Missing experiment'],
+    ['replay', 'missing required argument'],
     ['replay min-isr --pace fast', 'not "fast"'],
     ['drill --minutes 0', '--minutes must be'],
-    ['drill --minutes 1 --rounds 1', 'not both'],
+    ['drill --minutes 1 --rounds 1', 'cannot be used with'],
     ['drill --brokers 2', 'must be 3 or 1'],
     ['drill --brokers 1 --faults partition', 'Unknown fault partition'],
   ])('rejects %s', async (line, message) => {
-    await expect(lab(line)).rejects.toThrow(message);
+    expect(await lab(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 
   it('turns the options of a drill into one attempt', () => {
-    const { plan } = planDrill(
-      '--rounds 5 --faults kill-leader,restart --seed 7 --session-timeout 9000 --fsync'.split(' '),
-    );
+    const args = '--rounds 5 --faults kill-leader,restart --seed 7 --session-timeout 9000 --fsync'.split(' ');
+    const plan = planDrill(defineDrill(new Command()).parse(args, { from: 'user' }).opts(), args);
     const settings = {
       injections: 5,
       fault: 'kill-leader+restart',

@@ -1,7 +1,6 @@
 /** Shows the events of a run: one line per attempt, and in a terminal also status lines that are redrawn. */
 import { formatNumber, type LabEvent } from '@seatlog/load-tests';
 import { cellText, formatDuration } from './plan-text.ts';
-import type { Write } from './subcommand.ts';
 
 const ERASE_PREVIOUS_LINE = '\u001B[1A\u001B[2K';
 const DEFAULT_COLUMNS = 80;
@@ -9,7 +8,7 @@ const DEFAULT_COLUMNS = 80;
 type EventOf<Type extends LabEvent['type']> = Extract<LabEvent, { type: Type }>;
 
 export class LiveView {
-  readonly #write: Write;
+  readonly #write: (text: string) => unknown;
   readonly #reportFile: string;
   readonly #columns: (() => number) | null;
   #status: Partial<Record<'attempt' | 'second' | 'message', string>> = {};
@@ -19,7 +18,7 @@ export class LiveView {
   #machine = '';
 
   /** `columns` returns the width of the terminal. It is null for files and pipes. */
-  constructor(write: Write, reportFile: string, columns: (() => number) | null) {
+  constructor(write: (text: string) => unknown, reportFile: string, columns: (() => number) | null) {
     this.#write = write;
     this.#reportFile = reportFile;
     this.#columns = columns;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import {
   commandLine,
   callerPath,
@@ -23,96 +23,106 @@ import {
   unknownName,
 } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/local-stack';
+import { typedArguments } from '../arguments.ts';
+import type { Context } from '../context.ts';
 import { LiveView } from './live-view.ts';
 import { dryRunText, planText } from './plan-text.ts';
-import { parseRunArguments, RUN_HELP, type RunArguments } from './run-arguments.ts';
-import { asksForHelp, type Write } from './subcommand.ts';
+import { addMatrixOptions } from './run-options.ts';
 
 const MAX_UNCONFIRMED_CELLS = 60;
 const MAX_UNCONFIRMED_SECONDS = 3600;
 /** With --all, the first of these codes that any run has is the result. */
 const FAILURE_CODES = [ExitCode.NO_RESULT, ExitCode.UNEXPECTED, ExitCode.NOISY, ExitCode.THRESHOLD];
 
-const RESUME_HELP = `seatlog lab resume [run] [options]
+const JSON_EVENTS = 'write events to stdout, and everything else to stderr';
 
-Measures the attempts that an interrupted or killed run has not finished. Default: the latest unfinished run.
+interface RunRequest {
+  /** Name of an experiment, or path of a file. */
+  readonly source: string | undefined;
+  readonly overrides: Readonly<Record<string, unknown>>;
+  readonly args: readonly string[];
+  readonly name?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+  readonly json?: true;
+}
 
-  --mixed  continue although the commit or the machine has changed
-  --json   write events to stdout, and everything else to stderr
-`;
+export function addRunCommands(lab: CommandUnknownOpts, context: Context): void {
+  const command = lab
+    .command('run')
+    .description('measure combinations of settings, a matrix file or a predefined experiment')
+    .argument('[experiment]', 'name from seatlog lab list, or path of a matrix file')
+    .option('--all', 'run every predefined experiment')
+    .option('--name <name>', 'name of the run')
+    .option('--dry-run', 'only show the plan and its duration')
+    .option('--yes', `start a run of more than ${MAX_UNCONFIRMED_CELLS} combinations or an hour`)
+    .option('--json', JSON_EVENTS)
+    .action(async (source, { all, ...options }) => {
+      if (all && source !== undefined) throw new CommandError(`Use either --all or ${source}, not both.`);
+      const request = { ...options, source, overrides, args: typedArguments(command) };
+      context.exitCode = await (all ? runAll : run)(context, request);
+    });
+  const overrides = addMatrixOptions(command);
 
-export async function runCommand(args: readonly string[], write: Write, signal: AbortSignal): Promise<number> {
-  if (asksForHelp(args)) {
-    write(RUN_HELP);
+  lab
+    .command('resume')
+    .description('measure the attempts that an interrupted or killed run has not finished')
+    .argument('[run]', 'default: the latest unfinished run')
+    .option('--mixed', 'continue although the commit or the machine has changed')
+    .option('--json', JSON_EVENTS)
+    .allowExcessArguments()
+    .action(async (name, options) => {
+      const folder = (name === undefined ? listRuns() : [findRun(name)]).find((one) => one.state() !== 'finished');
+      if (folder === undefined) throw new CommandError('There is nothing to resume. Start a run with seatlog lab run.');
+      checkMachineIsFree();
+      context.exitCode = await execute(context, folder, options);
+    });
+}
+
+async function run(context: Context, request: RunRequest): Promise<number> {
+  const plan = planOf(context, request);
+  if (request.dryRun) {
+    context.print(request.json ? `${JSON.stringify(plan)}\n` : dryRunText(plan, latestFitness(labDirectory())));
     return 0;
   }
-  const parsed = parseRunArguments(args);
-  const { switches } = parsed;
-  if (switches.has('all'))
-    return runAll(
-      args.filter((arg) => arg !== '--all'),
-      write,
-      signal,
-    );
-  const plan = planOf(parsed, args);
-  if (switches.has('dry-run')) {
-    write(switches.has('json') ? `${JSON.stringify(plan)}\n` : dryRunText(plan, latestFitness(labDirectory())));
-    return 0;
-  }
-  if (
-    (plan.cells.length > MAX_UNCONFIRMED_CELLS || plan.estimatedSeconds > MAX_UNCONFIRMED_SECONDS) &&
-    !switches.has('yes')
-  ) {
+  if ((plan.cells.length > MAX_UNCONFIRMED_CELLS || plan.estimatedSeconds > MAX_UNCONFIRMED_SECONDS) && !request.yes) {
     throw new CommandError(
       `${planText(plan)}\nThis is a long run. Use --plan pairs for fewer cells, or --yes to start it.`,
     );
   }
   checkMachineIsFree();
-  return execute(RunFolder.create(plan), { json: switches.has('json'), mixed: false }, write, signal);
+  return execute(context, RunFolder.create(plan), request);
 }
 
-export async function resumeCommand(args: readonly string[], write: Write, signal: AbortSignal): Promise<number> {
-  if (asksForHelp(args)) {
-    write(RESUME_HELP);
-    return 0;
-  }
-  const options = { json: { type: 'boolean', default: false }, mixed: { type: 'boolean', default: false } } as const;
-  const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options });
-  const candidates = positionals.length === 0 ? listRuns() : [findRun(positionals[0])];
-  const folder = candidates.find((run) => run.state() !== 'finished');
-  if (folder === undefined) throw new CommandError('There is nothing to resume. Start a run with seatlog lab run.');
-  checkMachineIsFree();
-  return execute(folder, values, write, signal);
-}
-
-async function runAll(args: readonly string[], write: Write, signal: AbortSignal): Promise<number> {
-  const runs = listExperiments().map(({ name }) => [name, ...args]);
+async function runAll(context: Context, request: RunRequest): Promise<number> {
+  const args = request.args.filter((arg) => arg !== '--all');
+  const requests = listExperiments().map(({ name }) => ({ ...request, source: name, args: [name, ...args] }));
   // Invalid settings are rejected now, and not in the middle of the night.
-  for (const run of runs) planOf(parseRunArguments(run), run);
+  for (const one of requests) planOf(context, one);
   const codes: number[] = [];
-  for (const run of runs) {
-    const code = await runCommand(run, write, signal).catch((error: unknown) => {
-      process.stderr.write(`${run[0]} failed: ${String(error)}\n`);
+  for (const one of requests) {
+    const code = await run(context, one).catch((error: unknown) => {
+      context.note(`${one.source} failed: ${String(error)}`);
       return ExitCode.NO_RESULT;
     });
-    if (signal.aborted) return ExitCode.INTERRUPTED;
+    if (context.terminal.signal.aborted) return ExitCode.INTERRUPTED;
     codes.push(code);
   }
   return FAILURE_CODES.find((code) => codes.includes(code)) ?? ExitCode.OK;
 }
 
-function planOf({ source, name, overrides }: RunArguments, args: readonly string[]): Plan {
+function planOf(context: Context, { source, name, overrides, args }: RunRequest): Plan {
   const file = source === undefined ? undefined : findExperiment(source);
   const matrix = parseMatrix({ ...file?.matrix, ...('repeats' in overrides ? { for: undefined } : {}) }, overrides);
   for (const { name: setting, values } of matrix.lists) {
     // 16,384 is a valid list, but may be meant as one number.
     const list = values.join();
     if (!/^[1-9]\d?,\d{3}$/.test(list) || !args.some((arg) => arg.endsWith(list))) continue;
-    process.stderr.write(
-      `warning: ${setting} has the values ${values.join(' and ')}; for one number, write ${values.join('')}\n`,
+    context.note(
+      `warning: ${setting} has the values ${values.join(' and ')}; for one number, write ${values.join('')}`,
     );
   }
-  return planRun(matrix, { name: name ?? file?.name ?? matrix.level, command: commandLine('run', args) });
+  return planRun(matrix, { name: name ?? file?.name ?? matrix.level, command: commandLine('lab run', args) });
 }
 
 function findExperiment(source: string): ExperimentFile {
@@ -128,15 +138,14 @@ function findExperiment(source: string): ExperimentFile {
 }
 
 async function execute(
+  { print: write, terminal: { signal, stdout, stderr } }: Context,
   folder: RunFolder,
-  { json, mixed }: Readonly<Record<'json' | 'mixed', boolean>>,
-  write: Write,
-  signal: AbortSignal,
+  { json = false, mixed = false }: { readonly json?: boolean; readonly mixed?: boolean },
 ): Promise<number> {
-  const writeText: Write = json ? (text) => process.stderr.write(text) : write;
+  const writeText = json ? (text: string) => stderr.write(text) : write;
   writeText(`${planText(folder.plan())}\n`);
   const reportFile = join(folder.path, 'report.html');
-  const view = new LiveView(writeText, reportFile, !json && process.stdout.isTTY ? () => process.stdout.columns : null);
+  const view = new LiveView(writeText, reportFile, !json && stdout.isTTY ? () => process.stdout.columns : null);
   const exitCode = await runLab(folder, {
     signal,
     mixed,
@@ -145,8 +154,8 @@ async function execute(
       view.onEvent(event);
     },
   });
-  const run = folder.read();
-  if (run.attempts.length > 0) writeText(`\n${terminalReport(summarizeRun(run))}\nReport: ${reportFile}\n`);
-  if (exitCode === ExitCode.INTERRUPTED) writeText(`\nContinue with: ${commandLine('resume', [folder.id])}\n`);
+  const results = folder.read();
+  if (results.attempts.length > 0) writeText(`\n${terminalReport(summarizeRun(results))}\nReport: ${reportFile}\n`);
+  if (exitCode === ExitCode.INTERRUPTED) writeText(`\nContinue with: ${commandLine('lab resume', [folder.id])}\n`);
   return exitCode;
 }

@@ -1,13 +1,14 @@
 import { callerPath, checkMachineIsFree, type Plan, RunFolder, runLab } from '@seatlog/load-tests';
-import type { Write } from './subcommand.ts';
+import type { Context } from '../context.ts';
 
 /** Runs a drill or a replay, and prints each of its steps. Returns the reports of the attempts that did not fail. */
-export async function runScript(plan: Plan, data: string | undefined, write: Write, signal: AbortSignal) {
+export async function runScript(context: Context, plan: Plan, data: string | undefined) {
+  const write = context.print;
   checkMachineIsFree();
   const folder = RunFolder.create(plan);
   write(`Results are in ${folder.path}\n`);
-  const exitCode = await runLab(folder, {
-    signal,
+  context.exitCode = await runLab(folder, {
+    signal: context.terminal.signal,
     ...(data === undefined ? {} : { keepDataIn: callerPath(data) }),
     onEvent(event) {
       if (event.type === 'progress' || event.type === 'fault') write(`${event.message}\n`);
@@ -15,5 +16,5 @@ export async function runScript(plan: Plan, data: string | undefined, write: Wri
     },
   });
   const reports: unknown[] = folder.read().attempts.flatMap(({ details }) => details ?? []);
-  return { exitCode, reports, path: folder.path };
+  return { reports, path: folder.path };
 }

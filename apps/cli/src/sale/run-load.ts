@@ -37,7 +37,7 @@ export function planLoad(options: Omit<LoadOptions, 'data' | 'results' | 'build'
     'keep-alive': keepAlive ? 'on' : 'off',
     web: web ? 'on' : 'off',
   });
-  return planRun(matrix, { name: 'spike', command: commandLine('spike', args) });
+  return planRun(matrix, { name: 'spike', command: commandLine('load', args) });
 }
 
 export async function runLoad(context: Context, options: LoadOptions, args: readonly string[]): Promise<number> {

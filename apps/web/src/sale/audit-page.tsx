@@ -50,7 +50,7 @@ export function AuditPage() {
         />
       </ul>
       <p>
-        The complete audit also checks payments and the order of events: <Command text="npm run audit" />
+        The complete audit also checks payments and the order of events: <Command text="npx seatlog audit" />
       </p>
     </Page>
   );

@@ -1,39 +1,18 @@
-import { parseArgs } from 'node:util';
 import { type DeadLetter, openDatabase, readDeadLetters, resolveDeadLetters } from '@seatlog/booking-database';
 import { CommandError, externalServices, layoutDirectory, readRunningStack } from '@seatlog/local-stack';
 import { terminalText } from '@seatlog/runtime';
 
-const HELP = `seatlog dead-letters list
-seatlog dead-letters replay <key>...
-seatlog dead-letters discard <key>...
-
-  list      show reservation records that the worker could not process; the seats of their keys are not sold
-  replay    process all records of a key now, after their cause has been corrected
-  discard   reject and refund the orders of a key
-
-The key is usually a seat id; - selects records without a key. Both actions put the seats back on sale. Uses DATABASE_URL,
-else the running demo.
-`;
-
-export async function deadLettersCommand(args: readonly string[], write: (text: string) => unknown): Promise<number> {
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: { help: { type: 'boolean', short: 'h', default: false } },
-  });
-  const [action, ...keys] = positionals;
-  if (values.help) {
-    write(HELP);
-    return 0;
-  }
-  if (action !== 'list' && action !== 'replay' && action !== 'discard') throw new CommandError(HELP);
-  if ((action === 'list') !== (keys.length === 0)) throw new CommandError(HELP);
+export async function runDeadLetters(
+  write: (text: string) => void,
+  action: 'list' | 'replay' | 'discard',
+  keys: readonly string[],
+): Promise<void> {
   const database = openDatabase({ url: databaseUrl(), applicationName: 'seatlog-dead-letters' });
   try {
     const letters = await readDeadLetters(database);
     if (action === 'list') {
       write(letters.length === 0 ? 'No dead letters\n' : letters.map(describe).join(''));
-      return 0;
+      return;
     }
     for (const name of keys) {
       // The list escapes control characters, so a key that is copied from it has that form.
@@ -48,7 +27,6 @@ export async function deadLettersCommand(args: readonly string[], write: (text: 
         write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
       }
     }
-    return 0;
   } finally {
     await database.destroy();
   }

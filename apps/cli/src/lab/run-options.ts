@@ -1,0 +1,75 @@
+import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { saleFaultNames, type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
+import { namedFaultTraits } from '@seatlog/load-tests/levels/faults';
+import { exactKeyValue } from '../arguments.ts';
+
+/** Options whose value is not a list. */
+const SINGLE_VALUES = {
+  level: 'what is measured: broker (default), ticketing, drill, replay, storage, derived or bench',
+  repeats: 'rounds; each round measures every combination once (default: 5)',
+  for: 'instead of --repeats: as many rounds as fit into a time such as 15m',
+  plan: 'full (default), pairs (every pair of values) or star (one setting at a time)',
+  seed: 'repeat the order and the load of an earlier run',
+  question: 'title of the report',
+  asks: 'what the run is about: speed or correctness',
+};
+
+const faultRows = Object.entries(namedFaultTraits).map(
+  ([name, { argument, description }]) =>
+    `  ${(argument === undefined ? name : `${name}:${argument.default}`).padEnd(24)} ${description}`,
+);
+
+const NOTES = `
+Every setting accepts a list, as in --acks 0,1,all, and all combinations are measured. Settings on the command line
+override those in the file.
+
+Faults of brokers, as in --fault none,kill-leader@5s,slow-followers:20ms+kill-leader:
+${faultRows.join('\n')}
+
+Faults with --level ticketing; kill-worker:5 repeats one, and kill:name kills any process:
+  ${saleFaultNames.join(', ')}
+
+Exit code: 0 as expected, 1 a verdict contradicts the theory, 2 no result, 3 the machine was too noisy, 99 a threshold
+was missed, 130 interrupted.`;
+
+/**
+ * Adds an option for each key of a matrix file. Parsing fills the result in the order of the command line, which is the
+ * order of the report's columns. `parseMatrix` validates it.
+ */
+export function addMatrixOptions(command: CommandUnknownOpts): Readonly<Record<string, unknown>> {
+  const matrix: Record<string, unknown> = {};
+  const add = (flags: string, description: string, entryOf: (text: string) => object): Option => {
+    const option = new Option(flags, description).argParser((text) => {
+      if (text.startsWith('--')) throw new InvalidArgumentError('The option needs a value.');
+      return Object.assign(matrix, entryOf(text));
+    });
+    command.addOption(option);
+    return option;
+  };
+  const addList = (name: string, description: string): Option =>
+    add(`--${name} <list>`, description, (text) => ({ [name]: text.split(',') }));
+
+  for (const [name, description] of Object.entries(SINGLE_VALUES)) {
+    add(`--${name} <value>`, description, (text) => ({ [name]: text }));
+  }
+  addList('figures', 'figures that the report shows');
+  for (const [name, setting] of Object.entries<SettingDefinition>(settingDefinitions)) {
+    if (name in SINGLE_VALUES) continue;
+    const {
+      choices,
+      description,
+      levels: [level],
+    } = setting;
+    addList(
+      name,
+      `${description}${choices === undefined ? '' : `: ${choices.join(', ')}`} (default: ${setting.default})`,
+    ).helpGroup(level === 'broker' ? 'Settings:' : `Settings with --level ${level}:`);
+  }
+  for (const type of ['topic', 'broker']) {
+    add(`--${type} <name=list>`, `any ${type} config (repeatable)`, (text) =>
+      Object.fromEntries(exactKeyValue(text).map(([name, values]) => [`${type}.${name}`, values.split(',')])),
+    ).helpGroup('Settings:');
+  }
+  command.addHelpText('after', NOTES);
+  return matrix;
+}
