@@ -1,21 +1,14 @@
 import { expect, it } from 'vitest';
 import { ReplicatedCluster } from '../replicas/testing/replicated-cluster.ts';
-import type { BrokerServices } from '../requests/services.ts';
 import { partitionState } from './partition-state.ts';
 import { PrometheusText } from './prometheus-text.ts';
 import { writeReplication } from './replication-metrics-text.ts';
 
 const LAG_MS = 1000;
 
-function services(cluster: ReplicatedCluster, id: number): BrokerServices {
-  const { replicas, metrics, image } = cluster.broker(id);
-  // The tested functions use only these services.
-  return { replicas, metrics, metadata: { image } } as unknown as BrokerServices;
-}
-
 function metricsOf(cluster: ReplicatedCluster, id: number): ReadonlyMap<string, number> {
   const text = new PrometheusText();
-  writeReplication(text, services(cluster, id));
+  writeReplication(text, cluster.broker(id));
   const samples = text
     .toString()
     .split('\n')
@@ -30,8 +23,8 @@ function metricsOf(cluster: ReplicatedCluster, id: number): ReadonlyMap<string, 
 
 async function underReplicated(): Promise<ReplicatedCluster> {
   const cluster = await ReplicatedCluster.start(3, { settings: { 'replica.lag.time.max.ms': `${LAG_MS}` } });
-  await cluster.createTopic('seats', [1, 2, 3], { 'min.insync.replicas': '3' });
-  cluster.broker(3).kill();
+  await cluster.assignTopic('seats', [[1, 2, 3]], { 'min.insync.replicas': '3' });
+  cluster.kill(3);
   await cluster.produce(1, 'seats', ['a'], { acks: 1 });
   await cluster.advance(3 * LAG_MS);
   return cluster;
@@ -57,7 +50,7 @@ it('R30: a follower reports its lag by fetcher', async () => {
 
 it('reports what the leader of a partition knows about its followers', async () => {
   const cluster = await underReplicated();
-  const state = partitionState(cluster.broker(1).partition('seats'), services(cluster, 1));
+  const state = partitionState(cluster.replica(1, 'seats'), cluster.broker(1));
   expect(state).toMatchObject({
     role: 'leading',
     isr: [1, 2],
@@ -71,6 +64,6 @@ it('reports what the leader of a partition knows about its followers', async () 
       { brokerId: 3, logEndOffset: 0 },
     ],
   });
-  const following = partitionState(cluster.broker(2).partition('seats'), services(cluster, 2));
+  const following = partitionState(cluster.replica(2, 'seats'), cluster.broker(2));
   expect(following).toMatchObject({ role: 'following', leader: 1, fetchState: 'fetching', lag: 0 });
 });

@@ -11,7 +11,7 @@ async function threeBrokers(
   settings: Readonly<Record<string, string>> = {},
 ): Promise<ReplicatedCluster> {
   const cluster = await ReplicatedCluster.start(3, { settings });
-  await cluster.createTopic('seats', replicas, configs);
+  await cluster.assignTopic('seats', [replicas], configs);
   await cluster.produce(1, 'seats', ['a', 'b']);
   await cluster.advance(600);
   return cluster;
@@ -29,12 +29,12 @@ describe('a leader whose disk is full', () => {
     const rejected = await cluster.produce(1, 'seats', ['full']);
     await cluster.advance(100);
     expect(rejected()?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-    expect(cluster.controller.image.topics.get('seats')?.partitions[0]?.leader).toBe(2);
+    expect(cluster.image.topics.get('seats')?.partitions[0]?.leader).toBe(2);
     const elsewhere = await cluster.produce(2, 'seats', ['c']);
     await cluster.advance(600);
     expect([elsewhere()?.baseOffset, cluster.isr('seats')]).toEqual([2, [2, 3]]);
     expect(await cluster.values(2, 'seats')).toEqual(['a', 'b', 'c']);
-    expect(cluster.broker(1).partition('seats').logEndOffset).toBe(2);
+    expect(cluster.replica(1, 'seats').logEndOffset).toBe(2);
     cluster.disk(1).fault = () => undefined;
     await cluster.advance(2000);
     expect(cluster.isr('seats')).toEqual([2, 3, 1]);
@@ -86,7 +86,7 @@ describe('a fenced log', () => {
     const rejected = await cluster.produce(1, 'seats', ['unsynced']);
     await cluster.advance(600);
     expect(rejected()?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-    expect(cluster.controller.image.topics.get('seats')?.partitions[0]).toMatchObject({
+    expect(cluster.image.topics.get('seats')?.partitions[0]).toMatchObject({
       leader: 2,
       isr: [2, 3],
     });
@@ -107,15 +107,15 @@ describe('a fenced log', () => {
 
   it('F8: without other replicas, still serves reads until another one is in sync', async () => {
     const cluster = await threeBrokers({ 'flush.messages': '1' });
-    for (const id of [2, 3]) cluster.controller.fence(id);
+    for (const id of [2, 3]) cluster.fence(id);
     await cluster.settle();
     cluster.disk(1).fault = failing('sync', 'EIO');
     await cluster.produce(1, 'seats', ['unsynced']);
     await cluster.advance(2000);
     expect([cluster.isr('seats'), await cluster.values(1, 'seats')]).toEqual([[1], ['a', 'b']]);
-    cluster.controller.unfence(2);
+    cluster.unfence(2);
     await cluster.advance(3000);
-    expect(cluster.controller.image.topics.get('seats')?.partitions[0]).toMatchObject({
+    expect(cluster.image.topics.get('seats')?.partitions[0]).toMatchObject({
       leader: 2,
       isr: [2],
     });
@@ -125,18 +125,17 @@ describe('a fenced log', () => {
 describe('a fenced log of the only replica in sync', () => {
   async function elected(): Promise<ReplicatedCluster> {
     const cluster = await threeBrokers({ 'flush.messages': '1' });
-    const { controller } = cluster;
-    for (const id of [2, 3]) controller.fence(id);
+    for (const id of [2, 3]) cluster.fence(id);
     await cluster.settle();
     cluster.disk(1).fault = failing('sync', 'EIO');
     const rejected = await cluster.produce(1, 'seats', ['unsynced']);
     await cluster.settle();
     expect(rejected()?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-    controller.fence(1);
+    cluster.fence(1);
     await cluster.settle();
-    controller.unfence(1);
+    cluster.unfence(1);
     await cluster.advance(2000);
-    expect(cluster.broker(1).partition('seats')).toMatchObject({ isLeader: true, leaderEpoch: 2, isr: [1] });
+    expect(cluster.replica(1, 'seats')).toMatchObject({ isLeader: true, leaderEpoch: 2, isr: [1] });
     return cluster;
   }
 
@@ -146,7 +145,7 @@ describe('a fenced log of the only replica in sync', () => {
     await cluster.settle();
     expect(rejected()?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     expect(await cluster.values(1, 'seats')).toEqual(['a', 'b']);
-    cluster.controller.unfence(2);
+    cluster.unfence(2);
     await cluster.advance(3000);
     const taken = await cluster.produce(2, 'seats', ['c']);
     await cluster.advance(600);
@@ -155,12 +154,12 @@ describe('a fenced log of the only replica in sync', () => {
 
   it('F8, R24: is opened again at the next start, with a history that others can follow', async () => {
     const cluster = await elected();
-    cluster.broker(1).kill();
-    cluster.controller.fence(1);
+    cluster.kill(1);
+    cluster.fence(1);
     cluster.disk(1).fault = () => undefined;
-    await cluster.startBroker(1);
+    await cluster.restart(1);
     await cluster.produce(1, 'seats', ['c']);
-    for (const id of [2, 3]) cluster.controller.unfence(id);
+    for (const id of [2, 3]) cluster.unfence(id);
     await cluster.advance(3000);
     expect(await cluster.values(1, 'seats')).toEqual(['a', 'b', 'unsynced', 'c']);
     expect(new Set(cluster.isr('seats'))).toEqual(new Set([1, 2, 3]));
@@ -184,15 +183,15 @@ describe('a leader with corrupt batches on its disk', () => {
     await cluster.advance(600);
     expect(rejected()).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
     expect(rejected()?.records).toHaveLength(0);
-    expect(cluster.controller.image.topics.get('seats')?.partitions[0]).toMatchObject({
+    expect(cluster.image.topics.get('seats')?.partitions[0]).toMatchObject({
       leader: 2,
       isr: [2, 3],
     });
     expect(await cluster.values(2, 'seats')).toEqual(['a', 'b']);
-    cluster.broker(1).kill();
-    cluster.controller.fence(1);
-    await cluster.startBroker(1);
-    cluster.controller.unfence(1);
+    cluster.kill(1);
+    cluster.fence(1);
+    await cluster.restart(1);
+    cluster.unfence(1);
     await cluster.advance(3000);
     expect(new Set(cluster.isr('seats'))).toEqual(new Set([1, 2, 3]));
     expect(cluster.logBytes(1, 'seats')).toEqual(sound);
@@ -201,15 +200,14 @@ describe('a leader with corrupt batches on its disk', () => {
 
 describe('a replica that cannot be opened', () => {
   it('F3: leaves the ISR, so that it is not elected', async () => {
-    const cluster = await threeBrokers();
-    const { brokerEpoch } = cluster.broker(3);
-    cluster.broker(3).close();
+    const cluster = await threeBrokers({}, [1, 2, 3], { 'controlled.shutdown.enable': 'false' });
+    await cluster.stop(3);
     const path = '/logs/seats-0/00000000000000000000.log';
     cluster.disk(3).fault = (operation) =>
       operation.name === 'read' && operation.path === path ? { code: 'EIO' } : undefined;
-    const broker = await cluster.startBroker(3, { previousBrokerEpoch: brokerEpoch });
+    await cluster.restart(3);
     await cluster.advance(2000);
-    expect(broker.replicas.partition('seats', 0)).toBeUndefined();
+    expect(cluster.broker(3).replicas.partition('seats', 0)).toBeUndefined();
     expect(cluster.isr('seats')).toEqual([1, 2]);
   });
 });

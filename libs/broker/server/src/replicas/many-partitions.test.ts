@@ -16,7 +16,7 @@ it('R19: acks=all completes through events alone, without any time passing, what
   const cluster = await ReplicatedCluster.start(3);
   const random = new SeededRandom(SEED);
   const randomBelow = (choices: number): number => random.uint32() % choices;
-  cluster.controller.createTopic(
+  await cluster.assignTopic(
     'many',
     Array.from({ length: PARTITIONS }, (_, partition) => assignment(partition)),
   );

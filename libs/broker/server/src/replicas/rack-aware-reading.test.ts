@@ -4,8 +4,9 @@ import { RACK_AWARE_SELECTOR } from '../config/replication-definitions.ts';
 import { ReplicatedCluster } from './testing/replicated-cluster.ts';
 
 async function racks(settings: Readonly<Record<string, string>> = {}): Promise<ReplicatedCluster> {
-  const cluster = await ReplicatedCluster.start(3, { settings, racks: ['a', 'b', 'c'] });
-  await cluster.createTopic('seats');
+  const nodeSettings = { 1: { 'broker.rack': 'a' }, 2: { 'broker.rack': 'b' }, 3: { 'broker.rack': 'c' } };
+  const cluster = await ReplicatedCluster.start(3, { settings, nodeSettings });
+  await cluster.assignTopic('seats');
   await cluster.produce(1, 'seats', ['one', 'two']);
   await cluster.advance(600);
   return cluster;

@@ -7,7 +7,7 @@ const SETTINGS = { 'replica.lag.time.max.ms': `${LAG_MS}` };
 
 async function threeBrokers(configs: Readonly<Record<string, string>> = {}): Promise<ReplicatedCluster> {
   const cluster = await ReplicatedCluster.start(3, { settings: SETTINGS });
-  await cluster.createTopic('seats', [1, 2, 3], configs);
+  await cluster.assignTopic('seats', [[1, 2, 3]], configs);
   return cluster;
 }
 
@@ -20,13 +20,13 @@ describe('three brokers', () => {
     expect(cluster.highWatermarks('seats')).toEqual([2, 2, 2]);
     for (const id of [2, 3]) {
       expect(cluster.logBytes(id, 'seats')).toEqual(cluster.logBytes(1, 'seats'));
-      expect(cluster.broker(id).partition('seats').log.leaderEpochs).toEqual([{ epoch: 0, startOffset: 0 }]);
+      expect(cluster.replica(id, 'seats').log.leaderEpochs).toEqual([{ epoch: 0, startOffset: 0 }]);
     }
   });
 
   it('R1: have one fetcher per leader, with its name', async () => {
     const cluster = await threeBrokers();
-    await cluster.createTopic('tickets', [2, 1]);
+    await cluster.assignTopic('tickets', [[2, 1]]);
     const names = [1, 2, 3].map((id) => cluster.broker(id).replicas.fetchers.map(({ name }) => name));
     expect(names).toEqual([['ReplicaFetcherThread-0-2'], ['ReplicaFetcherThread-0-1'], ['ReplicaFetcherThread-0-1']]);
   });
@@ -43,13 +43,13 @@ describe('three brokers', () => {
     await cluster.advance(1100);
     const partition = { partitionIndex: 0, lowWatermark: 2, errorCode: 0 };
     expect(response.result).toMatchObject({ response: { topics: [{ partitions: [partition] }] } });
-    expect([1, 2, 3].map((id) => cluster.broker(id).partition('seats').logStartOffset)).toEqual([2, 2, 2]);
+    expect([1, 2, 3].map((id) => cluster.replica(id, 'seats').logStartOffset)).toEqual([2, 2, 2]);
   });
 
   it('R27: time out if the log of a replica does not', async () => {
     const cluster = await threeBrokers();
     await cluster.produce(1, 'seats', ['a', 'b']);
-    cluster.broker(3).kill();
+    cluster.kill(3);
     const response = await cluster.ask(1, apis.deleteRecords, 2, {
       topics: [{ name: 'seats', partitions: [{ partitionIndex: 0, offset: 1 }] }],
       timeoutMs: 5000,
@@ -85,7 +85,7 @@ describe('a follower that stops', () => {
   it('R7, R11, R18: holds back the high watermark until it has left the ISR', async () => {
     const cluster = await threeBrokers();
     await cluster.produce(1, 'seats', ['a']);
-    cluster.broker(3).kill();
+    cluster.kill(3);
     await cluster.advance(2 * LAG_MS);
     expect(cluster.isr('seats')).toEqual([1, 2, 3]);
     const one = await cluster.produce(1, 'seats', ['b'], { acks: 1 });
@@ -99,12 +99,13 @@ describe('a follower that stops', () => {
 
   it('R30: is logged and counted when it leaves the ISR and when it returns', async () => {
     const cluster = await threeBrokers();
-    cluster.broker(3).kill();
+    cluster.kill(3);
     await cluster.produce(1, 'seats', ['a'], { acks: 1 });
     await cluster.advance(2 * LAG_MS);
-    await cluster.startBroker(3);
+    await cluster.restart(3);
     await cluster.advance(1000);
-    const { lines, metrics } = cluster.broker(1);
+    const { metrics } = cluster.broker(1);
+    const lines = cluster.messages(1);
     expect(lines).toContainEqual(
       expect.stringMatching(
         /^Shrinking ISR from 1,2,3 to 1,2\. Leader: \(highWatermark: 0, endOffset: 1\)\. Out of sync replicas: \(brokerId: 3, endOffset: 0, lastCaughtUpTimeMs: \d+\)\.$/,
@@ -117,12 +118,12 @@ describe('a follower that stops', () => {
 
   it('R12: returns to the ISR when it has everything that its leader has committed', async () => {
     const cluster = await threeBrokers();
-    cluster.broker(3).kill();
-    cluster.controller.fence(3);
+    cluster.kill(3);
+    cluster.fence(3);
     await cluster.settle();
     const respond = await cluster.produce(1, 'seats', ['a', 'b']);
     expect([respond()?.errorCode, cluster.isr('seats')]).toEqual([0, [1, 2]]);
-    await cluster.startBroker(3);
+    await cluster.restart(3);
     await cluster.advance(1000);
     expect(cluster.isr('seats')).toEqual([1, 2, 3]);
     expect(cluster.logBytes(3, 'seats')).toEqual(cluster.logBytes(1, 'seats'));
@@ -135,7 +136,7 @@ describe('min.insync.replicas', () => {
     await cluster.produce(1, 'seats', ['all-0']);
     await cluster.produce(1, 'seats', ['one-1'], { acks: 1 });
     await cluster.advance(600);
-    cluster.broker(3).terminate();
+    cluster.beginShutdown(3);
     await cluster.settle();
     expect(cluster.isr('seats')).toEqual([1, 2]);
     const rejected = await cluster.produce(1, 'seats', ['rejected']);
@@ -146,7 +147,7 @@ describe('min.insync.replicas', () => {
     const one = await cluster.produce(1, 'seats', ['one-2'], { acks: 1 });
     await cluster.advance(600);
     expect([one()?.baseOffset, ...cluster.highWatermarks('seats', [1])]).toEqual([2, 2]);
-    cluster.controller.setTopicConfig('seats', 'min.insync.replicas', '2');
+    cluster.setTopicConfig('seats', 'min.insync.replicas', '2');
     await cluster.settle();
     const all = await cluster.produce(1, 'seats', ['all-3']);
     await cluster.produce(1, 'seats', ['one-4'], { acks: 1 });
@@ -159,21 +160,21 @@ describe('min.insync.replicas', () => {
 describe('a Produce request with acks=all', () => {
   it('R16, R29: times out, and its record stays in the log', async () => {
     const cluster = await threeBrokers();
-    for (const id of [2, 3]) cluster.broker(id).kill();
+    for (const id of [2, 3]) cluster.kill(id);
     const respond = await cluster.produce(1, 'seats', ['a'], { timeoutMs: 700 });
     await cluster.advance(699);
     expect(respond()).toBeNull();
     await cluster.advance(1);
     expect(respond()?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
-    expect(cluster.broker(1).partition('seats').logEndOffset).toBe(1);
+    expect(cluster.replica(1, 'seats').logEndOffset).toBe(1);
   });
 
   it('R29: fails with NOT_LEADER_OR_FOLLOWER when the leadership moves', async () => {
     const cluster = await threeBrokers();
-    for (const id of [2, 3]) cluster.broker(id).kill();
+    for (const id of [2, 3]) cluster.kill(id);
     const respond = await cluster.produce(1, 'seats', ['a']);
     const fetch = await cluster.fetch(1, 'seats', {}, { maxWaitMs: 30_000 });
-    cluster.controller.fence(1);
+    cluster.fence(1);
     await cluster.settle();
     expect(respond()?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect(fetch()?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -181,12 +182,12 @@ describe('a Produce request with acks=all', () => {
 
   it('R15: completes although the controller is slow to respond to the ISR change', async () => {
     const cluster = await threeBrokers();
-    cluster.broker(3).kill();
-    cluster.controller.holds = true;
+    cluster.kill(3);
+    const requests = cluster.holdRequests();
     const respond = await cluster.produce(1, 'seats', ['a']);
     await cluster.advance(2 * LAG_MS);
     expect([respond(), ...cluster.highWatermarks('seats', [1])]).toEqual([null, 0]);
-    cluster.controller.release();
+    requests.release();
     await cluster.settle();
     expect([respond()?.errorCode, ...cluster.highWatermarks('seats', [1])]).toEqual([0, 1]);
   });

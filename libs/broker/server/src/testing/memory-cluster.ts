@@ -25,6 +25,8 @@ export interface MemoryClusterOptions {
   readonly seed?: number;
   readonly voters: readonly number[];
   readonly settings?: Readonly<Record<string, string>>;
+  /** Added to `settings` for single nodes, by node id. */
+  readonly nodeSettings?: Readonly<Record<number, Readonly<Record<string, string>>>>;
   readonly interceptor?: (nodeId: number, request: InterceptedRequest) => void;
 }
 
@@ -181,12 +183,22 @@ export class MemoryCluster implements AsyncDisposable {
     body: RequestOf<A>,
   ): Promise<ResponseOf<A>> {
     const outcome = await new Promise<PeerOutcome<unknown>>((resolve) => {
-      const peer = { id, host: 'memory', port: clientPort(id) };
-      this.#client.send(peer, api, version, body as never, { timeoutMs: 30_000 }, resolve);
+      this.sendWith(id, api, version, body as never, resolve);
     });
     if (outcome.type === 'failed') throw new Error(`${api.name} to node ${id}: ${outcome.reason}`);
     // The codec of this API has decoded the response.
     return outcome.response as ResponseOf<A>;
+  }
+
+  /** Like `send`, but passes the outcome to `done` in the turn in which it arrives. */
+  sendWith<Response, RequestIn>(
+    id: number,
+    api: Api<unknown, Response, RequestIn, never>,
+    version: number,
+    body: RequestIn,
+    done: (outcome: PeerOutcome<Response>) => void,
+  ): void {
+    this.#client.send({ id, host: 'memory', port: clientPort(id) }, api, version, body, { timeoutMs: 30_000 }, done);
   }
 
   async createTopic(id: number, name: string, partitions: number, replicas: number, on?: number): Promise<number> {
@@ -246,6 +258,7 @@ export class MemoryCluster implements AsyncDisposable {
       'cluster.id': 'wlRg8jBZQhqo0Y-qbWmJZA',
       'log.dir': '/logs',
       ...this.#options.settings,
+      ...this.#options.nodeSettings?.[id],
     };
     const process = new StoppablePorts({
       fileSystem: files,

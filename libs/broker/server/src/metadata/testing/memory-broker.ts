@@ -106,16 +106,6 @@ export class MemoryBroker {
     );
   }
 
-  setConfig(resourceType: number, resourceName: string, name: string, value: string): void {
-    this.metadata.change(
-      () => ({
-        records: [{ type: 'ConfigRecord', resourceType, resourceName, name, value }],
-        response: null,
-      }),
-      () => {},
-    );
-  }
-
   /** Returns a client that calls one handler in one version. `responses` receives each response. */
   client<Request, Response, RequestIn, ResponseIn>(
     api: Api<Request, Response, RequestIn, ResponseIn>,

@@ -1,16 +1,31 @@
-/** Brokers 1 to n and one controller, in memory. Time passes and turns end only when the test decides. */
+/**
+ * A `MemoryCluster` of brokers 1 to n and one controller, for tests of replication. Sessions outlast every test, so
+ * only the test fences and unfences a broker. Requests do not advance the time, so that a test can see them wait.
+ */
 import { type Api, apis, batchesIn, decodeRecords, type RequestInput, type ResponseOf } from '@seatlog/kafka-protocol';
-import { ManualClock, ManualTurns, MemoryFileSystem, MemoryNetwork, SeededRandom } from '@seatlog/runtime/testing';
+import {
+  beginControlledShutdown,
+  type ControllerResult,
+  createTopics,
+  fenceBroker,
+  incrementalAlterConfigs,
+  type MetadataImage,
+  ResourceType,
+  unfenceBroker,
+} from '@seatlog/metadata-quorum';
+import type { MemoryFileSystem } from '@seatlog/runtime/testing';
+import type { RunningBroker } from '../../broker.ts';
+import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
-import { silentLogger } from '../../logger.ts';
 import type { PeerOutcome } from '../../network/peer-channel.ts';
-import { peerChannel } from '../../network/peer-connections.ts';
+import type { BrokerServices } from '../../requests/services.ts';
+import { MemoryCluster, type MemoryClusterOptions } from '../../testing/memory-cluster.ts';
 import { batchOf } from '../../testing/test-broker.ts';
-import { MemoryController } from './memory-controller.ts';
-import { ReplicatedBroker } from './replicated-broker.ts';
+import type { Partition } from '../partition.ts';
 
-const FIRST_PORT = 9000;
-const CLIENT_TIMEOUT_MS = 60_000;
+const CONTROLLER = 100;
+const SCHEMA = controllerSchema(loadConfig({}).config);
+const LONG_SESSIONS = { 'broker.heartbeat.interval.ms': '3600000', 'broker.session.timeout.ms': '7200000' };
 const MIB = 1024 * 1024;
 /**
  * More turns than any test needs. Reports a follower that repeats the same request forever instead of waiting for it.
@@ -26,88 +41,94 @@ export interface Pending<Result> {
   result: Result | null;
 }
 
-export interface ClusterOptions {
-  readonly settings?: Readonly<Record<string, string>>;
-  readonly racks?: readonly (string | null)[];
-}
-
-export class ReplicatedCluster {
-  readonly clock = new ManualClock();
-  readonly turns = new ManualTurns();
-  readonly network = new MemoryNetwork(this.turns);
-  readonly controller = new MemoryController();
-  readonly #options: ClusterOptions;
-  readonly #brokers = new Map<number, ReplicatedBroker>();
-  readonly #disks = new Map<number, MemoryFileSystem>();
-  readonly #client = peerChannel({
-    name: 'client',
-    clientId: 'client',
-    network: this.network,
-    clock: this.clock,
-    timers: this.clock,
-    log: silentLogger,
-  });
-
-  private constructor(options: ClusterOptions) {
-    this.#options = options;
-  }
-
-  static async start(brokers: number, options: ClusterOptions = {}): Promise<ReplicatedCluster> {
-    const cluster = new ReplicatedCluster(options);
-    for (let id = 1; id <= brokers; id++) await cluster.startBroker(id);
+export class ReplicatedCluster extends MemoryCluster {
+  static async start(brokers: number, options: Omit<MemoryClusterOptions, 'voters'> = {}): Promise<ReplicatedCluster> {
+    const settings = { ...LONG_SESSIONS, ...options.settings };
+    const cluster = new ReplicatedCluster({ ...options, voters: [CONTROLLER], settings });
+    await cluster.start([CONTROLLER], 'controller');
+    await cluster.start(
+      Array.from({ length: brokers }, (_, index) => index + 1),
+      'broker',
+    );
     return cluster;
   }
 
-  /** Uses the disk of the broker's previous run, if there was one. */
-  async startBroker(
-    id: number,
-    { previousBrokerEpoch = -1, currentEpoch }: { previousBrokerEpoch?: number; currentEpoch?: number } = {},
-  ): Promise<ReplicatedBroker> {
-    const disk = this.#disks.get(id) ?? new MemoryFileSystem({ random: new SeededRandom(id) });
-    this.#disks.set(id, disk);
-    const overrides = new Map(
-      Object.entries({
-        'node.id': `${id}`,
-        listeners: `PLAINTEXT://:${FIRST_PORT + id}`,
-        'log.dir': '/logs',
-        'cluster.id': 'wlRg8jBZQhqo0Y-qbWmJZA',
-        ...this.#options.settings,
-      }),
-    );
-    const broker = new ReplicatedBroker({
-      address: { id, port: FIRST_PORT + id, rack: this.#options.racks?.[id - 1] ?? null },
-      config: loadConfig({ overrides }).config,
-      controller: this.controller,
-      network: this.network,
-      clock: this.clock,
-      turns: this.turns,
-      disk,
-      previousBrokerEpoch,
-      ...(currentEpoch === undefined ? {} : { currentEpoch }),
-    });
-    this.#brokers.set(id, broker);
-    await broker.start();
-    await this.settle();
-    return broker;
+  /** Starts a broker on its disk. Its registration is marked as shutting down, so that it need not expire first. */
+  async restart(brokerId: number): Promise<void> {
+    const change = { brokerId, brokerEpoch: this.epochOf(brokerId), fenced: 0, inControlledShutdown: 1, logDirs: [] };
+    this.#change(() => ({ records: [{ type: 'BrokerRegistrationChangeRecord', ...change }], response: null }));
+    await this.start([brokerId], 'broker');
   }
 
-  broker(id: number): ReplicatedBroker {
-    const broker = this.#brokers.get(id);
-    if (broker === undefined) throw new Error(`there is no broker ${id}`);
-    return broker;
+  get image(): MetadataImage {
+    return this.quorum(CONTROLLER).image;
+  }
+
+  epochOf(id: number): number {
+    return this.image.brokers.get(id)?.epoch ?? -1;
+  }
+
+  broker(id: number): BrokerServices {
+    return (this.node(id).running as RunningBroker).services;
+  }
+
+  replica(id: number, topic: string): Partition {
+    const partition = this.broker(id).replicas.partition(topic, 0);
+    if (partition === undefined) throw new Error(`broker ${id} has no ${topic}-0`);
+    // Handlers see only a part of the class.
+    return partition as Partition;
   }
 
   disk(id: number): MemoryFileSystem {
-    return this.#disks.get(id) as MemoryFileSystem;
+    return this.node(id).files;
   }
 
-  async createTopic(
+  messages(id: number): readonly unknown[] {
+    return this.node(id).logLines.map(({ msg }) => msg);
+  }
+
+  /** Creates a topic with one partition for each list of replicas. */
+  async assignTopic(
     name: string,
-    replicas: readonly number[] = [1, 2, 3],
-    configs: Readonly<Record<string, string>> = {},
+    replicas: readonly (readonly number[])[] = [[1, 2, 3]],
+    settings: Readonly<Record<string, string>> = {},
   ): Promise<void> {
-    this.controller.createTopic(name, [replicas], configs);
+    const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }));
+    const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }];
+    this.#change((image) => createTopics(image, { topics, validateOnly: false }, this.broker(1).topicCreation));
     await this.settle();
+  }
+
+  setTopicConfig(resourceName: string, name: string, value: string): void {
+    const configs = [{ name, configOperation: 0, value }];
+    const resources = [{ resourceType: ResourceType.TOPIC, resourceName, configs }];
+    this.#change((image) => incrementalAlterConfigs(image, { resources, validateOnly: false }, SCHEMA));
+  }
+
+  fence(id: number): void {
+    this.#change((image) => fenceBroker(image, id, this.epochOf(id), SCHEMA));
+  }
+
+  unfence(id: number): void {
+    this.#change((image) => unfenceBroker(image, id, this.epochOf(id), SCHEMA));
+  }
+
+  beginShutdown(id: number): void {
+    this.#change((image) => beginControlledShutdown(image, id, this.epochOf(id), SCHEMA));
+  }
+
+  /** Delays the controller's decisions on requests of brokers, such as ISR changes, until `release`. */
+  holdRequests(): { readonly held: readonly unknown[]; release(): void } {
+    const quorum = this.quorum(CONTROLLER);
+    const change = quorum.change.bind(quorum);
+    const held: (() => void)[] = [];
+    quorum.change = (decide, done) => void held.push(() => change(decide, done));
+    const release = (): void => {
+      quorum.change = change;
+      for (const serve of held.splice(0)) serve();
+    };
+    return { held, release };
   }
 
   /** Runs everything that needs no time to pass. */
@@ -125,8 +146,8 @@ export class ReplicatedCluster {
     } while (this.turns.pending > 0);
   }
 
-  /** Advances the clock, and runs everything that becomes due. */
-  async advance(milliseconds: number): Promise<void> {
+  /** Advances the clock exactly, from timer to timer. */
+  override async advance(milliseconds: number): Promise<void> {
     const end = this.clock.monotonic() + milliseconds;
     for (;;) {
       await this.settle();
@@ -143,8 +164,7 @@ export class ReplicatedCluster {
     body: RequestIn,
   ): Promise<Pending<PeerOutcome<Response>>> {
     const pending: Pending<PeerOutcome<Response>> = { result: null };
-    const peer = { id, host: `broker-${id}`, port: FIRST_PORT + id };
-    this.#client.send(peer, api, version, body, { timeoutMs: CLIENT_TIMEOUT_MS }, (outcome) => {
+    this.sendWith(id, api, version, body, (outcome) => {
       pending.result = outcome;
     });
     await this.settle();
@@ -196,7 +216,7 @@ export class ReplicatedCluster {
 
   /** Returns all bytes of a replica's log. */
   logBytes(id: number, topic: string): Buffer {
-    const { log } = this.broker(id).partition(topic);
+    const { log } = this.replica(id, topic);
     const read = log.read(log.logStartOffset, { maxBytes: 50 * MIB, upperBound: log.logEndOffset });
     const bytes = Buffer.concat(read.records);
     read.release();
@@ -205,11 +225,17 @@ export class ReplicatedCluster {
 
   /** Returns the high watermark of each broker. */
   highWatermarks(topic: string, ids: readonly number[] = [1, 2, 3]): readonly number[] {
-    return ids.map((id) => this.broker(id).partition(topic).highWatermark);
+    return ids.map((id) => this.replica(id, topic).highWatermark);
   }
 
   isr(topic: string): readonly number[] {
-    return this.controller.image.topics.get(topic)?.partitions[0]?.isr ?? [];
+    return this.image.topics.get(topic)?.partitions[0]?.isr ?? [];
+  }
+
+  #change(decide: (image: MetadataImage) => ControllerResult<unknown>): void {
+    const { term } = this.quorum(CONTROLLER);
+    if (term === null) throw new Error('the controller is not active');
+    term.change(decide, () => {});
   }
 }
 
