@@ -57,7 +57,7 @@ const OTHERS = [
     name: 'Summary',
     Content: Summary,
     heading: 'The checksum, and the differences from Kafka',
-    lead: 'MyKafka is the hand-made broker of the article that inspired this one. Its checksum covers the offset, and Kafka’s does not.',
+    lead: 'MyKafka is the minimal broker that inspired this one. Its checksum covers the offset, and Kafka’s does not.',
   },
 ];
 
