@@ -7,6 +7,7 @@ import {
   MigrationError,
   putOnSale,
 } from '@seatlog/booking-database';
+import { securityFromEnvironment } from '@seatlog/kafka-client';
 import {
   checkExternalServices,
   CommandError,
@@ -37,9 +38,8 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
       migrate: ({ databaseUrl }) => prepareDatabase(databaseUrl, stack.external?.databaseUrl !== undefined),
       createTopics: async ({ brokers, replicationFactor }) => {
         if (stack.external?.brokers === undefined) {
-          await upgradeOwnCluster(brokers, (detail) =>
-            stack.onProgress?.({ step: 'features', state: 'started', detail }),
-          );
+          const report = (detail: string): void => stack.onProgress?.({ step: 'features', state: 'started', detail });
+          await upgradeOwnCluster(brokers, report, securityFromEnvironment());
         }
         await createTicketingTopics(brokers, replicationFactor, partitions);
       },

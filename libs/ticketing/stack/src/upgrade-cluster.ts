@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createClient, KafkaClientError } from '@seatlog/kafka-client';
+import { createClient, KafkaClientError, type SecurityOptions } from '@seatlog/kafka-client';
 
 const MAX_ATTEMPTS = 5;
 const RETRY_MS = 1000;
@@ -8,8 +8,12 @@ const RETRY_MS = 1000;
  * Enables the features that a cluster lacks because an older release created it, and reports each one. Use it only for
  * a cluster that this process has started, because older releases cannot join it afterwards.
  */
-export async function upgradeOwnCluster(brokers: string, report: (line: string) => void): Promise<void> {
-  await using client = createClient({ brokers });
+export async function upgradeOwnCluster(
+  brokers: string,
+  report: (line: string) => void,
+  security: SecurityOptions = {},
+): Promise<void> {
+  await using client = createClient({ brokers, ...security });
   for (let attempt = 1; ; attempt++) {
     try {
       for (const { name, level } of await client.admin().upgradeFeatures()) report(`Upgraded ${name} to ${level}.`);
