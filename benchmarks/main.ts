@@ -28,6 +28,7 @@ const benchmarks = [
   'route',
   'web',
   'planner',
+  'start',
 ] as const;
 
 function printMachine(): void {
