@@ -1,15 +1,22 @@
 #!/usr/bin/env node
 // Runs a command of this project. First installs Node.js 24 and the packages in the lock file if they are missing,
-// into .cache/ and node_modules/. Forwards signals to the command and exits with its exit code.
+// into .cache/ and node_modules/. Forwards signals to the command and exits with its exit code. The installed package
+// has only the command `seatlog`, and uses the user's cache.
 //
 // Plain JavaScript without dependencies, because it also runs on Node.js 20.0, before any package is installed.
 import { spawn } from 'node:child_process';
+import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureNode } from './toolchain/node-release.mjs';
 import { ensurePackages } from './toolchain/packages.mjs';
 
 const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
+const isCheckout = fs.existsSync(path.join(root, 'nx.json'));
+const cache = isCheckout
+  ? path.join(root, '.cache')
+  : path.resolve(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'seatlog');
 
 /** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
 const commands = {
@@ -18,6 +25,7 @@ const commands = {
   audit: 'apps/cli/src/main.ts',
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
+  bundle: 'scripts/packaging/seatlog-package.ts',
   check: 'scripts/check.ts',
   deployment: 'tests/packaging/main.ts',
   format: 'scripts/format.ts',
@@ -29,7 +37,7 @@ const commands = {
   typecheck: 'scripts/typecheck.ts',
   vitest: 'node_modules/vitest/vitest.mjs',
   mutate: 'scripts/mutation/main.ts',
-  seatlog: 'apps/cli/src/main.ts',
+  seatlog: isCheckout ? 'apps/cli/src/main.ts' : 'dist/seatlog/seatlog.js',
 };
 
 function commandFile(name) {
@@ -52,7 +60,7 @@ function run(node, file, parameters) {
     env: {
       ...process.env,
       PATH: `${path.dirname(node)}${path.delimiter}${path.join(root, 'node_modules', '.bin')}${path.delimiter}${process.env.PATH ?? ''}`,
-      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(root, '.cache', 'compiled'),
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(cache, 'compiled'),
       // Otherwise Nx starts a process per plugin, which takes longer than a cached build.
       NX_ISOLATE_PLUGINS: 'false',
       SEATLOG_BOOTSTRAP_PID: String(process.pid),
@@ -78,8 +86,11 @@ function run(node, file, parameters) {
 const [name, ...parameters] = process.argv.slice(2);
 const file = commandFile(name);
 try {
-  const node = ensureNode(root);
-  ensurePackages(root, node);
+  if (!isCheckout && !fs.existsSync(file)) {
+    throw new Error('This copy of Seatlog was packed without its build. Pack or install it without --ignore-scripts.');
+  }
+  const node = ensureNode(cache);
+  if (isCheckout) ensurePackages(root, node);
   run(node, file, name === 'demo' || name === 'audit' ? [name, ...parameters] : parameters);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : error}\n`);

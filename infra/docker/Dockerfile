@@ -6,6 +6,8 @@
 
 FROM node:24-bookworm-slim AS base
 WORKDIR /app
+# No dependency needs its install script, and the root's `prepare` script is only for the npm package.
+ENV npm_config_ignore_scripts=true
 
 # Only the files that npm reads. A change of other files therefore does not invalidate the cached packages of the stages
 # below.

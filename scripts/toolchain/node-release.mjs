@@ -1,12 +1,13 @@
-// ensureNode(root) returns the path of a Node.js executable with version 24.6 or a later 24, or 26 and later.
+// ensureNode(cache) returns the path of a Node.js executable with version 24.6 or a later 24, or 26 and later.
 //
 // If the current Node.js has another version, npm installs the one in scripts/toolchain/package-lock.json into
-// .cache/toolchain/. The installation is renamed when it is complete, so that an interrupted one is never used.
+// <cache>/toolchain/. The installation is renamed when it is complete, so that an interrupted one is never used.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withLock } from './lock.mjs';
+import { npmOptions } from './packages.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 /** Older releases lack `import.meta.main` or `mkdtempDisposable`, or @platformatic/kafka does not support them. */
@@ -24,7 +25,7 @@ export function packageFor(platform, arch) {
   return { name, release: manifest.optionalDependencies[name] };
 }
 
-export function ensureNode(root) {
+export function ensureNode(cache) {
   if (isSupported(process.version)) return process.execPath;
   const { name, release } = packageFor(process.platform, process.arch);
   if (release === undefined) {
@@ -32,10 +33,10 @@ export function ensureNode(root) {
       `Seatlog requires Node.js 24.${OLDEST_MINOR_OF_24} or a later 24, but this is ${process.version}. It cannot be downloaded for ${process.platform} ${process.arch}, so install it and try again.`,
     );
   }
-  const folder = path.join(root, '.cache', 'toolchain', `${name}-${release}`);
+  const folder = path.join(cache, 'toolchain', `${name}-${release}`);
   const node = path.join(folder, 'node_modules', name, 'bin', 'node');
   if (fs.existsSync(node)) return node;
-  withLock(path.join(root, '.cache', 'toolchain', 'node.lock'), () => {
+  withLock(path.join(cache, 'toolchain', 'node.lock'), () => {
     if (!fs.existsSync(node)) install(folder, name, release);
   });
   return node;
@@ -48,7 +49,7 @@ function install(folder, name, release) {
   for (const file of ['package.json', 'package-lock.json']) {
     fs.copyFileSync(path.join(here, file), path.join(unfinished, file));
   }
-  execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], {
+  execFileSync('npm', ['ci', ...npmOptions(unfinished)], {
     cwd: unfinished,
     stdio: ['ignore', 'ignore', 'inherit'],
   });

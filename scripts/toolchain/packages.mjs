@@ -5,12 +5,18 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { withLock } from './lock.mjs';
 
+/** Returns the options for an installation. They override what a calling npm passes in the environment, such as `--global`. */
+export function npmOptions(folder) {
+  const location = ['--no-global', '--location=project', '--no-dry-run', `--prefix=${folder}`];
+  return [...location, '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+}
+
 export function ensurePackages(root, node) {
   if (isInstalled(root)) return;
   withLock(path.join(root, '.cache', 'toolchain', 'packages.lock'), () => {
     if (isInstalled(root)) return;
     process.stderr.write('Installing packages ...\n');
-    execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+    execFileSync('npm', ['ci', ...npmOptions(root)], {
       cwd: root,
       stdio: ['ignore', 'ignore', 'inherit'],
       env: { ...process.env, PATH: `${path.dirname(node)}${path.delimiter}${process.env.PATH ?? ''}` },

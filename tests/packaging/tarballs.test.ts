@@ -1,13 +1,12 @@
 // Installs the output of `npm run pack` into an empty project outside the repository, and uses it on each supported
 // Node.js release. npm provides the older releases for Linux only.
-import { execFile } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { createClient } from '@seatlog/kafka-client';
 import { type BrokerServer, createClusterSecurity, repositoryRoot, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { install, runIn } from './install.ts';
 
 const OLDER_RELEASES = process.platform === 'linux' ? ['20.20.2', '22.24.0'] : [];
 const COMPILER_OPTIONS = {
@@ -30,24 +29,13 @@ let broker: BrokerServer;
 let securedBroker: BrokerServer;
 let securityVariables: NodeJS.ProcessEnv;
 
-function run(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
-  // `npm test` sets a prefix that would make npm install into the repository.
-  const inherited = { ...process.env, npm_config_local_prefix: undefined };
-  return promisify(execFile)(program, args, { cwd: project, env: { ...inherited, ...env } });
-}
-
+const run = runIn.bind(null, project);
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 const writeJson = (file: string, data: object): void => writeFileSync(join(project, file), JSON.stringify(data));
 
-/** Third-party packages get the versions in the repository's lock file, so that a new release cannot fail this test. */
 async function installTarballs(): Promise<void> {
   const { stdout: tarballs } = await run(process.execPath, [join(repositoryRoot, 'scripts/pack.ts'), project]);
-  const locked = Object.entries(JSON.parse(read(repositoryRoot, 'package-lock.json')).packages);
-  const packages = Object.fromEntries(locked.filter(([location]) => /^node_modules\/(?!@seatlog)/.test(location)));
-  writeJson('package-lock.json', { lockfileVersion: 3, packages });
-  writeJson('package.json', { type: 'module', dependencies: { '@types/node': '*', zod: '*' } });
-  const options = ['--prefer-offline', '--ignore-scripts', '--no-audit'];
-  await run('npm', ['install', ...options, ...tarballs.trim().split('\n')]);
+  await install(project, tarballs.trim().split('\n'), { '@types/node': '*', zod: '*' });
 }
 
 async function downloadNode(release: string): Promise<void> {
@@ -97,6 +85,12 @@ it('installs no private packages and no TypeScript sources', () => {
   expect(
     readdirSync(scope, { recursive: true, encoding: 'utf8' }).filter((file) => /(?<!\.d)\.ts$/.test(file)),
   ).toEqual([]);
+});
+
+it.each(['nest', 'testkit'])('kafka-%s does not make npm ask a registry for the client', (name) => {
+  const manifest = JSON.parse(read(project, `node_modules/@seatlog/kafka-${name}/package.json`));
+  expect(Object.keys(manifest.dependencies).join()).not.toContain('@seatlog/');
+  expect(manifest.peerDependenciesMeta).toEqual({ '@seatlog/kafka-client': { optional: true } });
 });
 
 it('runs the examples of release c6ecf27 unchanged', async () => {

@@ -1,0 +1,20 @@
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { repositoryRoot } from '@seatlog/local-stack';
+
+export function runIn(cwd: string, program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+  // `npm test` sets variables that would make npm install into the repository, and Seatlog resolve paths against it.
+  const inherited = { ...process.env, npm_config_local_prefix: undefined, INIT_CWD: undefined };
+  return promisify(execFile)(program, args, { cwd, env: { ...inherited, ...env } });
+}
+
+/** Third-party packages get the versions in the repository's lock file, so that a new release cannot fail a test. */
+export async function install(project: string, tarballs: readonly string[], dependencies = {}): Promise<void> {
+  const locked = Object.entries(JSON.parse(readFileSync(join(repositoryRoot, 'package-lock.json'), 'utf8')).packages);
+  const packages = Object.fromEntries(locked.filter(([location]) => /^node_modules\/(?!@seatlog)/.test(location)));
+  writeFileSync(join(project, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }));
+  writeFileSync(join(project, 'package.json'), JSON.stringify({ type: 'module', dependencies }));
+  await runIn(project, 'npm', ['install', '--prefer-offline', '--ignore-scripts', '--no-audit', ...tarballs]);
+}
