@@ -30,19 +30,21 @@ async function groupLag(
   readers: Readers,
   endOffsets: readonly number[],
 ): Promise<readonly string[]> {
-  const findLag = async (): Promise<readonly string[]> => {
+  const readCommitted = async (): Promise<ReadonlyMap<number, number>> => {
     const offsets = await client.admin().fetchOffsets(GROUP);
-    const committed = new Map(offsets.map(({ partition, offset }) => [partition, offset ?? 0]));
-    return endOffsets.flatMap((offset, partition) => {
-      const committedOffset = committed.get(partition) ?? 0;
-      if (committedOffset < (readers.committed.get(partition) ?? 0))
-        return [
-          `the committed offset of ${TOPIC}-${partition} is ${committedOffset}, lower than an acknowledged commit`,
-        ];
-      return committedOffset < offset
-        ? [`the group has read ${TOPIC}-${partition} only up to offset ${committedOffset} of ${offset}`]
-        : [];
-    });
+    return new Map(offsets.map(({ partition, offset }) => [partition, offset ?? 0]));
   };
-  return until('group without lag', async () => (await findLag()).length === 0 && []).catch(findLag);
+  // Only the lag is waited for. If the log has lost records, the group never reaches its former commits again.
+  const committed = await until('group without lag', async () => {
+    const offsets = await readCommitted();
+    return endOffsets.every((offset, partition) => (offsets.get(partition) ?? 0) >= offset) && offsets;
+  }).catch(readCommitted);
+  return endOffsets.flatMap((offset, partition) => {
+    const committedOffset = committed.get(partition) ?? 0;
+    if (committedOffset < (readers.committed.get(partition) ?? 0))
+      return [`the committed offset of ${TOPIC}-${partition} is ${committedOffset}, lower than an acknowledged commit`];
+    return committedOffset < offset
+      ? [`the group has read ${TOPIC}-${partition} only up to offset ${committedOffset} of ${offset}`]
+      : [];
+  });
 }
