@@ -149,7 +149,7 @@ describe('the build context', () => {
       'apps/booking-api/node_modules/x/package.json',
       'apps/booking-api/dist/main.js',
       'libs/broker/server/src/requests/router.test.ts',
-      'tests/repository/language.test.ts',
+      'tests/repository/rules.test.ts',
       'apps/demo/src/index.ts',
       'libs/platform/local-stack/src/index.ts',
       'load-tests/levels/replay/index.ts',
