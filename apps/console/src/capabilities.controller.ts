@@ -1,4 +1,4 @@
-import { Controller, Get, Inject } from '@nestjs/common';
+import { Controller, Get, Inject, Optional } from '@nestjs/common';
 import { BookingRepository } from '@seatlog/booking-database';
 import { errorMessage } from '@seatlog/runtime';
 import { CONFIGURATION } from '@seatlog/service/nest';
@@ -15,7 +15,7 @@ const PROTOCOL_ONLY =
 @Controller('api/capabilities')
 export class CapabilitiesController {
   constructor(
-    private readonly bookings: BookingRepository,
+    @Optional() @Inject(BookingRepository) private readonly bookings: BookingRepository | undefined,
     private readonly stage: StageService,
     private readonly cluster: ClusterService,
     private readonly replicas: ReplicasService,
@@ -24,16 +24,20 @@ export class CapabilitiesController {
 
   @Get()
   async capabilities(): Promise<Capabilities> {
-    const ping = this.bookings.ping().then(
+    const ping = this.bookings?.ping().then(
       () => null,
       (error: unknown) => `The database is not available: ${errorMessage(error)}`,
     );
-    const [sale, stage] = await Promise.all([ping, this.stage.unavailableReason()]);
+    const [sale, stage] = await Promise.all([
+      ping ?? 'This console shows only a cluster.',
+      this.stage.unavailableReason(),
+    ]);
     const brokerHttp = this.cluster.hasBrokerHttp ? null : PROTOCOL_ONLY;
     const records = this.replicas.unavailableReason();
     const reasons = Object.entries({ sale, stage, brokerHttp, records }).filter(([, reason]) => reason !== null);
     return {
       mode: this.configuration.SEATLOG_LAB ? 'lab' : 'watch',
+      clusterOnly: this.bookings === undefined,
       sale: sale === null,
       stage: stage === null,
       brokerHttp: brokerHttp === null,

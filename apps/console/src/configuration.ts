@@ -47,3 +47,8 @@ export const configurationSchema = z.object({
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;
+
+/** For a console without a sale. */
+export const clusterSchema = configurationSchema.partial({ DATABASE_URL: true, REDIS_URL: true, SHOP_URL: true });
+
+export type ClusterConfiguration = z.infer<typeof clusterSchema>;

@@ -3,7 +3,12 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createClient, type NewTopic } from '@seatlog/kafka-client';
 import {
+  type AppServer,
+  buildApps,
   combinedNodes,
+  isPortFree,
+  freePort,
+  startApp,
   isLock,
   layoutDirectory,
   type LocalCluster,
@@ -17,11 +22,14 @@ import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';
 
+const CONSOLE_PORT = 8081;
+
 interface ClusterOptions {
   readonly brokers: number;
   readonly port: number;
   readonly data?: string;
   readonly fresh?: true;
+  readonly console?: true;
   readonly config?: readonly KeyValue[];
   readonly seedTopic?: readonly NewTopic[];
 }
@@ -33,6 +41,7 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
   using _lock = lockFolder(dataDirectory);
   prepareFolder(dataDirectory, brokers, fresh === true);
 
+  if (options.console) await buildApps(signal, (line) => context.note(line));
   context.note(`Starting the cluster in ${dataDirectory} ...`);
   const nodes = combinedNodes(brokers);
   const ports = nodes.map((_, index) => (port === 0 ? null : port + index));
@@ -40,17 +49,31 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
     dataDirectory,
     nodes,
     ports,
-    properties: Object.fromEntries(config),
+    properties: { ...(options.console && { 'seatlog.http.records': 'true' }), ...Object.fromEntries(config) },
     signal,
   });
   await upgradeOwnCluster(cluster.bootstrap, (line) => context.note(line));
   await using client = createClient({ brokers: cluster.bootstrap });
   await client.admin().createTopics(topics, { ifNotExists: true, signal });
+  await using console = options.console ? await startConsole(cluster, dataDirectory, signal) : undefined;
 
-  const processes = new Map(cluster.nodes.map(({ name, process }) => [name, process]));
+  const servers = console === undefined ? cluster.nodes : [...cluster.nodes, console];
+  const processes = new Map(servers.map(({ name, process }) => [name, process]));
   supervise({ processes }, signal, (line) => context.note(line));
-  await printCluster(context, cluster);
+  await printCluster(context, cluster, console?.url);
   if (!signal.aborted) await once(signal, 'abort');
+}
+
+async function startConsole(cluster: LocalCluster, dataDirectory: string, signal: AbortSignal): Promise<AppServer> {
+  const port = (await isPortFree(CONSOLE_PORT)) ? CONSOLE_PORT : await freePort();
+  const environment = {
+    BROKERS: cluster.bootstrap,
+    BROKER_HTTP_URLS: cluster.nodes.map(({ httpUrl }) => httpUrl).join(','),
+    CONSOLE_URL: `http://127.0.0.1:${port}`,
+    SEATLOG_CLUSTER_ONLY: 'true',
+    SEATLOG_LAB: 'true',
+  };
+  return startApp({ app: 'console', dataDirectory, environment, port, signal });
 }
 
 function lockFolder(folder: string): Disposable {
@@ -72,7 +95,11 @@ function prepareFolder(folder: string, brokers: number, isFresh: boolean): void 
   }
 }
 
-function printCluster(context: Context, { bootstrap, nodes }: LocalCluster): Promise<void> {
+function printCluster(
+  context: Context,
+  { bootstrap, nodes }: LocalCluster,
+  consoleUrl: string | undefined,
+): Promise<void> {
   const brokers = nodes.map(({ nodeId, address, httpUrl, process: { pid, logFile } }) => ({
     nodeId,
     address,
@@ -80,7 +107,7 @@ function printCluster(context: Context, { bootstrap, nodes }: LocalCluster): Pro
     pid,
     logFile,
   }));
-  return context.result('up', { bootstrap, brokers }, [
+  return context.result('up', { bootstrap, brokers, ...(consoleUrl && { consoleUrl }) }, [
     ...table(
       { BROKER: 7, ADDRESS: 16, PID: 8, METRICS: 31, LOG: 0 },
       brokers.map(({ nodeId, address, pid, httpUrl, logFile }) => [
@@ -92,6 +119,7 @@ function printCluster(context: Context, { bootstrap, nodes }: LocalCluster): Pro
       ]),
     ),
     '',
+    ...(consoleUrl === undefined ? [] : [`Console: ${consoleUrl}`, '']),
     'The cluster is ready. A killed broker restarts; `kill -STOP <pid>` keeps it down. Try in another terminal:',
     '',
     `  export BROKERS=${bootstrap}`,

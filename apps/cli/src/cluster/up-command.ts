@@ -18,10 +18,11 @@ export function addUpCommand(program: CommandUnknownOpts, context: Context): voi
       integer(0, MAX_PORT - MAX_BROKERS),
       DEFAULT_PORT,
     )
-    .option('--data <folder>', 'folder for data and logs (default: .data/cluster-<n> in the repository)')
+    .option('--data <folder>', 'folder for data and logs (default: .data/cluster-<n>)')
     .addOption(new Option('--fresh', 'first delete the data in the default folder').conflicts('data'))
     .option('-c, --config <name=value>', 'broker config (repeatable)', keyValue)
     .option('--seed-topic <name[:partitions]>', 'topic to create (repeatable)', seedTopic)
+    .option('--console', "also serve the console's pages of brokers, topics and groups")
     .action(async (options) => (await import('./run-cluster.ts')).runCluster(context, options));
 }
 

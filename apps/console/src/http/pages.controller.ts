@@ -2,14 +2,14 @@ import { Controller, Get, Inject, Redirect, Res } from '@nestjs/common';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { sendPage } from '@seatlog/service/pages';
 import type { FastifyReply } from 'fastify';
-import type { Configuration } from '../configuration.ts';
+import type { ClusterConfiguration } from '../configuration.ts';
 
 const SECTIONS = ['sale', 'cluster', 'topics', 'groups', 'lab', 'walk'];
 
 @Controller()
 export class PagesController {
   constructor(
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PAGES_FOLDER' | 'SHOP_URL'>,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<ClusterConfiguration, 'PAGES_FOLDER' | 'SHOP_URL'>,
   ) {}
 
   @Get(SECTIONS.flatMap((section) => [section, `${section}/*`]))
@@ -18,12 +18,14 @@ export class PagesController {
   }
 
   @Get()
-  @Redirect('/sale', 302)
-  home(): void {}
+  @Redirect(undefined, 302)
+  home(): { readonly url: string } {
+    return { url: this.configuration.SHOP_URL === undefined ? '/cluster' : '/sale' };
+  }
 
   @Get('shop')
   @Redirect(undefined, 302)
   shop(): { readonly url: string } {
-    return { url: this.configuration.SHOP_URL };
+    return { url: this.configuration.SHOP_URL ?? '/' };
   }
 }

@@ -12,15 +12,15 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { LOOPBACK_HOSTS, originsOf } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Configuration } from '../configuration.ts';
+import type { ClusterConfiguration } from '../configuration.ts';
 
 const sharedRoutes = /^\/api\/(journeys\/|audit\/|stage\/(ghosts|crowd)$)/;
 const PREFLIGHT_CACHE_SECONDS = 600;
 
 export function restrictAccess(app: NestFastifyApplication): void {
-  const { SHOP_URL, CONSOLE_URL } = app.get<Configuration>(CONFIGURATION);
+  const { SHOP_URL, CONSOLE_URL } = app.get<ClusterConfiguration>(CONFIGURATION);
   const hosts = new Set([...LOOPBACK_HOSTS, new URL(CONSOLE_URL).hostname]);
-  const [shop, own] = [originsOf(SHOP_URL), originsOf(CONSOLE_URL)];
+  const [shop, own] = [SHOP_URL === undefined ? [] : originsOf(SHOP_URL), originsOf(CONSOLE_URL)];
 
   const checkRequest = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
     // The route, because the router also accepts escaped letters in the URL. Preflight requests have no route.
@@ -32,7 +32,12 @@ export function restrictAccess(app: NestFastifyApplication): void {
     const { origin } = request.headers;
     if (origin === undefined || own.includes(origin)) return;
     if (!shop.includes(origin) || !sharedRoutes.test(path)) {
-      return reject(reply, 403, 'FOREIGN_ORIGIN', `Pages of ${origin} cannot use this route. SHOP_URL is ${SHOP_URL}.`);
+      return reject(
+        reply,
+        403,
+        'FOREIGN_ORIGIN',
+        `Pages of ${origin} cannot use this route. SHOP_URL is ${SHOP_URL ?? 'not set'}.`,
+      );
     }
     void reply.header('access-control-allow-origin', origin).header('vary', 'origin');
     if (request.method !== 'OPTIONS') return;

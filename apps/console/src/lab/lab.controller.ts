@@ -9,7 +9,7 @@ import { StreamService } from '../stream/stream.service.ts';
 
 const INTERVAL_MS = 500;
 const NO_LAB =
-  'This console has no lab. Use `npm run demo`, or set LAB_URL to the address that `npx seatlog lab serve` prints.';
+  'This console has no lab. Use `seatlog demo`, or set LAB_URL to the address that `npx seatlog lab serve` prints.';
 const REPORT_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
 
 /** Forwards requests to `seatlog lab serve`. */

@@ -5,7 +5,7 @@ import type { GhostBuyers, GhostCrowd, StageAction, StageProcess, StageRequest }
 import type { Configuration } from '../configuration.ts';
 import { requestControl } from '../http/request-control.ts';
 
-const NO_STAGE = 'This system was not started by `npm run demo`, so the console cannot control it.';
+const NO_STAGE = 'This system was not started by `seatlog demo`, so the console cannot control it.';
 
 /** Client of the stage: the control port of the process that started the system. */
 @Injectable()

@@ -3,13 +3,14 @@ import { useLocation } from 'preact-iso/router';
 import { AuditStrip } from '../sale/audit-strip.tsx';
 import mark from '../theme/mark.svg';
 import { ThemeSwitch } from '../theme/theme-switch.tsx';
+import { capabilities } from './capabilities.ts';
 import styles from './frame.module.css';
 
 const SECTIONS = [
   { path: '/sale', name: 'Sale' },
-  { path: '/cluster', name: 'Cluster' },
-  { path: '/topics', name: 'Topics' },
-  { path: '/groups', name: 'Groups' },
+  { path: '/cluster', name: 'Cluster', isOfCluster: true },
+  { path: '/topics', name: 'Topics', isOfCluster: true },
+  { path: '/groups', name: 'Groups', isOfCluster: true },
   { path: '/lab', name: 'Lab' },
   { path: '/walk', name: 'Five steps' },
 ];
@@ -17,29 +18,30 @@ const SECTIONS = [
 /** What all pages of the console have in common. */
 export function Frame({ children }: { readonly children: ComponentChildren }) {
   const location = useLocation();
+  const hasSale = capabilities.value?.clusterOnly !== true;
   return (
     <>
       <header class={styles['top']}>
         <div class="wrap">
-          <a class={styles['brand']} href="/sale">
+          <a class={styles['brand']} href={hasSale ? '/sale' : '/cluster'}>
             <img src={mark} width="20" height="20" alt="" />
             Seatlog <span>console</span>
           </a>
           <nav aria-label="Pages">
-            {SECTIONS.map(({ path, name }) => (
+            {SECTIONS.filter(({ isOfCluster }) => hasSale || isOfCluster).map(({ path, name }) => (
               <a key={path} href={path} aria-current={location.path.startsWith(path) ? 'page' : undefined}>
                 {name}
               </a>
             ))}
           </nav>
           <div class={styles['end']}>
-            <a href="/shop">Shop</a>
+            {hasSale && <a href="/shop">Shop</a>}
             <ThemeSwitch />
           </div>
         </div>
       </header>
       <main class="wrap">{children}</main>
-      <AuditStrip />
+      {hasSale && <AuditStrip />}
     </>
   );
 }

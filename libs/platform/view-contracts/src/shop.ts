@@ -46,6 +46,8 @@ export interface GhostCrowd {
 export const capabilitiesSchema = z.object({
   /** `lab` if the console can also change the cluster. */
   mode: z.enum(['watch', 'lab']),
+  /** The console was started without a sale. `sale` is also false while the database is down. */
+  clusterOnly: z.boolean(),
   sale: z.boolean(),
   stage: z.boolean(),
   /** The brokers report their events. Otherwise the console polls through Kafka's protocol. */
