@@ -3,6 +3,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
+import type { Command } from 'commander';
 import { repositoryRoot } from '@seatlog/local-stack';
 
 export interface Outcome {
@@ -45,6 +46,19 @@ async function seatlog(args: readonly string[]): Promise<Outcome> {
   const code = await cli.seatlog(args, terminal).catch((error: unknown) => void stdout.write(String(error)));
   await new Promise((resolve) => stdout.end(resolve));
   return { ok: code === 0, output };
+}
+
+export type CommandTree = Command;
+
+/** Returns all commands of `seatlog`, for reading only. */
+export async function commandTree(): Promise<CommandTree> {
+  const cli = load('apps/cli/src/seatlog.ts') as {
+    createProgram(terminal: object): Command;
+    addCommands(program: Command, context: object, withLab: boolean): Promise<void>;
+  };
+  const program = cli.createProgram({});
+  await cli.addCommands(program, { terminal: {} }, true);
+  return program;
 }
 
 /** By the name that users type. */

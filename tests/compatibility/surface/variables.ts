@@ -27,25 +27,29 @@ function ofServices(): string[] {
   });
 }
 
-function ofClient(): string[] {
+export function ofClient(): string[] {
   const values = {
     KAFKA_SECURITY_PROTOCOL: 'SASL_SSL',
     KAFKA_SASL_MECHANISM: 'PLAIN',
     KAFKA_SASL_USERNAME: 'name',
     KAFKA_SASL_PASSWORD: 'password',
   };
-  return variablesReadBy(securityFromEnvironment, values).map((name) => `kafka-client ${name}`);
+  return variablesReadBy(securityFromEnvironment, values);
 }
 
 /** Variables that are read without a schema. A pinned one is kept as long as the code names it, outside of comments. */
-function direct(pinned: readonly string[]): string[] {
+export function direct(pinned: readonly string[]): string[] {
   const accesses = searchSources('-oh', String.raw`env(ironment)?\['[A-Z0-9_]+'\]`);
   const names = accesses.map((access) => access.split("'")[1] ?? '').filter((name) => !FOREIGN.test(name));
   const others = pinned
     .filter((entry) => entry.startsWith(DIRECT))
     .map((entry) => entry.slice(DIRECT.length))
     .filter((name) => !names.includes(name) && searchSources('-l', `['.]${name}([^A-Z_]|$)|^ *${name}:`).length > 0);
-  return [...names, ...others].map((name) => DIRECT + name);
+  return [...names, ...others];
 }
 
-export const variables = (pinned: readonly string[]): string[] => [...ofServices(), ...ofClient(), ...direct(pinned)];
+export const variables = (pinned: readonly string[]): string[] => [
+  ...ofServices(),
+  ...ofClient().map((name) => `kafka-client ${name}`),
+  ...direct(pinned).map((name) => DIRECT + name),
+];

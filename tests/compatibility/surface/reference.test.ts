@@ -1,0 +1,14 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot } from '@seatlog/local-stack';
+import { expect, it } from 'vitest';
+import { commandsPage, UPDATE_REFERENCE, variablesPage } from './reference.ts';
+
+it.each([
+  ['docs/reference/commands.md', commandsPage],
+  ['docs/reference/variables.md', variablesPage],
+])('%s agrees with the code', async (path, generate) => {
+  const [file, text] = [join(repositoryRoot, path), await generate()];
+  if (process.env['UPDATE_SURFACE'] === 'true') writeFileSync(file, text);
+  expect(readFileSync(file, 'utf8'), `Update it with ${UPDATE_REFERENCE}`).toBe(text);
+});

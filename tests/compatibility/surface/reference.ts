@@ -1,0 +1,145 @@
+/** Generates the pages in docs/reference from the command tree and from the services' schemas. */
+import { repositoryRoot } from '@seatlog/local-stack';
+import type { z } from 'zod';
+import { commandTree, type CommandTree, configurationSchemas } from './programs.ts';
+import { direct, ofClient } from './variables.ts';
+
+export const UPDATE_REFERENCE = 'UPDATE_SURFACE=true npx vitest run tests/compatibility/surface/reference';
+
+/** Variables that are read without a schema. */
+const OF_TOOLS: Readonly<Record<string, string>> = {
+  BROKERS:
+    'Cluster of the Kafka commands (default `localhost:9092`). `demo`, `load` and `audit` use it instead of their own.',
+  DATABASE_URL: 'PostgreSQL that `demo`, `load`, `audit` and `dead-letters` use instead of their own.',
+  REDIS_URL: 'Redis that `demo`, `load` and `audit` use instead of their own.',
+  ALLOW_OTHER_TABLES: 'Allows creating tables in a `DATABASE_URL` that has tables of other applications.',
+  PRODUCER_ACKS: 'The demo passes it to the booking API (default `all`).',
+  WAITING_ROOM: 'The demo passes it to the booking API (default `auto`).',
+  MAX_HELD_SEATS_PER_ADDRESS: 'The demo passes it to the booking API (default 48).',
+  MAX_SEATS_PER_SESSION: 'The demo passes it to the booking API (default 12).',
+  SEATLOG_LAB_DIR: 'Folder of the runs of `lab` and `load` (default `.data/lab`).',
+  XDG_CACHE_HOME: 'Parent of the folder `seatlog`, to which an installed package downloads (default `~/.cache`).',
+  SEATLOG_CLUSTER_ONLY:
+    '`true` starts the console without a sale, so without `DATABASE_URL`, `REDIS_URL` and `SHOP_URL`.',
+  SEATLOG_PARENT_PID: 'Id of a process whose exit shuts a broker down.',
+  CLUSTER_ID: "Id of a broker's cluster.",
+  KAFKA_CLUSTER_ID: 'Another name of `CLUSTER_ID`.',
+  KAFKA_KRAFT_CLUSTER_ID: 'Another name of `CLUSTER_ID`.',
+  OTEL_EXPORTER_OTLP_ENDPOINT: 'Collector to which the services send traces. Setting it turns tracing on.',
+  OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: 'The same for traces alone, with the full path.',
+  OTEL_TRACES_EXPORTER: 'Default: `otlp` if an endpoint is set, else `none`.',
+  OTEL_TRACES_SAMPLER: 'Default: `parentbased_always_off`.',
+  OTEL_SERVICE_NAME: 'Default: the name of the service.',
+  OTEL_SDK_DISABLED: '`true` turns tracing off.',
+};
+
+/** Variables of tests, and those that a program sets only for its own children. */
+const INTERNAL = /^(LAB_|MUTATION_|TEST_|SEATLOG_TEST_|SEATLOG_BOOTSTRAP_|DOCKER_HOST)/;
+
+/** Markdown would take `<n>` outside of code for a tag. */
+const cell = (text: string): string =>
+  text.replaceAll('|', '\\|').replaceAll(/`[^`]*`|</g, (match) => (match === '<' ? '&lt;' : match));
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
+  if (rows.length === 0) return [];
+  return [[head, head.map(() => '---'), ...rows].map((row) => `| ${row.map(cell).join(' | ')} |`).join('\n')];
+}
+
+const page = (title: string, parts: readonly string[]): string =>
+  `${[`# ${title}`, `<!-- Generated from the code. Update with ${UPDATE_REFERENCE} -->`, ...parts].join('\n\n')}\n`;
+
+export async function commandsPage(): Promise<string> {
+  const program = await commandTree();
+  return page('Commands', [
+    '[Command line](../cli.md) explains connections, values, output and exit codes. `--help` adds examples and notes.',
+    ...table(
+      ['command', 'purpose'],
+      program.commands.map((one) => [`[${one.name()}](#seatlog-${one.name()})`, one.description()]),
+    ),
+    '## Global options',
+    '`demo`, `load`, `audit`, `dead-letters` and `lab` do not take them.',
+    ...parameters(program),
+    ...program.commands.flatMap((command) => sections(command, ['seatlog'])),
+  ]);
+}
+
+function sections(command: CommandTree, parents: readonly string[]): string[] {
+  const path = [...parents, command.name()];
+  const description = command.description();
+  return [
+    `${'#'.repeat(path.length)} ${path.join(' ')}`,
+    cell(`${description.charAt(0).toUpperCase()}${description.slice(1)}.`),
+    ...parameters(command),
+    ...command.commands.flatMap((child) => sections(child, path)),
+  ];
+}
+
+function parameters(command: CommandTree): string[] {
+  const help = command.createHelp();
+  const positional = command.registeredArguments.map((argument) => {
+    const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
+    return [argument.required ? `\`<${name}>\`` : `\`[${name}]\``, help.argumentDescription(argument)];
+  });
+  const options = help
+    .visibleOptions(command)
+    .filter(({ long }) => long !== '--help')
+    .map((option) => {
+      const level = /--level \w+/.exec(option.helpGroupHeading ?? '');
+      const condition = option.mandatory ? 'required: ' : level === null ? '' : `with \`${level[0]}\`: `;
+      return [`\`${option.flags}\``, condition + help.optionDescription(option)];
+    });
+  return table(['argument', 'meaning'], [...positional, ...options]);
+}
+
+export function variablesPage(): string {
+  const undescribed = direct([]).filter((name) => !INTERNAL.test(name) && !(name in OF_TOOLS));
+  if (undescribed.length > 0) throw new Error(`Describe ${undescribed.join(', ')} in ${import.meta.filename}`);
+  return page('Environment variables', [
+    'Values follow the [rules of the command line](../cli.md#files-and-values). Durations are in milliseconds unless they\nhave a unit. A service exits with 78 if a value is invalid.',
+    '## Services',
+    'A default of – means that the variable is optional.',
+    ...table(['variable', 'default', 'services', 'meaning'], serviceRows()),
+    '## Commands, brokers and tracing',
+    'The demo passes only these settings, `OTEL_*` and those of TLS and SASL to the services. A broker reads each of its\nconfigs from a variable such as `KAFKA_LOG_DIRS`.',
+    ...table(
+      ['variable', 'meaning'],
+      Object.entries(OF_TOOLS).map(([name, meaning]) => [`\`${name}\``, meaning]),
+    ),
+    '## TLS and SASL',
+    "Services and commands read Kafka's client properties from these variables: `KAFKA_SSL_CA_LOCATION` is\n`ssl.ca.location`. The others need `KAFKA_SECURITY_PROTOCOL`.",
+    [...new Set(ofClient())]
+      .sort()
+      .map((name) => `- \`${name}\``)
+      .join('\n'),
+  ]);
+}
+
+/** Services in which a variable has the same default and meaning share a row. */
+function serviceRows(): string[][] {
+  const schemas = configurationSchemas();
+  const uses = [...schemas].flatMap(([service, schema]) =>
+    Object.entries(fieldsOf(schema as z.ZodType)).map(([name, field]) => {
+      if (field.description === undefined) throw new Error(`Describe ${name} in the schema of ${service}`);
+      return { service, name, initial: defaultOf(field), meaning: field.description };
+    }),
+  );
+  const groups = Map.groupBy(uses, ({ name, initial, meaning }) => JSON.stringify([name, initial, meaning]));
+  return [...groups]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([key, group]) => {
+      const [name, initial = '', meaning = ''] = JSON.parse(key) as string[];
+      const services = group.length === schemas.size ? 'all' : group.map(({ service }) => service).join(', ');
+      return [`\`${name}\``, initial, services, meaning];
+    });
+}
+
+function fieldsOf(schema: z.ZodType): Readonly<Record<string, z.ZodType>> {
+  return 'in' in schema ? fieldsOf(schema.in as z.ZodType) : (schema as z.ZodObject).shape;
+}
+
+function defaultOf(field: z.ZodType): string {
+  const { success, data } = field.safeParse(undefined);
+  if (!success) return 'required';
+  if (data === undefined) return '–';
+  return `\`${typeof data === 'string' ? data.replace(`${repositoryRoot}/`, '') : JSON.stringify(data)}\``;
+}
