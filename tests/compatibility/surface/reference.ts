@@ -34,7 +34,7 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
 };
 
 /** Variables of tests, and those that a program sets only for its own children. */
-const INTERNAL = /^(LAB_|MUTATION_|TEST_|SEATLOG_TEST_|SEATLOG_BOOTSTRAP_|DOCKER_HOST)/;
+const INTERNAL = /^(LAB_|TEST_|SEATLOG_TEST_|SEATLOG_BOOTSTRAP_|DOCKER_HOST)/;
 
 /** Markdown would take `<n>` outside of code for a tag. */
 const cell = (text: string): string =>

@@ -4,7 +4,7 @@ import { configurationSchemas, searchSources } from './programs.ts';
 
 const NAME = /^[A-Z][A-Z0-9_]+$/;
 /** Variables of the operating system, of npm and of tests. */
-const FOREIGN = /^(PATH|HOME|INIT_CWD|TMPDIR|XDG_\w+|VITEST\w*|NODE_\w+)$/;
+const FOREIGN = /^(PATH|HOME|INIT_CWD|TMPDIR|XDG_\w+|VITEST\w*|MUTATION_\w+|NODE_\w+)$/;
 const DIRECT = 'direct ';
 
 function variablesReadBy(read: (environment: Record<string, string>) => unknown, values = {}): string[] {
