@@ -26,7 +26,7 @@ export default function ClusterPage() {
       actions={
         <>
           {pauseButton}
-          {actions.isLab && (
+          {actions.hasStage && (
             <a class="button main small" href={partitionPath(PLAYGROUND)}>
               Try a failover
             </a>
