@@ -33,12 +33,17 @@ describe('PostgreSQL binaries', () => {
     );
   });
 
-  it('are copied once, with links, to a directory that the unprivileged user can access', () => {
+  it('are copied once, also if read-only, with links, to a directory that the unprivileged user can access', () => {
     const copies = join(folder, 'copies');
     mkdirSync(copies);
     const closed = join(folder, 'package');
     chmodSync(closed, 0o700);
+    const libraries = join(packaged, 'native/lib');
+    chmodSync(libraries, 0o555);
     const { initdb } = postgresBinaries(NOBODY, { packaged, copies });
+    chmodSync(libraries, 0o755);
+    // Only root could create the links without this permission.
+    expect(lstatSync(join(initdb, '../../lib')).mode & 0o200).toBe(0o200);
     expect(initdb.startsWith(copies)).toBe(true);
     expect(version(initdb)).toMatch(/^initdb \(PostgreSQL\) 18/);
     const made = lstatSync(initdb).ino;

@@ -3,7 +3,17 @@
  * between its libraries are created by an install script, which npm may have been configured to skip. PostgreSQL also
  * refuses to run as root, so the user that runs it instead must be able to read the programs.
  */
-import { chmodSync, cpSync, existsSync, readFileSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
@@ -95,6 +105,10 @@ function copyPackage({ packaged, copies }: BinaryDirectories): string {
   const unfinished = `${destination}.${process.pid}`;
   cpSync(join(packaged, 'native'), join(unfinished, 'native'), { recursive: true, verbatimSymlinks: true });
   chmodSync(unfinished, 0o755);
+  // The folders of a read-only package are read-only in the copy too, which would prevent the links.
+  for (const entry of readdirSync(unfinished, { recursive: true, withFileTypes: true })) {
+    if (entry.isDirectory()) chmodSync(join(entry.parentPath, entry.name), 0o755);
+  }
   linkLibraries(unfinished);
   try {
     renameSync(unfinished, destination);
