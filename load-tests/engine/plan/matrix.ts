@@ -169,8 +169,10 @@ function parseList(name: string, inputs: readonly unknown[], level: LevelName): 
 /** Returns an error that suggests the most similar known name. */
 export function unknownName(what: string, name: string, known: readonly string[]): CommandError {
   const start = name.slice(0, MAX_COMPARED_LENGTH);
-  const [nearest] = known.toSorted((a, b) => editDistance(start, a) - editDistance(start, b));
-  return new CommandError(`Unknown ${what} ${start}. Did you mean ${nearest}?`);
+  const [nearest = ''] = known.toSorted((a, b) => editDistance(start, a) - editDistance(start, b));
+  const isSimilar = editDistance(start, nearest) <= Math.max(start.length, nearest.length) / 2;
+  const hint = isSimilar ? `Did you mean ${nearest}?` : `Available ${what}s: ${known.join(', ')}.`;
+  return new CommandError(`Unknown ${what} ${start}. ${hint}`);
 }
 
 function editDistance(from: string, to: string): number {
