@@ -1,6 +1,5 @@
 /**
- * Runs the four replication experiments on real processes. They take less time than in the article, but order, offsets
- * and epochs are the same.
+ * Runs the four replication experiments on real processes. Shorter timeouts change no order, offset or epoch.
  */
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
