@@ -6,17 +6,13 @@
 // Plain JavaScript without dependencies, because it also runs on Node.js 20.0, before any package is installed.
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureNode } from './toolchain/node-release.mjs';
+import { ensureNode, installationAt } from './toolchain/node-release.mjs';
 import { ensurePackages } from './toolchain/packages.mjs';
 
 const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
-const isCheckout = fs.existsSync(path.join(root, 'nx.json'));
-const cache = isCheckout
-  ? path.join(root, '.cache')
-  : path.resolve(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'seatlog');
+const { isCheckout, cache } = installationAt(root);
 
 /** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
 const commands = {
@@ -89,7 +85,7 @@ try {
   if (!isCheckout && !fs.existsSync(file)) {
     throw new Error('This copy of Seatlog was packed without its build. Pack or install it without --ignore-scripts.');
   }
-  const node = ensureNode(cache);
+  const node = ensureNode(root);
   if (isCheckout) ensurePackages(root, node);
   run(node, file, name === 'demo' || name === 'audit' ? [name, ...parameters] : parameters);
 } catch (error) {

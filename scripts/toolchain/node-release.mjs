@@ -1,9 +1,10 @@
-// ensureNode(cache) returns the path of a Node.js executable with version 24.6 or a later 24, or 26 and later.
+// ensureNode(root) returns the path of a Node.js executable with version 24.6 or a later 24, or 26 and later.
 //
 // If the current Node.js has another version, npm installs the one in scripts/toolchain/package-lock.json into
 // <cache>/toolchain/. The installation is renamed when it is complete, so that an interrupted one is never used.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withLock } from './lock.mjs';
@@ -25,7 +26,14 @@ export function packageFor(platform, arch) {
   return { name, release: manifest.optionalDependencies[name] };
 }
 
-export function ensureNode(cache) {
+/** A checkout keeps its downloads. An installed package may be read-only, so it uses the user's cache. */
+export function installationAt(root) {
+  const isCheckout = fs.existsSync(path.join(root, 'nx.json'));
+  const userCache = path.resolve(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'seatlog');
+  return { isCheckout, cache: isCheckout ? path.join(root, '.cache') : userCache };
+}
+
+export function ensureNode(root) {
   if (isSupported(process.version)) return process.execPath;
   const { name, release } = packageFor(process.platform, process.arch);
   if (release === undefined) {
@@ -33,6 +41,7 @@ export function ensureNode(cache) {
       `Seatlog requires Node.js 24.${OLDEST_MINOR_OF_24} or a later 24, but this is ${process.version}. It cannot be downloaded for ${process.platform} ${process.arch}, so install it and try again.`,
     );
   }
+  const { cache } = installationAt(root);
   const folder = path.join(cache, 'toolchain', `${name}-${release}`);
   const node = path.join(folder, 'node_modules', name, 'bin', 'node');
   if (fs.existsSync(node)) return node;
