@@ -94,10 +94,23 @@ class LogLoader {
     const stored = readLeaderEpochs(files, directory);
     const storedEntries = typeof stored === 'string' ? [] : stored;
     for (const { epoch, startOffset } of storedEntries) this.#epochs.assign(epoch, startOffset);
+    const wasKilled = !this.#options.hadCleanShutdown && !this.#isLastIndexPreallocated();
     const found = yield* this.#loadSegments();
     if (typeof stored === 'string') yield* this.#rebuildEpochs(found, stored);
     else if (!this.#hasFirstEpoch(found)) yield* this.#rebuildEpochs(found, 'behind');
-    return yield* this.#finishLoading(found, storedEntries);
+    const deletedBefore = wasKilled ? this.#startOffsetOfEpochs(found, storedEntries) : 0;
+    const logStartOffset = Math.max(this.#options.logStartOffset, found[0]?.baseOffset ?? 0, deletedBefore);
+    return yield* this.#finishLoading(found, storedEntries, logStartOffset);
+  }
+
+  /**
+   * Returns a log start offset that a crash kept from its periodic checkpoint, or 0. The epochs are saved as soon as records
+   * are deleted, and only a deletion moves the first entry into the middle of its epoch. That does not hold for Apache
+   * Kafka, which starts a lost file anywhere.
+   */
+  #startOffsetOfEpochs([segment]: readonly LogSegment[], [first]: readonly LeaderEpochEntry[]): number {
+    if (segment === undefined || first === undefined || first.startOffset > segment.nextOffset) return 0;
+    return this.#epochs.epochAt(first.startOffset - 1) === first.epoch ? first.startOffset : 0;
   }
 
   #createEmpty(): LoadedLog {
@@ -117,8 +130,11 @@ class LogLoader {
     return LogSegment.create(files, this.#identity.directory, baseOffset, clock.now());
   }
 
-  *#finishLoading(found: readonly LogSegment[], storedEpochs: readonly LeaderEpochEntry[]): CooperativeTask<LoadedLog> {
-    const logStartOffset = Math.max(this.#options.logStartOffset, found[0]?.baseOffset ?? 0);
+  *#finishLoading(
+    found: readonly LogSegment[],
+    storedEpochs: readonly LeaderEpochEntry[],
+    logStartOffset: number,
+  ): CooperativeTask<LoadedLog> {
     const [first, ...rest] = this.#ensureActiveSegment(found, logStartOffset);
     const segments = [first, ...rest] as const;
     const active = rest.at(-1) ?? first;
@@ -212,11 +228,16 @@ class LogLoader {
    * last index is still preallocated. Otherwise a gap in unsynced data comes from a power failure.
    */
   #mayBeCompacted(offset: number): boolean {
-    const { mayHaveGaps = false, cleanedOffset, config } = this.#options;
+    const { mayHaveGaps = false, cleanedOffset } = this.#options;
     if (!mayHaveGaps) return false;
-    if (offset <= Math.max(this.#trustedEnd, cleanedOffset ?? 0)) return true;
-    const lastIndex = segmentFilePath(this.#identity.directory, this.#baseOffsets().at(-1) ?? offset, 'index');
-    return (this.#environment.files.stat(lastIndex)?.size ?? 0) > config.segmentIndexBytes - OffsetIndex.ENTRY_BYTES;
+    return offset <= Math.max(this.#trustedEnd, cleanedOffset ?? 0) || this.#isLastIndexPreallocated();
+  }
+
+  /** The sign of a log that Apache Kafka did not close. */
+  #isLastIndexPreallocated(): boolean {
+    const lastIndex = segmentFilePath(this.#identity.directory, this.#baseOffsets().at(-1) ?? 0, 'index');
+    const size = this.#environment.files.stat(lastIndex)?.size ?? 0;
+    return size > this.#options.config.segmentIndexBytes - OffsetIndex.ENTRY_BYTES;
   }
 
   /** Returns false if the log ends within this segment. */

@@ -130,6 +130,16 @@ describe('deleteRecordsBefore', () => {
     );
   });
 
+  it('is kept if the process is killed before the next checkpoint', () => {
+    let test = filled({});
+    test.log().deleteRecordsBefore(5);
+    test.turns.end();
+    for (let kills = 0; kills < 2; kills += 1) {
+      test = test.crash('process');
+      expect(stateOf(test)).toEqual({ start: 5, segments: [4, 6, 8], end: 10 });
+    }
+  });
+
   it('restarts the log at the log start offset if a power failure lost everything after it', () => {
     let test = openTestDirectory();
     test.append(test.log(), testBatch({ count: 50 }));
