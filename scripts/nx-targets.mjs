@@ -16,7 +16,9 @@ function targetsOf(root, workspaceRoot) {
     lint: bootstrap(`oxlint ${root}`),
     typecheck: bootstrap(`typecheck ${root}`),
     test: bootstrap(`vitest run --project unit --passWithNoTests ${root}/`),
-    ...(isNestApp(root, workspaceRoot) && { serve: { ...bootstrap(`serve ${path.basename(root)}`), continuous: true } }),
+    ...(isNestApp(root, workspaceRoot) && {
+      serve: { ...bootstrap(`serve ${path.basename(root)}`), continuous: true },
+    }),
   };
 }
 
