@@ -18,9 +18,9 @@ interface Rule {
 const rules: readonly Rule[] = read('docs/rules.md')
   .split('\n')
   .flatMap((line) => {
-    const [, id, rest] = /^\| ([CHMXZKRSTQWF]\d+) \|(.*)\|$/.exec(line) ?? [];
+    const [, id, rest] = /^\| ([CHMXZKRSTQWFPEL]\d+) \|(.*)\|$/.exec(line) ?? [];
     if (id === undefined) return [];
-    const files = [...(rest ?? '').matchAll(/`((?:apps|libs)\/[^`]+)`/g)].map(([, file = '']) => file);
+    const files = [...(rest ?? '').matchAll(/`((?:apps|libs|load-tests)\/[^`]+)`/g)].map(([, file = '']) => file);
     return [{ id, implementedIn: files }];
   });
 
@@ -38,7 +38,7 @@ const testedIds = new Set(
 
 function idsIn(source: string): readonly string[] {
   return [...source.matchAll(/(["'`])([^\n]*?)\1/g)].flatMap(
-    ([, , text = '']) => text.match(/\b[CHMXZKRSTQWF]\d+\b/g) ?? [],
+    ([, , text = '']) => text.match(/\b[CHMXZKRSTQWFPEL]\d+\b/g) ?? [],
   );
 }
 
