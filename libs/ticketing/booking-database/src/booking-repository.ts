@@ -1,61 +1,149 @@
+import type { PartitionKeyType, RefundRequested, SeatState } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from './database.ts';
-import { applyReservationEvents } from './statements/apply-reservation-events.ts';
-import { auditEvent, findRecorded } from './statements/audit-event.ts';
-import { readDeadLetters, resolveDeadLetters } from './statements/dead-letters.ts';
-import { claimOutbox, deleteFromOutbox, outboxBacklog, postponeOutbox } from './statements/outbox.ts';
-import { parkedKeys, parkRecord } from './statements/parked-records.ts';
-import { readEvents, readLiveReservations, readSeats } from './statements/read-catalogue.ts';
-import { readOrder } from './statements/read-order.ts';
-import { readOrderTimes } from './statements/read-order-times.ts';
-import { readSale } from './statements/read-sale.ts';
-import { readSeatStates } from './statements/read-seat-states.ts';
-import { recordRefunds } from './statements/record-refunds.ts';
-import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
-import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
-
-const statements = {
+import {
+  type AppliedEvents,
+  type ApplyOptions,
   applyReservationEvents,
-  auditEvent,
+  type SourcedEvent,
+} from './statements/apply-reservation-events.ts';
+import { auditEvent, type EventAudit, findRecorded, type ReservationRecord } from './statements/audit-event.ts';
+import {
+  type DeadLetter,
+  readDeadLetters,
+  resolveDeadLetters,
+  type ResolvedDeadLetters,
+  type ResolveOptions,
+} from './statements/dead-letters.ts';
+import {
+  type ClaimOptions,
   claimOutbox,
   deleteFromOutbox,
-  findPendingOrders,
-  findRecorded,
+  type OutboxBacklog,
   outboxBacklog,
-  parkedKeys,
-  parkRecord,
+  type OutboxMessage,
   postponeOutbox,
-  readDeadLetters,
+} from './statements/outbox.ts';
+import { parkedKeys, parkRecord, type RecordToPark } from './statements/parked-records.ts';
+import {
+  type CatalogueEvent,
+  type CatalogueSeat,
+  type LiveReservation,
   readEvents,
   readLiveReservations,
-  readOrder,
-  readOrderTimes,
-  readSale,
-  readSeatStates,
   readSeats,
-  recordRefunds,
+} from './statements/read-catalogue.ts';
+import { type OrderState, readOrder } from './statements/read-order.ts';
+import { readOrderTimes, type ReservationTimes } from './statements/read-order-times.ts';
+import { readSale, type SaleRows } from './statements/read-sale.ts';
+import { readSeatStates } from './statements/read-seat-states.ts';
+import { type RecordedRefunds, recordRefunds } from './statements/record-refunds.ts';
+import {
+  findPendingOrders,
+  type RejectedOrders,
   rejectIncompleteOrders,
-  requestMissingRefunds,
-  resolveDeadLetters,
-  /** Rejects if the database does not respond. */
-  ping: async (database: BookingDatabase): Promise<void> => void (await sql`SELECT 1`.execute(database)),
-};
+  type RejectIncompleteOptions,
+} from './statements/reject-incomplete-orders.ts';
+import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
 
-type Statements = typeof statements;
-type Bound<Statement> = Statement extends (database: BookingDatabase, ...rest: infer Rest) => infer Result
-  ? (...rest: Rest) => Result
-  : never;
+/** The services' access to the database. Each method is a function in `statements/`, which documents it. */
+export class BookingRepository {
+  readonly #database: BookingDatabase;
 
-/** The statements of the services, bound to a database. */
-export type BookingRepository = { readonly [Name in keyof Statements]: Bound<Statements[Name]> };
-
-/** A class, so that Nest can inject it by its type. */
-export const BookingRepository = class {
   constructor(database: BookingDatabase) {
-    for (const [name, statement] of Object.entries<(...parameters: never[]) => unknown>(statements)) {
-      Object.assign(this, { [name]: statement.bind(null, database as never) });
-    }
+    this.#database = database;
   }
-} as new (
-  database: BookingDatabase,
-) => BookingRepository;
+
+  /** Rejects if the database does not respond. */
+  async ping(): Promise<void> {
+    await sql`SELECT 1`.execute(this.#database);
+  }
+
+  applyReservationEvents(events: readonly SourcedEvent[], options: ApplyOptions): Promise<AppliedEvents> {
+    return applyReservationEvents(this.#database, events, options);
+  }
+
+  findPendingOrders(options: { readonly olderThanMs: number; readonly limit: number }): Promise<string[]> {
+    return findPendingOrders(this.#database, options);
+  }
+
+  rejectIncompleteOrders(orderIds: readonly string[], options: RejectIncompleteOptions): Promise<RejectedOrders> {
+    return rejectIncompleteOrders(this.#database, orderIds, options);
+  }
+
+  readOrder(orderId: string): Promise<OrderState | null> {
+    return readOrder(this.#database, orderId);
+  }
+
+  readOrderTimes(orderId: string): Promise<readonly ReservationTimes[]> {
+    return readOrderTimes(this.#database, orderId);
+  }
+
+  readEvents(): Promise<CatalogueEvent[]> {
+    return readEvents(this.#database);
+  }
+
+  readSeats(eventId: string): Promise<CatalogueSeat[]> {
+    return readSeats(this.#database, eventId);
+  }
+
+  readLiveReservations(seatIds: readonly string[]): Promise<LiveReservation[]> {
+    return readLiveReservations(this.#database, seatIds);
+  }
+
+  readSeatStates(seatIds: readonly string[]): Promise<Map<string, SeatState>> {
+    return readSeatStates(this.#database, seatIds);
+  }
+
+  claimOutbox(options: ClaimOptions): Promise<OutboxMessage[]> {
+    return claimOutbox(this.#database, options);
+  }
+
+  deleteFromOutbox(claimant: string, ids: readonly number[]): Promise<number> {
+    return deleteFromOutbox(this.#database, claimant, ids);
+  }
+
+  postponeOutbox(claimant: string, ids: readonly number[], delayMs: number): Promise<void> {
+    return postponeOutbox(this.#database, claimant, ids, delayMs);
+  }
+
+  outboxBacklog(): Promise<OutboxBacklog> {
+    return outboxBacklog(this.#database);
+  }
+
+  recordRefunds(consumer: string, refunds: readonly RefundRequested[]): Promise<RecordedRefunds> {
+    return recordRefunds(this.#database, consumer, refunds);
+  }
+
+  requestMissingRefunds(keyType: PartitionKeyType): Promise<number> {
+    return requestMissingRefunds(this.#database, keyType);
+  }
+
+  parkRecord(parked: RecordToPark): Promise<boolean> {
+    return parkRecord(this.#database, parked);
+  }
+
+  parkedKeys(topic: string): Promise<ReadonlySet<string>> {
+    return parkedKeys(this.#database, topic);
+  }
+
+  readDeadLetters(): Promise<DeadLetter[]> {
+    return readDeadLetters(this.#database);
+  }
+
+  resolveDeadLetters(key: string | null, options: ResolveOptions): Promise<ResolvedDeadLetters> {
+    return resolveDeadLetters(this.#database, key, options);
+  }
+
+  readSale(eventId: string): Promise<SaleRows> {
+    return readSale(this.#database, eventId);
+  }
+
+  auditEvent(eventId: string | null): Promise<EventAudit> {
+    return auditEvent(this.#database, eventId);
+  }
+
+  findRecorded(records: readonly ReservationRecord[]): Promise<readonly string[]> {
+    return findRecorded(this.#database, records);
+  }
+}
