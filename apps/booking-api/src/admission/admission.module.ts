@@ -2,7 +2,7 @@ import { Module, type NestModule } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { HealthRegistry } from '@seatlog/service';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
-import { ReservationMetrics } from '../reservations/reservation-metrics.ts';
+import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
 import { ReservationsModule } from '../reservations/reservations.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { addAdmissionHook } from './admission-hook.ts';
@@ -19,7 +19,7 @@ export class AdmissionModule implements NestModule {
     private readonly adapterHost: HttpAdapterHost,
     private readonly admission: AdmissionService,
     private readonly health: HealthRegistry,
-    private readonly metrics: ReservationMetrics,
+    private readonly metrics: CheckoutMetrics,
   ) {}
 
   /** Nest calls this before it adds the routes. */

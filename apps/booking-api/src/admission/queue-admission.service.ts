@@ -17,7 +17,7 @@ import { Gauge, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
-import { ReservationMetrics } from '../reservations/reservation-metrics.ts';
+import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
 import { BacklogService } from './backlog.service.ts';
@@ -36,7 +36,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   readonly #seats = new WeakMap<Queue, { readonly counts: SeatCounts | null; readonly expiresAt: number }>();
   readonly #waiting: Gauge<'event'>;
   /** Totals at each check of the last second. */
-  readonly #totals: ReservationMetrics['totals'][] = [];
+  readonly #totals: CheckoutMetrics['totals'][] = [];
 
   constructor(
     private readonly catalogue: CatalogueService,
@@ -44,7 +44,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     private readonly visitors: VisitorCounter,
     private readonly seatLock: SeatLock,
     private readonly backlog: BacklogService,
-    private readonly metrics: ReservationMetrics,
+    private readonly metrics: CheckoutMetrics,
     registry: Registry,
     @Inject(CONFIGURATION) private readonly configuration: Configuration,
     @Inject(LOGGER) private readonly logger: Logger,

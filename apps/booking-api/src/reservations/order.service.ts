@@ -40,7 +40,7 @@ export class OrderService {
     try {
       return toStatusView(order, await this.bookings.readOrder(order.orderId), Date.now());
     } catch (error) {
-      const fields = { cause: errorMessage(error), reservationId: order.orderId };
+      const fields = { cause: errorMessage(error), orderId: order.orderId };
       this.logger.warn(fields, 'cannot read reservation status');
       throw new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause: error });
     }
@@ -57,9 +57,8 @@ export class OrderService {
     stepTimer.begin('publish');
     const outcome = await this.publisher.publish(reservationCancelledEvents(order, Date.now()));
     stepTimer.pause();
-    const reservationId = order.orderId;
     if (outcome.type !== 'written') throw new BookingProblem('CANCELLATION_UNKNOWN');
-    this.logger.info({ reservationId, records: outcome.records }, 'cancellation accepted');
+    this.logger.info({ orderId: order.orderId, records: outcome.records }, 'cancellation accepted');
     return order;
   }
 
@@ -81,6 +80,7 @@ function toStatusView(order: PlacedOrder, state: OrderState | null, now: number)
   const recorded = new Map(state?.seats.map((seat) => [seat.seatId, seat]));
   const status = state?.status ?? 'PENDING';
   return {
+    orderId,
     reservationId: orderId,
     eventId: order.eventId,
     status,

@@ -52,7 +52,7 @@ export class ReservationPublisher {
     const wroteNothing = records.length === 0 && failures.every(isNotWritten);
     const type = wroteNothing ? 'not-written' : 'unknown';
     const cause = errorMessage(error);
-    const fields = { code, cause, type, reservationId: events[0]?.orderId, failed: failures.length };
+    const fields = { code, cause, type, orderId: events[0]?.orderId, failed: failures.length };
     this.logger.warn(fields, 'publishing failed');
     return { type, code };
   }

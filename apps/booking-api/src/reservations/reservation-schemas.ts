@@ -52,9 +52,14 @@ export const idempotencyKeySchema = z
 
 const instantSchema = z.iso.datetime();
 
+const orderIdFields = {
+  orderId: z.uuid(),
+  reservationId: z.uuid().meta({ description: 'Former name of `orderId`', deprecated: true }),
+};
+
 export const acceptedSchema = z
   .object({
-    reservationId: z.uuid().meta({ description: 'Id of the order, called `orderId` in events and tables' }),
+    ...orderIdFields,
     token: z.string().meta({ description: 'Grants access to read and cancel the reservation; keep it secret' }),
     statusUrl: z.string(),
     seats: z.array(z.object({ seatId: seatIdSchema, reservationId: z.uuid(), price: moneySchema })),
@@ -74,7 +79,7 @@ export type AcceptedReservation = z.infer<typeof acceptedSchema>;
 
 export const statusSchema = z
   .object({
-    reservationId: z.uuid(),
+    ...orderIdFields,
     eventId: z.string(),
     status: z.enum(orderStatuses),
     reason: z
@@ -102,7 +107,7 @@ export const statusSchema = z
 export type ReservationStatusView = z.infer<typeof statusSchema>;
 
 export const cancellationSchema = z
-  .object({ reservationId: z.uuid(), statusUrl: z.string() })
+  .object({ ...orderIdFields, statusUrl: z.string() })
   .meta({ id: 'AcceptedCancellation' });
 
 export const eventsSchema = z
@@ -186,7 +191,8 @@ export const problemSchema = z
           '`SEAT_TAKEN` and `NOT_FOUND`: the ids of the seats. `SEAT_TAKEN` lists objects if the order has no session',
       }),
     reason: z.string().optional().meta({ description: '`PAYMENT_DECLINED`: the reason of the payment provider' }),
-    reservationId: z.uuid().optional().meta({ description: '`RESERVATION_UNKNOWN`: id of the order' }),
+    orderId: z.uuid().optional().meta({ description: '`RESERVATION_UNKNOWN`: id of the order' }),
+    reservationId: orderIdFields.reservationId.optional(),
     holder: z
       .enum(['session', 'card', 'address'])
       .optional()

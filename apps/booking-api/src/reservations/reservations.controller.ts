@@ -1,110 +1,15 @@
-import { Body, Controller, Delete, Get, Header, Headers, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
-import { ApiHeader, ApiOperation, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
-import { BookingProblem, eventIdSchema } from '@seatlog/booking';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import { Controller, Delete, Get, Header, HttpCode, Param, Res } from '@nestjs/common';
+import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
 import { ApiProblems } from '../http/api-problems.ts';
-import { ClientAddress } from '../http/client-address.ts';
-import { ApiBuyerSession } from '../session/buyer-session.ts';
-import { SessionService } from '../session/session.service.ts';
 import { OrderService } from './order.service.ts';
-import { ReservationService } from './reservation.service.ts';
-import {
-  acceptedSchema,
-  cancellationSchema,
-  idempotencyKeySchema,
-  reserveBodySchema,
-  statusSchema,
-  type ReservationStatusView,
-  type ReserveBody,
-} from './reservation-schemas.ts';
+import { cancellationSchema, statusSchema, type ReservationStatusView } from './reservation-schemas.ts';
 import { StepTimer } from './step-timer.ts';
 
 @ApiTags('reservations')
 @Controller()
 export class ReservationsController {
-  constructor(
-    private readonly reservations: ReservationService,
-    private readonly orders: OrderService,
-    private readonly sessions: SessionService,
-  ) {}
-
-  @Post('events/:id/reservations')
-  @HttpCode(202)
-  @Header('content-type', 'application/json; charset=utf-8')
-  @ApiOperation({
-    summary: 'Reserve 1 to 6 seats, all or none',
-    description:
-      'Responds once the seats are locked, the payment is approved and the reservation is in the log. ' +
-      'Poll the status for the final outcome. A retry with the same idempotency key never reserves twice. ' +
-      'The header Server-Timing contains the duration of each step. ' +
-      'An order needs no session, unless it has a basket or the operator has set REQUIRE_SESSION. Without one, anyone ' +
-      'who knows its user, idempotency key and card token can retry the order and get its token.',
-  })
-  @ApiHeader({
-    name: 'Idempotency-Key',
-    required: true,
-    description:
-      'Unique key of the order, chosen by the client. Send the same key with every retry. Keys are scoped to the session, or without one to the user and the card token.',
-  })
-  @ApiResponse({
-    status: 202,
-    description: 'Accepted',
-    standardSchema: acceptedSchema,
-    headers: {
-      'Idempotency-Replayed': {
-        description: '`true` if this is the response to an earlier request',
-        schema: { type: 'string' },
-      },
-      'Server-Timing': { description: 'Duration of each step in milliseconds', schema: { type: 'string' } },
-    },
-  })
-  @ApiBuyerSession()
-  @ApiSecurity({})
-  @ApiProblems(
-    'VALIDATION',
-    'BODY_TOO_LARGE',
-    'UNSUPPORTED_MEDIA_TYPE',
-    'PAYMENT_DECLINED',
-    'PLACE_REQUIRED',
-    'NOT_FOUND',
-    'REQUEST_TIMEOUT',
-    'SEAT_TAKEN',
-    'SALE_NOT_STARTED',
-    'SALE_ENDED',
-    'BASKET_GONE',
-    'PURCHASE_LIMIT_REACHED',
-    'HOLD_LIMIT_REACHED',
-    'IDEMPOTENCY_IN_FLIGHT',
-    'IDEMPOTENCY_MISMATCH',
-    'OVERLOADED',
-    'SEAT_MAP_WARMING',
-    'SEAT_LOCK_UNAVAILABLE',
-    'PAYMENT_UNAVAILABLE',
-    'RESERVATION_NOT_WRITTEN',
-    'RESERVATION_UNKNOWN',
-    'WAITING_ROOM_UNAVAILABLE',
-    'SHUTTING_DOWN',
-  )
-  async reserve(
-    @Req() { headers }: FastifyRequest,
-    @ClientAddress() address: string,
-    @Param('id', { schema: eventIdSchema }) eventId: string,
-    @Headers('idempotency-key') header: string | undefined,
-    @Body({ schema: reserveBodySchema }) body: ReserveBody,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<string> {
-    const { userId, basketToken, payment } = body;
-    // Baskets belong to sessions.
-    const sentId = basketToken === undefined ? this.sessions.requireIfSent(headers) : this.sessions.require(headers);
-    const idempotencyKey = parseIdempotencyKey(header);
-    const sessionId = sentId ?? this.sessions.derive({ userId, idempotencyKey, cardToken: payment.cardToken });
-    const stepTimer = new StepTimer();
-    const command = { sessionId, isSessionDerived: sentId === null, address, eventId, idempotencyKey, ...body };
-    const response = await this.reservations.reserve(command, stepTimer);
-    void reply.header('server-timing', stepTimer.toHeader());
-    if (response.isReplayed) void reply.header('idempotency-replayed', 'true');
-    return response.body;
-  }
+  constructor(private readonly orders: OrderService) {}
 
   @Get('reservations/:token')
   @Header('cache-control', 'no-store')
@@ -134,19 +39,10 @@ export class ReservationsController {
   async cancel(
     @Param('token') token: string,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<{ reservationId: string; statusUrl: string }> {
+  ): Promise<{ orderId: string; reservationId: string; statusUrl: string }> {
     const stepTimer = new StepTimer();
     const order = await this.orders.cancel(token, stepTimer);
     void reply.header('server-timing', stepTimer.toHeader());
-    return { reservationId: order.orderId, statusUrl: `/reservations/${token}` };
+    return { orderId: order.orderId, reservationId: order.orderId, statusUrl: `/reservations/${token}` };
   }
-}
-
-function parseIdempotencyKey(header: string | undefined): string {
-  const parsed = idempotencyKeySchema.safeParse(header);
-  if (parsed.success) return parsed.data;
-  const issues = [{ field: 'Idempotency-Key', message: 'required: 1 to 128 visible ASCII characters' }];
-  throw new BookingProblem('VALIDATION', 'The Idempotency-Key header is missing or malformed', {
-    members: { issues },
-  });
 }

@@ -2,37 +2,43 @@ import { Module } from '@nestjs/common';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
 import type { Logger } from '@seatlog/service';
-import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import { LOGGER } from '@seatlog/service/nest';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
-import type { Configuration } from '../configuration.ts';
+import { AdmitStep } from '../checkout/1-admit.ts';
+import { LockStep } from '../checkout/2-lock.ts';
+import { PayStep } from '../checkout/3-pay.ts';
+import { PublishStep } from '../checkout/4-publish.ts';
+import { RespondStep } from '../checkout/5-respond.ts';
+import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
+import { CheckoutController } from '../checkout/checkout.controller.ts';
+import { CheckoutService } from '../checkout/checkout.service.ts';
+import { CheckoutFailures } from '../checkout/failures.ts';
+import { ProviderCalls } from '../checkout/provider-calls.ts';
+import { SessionlessResponses } from '../checkout/sessionless-responses.ts';
+import { publisherOfBookingMode } from '../lab/booking-mode.ts';
 import { PaymentGateway, SimulatedPaymentGateway } from '@seatlog/payments';
 import { SessionModule } from '../session/session.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
-import { DirectReservationWriter } from './direct-reservation-writer.ts';
 import { HoldLimits } from './hold-limits.ts';
 import { OrderService } from './order.service.ts';
-import { ReservationMetrics } from './reservation-metrics.ts';
-import { ReservationPublisher } from './reservation-publisher.ts';
-import { ReservationService } from './reservation.service.ts';
 import { ReservationsController } from './reservations.controller.ts';
-
-const LOG_PUBLISHER = Symbol('LOG_PUBLISHER');
 
 @Module({
   imports: [CatalogueModule, SessionModule, WaitingRoomModule],
-  controllers: [ReservationsController],
+  controllers: [CheckoutController, ReservationsController],
   providers: [
-    ReservationService,
+    CheckoutService,
+    AdmitStep,
+    LockStep,
+    PayStep,
+    PublishStep,
+    RespondStep,
+    CheckoutFailures,
+    CheckoutMetrics,
+    ProviderCalls,
+    SessionlessResponses,
     OrderService,
-    { provide: LOG_PUBLISHER, useClass: ReservationPublisher },
-    DirectReservationWriter,
-    {
-      provide: ReservationPublisher,
-      inject: [CONFIGURATION, LOG_PUBLISHER, DirectReservationWriter],
-      useFactory: ({ BOOKING_MODE }: Configuration, log: ReservationPublisher, direct: DirectReservationWriter) =>
-        BOOKING_MODE === 'async' ? log : direct,
-    },
-    ReservationMetrics,
+    ...publisherOfBookingMode,
     HoldLimits,
     {
       provide: PaymentGateway,
@@ -40,6 +46,6 @@ const LOG_PUBLISHER = Symbol('LOG_PUBLISHER');
       useFactory: (kafka: KafkaClient, logger: Logger) => new SimulatedPaymentGateway(kafka, logger),
     },
   ],
-  exports: [ReservationMetrics, HoldLimits],
+  exports: [CheckoutMetrics, HoldLimits],
 })
 export class ReservationsModule {}

@@ -11,6 +11,14 @@ export class StepTimer {
     this.#switchTo(step);
   }
 
+  /** Measures `work` as a step. */
+  async measure<Result>(step: RequestStep, work: Promise<Result>): Promise<Result> {
+    this.begin(step);
+    const result = await work;
+    this.pause();
+    return result;
+  }
+
   /** Ends the current step without beginning another. */
   pause(): void {
     this.#switchTo(null);

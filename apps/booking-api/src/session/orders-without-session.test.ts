@@ -26,7 +26,15 @@ describe('orders without a session', () => {
     );
     const order = `curl -s -X POST ${url}/events/${EVENT}/reservations -H 'content-type: application/json' -H 'idempotency-key: first' -d '{"userId":"ada","seats":["gala:A-1-1","gala:A-1-2"],"payment":{"method":"card","cardToken":"tok_ok"}}'`;
     const accepted = JSON.parse(await run(order));
-    expect(Object.keys(accepted)).toEqual(['reservationId', 'token', 'statusUrl', 'seats', 'total', 'lockedUntil']);
+    expect(Object.keys(accepted)).toEqual([
+      'orderId',
+      'reservationId',
+      'token',
+      'statusUrl',
+      'seats',
+      'total',
+      'lockedUntil',
+    ]);
     expect(JSON.parse(await run(order))).toEqual(accepted);
     expect(fixture.publisher.written).toHaveLength(2);
     expect(JSON.parse(await run(`curl -s ${url}${accepted.statusUrl}`))).toMatchObject({ status: 'PENDING' });

@@ -33,6 +33,7 @@ describe('POST /events/:id/reservations', () => {
     const order = verifyStatusToken(token, TOKEN_SECRET);
     expect(order).toMatchObject({ orderId: reservationId, userId: 'ann', currency: 'EUR' });
     expect(response.body).toEqual({
+      orderId: reservationId,
       reservationId,
       token,
       statusUrl: `/reservations/${token}`,
@@ -56,7 +57,7 @@ describe('POST /events/:id/reservations', () => {
     expect(fixture.payments.authorized).toMatchObject([{ amount: 2 * PRICE, orderId: reservationId }]);
     expect(await stateOf(1)).toMatchObject({ state: 'HELD' });
     expect(fixture.log.find((line) => line['msg'] === 'reservation accepted')).toMatchObject({
-      reservationId,
+      orderId: reservationId,
     });
   });
 

@@ -1,5 +1,8 @@
 import { Injectable } from '@nestjs/common';
+import { BookingProblem } from '@seatlog/booking';
 import { Counter, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
+import type { StepTimer } from '../reservations/step-timer.ts';
+import type { CheckoutResponse } from './order.ts';
 
 /** Outcomes that more buyers would make worse. */
 const FAILURES = new Set([
@@ -11,7 +14,7 @@ const FAILURES = new Set([
 ]);
 
 @Injectable()
-export class ReservationMetrics {
+export class CheckoutMetrics {
   readonly totals = { accepted: 0, failed: 0 };
   readonly #reservations: Counter<'outcome'>;
   readonly #durations: Histogram<'step'>;
@@ -33,14 +36,23 @@ export class ReservationMetrics {
     });
   }
 
+  /** Records the outcome and the durations of an order, and passes its response on. */
+  async observe(timer: StepTimer, order: Promise<CheckoutResponse>): Promise<CheckoutResponse> {
+    try {
+      const response = await order;
+      this.countOutcome(response.isReplayed ? 'replayed' : 'accepted');
+      return response;
+    } catch (error) {
+      this.countOutcome(error instanceof BookingProblem ? error.code : 'failed');
+      throw error;
+    } finally {
+      for (const [step, ms] of timer.end()) this.#durations.observe({ step }, ms / 1000);
+    }
+  }
+
   countOutcome(outcome: string): void {
     this.#reservations.inc({ outcome });
     if (outcome === 'accepted') this.totals.accepted += 1;
     if (FAILURES.has(outcome)) this.totals.failed += 1;
-  }
-
-  /** In milliseconds. */
-  observeDurations(durations: ReadonlyMap<string, number>): void {
-    for (const [step, ms] of durations) this.#durations.observe({ step }, ms / 1000);
   }
 }

@@ -5,7 +5,7 @@ import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
-import type { PublishOutcome } from './reservation-publisher.ts';
+import type { PublishOutcome } from '../reservations/reservation-publisher.ts';
 
 /**
  * Replaces `ReservationPublisher` in experiments (`BOOKING_MODE`). It runs the worker's statements during the request,
@@ -33,7 +33,7 @@ export class DirectReservationWriter {
       );
       return { type: 'written', records: [] };
     } catch (error) {
-      this.logger.warn({ error, reservationId: events[0]?.orderId }, 'cannot write reservation');
+      this.logger.warn({ error, orderId: events[0]?.orderId }, 'cannot write reservation');
       const mayHaveCommitted = isTransientDatabaseError(error) && !isConflict(error);
       return { type: mayHaveCommitted ? 'unknown' : 'not-written', code: 'DATABASE' };
     }

@@ -1,0 +1,73 @@
+import { Injectable } from '@nestjs/common';
+import { requestFingerprint } from '@seatlog/booking';
+import { type AcquireRequest, type AcquireResult, type Attempt, SeatLock } from '@seatlog/seat-lock';
+import { CatalogueService } from '../catalogue/catalogue.service.ts';
+import { HoldLimits } from '../reservations/hold-limits.ts';
+import { PayStep } from './3-pay.ts';
+import { CheckoutFailures } from './failures.ts';
+import { lockProblem, parkedSeatsProblem } from './lock-problems.ts';
+import type { AdmittedRequest, EarlierOrder, LockedOrder } from './order.ts';
+import { SessionlessResponses } from './sessionless-responses.ts';
+
+/** With the token of a basket that does not exist, the seat lock recognises a retry, but starts no new attempt. */
+const RETRY_ONLY = 'retry-only';
+
+/** Step 2: locks all seats or none, and claims the idempotency key, in one Redis script. */
+@Injectable()
+export class LockStep {
+  constructor(
+    private readonly seatLock: SeatLock,
+    private readonly holdLimits: HoldLimits,
+    private readonly catalogue: CatalogueService,
+    private readonly payments: PayStep,
+    private readonly sessionless: SessionlessResponses,
+    private readonly failures: CheckoutFailures,
+  ) {}
+
+  async lock(request: AdmittedRequest): Promise<LockedOrder | EarlierOrder> {
+    const result = await this.#acquire(request);
+    if (result.type === 'completed') return { type: 'placed-before', response: result.response };
+    if (result.type === 'not-loaded') void this.catalogue.refresh();
+    if (!('attempt' in result)) throw lockProblem(result, request);
+    if (result.type === 'sold') return { type: 'placed-before', sold: toOrder('resumed', result.attempt, request) };
+    const order = toOrder(result.type, result.attempt, request);
+    const refusal = order.type === 'acquired' ? (request.refusal ?? parkedSeatsProblem(request)) : null;
+    if (refusal === null) return order;
+    await this.failures.release(order);
+    throw refusal;
+  }
+
+  async #acquire(request: AdmittedRequest): Promise<AcquireResult> {
+    const { command, orderId, seatIds } = request;
+    const { eventId, sessionId, idempotencyKey, payment, timer } = command;
+    const holders = this.holdLimits.holders(sessionId, command.address, payment.cardToken);
+    const fingerprint = requestFingerprint([payment.method, payment.cardToken, ...seatIds]);
+    const basketToken = request.mayStart ? command.basketToken : RETRY_ONLY;
+    const lock: AcquireRequest = {
+      eventId,
+      sessionId,
+      idempotencyKey,
+      orderId,
+      fingerprint,
+      seatIds,
+      basketToken,
+      holders,
+    };
+    let result = await timer.measure('lock', this.seatLock.acquire(lock));
+    // An address over its limit can still buy, if its card can pay.
+    if (result.type === 'over-limit' && result.holder.type === 'address') {
+      if (request.refusal !== null) throw request.refusal;
+      await this.payments.checkCard(request);
+      result = await this.seatLock.acquire({ ...lock, holders: holders.filter(({ type }) => type !== 'address') });
+    }
+    if (result.type !== 'taken' || !command.isSessionDerived) return result;
+    return (await this.sessionless.find(command.userId, lock)) ?? result;
+  }
+}
+
+function toOrder(type: LockedOrder['type'], attempt: Attempt, request: AdmittedRequest): LockedOrder {
+  const { command, entry } = request;
+  const { eventId, userId } = command;
+  const seats = attempt.seats.map(({ seatId, epoch }) => ({ seatId, epoch, amount: entry.prices.get(seatId) ?? 0 }));
+  return { type, request, attempt, orderId: attempt.orderId, eventId, userId, currency: entry.event.currency, seats };
+}

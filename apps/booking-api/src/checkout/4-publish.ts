@@ -1,0 +1,37 @@
+import { Injectable } from '@nestjs/common';
+import { reservationCreatedEvents } from '@seatlog/booking';
+import { ReservationPublisher, type WrittenRecord } from '../reservations/reservation-publisher.ts';
+import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
+import type { Payment } from './3-pay.ts';
+import { StepFailure } from './failures.ts';
+import type { LockedOrder } from './order.ts';
+
+/** Step 4: writes one event per seat to the log. From then on, the order has an outcome, whatever crashes. */
+@Injectable()
+export class PublishStep {
+  constructor(
+    private readonly publisher: ReservationPublisher,
+    private readonly waitingRoom: WaitingRoomService,
+  ) {}
+
+  /** Returns the records in the order of the seats. */
+  async publish(order: LockedOrder, payment: Payment): Promise<readonly WrittenRecord[]> {
+    const { needsPlace, command } = order.request;
+    if (needsPlace) await this.#usePlace(order);
+    const events = reservationCreatedEvents(order, {
+      paymentReference: payment.reference,
+      lockedUntil: order.attempt.lockedUntil,
+      occurredAt: Date.now(),
+    });
+    const outcome = await command.timer.measure('publish', this.publisher.publish(events));
+    if (outcome.type === 'written') return outcome.records;
+    // A used place is only valid for this order, so the order keeps its seats until a retry succeeds.
+    throw new StepFailure({ type: needsPlace ? 'unknown' : outcome.type });
+  }
+
+  /** Follows the payment, so that a declined card does not cost the buyer the place in the queue. */
+  async #usePlace({ request, orderId }: LockedOrder): Promise<void> {
+    const isUsable = await this.waitingRoom.usePlace(request.command, orderId).catch(() => null);
+    if (isUsable !== true) throw new StepFailure({ type: isUsable === null ? 'unknown' : 'place-used' });
+  }
+}

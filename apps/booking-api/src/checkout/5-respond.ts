@@ -1,0 +1,80 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { reservationIdOf, signStatusToken } from '@seatlog/booking';
+import { errorMessage } from '@seatlog/runtime';
+import { SeatLock } from '@seatlog/seat-lock';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import type { Configuration } from '../configuration.ts';
+import type { WrittenRecord } from '../reservations/reservation-publisher.ts';
+import type { AcceptedReservation } from '../reservations/reservation-schemas.ts';
+import { type CheckoutResponse, type EarlierOrder, type LockedOrder, totalOf } from './order.ts';
+
+/** Step 5: builds the response, and stores it under the idempotency key for retries. */
+@Injectable()
+export class RespondStep {
+  constructor(
+    private readonly seatLock: SeatLock,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'TOKEN_SECRET'>,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  async respond(order: LockedOrder, written: readonly WrittenRecord[]): Promise<CheckoutResponse> {
+    const accepted = this.#toAccepted(order);
+    const records = written.map(({ partition, offset }, at) => ({
+      seatId: order.seats[at]?.seatId,
+      partition,
+      offset,
+    }));
+    const body = await this.#store(order, order.request.command.isSessionDerived ? accepted : { ...accepted, records });
+    const resumed = order.type !== 'acquired';
+    // Logged at debug level, because an info line per order would cost a sixth of its CPU time.
+    this.logger[resumed ? 'info' : 'debug'](
+      { orderId: order.orderId, resumed, records: written },
+      'reservation accepted',
+    );
+    return { body, isReplayed: false };
+  }
+
+  /** Nothing is paid or published again. */
+  async replay(earlier: EarlierOrder): Promise<CheckoutResponse> {
+    if ('response' in earlier) return { body: withOrderId(earlier.response), isReplayed: true };
+    const body = await this.#store(earlier.sold, this.#toAccepted(earlier.sold));
+    this.logger.info({ orderId: earlier.sold.orderId }, 'rebuilt a lost response');
+    return { body, isReplayed: true };
+  }
+
+  async #store({ attempt, orderId }: LockedOrder, response: object): Promise<string> {
+    const body = JSON.stringify(response);
+    try {
+      await this.seatLock.complete(attempt, body);
+    } catch (error) {
+      // The order is in the log anyway. A retry publishes the same events, which are recognised as duplicates.
+      this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot store response');
+    }
+    return body;
+  }
+
+  #toAccepted(order: LockedOrder): AcceptedReservation {
+    const { orderId, currency } = order;
+    const token = signStatusToken(order, this.configuration.TOKEN_SECRET);
+    return {
+      orderId,
+      reservationId: orderId,
+      token,
+      statusUrl: `/reservations/${token}`,
+      seats: order.seats.map(({ seatId, amount }) => ({
+        seatId,
+        reservationId: reservationIdOf(orderId, seatId),
+        price: { amount, currency },
+      })),
+      total: { amount: totalOf(order), currency },
+      lockedUntil: new Date(order.attempt.lockedUntil).toISOString(),
+    };
+  }
+}
+
+/** Releases up to 52e982ef stored responses without `orderId`. */
+function withOrderId(response: string): string {
+  const accepted = JSON.parse(response) as AcceptedReservation;
+  return JSON.stringify({ ...accepted, orderId: accepted.reservationId });
+}

@@ -1,0 +1,61 @@
+/** An order on its way through the checkout. Each step adds what it has found out. */
+import type { BookingProblem, PlacedOrder } from '@seatlog/booking';
+import type { Attempt } from '@seatlog/seat-lock';
+import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
+import type { ReserveBody } from '../reservations/reservation-schemas.ts';
+import type { StepTimer } from '../reservations/step-timer.ts';
+
+export interface OrderCommand extends ReserveBody {
+  /** The buyer. `userId` is only a name that is stored with the order. */
+  readonly sessionId: string;
+  /** The client sent no session. Such an order gets the responses of release c6ecf27, which had no sessions. */
+  readonly isSessionDerived: boolean;
+  /** Address of the client. */
+  readonly address: string;
+  readonly eventId: string;
+  readonly idempotencyKey: string;
+  readonly timer: StepTimer;
+}
+
+export interface AdmittedRequest {
+  readonly command: OrderCommand;
+  readonly entry: CatalogueEntry;
+  /** Derived from the idempotency key, so a retry has the same id. */
+  readonly orderId: string;
+  /** Sorted. */
+  readonly seatIds: readonly string[];
+  /** The event has a queue. */
+  readonly needsPlace: boolean;
+  /** False if it is not the buyer's turn, which only allows a retry. */
+  readonly mayStart: boolean;
+  /** Why no new order is accepted. A retry still gets the outcome of its order. */
+  readonly refusal: BookingProblem | null;
+}
+
+export interface LockedOrder extends PlacedOrder {
+  /**
+   * - `acquired`: this request started the attempt.
+   * - `resumed`: an earlier request started it, and may have paid and published.
+   * - `joined`: like `resumed`, but that request had another idempotency key, and possibly another card.
+   */
+  readonly type: 'acquired' | 'resumed' | 'joined';
+  readonly request: AdmittedRequest;
+  readonly attempt: Attempt;
+}
+
+/** An order that an earlier request has completed. */
+export type EarlierOrder =
+  | { readonly type: 'placed-before'; readonly response: string }
+  /** Its seats are sold, but Redis has lost the response. */
+  | { readonly type: 'placed-before'; readonly sold: LockedOrder };
+
+export interface CheckoutResponse {
+  /** JSON text of an `AcceptedReservation`. */
+  readonly body: string;
+  /** True if an earlier request already led to this response. */
+  readonly isReplayed: boolean;
+}
+
+export function totalOf({ seats }: Pick<PlacedOrder, 'seats'>): number {
+  return seats.reduce((total, seat) => total + seat.amount, 0);
+}
