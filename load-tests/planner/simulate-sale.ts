@@ -47,7 +47,7 @@ export interface Second extends LoadedSecond {
 
 /** Ends when every buyer has an outcome, or after `MAX_SALE_SECONDS`. */
 export function simulateSale(sale: Sale, system: System, outage?: Outage): readonly Second[] {
-  return new Simulation(sale, system, outage).run();
+  return new SaleSimulation(sale, system, outage).run();
 }
 
 /** All orders have the mean size, so seats are counted in orders. */
@@ -73,7 +73,7 @@ class Schedule {
   }
 }
 
-class Simulation {
+class SaleSimulation {
   readonly #sale: Sale;
   readonly #system: System;
   readonly #outage: Outage | undefined;

@@ -7,7 +7,7 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { countedInVersion1 } from './migration.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
-import { Tally } from './tally.ts';
+import { MinuteTally } from './tally.ts';
 
 type ReservationRecord = ConsumedRecord<typeof reservationEvents>;
 
@@ -38,7 +38,7 @@ export class StatisticsService {
   })
   async count(records: readonly ReservationRecord[], { transaction, signal }: KafkaTransactionContext): Promise<void> {
     const table = await this.stored.read(signal);
-    const tally = new Tally(table);
+    const tally = new MinuteTally(table);
     if (table.needsMigration) {
       const counted = countedInVersion1(this.kafka, this.configuration.CONSUMER_GROUP, table, signal);
       for await (const event of counted) tally.markCounted(event);

@@ -15,7 +15,7 @@ const MAX_IDS_PER_RECORD = 1000;
  * What one transaction adds to the table. Each reservation counts once as ordered and at most once as cancelled, whatever
  * the number and the order of its records.
  */
-export class Tally {
+export class MinuteTally {
   readonly #table: StatisticsTable;
   /** New values, by record key. */
   readonly #totals = new Map<string, MinuteTotals>();

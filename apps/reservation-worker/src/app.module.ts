@@ -8,7 +8,7 @@ import { HealthRegistry, toConsumerOptions } from '@seatlog/service';
 import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
-import { ReservationsModule } from './reservations.module.ts';
+import { ReservationWorkerModule } from './reservations.module.ts';
 
 @Module({
   imports: [
@@ -28,7 +28,7 @@ import { ReservationsModule } from './reservations.module.ts';
         drainTimeoutMs: 4000,
       }),
     }),
-    ReservationsModule,
+    ReservationWorkerModule,
   ],
 })
 export class AppModule {

@@ -16,4 +16,4 @@ import { SeatLockSyncService } from './seat-lock-sync.service.ts';
     ReservationMetrics,
   ],
 })
-export class ReservationsModule {}
+export class ReservationWorkerModule {}

@@ -12,13 +12,13 @@ import { sum } from '../../engine/statistics/sum.ts';
 import { expectedOutcome } from '../checks/expected-outcome.ts';
 import { brokerFaults, type ScheduledFault } from './broker-faults.ts';
 import type { Consumers } from './consumers.ts';
-import type { Generator, GeneratorResult } from './generator.ts';
+import type { RecordGenerator, GeneratorResult } from './generator.ts';
 import { readEndOffsets } from '../checks/read-to-end.ts';
 import { clientFor, groupIds, type LoadJob, producerIds } from './load-job.ts';
 import type { GeneratorSecond } from './load-window.ts';
 
 export interface ClientProcesses {
-  readonly generator: RemoteObject<Generator, GeneratorSecond>;
+  readonly generator: RemoteObject<RecordGenerator, GeneratorSecond>;
   readonly consumers: RemoteObject<Consumers, string>;
 }
 

@@ -1,4 +1,4 @@
 import { serveObject } from '../../engine/generator/remote-object.ts';
-import { Generator } from './generator.ts';
+import { RecordGenerator } from './generator.ts';
 
-serveObject((emit) => new Generator(emit));
+serveObject((emit) => new RecordGenerator(emit));

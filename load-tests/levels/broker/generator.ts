@@ -29,7 +29,7 @@ export interface GeneratorResult extends WindowResult {
   readonly fromSend: Latency;
 }
 
-export class Generator {
+export class RecordGenerator {
   readonly #onSecond: (point: GeneratorSecond) => void;
   readonly #requestLatency = LatencyHistogram.empty();
   #attempt: { readonly job: LoadJob; readonly producers: ProduceWorkload | RawWorkload } | null = null;

@@ -77,7 +77,7 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
   const taskRunner = new TaskRunner(buyer, eventId, `smoke-${Date.now().toString(36)}`);
   print(`selling: ${tasksByBuyer.length} buyers, ${smokeSize.seats} seats, seed ${seed}`);
   const startedAt = performance.now();
-  const faultInjector = new FaultInjector(tasksByBuyer.flat().length, options.fault);
+  const faultInjector = new SmokeFaults(tasksByBuyer.flat().length, options.fault);
   await Promise.all(
     tasksByBuyer.map(async (tasks) => {
       for (const task of tasks) {
@@ -111,7 +111,7 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
   });
 }
 
-class FaultInjector {
+class SmokeFaults {
   readonly #at: number;
   readonly #injectFault: (() => Promise<LeaderKill>) | undefined;
   #done = 0;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RandomFaults, type RandomFaultsOptions } from './testing/random-faults.ts';
+import { LifecycleFaults, type RandomFaultsOptions } from './testing/random-faults.ts';
 import { SeatsCluster } from './testing/seats-cluster.ts';
 
 /** To run more or other seeds: `FAULT_SEEDS=300 FAULT_SEED=1000`. */
@@ -16,7 +16,7 @@ async function findingsOf(seed: number, death: RandomFaultsOptions['death'], set
     ...settings,
     'min.insync.replicas': minimum,
   }).startAll();
-  const faults = new RandomFaults(cluster, { controllers, seed, death });
+  const faults = new LifecycleFaults(cluster, { controllers, seed, death });
   await faults.run(STEPS);
   return { findings: await faults.repair(), scenario: faults.scenario.join(', ') };
 }

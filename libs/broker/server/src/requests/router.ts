@@ -109,7 +109,7 @@ export class Router<Services extends RouterServices = BrokerServices> implements
     const { api } = route;
     route.counter.count += 1;
     const request = decodeRequestBody(api, header, bytes);
-    const context = new Context(exchange, header);
+    const context = new RoutedRequest(exchange, header);
     const respond: Respond<object> = (response) => {
       if (exchange.hasResponse) {
         this.#log.error('Handler responded twice to one request', {
@@ -179,7 +179,7 @@ function requestBytes(exchange: Exchange): Uint8Array {
   return bytes;
 }
 
-class Context implements RequestContext {
+class RoutedRequest implements RequestContext {
   readonly #exchange: Exchange;
   readonly #header: RequestHeader;
 

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { spawnClient } from '../../transactions/testing/client-process.ts';
-import { Nemesis } from '../../transactions/testing/nemesis.ts';
+import { CoordinatorNemesis } from '../../transactions/testing/nemesis.ts';
 import { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
 import { SimulatedMember } from './simulated-member.ts';
 
@@ -28,7 +28,7 @@ export async function simulate({ seed, trace }: { readonly seed: number; readonl
     trace?.(line);
   };
   const group = new ChangingGroup(cluster, random, record);
-  const nemesis = new Nemesis(cluster, random, record);
+  const nemesis = new CoordinatorNemesis(cluster, random, record);
   let failure: { readonly invariant: string; readonly message: string } | null = null;
   try {
     for (let round = 0; round < BROKER_FAULTS; round += 1) {

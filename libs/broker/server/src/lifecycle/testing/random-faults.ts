@@ -19,7 +19,7 @@ export interface RandomFaultsOptions {
 
 export type Findings = readonly string[];
 
-export class RandomFaults {
+export class LifecycleFaults {
   readonly #cluster: SeatsCluster;
   readonly #controllers: readonly number[];
   readonly #random: SeededRandom;

@@ -20,7 +20,7 @@ const DISTURBED_APIS = new Set<AnyApi>([
 export const MAX_DELAY_MS = 2 * REQUEST_TIMEOUT_MS;
 
 /** Delays single requests, loses responses, and disables one broker at a time. */
-export class Nemesis {
+export class CoordinatorNemesis {
   /** Number of requests that the brokers have received. */
   requests = 0;
   isActive = true;

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { checkHistory } from '@seatlog/history';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-import { MAX_DELAY_MS, Nemesis } from './nemesis.ts';
+import { MAX_DELAY_MS, CoordinatorNemesis } from './nemesis.ts';
 import { TransactionCluster } from './transaction-cluster.ts';
 import { stableOffset } from './wire-producer.ts';
 import { PARTITIONS, Workload } from './workload.ts';
@@ -31,7 +31,7 @@ export async function simulate({ seed, trace }: { readonly seed: number; readonl
   const workload = new Workload(cluster, random, record);
   if (seed % 4 === 0) workload.groupProtocol = 'consumer';
   await cluster.wait(workload.writeInputs(INPUTS_PER_PARTITION));
-  const nemesis = new Nemesis(cluster, random, record);
+  const nemesis = new CoordinatorNemesis(cluster, random, record);
   let failure: { readonly invariant: string; readonly message: string } | null = null;
   try {
     watchStableOffsets(cluster);
@@ -56,7 +56,7 @@ export async function simulate({ seed, trace }: { readonly seed: number; readonl
 async function runFaults(
   cluster: TransactionCluster,
   workload: Workload,
-  nemesis: Nemesis,
+  nemesis: CoordinatorNemesis,
   random: SeededRandom,
 ): Promise<void> {
   for (const slot of [0, 1]) workload.replaceWorker(slot);
