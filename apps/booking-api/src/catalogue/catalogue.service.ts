@@ -2,6 +2,7 @@ import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShut
 import { BookingProblem, partitionKey, reservationEvents } from '@seatlog/booking';
 import { BookingRepository, type CatalogueEvent, type CatalogueSeat, parkedKeyOf } from '@seatlog/booking-database';
 import { SeatLock } from '@seatlog/seat-lock';
+import type { Hall } from '@seatlog/seating-plans';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -10,7 +11,9 @@ const STOP_TIMEOUT_MS = 500;
 
 export interface CatalogueEntry {
   readonly event: CatalogueEvent;
-  /** Sorted by section, row and number. */
+  /** Includes blocked seats. */
+  readonly hall: Hall;
+  /** The seats for sale, in the order of the hall. */
   readonly seats: readonly CatalogueSeat[];
   readonly prices: ReadonlyMap<string, number>;
   /** Seats that cannot be sold, because the worker could not process one of their records. */
@@ -124,9 +127,10 @@ export class CatalogueService implements OnApplicationBootstrap, OnApplicationSh
       const { eventId, revision } = event;
       let entry = this.#entries?.get(eventId);
       if (entry?.event.revision !== revision) {
-        const seats = await this.bookings.readSeats(eventId);
+        const hall = await this.bookings.readHall(eventId);
+        const seats = hall.seats.filter(({ blocked }) => !blocked);
         const prices = new Map(seats.map(({ seatId, price }) => [seatId, price]));
-        entry = { event, seats, prices, parkedSeats: new Set() };
+        entry = { event, hall, seats, prices, parkedSeats: new Set() };
         this.logger.info({ eventId, seats: seats.length }, 'event loaded');
       }
       entries.set(eventId, { ...entry, parkedSeats: this.#parkedSeats(entry.seats, parkedKeys) });

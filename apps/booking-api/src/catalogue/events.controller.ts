@@ -5,8 +5,9 @@ import { respondWithJson } from '@seatlog/service';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
-import { eventsSchema, seatListQuerySchema, seatListSchema } from '../reservations/reservation-schemas.ts';
-import { CatalogueService } from './catalogue.service.ts';
+import { seatListQuerySchema, seatListSchema } from '../reservations/reservation-schemas.ts';
+import { type CatalogueEntry, CatalogueService } from './catalogue.service.ts';
+import { eventSchema, eventsSchema } from './event-schemas.ts';
 import { SeatListService } from './seat-list.service.ts';
 
 @ApiTags('events')
@@ -22,14 +23,15 @@ export class EventsController {
   @ApiResponse({ status: 200, description: 'Events', standardSchema: eventsSchema })
   @ApiProblems('SEAT_MAP_WARMING', 'OVERLOADED')
   events(): z.infer<typeof eventsSchema> {
-    return this.catalogue.events.map(({ event, seats, prices }) => ({
-      eventId: event.eventId,
-      name: event.name,
-      startsAt: event.startsAt.toISOString(),
-      currency: event.currency,
-      seats: seats.length,
-      priceFrom: minPrice(prices.values()),
-    }));
+    return this.catalogue.events.map(describeEvent);
+  }
+
+  @Get(':id')
+  @ApiOperation({ summary: 'Get an event' })
+  @ApiResponse({ status: 200, description: 'Event', standardSchema: eventSchema })
+  @ApiProblems('VALIDATION', 'NOT_FOUND', 'SEAT_MAP_WARMING', 'OVERLOADED')
+  event(@Param('id', { schema: eventIdSchema }) eventId: string): z.infer<typeof eventSchema> {
+    return describeEvent(this.catalogue.find(eventId));
   }
 
   @Get(':id/seats')
@@ -51,6 +53,25 @@ export class EventsController {
     void reply.header('cache-control', 'no-cache');
     return respondWithJson(seats, request, reply);
   }
+}
+
+function describeEvent({ event, seats, prices }: CatalogueEntry): z.infer<typeof eventSchema> {
+  return {
+    eventId: event.eventId,
+    name: event.name,
+    venue: event.venue,
+    timeZone: event.timeZone,
+    startsAt: event.startsAt.toISOString(),
+    endsAt: event.endsAt?.toISOString() ?? null,
+    saleStartsAt: event.saleStartsAt?.toISOString() ?? null,
+    saleEndsAt: event.saleEndsAt.toISOString(),
+    refundableUntil: event.refundableUntil.toISOString(),
+    currency: event.currency,
+    seats: seats.length,
+    priceFrom: minPrice(prices.values()),
+    maxSeatsPerOrder: event.maxSeatsPerOrder,
+    test: event.test,
+  };
 }
 
 function minPrice(prices: Iterable<number>): number | null {

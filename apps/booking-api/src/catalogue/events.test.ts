@@ -35,7 +35,17 @@ describe('events and seats', () => {
   it('GET /events lists the events', async () => {
     expect(await get(fixture.app, '/events')).toMatchObject({
       status: 200,
-      body: [{ eventId: EVENT, name: 'Spring Gala', currency: 'EUR', seats: seats.length, priceFrom: PRICE }],
+      body: [
+        {
+          eventId: EVENT,
+          name: 'Spring Gala',
+          currency: 'EUR',
+          seats: seats.length,
+          priceFrom: PRICE,
+          test: true,
+          timeZone: 'UTC',
+        },
+      ],
     });
   });
 
@@ -52,7 +62,16 @@ describe('events and seats', () => {
     await reserve(fixture.app, { seats: [seat(2)] });
     fixture.repository.sold = [{ seatId: seat(3), orderId: 'o', reservationId: 'r', epoch: 1 }];
     const { seats: each, ...short } = (await get(fixture.app, SEATS)).body;
-    expect(each).toEqual(seats.map((one, index) => ({ ...one, state: ['FREE', 'HELD', 'SOLD'][index] ?? 'FREE' })));
+    expect(each).toEqual(
+      seats.map(({ seatId, section, row, number, price }, index) => ({
+        seatId,
+        section,
+        row,
+        number,
+        price,
+        state: ['FREE', 'HELD', 'SOLD'][index] ?? 'FREE',
+      })),
+    );
     expect((await get(fixture.app, `${SEATS}?form=rows`)).body).toEqual(short);
   });
 

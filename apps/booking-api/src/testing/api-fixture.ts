@@ -13,6 +13,7 @@ import {
   type LiveReservation,
   type OrderState,
 } from '@seatlog/booking-database';
+import { type Hall, plainSeat } from '@seatlog/seating-plans';
 import { testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, HealthRegistry, type Logger } from '@seatlog/service';
@@ -32,13 +33,9 @@ export const TOKEN_SECRET = 'a secret of thirty-two characters';
 export const EVENT = 'gala';
 export const PRICE = 4500;
 const FUTURE = new Date('2100-01-01T00:00:00Z');
-export const seats: readonly CatalogueSeat[] = Array.from({ length: 10 }, (_, index) => ({
-  seatId: `${EVENT}:A-1-${index + 1}`,
-  section: 'A',
-  row: '1',
-  number: index + 1,
-  price: PRICE,
-}));
+export const seats: readonly CatalogueSeat[] = Array.from({ length: 10 }, (_, index) =>
+  plainSeat(EVENT, { section: 'A', row: '1', number: index + 1, price: PRICE }),
+);
 export const seat = (number: number): string => `${EVENT}:A-1-${number}`;
 
 class FakePublisher {
@@ -101,6 +98,11 @@ class FakeRepository {
       saleEndsAt: FUTURE,
       refundableUntil: FUTURE,
       currency: 'EUR',
+      venue: null,
+      timeZone: 'UTC',
+      endsAt: null,
+      maxSeatsPerOrder: 6,
+      test: true,
       sections: [],
       revision: 1,
     },
@@ -125,10 +127,21 @@ class FakeRepository {
     return this.events;
   }
 
-  async readSeats(): Promise<readonly CatalogueSeat[]> {
+  async readEvent(eventId: string): Promise<CatalogueEvent | null> {
+    this.#throwFailure();
+    return this.events.find((event) => event.eventId === eventId) ?? null;
+  }
+
+  async findSeats(seatIds: readonly string[]): Promise<Map<string, CatalogueSeat>> {
+    this.#throwFailure();
+    return new Map(this.seats.filter(({ seatId }) => seatIds.includes(seatId)).map((each) => [each.seatId, each]));
+  }
+
+  async readHall(): Promise<Hall> {
     this.#throwFailure();
     this.seatReads += 1;
-    return this.seats;
+    const sections = [...new Set(this.seats.map(({ section }) => section))].map((name) => ({ name }));
+    return { categories: [], areas: [], stage: null, sections, seats: this.seats };
   }
 
   async parkedKeys(): Promise<ReadonlySet<string>> {

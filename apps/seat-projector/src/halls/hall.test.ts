@@ -1,4 +1,5 @@
 import type { CatalogueSeat } from '@seatlog/booking-database';
+import { plainSeat } from '@seatlog/seating-plans';
 import { type HallSnapshot, type SeatState, seatingPlanSchema } from '@seatlog/view-contracts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -6,14 +7,10 @@ import { Hall } from './hall.ts';
 
 const stalls = { name: 'A', title: 'Stalls', aisles: [-1, 1] };
 const times = { startsAt: new Date(3), saleStartsAt: null, saleEndsAt: new Date(2), refundableUntil: new Date(1) };
-const event = { eventId: 'gala', name: 'Gala', currency: 'EUR', revision: 3, sections: [stalls], ...times };
-const seatOf = (section: string, row: string, number: number): CatalogueSeat => ({
-  seatId: `gala:${section}-${row}-${number}`,
-  section,
-  row,
-  number,
-  price: section === 'A' ? 9500 : 4500,
-});
+const details = { venue: null, timeZone: 'UTC', endsAt: null, maxSeatsPerOrder: 6, test: true };
+const event = { ...details, eventId: 'gala', name: 'Gala', currency: 'EUR', revision: 3, sections: [stalls], ...times };
+const seatOf = (section: string, row: string, number: number): CatalogueSeat =>
+  plainSeat('gala', { section, row, number, price: section === 'A' ? 9500 : 4500 });
 /** Row A-1 has no seat 3. */
 const seats = [seatOf('A', '1', 2), seatOf('A', '1', 4), seatOf('A', '2', 1), seatOf('B', '1', 1), seatOf('B', '1', 2)];
 

@@ -1,4 +1,5 @@
 import type { PartitionKeyType, RefundRequested, SeatState } from '@seatlog/booking';
+import type { Hall } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import type { BookingDatabase } from './database.ts';
 import {
@@ -28,8 +29,11 @@ import { parkedKeys, parkRecord, type RecordToPark } from './statements/parked-r
 import {
   type CatalogueEvent,
   type CatalogueSeat,
+  findSeats,
   type LiveReservation,
+  readEvent,
   readEvents,
+  readHall,
   readLiveReservations,
   readSeats,
 } from './statements/read-catalogue.ts';
@@ -83,7 +87,19 @@ export class BookingRepository {
     return readEvents(this.#database);
   }
 
-  readSeats(eventId: string): Promise<CatalogueSeat[]> {
+  readEvent(eventId: string): Promise<CatalogueEvent | null> {
+    return readEvent(this.#database, eventId);
+  }
+
+  readHall(eventId: string): Promise<Hall> {
+    return readHall(this.#database, eventId);
+  }
+
+  findSeats(seatIds: readonly string[]): Promise<Map<string, CatalogueSeat>> {
+    return findSeats(this.#database, seatIds);
+  }
+
+  readSeats(eventId: string): Promise<readonly CatalogueSeat[]> {
     return readSeats(this.#database, eventId);
   }
 

@@ -29,7 +29,11 @@ export { parkedKeyOf } from './statements/parked-records.ts';
 export {
   type CatalogueEvent,
   type CatalogueSeat,
+  findSeats,
   type LiveReservation,
+  readEvent,
+  readEvents,
+  readHall,
   readLiveReservations,
   readSeats,
 } from './statements/read-catalogue.ts';

@@ -3,15 +3,8 @@
  * `openDatabase`).
  */
 import type { EndReason, OrderSeat, OrderStatus, ReservationStatus } from '@seatlog/booking';
+import type { HallDrawing, HallSection, SeatFlag, Venue } from '@seatlog/seating-plans';
 import type { ColumnType, Generated, JSONColumnType } from 'kysely';
-
-export interface SectionDetails {
-  readonly name: string;
-  /** Such as `Stalls`. */
-  readonly title?: string | undefined;
-  /** Distances of the aisles from the middle of each row, in seats. -8 and 8 enclose 16 seats. */
-  readonly aisles?: readonly number[] | undefined;
-}
 
 type CreatedAt = ColumnType<Date, Date | undefined, never>;
 
@@ -22,7 +15,13 @@ export interface EventsTable {
   sale_starts_at: Date | null;
   sale_ends_at: Date;
   refundable_until: Date;
-  sections: JSONColumnType<SectionDetails[]>;
+  sections: JSONColumnType<HallSection[]>;
+  drawing: ColumnType<HallDrawing, string | undefined, string>;
+  venue: ColumnType<Venue | null, string | null | undefined, string | null>;
+  time_zone: Generated<string>;
+  ends_at: Date | null;
+  max_seats_per_order: Generated<number>;
+  test: Generated<boolean>;
   currency: string;
   revision: Generated<number>;
   created_at: CreatedAt;
@@ -35,6 +34,14 @@ export interface SeatsTable {
   row_name: string;
   number: number;
   price: number;
+  row_label: string | null;
+  seat_label: string | null;
+  category: string | null;
+  x: number | null;
+  y: number | null;
+  flags: Generated<SeatFlag[]>;
+  row_order: number | null;
+  status: Generated<'ON_SALE' | 'BLOCKED' | 'REMOVED'>;
 }
 
 export interface OrdersTable {

@@ -1,2 +1,22 @@
-/** Seating plans, as the pages draw them. */
+/** The model of events and halls, and seating plans as the pages draw them. Runs in browsers too. */
+export {
+  type AreaShape,
+  describeSeat,
+  type EventDetails,
+  type Hall,
+  type HallArea,
+  type HallCategory,
+  type HallDrawing,
+  type HallSeat,
+  type HallSection,
+  plainSeat,
+  type Position,
+  SEAT_PITCH,
+  type SeatFlag,
+  seatFlags,
+  type SeatLabels,
+  type StoredEvent,
+  type Venue,
+} from './hall.ts';
 export { createSeatingPlan } from './seating-plan.ts';
+export { formatVenueTime } from './venue-time.ts';

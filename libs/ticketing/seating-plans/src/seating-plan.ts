@@ -1,10 +1,10 @@
-import type { CatalogueEvent, CatalogueSeat } from '@seatlog/booking-database';
 import type { SeatingPlan } from '@seatlog/view-contracts';
+import type { HallSeat, StoredEvent } from './hall.ts';
 
 type Section = SeatingPlan['sections'][number];
 
 /** `seats` are sorted by section, row and number. */
-export function createSeatingPlan(event: CatalogueEvent, seats: readonly CatalogueSeat[]): SeatingPlan {
+export function createSeatingPlan(event: StoredEvent, seats: readonly HallSeat[]): SeatingPlan {
   const { eventId, revision, name, currency, saleStartsAt } = event;
   const sections = [...Map.groupBy(seats, ({ section }) => section)].map(
     ([section, ofSection]): Section => ({
@@ -33,7 +33,7 @@ export function createSeatingPlan(event: CatalogueEvent, seats: readonly Catalog
   };
 }
 
-function titleAndAisles({ sections }: CatalogueEvent, section: string): Pick<Section, 'title' | 'aisles'> {
+function titleAndAisles({ sections }: StoredEvent, section: string): Pick<Section, 'title' | 'aisles'> {
   const { title, aisles } = sections.find(({ name }) => name === section) ?? {};
   return { ...(title === undefined ? {} : { title }), ...(aisles === undefined ? {} : { aisles: [...aisles] }) };
 }

@@ -1,4 +1,5 @@
 import { MAX_AMOUNT } from '@seatlog/booking';
+import { plainSeat } from '@seatlog/seating-plans';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   created,
@@ -46,7 +47,7 @@ describe('catalogue', () => {
     const seats = await readSeats(fixture.database, 'matinee');
     const rows = [...new Set(seats.map((each) => each.row))];
     expect(rows).toEqual(Array.from({ length: 11 }, (_, index) => String(index + 1)));
-    expect(seats[0]).toEqual({ seatId: 'matinee:B-1-1', section: 'B', row: '1', number: 1, price: 1000 });
+    expect(seats[0]).toEqual(plainSeat('matinee', { section: 'B', row: '1', number: 1, price: 1000 }));
   });
 
   it('seeds rows of different lengths, and the titles and aisles of sections', async () => {

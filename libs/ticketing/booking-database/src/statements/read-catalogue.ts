@@ -1,26 +1,10 @@
-import type { EventTimes } from '@seatlog/booking';
-import { sql } from 'kysely';
+import type { Hall, HallSeat, HallSection, StoredEvent } from '@seatlog/seating-plans';
+import { type Selectable, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import type { SectionDetails } from '../schema.ts';
+import type { SeatsTable } from '../schema.ts';
 
-export interface CatalogueEvent extends EventTimes {
-  readonly eventId: string;
-  readonly name: string;
-  readonly startsAt: Date;
-  readonly currency: string;
-  /** Titles and aisles, if they are known. */
-  readonly sections: readonly SectionDetails[];
-  /** Increases with every change of the event or its seats. */
-  readonly revision: number;
-}
-
-export interface CatalogueSeat {
-  readonly seatId: string;
-  readonly section: string;
-  readonly row: string;
-  readonly number: number;
-  readonly price: number;
-}
+export type CatalogueEvent = StoredEvent;
+export type CatalogueSeat = HallSeat;
 
 /** A sold seat and its reservation. */
 export interface LiveReservation {
@@ -30,33 +14,121 @@ export interface LiveReservation {
   readonly epoch: number;
 }
 
-/** Returns the events sorted by start time. */
-export async function readEvents(database: BookingDatabase): Promise<CatalogueEvent[]> {
-  const rows = await database
+const NO_FLAGS: HallSeat['flags'] = [];
+
+function selectEvents(database: BookingDatabase) {
+  return database
     .selectFrom('events')
-    .select(['id as eventId', 'name', 'currency', 'sections', 'revision'])
-    .select(['starts_at as startsAt', 'sale_starts_at as saleStartsAt', 'sale_ends_at as saleEndsAt'])
-    .select('refundable_until as refundableUntil')
+    .select(['id as eventId', 'name', 'venue', 'currency', 'sections', 'revision', 'test'])
+    .select(['time_zone as timeZone', 'starts_at as startsAt', 'ends_at as endsAt'])
+    .select(['sale_starts_at as saleStartsAt', 'sale_ends_at as saleEndsAt', 'refundable_until as refundableUntil'])
+    .select('max_seats_per_order as maxSeatsPerOrder')
     .orderBy('starts_at')
-    .orderBy('id')
-    .execute();
-  return rows;
+    .orderBy('id');
 }
 
-/** Returns the seats sorted by section, row and number. */
-export async function readSeats(database: BookingDatabase, eventId: string): Promise<CatalogueSeat[]> {
-  return (
-    database
-      .selectFrom('seats')
-      .select(['id as seatId', 'section', 'row_name as row', 'number', 'price'])
-      .where('event_id', '=', eventId)
-      .orderBy('section')
-      // Sort by length first, because most rows are numbers and 2 comes before 10.
-      .orderBy((builder) => builder.fn('length', ['row_name']))
-      .orderBy('row_name')
-      .orderBy('number')
-      .execute()
-  );
+/** Returns the events sorted by start time. */
+export function readEvents(database: BookingDatabase): Promise<CatalogueEvent[]> {
+  return selectEvents(database).execute();
+}
+
+/** Also finds an event that is over. */
+export async function readEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent | null> {
+  return (await selectEvents(database).where('id', '=', eventId).executeTakeFirst()) ?? null;
+}
+
+/** The hall of an unknown event is empty. */
+export async function readHall(database: BookingDatabase, eventId: string): Promise<Hall> {
+  const event = await database
+    .selectFrom('events')
+    .select(['sections', 'drawing'])
+    .where('id', '=', eventId)
+    .executeTakeFirst();
+  if (event === undefined) return { categories: [], areas: [], stage: null, sections: [], seats: [] };
+  const rows = await database
+    .selectFrom('seats')
+    .select(seatColumns)
+    .where('event_id', '=', eventId)
+    .where('status', '<>', 'REMOVED')
+    .orderBy('section')
+    .orderBy('row_order')
+    // Sort by length first, because most rows are numbers and 2 comes before 10.
+    .orderBy((builder) => builder.fn('length', ['row_name']))
+    .orderBy('row_name')
+    .orderBy('number')
+    .execute();
+  const described = new Map(event.sections.map((section, index) => [section.name, { section, index }]));
+  const groups = [...Map.groupBy(rows, ({ section }) => section)].map(([name, ofSection]) => ({
+    section: described.get(name)?.section ?? { name },
+    ofSection,
+    // Sections are sorted by name, unless an event file has given them an order.
+    order: ofSection[0]?.row_order === null ? 0 : (described.get(name)?.index ?? 0),
+  }));
+  groups.sort((a, b) => a.order - b.order);
+  return {
+    ...event.drawing,
+    sections: groups.map(({ section }) => section),
+    seats: groups.flatMap(({ section, ofSection }) => ofSection.map((row) => toSeat(row, section))),
+  };
+}
+
+/** Returns the seats in the order of the hall, including blocked ones. */
+export async function readSeats(database: BookingDatabase, eventId: string): Promise<readonly CatalogueSeat[]> {
+  return (await readHall(database, eventId)).seats;
+}
+
+/** Returns seats by id, for tickets. Includes those of events that are over, and removed seats, which are blocked. */
+export async function findSeats(
+  database: BookingDatabase,
+  seatIds: readonly string[],
+): Promise<Map<string, CatalogueSeat>> {
+  const rows = await database
+    .selectFrom('seats')
+    .select([...seatColumns, 'event_id'])
+    .where(sql<boolean>`id = ANY(${seatIds}::text[])`)
+    .execute();
+  const seats = new Map<string, CatalogueSeat>();
+  for (const [eventId, ofEvent] of Map.groupBy(rows, (row) => row.event_id)) {
+    const event = await readEvent(database, eventId);
+    const sections = new Map(event?.sections.map((section) => [section.name, section]));
+    for (const row of ofEvent) seats.set(row.id, toSeat(row, sections.get(row.section) ?? { name: row.section }));
+  }
+  return seats;
+}
+
+const seatColumns = [
+  'id',
+  'section',
+  'row_name',
+  'number',
+  'price',
+  'row_label',
+  'seat_label',
+  'category',
+  'x',
+  'y',
+  'flags',
+  'row_order',
+  'status',
+] as const;
+
+function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id'>, section: HallSection): HallSeat {
+  const sectionLabel = section.title ?? section.name;
+  return {
+    seatId: row.id,
+    section: section.name,
+    row: row.row_name,
+    number: row.number,
+    sectionLabel,
+    rowLabel: row.row_label ?? row.row_name,
+    seatLabel: row.seat_label ?? String(row.number),
+    category: row.category ?? sectionLabel,
+    price: row.price,
+    position: row.x === null || row.y === null ? null : { x: row.x, y: row.y },
+    flags: row.flags.length === 0 ? NO_FLAGS : row.flags,
+    blocked: row.status !== 'ON_SALE',
+    standing: section.standing ?? false,
+  };
 }
 
 /** Probes the index once per seat, because the planner has no statistics when a sale starts on an empty table. */

@@ -3,13 +3,13 @@
  * the same id, and a mix of both would sell seats that do not exist.
  */
 import { amountSchema, eventIdSchema, type EventTimes, formatSeatId } from '@seatlog/booking';
+import type { EventDetails, HallSection } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import type { SectionDetails } from '../schema.ts';
 import { inTransaction } from '../transaction.ts';
 
 /** `name` consists of letters and digits. */
-export interface SectionToSeed extends SectionDetails {
+export interface SectionToSeed extends Pick<HallSection, 'name' | 'title' | 'aisles'> {
   readonly rows: number;
   readonly seatsPerRow: number;
   /** Seats of the first rows, if these are shorter. */
@@ -18,8 +18,8 @@ export interface SectionToSeed extends SectionDetails {
   readonly price: number;
 }
 
-/** By default, seats are on sale immediately, and can be bought and cancelled until the event starts. */
-export interface EventToSeed extends Partial<EventTimes> {
+/** By default, it is a test event in UTC, whose seats are on sale immediately, and can be bought and cancelled until the event starts. */
+export interface EventToSeed extends Partial<EventTimes>, Partial<Pick<EventDetails, 'timeZone' | 'test'>> {
   readonly eventId: string;
   readonly name: string;
   readonly startsAt: Date;
@@ -45,9 +45,10 @@ export async function seedEvent(database: BookingDatabase, event: EventToSeed): 
   const { startsAt, saleStartsAt = null, saleEndsAt = startsAt, refundableUntil = startsAt } = event;
   return inTransaction(database, async (transaction) => {
     const created = await sql`
-      INSERT INTO events (id, name, starts_at, currency, sale_starts_at, sale_ends_at, refundable_until, sections)
+      INSERT INTO events (id, name, starts_at, currency, sale_starts_at, sale_ends_at, refundable_until, sections,
+                          time_zone, test)
       VALUES (${eventId}, ${event.name}, ${startsAt}, ${event.currency}, ${saleStartsAt}, ${saleEndsAt},
-              ${refundableUntil}, ${details})
+              ${refundableUntil}, ${details}, ${event.timeZone ?? 'UTC'}, ${event.test ?? true})
       ON CONFLICT (id) DO NOTHING`.execute(transaction);
     const newRows = created.numAffectedRows === 1n ? rows : [];
     const inserted = await sql`

@@ -1,0 +1,149 @@
+/** The model of an event and its hall, whichever file it came from. Amounts are in minor units. */
+
+export const seatFlags = ['wheelchair', 'companion', 'restricted-view'] as const;
+export type SeatFlag = (typeof seatFlags)[number];
+
+/** The usual distance between neighbouring seats. Plans in pixels or metres are scaled to it when they are read. */
+export const SEAT_PITCH = 24;
+
+/** In the units of `SEAT_PITCH`. As on a screen, x grows to the right and y downwards. Both can be negative. */
+export interface Position {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface HallSeat {
+  /** `<eventId>:<section>-<row>-<number>`. The three parts are for keys and URLs; people read the labels. */
+  readonly seatId: string;
+  readonly section: string;
+  readonly row: string;
+  readonly number: number;
+  readonly sectionLabel: string;
+  /** Empty for standing room, and for seats that are in no row. */
+  readonly rowLabel: string;
+  /** Empty for standing room. */
+  readonly seatLabel: string;
+  readonly category: string;
+  readonly price: number;
+  /** null for standing room, and for all seats of a hall that is drawn as arcs. */
+  readonly position: Position | null;
+  readonly flags: readonly SeatFlag[];
+  /** On the map, but not for sale. */
+  readonly blocked: boolean;
+  /** One of the hidden seats of a standing area, which is a section of its own. */
+  readonly standing: boolean;
+}
+
+export interface HallSection {
+  /** The section's part of the seat ids, such as `A`. */
+  readonly name: string;
+  /** The label, such as `Stalls`. Default: the name. */
+  readonly title?: string | undefined;
+  /** For arcs: distances of the aisles from the middle of each row, in seats. -8 and 8 enclose 16 seats. */
+  readonly aisles?: readonly number[] | undefined;
+  readonly standing?: boolean | undefined;
+  /** Where a standing area is, if the plan says so: its top left corner and its size. */
+  readonly box?: (Position & { readonly width: number; readonly height: number }) | undefined;
+}
+
+export interface HallCategory {
+  readonly name: string;
+  /** Such as `#a0c8ff`. */
+  readonly color?: string | undefined;
+}
+
+/** A rectangle has its top left corner at the position of its area, and an ellipse its centre. */
+export type AreaShape =
+  | { readonly shape: 'rectangle'; readonly width: number; readonly height: number }
+  | { readonly shape: 'ellipse'; readonly radiusX: number; readonly radiusY: number }
+  | { readonly shape: 'polygon'; readonly points: readonly Position[] }
+  | { readonly shape: 'text' };
+
+/** A stage, a wall or a label. Points and text are relative to `position`, and rotate around it. Colours are `#…`. */
+export type HallArea = AreaShape & {
+  readonly position: Position;
+  /** Degrees, clockwise. */
+  readonly rotation: number;
+  readonly color?: string | undefined;
+  readonly borderColor?: string | undefined;
+  /** `position` is the centre of the text. */
+  readonly text?: { readonly text: string; readonly position: Position; readonly size: number } | undefined;
+};
+
+/** What a plan shows besides seats. */
+export interface HallDrawing {
+  readonly categories: readonly HallCategory[];
+  readonly areas: readonly HallArea[];
+  /** The point that the best seats are nearest to. null if the plan does not say. */
+  readonly stage: Position | null;
+}
+
+export interface Hall extends HallDrawing {
+  /** In the order of the seats. Standing areas are last. */
+  readonly sections: readonly HallSection[];
+  /** Grouped by section, then by row, and sorted by number. Includes blocked seats. */
+  readonly seats: readonly HallSeat[];
+}
+
+export interface Venue {
+  readonly name: string;
+  readonly address?: string | undefined;
+}
+
+export interface EventDetails {
+  readonly eventId: string;
+  readonly name: string;
+  readonly venue: Venue | null;
+  /** IANA name of the venue's zone, such as `Europe/Berlin`. */
+  readonly timeZone: string;
+  readonly startsAt: Date;
+  /** null if the file names no end. */
+  readonly endsAt: Date | null;
+  /** null if the sale has no start. */
+  readonly saleStartsAt: Date | null;
+  readonly saleEndsAt: Date;
+  readonly refundableUntil: Date;
+  readonly currency: string;
+  readonly maxSeatsPerOrder: number;
+  /** Allows load tests and ghost buyers. Orders never reach a real payment provider or mail server. */
+  readonly test: boolean;
+}
+
+/** An event in the database. */
+export interface StoredEvent extends EventDetails {
+  readonly sections: readonly HallSection[];
+  /** Increases with every change of the event or its seats. */
+  readonly revision: number;
+}
+
+export type SeatLabels = Pick<HallSeat, 'sectionLabel' | 'rowLabel' | 'seatLabel' | 'standing'>;
+
+/** Such as `Stalls, row A, seat 12a` or `Floor, standing`. */
+export function describeSeat({ sectionLabel, rowLabel, seatLabel, standing }: SeatLabels): string {
+  if (standing) return `${sectionLabel}, standing`;
+  return `${sectionLabel}, ${rowLabel === '' ? '' : `row ${rowLabel}, `}seat ${seatLabel}`;
+}
+
+const NO_FLAGS: readonly SeatFlag[] = [];
+
+/** Returns a seat that is labelled like its id, and has no position. */
+export function plainSeat(
+  eventId: string,
+  { section, row, number, price }: Pick<HallSeat, 'section' | 'row' | 'number' | 'price'>,
+): HallSeat {
+  return {
+    seatId: `${eventId}:${section}-${row}-${number}`,
+    section,
+    row,
+    number,
+    sectionLabel: section,
+    rowLabel: row,
+    seatLabel: String(number),
+    category: section,
+    price,
+    position: null,
+    flags: NO_FLAGS,
+    blocked: false,
+    standing: false,
+  };
+}
