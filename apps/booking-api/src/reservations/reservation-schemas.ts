@@ -110,19 +110,6 @@ export const cancellationSchema = z
   .object({ ...orderIdFields, statusUrl: z.string() })
   .meta({ id: 'AcceptedCancellation' });
 
-export const eventsSchema = z
-  .array(
-    z.object({
-      eventId: z.string(),
-      name: z.string(),
-      startsAt: instantSchema,
-      currency: currencySchema,
-      seats: z.int(),
-      priceFrom: z.int().nullable(),
-    }),
-  )
-  .meta({ id: 'Events' });
-
 export const seatListSchema = z
   .object({
     eventId: z.string(),

@@ -18,5 +18,6 @@ export {
   type StoredEvent,
   type Venue,
 } from './hall.ts';
+export * from './arcs.ts';
 export { createSeatingPlan } from './seating-plan.ts';
 export { formatVenueTime } from './venue-time.ts';
