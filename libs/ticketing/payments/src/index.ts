@@ -1,3 +1,27 @@
-/** Payments: the port that the booking API calls, and the provider of the demo. */
-export { PaymentGateway, type PaymentRequest, type PaymentResult } from './payment-gateway.ts';
+/** Payments: the port for payment providers, and its adapters. */
+export { createPaymentGateway, type GatewayOptions } from './create-payment-gateway.ts';
+export { InProcessGateway } from './in-process/in-process-gateway.ts';
+export { MemoryLedger } from './in-process/ledger.ts';
+export { type PaymentConfiguration, paymentFields, providerFor } from './payment-fields.ts';
+export {
+  type CancelRequest,
+  type CancelResult,
+  type CaptureRequest,
+  type CaptureResult,
+  InvalidWebhookError,
+  type PaymentFilter,
+  PaymentGateway,
+  type PaymentLookup,
+  type PaymentNotification,
+  type PaymentRequest,
+  type PaymentResult,
+  type PaymentStatus,
+  type ProviderName,
+  type ProviderPayment,
+  type ProviderRefund,
+  RateLimitedError,
+  type RefundRequest,
+  type RefundResult,
+} from './payment-gateway.ts';
+export { providerOf } from './references.ts';
 export { SimulatedPaymentGateway } from './simulated-payment-gateway.ts';

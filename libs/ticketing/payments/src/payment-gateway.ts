@@ -1,26 +1,186 @@
 /**
- * An authorization belongs to an attempt. Authorizing the same attempt again returns the same result and charges
- * nothing. An authorization expires if no order uses it.
+ * The port for payment providers (P1). A call ends in one of three ways:
+ *
+ * - It resolves: the provider has decided. `declined` and `failed` are final.
+ * - It rejects with a `RateLimitedError`: nothing was executed. Repeat it after the delay.
+ * - It rejects with any other error: the outcome is unknown. Call `find` before repeating it (P4).
+ *
+ * Amounts are in the minor unit of ISO 4217.
  */
+
+/** Who holds a payment. */
+export type ProviderName = 'in-process' | 'simulator' | 'stripe';
+
 export interface PaymentRequest {
+  /** The idempotency key. Authorizing an attempt again returns the first result and reserves no more money. */
   readonly attemptId: string;
   readonly orderId: string;
-  readonly userId: string;
+  readonly eventId?: string;
+  /** A test event never reaches a real provider. */
+  readonly isTestEvent?: boolean;
   readonly amount: number;
   readonly currency: string;
-  readonly method: 'card';
+  /** A confirmation token of Stripe's Payment Element, or a test card such as `tok_ok`. */
   readonly cardToken: string;
+  /** Absolute URL to which the challenge page of 3-D Secure sends the browser. It must be the same in a retry. */
+  readonly returnUrl?: string;
 }
 
+/** `cardFingerprint` is the same for all tokens of a card. */
 export type PaymentResult =
-  | { readonly type: 'approved'; readonly reference: string }
-  /** `reason` comes from the provider and is shown to the buyer. */
-  | { readonly type: 'declined'; readonly reason: string };
+  | { readonly type: 'approved'; readonly reference: string; readonly cardFingerprint: string | null }
+  /** `reason` is shown to the buyer: `declined`, `insufficient_funds`, `invalid_card`, `amount_too_small`, ... */
+  | { readonly type: 'declined'; readonly reason: string }
+  /** The buyer must authenticate at `challengeUrl`. After that, `find` returns `authorized` or `declined`. */
+  | {
+      readonly type: 'action-required';
+      readonly reference: string;
+      readonly challengeUrl: string;
+      readonly cardFingerprint: string | null;
+    };
+
+/**
+ * A lookup by attempt is for an authorization whose response was lost. It can miss a payment that is less than a minute
+ * old, and it cannot prevent one that the provider has yet to grant, so only the reconciliation closes that gap (P4).
+ */
+export type PaymentLookup =
+  | { readonly reference: string }
+  | { readonly attemptId: string; readonly isTestEvent: boolean };
+
+/** A provider also replays a stored server error, so a call needs a new key once `find` shows that it had no effect. */
+interface Idempotent {
+  readonly idempotencyKey: string;
+}
+
+export interface CaptureRequest extends Idempotent {
+  readonly reference: string;
+  /** At most the authorized amount. The provider releases the rest. */
+  readonly amount: number;
+  readonly currency: string;
+}
+
+export type CancelRequest = PaymentLookup & Idempotent;
+
+export interface RefundRequest extends Idempotent {
+  readonly reference: string;
+  /** Our id, by which `find` identifies the refund. The retry of a failed refund has the same id and a new key. */
+  readonly refundId: string;
+  readonly amount: number;
+  readonly currency: string;
+}
+
+/** Repeating the call cannot succeed. */
+export interface Failure {
+  readonly type: 'failed';
+  /** For example `expired`, `cancelled`, `card_closed`, `already_captured`, `amount_too_large` or `not_found`. */
+  readonly reason: string;
+}
+
+/** `captured` is also the result if the payment was captured before. */
+export type CaptureResult = { readonly type: 'captured' } | Failure;
+
+/** `cancelled` means that the payment reserves no money: it may also have expired, been declined or not been found. */
+export type CancelResult = { readonly type: 'cancelled' } | Failure;
+
+/** A `pending` refund succeeds or fails later. In rare cases, so does one that was `refunded`. */
+export type RefundResult = { readonly type: 'refunded' | 'pending' } | Failure;
+
+export interface ProviderRefund {
+  /** Null for a refund that was made elsewhere, for example in the provider's dashboard. */
+  readonly refundId: string | null;
+  readonly amount: number;
+  readonly status: 'pending' | 'succeeded' | 'failed';
+  readonly failureReason: string | null;
+}
+
+export type PaymentStatus = 'action-required' | 'processing' | 'declined' | 'authorized' | 'captured' | 'cancelled';
+
+/** A payment as the provider sees it. */
+export interface ProviderPayment {
+  readonly reference: string;
+  readonly attemptId: string;
+  /** Null if the in-process simulator has lost the entry of the authorization in a crash. */
+  readonly orderId: string | null;
+  /** Null in that case too, and for payments of releases that did not capture. */
+  readonly eventId: string | null;
+  readonly status: PaymentStatus;
+  /** Why it was declined or cancelled. `expired` for an authorization that was not captured in time. */
+  readonly reason: string | null;
+  readonly amount: number;
+  readonly currency: string;
+  readonly capturedAmount: number;
+  /** Oldest first, including failed ones. */
+  readonly refunds: readonly ProviderRefund[];
+  readonly challengeUrl: string | null;
+  readonly cardFingerprint: string | null;
+  readonly createdAt: number;
+}
+
+export interface PaymentFilter {
+  readonly eventId?: string;
+  /** Bounds of `createdAt`. `from` saves requests, because a provider lists by time. */
+  readonly from?: number;
+  readonly to?: number;
+  /** Only payments that reserve money or still can: `action-required`, `processing` and `authorized`. */
+  readonly onlyOpen?: boolean;
+}
+
+/** A verified webhook. It can arrive twice, late or out of order, so it only names the payment to `find` (P8). */
+export interface PaymentNotification {
+  readonly id: string;
+  readonly subject: 'payment' | 'refund';
+  readonly reference: string;
+  readonly attemptId: string | null;
+  readonly orderId: string | null;
+  readonly eventId: string | null;
+}
+
+export class RateLimitedError extends Error {
+  readonly code = 'PAYMENT_RATE_LIMITED';
+  readonly retryAfterMs: number;
+
+  constructor(retryAfterMs: number) {
+    super('The rate limit of the payment provider is reached');
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+export class InvalidWebhookError extends Error {
+  readonly code = 'INVALID_WEBHOOK';
+}
 
 export abstract class PaymentGateway {
-  /** Rejects if the provider is unreachable or does not respond before `signal` fires. The outcome is unknown then. */
+  /** Rejects when `signal` fires. */
   abstract authorize(request: PaymentRequest, signal: AbortSignal): Promise<PaymentResult>;
 
-  /** Voids the authorization of an attempt, even one that is granted after this call. Idempotent. */
-  abstract void(attemptId: string): Promise<void>;
+  abstract capture(request: CaptureRequest): Promise<CaptureResult>;
+
+  abstract cancel(request: CancelRequest): Promise<CancelResult>;
+
+  abstract refund(request: RefundRequest): Promise<RefundResult>;
+
+  /** Returns the current state, or null if the provider has no such payment. */
+  abstract find(lookup: PaymentLookup): Promise<ProviderPayment | null>;
+
+  /** Lists payments in any order, and waits out rate limits. A shared account also has those of other deployments. */
+  abstract list(filter?: PaymentFilter): AsyncIterable<ProviderPayment>;
+
+  /** Returns null for an event that concerns no payment of Seatlog. Throws an `InvalidWebhookError`. */
+  abstract verifyWebhook(rawBody: Uint8Array, signature: string | undefined): PaymentNotification | null;
+
+  /** @deprecated Use `cancel`. */
+  async void(attemptId: string): Promise<void> {
+    await this.cancel({ attemptId, isTestEvent: false, idempotencyKey: `cancel-${attemptId}` });
+  }
+}
+
+export function matchesFilter(payment: ProviderPayment, { eventId, from, to, onlyOpen }: PaymentFilter): boolean {
+  const { status, createdAt } = payment;
+  const isOpen = status === 'authorized' || status === 'action-required' || status === 'processing';
+  return (
+    (eventId === undefined || payment.eventId === eventId) &&
+    createdAt >= (from ?? 0) &&
+    createdAt <= (to ?? Infinity) &&
+    (isOpen || onlyOpen !== true)
+  );
 }

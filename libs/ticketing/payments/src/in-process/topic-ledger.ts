@@ -1,0 +1,85 @@
+import { NewerRecordError, type PaymentEntry, simulatedPayments } from '@seatlog/booking';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import type { Logger } from '@seatlog/service';
+import type { DatedEntry, Ledger } from './ledger.ts';
+
+const LINGER_MS = 100;
+const READ_DEADLINE_MS = 60_000;
+
+/** The topic `simulated-payments`. */
+export class TopicLedger implements Ledger {
+  readonly #kafka: KafkaClient;
+  readonly #logger: Pick<Logger, 'warn'>;
+  #producer: ReturnType<KafkaClient['producer']> | undefined;
+
+  constructor(kafka: KafkaClient, logger: Pick<Logger, 'warn'>) {
+    this.#kafka = kafka;
+    this.#logger = logger;
+  }
+
+  note(entry: PaymentEntry): void {
+    this.#send(entry).catch((error: unknown) => {
+      this.#logger.warn({ error, attemptId: entry.attemptId }, 'cannot record simulated payment');
+    });
+  }
+
+  async append(entry: PaymentEntry): Promise<void> {
+    await Promise.all([this.#send(entry), this.#producer?.flush()]);
+  }
+
+  async *read(from: number): AsyncIterable<DatedEntry> {
+    for (const { partition, first, end } of await this.#ranges(from)) {
+      const consumer = this.#kafka.consumer({ autoOffsetReset: 'earliest' });
+      consumer.assign([{ topic: simulatedPayments.name, partition, offset: first }]);
+      const signal = AbortSignal.timeout(READ_DEADLINE_MS);
+      try {
+        for await (const batch of consumer.batches({ signal })) {
+          for (const { value, timestamp } of batch.records) {
+            const entry = decode(value);
+            if (entry !== null) yield { entry, at: timestamp };
+          }
+          if (batch.nextOffset >= end) break;
+        }
+      } finally {
+        await consumer.close();
+      }
+      if (signal.aborted) throw new Error(`Timed out after ${READ_DEADLINE_MS} ms reading ${simulatedPayments.name}`);
+    }
+  }
+
+  #send(value: PaymentEntry): Promise<unknown> {
+    // A separate producer, because reservations in the same request would wait for the replication of the ledger.
+    this.#producer ??= this.#kafka.producer({ lingerMs: LINGER_MS });
+    return this.#producer.send({ topic: simulatedPayments, key: value.attemptId, value });
+  }
+
+  async #ranges(from: number): Promise<readonly { partition: number; first: number; end: number }[]> {
+    await this.#producer?.flush();
+    const admin = this.#kafka.admin();
+    try {
+      const topic = simulatedPayments.name;
+      const [description] = await admin.describeTopics([topic]);
+      const partitions = (description?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+      const [firsts, ends] = await Promise.all([
+        admin.listOffsets(partitions, from > 0 ? from : 'earliest'),
+        admin.listOffsets(partitions, 'latest'),
+      ]);
+      return ends.flatMap(({ partition, offset: end }) => {
+        const first = firsts.find((each) => each.partition === partition)?.offset ?? -1;
+        return end !== null && first >= 0 && first < end ? [{ partition, first, end }] : [];
+      });
+    } finally {
+      await admin.close();
+    }
+  }
+}
+
+/** Returns null for a record that is not an entry. */
+function decode(value: Uint8Array | null): PaymentEntry | null {
+  try {
+    return simulatedPayments.value.decode(value);
+  } catch (error) {
+    if (error instanceof NewerRecordError) throw error;
+    return null;
+  }
+}

@@ -1,0 +1,10 @@
+import type { ProviderName } from './payment-gateway.ts';
+
+export const IN_PROCESS_PREFIX = 'sim_';
+export const SIMULATOR_PREFIX = 'pi_sim_';
+
+/** A reference names its provider, so a payment stays with that provider when the configuration changes. */
+export function providerOf(reference: string): ProviderName {
+  if (reference.startsWith(SIMULATOR_PREFIX)) return 'simulator';
+  return reference.startsWith('pi_') ? 'stripe' : 'in-process';
+}
