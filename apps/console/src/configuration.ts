@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { partitionKeyTypes } from '@seatlog/booking';
-import { field, redisFields, serviceFields } from '@seatlog/service';
+import { bearerSecretField, field, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 export const configurationSchema = z.object({
@@ -10,6 +10,10 @@ export const configurationSchema = z.object({
     'Address of the shop in browsers, whose pages may read journeys and audits and set the ghost buyers.',
   ),
   CONSOLE_URL: field.httpUrl.describe('Address of this console in browsers.'),
+  OPERATOR_SECRET: bearerSecretField
+    .optional()
+    .describe('Secret for the routes that manage events, orders and mail, which are closed without it.'),
+  PROTECT_CONSOLE: field.boolean.default(false).describe('Requires OPERATOR_SECRET on all routes of the console.'),
   MAP_URL: field.httpUrl
     .optional()
     .describe('Address of the seat projector, without which journeys end at the database.'),

@@ -45,6 +45,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     ...stage?.stackOptions,
     appEnvironment: {
       ...HOLD_LIMITS,
+      PROTECT_CONSOLE: process.env['PROTECT_CONSOLE'] ?? 'false',
       WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto',
       PRODUCER_ACKS: process.env['PRODUCER_ACKS'] ?? 'all',
     },
@@ -85,11 +86,13 @@ function openShop(
 }
 
 function welcome({ endpoints, dataDirectory }: Stack): string {
-  const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl } = endpoints;
+  const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl, operatorSecret } = endpoints;
   const brokerPorts = BROKER_PORTS.slice(0, brokerHttpUrls.length);
   const addresses = [
     ['API', `${bookingApiUrl}/docs`],
-    ...(apps['console'] === undefined ? [] : [['Console', `${apps['console']}  (back office, brokers, lab)`]]),
+    ...(apps['console'] === undefined
+      ? []
+      : [['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, brokers, lab)`]]),
     ['Statistics', `${apps['event-statistics']}/statistics/${demoEvent.eventId}`],
     ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],
     ...brokerHttpUrls.map((url, index) => ['', `broker-${index + 1}: ${url}/state`]),

@@ -49,8 +49,7 @@ function formatReport({ ok, figures, violations }: AuditReport): string {
 export async function runAudit(context: Context, values: AuditOptions): Promise<number> {
   const journal = values.journal === undefined ? null : readJournal(values.journal);
   const endpoints = await endpointsToAudit(context, values.data);
-  const consoleUrl = 'apps' in endpoints ? endpoints.apps['console'] : undefined;
-  const report = await withoutGhostBuyers(consoleUrl, async () => {
+  const report = await withoutGhostBuyers(endpoints, async () => {
     await waitUntilIdle(endpoints, IDLE_TIMEOUT_MS);
     return audit(await collectFacts(endpoints, journal));
   });

@@ -5,6 +5,16 @@ import { LOGGER } from '@seatlog/service/nest';
 import type { Problem } from '@seatlog/view-contracts';
 import type { FastifyReply } from 'fastify';
 
+/** An error whose code the pages act on. */
+export class ProblemException extends HttpException {
+  constructor(
+    status: number,
+    readonly problem: Problem,
+  ) {
+    super(problem, status);
+  }
+}
+
 /** Responds to errors in the format that the pages show. Operators may see the messages of unexpected errors. */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
@@ -23,6 +33,7 @@ export class ProblemFilter implements ExceptionFilter {
 }
 
 function problemOf(error: HttpException): Problem {
+  if (error instanceof ProblemException) return error.problem;
   // The validation pipe reports a list of messages.
   const { message = error.message } = error.getResponse() as { message?: string | readonly string[] };
   return { code: HttpStatus[error.getStatus()] ?? 'INTERNAL', detail: [message].flat().join('. '), hint: '' };

@@ -1,8 +1,9 @@
-import { Controller, Get, Module } from '@nestjs/common';
+import { Controller, Get, Module, UseGuards } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { OperatorGuard } from './operator.guard.ts';
 import { restrictAccess } from './restrict-access.ts';
 
 @Controller()
@@ -11,19 +12,31 @@ class Routes {
   read(): object {
     return {};
   }
+
+  @Get('api/orders')
+  @UseGuards(OperatorGuard)
+  orders(): object {
+    return {};
+  }
 }
 
 const configuration = { SHOP_URL: 'http://127.0.0.1:8080', CONSOLE_URL: 'http://console.test:8081' };
 
-@Module({ controllers: [Routes], providers: [{ provide: CONFIGURATION, useValue: configuration }] })
-class TestModule {}
+async function startConsole(variables = {}): Promise<NestFastifyApplication> {
+  @Module({
+    controllers: [Routes],
+    providers: [{ provide: CONFIGURATION, useValue: { ...configuration, ...variables } }],
+  })
+  class TestModule {}
+  const app = await NestFactory.create<NestFastifyApplication>(TestModule, new FastifyAdapter(), { logger: false });
+  restrictAccess(app);
+  return app.init();
+}
 
 describe('the console', () => {
   let app: NestFastifyApplication;
   beforeAll(async () => {
-    app = await NestFactory.create<NestFastifyApplication>(TestModule, new FastifyAdapter(), { logger: false });
-    restrictAccess(app);
-    await app.init();
+    app = await startConsole();
   });
   afterAll(() => app.close());
 
@@ -60,5 +73,24 @@ describe('the console', () => {
     expect(response.statusCode).toBe(204);
     expect(response.headers['access-control-allow-methods']).toContain('PUT');
     expect((await request('/api/stage/processes', { origin }, 'OPTIONS')).statusCode).toBe(403);
+  });
+});
+
+describe('the operator secret', () => {
+  const OPERATOR_SECRET = 'the-secret-of-the-operator';
+  const urls = ['/api/orders', '/api/stage/ghosts', '/%61pi/stage/ghosts', '/health/ready'];
+
+  it.each([
+    ['is required by operator routes', { OPERATOR_SECRET }, 'wrong', [401, 200, 200, 200]],
+    ['opens them', { OPERATOR_SECRET }, OPERATOR_SECRET, [200, 200, 200, 200]],
+    ['closes them if it is not set', {}, 'undefined', [403, 200, 200, 200]],
+    ['can be required by all routes', { OPERATOR_SECRET, PROTECT_CONSOLE: true }, '', [401, 401, 401, 200]],
+    ['opens all routes', { OPERATOR_SECRET, PROTECT_CONSOLE: true }, OPERATOR_SECRET, [200, 200, 200, 200]],
+  ])('E12 %s', async (_, variables, secret, statuses) => {
+    const app = await startConsole(variables);
+    const headers = { host: 'localhost:8081', authorization: `Bearer ${secret}` };
+    const responses = await Promise.all(urls.map((url) => app.inject({ url, headers })));
+    await app.close();
+    expect(responses.map(({ statusCode }) => statusCode)).toEqual(statuses);
   });
 });

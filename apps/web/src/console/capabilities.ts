@@ -1,18 +1,26 @@
 import { signal } from '@preact/signals';
 import type { Capabilities } from '@seatlog/view-contracts';
-import { pause, sendRequest } from '../page/http.ts';
+import { type Failure, pause, sendRequest } from '../page/http.ts';
+import { secret } from '../page/secret.ts';
 
 const INTERVAL_MS = 5000;
 
 /** The views and actions of this console. Null until loaded. */
 export const capabilities = signal<Capabilities | null>(null);
 
+/** Set while the whole console requires a secret that this page does not have. */
+export const refusal = signal<Failure | null>(null);
+
 export async function watchCapabilities(): Promise<never> {
+  secret.subscribe(() => void load());
   for (;;) {
-    if (!document.hidden || capabilities.peek() === null) {
-      const reply = await sendRequest<Capabilities>('/api/capabilities');
-      if (reply.ok) capabilities.value = reply.value;
-    }
     await pause(INTERVAL_MS);
+    if (!document.hidden || capabilities.peek() === null) await load();
   }
+}
+
+async function load(): Promise<void> {
+  const reply = await sendRequest<Capabilities>('/api/capabilities');
+  if (reply.ok) capabilities.value = reply.value;
+  refusal.value = !reply.ok && [401, 403].includes(reply.status) ? reply : null;
 }

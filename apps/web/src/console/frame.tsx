@@ -3,8 +3,9 @@ import { useLocation } from 'preact-iso/router';
 import { AuditStrip } from '../sale/audit-strip.tsx';
 import mark from '../theme/mark.svg';
 import { ThemeSwitch } from '../theme/theme-switch.tsx';
-import { capabilities } from './capabilities.ts';
+import { capabilities, refusal } from './capabilities.ts';
 import styles from './frame.module.css';
+import { Loading } from './page.tsx';
 
 const SECTIONS = [
   { path: '/sale', name: 'Sale' },
@@ -40,8 +41,8 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           </div>
         </div>
       </header>
-      <main class="wrap">{children}</main>
-      {hasSale && <AuditStrip />}
+      <main class="wrap">{refusal.value === null ? children : <Loading failure={refusal.value} />}</main>
+      {hasSale && refusal.value === null && <AuditStrip />}
     </>
   );
 }

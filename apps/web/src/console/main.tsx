@@ -6,6 +6,7 @@ import { render } from 'preact';
 import lazy, { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
+import { rememberSecret } from '../page/secret.ts';
 import { AuditPage } from '../sale/audit-page.tsx';
 import { SalePage } from '../sale/sale-page.tsx';
 import { watchCapabilities } from './capabilities.ts';
@@ -24,6 +25,7 @@ const WalkPage = lazy(() => import('../walk/walk-page.tsx'));
 const LabPage = lazy(() => import('../lab/lab-page.tsx'));
 const RunPage = lazy(() => import('../lab/run-page.tsx'));
 
+rememberSecret('seatlog.operator-secret');
 void watchCapabilities();
 render(
   <LocationProvider scope={/^\/(?!api\/|shop$)/}>

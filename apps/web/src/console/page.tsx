@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { announce } from '../page/announcer.tsx';
 import type { Failure } from '../page/http.ts';
+import { SecretForm } from '../page/secret-form.tsx';
 import { useTitle } from '../page/use-title.ts';
 
 const COPIED_MS = 2000;
@@ -44,7 +45,10 @@ export function NotFound() {
 export function Loading({ failure = null }: { readonly failure?: Failure | null }) {
   if (failure !== null) {
     return (
-      <Page title="Not available" heading="This page can't be shown">
+      <Page
+        title="Not available"
+        heading={failure.status === 401 ? 'This page is for operators' : "This page can't be shown"}
+      >
         <FailureMessage failure={failure} />
       </Page>
     );
@@ -61,6 +65,7 @@ export function Loading({ failure = null }: { readonly failure?: Failure | null 
 export function FailureMessage({ failure }: { readonly failure: Failure | null }) {
   if (failure === null) return null;
   const { problem } = failure;
+  if (problem?.code === 'SECRET_REQUIRED') return <SecretForm label="Operator secret" variable="OPERATOR_SECRET" />;
   return (
     <p class="message alarm" role="alert">
       {problem === null

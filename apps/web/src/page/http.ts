@@ -1,4 +1,5 @@
 import type { Problem } from '@seatlog/view-contracts';
+import { secretHeaders } from './secret.ts';
 
 export interface Failure {
   readonly ok: false;
@@ -29,7 +30,8 @@ const TIMEOUT_MS = 20_000;
 const DEFAULT_RETRY_MS = 1000;
 
 export async function sendRequest<T>(url: string, options: RequestOptions = {}): Promise<Reply<T>> {
-  const { method = 'GET', body, headers = {} } = options;
+  const { method = 'GET', body } = options;
+  const headers = { ...secretHeaders(url), ...options.headers };
   try {
     const response = await fetch(url, {
       method,

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { type Failure, pause, sendRequest } from './http.ts';
+import { secret } from './secret.ts';
 
 export interface Polled<T> {
   /** The latest value, which is kept when a request fails. Null until the first response. */
@@ -30,7 +31,7 @@ export function usePolled<T>(url: string | null, intervalMs: number | null): Pol
     };
     if (url !== null) void poll(url);
     return () => unmounted.abort();
-  }, [url, intervalMs, refreshes]);
+  }, [url, intervalMs, refreshes, secret.value]);
   const value = loaded?.url === url ? loaded.value : null;
   return { value, failure, refresh: () => setRefreshes((count) => count + 1) };
 }

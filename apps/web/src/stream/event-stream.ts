@@ -2,6 +2,7 @@
  * A resumable event stream over HTTP. It reconnects after errors and silence, and continues after the last event that
  * it received. It disconnects while the tab is hidden, because browsers allow only six connections to an origin.
  */
+import { secretHeaders } from '../page/secret.ts';
 import { EventParser, type StreamEvent } from './event-parser.ts';
 
 const SILENCE_MS = 25_000;
@@ -69,7 +70,10 @@ export class EventStream {
   async #read(signal: AbortSignal): Promise<never> {
     const { url, onEvent, onConnection } = this.#options;
     this.#expectData();
-    const response = await fetch(this.#lastId === '' ? url : `${url}?after=${this.#lastId}`, { signal });
+    const response = await fetch(this.#lastId === '' ? url : `${url}?after=${this.#lastId}`, {
+      signal,
+      headers: secretHeaders(url),
+    });
     if (!response.ok || response.body === null) throw new Error(`status ${response.status}`);
     onConnection(true);
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();

@@ -107,9 +107,9 @@ export class StackFolder {
     }
   }
 
-  /** Stored with the data, so that the tokens of buyers stay valid after a restart. */
-  tokenSecret(): string {
-    const file = join(this.#dataDirectory, 'token-secret');
+  /** Stored with the data, so that tokens and links stay valid after a restart. */
+  secret(name: 'token' | 'operator' | 'door'): string {
+    const file = join(this.#dataDirectory, `${name}-secret`);
     const stored = readIfExists(file);
     if (stored !== null) return stored;
     const secret = randomBytes(SECRET_BYTES).toString('base64url');

@@ -30,6 +30,10 @@ export interface StackEndpoints extends ServiceEndpoints {
   readonly brokerHttpUrls: readonly string[];
   /** Base URL of each app process by its name, for /health and /metrics. */
   readonly apps: Readonly<Record<string, string>>;
+  /** For the header `Authorization: Bearer` of the console. */
+  readonly operatorSecret: string;
+  /** For the same header on the door routes of the booking API. */
+  readonly doorSecret: string;
 }
 
 /** Steps of the application that run between starting the servers and the apps. Each must be idempotent. */

@@ -180,6 +180,8 @@ describe('stack file', () => {
       brokerHttpUrl: null,
       brokerHttpUrls: [],
       apps: {},
+      operatorSecret: 'operator',
+      doorSecret: 'door',
     };
     expect(readRunningStack(folder)).toBeUndefined();
     writeStackFile(folder, { endpoints, processes: { redis: 5 } });

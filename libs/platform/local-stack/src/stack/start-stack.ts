@@ -85,9 +85,14 @@ class StackStarter {
     ]);
     const services = { databaseUrl, redisUrl, brokers };
     await this.#step('seed', () => this.#options.steps.seed(services));
-    const apps = await this.#apps(services, brokerHttpUrls);
+    const { OPERATOR_SECRET, DOOR_SECRET } = this.#options.appEnvironment ?? {};
+    const secrets = {
+      operatorSecret: OPERATOR_SECRET ?? this.#folder.secret('operator'),
+      doorSecret: DOOR_SECRET ?? this.#folder.secret('door'),
+    };
+    const apps = await this.#apps({ ...services, ...secrets }, brokerHttpUrls);
     const bookingApiUrl = apps['booking-api'] ?? '';
-    return { ...services, brokerHttpUrl: brokerHttpUrls[0] ?? null, brokerHttpUrls, bookingApiUrl, apps };
+    return { ...services, brokerHttpUrl: brokerHttpUrls[0] ?? null, brokerHttpUrls, bookingApiUrl, apps, ...secrets };
   }
 
   async #migratedDatabase(): Promise<string> {
@@ -140,7 +145,7 @@ class StackStarter {
   }
 
   async #apps(
-    services: ServiceEndpoints,
+    services: ServiceEndpoints & Pick<StackEndpoints, 'operatorSecret' | 'doorSecret'>,
     brokerHttpUrls: readonly string[],
   ): Promise<Readonly<Record<string, string>>> {
     const { appEnvironment, console, workers = 1, seatMap = false } = this.#options;
@@ -150,7 +155,9 @@ class StackStarter {
       REDIS_URL: services.redisUrl,
       BROKERS: services.brokers,
       ...securityVariables(),
-      TOKEN_SECRET: this.#folder.tokenSecret(),
+      TOKEN_SECRET: this.#folder.secret('token'),
+      OPERATOR_SECRET: services.operatorSecret,
+      DOOR_SECRET: services.doorSecret,
       SHOP_URL: localUrl(ports['booking-api']),
       ...(seatMap ? { MAP_URL: localUrl(ports['seat-projector']) } : {}),
       ...(console === undefined ? {} : { CONSOLE_URL: localUrl(ports['console']), CONSOLE_KEY: randomUUID() }),
