@@ -50,6 +50,8 @@ export function toLedgerChanges(changes: Partial<LedgerChanges>): LedgerChanges 
     updatedReservations: [],
     insertedReservations: [],
     refunds: [],
+    payments: [],
+    cancellations: [],
     ...changes,
   };
 }

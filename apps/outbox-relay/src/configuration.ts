@@ -9,7 +9,7 @@ export const configurationSchema = z.object({
     .describe('Maximum delay between two polls of the outbox when no notification arrives.'),
   BATCH_MAX_MESSAGES: field
     .integer({ min: 1, max: 1000 })
-    .default(100)
+    .default(500)
     .describe('Maximum number of messages per claim.'),
   LEASE_MS: field
     .duration({ min: 1000 })

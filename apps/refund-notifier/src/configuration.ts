@@ -1,4 +1,5 @@
 import { partitionKeyTypes } from '@seatlog/booking';
+import { paymentFields } from '@seatlog/payments';
 import { field, groupFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
@@ -12,7 +13,31 @@ export const configurationSchema = z.object({
   PARTITION_KEY: field
     .choice(partitionKeyTypes)
     .default('seat')
-    .describe('Key of the refund requests that this service repeats.'),
+    .describe('Key of the records that this service writes, which must be the same as in the booking API.'),
+  ...paymentFields,
+  PAYMENT_SETTLEMENT_PERCENT: field
+    .integer({ min: 1, max: 100 })
+    .default(50)
+    .describe('Share of PAYMENT_RATE_LIMIT that this process uses for captures, cancellations and refunds.'),
+  PAYMENT_CONCURRENCY: field
+    .integer({ min: 1, max: 100_000 })
+    .default(2000)
+    .describe('Maximum number of payments for which this process waits at the same time.'),
+  PAYMENT_TIMEOUT_MS: field
+    .delay()
+    .default(10_000)
+    .describe('How long a request to the payment provider may take before its outcome counts as unknown.'),
+  PAYMENT_RECONCILE_INTERVAL_MS: field
+    .delay({ min: 100 })
+    .default(300_000)
+    .describe('Pause between two searches for unsettled payments and for authorizations without an order.'),
+  PAYMENT_ORPHAN_AGE_MS: field
+    .duration()
+    .default(1_800_000)
+    .describe(
+      'Age at which an authorization without an order is cancelled, which must be longer than a checkout can take.',
+    ),
+  WORKER_GROUP: field.name.default('db-writer').describe('Consumer group of the reservation workers.'),
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;

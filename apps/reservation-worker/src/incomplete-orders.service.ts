@@ -10,11 +10,11 @@
  * Every worker does this on its own and stores nothing, so a restart only repeats the steps.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingRepository } from '@seatlog/booking-database';
+import { BookingRepository, type Offsets } from '@seatlog/booking-database';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
-import { GroupProgressService, type Offsets } from './group-progress.service.ts';
+import { GroupProgressService } from './group-progress.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const MAX_ORDERS_PER_SWEEP = 500;

@@ -51,6 +51,8 @@ spec:
     type: simple
     acls:
       - { resource: { type: topic, name: refund-events }, operations: [Write] }
+      - { resource: { type: topic, name: payment-events }, operations: [Write] }
+      - { resource: { type: topic, name: reservation-events }, operations: [Write] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
@@ -64,6 +66,11 @@ spec:
     acls:
       - { resource: { type: topic, name: refund-events }, operations: [Read] }
       - { resource: { type: group, name: refund-notifier }, operations: [Read] }
+      - { resource: { type: topic, name: payment-events }, operations: [Read] }
+      - { resource: { type: group, name: payments }, operations: [Read] }
+      - { resource: { type: topic, name: simulated-payments }, operations: [Read, Write] }
+      - { resource: { type: topic, name: reservation-events }, operations: [Describe] }
+      - { resource: { type: group, name: db-writer }, operations: [Describe] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser

@@ -8,7 +8,7 @@ import { Dialog } from '../theme/dialog.tsx';
 import { resolutionOf } from './sale-texts.ts';
 import styles from './sale.module.css';
 
-const EVENT_NAMES = { ReservationCreated: 'reserved', ReservationCancelled: 'cancelled' };
+const EVENT_NAMES = { ReservationCreated: 'reserved', ReservationCancelled: 'cancelled', SeatReturned: 'returned' };
 /** Messages of the client begin with the position of the record, which has a column of its own. */
 const POSITION = /^value of \S+ at \d+: /;
 

@@ -70,7 +70,7 @@ export interface ParkedRecord {
   readonly message: string;
   readonly attempts: number;
   /** Null if the record cannot be decoded. */
-  readonly eventType: 'ReservationCreated' | 'ReservationCancelled' | null;
+  readonly eventType: 'ReservationCreated' | 'ReservationCancelled' | 'SeatReturned' | null;
   /** The beginning of the value, as UTF-8. */
   readonly value: string;
 }

@@ -1,4 +1,4 @@
-import type { PartitionKeyType, RefundRequested, SeatState } from '@seatlog/booking';
+import type { PartitionKeyType, RefundRequested, SeatState, ShopCancellationReason } from '@seatlog/booking';
 import type { Hall } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import type { BookingDatabase } from './database.ts';
@@ -49,6 +49,30 @@ import {
   type RejectIncompleteOptions,
 } from './statements/reject-incomplete-orders.ts';
 import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
+import { cancelEvent, cancelOrders, findOrdersOfCancelledEvents } from './statements/cancel-orders.ts';
+import {
+  type ClaimedPayment,
+  claimPayments,
+  type DuePayment,
+  type PaymentKey,
+  recheckPayment,
+  recordPlannedRefunds,
+  retryPayment,
+  savePayments,
+  type SettledPayment,
+  wakePayments,
+} from './statements/payments.ts';
+import {
+  type CancellationProgress,
+  type EventMoney,
+  type PaymentBacklog,
+  paymentBacklog,
+  readCancellation,
+  readEventMoney,
+  readPayment,
+  type StoredPayment,
+} from './statements/read-money.ts';
+import { findOrphans, type Orphan, wakeUnsettledPayments } from './statements/reconcile-payments.ts';
 
 /** The services' access to the database. Each method is a function in `statements/`, which documents it. */
 export class BookingRepository {
@@ -133,6 +157,70 @@ export class BookingRepository {
 
   requestMissingRefunds(keyType: PartitionKeyType): Promise<number> {
     return requestMissingRefunds(this.#database, keyType);
+  }
+
+  cancelOrders(
+    orderIds: readonly string[],
+    reason: ShopCancellationReason,
+    keyType?: PartitionKeyType,
+  ): Promise<string[]> {
+    return cancelOrders(this.#database, orderIds, reason, keyType);
+  }
+
+  cancelEvent(eventId: string): Promise<boolean> {
+    return cancelEvent(this.#database, eventId);
+  }
+
+  findOrdersOfCancelledEvents(options: { readonly since: Date; readonly limit: number }): Promise<string[]> {
+    return findOrdersOfCancelledEvents(this.#database, options);
+  }
+
+  readCancellation(eventId: string): Promise<CancellationProgress> {
+    return readCancellation(this.#database, eventId);
+  }
+
+  wakePayments(payments: readonly DuePayment[]): Promise<void> {
+    return wakePayments(this.#database, payments);
+  }
+
+  recheckPayment(key: PaymentKey): Promise<void> {
+    return recheckPayment(this.#database, key);
+  }
+
+  retryPayment(key: PaymentKey): Promise<boolean> {
+    return retryPayment(this.#database, key);
+  }
+
+  claimPayments(options: { readonly limit: number; readonly leaseMs: number }): Promise<ClaimedPayment[]> {
+    return claimPayments(this.#database, options);
+  }
+
+  recordPlannedRefunds(claimed: ClaimedPayment): Promise<boolean> {
+    return recordPlannedRefunds(this.#database, claimed);
+  }
+
+  savePayments(settled: readonly SettledPayment[], keyType: PartitionKeyType): Promise<void> {
+    return savePayments(this.#database, settled, keyType);
+  }
+
+  wakeUnsettledPayments(signal: AbortSignal): Promise<number> {
+    return wakeUnsettledPayments(this.#database, signal);
+  }
+
+  findOrphans(candidates: readonly DuePayment[]): Promise<Orphan[]> {
+    return findOrphans(this.#database, candidates);
+  }
+
+  readPayment(orderId: string): Promise<StoredPayment | null> {
+    return readPayment(this.#database, orderId);
+  }
+
+  readEventMoney(eventId: string): Promise<EventMoney> {
+    return readEventMoney(this.#database, eventId);
+  }
+
+  paymentBacklog(): Promise<PaymentBacklog> {
+    return paymentBacklog(this.#database);
   }
 
   parkRecord(parked: RecordToPark): Promise<boolean> {

@@ -12,6 +12,7 @@ export { BookingRepository } from './booking-repository.ts';
 export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
 export { isConflict, isTransientDatabaseError } from './database-error.ts';
+export { GroupProgress, type Offsets } from './group-progress.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
 export { migrate, MigrationError, readMigrations } from './migrate.ts';
 export {
@@ -25,6 +26,8 @@ export {
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
 export type { EventAudit, ReservationRecord } from './statements/audit-event.ts';
 export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/outbox.ts';
+export type { ClaimedPayment, DuePayment, SettledPayment } from './statements/payments.ts';
+export type { CancellationProgress, EventMoney, StoredPayment } from './statements/read-money.ts';
 export { parkedKeyOf } from './statements/parked-records.ts';
 export {
   type CatalogueEvent,

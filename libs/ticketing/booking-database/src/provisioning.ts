@@ -2,6 +2,7 @@
 import {
   eventStatistics,
   MAX_QUEUE_AGE_MS,
+  paymentEvents,
   refundEvents,
   reservationDeadLetters,
   reservationEvents,
@@ -92,6 +93,7 @@ export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_
   return [
     { name: reservationEvents.name, partitions, replicationFactor, configs },
     { name: refundEvents.name, partitions, replicationFactor, configs },
+    { name: paymentEvents.name, partitions, replicationFactor, configs },
     { name: reservationDeadLetters.name, partitions: 1, replicationFactor, configs },
     { name: simulatedPayments.name, partitions: 1, replicationFactor, configs },
     { name: seatStates.name, partitions: 1, replicationFactor, configs: compacted },

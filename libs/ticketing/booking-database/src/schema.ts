@@ -2,7 +2,7 @@
  * Kysely types of the tables, which `migrations/` creates. bigint columns are returned as numbers (see
  * `openDatabase`).
  */
-import type { EndReason, OrderSeat, OrderStatus, ReservationStatus } from '@seatlog/booking';
+import type { EndReason, OrderSeat, OrderStatus, Payment, PaymentRefund, ReservationStatus } from '@seatlog/booking';
 import type { HallDrawing, HallSection, SeatFlag, Venue } from '@seatlog/seating-plans';
 import type { ColumnType, Generated, JSONColumnType } from 'kysely';
 
@@ -15,6 +15,7 @@ export interface EventsTable {
   sale_starts_at: Date | null;
   sale_ends_at: Date;
   refundable_until: Date;
+  cancelled_at: Date | null;
   sections: JSONColumnType<HallSection[]>;
   drawing: ColumnType<HallDrawing, string | undefined, string>;
   venue: ColumnType<Venue | null, string | null | undefined, string | null>;
@@ -73,6 +74,7 @@ export interface ReservationsTable {
   source_offset: number | null;
   recorded_at: CreatedAt;
   ended_at: Date | null;
+  admitted_at: Date | null;
 }
 
 export interface OutboxTable {
@@ -108,6 +110,26 @@ export interface RefundsTable {
   notified_at: CreatedAt;
 }
 
+export interface PaymentsTable {
+  order_id: string;
+  reference: string;
+  event_id: string;
+  amount: number;
+  currency: string;
+  status: Generated<Payment['status']>;
+  capture_failure: string | null;
+  refunds: JSONColumnType<PaymentRefund[], string | undefined>;
+  refunded: Generated<number>;
+  created_at: CreatedAt;
+  settled_at: Date | null;
+  due_at: Date | null;
+  claim: string | null;
+  attempts: Generated<number>;
+  error: string | null;
+  is_woken: Generated<boolean>;
+  must_look_up: Generated<boolean>;
+}
+
 export interface ParkedRecordsTable {
   id: Generated<number>;
   topic: string;
@@ -131,5 +153,6 @@ export interface BookingSchema {
   outbox: OutboxTable;
   inbox: InboxTable;
   refunds: RefundsTable;
+  payments: PaymentsTable;
   parked_records: ParkedRecordsTable;
 }

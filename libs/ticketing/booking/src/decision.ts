@@ -2,7 +2,7 @@
  * Decides how to process an event, given what is stored. This function contains all rules of the worker. Processing
  * the same event again results in `duplicate` or `ignore`, never in a second effect.
  */
-import type { ReservationCancelled, ReservationCreated, ReservationEvent } from './reservation-events.ts';
+import type { ReservationCancelled, ReservationCreated, ReservationEvent, SeatReturned } from './reservation-events.ts';
 import {
   hasFailed,
   isLive,
@@ -26,9 +26,12 @@ export interface StoredFacts {
   /** Highest epoch of all reservations of the seat; 0 if there are none. */
   readonly lastEpoch: number;
   readonly hasSeat: boolean;
+  readonly isEventCancelled?: boolean;
+  /** A ticket of the order has been used at the door. */
+  readonly hasAdmittedSeat?: boolean;
 }
 
-export type IgnoreReason = 'ALREADY_CANCELLED' | 'ALREADY_REJECTED' | 'STALE_EPOCH' | 'NOT_THE_OWNER';
+export type IgnoreReason = 'ALREADY_CANCELLED' | 'ALREADY_REJECTED' | 'STALE_EPOCH' | 'NOT_THE_OWNER' | 'ADMITTED';
 
 export type Decision =
   /** Record the reservation as CONFIRMED. */
@@ -37,10 +40,12 @@ export type Decision =
   | { readonly type: 'duplicate'; readonly status: ReservationStatus }
   /** Record it as REJECTED, cancel the rest of its order if it belongs to that order, and refund all of this. */
   | { readonly type: 'reject'; readonly reason: RejectionReason }
-  /** Its order has already failed or been cancelled: record it as CANCELLED and refund it. */
+  /** Its order has failed, or its order or event has been cancelled: record it as CANCELLED and refund it. */
   | { readonly type: 'compensate'; readonly reason: CancellationReason }
   /** Cancel the live reservation and the rest of its order, and refund all of this. */
   | { readonly type: 'cancel' }
+  /** Cancel and refund only this reservation. */
+  | { readonly type: 'return' }
   /** The cancellation arrived before the creation: record it as CANCELLED, so that the creation finds it ended. */
   | { readonly type: 'record-cancelled' }
   /** Nothing to do. This is not an error. */
@@ -61,6 +66,7 @@ function decideCreated(event: ReservationCreated, stored: StoredFacts): Decision
       reason: order.status === 'REJECTED' ? 'ORDER_REJECTED' : 'ORDER_CANCELLED',
     };
   }
+  if (stored.isEventCancelled === true) return { type: 'compensate', reason: 'EVENT_CANCELLED' };
   if (!stored.hasSeat) return { type: 'reject', reason: 'UNPROCESSABLE' };
   if (live !== null) return { type: 'reject', reason: 'SEAT_SOLD' };
   // An equal epoch belongs to another order, because the seat lock assigns each epoch only once.
@@ -68,7 +74,7 @@ function decideCreated(event: ReservationCreated, stored: StoredFacts): Decision
   return { type: 'confirm' };
 }
 
-function decideCancelled(event: ReservationCancelled, stored: StoredFacts): Decision {
+function decideCancelled(event: ReservationCancelled | SeatReturned, stored: StoredFacts): Decision {
   const { reservation } = stored;
   if (reservation === null) return { type: 'record-cancelled' };
   if (reservation.userId !== event.userId) return { type: 'ignore', reason: 'NOT_THE_OWNER' };
@@ -81,5 +87,9 @@ function decideCancelled(event: ReservationCancelled, stored: StoredFacts): Deci
   // A newer epoch is a second attempt of the same buyer with the same key. An older one cancels a lock that expired
   // long ago.
   if (event.epoch < reservation.epoch) return { type: 'ignore', reason: 'STALE_EPOCH' };
-  return { type: 'cancel' };
+  // An order is all or nothing until it is confirmed.
+  if (event.type === 'SeatReturned' && stored.order?.status === 'CONFIRMED') {
+    return reservation.isAdmitted === true ? { type: 'ignore', reason: 'ADMITTED' } : { type: 'return' };
+  }
+  return stored.hasAdmittedSeat === true ? { type: 'ignore', reason: 'ADMITTED' } : { type: 'cancel' };
 }

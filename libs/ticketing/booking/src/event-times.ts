@@ -5,10 +5,15 @@ export interface EventTimes {
   readonly saleStartsAt: Date | null;
   readonly saleEndsAt: Date;
   readonly refundableUntil: Date;
+  readonly cancelledAt?: Date | null;
 }
 
 /** Returns why seats cannot be sold now, or null. */
-export function saleProblem({ saleStartsAt, saleEndsAt }: EventTimes, now: number): BookingProblem | null {
+export function saleProblem(
+  { saleStartsAt, saleEndsAt, cancelledAt = null }: EventTimes,
+  now: number,
+): BookingProblem | null {
+  if (cancelledAt !== null) return new BookingProblem('EVENT_CANCELLED');
   if (saleStartsAt !== null && now < saleStartsAt.getTime()) {
     const retryAfterSeconds = Math.ceil((saleStartsAt.getTime() - now) / 1000);
     return new BookingProblem('SALE_NOT_STARTED', `The sale starts at ${saleStartsAt.toISOString()}`, {

@@ -27,6 +27,11 @@ export function refundIdOf(reservationId: string, paymentReference: string | nul
   return deriveUuid(['refund', reservationId, ...(paymentReference === null ? [] : [paymentReference])]);
 }
 
+/** Identifies a message or a refund of a payment. */
+export function paymentMessageIdOf(orderId: string, paymentReference: string, subject: string): string {
+  return deriveUuid(['payment', orderId, paymentReference, subject]);
+}
+
 /**
  * Returns a hash that distinguishes a retry from a different request with the same idempotency key. `parts` must be in
  * canonical form.

@@ -30,10 +30,28 @@ export {
 } from './reservation-events.ts';
 export { NewerRecordError, versionProblem } from './format-version.ts';
 export type { PaymentEntry } from './payment-entry.ts';
+export type { PaymentEvent } from './payment-events.ts';
+export {
+  nextStep,
+  type PaidOrder,
+  type Payment,
+  type PaymentRefund,
+  planSettlement,
+  refundedAmount,
+  type RefundState,
+  refundStateOf,
+  refundStates,
+  retryFailedRefunds,
+  returnsBetween,
+  type SettlementStep,
+  withProviderState,
+  withRefund,
+} from './settlement.ts';
 export { addTotals, type MinuteTotals, STATISTICS_VERSION, type StatisticsRecord, totalsOf } from './minute-totals.ts';
 export type { SeatState } from './seat-state.ts';
 export {
   eventStatistics,
+  paymentEvents,
   refundEvents,
   reservationDeadLetters,
   reservationEvents,
@@ -59,6 +77,7 @@ export {
   type OrderStatus,
   type RejectionReason,
   type ReservationStatus,
+  type ShopCancellationReason,
   type StoredOrder,
   type StoredReservation,
 } from './reservation-state.ts';
@@ -96,6 +115,7 @@ export {
   normalizeSeatIds,
   reservationCancelledEvents,
   reservationCreatedEvents,
+  seatReturnedEvents,
   type PlacedOrder,
 } from './order-request.ts';
 export { signSession, verifySession } from './session.ts';

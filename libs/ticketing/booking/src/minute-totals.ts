@@ -36,8 +36,9 @@ export const STATISTICS_VERSION = 2;
 /** Returns what the order or the cancellation of the record's seat adds to the minute of the record. */
 export function totalsOf(event: ReservationEvent, fact: 'ordered' | 'cancelled'): MinuteTotals {
   const { eventId, seatId, orderSeats, occurredAt, price } = event;
-  // An order has one record per seat.
-  const count = orderSeats[0]?.seatId === seatId ? 1 : 0;
+  // An order has one record per seat. The return of a seat does not cancel it.
+  const isReturn = fact === 'cancelled' && event.type === 'SeatReturned';
+  const count = orderSeats[0]?.seatId === seatId && !isReturn ? 1 : 0;
   const counts =
     fact === 'ordered'
       ? { orders: count, cancellations: 0, revenue: price.amount }

@@ -1,6 +1,6 @@
 import { reservationIdOf } from './identifiers.ts';
 import { MAX_SEATS_PER_ORDER } from './limits.ts';
-import type { OrderSeat, ReservationCancelled, ReservationCreated } from './reservation-events.ts';
+import type { OrderSeat, ReservationCancelled, ReservationCreated, SeatReturned } from './reservation-events.ts';
 
 /** An order that the API has accepted. The status token contains all of it. */
 export interface PlacedOrder {
@@ -26,6 +26,12 @@ export function reservationCancelledEvents(order: PlacedOrder, occurredAt: numbe
     ...toSeatEvent(order, seat),
     occurredAt,
   }));
+}
+
+export function seatReturnedEvents(order: PlacedOrder, seatIds: readonly string[], occurredAt: number): SeatReturned[] {
+  return order.seats
+    .filter(({ seatId }) => seatIds.includes(seatId))
+    .map((seat) => ({ type: 'SeatReturned', ...toSeatEvent(order, seat), occurredAt }));
 }
 
 /** Returns the seat ids sorted, or null if there are none, too many or duplicates. */

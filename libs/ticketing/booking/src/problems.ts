@@ -62,6 +62,22 @@ export const problems = {
     title: 'Sale has ended',
     hint: 'Nothing was reserved. Seats of this event can no longer be bought.',
   },
+  EVENT_CANCELLED: {
+    status: 409,
+    title: 'Event has been cancelled',
+    hint: 'Nothing was reserved. All earlier orders are refunded.',
+  },
+  NOT_CONFIRMED: {
+    status: 409,
+    title: 'Order is not confirmed yet',
+    hint: 'Return single seats once the status is CONFIRMED, or cancel the whole order.',
+    retryAfterSeconds: 1,
+  },
+  ALREADY_ADMITTED: {
+    status: 409,
+    title: 'Ticket has been used',
+    hint: 'A ticket that was admitted at the door cannot be refunded. The other seats can be returned one by one.',
+  },
   NOT_REFUNDABLE: {
     status: 409,
     title: 'Refund deadline has passed',

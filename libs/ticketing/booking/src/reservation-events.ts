@@ -47,12 +47,18 @@ export const reservationCreatedSchema = z.object({
   lockedUntil: instantSchema,
 });
 
-/** The buyer has cancelled the whole order. There is one event per seat. */
+/**
+ * The buyer has cancelled the whole order. There is one event per seat. These events also announce an order that was
+ * cancelled in the database; they then change nothing but the seat locks and the statistics.
+ */
 export const reservationCancelledSchema = z.object({
   type: z.literal('ReservationCancelled'),
   ...seatEventFields,
   orderSeats,
 });
+
+/** The buyer has returned one seat of a confirmed order (P14). A type of its own, or an older worker would cancel all. */
+export const seatReturnedSchema = reservationCancelledSchema.extend({ type: z.literal('SeatReturned') });
 
 /** A refund is due for one seat, because it was cancelled or the order was rejected. */
 export const refundRequestedSchema = z.object({
@@ -72,10 +78,12 @@ export const refundRequestedSchema = z.object({
 export const reservationEventSchema = z.discriminatedUnion('type', [
   reservationCreatedSchema,
   reservationCancelledSchema,
+  seatReturnedSchema,
 ]);
 
 export type OrderSeat = z.infer<typeof orderSeatSchema>;
 export type ReservationCreated = z.infer<typeof reservationCreatedSchema>;
 export type ReservationCancelled = z.infer<typeof reservationCancelledSchema>;
+export type SeatReturned = z.infer<typeof seatReturnedSchema>;
 export type ReservationEvent = z.infer<typeof reservationEventSchema>;
 export type RefundRequested = z.infer<typeof refundRequestedSchema>;

@@ -8,7 +8,15 @@
  */
 import { decide, type Decision } from './decision.ts';
 import { refundIdOf, reservationIdOf } from './identifiers.ts';
-import type { RefundRequested, ReservationCreated, ReservationEvent } from './reservation-events.ts';
+import { reservationCancelledEvents } from './order-request.ts';
+import type { PaymentEvent } from './payment-events.ts';
+import { captureRequest, returnRequest } from './payment-requests.ts';
+import type {
+  RefundRequested,
+  ReservationCancelled,
+  ReservationCreated,
+  ReservationEvent,
+} from './reservation-events.ts';
 import {
   hasFailed,
   isLive,
@@ -17,6 +25,7 @@ import {
   type RefundReason,
   type RejectionReason,
   type ReservationStatus,
+  type ShopCancellationReason,
   type StoredOrder,
   type StoredReservation,
 } from './reservation-state.ts';
@@ -31,6 +40,7 @@ export interface EventSource {
 export interface StoredState {
   /** The requested seats that exist. */
   readonly seatIds: Iterable<string>;
+  readonly cancelledEventIds?: Iterable<string>;
   readonly orders: Iterable<StoredOrder>;
   readonly reservations: Iterable<StoredReservation>;
 }
@@ -50,10 +60,15 @@ export interface LedgerChanges {
    * payment. An event that is applied again can repeat a refund, with the same id.
    */
   readonly refunds: readonly RefundRequested[];
+  /** One request for each payment that must be captured, cancelled or refunded. */
+  readonly payments: readonly PaymentEvent[];
+  /** Announcements of the seats that `cancel` has freed. */
+  readonly cancellations: readonly ReservationCancelled[];
 }
 
 export class ReservationLedger {
   readonly #seatIds: ReadonlySet<string>;
+  readonly #cancelledEventIds: ReadonlySet<string>;
   readonly #orders = new Map<string, StoredOrder>();
   readonly #reservations = new Map<string, StoredReservation>();
   readonly #sources = new Map<string, EventSource | null>();
@@ -66,12 +81,17 @@ export class ReservationLedger {
   readonly #changedReservations = new Set<string>();
   readonly #affectedOrders = new Set<string>();
   readonly #refunds = new Map<string, RefundRequested>();
+  readonly #ordersToCapture = new Set<string>();
+  readonly #ordersToReturn = new Set<string>();
+  readonly #duplicatePayments = new Map<string, PaymentEvent>();
+  readonly #cancellations: ReservationCancelled[] = [];
   readonly #now: number;
 
   /** `now` is the timestamp of refunds, in milliseconds since the epoch. */
   constructor(stored: StoredState, now: number) {
     this.#now = now;
     this.#seatIds = new Set(stored.seatIds);
+    this.#cancelledEventIds = new Set(stored.cancelledEventIds);
     for (const order of stored.orders) {
       this.#orders.set(order.orderId, order);
       this.#storedOrders.add(order.orderId);
@@ -90,6 +110,10 @@ export class ReservationLedger {
       live: this.#liveBySeat.get(event.seatId) ?? null,
       lastEpoch: this.#lastEpochBySeat.get(event.seatId) ?? 0,
       hasSeat: this.#seatIds.has(event.seatId),
+      isEventCancelled: this.#cancelledEventIds.has(event.eventId),
+      hasAdmittedSeat:
+        event.type !== 'ReservationCreated' &&
+        this.#reservationsOf(event.orderId).some((each) => isLive(each) && each.isAdmitted === true),
     });
     this.#affectedOrders.add(event.orderId);
     this.#createOrUpdateOrder(event);
@@ -129,6 +153,22 @@ export class ReservationLedger {
     return true;
   }
 
+  /** Cancels an order, also if its tickets have been used. Returns false if it is unknown or has ended. */
+  cancel(orderId: string, reason: ShopCancellationReason): boolean {
+    const order = this.#orders.get(orderId);
+    if (order === undefined || hasFailed(order)) return false;
+    const live = new Set(
+      this.#reservationsOf(orderId)
+        .filter(isLive)
+        .map(({ seatId }) => seatId),
+    );
+    const seats = order.seats.filter(({ seatId }) => live.has(seatId));
+    this.#cancellations.push(...reservationCancelledEvents({ ...order, seats }, this.#now));
+    this.#affectedOrders.add(orderId);
+    this.#failOrder(orderId, 'CANCELLED', reason, reason);
+    return true;
+  }
+
   changes(): LedgerChanges {
     const orders = [...this.#changedOrders].map((id) => requireDefined(this.#orders.get(id)));
     const reservations = [...this.#changedReservations].map((id) => requireDefined(this.#reservations.get(id)));
@@ -145,6 +185,8 @@ export class ReservationLedger {
         this.#storedReservations.has(reservation.reservationId),
       ),
       refunds: [...this.#refunds.values()],
+      payments: this.#paymentRequests(),
+      cancellations: this.#cancellations,
     };
   }
 
@@ -174,6 +216,12 @@ export class ReservationLedger {
         return;
       case 'compensate':
         this.#end(reservationOf(event), 'CANCELLED', decision.reason, source);
+        this.#failOrder(event.orderId, 'CANCELLED', decision.reason, decision.reason);
+        return;
+      case 'return':
+        this.#end(reservationOf(event), 'CANCELLED', 'RETURNED', source);
+        if (this.#reservationsOf(event.orderId).some(isLive)) return;
+        this.#failOrder(event.orderId, 'CANCELLED', 'BUYER', 'ORDER_CANCELLED');
         return;
       case 'cancel':
       case 'record-cancelled':
@@ -196,13 +244,31 @@ export class ReservationLedger {
       this.#changeOrder({ ...opened, status: 'PENDING', reason: null });
     } else if (order.paymentReference === null && paymentReference !== null) {
       this.#changeOrder({ ...order, paymentReference });
+      // A cancellation has overtaken the creation, and did not know the payment.
+      if (hasFailed(order)) this.#ordersToReturn.add(order.orderId);
     }
   }
 
   #confirmIfComplete(orderId: string): void {
     const order = requireDefined(this.#orders.get(orderId));
     const live = this.#reservationsOf(orderId).filter(isLive);
-    if (live.length === order.seats.length) this.#changeOrder({ ...order, status: 'CONFIRMED' });
+    if (live.length !== order.seats.length) return;
+    this.#changeOrder({ ...order, status: 'CONFIRMED' });
+    this.#ordersToCapture.add(orderId);
+  }
+
+  #paymentRequests(): PaymentEvent[] {
+    const requests = [...this.#duplicatePayments.values()];
+    for (const orderId of new Set([...this.#ordersToCapture, ...this.#ordersToReturn])) {
+      const order = requireDefined(this.#orders.get(orderId));
+      if (order.paymentReference === null) continue;
+      const paid = { ...order, paymentReference: order.paymentReference };
+      if (this.#ordersToCapture.has(orderId) && !hasFailed(order)) requests.push(captureRequest(paid, this.#now));
+      if (!this.#ordersToReturn.has(orderId)) continue;
+      const endedSeats = this.#reservationsOf(orderId).filter((reservation) => !isLive(reservation)).length;
+      requests.push(returnRequest(paid, endedSeats, this.#now));
+    }
+    return requests;
   }
 
   #failOrder(
@@ -230,6 +296,7 @@ export class ReservationLedger {
     const ended = this.#reservations.get(reservation.reservationId) ?? reservation;
     this.#record(ended, status, reason, source);
     const { reservationId, orderId, eventId, seatId, userId, epoch, price } = ended;
+    if (otherPaymentReference === null) this.#ordersToReturn.add(orderId);
     this.#refund({
       refundId: refundIdOf(reservationId, otherPaymentReference),
       reservationId,
@@ -246,12 +313,15 @@ export class ReservationLedger {
 
   /**
    * The first payment of an order pays for all of its seats. Another one exists if the idempotency key was reused after
-   * Redis had forgotten it. It is refunded completely, even if its other events were never published.
+   * Redis had forgotten it. It is returned completely, even if its other events were never published.
    */
   #refundDuplicatePayment(event: ReservationCreated): void {
     const { orderId, eventId, userId, paymentReference, price, orderSeats } = event;
     const order = requireDefined(this.#orders.get(orderId));
     if (order.paymentReference === paymentReference) return;
+    const paid = { orderId, eventId, paymentReference, seats: orderSeats, currency: price.currency };
+    const request = returnRequest(paid, 0, this.#now);
+    this.#duplicatePayments.set(request.messageId, request);
     for (const { seatId, epoch, amount } of orderSeats) {
       const reservationId = reservationIdOf(orderId, seatId);
       this.#refund({

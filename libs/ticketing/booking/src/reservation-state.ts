@@ -11,6 +11,7 @@
  *                  └──────> CANCELLED
  * ```
  *
+ * An order stays CONFIRMED while it has a seat that was not returned.
  * REJECTED and CANCELLED are final. Each reservation that ends in one of them is refunded exactly once.
  */
 import type { Money } from './money.ts';
@@ -37,7 +38,11 @@ export type RejectionReason =
   /** The seat does not exist, or an earlier record of the seat is a dead letter. */
   | 'UNPROCESSABLE';
 
-export type CancellationReason = 'BUYER' | 'ORDER_REJECTED' | 'ORDER_CANCELLED';
+/** Why an order is cancelled without a request of its buyer. */
+export type ShopCancellationReason = 'OPERATOR' | 'EVENT_CANCELLED' | 'PAYMENT_FAILED';
+
+/** `RETURNED`: the buyer has returned this seat, and not the whole order. */
+export type CancellationReason = 'BUYER' | 'RETURNED' | 'ORDER_REJECTED' | 'ORDER_CANCELLED' | ShopCancellationReason;
 
 export type EndReason = RejectionReason | CancellationReason;
 
@@ -56,6 +61,8 @@ export interface StoredReservation {
   readonly reason: EndReason | null;
   readonly price: Money;
   readonly occurredAt: number;
+  /** The ticket has been used at the door. */
+  readonly isAdmitted?: boolean;
 }
 
 export interface StoredOrder {

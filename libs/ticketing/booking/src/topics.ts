@@ -2,6 +2,7 @@ import { bytes, defineTopic, nullable, string } from '@seatlog/kafka-client/topi
 import { versionedJson } from './format-version.ts';
 import { STATISTICS_VERSION, statisticsRecordSchema } from './minute-totals.ts';
 import { paymentEntrySchema } from './payment-entry.ts';
+import { paymentEventSchema } from './payment-events.ts';
 import { refundRequestedSchema, reservationEventSchema } from './reservation-events.ts';
 import { seatStateSchema } from './seat-state.ts';
 import { queueRecordSchema } from './waiting-room/queue-record.ts';
@@ -16,6 +17,13 @@ export const refundEvents = defineTopic({
   name: 'refund-events',
   key: string,
   value: versionedJson(refundRequestedSchema),
+});
+
+/** Requests to capture and to return money, and what the provider has returned, by order id. */
+export const paymentEvents = defineTopic({
+  name: 'payment-events',
+  key: string,
+  value: versionedJson(paymentEventSchema),
 });
 
 /** Ledger of the simulated payment provider, by attempt. The audit compares it with the orders. */

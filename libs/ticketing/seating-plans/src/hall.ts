@@ -114,6 +114,7 @@ export interface StoredEvent extends EventDetails {
   readonly sections: readonly HallSection[];
   /** Increases with every change of the event or its seats. */
   readonly revision: number;
+  readonly cancelledAt?: Date | null;
 }
 
 export type SeatLabels = Pick<HallSeat, 'sectionLabel' | 'rowLabel' | 'seatLabel' | 'standing'>;

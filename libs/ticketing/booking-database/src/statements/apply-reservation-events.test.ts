@@ -27,7 +27,8 @@ describe('applying reservation events', () => {
     const state = await readOrder(fixture.database, order.orderId);
     return state && { status: state.status, seats: state.seats.map((each) => each.status) };
   };
-  const outbox = () => fixture.database.selectFrom('outbox').selectAll().orderBy('id').execute();
+  const outbox = () =>
+    fixture.database.selectFrom('outbox').where('topic', '=', 'refund-events').selectAll().orderBy('id').execute();
 
   it('T3: records an order of one seat once, even if it is delivered repeatedly', async () => {
     const order = orderOf('ann', 1, 1);
@@ -191,7 +192,7 @@ describe('applying reservation events', () => {
     // All orders include seat 42, so at most one of them can be confirmed.
     expect(totals.confirmedOrders).toBeLessThanOrEqual(1);
     expect(totals.confirmedOrders + totals.rejectedOrders).toBe(40);
-    expect(violations.outboxMessages).toBe(120 - totals.sold);
+    expect(await outbox()).toHaveLength(120 - totals.sold);
   });
 
   it('rejects an order whose missing seats do not arrive, and refunds all of it', async () => {

@@ -16,7 +16,7 @@ import { writeLedger } from './write-ledger.ts';
 export interface SourcedEvent {
   readonly event: ReservationEvent;
   readonly source: EventSource | null;
-  /** Stored with the refund requests of the event's order. */
+  /** Stored with the outbox messages of the event's order. */
   readonly traceContext?: TraceContext | undefined;
 }
 
@@ -59,8 +59,10 @@ export async function applyReservationEvents(
     const stored = options.ignoreOwners ? withoutOtherOrders(locked, events) : locked;
     const ledger = new ReservationLedger(options.rejectNew ? { ...stored, seatIds: [] } : stored, options.now);
     const decisions = events.map(({ event, source }) => ledger.apply(event, source));
-    const traceContextOf = (orderId: string) => events.findLast(({ event }) => event.orderId === orderId)?.traceContext;
-    await writeLedger(transaction, ledger.changes(), options.keyType ?? 'seat', traceContextOf);
+    const traceContexts = new Map(events.map(({ event, traceContext }) => [event.orderId, traceContext]));
+    await writeLedger(transaction, ledger.changes(), options.keyType ?? 'seat', (orderId) =>
+      traceContexts.get(orderId),
+    );
     return { decisions, seatUpdates: ledger.seatUpdates() };
   });
 }

@@ -55,7 +55,11 @@ describe('dead letters', () => {
     expect(await readDeadLetters(fixture.database)).toHaveLength(2);
     expect((await resolve('discard')).undecodable).toMatchObject([{ offset: 0 }]);
     expect(await statusOf()).toBe('REJECTED');
-    const refunds = await fixture.database.selectFrom('outbox').select('payload').execute();
+    const refunds = await fixture.database
+      .selectFrom('outbox')
+      .where('topic', '=', 'refund-events')
+      .select('payload')
+      .execute();
     expect(refunds).toMatchObject([{ payload: { reason: 'UNPROCESSABLE', paymentReference: 'pay-ann' } }]);
     expect(await readDeadLetters(fixture.database)).toEqual([]);
   });

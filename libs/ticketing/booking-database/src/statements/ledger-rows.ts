@@ -40,6 +40,7 @@ export const reservationColumns = [
   'price',
   'currency',
   'occurred_at',
+  'admitted_at',
 ] as const;
 
 export type StoredReservationRow = Pick<Selectable<ReservationsTable>, (typeof reservationColumns)[number]>;
@@ -56,5 +57,6 @@ export function toStoredReservation(row: StoredReservationRow): StoredReservatio
     reason: row.reason,
     price: { amount: row.price, currency: row.currency },
     occurredAt: row.occurred_at.getTime(),
+    ...(row.admitted_at === null ? {} : { isAdmitted: true }),
   };
 }

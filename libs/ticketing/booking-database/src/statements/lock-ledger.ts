@@ -22,7 +22,7 @@ export async function lockLedger(
   transaction: BookingTransaction,
   events: readonly ReservationEvent[],
 ): Promise<StoredState> {
-  const seatIds = await lockSeats(transaction, unique(events.map((event) => event.seatId)));
+  const seats = await lockSeats(transaction, unique(events.map((event) => event.seatId)));
   await insertMissingOrders(transaction, events);
   const orderIds = unique(events.map((event) => event.orderId));
   const orders = await lockOrders(transaction, orderIds);
@@ -31,7 +31,8 @@ export async function lockLedger(
     seatIds: unique(events.map((event) => event.seatId)),
     orderIds: orders.map((order) => order.orderId),
   });
-  return { seatIds, orders, reservations };
+  const cancelledEventIds = seats.flatMap((seat) => seat.cancelled_event_id ?? []);
+  return { seatIds: seats.map((seat) => seat.id), cancelledEventIds, orders, reservations };
 }
 
 /** Locks these orders and returns them. Unknown ids are omitted. */
@@ -70,10 +71,17 @@ export async function readReservations(
   return rows.rows.map(toStoredReservation);
 }
 
-async function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<string[]> {
-  const rows = await sql<{ id: string }>`
-    SELECT id FROM seats WHERE id = ANY(${seatIds}::text[]) ORDER BY id FOR NO KEY UPDATE`.execute(transaction);
-  return rows.rows.map((row) => row.id);
+interface LockedSeat {
+  readonly id: string;
+  readonly cancelled_event_id: string | null;
+}
+
+async function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<LockedSeat[]> {
+  const { rows } = await sql<LockedSeat>`
+    SELECT id, CASE WHEN event_id IN (SELECT id FROM events WHERE cancelled_at IS NOT NULL) THEN event_id END
+               AS cancelled_event_id
+    FROM seats WHERE id = ANY(${seatIds}::text[]) ORDER BY id FOR NO KEY UPDATE`.execute(transaction);
+  return rows;
 }
 
 /**

@@ -1,15 +1,17 @@
 /**
- * Claims, deletes and postpones outbox messages for the relay. A claim is a lease, not an open transaction, so
+ * Inserts outbox messages, and claims, deletes and postpones them for the relay.
+ * A claim is a lease, not an open transaction, so
  * publishing holds no database locks, and the claims of a crashed relay expire.
  *
  * A relay claims the messages of a key starting with the oldest. While one of them is claimed or postponed, no other
  * relay can claim messages with this key, so the order per key holds with any number of relays. A message may be
  * published twice under the same message id if a relay crashes before deleting it or exceeds its lease.
  */
+import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import { inTransaction } from '../transaction.ts';
+import { type BookingTransaction, inTransaction } from '../transaction.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 const CLAIM_LOCK = 7_345_002;
@@ -24,6 +26,27 @@ export interface OutboxMessage {
   readonly attempts: number;
   readonly createdAt: Date;
   readonly traceContext?: TraceContext | undefined;
+}
+
+type NewMessage = Pick<OutboxMessage, 'messageId' | 'topic' | 'recordKey' | 'traceContext'> & {
+  readonly payload: { readonly orderId: string };
+};
+
+export function toPaymentMessage(payload: PaymentEvent): NewMessage {
+  return { messageId: payload.messageId, topic: paymentEvents.name, recordKey: payload.orderId, payload };
+}
+
+/** The ids increase in the order of the list. A message that is already in the outbox is skipped. */
+export async function insertIntoOutbox(
+  transaction: BookingTransaction,
+  messages: readonly NewMessage[],
+): Promise<void> {
+  if (messages.length === 0) return;
+  await sql`
+    INSERT INTO outbox (message_id, topic, record_key, payload, trace_context)
+    SELECT * FROM jsonb_to_recordset(${JSON.stringify(messages)}::jsonb)
+      AS message ("messageId" uuid, topic text, "recordKey" text, payload jsonb, "traceContext" jsonb)
+    ON CONFLICT (message_id) DO NOTHING`.execute(transaction);
 }
 
 export interface ClaimOptions {

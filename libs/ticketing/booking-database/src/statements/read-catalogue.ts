@@ -22,7 +22,7 @@ function selectEvents(database: BookingDatabase) {
     .select(['id as eventId', 'name', 'venue', 'currency', 'sections', 'revision', 'test'])
     .select(['time_zone as timeZone', 'starts_at as startsAt', 'ends_at as endsAt'])
     .select(['sale_starts_at as saleStartsAt', 'sale_ends_at as saleEndsAt', 'refundable_until as refundableUntil'])
-    .select('max_seats_per_order as maxSeatsPerOrder')
+    .select(['max_seats_per_order as maxSeatsPerOrder', 'cancelled_at as cancelledAt'])
     .orderBy('starts_at')
     .orderBy('id');
 }

@@ -15,7 +15,12 @@ describe('recording refunds', () => {
   async function requested(...seats: readonly number[]): Promise<RefundRequested[]> {
     const order = orderOf('ann', 1, ...seats);
     await fixture.apply(...created(order), ...cancelled(order));
-    const rows = await fixture.database.selectFrom('outbox').select('payload').orderBy('id').execute();
+    const rows = await fixture.database
+      .selectFrom('outbox')
+      .where('topic', '=', 'refund-events')
+      .select('payload')
+      .orderBy('id')
+      .execute();
     return rows.map((row) => refundRequestedSchema.parse(row.payload));
   }
   const stored = () => fixture.database.selectFrom('refunds').selectAll().execute();
@@ -42,7 +47,12 @@ describe('recording refunds', () => {
     await fixture.apply(...created(order), ...cancelled(order), ...again);
     // The outbox may still contain the message when the event is applied again.
     await fixture.apply(...again);
-    const rows = await fixture.database.selectFrom('outbox').select('payload').orderBy('id').execute();
+    const rows = await fixture.database
+      .selectFrom('outbox')
+      .where('topic', '=', 'refund-events')
+      .select('payload')
+      .orderBy('id')
+      .execute();
     const refunds = rows.map((row) => refundRequestedSchema.parse(row.payload));
     await recordRefunds(fixture.database, 'notifier', refunds);
     expect(new Set((await stored()).map((refund) => refund.payment_reference))).toEqual(
@@ -57,9 +67,13 @@ describe('recording refunds', () => {
     await recordRefunds(fixture.database, 'notifier', [recorded!]);
     expect(await requestMissingRefunds(fixture.database, 'seat')).toBe(1);
     await requestMissingRefunds(fixture.database, 'seat');
-    expect(await fixture.database.selectFrom('outbox').select(['record_key', 'payload']).execute()).toEqual([
-      { record_key: lost!.seatId, payload: { ...lost, occurredAt: expect.any(Number) } },
-    ]);
+    expect(
+      await fixture.database
+        .selectFrom('outbox')
+        .where('topic', '=', 'refund-events')
+        .select(['record_key', 'payload'])
+        .execute(),
+    ).toEqual([{ record_key: lost!.seatId, payload: { ...lost, occurredAt: expect.any(Number) } }]);
   });
 
   it('stores the details of the refund', async () => {

@@ -25,13 +25,17 @@ export function requestMissingRefunds(database: BookingDatabase, keyType: Partit
         AND NOT EXISTS (SELECT FROM refunds WHERE reservation_id = r.id AND refunds.reason = r.reason)
       ORDER BY r.ended_at`.execute(transaction);
     const noRows = { insertedOrders: [], updatedOrders: [], insertedReservations: [], updatedReservations: [] };
-    await writeLedger(transaction, { ...noRows, refunds: rows.map(toRefundRequest) }, keyType);
+    await writeLedger(
+      transaction,
+      { ...noRows, refunds: rows.map(toRefundRequest), payments: [], cancellations: [] },
+      keyType,
+    );
     return rows.length;
   });
 }
 
 function toRefundRequest(row: Row): RefundRequested {
-  const { status: _, ...reservation } = toStoredReservation(row);
+  const { status: _, isAdmitted: __, ...reservation } = toStoredReservation(row);
   return {
     ...reservation,
     type: 'RefundRequested',

@@ -1,9 +1,10 @@
+import { randomUUID } from 'node:crypto';
 import {
   partitionKey,
   refundEvents,
+  reservationEvents,
   type LedgerChanges,
   type PartitionKeyType,
-  type RefundRequested,
   type StoredOrder,
   type StoredReservation,
 } from '@seatlog/booking';
@@ -12,6 +13,7 @@ import { sql } from 'kysely';
 import { ConcurrentChangeError, isUniqueViolation } from '../database-error.ts';
 import { OUTBOX_CHANNEL } from '../outbox-channel.ts';
 import type { BookingTransaction } from '../transaction.ts';
+import { insertIntoOutbox, toPaymentMessage } from './outbox.ts';
 
 type TraceContextOf = (orderId: string) => TraceContext | undefined;
 
@@ -26,7 +28,7 @@ export async function writeLedger(
   // Release seats before reserving them, because a seat can have only one live reservation.
   await updateReservations(transaction, changes.updatedReservations);
   await insertReservations(transaction, changes.insertedReservations);
-  await insertRefundRequests(transaction, changes.refunds, keyType, traceContextOf);
+  await insertMessages(transaction, changes, keyType, traceContextOf);
 }
 
 async function insertOrders(transaction: BookingTransaction, orders: readonly StoredOrder[]): Promise<void> {
@@ -115,31 +117,35 @@ async function insertReservations(
   await rethrowUniqueViolation(insertion.execute(transaction));
 }
 
-/**
- * Written in the same transaction as the ended reservations. A repeated refund has the same message id.
- * The ids increase in the order of the list.
- */
-async function insertRefundRequests(
+/** Written in the same transaction as the decisions that cause them (P3). */
+async function insertMessages(
   transaction: BookingTransaction,
-  refunds: readonly RefundRequested[],
+  { refunds, payments, cancellations }: LedgerChanges,
   keyType: PartitionKeyType,
   traceContextOf: TraceContextOf,
 ): Promise<void> {
-  if (refunds.length === 0) return;
-  await sql`
-    INSERT INTO outbox (message_id, topic, record_key, payload, trace_context)
-    SELECT message_id, ${refundEvents.name}, record_key, payload::jsonb, trace_context
-    FROM unnest(
-      ${refunds.map((refund) => refund.refundId)}::uuid[],
-      ${refunds.map((refund) => partitionKey(keyType, refund))}::text[],
-      ${refunds.map((refund) => JSON.stringify(refund))}::text[],
-      ${refunds.map((refund) => traceContextOf(refund.orderId) ?? null)}::jsonb[]
-    ) WITH ORDINALITY AS message (message_id, record_key, payload, trace_context, position)
-    ORDER BY position
-    ON CONFLICT (message_id) DO NOTHING`.execute(transaction);
-  // Notifies the relay, which also polls. NOTIFY locks the whole database at commit, so it is sent only here, where
-  // rows are rare.
-  await sql`SELECT pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
+  const messages = [
+    ...refunds.map((payload) => ({
+      messageId: payload.refundId,
+      topic: refundEvents.name,
+      recordKey: partitionKey(keyType, payload),
+      payload,
+    })),
+    ...cancellations.map((payload) => ({
+      messageId: randomUUID(),
+      topic: reservationEvents.name,
+      recordKey: partitionKey(keyType, payload),
+      payload,
+    })),
+    ...payments.map(toPaymentMessage),
+  ];
+  await insertIntoOutbox(
+    transaction,
+    messages.map((message) => ({ ...message, traceContext: traceContextOf(message.payload.orderId) })),
+  );
+  // NOTIFY locks the whole database at commit, so it is sent only when seats become free. Captures wait for the relay's
+  // next poll, which also makes their batches larger.
+  if (refunds.length > 0) await sql`SELECT pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
 }
 
 /**

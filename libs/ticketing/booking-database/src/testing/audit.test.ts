@@ -16,11 +16,11 @@ describe('audit', () => {
     await fixture.reset();
     const late = orderOf('dan', 2, 3);
     await fixture.apply(...[sold, other, givenBack, late].flatMap(created), ...cancelled(givenBack));
-    const rows = await fixture.database.deleteFrom('outbox').returning('payload').execute();
+    const rows = await fixture.database.deleteFrom('outbox').returning(['topic', 'payload']).execute();
     await recordRefunds(
       fixture.database,
       'notifier',
-      rows.map((row) => refundRequestedSchema.parse(row.payload)),
+      rows.filter(({ topic }) => topic === 'refund-events').map((row) => refundRequestedSchema.parse(row.payload)),
     );
   });
 

@@ -48,7 +48,7 @@ export async function databaseFixture(): Promise<DatabaseFixture> {
     database,
     url: services.databaseUrl,
     async reset() {
-      await sql`TRUNCATE orders, reservations, outbox, inbox, refunds, parked_records`.execute(database);
+      await sql`TRUNCATE orders, reservations, outbox, inbox, refunds, payments, parked_records`.execute(database);
     },
     apply: (...events) =>
       applyReservationEvents(

@@ -1,0 +1,80 @@
+/**
+ * Cancels authorizations that belong to no order (P4). The age of an authorization does not show that, because its order
+ * may wait in the log. So the steps are:
+ *
+ * 1. List the open authorizations that are older than a checkout can take, and keep those without an order.
+ * 2. Read the end offsets of `reservation-events`, and wait until the workers have committed them.
+ * 3. Hand those that still have no order to the settlement, which cancels them.
+ */
+import { Inject, Injectable } from '@nestjs/common';
+import { BookingRepository, type DuePayment, GroupProgress } from '@seatlog/booking-database';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import { PaymentGateway } from '@seatlog/payments';
+import { systemSleep } from '@seatlog/runtime';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import { z } from 'zod';
+import type { Configuration } from '../configuration.ts';
+import { PaymentMetrics } from './payment-metrics.ts';
+
+/** An older authorization has expired. */
+const MAX_AUTHORIZATION_AGE_MS = 8 * 24 * 3_600_000;
+/** Ten minutes for 3-D Secure (P7), and time to complete the order. */
+const MIN_CHALLENGE_AGE_MS = 15 * 60_000;
+/** Consecutive lists overlap, because the clocks differ and a provider lists a payment late. */
+const OVERLAP_MS = 120_000;
+const WORKER_POLL_MS = 500;
+/** The next run tries again. */
+const WORKER_POLLS = 60;
+const orderIdSchema = z.uuid();
+
+@Injectable()
+export class OrphansService {
+  readonly #workers: GroupProgress;
+  /** All earlier authorizations have been dealt with. */
+  #checkedUntil = 0;
+
+  constructor(
+    private readonly bookings: BookingRepository,
+    private readonly gateway: PaymentGateway,
+    private readonly metrics: PaymentMetrics,
+    @InjectKafkaClient() kafka: KafkaClient,
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<Configuration, 'PAYMENT_ORPHAN_AGE_MS' | 'WORKER_GROUP'>,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {
+    this.#workers = new GroupProgress(kafka, configuration.WORKER_GROUP);
+  }
+
+  async sweep(now: number, signal: AbortSignal): Promise<void> {
+    const from = Math.max(this.#checkedUntil - OVERLAP_MS, now - MAX_AUTHORIZATION_AGE_MS);
+    const to = now - this.configuration.PAYMENT_ORPHAN_AGE_MS;
+    const open: DuePayment[] = [];
+    let checkedUntil = to;
+    for await (const payment of this.gateway.list({ from, to, onlyOpen: true })) {
+      signal.throwIfAborted();
+      const { orderId, eventId, reference, amount, currency, status, createdAt } = payment;
+      if (orderId === null || eventId === null || !orderIdSchema.safeParse(orderId).success) continue;
+      if (status === 'authorized' || createdAt < now - MIN_CHALLENGE_AGE_MS) {
+        open.push({ orderId, eventId, reference, amount, currency });
+      } else checkedUntil = Math.min(checkedUntil, createdAt);
+    }
+    const suspects = await this.bookings.findOrphans(open);
+    if (suspects.length > 0) await this.#waitForWorkers(signal);
+    const found = await this.bookings.findOrphans(suspects);
+    const orphans = found.filter(({ isParked }) => !isParked);
+    await this.bookings.wakePayments(orphans);
+    this.metrics.orphans.inc(orphans.length);
+    if (orphans.length > 0) this.logger.warn({ orphans: orphans.length }, 'cancelling authorizations without an order');
+    if (orphans.length === found.length) this.#checkedUntil = checkedUntil;
+  }
+
+  async #waitForWorkers(signal: AbortSignal): Promise<void> {
+    const ends = await this.#workers.endOffsets(signal);
+    for (let polls = 1; !(await this.#workers.hasReached(ends, signal)); polls += 1) {
+      if (polls === WORKER_POLLS) throw new Error(`The group ${this.configuration.WORKER_GROUP} is behind`);
+      await systemSleep(WORKER_POLL_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { Payment } from '@seatlog/booking';
+import { BookingRepository, type SettledPayment } from '@seatlog/booking-database';
+import { Counter, Gauge, type Logger, Registry } from '@seatlog/service';
+import { LOGGER } from '@seatlog/service/nest';
+
+@Injectable()
+export class PaymentMetrics {
+  readonly orphans: Counter;
+  readonly #outcomes: Counter<'outcome'>;
+
+  constructor(
+    registry: Registry,
+    bookings: BookingRepository,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {
+    const registers = [registry];
+    this.orphans = new Counter({
+      name: 'seatlog_payment_orphans_total',
+      help: 'Authorizations without an order',
+      registers,
+    });
+    this.#outcomes = new Counter({
+      name: 'seatlog_payment_outcomes_total',
+      help: 'Outcomes of captures, cancellations and refunds',
+      labelNames: ['outcome'],
+      registers,
+    });
+    const oldest = new Gauge({
+      name: 'seatlog_payments_due_oldest_seconds',
+      help: 'How long the oldest payment has been waiting for its next step',
+      registers,
+    });
+    registry.registerMetric(
+      new Gauge({
+        name: 'seatlog_payments_due',
+        help: 'Payments with steps left',
+        registers: [],
+        async collect() {
+          // The other metrics do not need the database.
+          const backlog = await bookings.paymentBacklog().catch(() => null);
+          if (backlog === null) return;
+          this.set(backlog.payments);
+          oldest.set(backlog.oldestAgeMs / 1000);
+        },
+      }),
+    );
+  }
+
+  /** Counts what a step has changed, and logs what went wrong. */
+  report(before: Payment, { payment, error, attempts }: SettledPayment): void {
+    const { orderId, reference, status, captureFailure } = payment;
+    const count = (outcome: string, cause: string | null = null): void => {
+      this.#outcomes.inc({ outcome });
+      if (cause !== null) this.logger.warn({ orderId, reference, outcome, cause, attempts }, 'payment is not settled');
+    };
+    if (error !== null) count('unknown', error);
+    if (status !== before.status) count(status.toLowerCase());
+    if (captureFailure !== before.captureFailure) count('capture-failed', captureFailure);
+    for (const [index, refund] of payment.refunds.entries()) {
+      if (refund.status === before.refunds[index]?.status) continue;
+      if (refund.status === 'SUCCEEDED') count('refunded');
+      if (refund.status === 'FAILED') count('refund-failed', refund.failure);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+import { Module } from '@nestjs/common';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
+import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import type { Configuration } from '../configuration.ts';
+import { OrphansService } from './orphans.service.ts';
+import { PaymentMetrics } from './payment-metrics.ts';
+import { ReconciliationService } from './reconciliation.service.ts';
+import { SettlementService } from './settlement.service.ts';
+
+@Module({
+  providers: [
+    {
+      provide: PaymentGateway,
+      inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER],
+      useFactory: (configuration: Configuration, kafka: KafkaClient, logger: Logger) =>
+        createPaymentGateway(configuration, { kafka, logger, timeoutMs: configuration.PAYMENT_TIMEOUT_MS }),
+    },
+    SettlementService,
+    ReconciliationService,
+    OrphansService,
+    PaymentMetrics,
+  ],
+})
+export class PaymentsModule {}

@@ -1,0 +1,78 @@
+import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import { BookingRepository } from '@seatlog/booking-database';
+import { systemSleep } from '@seatlog/runtime';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
+import type { Configuration } from '../configuration.ts';
+import { OrphansService } from './orphans.service.ts';
+
+const CANCELLATION_INTERVAL_MS = 1000;
+/** A worker's transaction that began before an event was cancelled can still confirm an order. It ends long before this. */
+const RECENT_CANCELLATION_MS = 120_000;
+const ORDERS_PER_TRANSACTION = 500;
+const RETRY_MS = 5000;
+const STOP_TIMEOUT_MS = 1000;
+
+/** Periodic work that no message announces. It stores nothing of its own, so a restart only repeats it. */
+@Injectable()
+export class ReconciliationService implements OnApplicationBootstrap, OnModuleDestroy {
+  readonly #stopping = new AbortController();
+  #running: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly bookings: BookingRepository,
+    private readonly orphans: OrphansService,
+    private readonly shutdown: Shutdown,
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<Configuration, 'PARTITION_KEY' | 'PAYMENT_RECONCILE_INTERVAL_MS'>,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    const { PAYMENT_RECONCILE_INTERVAL_MS: intervalMs } = this.configuration;
+    const { signal } = this.#stopping;
+    this.#running = Promise.all([
+      this.#repeat('cancelled events', CANCELLATION_INTERVAL_MS, () =>
+        this.#cancelOrders(Date.now() - RECENT_CANCELLATION_MS),
+      ),
+      this.#repeat('orders', intervalMs, () => this.#reconcileOrders()),
+      this.#repeat('orphans', intervalMs, () => this.orphans.sweep(Date.now(), signal)),
+    ]);
+  }
+
+  onModuleDestroy(): Promise<void> {
+    this.#stopping.abort();
+    return this.shutdown.step('reconciliation', STOP_TIMEOUT_MS, () => this.#running);
+  }
+
+  /** Cancels the orders of events that were cancelled since then (P15). */
+  async #cancelOrders(since: number): Promise<void> {
+    const options = { since: new Date(since), limit: ORDERS_PER_TRANSACTION };
+    while (!this.#stopping.signal.aborted) {
+      const orderIds = await this.bookings.findOrdersOfCancelledEvents(options);
+      if (orderIds.length === 0) return;
+      const cancelled = await this.bookings.cancelOrders(orderIds, 'EVENT_CANCELLED', this.configuration.PARTITION_KEY);
+      this.logger.info({ orders: cancelled.length }, 'orders of a cancelled event cancelled');
+    }
+  }
+
+  async #reconcileOrders(): Promise<void> {
+    await this.#cancelOrders(0);
+    const payments = await this.bookings.wakeUnsettledPayments(this.#stopping.signal);
+    if (payments > 0) this.logger.info({ payments }, 'payments are due whose messages have not arrived');
+  }
+
+  async #repeat(task: string, intervalMs: number, run: () => Promise<void>): Promise<void> {
+    const { signal } = this.#stopping;
+    while (!signal.aborted) {
+      let pauseMs = intervalMs;
+      try {
+        await run();
+      } catch (error) {
+        if (!signal.aborted) this.logger.warn({ error, task }, 'reconciliation failed, retrying');
+        pauseMs = Math.min(intervalMs, RETRY_MS);
+      }
+      await systemSleep(pauseMs, signal).catch(() => {});
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/** One step of one payment at the provider. `nextStep` decides which. */
+import {
+  nextStep,
+  type Payment,
+  planSettlement,
+  returnsBetween,
+  type SettlementStep,
+  withProviderState,
+  withRefund,
+} from '@seatlog/booking';
+import type { ClaimedPayment, SettledPayment } from '@seatlog/booking-database';
+import { type PaymentGateway, RateLimitedError } from '@seatlog/payments';
+import { errorMessage } from '@seatlog/runtime';
+
+const FIRST_PAUSE_MS = 500;
+const MAX_PAUSE_MS = 60_000;
+const MIN_POLL_MS = 1000;
+const MAX_POLL_MS = 3_600_000;
+/**
+ * A repeated call has the same key, because the lookup can overtake the first call. A provider also replays a stored
+ * server error, so the key changes after this many attempts. By then, the latest call is a minute old.
+ */
+const ATTEMPTS_PER_KEY = 8;
+const MAX_ERROR_LENGTH = 200;
+
+export type Provider = Pick<PaymentGateway, 'capture' | 'cancel' | 'refund' | 'find'>;
+
+/** `claimed` has been through `planSettlement`, and its refunds are stored. Never rejects. */
+export async function settlePayment(claimed: ClaimedPayment, provider: Provider): Promise<SettledPayment> {
+  const { order, attempts } = claimed;
+  let { payment } = claimed;
+  const outcome = (next: Pick<SettledPayment, 'attempts' | 'dueInMs' | 'error'>): SettledPayment => {
+    return { ...claimed, ...next, payment, messages: returnsBetween(claimed.payment, payment, order, Date.now()) };
+  };
+  try {
+    const isPending = payment.refunds.some(({ status }) => status === 'PENDING');
+    if (payment.amount > 0 && (attempts > 0 || isPending)) {
+      const found = await provider.find({ reference: payment.reference });
+      if (found !== null) payment = withProviderState(payment, found, Date.now());
+    }
+    const step = nextStep(payment, order);
+    if (step !== null) payment = await execute(step, payment, Math.floor(attempts / ATTEMPTS_PER_KEY), provider);
+    // A refused refund may exist at the provider as a failed one, which a retry must not take for its own.
+    const isRefused = step?.type === 'refund' && statusOf(payment, step.refund.refundId) === 'FAILED';
+    if (isRefused) return outcome({ attempts: 1, dueInMs: 0, error: null });
+    return outcome({ attempts: 0, dueInMs: timeUntilNextStep(payment, claimed), error: null });
+  } catch (error) {
+    if (error instanceof RateLimitedError) return outcome({ attempts, dueInMs: error.retryAfterMs, error: null });
+    const dueInMs = Math.min(FIRST_PAUSE_MS * 2 ** attempts, MAX_PAUSE_MS);
+    return outcome({ attempts: attempts + 1, dueInMs, error: errorMessage(error).slice(0, MAX_ERROR_LENGTH) });
+  }
+}
+
+/** Nothing about an amount of 0 goes to the provider (P10). */
+async function execute(step: SettlementStep, payment: Payment, keyRound: number, provider: Provider): Promise<Payment> {
+  const { reference, amount, currency } = payment;
+  if (step.type === 'refund') {
+    const { refundId, retries, amount } = step.refund;
+    const request = {
+      reference,
+      refundId,
+      amount,
+      currency,
+      idempotencyKey: `refund-${refundId}-${retries}-${keyRound}`,
+    };
+    const result = amount === 0 ? ({ type: 'refunded' } as const) : await provider.refund(request);
+    const status = ({ refunded: 'SUCCEEDED', pending: 'PENDING', failed: 'FAILED' } as const)[result.type];
+    const failure = result.type === 'failed' ? result.reason : null;
+    return withRefund(payment, { ...step.refund, status, failure, since: Date.now() });
+  }
+  const idempotencyKey = `${step.type}-${reference}-${keyRound}`;
+  if (step.type === 'capture') {
+    const result = amount === 0 ? null : await provider.capture({ reference, amount, currency, idempotencyKey });
+    return result?.type === 'failed'
+      ? { ...payment, captureFailure: result.reason }
+      : { ...payment, status: 'CAPTURED' };
+  }
+  const result = amount === 0 ? null : await provider.cancel({ reference, idempotencyKey });
+  // Usually a capture with an unknown outcome has come first. The lookup of the next attempt shows it.
+  if (result?.type === 'failed') throw new Error(`The provider refuses to cancel the payment: ${result.reason}`);
+  return { ...payment, status: 'CANCELLED' };
+}
+
+function statusOf({ refunds }: Payment, refundId: string): string | undefined {
+  return refunds.find((refund) => refund.refundId === refundId)?.status;
+}
+
+/** A pending refund is looked up less often the longer it takes. */
+function timeUntilNextStep(payment: Payment, { order }: ClaimedPayment): number | null {
+  const now = Date.now();
+  if (nextStep(planSettlement(payment, order, now), order) !== null) return 0;
+  const pending = payment.refunds.findLast(({ status }) => status === 'PENDING');
+  return pending === undefined ? null : Math.min(Math.max((now - pending.since) / 2, MIN_POLL_MS), MAX_POLL_MS);
+}

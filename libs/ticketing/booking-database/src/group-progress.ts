@@ -1,0 +1,86 @@
+import { reservationEvents } from '@seatlog/booking';
+import type { Admin, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
+
+const REQUEST_TIMEOUT_MS = 3000;
+
+/** Offsets of `reservation-events` by partition. */
+export type Offsets = ReadonlyMap<number, number>;
+
+export interface DeletedRange {
+  readonly partition: number;
+  readonly from: number;
+  /** Exclusive. */
+  readonly until: number;
+}
+
+/**
+ * How far all workers together have processed `reservation-events`. It asks the brokers and not the consumer of this
+ * process, so the result does not depend on who owns a partition, or on whether anybody does.
+ */
+export class GroupProgress {
+  readonly #admin: Admin;
+  readonly #group: string;
+
+  constructor(client: KafkaClient, group: string) {
+    this.#group = group;
+    this.#admin = client.admin();
+  }
+
+  /** Includes partitions that no consumer has noticed yet. Rejects unless every partition responds. */
+  async endOffsets(signal?: AbortSignal): Promise<Offsets> {
+    const [topic] = await this.#admin.describeTopics([reservationEvents.name], limitOf(signal));
+    if (topic === undefined) throw new Error(`${reservationEvents.name} does not exist`);
+    return this.#list(
+      topic.partitions.map(({ partition }) => toTopicPartition(partition)),
+      'latest',
+      signal,
+    );
+  }
+
+  /** Returns whether every record before these offsets has been processed, or is no longer in the log. */
+  async hasReached(targets: Offsets, signal?: AbortSignal): Promise<boolean> {
+    const partitions = [...targets.keys()].map(toTopicPartition);
+    const committed = await this.#committed(partitions, signal);
+    const [starts, ends] = await Promise.all([
+      this.#list(partitions, 'earliest', signal),
+      this.#list(partitions, 'latest', signal),
+    ]);
+    return [...targets].every(([partition, target]) => {
+      const [offset = 0, start = 0, end = 0] = [committed, starts, ends].map((offsets) => offsets.get(partition));
+      // A consumer starts again at the first record if its offset is outside the log, for example after a truncation.
+      const position = offset < start || offset > end ? start : offset;
+      return position >= Math.min(target, end);
+    });
+  }
+
+  /** Returns the records that were deleted before the group read them. A partition without an offset has none. */
+  async deletedUnread(partitions: readonly TopicPartition[]): Promise<DeletedRange[]> {
+    const [committed, starts] = await Promise.all([this.#committed(partitions), this.#list(partitions, 'earliest')]);
+    return [...committed]
+      .map(([partition, from]) => ({ partition, from, until: starts.get(partition) ?? 0 }))
+      .filter(({ from, until }) => from < until);
+  }
+
+  /** Omits partitions without an offset. */
+  async #committed(partitions: readonly TopicPartition[], signal?: AbortSignal): Promise<Offsets> {
+    const found = await this.#admin.fetchOffsets(this.#group, { partitions, ...limitOf(signal) });
+    return new Map(found.flatMap(({ partition, offset }) => (offset === null ? [] : [[partition, offset]])));
+  }
+
+  async #list(
+    partitions: readonly TopicPartition[],
+    spec: 'earliest' | 'latest',
+    signal?: AbortSignal,
+  ): Promise<Offsets> {
+    const found = await this.#admin.listOffsets(partitions, spec, limitOf(signal));
+    return new Map(found.map(({ partition, offset }) => [partition, offset ?? 0]));
+  }
+}
+
+function toTopicPartition(partition: number): TopicPartition {
+  return { topic: reservationEvents.name, partition };
+}
+
+function limitOf(signal?: AbortSignal): { readonly timeoutMs: number; readonly signal?: AbortSignal } {
+  return { timeoutMs: REQUEST_TIMEOUT_MS, ...(signal === undefined ? {} : { signal }) };
+}

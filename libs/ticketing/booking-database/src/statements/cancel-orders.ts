@@ -1,0 +1,60 @@
+/** Cancellations that the shop decides: by an operator, after a failed capture, or with the whole event. */
+import { type PartitionKeyType, ReservationLedger, type ShopCancellationReason } from '@seatlog/booking';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { type BookingTransaction, inTransaction } from '../transaction.ts';
+import { lockOrders, readReservations } from './lock-ledger.ts';
+import { writeLedger } from './write-ledger.ts';
+
+/**
+ * Returns the ids of the orders that it has cancelled. Their tickets are invalid at once. The outbox carries the rest:
+ * the refunds, and records of `reservation-events` from which a worker frees the seat locks.
+ */
+export function cancelOrders(
+  database: BookingDatabase,
+  orderIds: readonly string[],
+  reason: ShopCancellationReason,
+  keyType: PartitionKeyType = 'seat',
+): Promise<string[]> {
+  return inTransaction(database, (transaction) => cancelOrdersIn(transaction, orderIds, reason, keyType));
+}
+
+export async function cancelOrdersIn(
+  transaction: BookingTransaction,
+  orderIds: readonly string[],
+  reason: ShopCancellationReason,
+  keyType: PartitionKeyType,
+): Promise<string[]> {
+  if (orderIds.length === 0) return [];
+  const orders = await lockOrders(transaction, orderIds);
+  const reservations = await readReservations(transaction, { seatIds: [], orderIds });
+  const ledger = new ReservationLedger({ seatIds: [], orders, reservations }, Date.now());
+  const cancelled = orderIds.filter((orderId) => ledger.cancel(orderId, reason));
+  await writeLedger(transaction, ledger.changes(), keyType);
+  return cancelled;
+}
+
+/**
+ * Stops the sale of an event (P15). Workers then confirm none of its orders, and the notifier cancels those that exist.
+ * Returns false if the event does not exist or was cancelled before.
+ */
+export async function cancelEvent(database: BookingDatabase, eventId: string): Promise<boolean> {
+  // An API of an earlier release knows only the end of the sale.
+  const { rows } = await sql`
+    UPDATE events SET cancelled_at = now(), sale_ends_at = least(sale_ends_at, now()), revision = revision + 1
+    WHERE id = ${eventId} AND cancelled_at IS NULL RETURNING id`.execute(database);
+  return rows.length > 0;
+}
+
+/** Returns orders that still have seats, of events that were cancelled at or after `since`. */
+export async function findOrdersOfCancelledEvents(
+  database: BookingDatabase,
+  { since, limit }: { readonly since: Date; readonly limit: number },
+): Promise<string[]> {
+  const events = await database.selectFrom('events').select('id').where('cancelled_at', '>=', since).execute();
+  if (events.length === 0) return [];
+  const { rows } = await sql<{ id: string }>`
+    SELECT id FROM orders WHERE event_id = ANY(${events.map(({ id }) => id)}::text[])
+      AND status IN ('PENDING', 'CONFIRMED') LIMIT ${limit}`.execute(database);
+  return rows.map(({ id }) => id);
+}

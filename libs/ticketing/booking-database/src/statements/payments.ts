@@ -1,0 +1,168 @@
+/**
+ * The work on payments. A message makes a payment due, and a notifier claims it for one step. A claim is a lease, so a
+ * payment has one step at a time with any number of notifiers, and the claims of a crashed one expire. Statements that
+ * change several rows lock them in the order of their keys.
+ */
+import { randomUUID } from 'node:crypto';
+import {
+  type PaidOrder,
+  type PartitionKeyType,
+  type Payment,
+  type PaymentEvent,
+  refundedAmount,
+  retryFailedRefunds,
+} from '@seatlog/booking';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { type BookingTransaction, inTransaction } from '../transaction.ts';
+import { cancelOrdersIn } from './cancel-orders.ts';
+import { insertIntoOutbox, toPaymentMessage } from './outbox.ts';
+
+export type PaymentKey = Pick<Payment, 'orderId' | 'reference'>;
+export type DuePayment = Pick<Payment, 'orderId' | 'reference' | 'eventId' | 'amount' | 'currency'>;
+
+export interface ClaimedPayment {
+  readonly payment: Payment;
+  readonly order: PaidOrder | null;
+  readonly claim: string;
+  /** Earlier claims whose outcome is unknown. */
+  readonly attempts: number;
+}
+
+export interface SettledPayment extends ClaimedPayment {
+  /** Time until the next step; null if there is none. */
+  readonly dueInMs: number | null;
+  readonly error: string | null;
+  readonly messages: readonly PaymentEvent[];
+}
+
+export const paymentColumns = sql`
+  order_id AS "orderId", reference, payments.event_id AS "eventId", amount, payments.currency, payments.status,
+  capture_failure AS "captureFailure", refunds`;
+
+/** Records new payments, and makes known ones due. It shortens neither a claim nor the pause after an error. */
+export async function wakePayments(database: BookingDatabase, payments: readonly DuePayment[]): Promise<void> {
+  if (payments.length === 0) return;
+  await sql`
+    INSERT INTO payments (order_id, reference, event_id, amount, currency)
+    SELECT DISTINCT ON (1, 2) * FROM jsonb_to_recordset(${JSON.stringify(payments)}::jsonb)
+      AS due ("orderId" uuid, reference text, "eventId" text, amount bigint, currency text)
+    ORDER BY 1, 2
+    ON CONFLICT (order_id, reference) DO UPDATE SET
+      is_woken = true,
+      due_at = CASE WHEN payments.attempts = 0 THEN least(payments.due_at, now()) ELSE payments.due_at END`.execute(
+    database,
+  );
+}
+
+/** Has a payment looked up at the provider, for example after a webhook about one of its refunds. */
+export async function recheckPayment(database: BookingDatabase, { orderId, reference }: PaymentKey): Promise<void> {
+  await sql`
+    UPDATE payments SET must_look_up = true, due_at = CASE WHEN claim IS NULL THEN now() ELSE due_at END
+    WHERE order_id = ${orderId} AND reference = ${reference}`.execute(database);
+}
+
+/** Requests the failed refunds of a payment again, and ends a pause after an error (P5). False if it is unknown. */
+export function retryPayment(database: BookingDatabase, { orderId, reference }: PaymentKey): Promise<boolean> {
+  return inTransaction(database, async (transaction) => {
+    const isThis = sql`order_id = ${orderId} AND reference = ${reference}`;
+    const { rows } = await sql<Payment>`
+      SELECT ${paymentColumns} FROM payments WHERE ${isThis} FOR NO KEY UPDATE`.execute(transaction);
+    if (rows[0] === undefined) return false;
+    const { refunds } = retryFailedRefunds(rows[0], Date.now());
+    // A step in progress loses its claim, so that it cannot undo this. The lookup finds its outcome.
+    await sql`
+      UPDATE payments SET refunds = ${JSON.stringify(refunds)}::jsonb, must_look_up = true, claim = NULL,
+        due_at = CASE WHEN claim IS NULL THEN now() ELSE due_at END
+      WHERE ${isThis}`.execute(transaction);
+    return true;
+  });
+}
+
+/** Claims the payments that have been due the longest. `leaseMs` must be longer than a step can take. */
+export async function claimPayments(
+  database: BookingDatabase,
+  { limit, leaseMs }: { readonly limit: number; readonly leaseMs: number },
+): Promise<ClaimedPayment[]> {
+  const claim = randomUUID();
+  const { rows } = await sql<Payment & { attempts: number }>`
+    UPDATE payments SET claim = ${claim}, due_at = now() + ${leaseMs} * interval '1 millisecond',
+      attempts = greatest(attempts, must_look_up::integer) + 1, is_woken = false, must_look_up = false
+    WHERE ctid = ANY(ARRAY(
+      SELECT ctid FROM payments WHERE due_at <= now() ORDER BY due_at LIMIT ${limit} FOR NO KEY UPDATE SKIP LOCKED
+    ))
+    RETURNING ${paymentColumns}, attempts - 1 AS attempts`.execute(database);
+  if (rows.length === 0) return [];
+  // A statement of its own, so that it sees every change whose message has woken the payment before the claim.
+  const orders = await sql<PaidOrder & { id: string; reference: string | null }>`
+    SELECT o.id, payment_reference AS reference, status, seats,
+           to_json(ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL)) AS "liveSeatIds"
+    FROM unnest(${rows.map(({ orderId }) => orderId)}::uuid[]) AS requested (id)
+    CROSS JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o`.execute(database);
+  const byId = new Map(orders.rows.map((order) => [order.id, order]));
+  return rows.map(({ attempts, ...payment }) => {
+    const order = byId.get(payment.orderId);
+    return { payment, order: order?.reference === payment.reference ? order : null, claim, attempts };
+  });
+}
+
+/** Stores the refunds that are about to be sent, and keeps the claim. Returns false if the claim was lost. */
+export async function recordPlannedRefunds(
+  database: BookingDatabase,
+  { payment, claim }: ClaimedPayment,
+): Promise<boolean> {
+  const { rows } = await sql`
+    UPDATE payments SET refunds = ${JSON.stringify(payment.refunds)}::jsonb
+    WHERE order_id = ${payment.orderId} AND reference = ${payment.reference} AND claim = ${claim}
+    RETURNING 1`.execute(database);
+  return rows.length > 0;
+}
+
+/**
+ * Stores the outcomes of steps and ends their claims. The same transaction writes their messages, and cancels the orders
+ * whose capture has failed (P5).
+ */
+export async function savePayments(
+  database: BookingDatabase,
+  settled: readonly SettledPayment[],
+  keyType: PartitionKeyType,
+): Promise<void> {
+  if (settled.length === 0) return;
+  const messages = settled.flatMap((each) => each.messages).map(toPaymentMessage);
+  const unpaid = settled
+    .filter(({ payment, order }) => payment.captureFailure !== null && order?.status === 'CONFIRMED')
+    .map(({ payment }) => payment.orderId);
+  if (messages.length === 0 && unpaid.length === 0) return updatePayments(database, settled);
+  await inTransaction(database, async (transaction) => {
+    await cancelOrdersIn(transaction, unpaid, 'PAYMENT_FAILED', keyType);
+    await insertIntoOutbox(transaction, messages);
+    await updatePayments(transaction, settled);
+  });
+}
+
+/** The rows exist. ON CONFLICT finds them by their key and in order, whatever the planner knows about the table. */
+async function updatePayments(
+  database: BookingDatabase | BookingTransaction,
+  settled: readonly SettledPayment[],
+): Promise<void> {
+  const rows = settled.map(({ payment, claim, attempts, dueInMs, error }) => {
+    return { ...payment, refunded: refundedAmount(payment), claim, attempts, error, dueInMs };
+  });
+  await sql`
+    INSERT INTO payments AS stored (order_id, reference, event_id, amount, currency, status, capture_failure, refunds,
+                                    refunded, claim, attempts, error, due_at)
+    SELECT DISTINCT ON (1, 2) "orderId", reference, "eventId", amount, currency, status, "captureFailure", refunds,
+           refunded, claim, attempts, error, now() + "dueInMs" * interval '1 millisecond'
+    FROM jsonb_to_recordset(${JSON.stringify(rows)}::jsonb) AS settled (
+      "orderId" uuid, reference text, "eventId" text, amount bigint, currency text, status text, "captureFailure" text,
+      refunds jsonb, refunded bigint, claim uuid, attempts integer, error text, "dueInMs" float8)
+    ORDER BY 1, 2
+    ON CONFLICT (order_id, reference) DO UPDATE SET
+      amount = excluded.amount, status = excluded.status, capture_failure = excluded.capture_failure,
+      refunds = excluded.refunds, refunded = excluded.refunded, attempts = excluded.attempts, error = excluded.error,
+      settled_at = CASE WHEN excluded.status <> 'AUTHORIZED' THEN coalesce(stored.settled_at, now()) END,
+      due_at = CASE WHEN excluded.attempts = 0 AND (stored.is_woken OR stored.must_look_up) THEN now()
+                    ELSE excluded.due_at END,
+      claim = NULL
+    WHERE stored.claim = excluded.claim`.execute(database);
+}

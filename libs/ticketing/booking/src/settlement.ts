@@ -1,0 +1,168 @@
+/**
+ * What happens to a payment after the database has decided (P2). The next step follows from our record of the payment
+ * and from the seats that its order still has, so neither the number nor the order of messages matters.
+ *
+ * ```
+ * AUTHORIZED ──capture──> CAPTURED, with one refund for each group of seats that ends:
+ *     └───────cancel────> CANCELLED          REQUESTED ──> PENDING ──> SUCCEEDED or FAILED ──retry──> REQUESTED
+ * ```
+ */
+import { paymentMessageIdOf } from './identifiers.ts';
+import type { PaymentEvent } from './payment-events.ts';
+import type { OrderSeat } from './reservation-events.ts';
+import type { OrderStatus } from './reservation-state.ts';
+
+export interface PaymentRefund {
+  readonly refundId: string;
+  readonly seatIds: readonly string[];
+  readonly amount: number;
+  readonly status: 'REQUESTED' | 'PENDING' | 'SUCCEEDED' | 'FAILED';
+  /** Why it failed. */
+  readonly failure: string | null;
+  /** Retries by an operator. Each needs a new idempotency key. */
+  readonly retries: number;
+  /** Failed refunds with this id that the provider has shown so far. One more belongs to the latest retry. */
+  readonly failuresSeen: number;
+  /** When it got its status. */
+  readonly since: number;
+}
+
+/** Our record of a payment. It decides what is left to do, also after the provider has forgotten a key (P4). */
+export interface Payment {
+  readonly orderId: string;
+  readonly reference: string;
+  readonly eventId: string;
+  readonly amount: number;
+  readonly currency: string;
+  readonly status: 'AUTHORIZED' | 'CAPTURED' | 'CANCELLED';
+  /** Why the capture failed for good. */
+  readonly captureFailure: string | null;
+  readonly refunds: readonly PaymentRefund[];
+}
+
+/** The order that a payment pays for. A duplicate payment and an orphan have none. */
+export interface PaidOrder {
+  readonly status: OrderStatus;
+  readonly seats: readonly OrderSeat[];
+  readonly liveSeatIds: readonly string[];
+}
+
+export type SettlementStep =
+  | { readonly type: 'capture' | 'cancel' }
+  | { readonly type: 'refund'; readonly refund: PaymentRefund };
+
+/** The part of the provider's view that can change our record. */
+export interface ProviderState {
+  readonly capturedAmount: number;
+  readonly refunds: readonly {
+    readonly refundId: string | null;
+    readonly amount: number;
+    readonly status: 'pending' | 'succeeded' | 'failed';
+    readonly failureReason: string | null;
+  }[];
+}
+
+/**
+ * Adds what the order demands of the payment, and returns the same object if that is nothing. Store the result before
+ * the next call, so that a refund has the same id and amount after a crash.
+ */
+export function planSettlement(payment: Payment, order: PaidOrder | null, now: number): Payment {
+  if (payment.status === 'CANCELLED' && order?.status === 'CONFIRMED' && payment.captureFailure === null) {
+    return { ...payment, captureFailure: 'cancelled' };
+  }
+  if (payment.status !== 'CAPTURED' || order?.status === 'PENDING') return payment;
+  const { orderId, reference, refunds } = payment;
+  const seats = order?.seats ?? [];
+  const live = seats.filter(({ seatId }) => order?.liveSeatIds.includes(seatId));
+  const covered = new Set([...live.map(({ seatId }) => seatId), ...refunds.flatMap(({ seatIds }) => seatIds)]);
+  const seatIds = seats.map(({ seatId }) => seatId).filter((seatId) => !covered.has(seatId));
+  const amount = Math.max(0, payment.amount - sumOf(live) - sumOf(refunds));
+  if (amount === 0 && seatIds.length === 0) return payment;
+  const refundId = paymentMessageIdOf(orderId, reference, `refund ${refunds.length}`);
+  const refund = { refundId, seatIds, amount, failure: null, retries: 0, failuresSeen: 0, since: now };
+  return { ...payment, refunds: [...refunds, { ...refund, status: 'REQUESTED' }] };
+}
+
+export function nextStep(payment: Payment, order: PaidOrder | null): SettlementStep | null {
+  if (payment.status === 'AUTHORIZED') {
+    if (order?.status === 'PENDING') return null;
+    return { type: order?.status === 'CONFIRMED' && payment.captureFailure === null ? 'capture' : 'cancel' };
+  }
+  const refund = payment.refunds.find(({ status }) => status === 'REQUESTED');
+  return refund === undefined ? null : { type: 'refund', refund };
+}
+
+export function withRefund(payment: Payment, refund: PaymentRefund): Payment {
+  return { ...payment, refunds: payment.refunds.map((each) => (each.refundId === refund.refundId ? refund : each)) };
+}
+
+/** Adopts the result of a lookup. Money that an operator has refunded at the provider counts for our refunds. */
+export function withProviderState(payment: Payment, found: ProviderState, now: number): Payment {
+  if (found.capturedAmount === 0) return payment;
+  let refundedByHand = sumOf(found.refunds.filter((each) => each.refundId === null && each.status === 'succeeded'));
+  const refunds = payment.refunds.map((refund): PaymentRefund => {
+    const change = (status: PaymentRefund['status'], failure: string | null = null): PaymentRefund =>
+      status === refund.status ? refund : { ...refund, status, failure, since: now };
+    const sent = found.refunds.filter(({ refundId }) => refundId === refund.refundId);
+    const alive = sent.find(({ status }) => status !== 'failed');
+    if (alive !== undefined) return change(alive.status === 'pending' ? 'PENDING' : 'SUCCEEDED');
+    if (refund.amount <= refundedByHand) {
+      refundedByHand -= refund.amount;
+      return change('SUCCEEDED');
+    }
+    if (sent.length <= refund.failuresSeen) return refund;
+    return { ...change('FAILED', sent.at(-1)?.failureReason ?? 'unknown'), failuresSeen: sent.length };
+  });
+  return { ...payment, status: 'CAPTURED', amount: found.capturedAmount, refunds };
+}
+
+export function retryFailedRefunds(payment: Payment, now: number): Payment {
+  const refunds = payment.refunds.map((refund): PaymentRefund => {
+    if (refund.status !== 'FAILED') return refund;
+    return { ...refund, status: 'REQUESTED', failure: null, retries: refund.retries + 1, since: now };
+  });
+  return { ...payment, refunds };
+}
+
+export function refundedAmount({ refunds }: Pick<Payment, 'refunds'>): number {
+  return sumOf(refunds.filter(({ status }) => status === 'SUCCEEDED'));
+}
+
+/** `released`: the money was never captured. */
+export const refundStates = ['on-its-way', 'refunded', 'released', 'failed'] as const;
+export type RefundState = (typeof refundStates)[number];
+
+/** The money of a seat that has ended. Only the provider's confirmation makes it `refunded` or `released` (P6). */
+export function refundStateOf(payment: Pick<Payment, 'status' | 'refunds'> | null, seatId: string): RefundState {
+  if (payment?.status === 'CANCELLED') return 'released';
+  const status = payment?.refunds.find(({ seatIds }) => seatIds.includes(seatId))?.status;
+  if (status === 'SUCCEEDED') return 'refunded';
+  return status === 'FAILED' ? 'failed' : 'on-its-way';
+}
+
+/** Announces the money that has returned to the buyer between two states of a payment. */
+export function returnsBetween(before: Payment, after: Payment, order: PaidOrder | null, now: number): PaymentEvent[] {
+  if (order === null) return [];
+  const { orderId, eventId, reference: paymentReference, amount, currency } = after;
+  const total = { amount, currency };
+  const fields = { type: 'PaymentReturned', version: 1, orderId, eventId, paymentReference, total } as const;
+  if (after.status === 'CANCELLED' && before.status !== 'CANCELLED') {
+    const messageId = paymentMessageIdOf(orderId, paymentReference, 'released');
+    const seatIds = order.seats.map(({ seatId }) => seatId);
+    return [{ ...fields, messageId, occurredAt: now, seatIds, amount, how: 'released' }];
+  }
+  return after.refunds
+    .filter(({ status }, index) => status === 'SUCCEEDED' && before.refunds[index]?.status !== 'SUCCEEDED')
+    .map((refund) => ({
+      ...fields,
+      messageId: refund.refundId,
+      occurredAt: now,
+      seatIds: [...refund.seatIds],
+      amount: refund.amount,
+      how: 'refunded',
+    }));
+}
+
+function sumOf(items: readonly { readonly amount: number }[]): number {
+  return items.reduce((sum, { amount }) => sum + amount, 0);
+}
