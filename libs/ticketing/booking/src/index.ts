@@ -14,7 +14,16 @@ export {
   type SeatPlace,
 } from './seat-id.ts';
 export { refundProblem, saleProblem, type EventTimes } from './event-times.ts';
-export { amountSchema, currencySchema, MAX_AMOUNT, moneySchema, totalSchema, type Money } from './money.ts';
+export {
+  amountSchema,
+  currencySchema,
+  decimalsOf,
+  formatMoney,
+  MAX_AMOUNT,
+  moneySchema,
+  totalSchema,
+  type Money,
+} from './money.ts';
 export {
   orderSeatSchema,
   refundRequestedSchema,
@@ -118,6 +127,8 @@ export {
   seatReturnedEvents,
   type PlacedOrder,
 } from './order-request.ts';
+export { type Contact, contactFields, contactOf, emailSchema, searchForm } from './contact.ts';
+export { orderNumberOf, signTicketCode, verifyTicketCode } from './ticket-code.ts';
 export { signSession, verifySession } from './session.ts';
 export { MIN_TOKEN_SECRET_LENGTH } from './signature.ts';
 export { signStatusToken, MAX_TOKEN_LENGTH, verifyStatusToken } from './status-token.ts';

@@ -19,3 +19,19 @@ export const totalSchema = moneySchema.extend({
 });
 
 export type Money = z.infer<typeof moneySchema>;
+
+/** Decimals of the minor unit. Those of `Intl` are for display, and differ for currencies such as RSD. */
+export function decimalsOf(currency: string): number {
+  if (/BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF/.test(currency)) return 0;
+  return /BHD|IQD|JOD|KWD|LYD|OMR|TND/.test(currency) ? 3 : 2;
+}
+
+/** Such as `€22.50`. */
+export function formatMoney({ amount, currency }: Money): string {
+  const minimumFractionDigits = decimalsOf(currency);
+  return (amount / 10 ** minimumFractionDigits).toLocaleString('en-GB', {
+    style: 'currency',
+    currency,
+    minimumFractionDigits,
+  });
+}
