@@ -2,9 +2,12 @@ import type { KafkaClient } from '@seatlog/kafka-client';
 import type { Logger } from '@seatlog/service';
 import { InProcessGateway } from './in-process/in-process-gateway.ts';
 import { TopicLedger } from './in-process/topic-ledger.ts';
-import type { PaymentConfiguration } from './payment-fields.ts';
+import { DEFAULT_SIMULATOR_SECRET, type PaymentConfiguration } from './payment-fields.ts';
 import type { PaymentGateway, ProviderName } from './payment-gateway.ts';
 import { RoutingGateway } from './routing-gateway.ts';
+import type { StripeOptions } from './stripe/stripe-gateway.ts';
+
+const STRIPE_URL = 'https://api.stripe.com';
 
 export interface GatewayOptions {
   readonly kafka: KafkaClient;
@@ -16,9 +19,23 @@ export interface GatewayOptions {
 /** Returns one gateway for all providers that the variables of `paymentFields` name. */
 export async function createPaymentGateway(
   configuration: PaymentConfiguration,
-  { kafka, logger }: GatewayOptions,
+  { kafka, logger, timeoutMs }: GatewayOptions,
 ): Promise<PaymentGateway> {
   const gateways = new Map<ProviderName, PaymentGateway>();
   gateways.set('in-process', new InProcessGateway(new TopicLedger(kafka, logger)));
+  const { PAYMENT_SIMULATOR_URL: url, PAYMENT_SIMULATOR_SECRET: secret = DEFAULT_SIMULATOR_SECRET } = configuration;
+  if (url !== undefined) {
+    gateways.set('simulator', await createStripeGateway({ url, apiKey: secret, webhookSecret: secret, timeoutMs }));
+  }
+  const { STRIPE_SECRET_KEY: apiKey, STRIPE_WEBHOOK_SECRET: webhookSecret } = configuration;
+  if (apiKey !== undefined) {
+    gateways.set('stripe', await createStripeGateway({ url: STRIPE_URL, apiKey, webhookSecret, timeoutMs }));
+  }
   return new RoutingGateway(configuration, gateways);
+}
+
+/** Loads the SDK on demand, because it is large. */
+export async function createStripeGateway(options: StripeOptions): Promise<PaymentGateway> {
+  const { StripeGateway } = await import('./stripe/stripe-gateway.ts');
+  return new StripeGateway(options);
 }

@@ -3,6 +3,8 @@ import { field } from '@seatlog/service';
 import { z } from 'zod';
 import type { ProviderName } from './payment-gateway.ts';
 
+export const DEFAULT_SIMULATOR_SECRET = 'sk_test_simulator';
+
 export const paymentFields = {
   STRIPE_SECRET_KEY: field
     .key()
@@ -15,7 +17,7 @@ export const paymentFields = {
     .describe('Address of the simulated payment provider, without which payments are simulated inside each process.'),
   PAYMENT_SIMULATOR_SECRET: field
     .key()
-    .default('sk_test_simulator')
+    .default(DEFAULT_SIMULATOR_SECRET)
     .describe('API key of the simulated payment provider, with which it also signs its webhooks.'),
   PAYMENT_RATE_LIMIT: field
     .integer({ min: 0, max: 1_000_000 })

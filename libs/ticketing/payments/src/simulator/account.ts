@@ -1,0 +1,202 @@
+/** The payments and refunds of the simulated provider, and the rules of their states. */
+import { SIMULATOR_PREFIX } from '../references.ts';
+import { testCardOf } from '../test-cards.ts';
+import {
+  ApiError,
+  AUTHENTICATION_FAILED,
+  cardErrorOf,
+  EXPIRED,
+  newId,
+  type Payment,
+  type Refund,
+  toIntentObject,
+  toRefundObject,
+} from './objects.ts';
+import type { SimulatorSettings } from './settings.ts';
+import type { Store } from './store.ts';
+
+/** Stripe's smallest charges in some common currencies. */
+const MIN_AMOUNTS: Readonly<Record<string, number>> = { usd: 50, eur: 50, chf: 50, cad: 50, aud: 50, gbp: 30, jpy: 50 };
+const MAX_ROWS_PER_SWEEP = 500;
+
+const PAYMENT_EVENTS = {
+  requires_payment_method: 'payment_intent.payment_failed',
+  requires_action: 'payment_intent.requires_action',
+  requires_capture: 'payment_intent.amount_capturable_updated',
+  succeeded: 'payment_intent.succeeded',
+  canceled: 'payment_intent.canceled',
+} as const;
+
+export type NewPayment = Pick<Payment, 'attemptId' | 'cardToken' | 'amount' | 'currency' | 'returnUrl' | 'metadata'>;
+
+interface Rows {
+  readonly payments: Payment;
+  readonly refunds: Refund;
+}
+
+export interface Page {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly afterId: string | null;
+  readonly limit: number;
+}
+
+export interface AccountContext {
+  readonly store: Store;
+  settings(): SimulatorSettings;
+  /** Returns true with this probability. */
+  chance(share: number): boolean;
+  notify(type: string, object: object): void;
+}
+
+/** Methods that change something must run in a transaction of the store. */
+export class Account {
+  readonly #context: AccountContext;
+  readonly #store: Store;
+
+  constructor(context: AccountContext) {
+    this.#context = context;
+    this.#store = context.store;
+  }
+
+  authorize(request: NewPayment): Payment {
+    if (request.amount < (MIN_AMOUNTS[request.currency] ?? 1)) {
+      throw new ApiError(400, 'The amount is below the smallest charge.', { code: 'amount_too_small' });
+    }
+    const state = this.#decide(request.cardToken);
+    const payment = { id: newId(SIMULATOR_PREFIX), createdAt: Date.now(), captured: 0, ...state, ...request };
+    this.#store.insert<Payment>('payments', payment);
+    if (this.#context.settings().webhooksForRequests) this.#notify(payment);
+    if (payment.reason !== null) throw new ApiError(402, 'The card was declined.', cardErrorOf(payment.reason));
+    return payment;
+  }
+
+  /** Changes nothing if the challenge is over. */
+  endChallenge(id: string, isPassed: boolean): Payment {
+    const payment = this.payment(id);
+    if (payment.status !== 'requires_action') return payment;
+    const failed = { status: 'requires_payment_method', reason: AUTHENTICATION_FAILED } as const;
+    return this.#update({ ...payment, ...(isPassed ? { status: 'requires_capture' } : failed) }, true);
+  }
+
+  capture(id: string, amount: number | null): Payment {
+    const payment = this.#inState(id, ['requires_capture']);
+    if (testCardOf(payment.cardToken).kind === 'capture_fails') {
+      this.#update({ ...payment, status: 'canceled', reason: 'card_closed' });
+      throw new ApiError(402, 'The card is closed.', cardErrorOf('card_closed'));
+    }
+    const captured = amount ?? payment.amount;
+    if (captured > payment.amount) throw tooLarge('authorized', payment.amount);
+    return this.#update({ ...payment, status: 'succeeded', captured });
+  }
+
+  cancel(id: string): Payment {
+    const payment = this.#inState(id, ['requires_payment_method', 'requires_action', 'requires_capture']);
+    return this.#update({ ...payment, status: 'canceled' });
+  }
+
+  refund(paymentId: string, requested: number | null, metadata: string): Refund {
+    const { captured, currency, cardToken } = this.#inState(paymentId, ['succeeded']);
+    const earlier = this.#store.all<Refund>('SELECT * FROM refunds WHERE paymentId = ?', paymentId);
+    const left = earlier.reduce((rest, { status, amount }) => (status === 'failed' ? rest : rest - amount), captured);
+    if (left === 0) throw new ApiError(400, 'The payment is already refunded.', { code: 'charge_already_refunded' });
+    const amount = requested ?? left;
+    if (amount > left) throw tooLarge('refundable', left);
+    const { kind } = testCardOf(cardToken);
+    const outcome = kind === 'refund_fails' && earlier.length === 0 ? 'failed' : 'succeeded';
+    const status = outcome === 'failed' || kind === 'refund_pending' ? 'pending' : 'succeeded';
+    const id = newId('re_sim_');
+    const refund: Refund = { id, createdAt: Date.now(), paymentId, status, outcome, amount, currency, metadata };
+    this.#store.insert('refunds', refund);
+    if (this.#context.settings().webhooksForRequests) this.#context.notify('refund.created', toRefundObject(refund));
+    return refund;
+  }
+
+  payment(id: string): Payment {
+    const [payment] = this.#store.all<Payment>('SELECT * FROM payments WHERE id = ?', id);
+    if (payment === undefined) throw new ApiError(404, 'No such payment_intent.', { code: 'resource_missing' });
+    return payment;
+  }
+
+  paymentsOfAttempt(attemptId: string): readonly Payment[] {
+    return this.#store.all('SELECT * FROM payments WHERE attemptId = ? LIMIT 100', attemptId);
+  }
+
+  payments(page: Page): readonly Payment[] {
+    return this.#page('payments', page, null);
+  }
+
+  refunds(page: Page, paymentId: string | null): readonly Refund[] {
+    return this.#page('refunds', page, paymentId);
+  }
+
+  /** Expires authorizations and settles pending refunds. */
+  sweep(): void {
+    const { authorizationLifetimeMs, refundDelayMs } = this.#context.settings();
+    const due = `AND createdAt <= ? LIMIT ${MAX_ROWS_PER_SWEEP}`;
+    const open = `SELECT * FROM payments WHERE status IN ('requires_action', 'requires_capture') ${due}`;
+    for (const payment of this.#store.all<Payment>(open, Date.now() - authorizationLifetimeMs)) {
+      this.#update({ ...payment, status: 'canceled', reason: EXPIRED }, true);
+    }
+    const pending = `SELECT * FROM refunds WHERE status = 'pending' ${due}`;
+    for (const refund of this.#store.all<Refund>(pending, Date.now() - refundDelayMs)) {
+      this.#store.run('UPDATE refunds SET status = outcome WHERE id = ?', refund.id);
+      const type = refund.outcome === 'failed' ? 'refund.failed' : 'refund.updated';
+      this.#context.notify(type, toRefundObject({ ...refund, status: refund.outcome }));
+    }
+  }
+
+  #decide(cardToken: string): Pick<Payment, 'status' | 'reason'> {
+    const { kind, declineReason } = testCardOf(cardToken);
+    if (kind === 'invalid_card') {
+      throw new ApiError(400, 'No such confirmation_token.', { code: 'resource_missing', param: 'confirmation_token' });
+    }
+    const { declineShare, challengeShare } = this.#context.settings();
+    if (declineReason !== null || this.#context.chance(declineShare)) {
+      return { status: 'requires_payment_method', reason: kind === 'insufficient_funds' ? kind : 'generic_decline' };
+    }
+    const needsChallenge = kind === '3ds' || this.#context.chance(challengeShare);
+    return { status: needsChallenge ? 'requires_action' : 'requires_capture', reason: null };
+  }
+
+  #inState(id: string, statuses: readonly Payment['status'][]): Payment {
+    const payment = this.payment(id);
+    if (statuses.includes(payment.status)) return payment;
+    const fields = { code: 'payment_intent_unexpected_state', payment_intent: toIntentObject(payment, '') };
+    throw new ApiError(400, `The status of the payment is ${payment.status}.`, fields);
+  }
+
+  #update(payment: Payment, notifies = this.#context.settings().webhooksForRequests): Payment {
+    const { status, captured, reason, id } = payment;
+    this.#store.run(
+      'UPDATE payments SET status = ?, captured = ?, reason = ? WHERE id = ?',
+      status,
+      captured,
+      reason,
+      id,
+    );
+    if (notifies) this.#notify(payment);
+    return payment;
+  }
+
+  #notify(payment: Payment): void {
+    this.#context.notify(PAYMENT_EVENTS[payment.status], toIntentObject(payment, ''));
+  }
+
+  /** Newest first. Rows are stored in the order of their creation, so the scan ends at the first one that is too old. */
+  #page<Table extends keyof Rows>(table: Table, page: Page, paymentId: string | null): readonly Rows[Table][] {
+    const after = page.afterId === null ? [] : [page.afterId];
+    const conditions = [
+      'createdAt <= ?',
+      ...after.map(() => `rowid < (SELECT rowid FROM ${table} WHERE id = ?)`),
+      ...(paymentId === null ? [] : ['paymentId = ?']),
+    ];
+    const sql = `SELECT * FROM ${table} WHERE ${conditions.join(' AND ')} ORDER BY rowid DESC LIMIT ?`;
+    const rows = this.#store.all<Rows[Table]>(sql, page.toMs, ...after, ...(paymentId === null ? [] : [paymentId]), page.limit);
+    return rows.filter(({ createdAt }) => createdAt >= page.fromMs);
+  }
+}
+
+function tooLarge(what: string, max: number): ApiError {
+  return new ApiError(400, `The amount is above the ${what} ${max}.`, { code: 'amount_too_large' });
+}

@@ -1,0 +1,60 @@
+import { hash } from 'node:crypto';
+import { ApiError } from './objects.ts';
+import type { Store } from './store.ts';
+
+export interface ApiResponse {
+  readonly status: number;
+  /** JSON. */
+  readonly body: string;
+}
+
+interface StoredResponse extends ApiResponse {
+  readonly key: string;
+  readonly createdAt: number;
+  /** Hash of the path and the parameters. */
+  readonly request: string;
+}
+
+const MAX_KEY_LENGTH = 255;
+const MAX_ROWS_PER_SWEEP = 1000;
+
+export function responseOf(action: () => object): ApiResponse {
+  try {
+    return { status: 200, body: JSON.stringify(action()) };
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return { status: error.status, body: JSON.stringify(error.body) };
+  }
+}
+
+/** Executes an action once per key, and replays its response, also an error. */
+export function executeOnce(
+  store: Store,
+  call: { readonly key: string; readonly request: string; readonly lifetimeMs: number },
+  action: () => object,
+): ApiResponse {
+  const { key, lifetimeMs } = call;
+  if (key.length > MAX_KEY_LENGTH)
+    throw new ApiError(400, `An idempotency key has at most ${MAX_KEY_LENGTH} characters.`);
+  const request = hash('sha256', call.request, 'base64');
+  const now = Date.now();
+  const sql = 'SELECT * FROM responses WHERE key = ? AND createdAt > ?';
+  const [stored] = store.all<StoredResponse>(sql, key, now - lifetimeMs);
+  if (stored?.request === request) return stored;
+  if (stored !== undefined) {
+    throw new ApiError(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
+  }
+  const response = responseOf(action);
+  store.insert<StoredResponse>('responses', { key, createdAt: now, request, ...response });
+  return response;
+}
+
+/** Reads only the oldest rows, so that it needs no index. */
+export function forgetOldKeys(store: Store, lifetimeMs: number): void {
+  const limit = Date.now() - lifetimeMs;
+  const [oldest] = store.all<{ rowid: number; createdAt: number }>(
+    'SELECT rowid, createdAt FROM responses ORDER BY rowid LIMIT 1',
+  );
+  if (oldest === undefined || oldest.createdAt > limit) return;
+  store.run('DELETE FROM responses WHERE rowid < ? AND createdAt <= ?', oldest.rowid + MAX_ROWS_PER_SWEEP, limit);
+}

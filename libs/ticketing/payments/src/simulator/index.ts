@@ -1,0 +1,4 @@
+/** The simulated payment provider. */
+export { serveSimulator } from './server.ts';
+export { answerChallenge, type LocalSimulator, startSimulator } from './start-simulator.ts';
+export { signatureOf } from './webhooks.ts';

@@ -1,0 +1,145 @@
+/** Passes each request to the API through the limit, the latency and the faults of the settings. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { testCardOf } from '../test-cards.ts';
+import { Account } from './account.ts';
+import type { RequestOutcome, SimulatorState } from './control.ts';
+import type { Call, Endpoint } from './endpoints.ts';
+import { type ApiResponse, executeOnce, forgetOldKeys, responseOf } from './idempotency.ts';
+import { ApiError, type Payment } from './objects.ts';
+import { DEFAULT_SETTINGS, type SimulatorSettings } from './settings.ts';
+import { Store } from './store.ts';
+import { drawLatencyMs, TokenBucket } from './traffic.ts';
+import { Webhooks } from './webhooks.ts';
+
+const SWEEP_INTERVAL_MS = 100;
+const MAX_IN_FLIGHT = 20_000;
+
+const UNAVAILABLE = errorResponse(503, 'The provider is unavailable.');
+const TIMED_OUT = errorResponse(504, 'The response was lost.');
+const RATE_LIMITED = errorResponse(429, 'Too many requests.', { code: 'rate_limit' });
+
+export interface SimulatorOptions {
+  /** File of the database. */
+  readonly file: string;
+  /** The API key, which also signs webhooks. */
+  readonly secret: string;
+  readonly webhookUrl?: string | undefined;
+  readonly settings?: Partial<SimulatorSettings> | undefined;
+  /** Returns a number in [0, 1). */
+  readonly random?: () => number;
+}
+
+export interface ApiRequest extends Call {
+  /** Null for a read. */
+  readonly change: { readonly key: string | undefined; readonly text: string } | null;
+}
+
+export class Simulator {
+  readonly #store: Store;
+  readonly #account: Account;
+  readonly #webhooks: Webhooks;
+  readonly #random: () => number;
+  readonly #bucket = new TokenBucket();
+  readonly #requests: Record<RequestOutcome, number> = { served: 0, rateLimited: 0, failed: 0, lost: 0 };
+  readonly #sweeper: NodeJS.Timeout;
+  #settings: SimulatorSettings;
+  #inFlight = 0;
+  #isClosed = false;
+
+  constructor({ file, secret, webhookUrl, settings: initial, random = Math.random }: SimulatorOptions) {
+    const store = new Store(file);
+    const settings = (): SimulatorSettings => this.#settings;
+    this.#settings = { ...DEFAULT_SETTINGS, ...initial };
+    this.#store = store;
+    this.#random = random;
+    this.#webhooks = new Webhooks({ store, url: webhookUrl, secret, settings, random });
+    this.#account = new Account({
+      store,
+      settings,
+      chance: (share) => random() < share,
+      notify: (type, object) => this.#webhooks.add(type, object),
+    });
+    this.#sweeper = setInterval(() => this.#sweep(), SWEEP_INTERVAL_MS);
+  }
+
+  get state(): SimulatorState {
+    const undeliveredWebhooks = this.#webhooks.undelivered;
+    return { settings: this.#settings, requests: { ...this.#requests }, undeliveredWebhooks };
+  }
+
+  configure(settings: Partial<SimulatorSettings>): void {
+    this.#settings = { ...this.#settings, ...settings };
+  }
+
+  /** Returns null if the connection is to be reset. Throws an `ApiError` for a misused idempotency key. */
+  async handle(endpoint: Endpoint, request: ApiRequest): Promise<ApiResponse | null> {
+    const settings = this.#settings;
+    const card = testCardOf(request.parameters.get('confirmation_token') ?? '');
+    if (settings.outage || card.kind === 'unavailable') return this.#count('failed', UNAVAILABLE);
+    if (this.#inFlight >= MAX_IN_FLIGHT || !this.#bucket.take(settings.rateLimit, performance.now())) {
+      return this.#count('rateLimited', RATE_LIMITED);
+    }
+    // The effect follows the wait, so a client that gives up can still be granted its request.
+    await this.#wait(drawLatencyMs(settings, this.#random) + card.delayMs);
+    if (this.#isClosed) return null;
+    const execute = (): object => endpoint(this.#account, request);
+    if (request.change === null) return this.#count('served', responseOf(execute));
+    const response = this.#change(request.change, execute);
+    if (this.#random() < settings.lostResponseShare)
+      return this.#count('lost', this.#random() < 0.5 ? null : TIMED_OUT);
+    return this.#count(response.status >= 500 ? 'failed' : 'served', response);
+  }
+
+  /** Returns the payment, after ending its challenge if there is an `outcome`. Null if it does not exist. */
+  challenge(id: string, outcome: 'pass' | 'fail' | null): Payment | null {
+    try {
+      if (outcome === null) return this.#account.payment(id);
+      return this.#store.transaction(() => this.#account.endChallenge(id, outcome === 'pass'));
+    } catch (error) {
+      if (error instanceof ApiError) return null;
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#sweeper);
+    this.#webhooks.stop();
+    this.#store.close();
+  }
+
+  #change({ key, text }: NonNullable<ApiRequest['change']>, execute: () => object): ApiResponse {
+    const { serverErrorShare, keyLifetimeMs: lifetimeMs } = this.#settings;
+    const action = (): object => {
+      if (this.#random() < serverErrorShare) throw new ApiError(500, 'The request failed.');
+      return execute();
+    };
+    return this.#store.transaction(() =>
+      key === undefined ? responseOf(action) : executeOnce(this.#store, { key, request: text, lifetimeMs }, action),
+    );
+  }
+
+  async #wait(delayMs: number): Promise<void> {
+    if (delayMs < 1) return;
+    this.#inFlight += 1;
+    await pause(Math.round(delayMs), undefined, { ref: false });
+    this.#inFlight -= 1;
+  }
+
+  #count<T>(outcome: RequestOutcome, response: T): T {
+    this.#requests[outcome] += 1;
+    return response;
+  }
+
+  #sweep(): void {
+    this.#store.transaction(() => {
+      this.#account.sweep();
+      forgetOldKeys(this.#store, this.#settings.keyLifetimeMs);
+    });
+    if (!this.#settings.outage) this.#webhooks.sendDue();
+  }
+}
+
+function errorResponse(status: number, message: string, fields?: object): ApiResponse {
+  return { status, body: JSON.stringify(new ApiError(status, message, fields).body) };
+}

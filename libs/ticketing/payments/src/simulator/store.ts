@@ -1,0 +1,82 @@
+/**
+ * The state of the simulated provider, in SQLite, so that its memory does not grow with the payments. A commit is in
+ * the page cache: it survives a killed process, and a power failure loses the latest ones.
+ */
+import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+
+const FORMAT_VERSION = 1;
+const SCHEMA = `
+  CREATE TABLE payments (
+    id TEXT NOT NULL UNIQUE, createdAt INTEGER NOT NULL, attemptId TEXT, status TEXT NOT NULL, cardToken TEXT NOT NULL,
+    amount INTEGER NOT NULL, currency TEXT NOT NULL, captured INTEGER NOT NULL, reason TEXT, returnUrl TEXT,
+    metadata TEXT NOT NULL
+  );
+  CREATE INDEX payments_by_attempt ON payments (attemptId);
+  CREATE INDEX open_payments ON payments (createdAt) WHERE status IN ('requires_action', 'requires_capture');
+  CREATE TABLE refunds (
+    id TEXT NOT NULL UNIQUE, createdAt INTEGER NOT NULL, paymentId TEXT NOT NULL, status TEXT NOT NULL,
+    outcome TEXT NOT NULL, amount INTEGER NOT NULL, currency TEXT NOT NULL, metadata TEXT NOT NULL
+  );
+  CREATE INDEX refunds_by_payment ON refunds (paymentId);
+  CREATE INDEX pending_refunds ON refunds (createdAt) WHERE status = 'pending';
+  CREATE TABLE responses (
+    key TEXT NOT NULL UNIQUE, createdAt INTEGER NOT NULL, request TEXT NOT NULL, status INTEGER NOT NULL,
+    body TEXT NOT NULL
+  );
+  CREATE TABLE webhooks (
+    id INTEGER PRIMARY KEY AUTOINCREMENT, createdAt INTEGER NOT NULL, dueAt INTEGER NOT NULL, tries INTEGER NOT NULL,
+    body TEXT NOT NULL
+  );
+  CREATE INDEX due_webhooks ON webhooks (dueAt);
+  PRAGMA user_version = ${FORMAT_VERSION};
+`;
+
+export class Store {
+  readonly #database: DatabaseSync;
+  readonly #statements = new Map<string, StatementSync>();
+
+  constructor(file: string) {
+    this.#database = new DatabaseSync(file);
+    this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
+    const version = this.all<{ user_version: number }>('PRAGMA user_version')[0]?.user_version ?? 0;
+    if (version > FORMAT_VERSION) throw new Error(`${file} has format version ${version}. Upgrade Seatlog.`);
+    if (version === 0) this.transaction(() => this.#database.exec(SCHEMA));
+  }
+
+  all<Row>(sql: string, ...values: SQLInputValue[]): Row[] {
+    return this.#prepare(sql).all(...values) as Row[];
+  }
+
+  run(sql: string, ...values: SQLInputValue[]): void {
+    this.#prepare(sql).run(...values);
+  }
+
+  /** Replaces a row with the same unique key. */
+  insert<Row extends { [Column in keyof Row]: SQLInputValue }>(table: string, row: Row): void {
+    const columns = Object.keys(row);
+    const sql = `INSERT OR REPLACE INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
+    this.run(sql, ...Object.values<SQLInputValue>(row));
+  }
+
+  transaction<T>(action: () => T): T {
+    this.run('BEGIN');
+    try {
+      const result = action();
+      this.run('COMMIT');
+      return result;
+    } catch (error) {
+      if (this.#database.isTransaction) this.run('ROLLBACK');
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  #prepare(sql: string): StatementSync {
+    let statement = this.#statements.get(sql);
+    if (statement === undefined) this.#statements.set(sql, (statement = this.#database.prepare(sql)));
+    return statement;
+  }
+}

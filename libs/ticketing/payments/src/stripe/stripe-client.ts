@@ -1,0 +1,80 @@
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Stripe } from 'stripe';
+import { RateLimitedError } from '../payment-gateway.ts';
+
+export interface StripeConnection {
+  /** Scheme, host and port of the API. It has no default, so that nothing reaches Stripe by accident. */
+  readonly url: string;
+  readonly apiKey: string;
+  /** Default 10 s, instead of the 80 s of the SDK. */
+  readonly timeoutMs?: number | undefined;
+}
+
+const DEFAULT_TIMEOUT_MS = 10_000;
+const KEEP_ALIVE = { keepAlive: true, maxFreeSockets: 1024, timeout: 30_000 };
+/** Stripe names no delay in a 429. The actual delay is up to twice as long, so that callers do not return together. */
+const RATE_LIMIT_DELAY_MS = 250;
+const MAX_PAGE_TRIES = 120;
+const PAGE_SIZE = 100;
+
+export function createStripeClient({ url, apiKey, timeoutMs = DEFAULT_TIMEOUT_MS }: StripeConnection): Stripe {
+  const { protocol, hostname, port } = new URL(url);
+  const isPlain = protocol === 'http:';
+  return new Stripe(apiKey, {
+    protocol: isPlain ? 'http' : 'https',
+    host: hostname.replace(/^\[(.*)\]$/, '$1'),
+    port: port || (isPlain ? 80 : 443),
+    httpAgent: isPlain ? new HttpAgent(KEEP_ALIVE) : new HttpsAgent(KEEP_ALIVE),
+    timeout: timeoutMs,
+    telemetry: false,
+    // Callers own the retries and their rate budget. The SDK still repeats a request once if its connection is reset.
+    maxNetworkRetries: 0,
+  });
+}
+
+/** A request that Stripe has received and refused, without any effect that a retry could change. */
+export type Refusal = Stripe.errors.StripeError;
+
+export function isRefusal(outcome: unknown): outcome is Refusal {
+  const { StripeCardError, StripeInvalidRequestError } = Stripe.errors;
+  return outcome instanceof StripeCardError || outcome instanceof StripeInvalidRequestError;
+}
+
+/** Rejects as the port specifies. */
+export function send<T>(request: Promise<T>): Promise<T> {
+  return request.catch((error: unknown) => {
+    if (!(error instanceof Stripe.errors.StripeRateLimitError)) throw error;
+    throw new RateLimitedError(Math.round(RATE_LIMIT_DELAY_MS * (1 + Math.random())));
+  });
+}
+
+/** Like `send`, but returns a refusal. */
+export function sendOrRefusal<T>(request: Promise<T>): Promise<T | Refusal> {
+  return send(request).catch((error: unknown) => {
+    if (isRefusal(error)) return error;
+    throw error;
+  });
+}
+
+/** Newest first. Unlike the pagination of the SDK, this continues after a 429. */
+export async function* listAll<T extends { readonly id: string }>(
+  readPage: (page: Stripe.PaginationParams) => Promise<Stripe.ApiList<T>>,
+): AsyncIterable<T> {
+  let after: string | undefined;
+  for (let tries = 1; ; tries++) {
+    let page: Stripe.ApiList<T>;
+    try {
+      page = await send(readPage({ limit: PAGE_SIZE, ...(after === undefined ? {} : { starting_after: after }) }));
+    } catch (error) {
+      if (!(error instanceof RateLimitedError) || tries >= MAX_PAGE_TRIES) throw error;
+      await pause(error.retryAfterMs);
+      continue;
+    }
+    yield* page.data;
+    after = page.data.at(-1)?.id;
+    if (!page.has_more || after === undefined) return;
+    tries = 0;
+  }
+}

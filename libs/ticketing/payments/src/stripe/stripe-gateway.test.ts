@@ -1,0 +1,217 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { InvalidWebhookError, type PaymentNotification, RateLimitedError } from '../payment-gateway.ts';
+import { configureSimulator } from '../simulator/control.ts';
+import { answerChallenge, signatureOf, startSimulator } from '../simulator/index.ts';
+import { drawLatencyMs, TokenBucket } from '../simulator/traffic.ts';
+import { toStripeAmount } from './amounts.ts';
+
+const never = new AbortController().signal;
+const POLL = { timeout: 60_000, interval: 20 };
+const key = () => ({ idempotencyKey: randomUUID() });
+const euros = (amount: number) => ({ amount, currency: 'EUR' });
+
+function payment(cardToken = 'tok_ok', fields = {}) {
+  return { attemptId: randomUUID(), orderId: randomUUID(), eventId: 'gala', ...euros(9000), cardToken, ...fields };
+}
+
+async function start(options: Parameters<typeof startSimulator>[0] = {}) {
+  const provider = await startSimulator(options);
+  onTestFinished(() => provider.close());
+  const { gateway } = provider;
+  const authorize = async (...args: Parameters<typeof payment>) => {
+    const result = await gateway.authorize(payment(...args), never);
+    if (result.type === 'declined') throw new Error(result.reason);
+    return { reference: result.reference, challengeUrl: 'challengeUrl' in result ? result.challengeUrl : '' };
+  };
+  const capture = async (cardToken?: string) => {
+    const { reference } = await authorize(cardToken);
+    await gateway.capture({ reference, ...euros(9000), ...key() });
+    return reference;
+  };
+  return { ...provider, authorize, capture, all: (filter = {}) => Array.fromAsync(gateway.list(filter)) };
+}
+
+describe('the Stripe adapter with the simulated provider', () => {
+  it('P1: authorizes, captures and refunds once per key, and never refunds more than it captured', async () => {
+    const { gateway, all } = await start();
+    const request = payment();
+    const approved = await gateway.authorize(request, never);
+    expect(approved).toMatchObject({ type: 'approved', reference: expect.stringMatching(/^pi_sim_/) });
+    expect(await gateway.authorize(request, never)).toEqual(approved);
+    expect(await gateway.authorize({ ...request, cardToken: 'tok_other' }, never)).toEqual(approved);
+    const { reference } = approved as { reference: string };
+    const refund = { reference, refundId: 'a', ...euros(4000), ...key() };
+    expect(await gateway.refund({ ...refund, ...key() })).toMatchObject({ type: 'failed' });
+    for (const _ of [1, 2]) {
+      expect(await gateway.capture({ reference, ...euros(8000), ...key() })).toEqual({ type: 'captured' });
+      expect(await gateway.refund(refund)).toEqual({ type: 'refunded' });
+    }
+    const tooMuch = { ...refund, ...euros(4001), ...key() };
+    expect(await gateway.refund(tooMuch)).toEqual({ type: 'failed', reason: 'amount_too_large' });
+    expect(await gateway.cancel({ reference, ...key() })).toEqual({ type: 'failed', reason: 'already_captured' });
+    const found = await gateway.find({ reference });
+    expect(found).toMatchObject({ orderId: request.orderId, eventId: 'gala', capturedAmount: 8000, ...euros(9000) });
+    expect(found?.refunds).toEqual([{ refundId: 'a', amount: 4000, status: 'succeeded', failureReason: null }]);
+    expect(await all()).toEqual([found]);
+    expect(await gateway.find({ reference: 'pi_sim_none' })).toBeNull();
+  });
+
+  it('declines cards and totals with a reason, and identifies a card', async () => {
+    const { gateway } = await start();
+    const authorize = (...args: Parameters<typeof payment>) => gateway.authorize(payment(...args), never);
+    const declines = [
+      authorize('tok_declined'),
+      authorize('tok_insufficient_funds'),
+      authorize('4242'),
+      authorize('tok_ok', euros(49)),
+      authorize('tok_ok', { amount: 150, currency: 'MGA' }),
+    ];
+    expect(await Promise.all(declines)).toEqual(
+      ['declined', 'insufficient_funds', 'invalid_card', 'amount_too_small', 'invalid_amount'].map((reason) => ({
+        type: 'declined',
+        reason,
+      })),
+    );
+    await expect(authorize('tok_unavailable')).rejects.toThrow('unavailable');
+    const cards = await Promise.all(['tok_a', 'tok_a', 'tok_b'].map((token) => authorize(token)));
+    expect(new Set(cards.map((result) => 'cardFingerprint' in result && result.cardFingerprint)).size).toBe(2);
+  });
+
+  it.for([
+    ['JPY', 5000, 5000],
+    ['EUR', 5000, 5000],
+    ['KWD', 12_340, 12_340],
+    ['ISK', 5000, 500_000],
+    ['MGA', 500_000, 5000],
+  ] as const)('converts amounts in %s', async ([currency, amount, atStripe]) => {
+    const { gateway, authorize } = await start();
+    expect(toStripeAmount(amount, currency)).toBe(atStripe);
+    expect(await gateway.find(await authorize('tok_ok', { amount, currency }))).toMatchObject({ amount, currency });
+  });
+
+  it('P1: finds and cancels an authorization whose response was lost or late', async () => {
+    const { gateway, configure, all } = await start({ settings: { lostResponseShare: 1 }, random: () => 0.7 });
+    const [lost, late] = [payment(), payment('tok_slow_50')];
+    await expect(gateway.authorize(lost, never)).rejects.toThrow('lost');
+    configure({ lostResponseShare: 0 });
+    expect(await gateway.find({ ...lost, isTestEvent: true })).toMatchObject({ status: 'authorized' });
+    await expect(gateway.authorize(late, AbortSignal.abort())).rejects.toThrow('aborted');
+    for (const { attemptId } of [late, lost, lost, payment()]) {
+      expect(await gateway.cancel({ attemptId, isTestEvent: true, ...key() })).toEqual({ type: 'cancelled' });
+    }
+    await expect.poll(all, POLL).toMatchObject([{ status: 'cancelled' }, { status: 'cancelled' }]);
+  });
+
+  it('replays a server error for its key, and executes a request again once the key is forgotten', async () => {
+    const { gateway, configure, capture } = await start();
+    const refund = { reference: await capture(), refundId: 'a', ...euros(100), ...key() };
+    configure({ serverErrorShare: 1 });
+    await expect(gateway.refund(refund)).rejects.toThrow('failed');
+    configure({ serverErrorShare: 0 });
+    await expect(gateway.refund(refund)).rejects.toThrow('failed');
+    configure({ keyLifetimeMs: 0 });
+    await gateway.refund(refund);
+    await gateway.refund(refund);
+    expect((await gateway.find(refund))?.refunds).toHaveLength(2);
+  });
+
+  it('reports captures that fail for good, and refunds that fail later', async () => {
+    const { gateway, configure, authorize, capture } = await start({ settings: { refundDelayMs: 0 } });
+    const closed = { ...(await authorize('tok_capture_fails')), ...euros(9000) };
+    for (const _ of [1, 2]) {
+      expect(await gateway.capture({ ...closed, ...key() })).toEqual({ type: 'failed', reason: 'card_closed' });
+    }
+    const refund = { reference: await capture('tok_refund_fails'), refundId: 'a', ...euros(9000) };
+    expect(await gateway.refund({ ...refund, ...key() })).toEqual({ type: 'pending' });
+    await expect.poll(() => gateway.find(refund), POLL).toMatchObject({ refunds: [{ status: 'failed' }] });
+    expect(await gateway.refund({ ...refund, ...key() })).toEqual({ type: 'refunded' });
+    expect(await gateway.find(refund)).toMatchObject({ refunds: [{ status: 'failed' }, { status: 'succeeded' }] });
+    const old = { ...(await authorize()), ...euros(9000) };
+    configure({ authorizationLifetimeMs: 0 });
+    await expect.poll(() => gateway.find(old), POLL).toMatchObject({ status: 'cancelled' });
+    expect(await gateway.capture({ ...old, ...key() })).toEqual({ type: 'failed', reason: 'expired' });
+  });
+
+  it('lists across pages and through a rate limit, which other calls report', async () => {
+    const { url, gateway, authorize, all } = await start();
+    await Promise.all(Array.from({ length: 120 }, (_, n) => authorize('tok_ok', { eventId: n < 5 ? 'jazz' : 'gala' })));
+    expect(await all({ eventId: 'jazz' })).toHaveLength(5);
+    expect(await all({ from: Date.now() + 2000 })).toEqual([]);
+    await configureSimulator(url, { rateLimit: 4 });
+    const results = await Promise.allSettled(Array.from({ length: 50 }, () => gateway.authorize(payment(), never)));
+    const refused = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+    expect(new Set(refused.map((error) => error.constructor))).toEqual(new Set([RateLimitedError]));
+    expect(new Set((await all({ onlyOpen: true })).map(({ reference }) => reference)).size).toBe(170 - refused.length);
+    await expect(configureSimulator(url, { declineShare: 2 })).rejects.toThrow(/400.*declineShare/);
+    await expect(configureSimulator(url, {}, 'wrong')).rejects.toThrow('401');
+  });
+
+  it('P8: a challenge ends once, and its signed webhook survives a restart and a refusal', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'seatlog-simulator-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const received: (PaymentNotification | null)[] = [];
+    const shop = createServer((request, response) => {
+      void buffer(request).then((body) => {
+        received.push(first.gateway.verifyWebhook(body, request.headers['stripe-signature'] as string));
+        response.writeHead(received.length === 1 ? 503 : 200, { connection: 'close' }).end();
+      });
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void shop.close());
+    await once(shop, 'listening');
+    const webhookUrl = `http://127.0.0.1:${(shop.address() as AddressInfo).port}/`;
+    const options = { file: join(folder, 'payments.sqlite'), webhookUrl };
+    const first = await start({ ...options, settings: { doubledWebhookShare: 1 } });
+    const { reference, challengeUrl } = await first.authorize('tok_3ds', { returnUrl: `${webhookUrl}back?order=1` });
+    expect(await (await fetch(challengeUrl)).text()).toContain('Confirm payment');
+    first.configure({ outage: true });
+    for (const outcome of ['pass', 'fail'] as const) {
+      const back = `${webhookUrl}back?order=1&payment_intent=${reference}&redirect_status=succeeded`;
+      expect(await answerChallenge(challengeUrl, outcome)).toBe(back);
+    }
+    await first.close();
+
+    const second = await start(options);
+    await expect.poll(() => second.state().undeliveredWebhooks, POLL).toBe(0);
+    expect(received).toEqual(Array.from({ length: 3 }, () => expect.objectContaining({ reference, eventId: 'gala' })));
+    expect(await second.gateway.find({ reference })).toMatchObject({ status: 'authorized' });
+    const failed = await second.authorize('tok_3ds');
+    await answerChallenge(failed.challengeUrl, 'fail');
+    expect(await second.gateway.find(failed)).toMatchObject({ status: 'declined', reason: 'authentication_failed' });
+  });
+
+  it('P8: refuses a webhook whose bytes, secret or time do not match', async () => {
+    const { gateway } = await start({ secret: 'right' });
+    const body = JSON.stringify({ id: 'evt', data: { object: { object: 'refund', payment_intent: 'pi_sim_1' } } });
+    const verify = (text: string, signature?: string) => () => gateway.verifyWebhook(Buffer.from(text), signature);
+    const signature = signatureOf(body, 'right', Date.now());
+    expect(verify(body, signature)()).toMatchObject({ subject: 'refund', reference: 'pi_sim_1' });
+    for (const refused of [
+      verify(`${body}\n`, signature),
+      verify(body),
+      verify(body, signatureOf(body, 'wrong', Date.now())),
+      verify(body, signatureOf(body, 'right', Date.now() - 301_000)),
+      verify('{}', signatureOf('{}', 'right', Date.now())),
+    ]) {
+      expect(refused).toThrow(InvalidWebhookError);
+    }
+  });
+});
+
+it('draws latencies with the median and the p99 of the settings, and grants the rate of the limit', () => {
+  let seed = 1;
+  const random = () => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647;
+  const draw = () => drawLatencyMs({ latencyMs: 800, latencyP99Ms: 3000 }, random);
+  const latencies = Float64Array.from({ length: 20_000 }, draw).sort();
+  expect(latencies[10_000]! / 800).toBeCloseTo(1, 1);
+  expect(latencies[19_800]! / 3000).toBeCloseTo(1, 1);
+  const bucket = new TokenBucket();
+  expect(Array.from({ length: 10_020 }, (_, ms) => bucket.take(25, ms)).filter(Boolean)).toHaveLength(275);
+});
