@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { MAX_SEATS_PER_ORDER, MIN_TOKEN_SECRET_LENGTH, partitionKeyTypes } from '@seatlog/booking';
+import { paymentFields } from '@seatlog/payments';
 import { field, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
@@ -14,6 +15,7 @@ export const configurationSchema = z
   .object({
     ...serviceFields(3000),
     ...redisFields,
+    ...paymentFields,
     TOKEN_SECRET: field
       .secret(MIN_TOKEN_SECRET_LENGTH)
       .describe(

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join, relative } from 'node:path';
 import {
+  CommandError,
   externalServices,
   isPortFree,
   print,
@@ -21,6 +22,11 @@ export interface DemoOptions {
   readonly workers: number;
   readonly console: boolean;
   readonly data?: string | undefined;
+  /** Settings of the simulated payment provider. */
+  readonly providerLatency?: number | undefined;
+  readonly providerLimit?: number | undefined;
+  /** Passes the variables of Stripe to the apps. A key that merely is in the shell must not take real money. */
+  readonly stripe?: boolean | undefined;
 }
 
 const BROKER_PORTS = [9092, 9093, 9094] as const;
@@ -42,9 +48,11 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     workers: options.workers,
     ports: await usualPorts(),
     seatMap: true,
+    paymentSimulator: { latencyMs: options.providerLatency ?? 0, rateLimit: options.providerLimit ?? 0 },
     ...stage?.stackOptions,
     appEnvironment: {
       ...HOLD_LIMITS,
+      ...(options.stripe === true ? stripeVariables() : {}),
       PROTECT_CONSOLE: process.env['PROTECT_CONSOLE'] ?? 'false',
       WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto',
       PRODUCER_ACKS: process.env['PRODUCER_ACKS'] ?? 'all',
@@ -62,6 +70,13 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   await stack.stop();
   print('Stopped.');
   return 0;
+}
+
+function stripeVariables(): Readonly<Record<string, string>> {
+  const names = ['STRIPE_SECRET_KEY', 'STRIPE_PUBLISHABLE_KEY', 'STRIPE_WEBHOOK_SECRET'];
+  const missing = names.filter((name) => !process.env[name]);
+  if (missing.length > 0) throw new CommandError(`--stripe needs these variables: ${missing.join(', ')}`);
+  return Object.fromEntries(names.map((name) => [name, process.env[name] ?? '']));
 }
 
 /** Ports that are in use are null, so that the stack selects free ones. */
@@ -94,6 +109,7 @@ function welcome({ endpoints, dataDirectory }: Stack): string {
       ? []
       : [['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, brokers, lab)`]]),
     ['Statistics', `${apps['event-statistics']}/statistics/${demoEvent.eventId}`],
+    ['Payments', `${endpoints.paymentSimulatorUrl}  (simulated provider)`],
     ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],
     ...brokerHttpUrls.map((url, index) => ['', `broker-${index + 1}: ${url}/state`]),
     ['PostgreSQL', databaseUrl],

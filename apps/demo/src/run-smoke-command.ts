@@ -22,6 +22,8 @@ export interface SmokeCommandOptions {
   readonly workers: number;
   readonly secure: boolean;
   readonly seed?: number | undefined;
+  readonly providerLatency?: number | undefined;
+  readonly providerLimit?: number | undefined;
   readonly data?: string | undefined;
 }
 
@@ -54,6 +56,7 @@ async function runOnNewStack(
     workers: options.workers,
     brokerProperties,
     seatMap: true,
+    paymentSimulator: { latencyMs: options.providerLatency ?? 0, rateLimit: options.providerLimit ?? 0 },
     external,
     signal,
     onProgress: printProgress,

@@ -18,13 +18,21 @@ import {
   until,
 } from '@seatlog/local-stack';
 import { putOnSale } from '@seatlog/booking-database';
+import { configureSimulator, type SimulatorSettings } from '@seatlog/payments';
 import pg from 'pg';
 import { audit, type AuditReport, collectFacts, collectLags, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
 import { startTicketing, type TicketingOptions } from '@seatlog/ticketing-stack';
 
 const apps = ['booking-api', 'reservation-worker', 'outbox-relay', 'refund-notifier'] as const;
 export type AppName = (typeof apps)[number];
-export type ProcessName = AppName | 'seat-projector' | 'console' | 'broker-1' | 'redis' | 'postgres';
+export type ProcessName =
+  | AppName
+  | 'seat-projector'
+  | 'payment-simulator'
+  | 'console'
+  | 'broker-1'
+  | 'redis'
+  | 'postgres';
 
 const RELAY_LEASE_MS = 5_000;
 const environment = {
@@ -94,6 +102,11 @@ export class SaleStack implements AsyncDisposable {
     return process;
   }
 
+  /** For a stack that was started with `paymentSimulator`. A restart of the provider restores those settings. */
+  async configureProvider(settings: Partial<SimulatorSettings>): Promise<void> {
+    await configureSimulator(this.endpoints.paymentSimulatorUrl ?? '', settings);
+  }
+
   /** Starts another process of an app. It stops with the stack, unless the test stops it before. */
   async startAnother(
     app: AppName | 'seat-projector',
@@ -101,8 +114,8 @@ export class SaleStack implements AsyncDisposable {
     overrides: Readonly<Record<string, string>> = {},
     machine?: Machine,
   ): Promise<AppServer> {
-    const { databaseUrl, redisUrl, brokers } = this.endpoints;
-    const services = { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, BROKERS: brokers };
+    const { databaseUrl, redisUrl, brokers, paymentSimulatorUrl: PAYMENT_SIMULATOR_URL = '' } = this.endpoints;
+    const services = { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, BROKERS: brokers, PAYMENT_SIMULATOR_URL };
     const server = await startApp({
       app,
       name,

@@ -72,7 +72,9 @@ export class HttpAdapter extends FastifyAdapter {
     server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) =>
       this.#connections.set(socket, response),
     );
-    this.getInstance().addHook('onRoute', ({ url, method }) => {
+    this.getInstance().addHook('onRoute', (route) => {
+      const { url, method, config } = route;
+      if (config?.rawBodyLimit !== undefined) route.bodyLimit = config.rawBodyLimit;
       const methods = this.#methods.get(url) ?? [];
       this.#methods.set(url, methods.concat(method));
     });

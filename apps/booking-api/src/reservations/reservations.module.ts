@@ -1,8 +1,4 @@
 import { Module } from '@nestjs/common';
-import type { KafkaClient } from '@seatlog/kafka-client';
-import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
-import type { Logger } from '@seatlog/service';
-import { LOGGER } from '@seatlog/service/nest';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { AdmitStep } from '../checkout/1-admit.ts';
 import { LockStep } from '../checkout/2-lock.ts';
@@ -16,7 +12,7 @@ import { CheckoutFailures } from '../checkout/failures.ts';
 import { ProviderCalls } from '../checkout/provider-calls.ts';
 import { SessionlessResponses } from '../checkout/sessionless-responses.ts';
 import { publisherOfBookingMode } from '../lab/booking-mode.ts';
-import { PaymentGateway, SimulatedPaymentGateway } from '@seatlog/payments';
+import { PaymentsModule } from '../payments/payments.module.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { HoldLimits } from './hold-limits.ts';
@@ -24,7 +20,7 @@ import { OrderService } from './order.service.ts';
 import { ReservationsController } from './reservations.controller.ts';
 
 @Module({
-  imports: [CatalogueModule, SessionModule, WaitingRoomModule],
+  imports: [CatalogueModule, PaymentsModule, SessionModule, WaitingRoomModule],
   controllers: [CheckoutController, ReservationsController],
   providers: [
     CheckoutService,
@@ -40,11 +36,6 @@ import { ReservationsController } from './reservations.controller.ts';
     OrderService,
     ...publisherOfBookingMode,
     HoldLimits,
-    {
-      provide: PaymentGateway,
-      inject: [KAFKA_CLIENT, LOGGER],
-      useFactory: (kafka: KafkaClient, logger: Logger) => new SimulatedPaymentGateway(kafka, logger),
-    },
   ],
   exports: [CheckoutMetrics, HoldLimits],
 })

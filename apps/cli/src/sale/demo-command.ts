@@ -1,11 +1,14 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { acceptOpposites, integer } from '../arguments.ts';
+import { parseDuration } from '@seatlog/runtime';
+import { acceptOpposites, integer, optionValue } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 
 const NOTES = `
 If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one. Tables are created in
 DATABASE_URL only if the database has no tables of other applications, or if ALLOW_OTHER_TABLES=true.`;
+
+const latency = optionValue((text) => parseDuration(text, { unit: 'ms', min: 0, max: 60_000 }));
 
 export function addDemoCommand(program: CommandUnknownOpts, context: Context): void {
   const command = program
@@ -16,6 +19,9 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
     .option('--fresh', 'first delete the data of earlier runs (always the case with --smoke)')
     .option('--brokers <n>', 'number of brokers: 1, or 3 that replicate all topics', integer(1, 3), 3)
     .option('--workers <n>', 'number of reservation worker processes', integer(0), 1)
+    .option('--provider-latency <ms>', 'response time of the simulated payment provider (default: 0)', latency)
+    .option('--provider-limit <n>', 'requests per second that it allows (default: no limit)', integer(0, 1_000_000))
+    .option('--stripe', 'send the payments of all events except test events to Stripe, with the STRIPE_* variables')
     .option('--seed <n>', 'random seed of the smoke test; the same seed repeats the same plan', integer(0, 2 ** 32 - 1))
     .option(
       '--data <folder>',
@@ -28,6 +34,7 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
       const { smoke = false, secure = false, fresh = false } = flags;
       if (flags.brokers === 2) throw new UsageError('--brokers must be 1 or 3', 'two brokers cannot outvote a failure');
       if (secure && !smoke) throw new UsageError('--secure requires --smoke', 'add --smoke');
+      if (flags.stripe && smoke) throw new UsageError('--smoke sells only test events', 'remove --stripe');
       context.failureCode = 1;
       const { signal } = context.terminal;
       if (flags.build) await (await import('@seatlog/local-stack')).buildApps(signal);

@@ -15,6 +15,7 @@ const APPS = [
 const SOURCES: Readonly<Record<string, string>> = {
   seatlog: 'apps/cli/src/main.ts',
   broker: 'apps/broker/src/main.ts',
+  'payment-simulator': 'apps/payment-simulator/src/main.ts',
   'lab-producers': 'load-tests/levels/broker/generator-main.ts',
   'lab-consumers': 'load-tests/levels/broker/consumers-main.ts',
   'lab-buyers': 'load-tests/levels/sale/generator-main.ts',

@@ -4,6 +4,12 @@ import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
 import { decodeCharacters, errorMessage, formatSize, parseJson, quoted } from '@seatlog/runtime';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    readonly rawBodyLimit?: number;
+  }
+}
+
 /** `JSON.stringify` and schemas are recursive, and overflow the stack at a few thousand levels. */
 const MAX_DEPTH = 64;
 const JSON_TYPE = /^application\/(?:[\w.-]+\+)?json$/;
@@ -36,11 +42,13 @@ class BodyError extends Error {
 
 /**
  * Replaces the body parsers of a server. A body is JSON, a form or plain text, in any encoding that text files may
- * have, and may be compressed. An empty body is no body, whatever its type.
+ * have, and may be compressed. An empty body is no body, whatever its type. A route with `rawBodyLimit` in its config
+ * gets the bytes instead.
  */
 export function parseBodies(server: FastifyInstance): void {
   server.removeAllContentTypeParsers();
   server.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (request, bytes, done) => {
+    if (request.routeOptions.config.rawBodyLimit !== undefined) return done(null, bytes);
     let body: unknown;
     try {
       body = bytes.length === 0 || request.is404 ? undefined : parseBody(request, bytes);

@@ -13,6 +13,7 @@ export interface StackPorts {
   /** The service runs only if this is set. */
   readonly eventStatistics?: number | null;
   readonly console?: number | null;
+  readonly paymentSimulator?: number | null;
 }
 
 export interface ServiceEndpoints {
@@ -30,6 +31,8 @@ export interface StackEndpoints extends ServiceEndpoints {
   readonly brokerHttpUrls: readonly string[];
   /** Base URL of each app process by its name, for /health and /metrics. */
   readonly apps: Readonly<Record<string, string>>;
+  /** Absent if payments are simulated inside the apps. Its secret is the default one. */
+  readonly paymentSimulatorUrl?: string;
   /** For the header `Authorization: Bearer` of the console. */
   readonly operatorSecret: string;
   /** For the same header on the door routes of the booking API. */
@@ -75,6 +78,8 @@ export interface StackOptions {
   readonly seatMap?: boolean;
   /** Also starts the console, with these variables in addition to those of all apps. */
   readonly console?: Readonly<Record<string, string>>;
+  /** Also starts the simulated payment provider, with these settings. The apps are told its `rateLimit`. */
+  readonly paymentSimulator?: Readonly<Record<string, number | boolean>>;
   readonly steps: StackSteps;
   /** Added to every app's environment. */
   readonly appEnvironment?: Readonly<Record<string, string>>;

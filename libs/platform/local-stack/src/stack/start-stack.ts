@@ -92,7 +92,9 @@ class StackStarter {
     };
     const apps = await this.#apps({ ...services, ...secrets }, brokerHttpUrls);
     const bookingApiUrl = apps['booking-api'] ?? '';
-    return { ...services, brokerHttpUrl: brokerHttpUrls[0] ?? null, brokerHttpUrls, bookingApiUrl, apps, ...secrets };
+    const paymentSimulatorUrl = apps['payment-simulator'];
+    const urls = { bookingApiUrl, apps, ...(paymentSimulatorUrl === undefined ? {} : { paymentSimulatorUrl }) };
+    return { ...services, brokerHttpUrl: brokerHttpUrls[0] ?? null, brokerHttpUrls, ...urls, ...secrets };
   }
 
   async #migratedDatabase(): Promise<string> {
@@ -162,6 +164,7 @@ class StackStarter {
       ...(seatMap ? { MAP_URL: localUrl(ports['seat-projector']) } : {}),
       ...(console === undefined ? {} : { CONSOLE_URL: localUrl(ports['console']), CONSOLE_KEY: randomUUID() }),
       ...(brokerHttpUrls.length === 0 ? {} : { BROKER_HTTP_URLS: brokerHttpUrls.join(',') }),
+      ...this.#paymentVariables(ports),
       ...appEnvironment,
     };
     const start = async (app: string, name = app, variables = {}): Promise<readonly [string, string]> => {
@@ -183,6 +186,7 @@ class StackStarter {
       ),
       start('outbox-relay'),
       start('refund-notifier'),
+      ...('payment-simulator' in ports ? [start('payment-simulator')] : []),
       ...(seatMap ? [start('seat-projector')] : []),
       ...('event-statistics' in ports ? [start('event-statistics')] : []),
       ...(console === undefined ? [] : [start('console', undefined, console)]),
@@ -190,10 +194,25 @@ class StackStarter {
     return Object.fromEntries(started);
   }
 
+  /** For the simulated payment provider and for the apps that call it. */
+  #paymentVariables(ports: Readonly<Record<string, number>>): Readonly<Record<string, string>> {
+    const settings = this.#options.paymentSimulator;
+    if (settings === undefined) return {};
+    return {
+      PAYMENT_SIMULATOR_URL: localUrl(ports['payment-simulator']),
+      PAYMENT_SIMULATOR_FOLDER: resolve(this.#dataDirectory, 'payment-simulator'),
+      PAYMENT_SIMULATOR_SETTINGS: JSON.stringify(settings),
+      PAYMENT_RATE_LIMIT: String(settings['rateLimit'] ?? 0),
+      PAYMENT_WEBHOOK_URL: `${localUrl(ports['booking-api'])}/webhooks/payments`,
+    };
+  }
+
   /** Selects the ports of the apps that browsers connect to. These apps know each other's URLs. */
   async #httpPorts(): Promise<Readonly<Record<string, number>>> {
-    const { bookingApi, seatProjector, console, eventStatistics } = this.#options.ports ?? {};
+    const { bookingApi, seatProjector, console, eventStatistics, paymentSimulator } = this.#options.ports ?? {};
+    const hasSimulator = this.#options.paymentSimulator !== undefined;
     return {
+      ...(hasSimulator ? { 'payment-simulator': paymentSimulator ?? (await freePort()) } : {}),
       'booking-api': bookingApi ?? (await freePort()),
       ...(eventStatistics === undefined ? {} : { 'event-statistics': eventStatistics ?? (await freePort()) }),
       'seat-projector': seatProjector ?? (await freePort()),

@@ -192,7 +192,13 @@ export class Account {
       ...(paymentId === null ? [] : ['paymentId = ?']),
     ];
     const sql = `SELECT * FROM ${table} WHERE ${conditions.join(' AND ')} ORDER BY rowid DESC LIMIT ?`;
-    const rows = this.#store.all<Rows[Table]>(sql, page.toMs, ...after, ...(paymentId === null ? [] : [paymentId]), page.limit);
+    const rows = this.#store.all<Rows[Table]>(
+      sql,
+      page.toMs,
+      ...after,
+      ...(paymentId === null ? [] : [paymentId]),
+      page.limit,
+    );
     return rows.filter(({ createdAt }) => createdAt >= page.fromMs);
   }
 }
