@@ -79,6 +79,13 @@ x-environment: &environment
   HTTP_HOST: 0.0.0.0
   HTTP_PORT: '8080'
 
+# With STRIPE_SECRET_KEY, Stripe takes the payments of all events except test events. See docs/payment-providers.md.
+x-payments: &payments
+  PAYMENT_SIMULATOR_URL: http://payment-simulator:8080
+  PAYMENT_RATE_LIMIT: &rate-limit ${PAYMENT_RATE_LIMIT:-0}
+  STRIPE_SECRET_KEY:
+  STRIPE_WEBHOOK_SECRET:
+
 x-after-set-up: &after-set-up
   set-up: { condition: service_completed_successfully }
   broker-1: { condition: service_healthy }
@@ -91,7 +98,7 @@ services:
     <<: *ticketing
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, apps/booking-api/dist/main.js]
     environment:
-      <<: *environment
+      <<: [*environment, *payments]
       REDIS_URL: redis://redis:6379
       # Taken from the environment of Docker Compose. If it is not set there, token.env contains a generated secret.
       TOKEN_SECRET:
@@ -105,6 +112,7 @@ services:
     depends_on:
       <<: *after-set-up
       redis: { condition: service_healthy }
+      payment-simulator: { condition: service_healthy }
       # The API stops before these services, so that they can process what it has accepted.
       reservation-worker: { condition: service_started }
       outbox-relay: { condition: service_started }
@@ -130,8 +138,27 @@ services:
   refund-notifier:
     <<: *ticketing
     command: [node, --enable-source-maps, apps/refund-notifier/dist/main.js]
-    environment: *environment
-    depends_on: *after-set-up
+    environment:
+      <<: [*environment, *payments]
+    depends_on:
+      <<: *after-set-up
+      payment-simulator: { condition: service_healthy }
+
+  payment-simulator:
+    <<: *ticketing
+    command: [node, apps/payment-simulator/src/main.ts]
+    environment:
+      HTTP_HOST: 0.0.0.0
+      HTTP_PORT: '8080'
+      PAYMENT_RATE_LIMIT: *rate-limit
+      PAYMENT_SIMULATOR_FOLDER: /var/lib/seatlog/payments
+      PAYMENT_SIMULATOR_SETTINGS: '{"latencyMs": ${PAYMENT_LATENCY_MS:-0}}'
+      PAYMENT_SIMULATOR_PUBLIC_URL: http://localhost:${PAYMENT_SIMULATOR_PORT:-8084}
+      PAYMENT_WEBHOOK_URL: http://booking-api:8080/webhooks/payments
+    ports: ['127.0.0.1:${PAYMENT_SIMULATOR_PORT:-8084}:8080']
+    volumes: ['payment-data:/var/lib/seatlog/payments']
+    depends_on:
+      set-up: { condition: service_completed_successfully }
 
   event-statistics:
     <<: *ticketing
@@ -262,6 +289,7 @@ volumes:
   broker-1-data:
   broker-2-data:
   broker-3-data:
+  payment-data:
   postgres-data:
   redis-data:
   secrets:

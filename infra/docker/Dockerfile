@@ -40,6 +40,7 @@ RUN npm ci --omit=dev \
     --workspace=@seatlog/console \
     --workspace=@seatlog/event-statistics \
     --workspace=@seatlog/outbox-relay \
+    --workspace=@seatlog/payment-simulator \
     --workspace=@seatlog/refund-notifier \
     --workspace=@seatlog/reservation-worker \
     --workspace=@seatlog/seat-projector \
@@ -48,7 +49,7 @@ RUN npm ci --omit=dev \
 # A new volume gets the owner of the folder that it is mounted on.
 FROM base AS runtime
 ENV NODE_ENV=production
-RUN install --directory --owner=node --group=node /var/lib/seatlog/broker /var/lib/seatlog/secrets
+RUN install --directory --owner=node --group=node /var/lib/seatlog/broker /var/lib/seatlog/payments /var/lib/seatlog/secrets
 COPY infra/docker/health-check.mjs ./
 USER node
 
@@ -62,6 +63,7 @@ CMD ["node", "apps/broker/src/main.ts"]
 FROM runtime AS ticketing
 COPY --from=ticketing-packages /app ./
 COPY libs libs
+COPY apps/payment-simulator apps/payment-simulator
 COPY apps/provision apps/provision
 COPY apps/set-up apps/set-up
 COPY --from=build /app/apps/booking-api/dist apps/booking-api/dist

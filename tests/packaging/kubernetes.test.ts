@@ -73,7 +73,14 @@ function environmentOf(workload: Workload): Record<string, string> {
     value ?? secrets.get(`${valueFrom?.secretKeyRef.name}/${valueFrom?.secretKeyRef.key}`),
   ]);
   const configMap = parseEnv(base!.configMapGenerator[0].literals.join('\n'));
-  return { ...configMap, ...Object.fromEntries(resolved), BROKERS: broker.address, REPLICATION_FACTOR: '1' };
+  const local = {
+    BROKERS: broker.address,
+    REPLICATION_FACTOR: '1',
+    PAYMENT_SIMULATOR_URL: apps.get('payment-simulator')?.url ?? '',
+    PAYMENT_SIMULATOR_FOLDER: `${dataDirectory}/payments`,
+    PAYMENT_WEBHOOK_URL: '',
+  };
+  return { ...configMap, ...Object.fromEntries(resolved), ...local };
 }
 
 async function scrape(): Promise<string> {
@@ -97,7 +104,7 @@ beforeAll(async () => {
   }
 });
 
-for (const deployment of deployments) {
+for (const deployment of [manifests<Workload>('ticketing/payment-simulator.yaml')[0]!, ...deployments]) {
   beforeAll(async () => {
     const app = deployment.metadata.name;
     apps.set(app, resources.use(await startApp({ app, dataDirectory, environment: environmentOf(deployment) })));

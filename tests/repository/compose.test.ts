@@ -49,7 +49,7 @@ const environmentOf = (name: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(service(name).environment ?? {}).map(([variable, value]) => [
       variable,
-      value ?? 'handed in from outside, of enough characters',
+      value ?? (variable === 'STRIPE_SECRET_KEY' ? 'sk_test_x' : 'handed in from outside, of enough characters'),
     ]),
   );
 
@@ -95,7 +95,8 @@ describe('the environment', () => {
     expect(unknown).toEqual([]);
     expect(undescribed).toEqual([]);
     // Proves that this test can fail: the program rejects an environment without this variable.
-    const needed = name.startsWith('broker') ? 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP' : 'BROKERS';
+    const neededByApp = name === 'payment-simulator' ? 'PAYMENT_SIMULATOR_FOLDER' : 'BROKERS';
+    const needed = name.startsWith('broker') ? 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP' : neededByApp;
     expect(required).toContain(needed);
   });
 
@@ -143,7 +144,7 @@ describe('dependencies between services', () => {
     for (const name of brokers) {
       expect(brokerListeners(name, 'KAFKA_LISTENERS').get('INTERNAL')).toBe('0.0.0.0:19092');
     }
-    const listening = [...internal, 'postgres:5432', 'redis:6379', 'seat-projector:8080'];
+    const listening = [...internal, 'postgres:5432', 'redis:6379', 'seat-projector:8080', 'payment-simulator:8080'];
     const reached = ownServices.flatMap(([, one]) => endpointsOf(one)).map(({ host, port }) => `${host}:${port}`);
     expect(reached.length).toBeGreaterThan(services.length);
     expect(reached.filter((address) => !listening.includes(address))).toEqual([]);

@@ -18,6 +18,12 @@ spec:
           env:
             - name: KAFKA_SASL_JAAS_CONFIG
               valueFrom: { secretKeyRef: { name: booking-api, key: sasl.jaas.config } }
+            - name: PAYMENT_SIMULATOR_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: PAYMENT_SIMULATOR_SECRET, optional: true } }
+            - name: STRIPE_SECRET_KEY
+              valueFrom: { secretKeyRef: { name: ticketing, key: STRIPE_SECRET_KEY, optional: true } }
+            - name: STRIPE_WEBHOOK_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: STRIPE_WEBHOOK_SECRET, optional: true } }
             - name: REDIS_URL
               valueFrom: { secretKeyRef: { name: ticketing, key: REDIS_URL } }
             - name: TOKEN_SECRET
@@ -89,6 +95,10 @@ spec:
           env:
             - name: KAFKA_SASL_JAAS_CONFIG
               valueFrom: { secretKeyRef: { name: refund-notifier, key: sasl.jaas.config } }
+            - name: PAYMENT_SIMULATOR_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: PAYMENT_SIMULATOR_SECRET, optional: true } }
+            - name: STRIPE_SECRET_KEY
+              valueFrom: { secretKeyRef: { name: ticketing, key: STRIPE_SECRET_KEY, optional: true } }
 ---
 apiVersion: apps/v1
 kind: Deployment
