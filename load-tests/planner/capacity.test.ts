@@ -58,6 +58,8 @@ const stadium: Sale = {
   waitingRoom: true,
   maxShoppers: 5000,
   cache: true,
+  providerLimit: 0,
+  providerLatency: 0,
   seed: 1,
 };
 const plan = (changes: Partial<Sale> = {}) => planCapacity({ ...stadium, ...changes }, calibration, 4);
@@ -216,6 +218,15 @@ describe('a plan', () => {
     expect(roles).toContain(firstLimit.cause);
     expect(failures(firstLimit.buyers)).toBeGreaterThan(0);
     expect(failures(Math.round(firstLimit.buyers * 0.85))).toBe(0);
+  });
+
+  it('names the payment provider if its limit comes first, and sells at half of that limit', () => {
+    const limited = plan({ providerLimit: 25 });
+    expect(limited.firstLimit.cause).toBe('provider');
+    expect(limited.forecast).toMatchObject({ orders: 30_000, failedRequests: 0 });
+    expect(limited.forecast.peakOrdersPerSecond).toBeLessThanOrEqual(13);
+    expect(limited.forecast.soldOutSeconds).toBeGreaterThan(30_000 / 12.5);
+    expect(plan({ providerLimit: 10_000 }).firstLimit).toEqual(firstLimit);
   });
 
   it('knows the size limit of a queue', () => {

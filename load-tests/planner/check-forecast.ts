@@ -26,6 +26,8 @@ export function labSale(sale: Pick<Sale, 'buyers' | 'seats' | 'seconds' | 'waiti
     abandoned: 0,
     declined: 0,
     maxShoppers: LAB_MAX_SHOPPERS,
+    providerLimit: 0,
+    providerLatency: 0,
   };
   return {
     sale: { ...sale, ...behavior, buyers: rate * seconds, retries: waitingRoom, cache: false },

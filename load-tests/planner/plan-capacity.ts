@@ -3,7 +3,7 @@ import { MAX_PLACES } from '@seatlog/booking';
 import { sum } from '../engine/statistics/sum.ts';
 import { byRole, type Calibration, type Role, roles } from './calibration.ts';
 import { forecastSale } from './forecast.ts';
-import type { Sale } from './sale.ts';
+import { maxPaymentsPerSecond, type Sale } from './sale.ts';
 import { simulateSale } from './simulate-sale.ts';
 import { dedicatedSystem, type Processes, REPLICAS, type System } from './system.ts';
 
@@ -19,6 +19,7 @@ const OUTAGE_SECONDS = 10;
 const MAX_SIZING_ROUNDS = 10;
 const GROWTH_STEP = 1.1;
 const MAX_GROWTH = 20;
+const BISECTIONS = 10;
 
 export type CapacityPlan = ReturnType<typeof planCapacity>;
 
@@ -32,6 +33,7 @@ export function planCapacity(sale: Sale, calibration: Calibration, coresPerMachi
     const loads = timeline.map(({ demand }) => system.utilization(demand)[role]);
     return { role, fromSecond: loads.indexOf(loads.reduce((a, b) => Math.max(a, b))), seconds: OUTAGE_SECONDS };
   };
+  const processLimit = findFirstLimit(sale, system);
   return {
     processes,
     otherCores: OTHER_CORES,
@@ -41,7 +43,9 @@ export function planCapacity(sale: Sale, calibration: Calibration, coresPerMachi
     utilization: peakUtilization(sale, system),
     forecast: forecastSale(sale, calibration, system),
     onOneMachine: forecastSale(sale, calibration),
-    firstLimit: findFirstLimit(sale, system),
+    firstLimit: findProviderLimit({ ...sale, buyers: processLimit.buyers }, system) ?? processLimit,
+    processLimit,
+    withoutProviderLimit: forecastSale({ ...sale, providerLimit: 0 }, calibration, system),
     outageSeconds: OUTAGE_SECONDS,
     outages: byRole((role) => forecastSale(sale, calibration, system, outageAtPeak(role))),
   };
@@ -70,6 +74,23 @@ function peakUtilization(sale: Sale, system: System): Record<Role, number> {
     system.utilization(demand),
   );
   return byRole((role) => loads.reduce((max, load) => Math.max(max, load[role]), 0));
+}
+
+/** Returns the number of buyers from which they would pay faster than the provider allows, or null if it is higher. */
+function findProviderLimit(sale: Sale, system: System): { readonly cause: 'provider'; readonly buyers: number } | null {
+  const idle = byRole(() => 0);
+  const exceeds = (buyers: number): boolean =>
+    simulateSale({ ...sale, buyers, providerLimit: 0 }, { ...system, utilization: () => idle }).some(
+      ({ payers }) => payers > maxPaymentsPerSecond(sale),
+    );
+  if (sale.providerLimit === 0 || !exceeds(sale.buyers)) return null;
+  let [low, high] = [1, sale.buyers];
+  for (let round = 0; round < BISECTIONS; round += 1) {
+    const middle = Math.round(Math.sqrt(low * high));
+    if (exceeds(middle)) high = middle;
+    else low = middle;
+  }
+  return { cause: 'provider', buyers: high };
 }
 
 /** `cause` is null if nothing is saturated with that many buyers. */

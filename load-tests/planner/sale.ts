@@ -19,7 +19,16 @@ export interface Sale {
   readonly maxShoppers: number;
   /** Whether a CDN or nginx serves the status of the queue. */
   readonly cache: boolean;
+  /** Requests per second that the payment provider allows, or 0 for no limit. */
+  readonly providerLimit: number;
+  /** Milliseconds that an authorization takes. */
+  readonly providerLatency: number;
   readonly seed: number;
+}
+
+/** The booking API leaves half of the limit to the captures. */
+export function maxPaymentsPerSecond({ providerLimit }: Sale): number {
+  return providerLimit / 2 || Infinity;
 }
 
 /** The default of the booking API, which the lab uses. */

@@ -7,7 +7,7 @@ import { SeededRandom } from '@seatlog/runtime/testing';
 import { sum } from '../engine/statistics/sum.ts';
 import type { Role } from './calibration.ts';
 import type { LoadedSecond } from './latency.ts';
-import { arrivedBy, LAB_SEATS_PER_ORDER, type Sale } from './sale.ts';
+import { arrivedBy, LAB_SEATS_PER_ORDER, maxPaymentsPerSecond, type Sale } from './sale.ts';
 import type { Demand, System } from './system.ts';
 
 export const MAX_SALE_SECONDS = 86_400;
@@ -36,6 +36,8 @@ export interface Second extends LoadedSecond {
   readonly admitted: number;
   readonly waiting: number;
   readonly polls: number;
+  /** Buyers who wanted to pay. */
+  readonly payers: number;
   readonly failedRequests: number;
   readonly failedOrders: number;
   /** Buyers who left after a failed request, and because they found no free seat. */
@@ -122,8 +124,8 @@ class SaleSimulation {
     const admitted = this.#admit();
     const free = this.#free;
     const joining = this.#joining.take(now) + arrived - direct;
-    const choosing = this.#choosing.take(now) + direct + this.#noticeTurn(admitted);
-    const paying = this.#paying.take(now);
+    const wanting = this.#choosing.take(now) + direct + this.#noticeTurn(admitted);
+    const { choosing, paying, payers, delayed } = this.#limitPayments(wanting, this.#paying.take(now), free);
 
     const polls = this.#polls();
     const withoutBasket = sale.shoppingSeconds === 0 ? Math.min(choosing, free) : 0;
@@ -151,15 +153,29 @@ class SaleSimulation {
       demand,
       accepted,
       polls,
+      payers,
       hasQueue: now >= this.#queueOpenedAt,
       joined: joined + direct,
       admitted: admitted + direct,
       waiting: this.#waiting,
-      failedRequests: joining - joined + (choosing - chosen) + (paying - paid),
+      failedRequests: joining - joined + (choosing - chosen) + (paying - paid) + (sale.waitingRoom ? 0 : delayed),
       failedOrders: payments * (1 - shares.orders),
       gaveUp: this.#retry(this.#joining, joining - joined) + this.#retry(this.#choosing, choosing - chosen),
       turnedAway: chosen - holders + dismissed,
     };
+  }
+
+  /** Buyers above the limit of the payment provider try again in the next second. */
+  #limitPayments(choosing: number, paying: number, free: number) {
+    const payers = paying + (this.#sale.shoppingSeconds === 0 ? Math.min(choosing, free) : 0);
+    const excess = payers - maxPaymentsPerSecond(this.#sale);
+    if (excess <= 0) return { choosing, paying, payers, delayed: 0 };
+    const delayed = this.#portion(payers, excess / payers);
+    const withBasket = Math.min(paying, delayed);
+    const stillChoosing = delayed > withBasket ? payers - paying - (delayed - withBasket) : choosing;
+    this.#paying.add(this.#now + 1, withBasket);
+    this.#choosing.add(this.#now + 1, choosing - stillChoosing);
+    return { choosing: stillChoosing, paying: paying - withBasket, payers, delayed };
   }
 
   /** Opens the queue when the arrivals become a crowd. Returns how many of them came before that. */
@@ -176,8 +192,10 @@ class SaleSimulation {
 
   #admit(): number {
     if (this.#isStrained()) return 0;
+    const { abandoned, declined } = this.#sale;
+    const ofProvider = Math.ceil((maxPaymentsPerSecond(this.#sale) * (1 - declined)) / (1 - abandoned));
     const count = admissionCount({
-      waiting: this.#waiting,
+      waiting: Math.min(this.#waiting, ofProvider),
       shoppers: this.#choosing.size + this.#paying.size + this.#absentShoppers.size,
       maxShoppers: this.#sale.maxShoppers,
       freeSeats: this.#free * this.#sale.seatsPerOrder,

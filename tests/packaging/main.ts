@@ -50,6 +50,7 @@ async function sell(
     databaseUrl: fromHost('DATABASE_URL'),
     redisUrl: fromHost('REDIS_URL'),
     brokers: fromHost('BROKERS'),
+    paymentSimulatorUrl: fromHost('PAYMENT_SIMULATOR_URL'),
   };
   await checkExternalServices(stores);
   const endpoints = { ...stores, bookingApiUrl: `http://${published('booking-api')}` };

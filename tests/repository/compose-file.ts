@@ -107,7 +107,12 @@ export function endpointsOf(service: Service): readonly ServiceEndpoint[] {
   const { BROKERS, DATABASE_URL, REDIS_URL, PAYMENT_SIMULATOR_URL, MAP_URL } = service.environment ?? {};
   const brokers = BROKERS?.split(',').map((address) => new URL(`tcp://${address}`)) ?? [];
   // Addresses on localhost are for browsers.
-  const urls = [DATABASE_URL, REDIS_URL, PAYMENT_SIMULATOR_URL, MAP_URL?.startsWith('http://localhost:') ? null : MAP_URL];
+  const urls = [
+    DATABASE_URL,
+    REDIS_URL,
+    PAYMENT_SIMULATOR_URL,
+    MAP_URL?.startsWith('http://localhost:') ? null : MAP_URL,
+  ];
   const servers = urls.flatMap((url) => (url ? [new URL(url)] : []));
   return [...brokers, ...servers].map(({ hostname, port }) => ({ host: hostname, port: Number(port) }));
 }

@@ -48,6 +48,9 @@ export const milliseconds = optionValue((text) =>
   Math.round(parseDuration(text, { unit: 'ms', min: 1, max: MAX_INT32 })),
 );
 
+/** Like `milliseconds`, from 0 to a minute. */
+export const latency = optionValue((text) => Math.round(parseDuration(text, { unit: 'ms', min: 0, max: 60_000 })));
+
 /** Accepts a number of seconds, or a duration such as `2m`. */
 export function seconds(max = MAX_INT32): (text: string) => number {
   return optionValue((text) => Math.ceil(parseDuration(text, { unit: 's', max: max * 1000 }) / 1000));

@@ -31,19 +31,22 @@ function section(title: string, lines: readonly (string | false)[]): string[] {
 }
 
 export function planLines(sale: Sale, plan: CapacityPlan, calibration: Calibration): string[] {
-  const { machines, coresPerMachine, firstLimit, outages, forecast } = plan;
+  const { machines, coresPerMachine, firstLimit, processLimit, outages, forecast } = plan;
   const size = `${plural(machines, 'machine')} with ${plural(coresPerMachine, 'core')}`;
   return [
     `${plural(sale.buyers, 'buyer')} in ${duration(sale.seconds)} for ${plural(sale.seats, 'seat')}:`,
     plan.onOneMachine.failedRequests === 0
       ? `one machine like the calibrated one is enough. To survive failures, plan for ${size}.`
       : `plan for ${size}.`,
-    ...(forecast.failedRequests > 0 || firstLimit.buyers < sale.buyers
+    ...(forecast.failedRequests > 0 || processLimit.buyers < sale.buyers
       ? ['Even then, requests fail: see what breaks first.']
       : []),
+    ...(firstLimit.cause === 'provider' && firstLimit.buyers < sale.buyers
+      ? ['The payment provider sets the pace of this sale, and more machines do not help.']
+      : []),
     ...section('What it takes', resourceLines(sale, plan)),
-    ...section('What buyers experience', experienceLines(forecast)),
-    ...section('What breaks first', limitLines(firstLimit)),
+    ...section('What buyers experience', experienceLines(sale, forecast)),
+    ...section('What breaks first', [...providerLines(sale, plan), ...limitLines(processLimit)]),
     ...section(
       `If one process is down for ${plan.outageSeconds} s at its busiest time`,
       roles.map((role) => `${role.padEnd(20)}${damageText(outages[role])}`),
@@ -80,7 +83,7 @@ function resourceLines(sale: Sale, plan: CapacityPlan): (string | false)[] {
   ];
 }
 
-function experienceLines(forecast: Forecast): (string | false)[] {
+function experienceLines(sale: Sale, forecast: Forecast): (string | false)[] {
   const { orders, turnedAway, maxWaiting, stillWaiting, mostlySoldSeconds, soldOutSeconds } = forecast;
   return [
     `About ${about(orders)} buyers get seats${turnedAway > 0 ? `, and ${about(turnedAway)} find none` : ''}.`,
@@ -89,7 +92,7 @@ function experienceLines(forecast: Forecast): (string | false)[] {
       : `Up to ${about(maxWaiting)} wait in the queue. Those who get a turn typically wait ${duration(forecast.typicalWaitSeconds)}.`,
     stillWaiting > 0 && `${about(stillWaiting)} are still waiting after a day. Raise --max-shoppers.`,
     `The shop accepts up to ${about(forecast.peakOrdersPerSecond)} orders per second.`,
-    `An order takes ${about(forecast.p50Ms)} ms (p99: ${about(forecast.p99Ms)} ms), plus the network and the payment provider.`,
+    `An order takes ${about(forecast.p50Ms)} ms (p99: ${about(forecast.p99Ms)} ms), plus the network and ${about(sale.providerLatency)} ms at the payment provider.`,
     mostlySoldSeconds !== null && `95 % of the seats are sold after ${duration(mostlySoldSeconds)}.`,
     soldOutSeconds === null
       ? 'The event does not sell out.'
@@ -98,7 +101,21 @@ function experienceLines(forecast: Forecast): (string | false)[] {
   ];
 }
 
-function limitLines({ cause, buyers }: CapacityPlan['firstLimit']): string[] {
+function providerLines(sale: Sale, { firstLimit, forecast, withoutProviderLimit }: CapacityPlan): (string | false)[] {
+  if (firstLimit.cause !== 'provider') return [];
+  const [limited, unlimited] = [forecast.mostlySoldSeconds, withoutProviderLimit.mostlySoldSeconds];
+  return [
+    `The payment provider is at its limit of ${formatNumber(sale.providerLimit)} requests per second from about ${about(firstLimit.buyers)} buyers. An order takes two.`,
+    `${sale.waitingRoom ? 'Buyers then wait longer' : 'Payments then fail and are repeated'}. Ask the provider for a higher limit.`,
+    limited !== null &&
+      unlimited !== null &&
+      limited > unlimited &&
+      `Without the limit, 95 % of the seats would be sold after ${duration(unlimited)}.`,
+    'The next limit:',
+  ];
+}
+
+function limitLines({ cause, buyers }: CapacityPlan['processLimit']): string[] {
   if (cause === null) return [`No process is saturated with up to ${about(buyers)} buyers.`];
   if (cause === 'queue') return [`The queue is full at ${about(buyers)} buyers. Later ones get no place.`];
   return [`${cause} is saturated at about ${about(buyers)} buyers.`, OVERLOAD_EFFECTS[cause]];

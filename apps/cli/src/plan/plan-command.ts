@@ -1,5 +1,5 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { decimal, integer, seconds } from '../arguments.ts';
+import { decimal, integer, latency, seconds } from '../arguments.ts';
 import type { Context } from '../context.ts';
 
 const EXAMPLES = `
@@ -10,7 +10,17 @@ Examples:
 The first call measures this machine for about nine minutes. See docs/capacity-planning.md.`;
 
 /** The lab's buyers and processes cannot vary these. */
-const SIMULATED_ONLY = ['rush', 'seatsPerOrder', 'shoppingSeconds', 'abandoned', 'declined', 'maxShoppers', 'cores'];
+const SIMULATED_ONLY = [
+  'rush',
+  'seatsPerOrder',
+  'shoppingSeconds',
+  'abandoned',
+  'declined',
+  'maxShoppers',
+  'providerLimit',
+  'providerLatency',
+  'cores',
+];
 
 export function addPlanCommand(program: CommandUnknownOpts, context: Context): void {
   program
@@ -25,6 +35,13 @@ export function addPlanCommand(program: CommandUnknownOpts, context: Context): v
     .option('--abandoned <share>', 'baskets that expire', decimal(0, 0.9), 0.1)
     .option('--declined <share>', 'payments that are declined', decimal(0, 0.9), 0.05)
     .option('--max-shoppers <n>', 'WAITING_ROOM_MAX_SHOPPERS of the booking API', integer(1, 100_000), 5000)
+    .option(
+      '--provider-limit <n>',
+      'requests per second that the payment provider allows; 0 is unlimited',
+      integer(0),
+      100,
+    )
+    .option('--provider-latency <ms>', 'time that it takes to authorize a payment', latency, 800)
     .option('--no-waiting-room', 'let all buyers into the shop')
     .option('--no-cache', 'serve the status of the queue without a CDN or nginx')
     .option('--cores <n>', 'cores per machine (default: as on the calibrated machine)', integer(1, 1024))

@@ -1,14 +1,11 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { parseDuration } from '@seatlog/runtime';
-import { acceptOpposites, integer, optionValue } from '../arguments.ts';
+import { acceptOpposites, integer, latency } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 
 const NOTES = `
 If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one. Tables are created in
 DATABASE_URL only if the database has no tables of other applications, or if ALLOW_OTHER_TABLES=true.`;
-
-const latency = optionValue((text) => parseDuration(text, { unit: 'ms', min: 0, max: 60_000 }));
 
 export function addDemoCommand(program: CommandUnknownOpts, context: Context): void {
   const command = program
