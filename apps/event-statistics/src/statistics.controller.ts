@@ -1,4 +1,5 @@
 import { Controller, Get, Param, ServiceUnavailableException } from '@nestjs/common';
+import { peerTimeout } from '@seatlog/runtime';
 import { eventStatistics, type MinuteTotals } from '@seatlog/booking';
 import { errorMessage } from '@seatlog/runtime';
 import { StoredStatistics } from './stored-statistics.service.ts';
@@ -12,7 +13,7 @@ export class StatisticsController {
   @Get(':eventId')
   async minutes(@Param('eventId') eventId: string): Promise<MinuteTotals[]> {
     try {
-      return (await this.stored.read(AbortSignal.timeout(READ_TIMEOUT_MS))).minutesOf(eventId);
+      return (await this.stored.read(peerTimeout(READ_TIMEOUT_MS))).minutesOf(eventId);
     } catch (cause) {
       throw new ServiceUnavailableException(`Cannot read ${eventStatistics.name}: ${errorMessage(cause)}`, { cause });
     }

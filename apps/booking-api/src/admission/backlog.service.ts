@@ -6,7 +6,7 @@ import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShut
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient, TopicPartitionOffset } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { systemSleep } from '@seatlog/runtime';
+import { peerTimeout, systemSleep } from '@seatlog/runtime';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -36,7 +36,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   ) {
     this.#admin = client.admin();
     health.register('broker', async () => {
-      const signal = AbortSignal.timeout(HEALTH_DEADLINE_MS);
+      const signal = peerTimeout(HEALTH_DEADLINE_MS);
       await this.#admin.describeTopics([reservationEvents.name], { signal });
     });
   }

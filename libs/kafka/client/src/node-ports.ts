@@ -102,14 +102,30 @@ export const processEnvironment: Readonly<Record<string, string | undefined>> = 
 
 export const readFile = (path: string): Buffer => readFileSync(path);
 
+/** A timer that fires later than this has waited for a stall of the process. */
+const MAX_LATENESS_MS = 50;
+
+/**
+ * Node.js runs timers before it reads sockets. After a stall, a timeout therefore waits for one more turn, because it would
+ * otherwise blame a broker whose response has arrived.
+ */
+function schedule(delayMs: number, action: () => void): () => void {
+  const ms = Math.min(Math.max(delayMs, 0), MAX_NODE_DELAY_MS);
+  const lateAt = performance.now() + ms + MAX_LATENESS_MS;
+  let deferred: NodeJS.Immediate | undefined;
+  const timer = setTimeout(() => {
+    if (performance.now() < lateAt) action();
+    else deferred = setImmediate(action);
+  }, ms);
+  return () => {
+    clearTimeout(timer);
+    clearImmediate(deferred);
+  };
+}
+
 export const nodePorts: Ports = {
   clock: { now: () => Date.now(), monotonic: () => performance.now() },
-  timers: {
-    schedule(delayMs, action) {
-      const timer = setTimeout(action, Math.min(Math.max(delayMs, 0), MAX_NODE_DELAY_MS));
-      return () => clearTimeout(timer);
-    },
-  },
+  timers: { schedule },
   turns: { defer: (action) => void setImmediate(action) },
   random: { fraction: () => Math.random() },
   connector: nodeConnector,

@@ -24,6 +24,7 @@ export type {
 export { errorMessage } from './node-errors.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { watchParent } from './parent-watch.ts';
+export { peerTimeout, peerTimers } from './peer-timeouts.ts';
 export * from './text.ts';
 export { checkInputFile, readInputFile, readTextFile } from './text-file.ts';
 export { retry } from './retry.ts';

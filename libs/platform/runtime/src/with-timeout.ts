@@ -1,12 +1,16 @@
-/** Rejects if the action has not settled within `timeoutMs` milliseconds. The action itself is not cancelled. */
-export async function withTimeout<T>(timeoutMs: number, action: () => T | Promise<T>): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+import { peerTimers } from './peer-timeouts.ts';
+
+/**
+ * Rejects if the action has not settled within `timeoutMs` milliseconds, without the lag of this process. The action itself
+ * is not cancelled.
+ */
+export function withTimeout<T>(
+  timeoutMs: number,
+  action: () => T | Promise<T>,
+  message = `no response within ${timeoutMs} ms`,
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const cancel = peerTimers.schedule(timeoutMs, () => reject(new Error(message)));
+    void Promise.resolve().then(action).then(resolve, reject).then(cancel);
   });
-  try {
-    return await Promise.race([Promise.resolve().then(action), timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
 }

@@ -1,6 +1,7 @@
+import { withTimeout } from '@seatlog/runtime';
 import { Kysely, PostgresDialect } from 'kysely';
 import pg from 'pg';
-import { DiscardOnTimeoutPool } from './discard-on-timeout-pool.ts';
+import { DiscardOnTimeoutPool, READ_TIMEOUT } from './discard-on-timeout-pool.ts';
 import type { BookingSchema } from './schema.ts';
 
 export type BookingDatabase = Kysely<BookingSchema>;
@@ -30,21 +31,21 @@ const INT8 = 20;
  */
 export function openDatabase(options: DatabaseOptions): BookingDatabase {
   const statementTimeoutMs = options.statementTimeoutMs ?? DEFAULT_STATEMENT_TIMEOUT_MS;
+  const clientTimeoutMs = statementTimeoutMs + CLIENT_GRACE_MS;
   const pool = new pg.Pool({
     connectionString: options.url,
     application_name: options.applicationName,
     max: options.poolSize ?? DEFAULT_POOL_SIZE,
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
-    query_timeout: statementTimeoutMs + CLIENT_GRACE_MS,
     keepAlive: true,
     types: bigintsAsNumbers,
     // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its type says void.
-    onConnect: (client) => prepareSession(client, statementTimeoutMs),
+    onConnect: (client) => withTimeout(clientTimeoutMs, () => prepareSession(client, statementTimeoutMs), READ_TIMEOUT),
   });
   // Without a listener, the reset of an idle connection would end the process.
   pool.on('error', options.onIdleError ?? (() => {}));
   return new Kysely<BookingSchema>({
-    dialect: new PostgresDialect({ pool: new DiscardOnTimeoutPool(pool) }),
+    dialect: new PostgresDialect({ pool: new DiscardOnTimeoutPool(pool, clientTimeoutMs) }),
   });
 }
 

@@ -1,19 +1,23 @@
 /**
- * Closes connections on which a statement has timed out. `pg` returns such a connection to the pool, where the next
- * statement would also wait for its timeout, until TCP gives up after about 15 minutes.
+ * Limits the time of statements, and closes connections on which one has timed out. The `query_timeout` of `pg` also fires
+ * when this process lags, and it returns the connection to the pool, where the next statement would wait for its timeout
+ * too, until TCP gives up after about 15 minutes.
  */
+import { withTimeout } from '@seatlog/runtime';
 import { traceStatement } from '@seatlog/service/tracing';
 import type { PostgresCursor, PostgresPool, PostgresPoolClient, PostgresQueryResult } from 'kysely';
 
-/** Message of `pg` when a statement times out on the client. */
-const READ_TIMEOUT = 'Query read timeout';
+/** The same message as that of `pg`. */
+export const READ_TIMEOUT = 'Query read timeout';
 
 export class DiscardOnTimeoutPool implements PostgresPool {
   readonly #pool: PostgresPool;
+  readonly #timeoutMs: number;
   /** One wrapper per connection, because Kysely recognises connections by identity. */
   readonly #clients = new WeakMap<PostgresPoolClient, DiscardOnTimeoutClient>();
 
-  constructor(pool: PostgresPool) {
+  constructor(pool: PostgresPool, timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
     this.#pool = pool;
   }
 
@@ -25,7 +29,7 @@ export class DiscardOnTimeoutPool implements PostgresPool {
     const connection = await this.#pool.connect();
     const existing = this.#clients.get(connection);
     if (existing !== undefined) return existing;
-    const client = new DiscardOnTimeoutClient(connection);
+    const client = new DiscardOnTimeoutClient(connection, this.#timeoutMs);
     this.#clients.set(connection, client);
     return client;
   }
@@ -37,9 +41,11 @@ export class DiscardOnTimeoutPool implements PostgresPool {
 
 class DiscardOnTimeoutClient implements PostgresPoolClient {
   readonly #connection: PostgresPoolClient;
+  readonly #timeoutMs: number;
   #hasTimedOut = false;
 
-  constructor(connection: PostgresPoolClient) {
+  constructor(connection: PostgresPoolClient, timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
     this.#connection = connection;
   }
 
@@ -60,7 +66,8 @@ class DiscardOnTimeoutClient implements PostgresPoolClient {
     // Kysely sends a rollback after the timeout. Fail it immediately instead of waiting for another timeout.
     if (this.#hasTimedOut) throw new Error('Connection terminated: a statement has timed out on it');
     try {
-      return await traceStatement(sql, () => this.#connection.query<R>(sql, parameters));
+      const query = () => this.#connection.query<R>(sql, parameters);
+      return await traceStatement(sql, () => withTimeout(this.#timeoutMs, query, READ_TIMEOUT));
     } catch (error) {
       this.#hasTimedOut = error instanceof Error && error.message === READ_TIMEOUT;
       throw error;

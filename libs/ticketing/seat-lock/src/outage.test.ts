@@ -90,6 +90,17 @@ describe('Redis outage', () => {
     expect(seats.map(({ state }) => state)).toEqual(['FREE', 'HELD']);
   });
 
+  it('F70: does not blame Redis for a stall of its own process', async () => {
+    const options = { url: server.url, clientName: CLIENT, lockTtlMs: 60_000, commandTimeoutMs: 400 };
+    const lock = await SeatLock.connect(options);
+    locks.push(lock);
+    // From here, the event loop reaches its timers before the sockets.
+    await new Promise(setImmediate);
+    const ping = responses(lock);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+    expect([await ping, await responses(lock)]).toEqual([true, true]);
+  });
+
   it('F60: reconnects after a Redis server has disappeared silently', async () => {
     await using relay = await SilentRelay.listen(Number(new URL(server.url).port));
     const lock = await connect(`redis://127.0.0.1:${relay.port}`);

@@ -7,6 +7,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import { isIP } from 'node:net';
+import { peerTimers } from '@seatlog/runtime';
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
 import { isReply, replyCodeOf, SeatLockError, seatLockError } from './seat-lock-error.ts';
 
@@ -14,8 +15,8 @@ import { isReply, replyCodeOf, SeatLockError, seatLockError } from './seat-lock-
 const OLDEST_MAJOR_VERSION = 6;
 /** Stays below one second, including one retry by the caller. */
 export const COMMAND_TIMEOUT_MS = 400;
-/** A connection with pending commands is closed after this many command timeouts without any data. */
-const MAX_SILENT_TIMEOUTS = 2.5;
+/** After a command has timed out, its connection is closed if it receives no data for this many further timeouts. */
+const MAX_SILENT_TIMEOUTS = 1.5;
 const CONNECT_TIMEOUT_MS = 2000;
 const MAX_RECONNECT_PAUSE_MS = 500;
 /** A node that has failed sends no redirection, so the client has to ask the others for its successor. */
@@ -39,8 +40,6 @@ export async function connectRedis(options: RedisConnectionOptions): Promise<Red
   const settings = {
     connectionName: options.clientName,
     connectTimeout: CONNECT_TIMEOUT_MS,
-    commandTimeout,
-    socketTimeout: Math.ceil(commandTimeout * MAX_SILENT_TIMEOUTS),
     autoResendUnfulfilledCommands: false,
     maxRetriesPerRequest: 0,
   } satisfies RedisOptions;
@@ -53,13 +52,20 @@ export async function connectRedis(options: RedisConnectionOptions): Promise<Red
     reconnectOnError: (error: Error) => replyCodeOf(error.message) === 'READONLY',
     retryStrategy: reconnectPause,
   }).on('error', report);
-  sendServerName(server);
+  const prepare = (node: Redis): void => {
+    sendServerName(node);
+    limitCommands(node, commandTimeout);
+  };
+  prepare(server);
   let redis: RedisClient = server;
   try {
     if (otherNodes.length === 0) await connect(server);
     if (otherNodes.length > 0 || (await server.info('cluster')).includes('cluster_enabled:1')) {
       server.disconnect();
-      redis = createCluster(server, otherNodes, settings).on('error', report).on('node error', report);
+      redis = createCluster(server, otherNodes, settings)
+        .on('+node', prepare)
+        .on('error', report)
+        .on('node error', report);
       await connect(redis);
     }
     await Promise.all(primariesOf(redis).map(assertSuitable));
@@ -97,6 +103,31 @@ function sendServerName({ options }: Redis): void {
   if (tls) options.tls = isIP(host) === 0 ? { servername: host } : {};
 }
 
+/** Replaces the options `commandTimeout` and `socketTimeout` of ioredis, which also fire when this process lags. */
+function limitCommands(redis: Redis, timeoutMs: number): void {
+  const send = redis.sendCommand.bind(redis);
+  const silenceMs = Math.ceil(timeoutMs * MAX_SILENT_TIMEOUTS);
+  let isWatching = false;
+  const closeIfSilent = (): void => {
+    if (isWatching || (redis.status !== 'ready' && redis.status !== 'connect')) return;
+    const { stream } = redis;
+    const { bytesRead } = stream;
+    isWatching = true;
+    peerTimers.schedule(silenceMs, () => {
+      isWatching = false;
+      if (stream.bytesRead === bytesRead) stream.destroy(new Error(`No data for ${timeoutMs + silenceMs} ms`));
+    });
+  };
+  redis.sendCommand = (command, stream) => {
+    const cancel = peerTimers.schedule(timeoutMs, () => {
+      command.reject(new Error('Command timed out'));
+      closeIfSilent();
+    });
+    void command.promise.then(cancel, cancel);
+    return send(command, stream);
+  };
+}
+
 export function primariesOf(redis: RedisClient): readonly Redis[] {
   return redis instanceof Cluster ? redis.nodes('master') : [redis];
 }
@@ -118,7 +149,7 @@ function createCluster(seed: Redis, otherNodes: readonly string[], settings: obj
     clusterRetryStrategy: reconnectPause,
     // Keeps host names, because TLS verifies them.
     dnsLookup: (name, resolved) => resolved(null, name),
-  }).on('+node', sendServerName);
+  });
 }
 
 function reconnectPause(attempt: number): number {
