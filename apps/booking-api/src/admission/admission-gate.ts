@@ -1,8 +1,14 @@
 /**
- * Limits how many requests are handled concurrently. Requests above the limit are rejected instead of queued, because a
- * queue would delay every request behind it. Requests are also rejected while the worker is too far behind.
+ * Limits how many requests are handled concurrently, to the number at which latency stays low.
+ *
+ * Further requests wait for a slot, at most for a second. The newest goes first, so under lasting overload the admitted
+ * requests have hardly waited. The wait also absorbs bursts, and slows down clients that would retry at once.
+ *
+ * A request is rejected immediately above the fixed limit, and while the worker is too far behind.
  */
 import { BookingProblem } from '@seatlog/booking';
+import { systemTimers, systemTurns, type Timers, type Turns } from '@seatlog/runtime';
+import { LatencyLimit } from './latency-limit.ts';
 
 export interface AdmissionOptions {
   readonly limit: number;
@@ -14,58 +20,137 @@ export interface AdmissionOptions {
   readonly maxDrainMs?: number;
   /** Milliseconds of a monotonic clock. */
   readonly monotonic?: () => number;
+  readonly timers?: Timers;
+  readonly turns?: Turns;
 }
 
+/** Called with null if a slot is free. */
+export type Decide = (rejection: BookingProblem | null) => void;
+
+export const MAX_WAIT_MS = 1000;
+const MAX_WAITING = 10_000;
+/** Requests that have waited too long are rejected together, because that is cheaper than a timer for each. */
+const SWEEP_INTERVAL_MS = 100;
 const MAX_RETRY_AFTER_SECONDS = 30;
+/** Shared, because creating an error costs more than the rest of a rejection. */
+const OVERLOADED = new BookingProblem('OVERLOADED');
 
 export class AdmissionGate {
   readonly #options: AdmissionOptions;
   readonly #monotonic: () => number;
+  readonly #limit: LatencyLimit;
+  /** Oldest first. */
+  readonly #waiting: { readonly since: number; readonly decide: Decide }[] = [];
   #inFlight = 0;
   /** Time since which all slots have been in use; null while there is a free slot. */
   #fullSince: number | null = null;
+  #isWakeScheduled = false;
+  #isSweepScheduled = false;
+  #backlogRejection: BookingProblem | null = null;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
     this.#monotonic = options.monotonic ?? (() => performance.now());
+    this.#limit = new LatencyLimit(options.limit);
   }
 
   get inFlight(): number {
     return this.#inFlight;
   }
 
-  /** Admits a request, which must call `leave()` exactly once; or returns the rejection. */
-  enter(): BookingProblem | null {
-    const rejection = this.rejection();
-    if (rejection !== null) return rejection;
-    this.#inFlight += 1;
-    if (this.#inFlight === this.#options.limit) this.#fullSince = this.#monotonic();
-    return null;
+  get limit(): number {
+    return this.#limit.value;
+  }
+
+  get waiting(): number {
+    return this.#waiting.length;
+  }
+
+  /** Calls `decide` once, synchronously unless the request has to wait. Takes no slot. */
+  request(decide: Decide): void {
+    const rejection = this.#rejection();
+    if (rejection !== null || this.#inFlight < this.limit) return decide(rejection);
+    if (this.#waiting.length >= MAX_WAITING) return decide(OVERLOADED);
+    this.#waiting.push({ since: this.#monotonic(), decide });
+    this.#scheduleSweep();
+  }
+
+  /** Takes a slot. The request must call `leave()` exactly once. */
+  enter(): void {
+    this.#change(1, false);
   }
 
   leave(): void {
-    this.#inFlight -= 1;
-    this.#fullSince = null;
+    this.#change(-1, true);
   }
 
-  /** The rejection that a request would get now, or null if it would be admitted. */
-  rejection(): BookingProblem | null {
-    const { limit, estimatedDrainMs, maxDrainMs = Infinity } = this.#options;
-    if (this.#inFlight >= limit) return new BookingProblem('OVERLOADED');
-    const drainMs = estimatedDrainMs?.() ?? 0;
-    if (drainMs <= maxDrainMs) return null;
-    const seconds = Math.ceil((drainMs - maxDrainMs) / 1000);
-    return new BookingProblem('OVERLOADED', 'Too many reservations are waiting to be processed', {
-      retryAfterSeconds: Math.min(Math.max(seconds, 1), MAX_RETRY_AFTER_SECONDS),
-    });
+  /** Gives up a slot during `wait`. The request continues afterwards even if the gate is full, because it may have paid. */
+  async outside<T>(wait: () => Promise<T>): Promise<T> {
+    this.#change(-1, false);
+    try {
+      return await wait();
+    } finally {
+      this.enter();
+    }
   }
 
   /** Health check: throws if the gate is stuck. */
   assertNotStuck(): void {
-    const { limit, stuckAfterMs = Infinity } = this.#options;
+    const { stuckAfterMs = Infinity } = this.#options;
     const fullForMs = this.#fullSince === null ? 0 : this.#monotonic() - this.#fullSince;
     if (fullForMs <= stuckAfterMs) return;
     const seconds = Math.floor(fullForMs / 1000);
-    throw new Error(`all ${limit} slots have been in use for ${seconds} s and no request has finished`);
+    throw new Error(`all ${this.limit} slots have been in use for ${seconds} s and no request has finished`);
+  }
+
+  #change(by: 1 | -1, hasFinished: boolean): void {
+    const now = this.#monotonic();
+    this.#limit.count(now, this.#inFlight, hasFinished);
+    this.#inFlight += by;
+    if (hasFinished) this.#fullSince = null;
+    if (this.#inFlight >= this.limit) this.#fullSince ??= now;
+    else {
+      this.#fullSince = null;
+      this.#scheduleWake();
+    }
+  }
+
+  #rejection(): BookingProblem | null {
+    const { limit, estimatedDrainMs, maxDrainMs = Infinity } = this.#options;
+    if (this.#inFlight >= limit) return OVERLOADED;
+    const drainMs = estimatedDrainMs?.() ?? 0;
+    if (drainMs <= maxDrainMs) return null;
+    const retryAfterSeconds = Math.min(Math.ceil((drainMs - maxDrainMs) / 1000), MAX_RETRY_AFTER_SECONDS);
+    if (this.#backlogRejection?.retryAfterSeconds !== retryAfterSeconds) {
+      const detail = 'Too many reservations are waiting to be processed';
+      this.#backlogRejection = new BookingProblem('OVERLOADED', detail, { retryAfterSeconds });
+    }
+    return this.#backlogRejection;
+  }
+
+  /** Waits for the end of the turn, so that the admitted requests share their batches. */
+  #scheduleWake(): void {
+    if (this.#isWakeScheduled || this.#waiting.length === 0) return;
+    this.#isWakeScheduled = true;
+    (this.#options.turns ?? systemTurns).defer(() => {
+      this.#isWakeScheduled = false;
+      const free = this.limit - this.#inFlight;
+      if (free <= 0) return;
+      for (const { decide } of this.#waiting.splice(-free)) decide(null);
+      // A request whose body has not arrived leaves its slot free.
+      this.#scheduleWake();
+    });
+  }
+
+  #scheduleSweep(): void {
+    if (this.#isSweepScheduled || this.#waiting.length === 0) return;
+    this.#isSweepScheduled = true;
+    (this.#options.timers ?? systemTimers).schedule(SWEEP_INTERVAL_MS, () => {
+      this.#isSweepScheduled = false;
+      const overdue = this.#monotonic() - (MAX_WAIT_MS - SWEEP_INTERVAL_MS);
+      const count = this.#waiting.findLastIndex(({ since }) => since <= overdue) + 1;
+      for (const { decide } of this.#waiting.splice(0, count)) decide(OVERLOADED);
+      this.#scheduleSweep();
+    });
   }
 }

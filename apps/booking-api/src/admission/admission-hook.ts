@@ -9,7 +9,7 @@ import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, FastifyReply, onRequestHookHandler, RouteOptions } from 'fastify';
 import { sendProblem } from '../http/problem.filter.ts';
-import type { AdmissionGate } from './admission-gate.ts';
+import type { AdmissionGate, Decide } from './admission-gate.ts';
 
 export interface AdmissionHookOptions {
   readonly reservations: AdmissionGate;
@@ -35,27 +35,30 @@ export function addAdmissionHook(server: FastifyInstance, options: AdmissionHook
 function guard(route: RouteOptions, { reservations, reads, health, onRejected }: AdmissionHookOptions): void {
   const isRead = [route.method].flat().every((method) => method === 'GET' || method === 'HEAD');
   const gate = isRead ? reads : reservations;
-  const drainRejection = () => (!isRead && health.isDraining ? new BookingProblem('SHUTTING_DOWN') : null);
+  const request = (decide: Decide): void =>
+    !isRead && health.isDraining ? decide(new BookingProblem('SHUTTING_DOWN')) : gate.request(decide);
   const reject = (reply: FastifyReply, problem: BookingProblem) => {
     onRejected(problem.code);
     return sendProblem(reply, problem);
   };
 
-  // Reject before the body is read if possible. This acquires no slot, because a body may take long to arrive.
-  const rejectEarly: onRequestHookHandler = (_request, reply, done) => {
-    const rejection = drainRejection() ?? gate.rejection();
-    if (rejection === null) return done();
-    void reject(reply, rejection);
-  };
+  // Decide before the body is parsed if possible. This acquires no slot, because a body may take long to arrive.
+  const rejectEarly: onRequestHookHandler = (_request, reply, done) =>
+    request((rejection) => (rejection === null ? done() : void reject(reply, rejection)));
   route.onRequest = [rejectEarly, route.onRequest ?? []].flat();
 
   const { handler } = route;
-  route.handler = async function handleAdmitted(request, reply) {
-    const rejection = drainRejection() ?? gate.enter();
+  route.handler = async function handleAdmitted(fastifyRequest, reply) {
+    const rejection = await new Promise<BookingProblem | null>((resolve) =>
+      request((decision) => {
+        if (decision === null) gate.enter();
+        resolve(decision);
+      }),
+    );
     if (rejection !== null) return reject(reply, rejection);
     try {
       // Fastify would send an empty response if this returned undefined before the handler has replied.
-      return (await handler.call(this, request, reply)) ?? reply;
+      return (await handler.call(this, fastifyRequest, reply)) ?? reply;
     } finally {
       gate.leave();
     }

@@ -7,12 +7,12 @@ import { ReservationsModule } from '../reservations/reservations.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { addAdmissionHook } from './admission-hook.ts';
 import { AdmissionService } from './admission.service.ts';
-import { BacklogService } from './backlog.service.ts';
+import { GatesModule } from './gates.module.ts';
 import { QueueAdmissionService } from './queue-admission.service.ts';
 
 @Module({
-  imports: [CatalogueModule, ReservationsModule, WaitingRoomModule],
-  providers: [AdmissionService, BacklogService, QueueAdmissionService],
+  imports: [CatalogueModule, GatesModule, ReservationsModule, WaitingRoomModule],
+  providers: [QueueAdmissionService],
 })
 export class AdmissionModule implements NestModule {
   constructor(

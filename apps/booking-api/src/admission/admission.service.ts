@@ -37,6 +37,12 @@ export class AdmissionService {
       return new Gauge({ name, help, collect, registers: [registry] });
     };
     gauge('booking_reservations_in_flight', 'Reservation requests in flight', () => this.reservations.inFlight);
+    gauge(
+      'booking_reservations_limit',
+      'Limit of reservation requests in flight, which follows their latency',
+      () => this.reservations.limit,
+    );
+    gauge('booking_reservations_waiting', 'Reservation requests that wait for a slot', () => this.reservations.waiting);
     gauge('booking_reads_in_flight', 'Read requests in flight', () => this.reads.inFlight);
     gauge(
       'booking_reservations_under_way',

@@ -1,27 +1,35 @@
+import type { BookingProblem } from '@seatlog/booking';
 import { describe, expect, it } from 'vitest';
 import { EVENT, get, reserve, seat, until, withApi } from '../testing/api-fixture.ts';
 import { AdmissionGate } from './admission-gate.ts';
 import { BacklogEstimator } from './backlog-estimator.ts';
 
+function enter(gate: AdmissionGate) {
+  const decisions: (BookingProblem | null)[] = [];
+  gate.request((decision) => decisions.push(decision));
+  if (decisions[0] === null) gate.enter();
+  return decisions[0];
+}
+
 describe('admission gate', () => {
   it('admits requests up to its limit, and further ones after some have left', () => {
     const gate = new AdmissionGate({ limit: 2 });
-    expect([gate.enter(), gate.enter(), gate.enter()?.code]).toEqual([null, null, 'OVERLOADED']);
+    expect([enter(gate), enter(gate), enter(gate)?.code]).toEqual([null, null, 'OVERLOADED']);
     gate.leave();
-    expect(gate.enter()).toBeNull();
+    expect(enter(gate)).toBeNull();
     expect(gate.inFlight).toBe(2);
   });
 
   it('rejects requests while the worker is too far behind, with a retry delay', () => {
     let drainMs: number | null = null;
     const gate = new AdmissionGate({ limit: 9, estimatedDrainMs: () => drainMs, maxDrainMs: 10_000 });
-    expect(gate.enter()).toBeNull();
+    expect(enter(gate)).toBeNull();
     drainMs = 10_000;
-    expect(gate.enter()).toBeNull();
+    expect(enter(gate)).toBeNull();
     drainMs = 14_500;
-    expect(gate.enter()).toMatchObject({ code: 'OVERLOADED', retryAfterSeconds: 5 });
+    expect(enter(gate)).toMatchObject({ code: 'OVERLOADED', retryAfterSeconds: 5 });
     drainMs = 9_999_999;
-    expect(gate.enter()?.retryAfterSeconds).toBe(30);
+    expect(enter(gate)?.retryAfterSeconds).toBe(30);
   });
 });
 

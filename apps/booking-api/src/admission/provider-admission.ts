@@ -1,0 +1,65 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { RateLimitedError } from '@seatlog/payments';
+import { systemClock, systemRandom, systemTimers } from '@seatlog/runtime';
+import { Gauge, Registry } from '@seatlog/service';
+import { CONFIGURATION } from '@seatlog/service/nest';
+import type { Configuration } from '../configuration.ts';
+import { AdmissionService } from './admission.service.ts';
+import { ProviderPacer } from './provider-pacer.ts';
+
+/** The other half of the provider's limit is for the capture that follows each authorization. */
+const AUTHORIZATION_SHARE = 0.5;
+const MAX_DELAY_MS = 3000;
+const MAX_CALLS_IN_FLIGHT = 10_000;
+
+/** Lets requests wait for the payment provider without a slot of the gate (P11), and within its rate limit (P12). */
+@Injectable()
+export class ProviderAdmission {
+  /** For all processes together; Infinity if the limit is unknown. */
+  readonly authorizationsPerSecond: number;
+  readonly #pacer: ProviderPacer;
+  #inFlight = 0;
+
+  constructor(
+    private readonly admission: AdmissionService,
+    registry: Registry,
+    @Inject(CONFIGURATION) configuration: Configuration & { readonly PAYMENT_RATE_LIMIT: number },
+  ) {
+    const { REQUEST_LEASE_MS, PAYMENT_TIMEOUT_MS, PUBLISH_TIMEOUT_MS } = configuration;
+    this.authorizationsPerSecond = configuration.PAYMENT_RATE_LIMIT * AUTHORIZATION_SHARE || Infinity;
+    this.#pacer = new ProviderPacer({
+      perSecond: this.authorizationsPerSecond,
+      // The request must end within its lease.
+      maxDelayMs: Math.min(MAX_DELAY_MS, (REQUEST_LEASE_MS - PAYMENT_TIMEOUT_MS - PUBLISH_TIMEOUT_MS) / 2),
+      clock: systemClock,
+      timers: systemTimers,
+      random: systemRandom,
+    });
+    const inFlight: Gauge = new Gauge({
+      name: 'booking_payments_in_flight',
+      help: 'Requests that wait for the payment provider or its rate limit',
+      collect: () => inFlight.set(this.#inFlight),
+      registers: [registry],
+    });
+  }
+
+  /** How long authorizations wait for the rate limit. */
+  get delayMs(): number {
+    return this.#pacer.delayMs;
+  }
+
+  /** For an authorization. Repeats it after a 429, and rejects with a `RateLimitedError` if that takes too long. */
+  paced<T>(call: () => Promise<T>): Promise<T> {
+    if (this.#inFlight >= MAX_CALLS_IN_FLIGHT) return Promise.reject(new RateLimitedError(MAX_DELAY_MS));
+    return this.unpaced(() => this.#pacer.run(call));
+  }
+
+  async unpaced<T>(call: () => Promise<T>): Promise<T> {
+    this.#inFlight += 1;
+    try {
+      return await this.admission.reservations.outside(call);
+    } finally {
+      this.#inFlight -= 1;
+    }
+  }
+}
