@@ -7,10 +7,10 @@
 
 /** Keeps the batches for Redis and the brokers large enough to be cheap. */
 export const MIN_LIMIT = 32;
-/** How much latency the requests in flight may add to each other. */
-const MAX_QUEUEING_MS = 100;
+/** How much latency the requests in flight may add to each other: this time, or this share of the base latency. */
+const MAX_QUEUEING = { ms: 100, share: 0.5 };
 const WINDOW_MS = 250;
-const MAX_CHANGE = 2;
+const MAX_GROWTH = 2;
 /** Weight of the latest window when the base latency rises. */
 const SMOOTHING = 0.3;
 
@@ -49,10 +49,14 @@ export class LatencyLimit {
   }
 
   #adapt(latencyMs: number, concurrency: number): void {
+    const isLight = Math.round(concurrency) <= MIN_LIMIT;
     if (latencyMs < this.#baseMs) this.#baseMs = latencyMs;
-    else if (Math.round(concurrency) <= MIN_LIMIT) this.#baseMs += SMOOTHING * (latencyMs - this.#baseMs);
-    const headroom = (this.#baseMs + MAX_QUEUEING_MS) / latencyMs;
-    const wanted = Math.ceil(this.#limit * Math.min(headroom, MAX_CHANGE));
+    else if (isLight) this.#baseMs += SMOOTHING * (latencyMs - this.#baseMs);
+    const allowedMs = Math.max(MAX_QUEUEING.ms, MAX_QUEUEING.share * this.#baseMs);
+    // A higher limit would end the measurement of the base latency.
+    const isBaseRising = isLight && latencyMs - this.#baseMs > allowedMs / 2;
+    const headroom = latencyMs === 0 ? Infinity : (this.#baseMs + allowedMs) / latencyMs;
+    const wanted = Math.ceil(this.#limit * Math.min(headroom, isBaseRising ? 1 : MAX_GROWTH));
     this.#limit = Math.min(this.#max, Math.max(MIN_LIMIT, wanted));
   }
 }

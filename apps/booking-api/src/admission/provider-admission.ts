@@ -23,7 +23,7 @@ export class ProviderAdmission {
   constructor(
     private readonly admission: AdmissionService,
     registry: Registry,
-    @Inject(CONFIGURATION) configuration: Configuration & { readonly PAYMENT_RATE_LIMIT: number },
+    @Inject(CONFIGURATION) configuration: Configuration,
   ) {
     const { REQUEST_LEASE_MS, PAYMENT_TIMEOUT_MS, PUBLISH_TIMEOUT_MS } = configuration;
     this.authorizationsPerSecond = configuration.PAYMENT_RATE_LIMIT * AUTHORIZATION_SHARE || Infinity;
