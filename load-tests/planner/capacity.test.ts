@@ -221,11 +221,11 @@ describe('a plan', () => {
   });
 
   it('names the payment provider if its limit comes first, and sells at half of that limit', () => {
-    const limited = plan({ providerLimit: 25 });
+    const limited = plan({ providerLimit: 100 });
     expect(limited.firstLimit.cause).toBe('provider');
     expect(limited.forecast).toMatchObject({ orders: 30_000, failedRequests: 0 });
-    expect(limited.forecast.peakOrdersPerSecond).toBeLessThanOrEqual(13);
-    expect(limited.forecast.soldOutSeconds).toBeGreaterThan(30_000 / 12.5);
+    expect(limited.forecast.peakOrdersPerSecond).toBeLessThanOrEqual(50);
+    expect(limited.forecast.soldOutSeconds).toBeGreaterThan(30_000 / 50);
     expect(plan({ providerLimit: 10_000 }).firstLimit).toEqual(firstLimit);
   });
 
