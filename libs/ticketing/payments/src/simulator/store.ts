@@ -38,6 +38,8 @@ export class Store {
   constructor(file: string) {
     this.#database = new DatabaseSync(file);
     this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
+    // A checkpoint syncs the file and blocks all requests, so it runs every 32 MiB instead of every 4 MiB.
+    this.#database.exec('PRAGMA wal_autocheckpoint = 8000');
     const version = this.all<{ user_version: number }>('PRAGMA user_version')[0]?.user_version ?? 0;
     if (version > FORMAT_VERSION) throw new Error(`${file} has format version ${version}. Upgrade Seatlog.`);
     if (version === 0) this.transaction(() => this.#database.exec(SCHEMA));
