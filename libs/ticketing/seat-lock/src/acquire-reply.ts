@@ -43,10 +43,12 @@ export function toOverLimit(holders: readonly LimitedHolder[], position: string 
 }
 
 function toAttempt(rest: readonly string[], context: AcquireContext): Attempt {
-  const [orderId = '', token = '', lockedUntil, ...epochs] = rest;
+  const [orderId = '', token = '', lockedUntil, amounts = '', ...epochs] = rest;
   const { tag, claim, requestKey, basketKey } = context;
   const seats = context.seatIds.map((seatId, index) => ({ seatId, epoch: Number(epochs[index]) }));
-  return { orderId, token, claim, seats, lockedUntil: Number(lockedUntil), tag, requestKey, basketKey };
+  const prices = new Map<string, number>();
+  if (amounts !== '') amounts.split('|').forEach((amount, at) => prices.set(context.seatIds[at] ?? '', Number(amount)));
+  return { orderId, token, claim, seats, prices, lockedUntil: Number(lockedUntil), tag, requestKey, basketKey };
 }
 
 /** Parses pairs of a label and a mark. */

@@ -62,3 +62,15 @@ export function sectionsKey(eventId: string, owner: string): string {
 export function bindingKey(eventId: string, sessionId: string, idempotencyKey: string): string {
   return `seatlog:{${eventId}:${sessionId}}:binding:${idempotencyKey}`;
 }
+
+/** List of a session's latest orders or challenges, of all events. An event id cannot begin with `#`. */
+export function recentKey(sessionId: string, list: string): string {
+  return `seatlog:{#session:${sessionId}}:${list}`;
+}
+
+export function challengeKey(orderId: string): string {
+  return `seatlog:{#challenges}:order:${orderId}`;
+}
+
+/** Sorted set of the orders with an open challenge, by the time of their next check. */
+export const CHALLENGE_SCHEDULE_KEY = 'seatlog:{#challenges}:schedule';

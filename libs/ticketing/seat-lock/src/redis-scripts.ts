@@ -26,6 +26,11 @@ const scriptNames = [
   'add-sections',
   'count-locks',
   'read-basket',
+  'await-buyer',
+  'add-holders',
+  'push-recent',
+  'save-challenge',
+  'claim-challenges',
 ] as const;
 
 export type ScriptName = (typeof scriptNames)[number];
@@ -36,7 +41,7 @@ interface Script {
 }
 
 /** These scripts do not use the prelude, which Redis would execute in every call. */
-const WITHOUT_PRELUDE: readonly ScriptName[] = ['complete', 'mark-unknown', 'bind-request'];
+const WITHOUT_PRELUDE: readonly ScriptName[] = ['complete', 'mark-unknown', 'bind-request', 'push-recent', 'save-challenge', 'claim-challenges'];
 
 const prelude = readLua('prelude');
 const scripts = Object.fromEntries(scriptNames.map((name) => [name, readScript(name)])) as Readonly<

@@ -16,6 +16,7 @@
  * - `complete` if the events were published. The response is stored under the key.
  * - `markUnknown` if they may have been published. The seats stay locked, and a retry with the same key resumes the
  *   attempt.
+ * - `awaitBuyer` if the buyer must authenticate the payment first.
  * - `release` if they were not published.
  * - `withdraw` if this request has published nothing, but has resumed an attempt that may have been published before.
  *
@@ -30,6 +31,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { seatLabelOf, type SeatUpdate } from '@seatlog/booking';
+import { CheckoutStore } from './checkout-store.ts';
 import { SectionBaskets } from './cluster/section-baskets.ts';
 import { SectionOrders } from './cluster/section-orders.ts';
 import { changesKey, epochsKey, requestKey, seatKey, tagOf } from './keys.ts';
@@ -43,9 +45,12 @@ import type {
   AcquireRequest,
   AcquireResult,
   Attempt,
+  BasketContents,
   BasketRequest,
   BasketResult,
   ExtensionResult,
+  LimitedHolder,
+  OverLimit,
   ReconcileReport,
   SeatUpdateResult,
 } from './types.ts';
@@ -71,6 +76,7 @@ const DEFAULT_BASKET_HOLD_MS = 4 * 60 * 1000;
 const DEFAULT_REQUEST_TTL_MS = 24 * 60 * 60 * 1000;
 
 export class SeatLock {
+  readonly checkouts: CheckoutStore;
   readonly #redis: RedisClient;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
@@ -83,6 +89,7 @@ export class SeatLock {
       basketHoldMs: options.basketHoldMs ?? DEFAULT_BASKET_HOLD_MS,
       randomId: options.randomId ?? randomUUID,
     };
+    this.checkouts = new CheckoutStore(redis);
     this.#redis = redis;
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
     this.#baskets = redis.isCluster ? new SectionBaskets(redis, settings) : new SlotLocks(redis, settings);
@@ -156,6 +163,16 @@ export class SeatLock {
     return this.#orders.withdraw(attempt);
   }
 
+  /** Keeps the seats for `holdMs` while the buyer authenticates. A retry with the same key can resume the attempt at once. */
+  awaitBuyer(attempt: Attempt, holdMs: number): Promise<boolean> {
+    return this.#orders.awaitBuyer(attempt, holdMs);
+  }
+
+  /** Counts the seats for holders that were unknown when they were acquired. Returns one that exceeds its limit. */
+  addHolders(attempt: Attempt, holders: readonly LimitedHolder[]): Promise<OverLimit | null> {
+    return this.#orders.addHolders(attempt, holders);
+  }
+
   /**
    * Releases the idempotency key and the seats. Seats from a basket return to it until its deadline. Call this only if
    * nothing was written. Returns false if another request has resumed the attempt: then nothing is released, and the
@@ -168,6 +185,11 @@ export class SeatLock {
   /** Holds the free seats of the request, and releases all other seats of the basket. */
   putBasket(request: BasketRequest): Promise<BasketResult> {
     return this.#baskets.putBasket(request);
+  }
+
+  /** Returns the seats in any order. Those that are being paid for are not in the basket. */
+  readBasket(eventId: string, sessionId: string): Promise<BasketContents> {
+    return this.#baskets.readBasket(eventId, sessionId);
   }
 
   extendBasket(eventId: string, sessionId: string, token: string): Promise<ExtensionResult> {

@@ -3,7 +3,7 @@
  * and one section of them on a Redis Cluster. `SeatLock` documents the methods.
  */
 import { seatLabelOf } from '@seatlog/booking';
-import { parseAcquireReply } from './acquire-reply.ts';
+import { parseAcquireReply, toOverLimit } from './acquire-reply.ts';
 import { parseBasketPart, parseBasketReply, parseExtensionReply } from './basket-reply.ts';
 import { basketKey, changesKey, epochsKey, holderKey, requestKey, seatKey } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
@@ -18,6 +18,7 @@ import type {
   ExtensionResult,
   Hold,
   LimitedHolder,
+  OverLimit,
 } from './types.ts';
 
 export const MAX_EXTENSIONS = 10;
@@ -81,6 +82,7 @@ export class SlotLocks {
         limitsOf(holders),
         scope.seatSet,
         scope.role,
+        pricesOf(request),
         ...seatIds.map(seatLabelOf),
       ],
     ).catch((error: unknown) => {
@@ -102,6 +104,18 @@ export class SlotLocks {
   async withdraw(attempt: Attempt): Promise<boolean> {
     const keys = [changesKey(attempt.tag), attempt.requestKey, ...seatKeysOf(attempt)];
     return (await runScript(this.#redis, 'withdraw', keys, [attempt.claim])) === 1;
+  }
+
+  async awaitBuyer(attempt: Attempt, holdMs: number): Promise<boolean> {
+    const keys = [changesKey(attempt.tag), attempt.requestKey, ...seatKeysOf(attempt)];
+    return (await runScript(this.#redis, 'await-buyer', keys, [attempt.claim, holdMs])) === 1;
+  }
+
+  async addHolders(attempt: Attempt, holders: readonly LimitedHolder[]): Promise<OverLimit | null> {
+    const keys = [attempt.requestKey, ...holders.map((holder) => holderKey(attempt.tag, holder))];
+    const labels = attempt.seats.map(({ seatId }) => seatLabelOf(seatId));
+    const over = await runScript(this.#redis, 'add-holders', keys, [limitsOf(holders), attempt.token, attempt.orderId, ...labels]);
+    return over === 0 ? null : toOverLimit(holders, String(over));
   }
 
   async release(attempt: Attempt): Promise<boolean> {
@@ -130,6 +144,7 @@ export class SlotLocks {
         scope?.hold.extensionsLeft ?? MAX_EXTENSIONS,
         limitsOf(holders),
         seatIds.length,
+        pricesOf(request),
         ...(scope === undefined ? [] : [scope.hold.heldUntil, `|${scope.added.map(seatLabelOf).join('|')}|`]),
       ],
     );
@@ -144,13 +159,13 @@ export class SlotLocks {
     return parseExtensionReply(await runScript(this.#redis, 'extend-basket', keys, values));
   }
 
-  async readBasket(section: string, sessionId: string): Promise<BasketPart> {
-    return parseBasketPart(await runScript(this.#redis, 'read-basket', [basketKey(section, sessionId)], []), section);
+  async readBasket(tag: string, sessionId: string): Promise<BasketPart> {
+    return parseBasketPart(await runScript(this.#redis, 'read-basket', [basketKey(tag, sessionId)], []), tag);
   }
 
-  #wholeOrder({ eventId, seatIds }: AcquireRequest): OrderScope {
+  #wholeOrder({ eventId, seatIds, token }: AcquireRequest): OrderScope {
     const { randomId } = this.#settings;
-    return { tag: eventId, claim: randomId(), token: randomId(), seatSet: String(seatIds.length), role: 'first' };
+    return { tag: eventId, claim: randomId(), token: token ?? randomId(), seatSet: String(seatIds.length), role: 'first' };
   }
 
   /**
@@ -166,6 +181,10 @@ export class SlotLocks {
 
 function seatKeysOf({ tag, seats }: Attempt): string[] {
   return seats.map(({ seatId }) => seatKey(tag, seatId));
+}
+
+function pricesOf({ seatIds, prices }: AcquireRequest | BasketRequest): string {
+  return prices === undefined ? '' : seatIds.map((seatId) => prices.get(seatId) ?? 0).join('|');
 }
 
 function limitsOf(holders: readonly LimitedHolder[]): string {

@@ -7,6 +7,9 @@ export interface LimitedHolder {
   readonly includesBought?: boolean;
 }
 
+/** Prices by seat id, in minor units. */
+export type Prices = ReadonlyMap<string, number>;
+
 export interface AcquireRequest {
   readonly eventId: string;
   readonly sessionId: string;
@@ -20,6 +23,10 @@ export interface AcquireRequest {
   /** Basket of this buyer that is being paid for. */
   readonly basketToken?: string | undefined;
   readonly holders?: readonly LimitedHolder[];
+  /** The current prices. Seats from the basket and resumed attempts keep theirs. */
+  readonly prices?: Prices;
+  /** Token for a new attempt. Default: a random one. */
+  readonly token?: string;
 }
 
 /** An attempt to sell these seats to one buyer. Its owner may process it. */
@@ -31,6 +38,8 @@ export interface Attempt {
   readonly claim: string;
   /** In the order of the request. */
   readonly seats: readonly { readonly seatId: string; readonly epoch: number }[];
+  /** They stay the same when another request resumes the attempt. Empty if the request had none. */
+  readonly prices: Prices;
   /** Milliseconds since the epoch, by the Redis clock. */
   readonly lockedUntil: number;
   /** Hash tag of the keys. */
@@ -84,6 +93,8 @@ export interface BasketRequest {
   /** Without a token, the buyer's current basket is changed, or a new one is created. */
   readonly token?: string | undefined;
   readonly holders?: readonly LimitedHolder[];
+  /** The current prices, which the added seats keep as long as they are in the basket. */
+  readonly prices?: Prices;
 }
 
 /** Times are in milliseconds since the epoch, by the Redis clock. */
@@ -93,17 +104,24 @@ export interface Hold {
   readonly extensionsLeft: number;
 }
 
-/** What a basket holds in one section, on a cluster. */
-export interface BasketPart {
-  readonly tag: string;
-  /** Undefined if the buyer has no basket in the section. */
+export interface BasketContents {
+  /** Undefined if the buyer has no basket. */
   readonly token: string | undefined;
   readonly hold: Hold;
   readonly seatIds: readonly string[];
+  /** Omits seats that were added without a price. */
+  readonly prices: Prices;
+}
+
+/** What a basket holds under one hash tag, which is a section on a cluster. */
+export interface BasketPart extends BasketContents {
+  readonly tag: string;
 }
 
 export type BasketResult =
-  | { readonly type: 'held'; readonly token: string; readonly hold: Hold; readonly refused: readonly TakenSeat[] }
+  | { readonly type: 'held'; readonly token: string; readonly hold: Hold; readonly refused: readonly TakenSeat[];
+/** Of the seats that were in the basket before. */
+readonly keptPrices: Prices }
   /** The basket has expired, or its seats have been paid for. */
   | { readonly type: 'gone' }
   | OverLimit

@@ -3,7 +3,7 @@ import { sectionOf } from '@seatlog/booking';
 import { sectionsKey } from '../keys.ts';
 import type { RedisClient } from '../redis-connection.ts';
 import { type LockSettings, MAX_EXTENSIONS, SlotLocks } from '../slot-locks.ts';
-import type { BasketPart, BasketRequest, BasketResult, ExtensionResult, Hold } from '../types.ts';
+import type { BasketContents, BasketPart, BasketRequest, BasketResult, ExtensionResult, Hold } from '../types.ts';
 import { addSections, findOverLimit } from './section-limits.ts';
 
 export class SectionBaskets {
@@ -41,7 +41,16 @@ export class SectionBaskets {
       return refusal;
     }
     const refused = results.flatMap((result) => (result.type === 'held' ? result.refused : []));
-    return { type: 'held', token, hold, refused };
+    const keptPrices = new Map(results.flatMap((result) => (result.type === 'held' ? [...result.keptPrices] : [])));
+    return { type: 'held', token, hold, refused, keptPrices };
+  }
+
+  async readBasket(eventId: string, sessionId: string): Promise<BasketContents> {
+    const parts = await this.#readParts(eventId, sessionId, []);
+    const { token, hold = this.#holdFrom(Date.now(), 0) } = findHeld(parts, undefined) ?? {};
+    const own = parts.filter((part) => part.token === token);
+    const prices = new Map(own.flatMap((part) => [...part.prices]));
+    return { token, hold, seatIds: own.flatMap((part) => part.seatIds), prices };
   }
 
   async extendBasket(eventId: string, sessionId: string, token: string): Promise<ExtensionResult> {

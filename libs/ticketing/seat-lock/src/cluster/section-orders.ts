@@ -8,13 +8,13 @@
  * Each part passes its token on to the next one. A part that already exists keeps its own token, so a retry finds the same
  * payment unless all sections have lost their data.
  */
-import { requestFingerprint, sectionOf } from '@seatlog/booking';
+import { eventIdOf, requestFingerprint, sectionOf } from '@seatlog/booking';
 import { bindingKey } from '../keys.ts';
 import type { RedisClient } from '../redis-connection.ts';
 import { runScript } from '../redis-scripts.ts';
 import { seatLockError } from '../seat-lock-error.ts';
 import { type LockSettings, SlotLocks } from '../slot-locks.ts';
-import type { AcquireRequest, AcquireResult, Attempt } from '../types.ts';
+import type { AcquireRequest, AcquireResult, Attempt, LimitedHolder, OverLimit } from '../types.ts';
 import { findOverLimit } from './section-limits.ts';
 
 type Granted = Extract<AcquireResult, { readonly attempt: Attempt }>;
@@ -58,6 +58,16 @@ export class SectionOrders {
     return forEachPart(attempt, (part) => this.#slots.withdraw(part));
   }
 
+  awaitBuyer(attempt: Attempt, holdMs: number): Promise<boolean> {
+    return forEachPart(attempt, (part) => this.#slots.awaitBuyer(part, holdMs));
+  }
+
+  async addHolders({ parts = [], seats }: Attempt, holders: readonly LimitedHolder[]): Promise<OverLimit | null> {
+    const results = await Promise.all(parts.map((part) => this.#slots.addHolders(part, holders)));
+    const [eventId, sections] = [eventIdOf(seats[0]?.seatId ?? ''), parts.map(({ tag }) => tag)];
+    return results.find((result) => result !== null) ?? findOverLimit(this.#redis, { eventId, holders }, sections);
+  }
+
   async release(attempt: Attempt): Promise<boolean> {
     if (!(await forEachPart(attempt, (part) => this.#slots.release(part)))) return false;
     try {
@@ -76,7 +86,7 @@ export class SectionOrders {
     const [claim, seatSet] = [this.#settings.randomId(), requestFingerprint(request.seatIds)];
     for (const [tag, seatIds] of sections) {
       const previous = parts.at(-1)?.attempt;
-      const { orderId = request.orderId, token = this.#settings.randomId() } = previous ?? {};
+      const { orderId = request.orderId, token = request.token ?? this.#settings.randomId() } = previous ?? {};
       const role = previous === undefined ? firstRole : 'later';
       const part = await this.#slots.acquire({ ...request, orderId, seatIds }, { tag, token, claim, seatSet, role });
       if (!('attempt' in part)) return part;
@@ -103,7 +113,8 @@ export class SectionOrders {
     const values = [last.token, request.fingerprint, this.#settings.requestTtlMs];
     if ((await runScript(this.#redis, 'bind-request', [requestKey], values)) === 0) return { type: 'mismatch' };
     const lockedUntil = Math.min(...parts.map((part) => part.lockedUntil));
-    return { type, attempt: { ...last, seats: parts.flatMap((part) => part.seats), lockedUntil, requestKey, parts } };
+    const [seats, prices] = [parts.flatMap((part) => part.seats), new Map(parts.flatMap((part) => [...part.prices]))];
+    return { type, attempt: { ...last, seats, prices, lockedUntil, requestKey, parts } };
   }
 
   async #hasBasketSeats(

@@ -2,13 +2,13 @@
 --
 -- KEYS  changes, epochs, request, then one for each seat, then the holders whose locks are limited
 -- ARGV  fingerprint, orderId, sessionId, token, claim, lockTtl, lease, requestTtl, basketToken or '', limits of
---       the holders, seatSet, role, then the label of each seat
+--       the holders, seatSet, role, current prices separated by "|" or '', then the label of each seat
 --
 -- On a cluster, the script runs once for each section of the order. The role is 'first', 'first-without-basket' if a later
 -- section has seats of the basket, or 'later'. Only the first section selects the order to join.
 --
 -- Returns one of
---   { 'acquired' | 'resumed' | 'joined' | 'sold', orderId, token, lockedUntil, epoch of each seat }
+--   { 'acquired' | 'resumed' | 'joined' | 'sold', orderId, token, lockedUntil, prices, epoch of each seat }
 --   { 'completed', response }      the request was completed earlier
 --   { 'in-flight', milliseconds }  another request is processing it
 --   { 'mismatch' }                 the idempotency key belongs to another request
@@ -19,9 +19,10 @@
 local fingerprint, order, session, token, claim = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
 local lock_ttl, lease, request_ttl = tonumber(ARGV[6]), tonumber(ARGV[7]), tonumber(ARGV[8])
 local basket, limits, seat_set, role = ARGV[9], ARGV[10], ARGV[11], ARGV[12]
+local prices = fields(ARGV[13])
 local epochs_key, request_key = KEYS[2], KEYS[3]
 local labels, seat_keys = {}, {}
-for i = 13, #ARGV do
+for i = 14, #ARGV do
   labels[#labels + 1] = ARGV[i]
 end
 for i = 1, #labels do
@@ -31,18 +32,19 @@ local time = now()
 local locked_until, lease_until = time + lock_ttl, time + lease
 
 local function hold(index, epoch, of_order, of_token)
-  local value = held(epoch, of_order, session, of_token, claim, locked_until, lease_until, seat_set)
+  local value = held(epoch, of_order, session, of_token, claim, locked_until, lease_until, seat_set, prices[index])
   hold_seat(seat_keys[index], value, locked_until)
 end
 
 local function remember(of_order, of_token, epochs)
   redis.call('HSET', request_key, 'fingerprint', fingerprint, 'state', 'open', 'claim', claim, 'token', of_token,
-    'lease', whole(lease_until), 'order', of_order, 'epochs', table.concat(epochs, '|'))
+    'lease', whole(lease_until), 'order', of_order, 'epochs', table.concat(epochs, '|'), 'prices',
+    table.concat(prices, '|'))
   redis.call('PEXPIRE', request_key, request_ttl)
 end
 
 local function attempt(outcome, of_order, of_token, epochs)
-  local result = { outcome, of_order, of_token, whole(locked_until) }
+  local result = { outcome, of_order, of_token, whole(locked_until), table.concat(prices, '|') }
   for i = 1, #epochs do
     result[#result + 1] = epochs[i]
   end
@@ -77,17 +79,20 @@ local function resume(outcome, of_order, of_token, epochs, values, counters)
 end
 
 local request = redis.call('HMGET', request_key, 'fingerprint', 'state', 'claim', 'token', 'lease', 'order', 'epochs',
-  'response', 'joined')
+  'response', 'joined', 'prices')
 local values = redis.call('MGET', unpack(seat_keys))
 local counters = redis.call('HMGET', epochs_key, '#ready', unpack(labels))
 
--- The seats of the buyer's basket are available to this order.
+-- The seats of the buyer's basket are available to this order. A seat that the buyer holds keeps its price.
 local is_from_basket = false
 for i = 1, #labels do
   local value = values[i] and fields(values[i])
   if value and value[1] == 'B' and value[3] == basket and value[4] == session then
     values[i] = false
     is_from_basket = true
+    prices[i] = prices[i] and (value[6] or prices[i])
+  elseif value and value[1] == 'H' and value[4] == session then
+    prices[i] = prices[i] and (value[10] or prices[i])
   end
 end
 
@@ -101,6 +106,9 @@ if request[1] then
   local left = tonumber(request[5]) - time
   if request[2] == 'open' and left > 0 and request[3] ~= claim then
     return { 'in-flight', whole(left) }
+  end
+  if request[10] and request[10] ~= '' then
+    prices = fields(request[10])
   end
   return resume(request[9] and 'joined' or 'resumed', request[6], request[4], fields(request[7]), values, counters)
 end

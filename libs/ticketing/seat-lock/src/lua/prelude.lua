@@ -1,9 +1,9 @@
 -- Precedes most scripts. KEYS[1] of a script that changes seats is the stream of changes.
 --
 -- The value of a seat is a string with fields separated by "|":
---   held:         H|epoch|orderId|sessionId|token|claim|lockedUntil|leaseUntil|seatSet       with a TTL
+--   held:         H|epoch|orderId|sessionId|token|claim|lockedUntil|leaseUntil|seatSet|price with a TTL
 --   sold:         S|epoch|orderId|reservationId                                              without a TTL
---   in a basket:  B|0|basketToken|sessionId|lockedUntil                                      with a TTL
+--   in a basket:  B|0|basketToken|sessionId|lockedUntil|price                                with a TTL
 -- A seat without a key is free.
 --
 -- epoch       Increases with every lock of the seat, and is also stored in the hash of epochs, which has no TTL.
@@ -12,6 +12,7 @@
 --             previous one can no longer release the seats.
 -- leaseUntil  Until then, no other request can resume the attempt.
 -- seatSet     Number of the seats of the order. On a cluster, their fingerprint, because a script sees only one section.
+-- price       From the time at which the buyer got the seat. Missing if a release up to 52e982ef has written the value.
 --
 -- Nothing is published for a basket, so it has no epoch, and the database can sell its seats as if they were free.
 --
@@ -56,9 +57,9 @@ local function next_epoch(last)
   return math.max((tonumber(last) or 0) + 1, clock[1] * 1000000 + clock[2])
 end
 
-local function held(epoch, order, session, token, claim, locked_until, lease_until, seat_set)
+local function held(epoch, order, session, token, claim, locked_until, lease_until, seat_set, price)
   return table.concat(
-    { 'H', whole(epoch), order, session, token, claim, whole(locked_until), whole(lease_until), seat_set }, '|')
+    { 'H', whole(epoch), order, session, token, claim, whole(locked_until), whole(lease_until), seat_set, price }, '|')
 end
 
 -- Seats that the script has changed: the label, then "h|lockedUntil" (held), "s" (sold) or "." (free). They are appended
@@ -89,22 +90,22 @@ local function read_basket(key)
   return basket
 end
 
--- Returns the keys of the seats that the basket holds, by label.
+-- Returns the keys and the prices of the seats that the basket holds, by label.
 local function held_by_basket(basket_key, basket)
-  local keys = {}
+  local keys, prices = {}, {}
   for label in pairs(basket.listed) do
     local key = seat_key_of(basket_key, label)
     local raw = redis.call('GET', key)
     local value = raw and fields(raw)
     if value and value[1] == 'B' and value[3] == basket.token then
-      keys[label] = key
+      keys[label], prices[label] = key, value[6]
     end
   end
-  return keys
+  return keys, prices
 end
 
-local function put_in_basket(key, basket, session)
-  local value = table.concat({ 'B', '0', basket.token, session, whole(basket.locked_until) }, '|')
+local function put_in_basket(key, basket, session, price)
+  local value = table.concat({ 'B', '0', basket.token, session, whole(basket.locked_until), price }, '|')
   hold_seat(key, value, basket.locked_until)
 end
 

@@ -3,20 +3,23 @@
 --
 -- KEYS  changes, epochs, basket, then one for each requested seat, then the holders whose locks are limited
 -- ARGV  sessionId, token of the basket or '', token for a new basket, holdMs, extensions, limits of the holders, number of
---       requested seats. For one section of a basket on a cluster also: lockedUntil, and "|label|...|" of the seats
---       that may be added. The "token for a new basket" and the extensions are then those of the whole basket.
+--       requested seats, their current prices separated by "|" or ''. For one section of a basket on a cluster also:
+--       lockedUntil, and "|label|...|" of the seats that may be added. The "token for a new basket" and the extensions are
+--       then those of the whole basket.
 -- Returns one of
---   { 'held', token, lockedUntil, now, extensionsLeft, label of each refused seat, 'H' | 'S' | 'B', ... }
+--   { 'held', token, lockedUntil, now, extensionsLeft, "label|price|..." of the seats that were in the basket before,
+--     label of each refused seat, 'H' | 'S' | 'B', ... }
 --   { 'over-limit', index }  this holder would have too many seats
 --   { 'gone' }        the basket has expired, or its seats have been paid for
 --   { 'not-loaded' }  the seats of the event are not loaded
-local session, token, shared_until, added = ARGV[1], ARGV[2], ARGV[8], ARGV[9]
+local session, token, shared_until, added = ARGV[1], ARGV[2], ARGV[9], ARGV[10]
+local prices = fields(ARGV[8])
 if not redis.call('HGET', KEYS[2], '#ready') then
   return { 'not-loaded' }
 end
 
 local basket = read_basket(KEYS[3])
-local owned = held_by_basket(KEYS[3], basket)
+local owned, kept_prices = held_by_basket(KEYS[3], basket)
 if shared_until then
   if basket.token ~= ARGV[3] then
     -- Concurrent requests of the buyer may have created another basket.
@@ -34,8 +37,8 @@ elseif token ~= '' and token ~= basket.token then
   return { 'gone' }
 end
 
-local labels, free = {}, {}
-local result = { 'held', basket.token, whole(basket.locked_until), whole(now()), basket.extensions }
+local labels, free, kept = {}, {}, {}
+local result = { 'held', basket.token, whole(basket.locked_until), whole(now()), basket.extensions, '' }
 for i = 4, 3 + ARGV[7] do
   local label = label_of(KEYS[i])
   local value = redis.call('GET', KEYS[i])
@@ -45,7 +48,9 @@ for i = 4, 3 + ARGV[7] do
   elseif value or not added or string.find(added, '|' .. label .. '|', 1, true) then
     labels[#labels + 1] = label
     if not value then
-      free[#free + 1] = KEYS[i]
+      free[#free + 1] = i
+    elseif kept_prices[label] then
+      kept[#kept + 1] = label .. '|' .. kept_prices[label]
     end
     owned[label] = nil
   end
@@ -54,8 +59,9 @@ local over_limit = #free > 0 and add_locks(4 + ARGV[7], ARGV[6], labels, basket.
 if over_limit then
   return { 'over-limit', over_limit }
 end
-for _, key in ipairs(free) do
-  put_in_basket(key, basket, session)
+result[6] = table.concat(kept, '|')
+for _, i in ipairs(free) do
+  put_in_basket(KEYS[i], basket, session, prices[i - 3])
 end
 for _, key in pairs(owned) do
   free_seat(key)

@@ -13,7 +13,7 @@ for i = 4, #KEYS do
   local value = raw and fields(raw)
   if value and value[3] == request[2] then
     if value[1] == 'H' and value[6] == ARGV[1] then
-      mine[KEYS[i]] = value[4]
+      mine[KEYS[i]] = value
     else
       is_resumed = true
     end
@@ -24,9 +24,9 @@ if is_resumed then
   return 0
 end
 local basket = read_basket(KEYS[3])
-for key, session in pairs(mine) do
+for key, value in pairs(mine) do
   if request[3] and basket.token == request[3] and basket.listed[label_of(key)] then
-    put_in_basket(key, basket, session)
+    put_in_basket(key, basket, value[4], value[10])
   else
     free_seat(key)
   end
