@@ -1,10 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { BookingProblem, saleProblem } from '@seatlog/booking';
-import { SeatLock } from '@seatlog/seat-lock';
-import type { Basket, Extension } from '@seatlog/view-contracts';
+import { type Prices, SeatLock } from '@seatlog/seat-lock';
+import type { Basket, CurrentBasket, Extension } from '@seatlog/view-contracts';
 import { assertKnown, type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
+import { ChallengeStore } from '../challenges/challenge-store.ts';
 import { HoldLimits, holdLimitProblem } from '../reservations/hold-limits.ts';
 import { mayHoldSeats, WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
+
+const bySeatNumber = new Intl.Collator('en', { numeric: true }).compare;
 
 export interface BasketCommand {
   readonly sessionId: string;
@@ -24,7 +27,27 @@ export class BasketService {
     private readonly seatLock: SeatLock,
     private readonly holdLimits: HoldLimits,
     private readonly waitingRoom: WaitingRoomService,
+    private readonly challenges: ChallengeStore,
   ) {}
+
+  async read(sessionId: string, eventId: string): Promise<CurrentBasket> {
+    const entry = this.catalogue.find(eventId);
+    const [{ token, hold, seatIds, prices }, challenges] = await Promise.all([
+      this.seatLock.readBasket(eventId, sessionId),
+      this.challenges.openOrders(sessionId, eventId),
+    ]);
+    const sorted = seatIds.toSorted(bySeatNumber);
+    if (token !== undefined && sorted.length > 0)
+      return { token, ...priced(sorted, prices, entry), ...hold, challenges };
+    return {
+      token: null,
+      ...priced([], prices, entry),
+      heldUntil: hold.now,
+      now: hold.now,
+      extensionsLeft: 0,
+      challenges,
+    };
+  }
 
   async put({ sessionId, address, eventId, seats, token }: BasketCommand): Promise<Basket> {
     const entry = this.catalogue.find(eventId);
@@ -40,7 +63,7 @@ export class BasketService {
     const parked = seats.filter((seatId) => entry.parkedSeats.has(seatId));
     const seatIds = seats.filter((seatId) => !entry.parkedSeats.has(seatId));
     const holders = this.holdLimits.holders(sessionId, address);
-    const result = await this.seatLock.putBasket({ eventId, sessionId, seatIds, token, holders });
+    const result = await this.seatLock.putBasket({ eventId, sessionId, seatIds, token, holders, prices: entry.prices });
     if (result.type === 'over-limit') throw holdLimitProblem(result);
     if (result.type === 'gone') throw new BookingProblem('BASKET_GONE');
     if (result.type === 'not-loaded') {
@@ -52,12 +75,8 @@ export class BasketService {
       ...parked.map((seatId) => ({ seatId, state: 'HELD' as const })),
     ];
     const refusedIds = new Set(refused.map(({ seatId }) => seatId));
-    const { currency } = entry.event;
-    const held = seats
-      .filter((seatId) => !refusedIds.has(seatId))
-      .map((seatId) => ({ seatId, price: { amount: entry.prices.get(seatId) ?? 0, currency } }));
-    const total = { amount: held.reduce((sum, { price }) => sum + price.amount, 0), currency };
-    return { token: result.token, seats: held, refused, total, ...result.hold };
+    const held = seats.filter((seatId) => !refusedIds.has(seatId));
+    return { token: result.token, ...priced(held, result.keptPrices, entry), refused, ...result.hold };
   }
 
   async extend(sessionId: string, eventId: string, token: string): Promise<Extension> {
@@ -67,6 +86,20 @@ export class BasketService {
     if (result.type === 'none-left') throw new BookingProblem('NO_EXTENSION_LEFT');
     return result.hold;
   }
+}
+
+/** P9: seats that were in the basket before keep their prices. */
+function priced(
+  seatIds: readonly string[],
+  kept: Prices,
+  { event, prices }: CatalogueEntry,
+): Pick<Basket, 'seats' | 'total'> {
+  const { currency } = event;
+  const seats = seatIds.map((seatId) => ({
+    seatId,
+    price: { amount: kept.get(seatId) ?? prices.get(seatId) ?? 0, currency },
+  }));
+  return { seats, total: { amount: seats.reduce((sum, { price }) => sum + price.amount, 0), currency } };
 }
 
 function assertOnSale({ event }: CatalogueEntry): void {

@@ -1,7 +1,14 @@
-import { Body, Controller, HttpCode, Param, Post, Put } from '@nestjs/common';
+import { Body, Controller, Get, Header, HttpCode, Param, Post, Put } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema, MAX_SEATS_PER_ORDER, seatIdSchema } from '@seatlog/booking';
-import { basketSchema, extensionSchema, type Basket, type Extension } from '@seatlog/view-contracts';
+import {
+  basketSchema,
+  currentBasketSchema,
+  extensionSchema,
+  type Basket,
+  type CurrentBasket,
+  type Extension,
+} from '@seatlog/view-contracts';
 import { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
@@ -19,6 +26,26 @@ const extensionBodySchema = z.object({ token: basketTokenSchema }).meta({ id: 'E
 @Controller('events/:id/basket')
 export class BasketsController {
   constructor(private readonly baskets: BasketService) {}
+
+  @Get()
+  @Header('cache-control', 'no-store')
+  @ApiOperation({
+    summary: 'Get the basket of the session',
+    description: 'Without a basket, `token` is null. `challenges` lists the ids of orders that wait for 3-D Secure.',
+  })
+  @ApiResponse({
+    status: 200,
+    description: 'Basket',
+    standardSchema: currentBasketSchema.meta({ id: 'CurrentBasket' }),
+  })
+  @ApiBuyerSession()
+  @ApiProblems('VALIDATION', 'NOT_FOUND', 'OVERLOADED', 'SEAT_MAP_WARMING', 'SEAT_LOCK_UNAVAILABLE')
+  read(
+    @BuyerSession() sessionId: string,
+    @Param('id', { schema: eventIdSchema }) eventId: string,
+  ): Promise<CurrentBasket> {
+    return this.baskets.read(sessionId, eventId);
+  }
 
   @Put()
   @ApiOperation({

@@ -22,7 +22,7 @@ export class AdmitStep {
     if (refusal?.code === 'SALE_NOT_STARTED') throw refusal;
     const orderId = orderIdOf(command);
     const access = this.waitingRoom.accessOf(command, orderId);
-    const mayStart = mayHoldSeats(access, command.basketToken);
+    const mayStart = command.resumption === undefined && mayHoldSeats(access, command.basketToken);
     return { command, entry, orderId, seatIds, needsPlace: access !== 'open', mayStart, refusal };
   }
 }

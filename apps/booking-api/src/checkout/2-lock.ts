@@ -3,9 +3,9 @@ import { requestFingerprint } from '@seatlog/booking';
 import { type AcquireRequest, type AcquireResult, type Attempt, SeatLock } from '@seatlog/seat-lock';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { HoldLimits } from '../reservations/hold-limits.ts';
-import { PayStep } from './3-pay.ts';
+import { CardCheck } from './card-check.ts';
 import { CheckoutFailures } from './failures.ts';
-import { lockProblem, parkedSeatsProblem } from './lock-problems.ts';
+import { lockProblem, refusalOf } from './lock-problems.ts';
 import type { AdmittedRequest, EarlierOrder, LockedOrder } from './order.ts';
 import { SessionlessResponses } from './sessionless-responses.ts';
 
@@ -19,7 +19,7 @@ export class LockStep {
     private readonly seatLock: SeatLock,
     private readonly holdLimits: HoldLimits,
     private readonly catalogue: CatalogueService,
-    private readonly payments: PayStep,
+    private readonly cardCheck: CardCheck,
     private readonly sessionless: SessionlessResponses,
     private readonly failures: CheckoutFailures,
   ) {}
@@ -31,34 +31,28 @@ export class LockStep {
     if (!('attempt' in result)) throw lockProblem(result, request);
     if (result.type === 'sold') return { type: 'placed-before', sold: toOrder('resumed', result.attempt, request) };
     const order = toOrder(result.type, result.attempt, request);
-    const refusal = order.type === 'acquired' ? (request.refusal ?? parkedSeatsProblem(request)) : null;
-    if (refusal === null) return order;
-    await this.failures.release(order);
-    throw refusal;
+    const refusal = refusalOf(request, order.seats, order.type === 'acquired');
+    if (refusal !== null) throw await this.failures.refuse(order, refusal);
+    return order;
   }
 
   async #acquire(request: AdmittedRequest): Promise<AcquireResult> {
-    const { command, orderId, seatIds } = request;
-    const { eventId, sessionId, idempotencyKey, payment, timer } = command;
-    const holders = this.holdLimits.holders(sessionId, command.address, payment.cardToken);
-    const fingerprint = requestFingerprint([payment.method, payment.cardToken, ...seatIds]);
-    const basketToken = request.mayStart ? command.basketToken : RETRY_ONLY;
+    const { command, entry, orderId, seatIds } = request;
+    const { eventId, sessionId, idempotencyKey, payment } = command;
     const lock: AcquireRequest = {
       eventId,
       sessionId,
       idempotencyKey,
       orderId,
-      fingerprint,
       seatIds,
-      basketToken,
-      holders,
+      fingerprint: requestFingerprint([payment?.method ?? '', payment?.cardToken ?? '', ...seatIds]),
+      basketToken: request.mayStart ? command.basketToken : RETRY_ONLY,
+      holders: this.holdLimits.holders(sessionId, command.address, payment?.cardToken),
+      prices: entry.prices,
     };
-    let result = await timer.measure('lock', this.seatLock.acquire(lock));
-    // An address over its limit can still buy, if its card can pay.
+    const result = await command.timer.measure('lock', this.seatLock.acquire(lock));
     if (result.type === 'over-limit' && result.holder.type === 'address') {
-      if (request.refusal !== null) throw request.refusal;
-      await this.payments.checkCard(request);
-      result = await this.seatLock.acquire({ ...lock, holders: holders.filter(({ type }) => type !== 'address') });
+      return this.cardCheck.acquireAfterPayment(request, lock, result);
     }
     if (result.type !== 'taken' || !command.isSessionDerived) return result;
     return (await this.sessionless.find(command.userId, lock)) ?? result;
@@ -68,6 +62,6 @@ export class LockStep {
 function toOrder(type: LockedOrder['type'], attempt: Attempt, request: AdmittedRequest): LockedOrder {
   const { command, entry } = request;
   const { eventId, userId } = command;
-  const seats = attempt.seats.map(({ seatId, epoch }) => ({ seatId, epoch, amount: entry.prices.get(seatId) ?? 0 }));
+  const seats = attempt.seats.map(({ seatId, epoch }) => ({ seatId, epoch, amount: attempt.prices.get(seatId) ?? 0 }));
   return { type, request, attempt, orderId: attempt.orderId, eventId, userId, currency: entry.event.currency, seats };
 }

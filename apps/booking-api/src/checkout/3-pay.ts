@@ -1,41 +1,59 @@
-import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import { BookingProblem } from '@seatlog/booking';
-import { declinedProblem, StepFailure } from './failures.ts';
-import { type AdmittedRequest, type LockedOrder, totalOf } from './order.ts';
-import { ProviderCalls } from './provider-calls.ts';
+import { SeatLock } from '@seatlog/seat-lock';
+import { ChallengeStore } from '../challenges/challenge-store.ts';
+import { HoldLimits, holdLimitProblem } from '../reservations/hold-limits.ts';
+import { StepFailure } from './failures.ts';
+import { type LockedOrder, totalOf } from './order.ts';
+import { type Authorization, paymentRequestOf, ProviderCalls } from './provider-calls.ts';
 
 export interface Payment {
   readonly reference: string;
 }
 
-/** Step 3: reserves the money on the card. Nothing is taken until the database has decided. */
+const NO_PAYMENT: Payment = { reference: 'free' };
+
+/**
+ * Step 3: reserves the money on the card. Nothing is taken until the database has decided.
+ *
+ * The attempt's token is the provider's idempotency key. It stays the same when a request resumes the attempt, so an
+ * attempt has one payment, however often it is repeated.
+ */
 @Injectable()
 export class PayStep {
-  constructor(private readonly provider: ProviderCalls) {}
+  constructor(
+    private readonly provider: ProviderCalls,
+    private readonly challenges: ChallengeStore,
+    private readonly holdLimits: HoldLimits,
+    private readonly seatLock: SeatLock,
+  ) {}
 
   async pay(order: LockedOrder): Promise<Payment> {
-    const { orderId, userId, currency, attempt } = order;
-    const { payment, timer } = order.request.command;
-    // The attempt's token identifies the payment, so a request that resumes the attempt refers to the same payment.
-    const request = { attemptId: attempt.token, orderId, userId, amount: totalOf(order), currency, ...payment };
-    const result = await timer.measure('payment', this.provider.authorize(request));
-    if (result === null) throw new StepFailure({ type: 'no-payment' });
-    if (result.type === 'declined') throw new StepFailure(result);
+    if (totalOf(order) === 0) return NO_PAYMENT;
+    const result = await order.request.command.timer.measure('payment', this.#authorizeOnce(order));
+    if (result.type === 'approved' || result.type === 'action-required') await this.#limitCard(order, result);
+    if (result.type !== 'approved') throw new StepFailure(result);
     return result;
   }
 
-  /**
-   * Throws unless the card can pay for the order. No seat is locked in the meantime, so a client that never pays cannot
-   * block seats, and buyers at the same address can still buy.
-   */
-  async checkCard({ command, entry, orderId, seatIds }: AdmittedRequest): Promise<void> {
-    const { userId, payment } = command;
-    const amount = seatIds.reduce((total, seatId) => total + (entry.prices.get(seatId) ?? 0), 0);
-    const request = { attemptId: randomUUID(), orderId, userId, amount, currency: entry.event.currency, ...payment };
+  /** P4: after an unknown outcome, the payment is looked up before anything is repeated or undone. */
+  async #authorizeOnce(order: LockedOrder): Promise<Authorization> {
+    const request = paymentRequestOf(order.request, { ...order, attemptId: order.attempt.token });
+    if (order.type !== 'acquired') {
+      const earlier = await this.provider.find(request, await this.challenges.referenceOf(order));
+      if (earlier !== null) return earlier;
+    }
     const result = await this.provider.authorize(request);
-    if (result?.type === 'declined') throw declinedProblem(result.reason);
-    await this.provider.cancel(request.attemptId, orderId);
-    if (result === null) throw new BookingProblem('PAYMENT_UNAVAILABLE');
+    return result.type === 'no-response' ? ((await this.provider.find(request)) ?? result) : result;
+  }
+
+  /** The tokens of a real card differ with each use, so only the provider can tell which card this is. */
+  async #limitCard(
+    order: LockedOrder,
+    { cardFingerprint }: { readonly cardFingerprint: string | null },
+  ): Promise<void> {
+    if (cardFingerprint === null || order.type !== 'acquired') return;
+    const holders = this.holdLimits.cardHolders(cardFingerprint);
+    const overLimit = holders.length === 0 ? null : await this.seatLock.addHolders(order.attempt, holders);
+    if (overLimit !== null) throw new StepFailure({ type: 'refused', problem: holdLimitProblem(overLimit) });
   }
 }

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { reservationCreatedEvents } from '@seatlog/booking';
+import { BookingProblem, reservationCreatedEvents } from '@seatlog/booking';
 import { ReservationPublisher, type WrittenRecord } from '../reservations/reservation-publisher.ts';
 import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 import type { Payment } from './3-pay.ts';
@@ -32,6 +32,7 @@ export class PublishStep {
   /** Follows the payment, so that a declined card does not cost the buyer the place in the queue. */
   async #usePlace({ request, orderId }: LockedOrder): Promise<void> {
     const isUsable = await this.waitingRoom.usePlace(request.command, orderId).catch(() => null);
-    if (isUsable !== true) throw new StepFailure({ type: isUsable === null ? 'unknown' : 'place-used' });
+    if (isUsable === null) throw new StepFailure({ type: 'unknown' });
+    if (!isUsable) throw new StepFailure({ type: 'refused', problem: new BookingProblem('PLACE_REQUIRED') });
   }
 }

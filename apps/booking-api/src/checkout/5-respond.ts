@@ -21,7 +21,7 @@ export class RespondStep {
   async respond(order: LockedOrder, written: readonly WrittenRecord[]): Promise<CheckoutResponse> {
     const accepted = this.#toAccepted(order);
     const records = written.map(({ partition, offset }, at) => ({
-      seatId: order.seats[at]?.seatId,
+      seatId: order.seats[at]?.seatId ?? '',
       partition,
       offset,
     }));
@@ -43,10 +43,13 @@ export class RespondStep {
     return { body, isReplayed: true };
   }
 
-  async #store({ attempt, orderId }: LockedOrder, response: object): Promise<string> {
+  async #store({ attempt, orderId, request }: LockedOrder, response: AcceptedReservation): Promise<string> {
+    const { sessionId, isSessionDerived } = request.command;
     const body = JSON.stringify(response);
     try {
-      await this.seatLock.complete(attempt, body);
+      // The session lists the order from now on, although the database may not have it yet (P16).
+      const listed = isSessionDerived || this.seatLock.checkouts.addRecent(sessionId, 'orders', response.token);
+      await Promise.all([this.seatLock.complete(attempt, body), listed]);
     } catch (error) {
       // The order is in the log anyway. A retry publishes the same events, which are recognised as duplicates.
       this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot store response');

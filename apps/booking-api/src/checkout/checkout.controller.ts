@@ -16,6 +16,8 @@ import { SessionService } from '../session/session.service.ts';
 import { CheckoutMetrics } from './checkout-metrics.ts';
 import { CheckoutService } from './checkout.service.ts';
 
+const ORIGIN = /^https?:\/\/(?:[\w.-]{1,253}|\[[\da-f:]{2,45}\])(?::\d{1,5})?$/i;
+
 @ApiTags('reservations')
 @Controller()
 export class CheckoutController {
@@ -63,10 +65,12 @@ export class CheckoutController {
     'BODY_TOO_LARGE',
     'UNSUPPORTED_MEDIA_TYPE',
     'PAYMENT_DECLINED',
+    'PAYMENT_ACTION_REQUIRED',
     'PLACE_REQUIRED',
     'NOT_FOUND',
     'REQUEST_TIMEOUT',
     'SEAT_TAKEN',
+    'TOTAL_CHANGED',
     'SALE_NOT_STARTED',
     'SALE_ENDED',
     'BASKET_GONE',
@@ -78,6 +82,7 @@ export class CheckoutController {
     'SEAT_MAP_WARMING',
     'SEAT_LOCK_UNAVAILABLE',
     'PAYMENT_UNAVAILABLE',
+    'PAYMENT_RATE_LIMITED',
     'RESERVATION_NOT_WRITTEN',
     'RESERVATION_UNKNOWN',
     'WAITING_ROOM_UNAVAILABLE',
@@ -95,14 +100,30 @@ export class CheckoutController {
     // Baskets belong to sessions.
     const sentId = basketToken === undefined ? this.sessions.requireIfSent(headers) : this.sessions.require(headers);
     const idempotencyKey = parseIdempotencyKey(header);
-    const sessionId = sentId ?? this.sessions.derive({ userId, idempotencyKey, cardToken: payment.cardToken });
+    const sessionId = sentId ?? this.sessions.derive({ userId, idempotencyKey, cardToken: payment?.cardToken ?? '' });
     const timer = new StepTimer();
-    const command = { sessionId, isSessionDerived: sentId === null, address, eventId, idempotencyKey, timer, ...body };
+    const command = {
+      sessionId,
+      isSessionDerived: sentId === null,
+      address,
+      eventId,
+      idempotencyKey,
+      origin: originOf(headers),
+      timer,
+      ...body,
+    };
     const response = await this.metrics.observe(timer, this.checkout.placeOrder(command));
     void reply.header('server-timing', timer.toHeader());
     if (response.isReplayed) void reply.header('idempotency-replayed', 'true');
     return response.body;
   }
+}
+
+/** Browsers send the origin of their page, which is right behind any proxy. */
+function originOf({ origin, host, 'x-forwarded-proto': protocol }: FastifyRequest['headers']): string {
+  if (origin !== undefined && ORIGIN.test(origin)) return origin;
+  const own = `${protocol === 'https' ? 'https' : 'http'}://${host}`;
+  return ORIGIN.test(own) ? own : 'http://localhost';
 }
 
 function parseIdempotencyKey(header: string | undefined): string {

@@ -260,6 +260,7 @@ describe('POST /events/:id/reservations', () => {
     ['a user id with spaces', { userId: 'a b' }, 'userId'],
     ['a card token with a line feed', { cardToken: 'tok\nok' }, 'payment.cardToken'],
     ['no payment', { body: { userId: 'ann', seats: [seat(1)] } }, 'payment'],
+    ['a negative total', { expectedTotal: -1 }, 'expectedTotal'],
     [
       'an unknown payment method',
       { body: { userId: 'ann', seats: [seat(1)], payment: { method: 'cash' } } },
@@ -294,7 +295,8 @@ describe('POST /events/:id/reservations', () => {
       payment: { method: 'card', cardToken: ' tok_ok\n' },
     };
     expect((await reserve(fixture.app, { body })).status).toBe(202);
-    expect(fixture.payments.authorized).toMatchObject([{ userId: 'ann', cardToken: 'tok_ok' }]);
+    expect(fixture.payments.authorized).toMatchObject([{ cardToken: 'tok_ok' }]);
+    expect(fixture.publisher.written).toMatchObject([{ userId: 'ann' }]);
   });
 
   it.each([

@@ -2,7 +2,7 @@
 import { BookingProblem } from '@seatlog/booking';
 import type { AcquireResult, TakenSeat } from '@seatlog/seat-lock';
 import { holdLimitProblem } from '../reservations/hold-limits.ts';
-import type { AdmittedRequest } from './order.ts';
+import { type AdmittedRequest, type PricedSeat, totalOf } from './order.ts';
 
 type Refusal = Exclude<AcquireResult, { readonly type: 'acquired' | 'resumed' | 'joined' | 'sold' | 'completed' }>;
 
@@ -19,13 +19,36 @@ export function lockProblem(refusal: Refusal, request: AdmittedRequest): Booking
     case 'over-limit':
       return holdLimitProblem(refusal);
     case 'basket-gone':
-      return new BookingProblem(request.mayStart ? 'BASKET_GONE' : 'PLACE_REQUIRED');
+      return new BookingProblem(request.mayStart || request.command.resumption ? 'BASKET_GONE' : 'PLACE_REQUIRED');
     case 'taken':
       return takenProblem(refusal.seats, request);
   }
 }
 
-export function parkedSeatsProblem(request: AdmittedRequest): BookingProblem | null {
+/** Returns why these seats are not sold at these prices, or null. A retry is refused only for its total. */
+export function refusalOf(
+  request: AdmittedRequest,
+  seats: readonly PricedSeat[],
+  isNew: boolean,
+): BookingProblem | null {
+  return (isNew ? (request.refusal ?? parkedSeatsProblem(request)) : null) ?? totalProblem(request, seats);
+}
+
+/** P9 and P10. */
+function totalProblem({ command, entry }: AdmittedRequest, seats: readonly PricedSeat[]): BookingProblem | null {
+  const { currency } = entry.event;
+  const total = { amount: totalOf({ seats }), currency };
+  const { expectedTotal = total, payment } = command;
+  if (expectedTotal.amount !== total.amount || expectedTotal.currency !== currency) {
+    const prices = seats.map(({ seatId, amount }) => ({ seatId, price: { amount, currency } }));
+    return new BookingProblem('TOTAL_CHANGED', undefined, { members: { total, prices } });
+  }
+  if (payment !== undefined || total.amount === 0) return null;
+  const issue = { field: 'payment', message: 'required, because the total is not 0' };
+  return new BookingProblem('VALIDATION', `${issue.field}: ${issue.message}`, { members: { issues: [issue] } });
+}
+
+function parkedSeatsProblem(request: AdmittedRequest): BookingProblem | null {
   const parked = request.seatIds.filter((seatId) => request.entry.parkedSeats.has(seatId));
   const taken = parked.map((seatId): TakenSeat => ({ seatId, state: 'HELD', heldByYou: false }));
   return taken.length === 0 ? null : takenProblem(taken, request);

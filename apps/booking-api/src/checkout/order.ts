@@ -14,8 +14,15 @@ export interface OrderCommand extends ReserveBody {
   readonly address: string;
   readonly eventId: string;
   readonly idempotencyKey: string;
+  /** Of the shop, to which the browser returns after 3-D Secure. */
+  readonly origin: string;
+  /** Set if the API repeats an order that waits for 3-D Secure. Such a request starts no new attempt. */
+  readonly resumption?: Resumption;
   readonly timer: StepTimer;
 }
+
+/** `abandon` ends the order if the buyer has not authenticated yet. */
+export type Resumption = 'complete' | 'abandon';
 
 export interface AdmittedRequest {
   readonly command: OrderCommand;
@@ -26,7 +33,7 @@ export interface AdmittedRequest {
   readonly seatIds: readonly string[];
   /** The event has a queue. */
   readonly needsPlace: boolean;
-  /** False if it is not the buyer's turn, which only allows a retry. */
+  /** False if only a retry is allowed, for example because it is not the buyer's turn. */
   readonly mayStart: boolean;
   /** Why no new order is accepted. A retry still gets the outcome of its order. */
   readonly refusal: BookingProblem | null;
@@ -56,6 +63,11 @@ export interface CheckoutResponse {
   readonly isReplayed: boolean;
 }
 
-export function totalOf({ seats }: Pick<PlacedOrder, 'seats'>): number {
+export interface PricedSeat {
+  readonly seatId: string;
+  readonly amount: number;
+}
+
+export function totalOf({ seats }: { readonly seats: readonly PricedSeat[] }): number {
   return seats.reduce((total, seat) => total + seat.amount, 0);
 }

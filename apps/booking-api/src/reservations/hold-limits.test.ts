@@ -42,7 +42,7 @@ it('T32: buyers at the address of a hoarder can still buy, and the hoarder locks
     expect((await reserve(app, { ...order, userId: 'ann' })).status).toBe(202);
     expect((await reserve(app, { ...order, userId: 'ann' })).status).toBe(202);
     const charged = payments.authorized.slice(2).filter(({ attemptId }) => !payments.voided.includes(attemptId));
-    expect(charged).toHaveLength(1);
+    expect(new Set(charged.map(({ attemptId }) => attemptId)).size).toBe(1);
   });
 });
 

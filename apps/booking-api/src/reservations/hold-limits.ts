@@ -25,14 +25,20 @@ export class HoldLimits {
       { type: 'session', id: sessionId, maxSeats: configuration.MAX_SEATS_PER_SESSION, includesBought: true },
       { type: 'session', id: sessionId, maxSeats: configuration.MAX_HELD_SEATS_PER_SESSION },
     ];
-    if (cardToken !== undefined) {
-      const id = requestFingerprint([cardToken]);
-      holders.push(
-        { type: 'card', id, maxSeats: configuration.MAX_SEATS_PER_CARD, includesBought: true },
-        { type: 'card', id, maxSeats: configuration.MAX_HELD_SEATS_PER_CARD },
-      );
-    }
+    if (cardToken !== undefined) holders.push(...this.cardHolders(cardToken));
     holders.push({ type: 'address', id: address, maxSeats: configuration.MAX_HELD_SEATS_PER_ADDRESS });
+    return holders.filter(({ maxSeats }) => maxSeats > 0);
+  }
+
+  /** `card` is a token, or the provider's fingerprint. */
+  cardHolders(card: string): LimitedHolder[] {
+    const { MAX_SEATS_PER_CARD, MAX_HELD_SEATS_PER_CARD } = this.configuration;
+    if (MAX_SEATS_PER_CARD + MAX_HELD_SEATS_PER_CARD === 0) return [];
+    const id = requestFingerprint([card]);
+    const holders: LimitedHolder[] = [
+      { type: 'card', id, maxSeats: MAX_SEATS_PER_CARD, includesBought: true },
+      { type: 'card', id, maxSeats: MAX_HELD_SEATS_PER_CARD },
+    ];
     return holders.filter(({ maxSeats }) => maxSeats > 0);
   }
 }

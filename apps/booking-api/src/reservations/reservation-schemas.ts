@@ -14,10 +14,13 @@ import { z } from 'zod';
 export const basketTokenSchema = z.uuid().meta({ description: 'Token of the basket that holds the seats' });
 
 /** Many JSON libraries write null for a field that is not set. */
-export const optionalBasketTokenSchema = basketTokenSchema
-  .nullable()
-  .transform((token) => token ?? undefined)
-  .optional();
+const orNull = <Schema extends z.ZodType>(schema: Schema) =>
+  schema
+    .nullable()
+    .transform((value) => value ?? undefined)
+    .optional();
+
+export const optionalBasketTokenSchema = orNull(basketTokenSchema);
 
 export const reserveBodySchema = z
   .object({
@@ -27,19 +30,24 @@ export const reserveBodySchema = z
       .check(...(userIdSchema.def.checks as z.core.$ZodCheck<string>[])),
     seats: z.array(seatIdSchema).min(1).max(MAX_SEATS_PER_ORDER),
     basketToken: optionalBasketTokenSchema,
-    payment: z.object({
-      method: z.literal('card'),
-      cardToken: z
-        .string()
-        .trim()
-        .min(1)
-        .max(128)
-        .regex(
-          /^[\x21-\x7e]+$/,
-          'expected a token of the payment provider, such as tok_ok: ASCII characters without spaces',
-        )
-        .meta({ examples: ['tok_ok', 'tok_declined'] }),
+    expectedTotal: orNull(totalSchema).meta({
+      description: 'The total that the buyer has seen. An order with another total is refused with `TOTAL_CHANGED`',
     }),
+    payment: orNull(
+      z.object({
+        method: z.literal('card'),
+        cardToken: z
+          .string()
+          .trim()
+          .min(1)
+          .max(128)
+          .regex(
+            /^[\x21-\x7e]+$/,
+            'expected a token of the payment provider, such as tok_ok: ASCII characters without spaces',
+          )
+          .meta({ examples: ['tok_ok', 'tok_declined'] }),
+      }),
+    ).meta({ description: 'Required unless the total is 0' }),
   })
   .meta({ id: 'ReservationRequest' });
 
@@ -178,7 +186,14 @@ export const problemSchema = z
           '`SEAT_TAKEN` and `NOT_FOUND`: the ids of the seats. `SEAT_TAKEN` lists objects if the order has no session',
       }),
     reason: z.string().optional().meta({ description: '`PAYMENT_DECLINED`: the reason of the payment provider' }),
-    orderId: z.uuid().optional().meta({ description: '`RESERVATION_UNKNOWN`: id of the order' }),
+    orderId: z.uuid().optional().meta({ description: '`RESERVATION_UNKNOWN` and `PAYMENT_ACTION_REQUIRED`' }),
+    challengeUrl: z.string().optional().meta({ description: '`PAYMENT_ACTION_REQUIRED`: the page of the bank' }),
+    expiresAt: instantSchema.optional().meta({ description: '`PAYMENT_ACTION_REQUIRED`: end of the challenge' }),
+    total: totalSchema.optional().meta({ description: '`TOTAL_CHANGED`: the current total' }),
+    prices: z
+      .array(z.object({ seatId: seatIdSchema, price: moneySchema }))
+      .optional()
+      .meta({ description: '`TOTAL_CHANGED`: the current prices' }),
     reservationId: orderIdFields.reservationId.optional(),
     holder: z
       .enum(['session', 'card', 'address'])

@@ -1,10 +1,14 @@
 import { Module } from '@nestjs/common';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
+import { ChallengeStore } from '../challenges/challenge-store.ts';
+import { ChallengeService } from '../challenges/challenge.service.ts';
+import { ChallengesController } from '../challenges/challenges.controller.ts';
 import { AdmitStep } from '../checkout/1-admit.ts';
 import { LockStep } from '../checkout/2-lock.ts';
 import { PayStep } from '../checkout/3-pay.ts';
 import { PublishStep } from '../checkout/4-publish.ts';
 import { RespondStep } from '../checkout/5-respond.ts';
+import { CardCheck } from '../checkout/card-check.ts';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
 import { CheckoutController } from '../checkout/checkout.controller.ts';
 import { CheckoutService } from '../checkout/checkout.service.ts';
@@ -21,7 +25,7 @@ import { ReservationsController } from './reservations.controller.ts';
 
 @Module({
   imports: [CatalogueModule, PaymentsModule, SessionModule, WaitingRoomModule],
-  controllers: [CheckoutController, ReservationsController],
+  controllers: [CheckoutController, ChallengesController, ReservationsController],
   providers: [
     CheckoutService,
     AdmitStep,
@@ -32,11 +36,14 @@ import { ReservationsController } from './reservations.controller.ts';
     CheckoutFailures,
     CheckoutMetrics,
     ProviderCalls,
+    CardCheck,
+    ChallengeStore,
+    ChallengeService,
     SessionlessResponses,
     OrderService,
     ...publisherOfBookingMode,
     HoldLimits,
   ],
-  exports: [CheckoutMetrics, HoldLimits],
+  exports: [ChallengeStore, CheckoutMetrics, HoldLimits],
 })
 export class ReservationsModule {}

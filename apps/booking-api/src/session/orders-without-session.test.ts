@@ -90,7 +90,8 @@ describe('orders without a session', () => {
       expect((await reserve(app, next)).body).toMatchObject({ code: 'PURCHASE_LIMIT_REACHED', holder: 'card' });
       // Above the limit of the address, the card is checked before seats are locked.
       expect((await reserve(app, { ...next, cardToken: 'tok_other' })).status).toBe(202);
-      expect(payments.voided).toHaveLength(1);
+      const checked = payments.authorized.filter(({ cardToken }) => cardToken === 'tok_other');
+      expect(checked).toEqual([checked[0], checked[0]]);
     });
   });
 

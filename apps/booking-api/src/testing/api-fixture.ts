@@ -16,7 +16,7 @@ import {
 import { type Hall, plainSeat } from '@seatlog/seating-plans';
 import { testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
-import { createLogger, HealthRegistry, type Logger } from '@seatlog/service';
+import { createLogger, HealthRegistry } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
 import { Redis } from 'ioredis';
 import { AdmissionService } from '../admission/admission.service.ts';
@@ -26,7 +26,15 @@ import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
 import { addDocumentation } from '../http/documentation.ts';
 import { HttpAdapter } from '../http/http-adapter.ts';
-import { PaymentGateway, type PaymentRequest, type PaymentResult, SimulatedPaymentGateway } from '@seatlog/payments';
+import {
+  type CancelRequest,
+  type CancelResult,
+  InProcessGateway,
+  MemoryLedger,
+  PaymentGateway,
+  type PaymentRequest,
+  type PaymentResult,
+} from '@seatlog/payments';
 import { type PublishOutcome, ReservationPublisher } from '../reservations/reservation-publisher.ts';
 
 export const TOKEN_SECRET = 'a secret of thirty-two characters';
@@ -65,11 +73,7 @@ class FakePublisher {
   }
 }
 
-class FakePayments extends SimulatedPaymentGateway {
-  constructor(logger: Logger) {
-    super({ producer: () => ({ send: async () => {}, flush: async () => {} }) }, logger);
-  }
-
+class FakePayments extends InProcessGateway {
   readonly authorized: PaymentRequest[] = [];
   readonly voided: string[] = [];
 
@@ -83,8 +87,9 @@ class FakePayments extends SimulatedPaymentGateway {
     return super.authorize(request, signal);
   }
 
-  override async void(attemptId: string): Promise<void> {
-    this.voided.push(attemptId);
+  override async cancel(request: CancelRequest): Promise<CancelResult> {
+    if ('attemptId' in request) this.voided.push(request.attemptId);
+    return super.cancel(request);
   }
 }
 
@@ -169,6 +174,7 @@ export interface ApiFixture extends AsyncDisposable {
   readonly app: NestFastifyApplication;
   readonly seatLock: SeatLock;
   readonly redis: Redis;
+  readonly redisUrl: string;
   readonly publisher: FakePublisher;
   readonly payments: FakePayments;
   readonly repository: FakeRepository;
@@ -201,25 +207,33 @@ export interface ApiFixtureOptions {
   readonly pagesFolder?: string;
   readonly configuration?: Partial<Configuration>;
   readonly estimatedDrainMs?: () => number | null;
+  /** A provider with state, instead of `payments`. */
+  readonly gateway?: PaymentGateway;
+  /** Redis of another fixture, for a second instance of the API. */
+  readonly redisUrl?: string;
   readonly holdLimits?: Partial<HoldLimitSettings>;
 }
 
 export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFixture> {
   const services = await testServices();
-  const { lockTtlMs = 60_000, leaseMs = 20_000, stuckAfterMs = Infinity } = options;
+  const { lockTtlMs = 60_000, leaseMs = 20_000, stuckAfterMs = Infinity, redisUrl = services.redisUrl } = options;
   const seatLock = await SeatLock.connect({
-    url: services.redisUrl,
+    url: redisUrl,
     clientName: 'test',
     lockTtlMs,
     leaseMs,
     // The machine may be busy with other tests.
     commandTimeoutMs: 60_000,
   });
-  const redis = new Redis(services.redisUrl);
+  const redis = new Redis(redisUrl);
   const log: Record<string, unknown>[] = [];
   const destination = { write: (line: string) => void log.push(JSON.parse(line)) };
   const logger = createLogger({ service: 'booking-api', level: 'debug', destination });
-  const [publisher, payments, repository] = [new FakePublisher(), new FakePayments(logger), new FakeRepository()];
+  const [publisher, payments, repository] = [
+    new FakePublisher(),
+    new FakePayments(new MemoryLedger()),
+    new FakeRepository(),
+  ];
   const shutdown = new Shutdown(logger);
   const configuration = {
     BROKERS: 'unused:9092',
@@ -251,6 +265,7 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
     CONSOLE_URL: 'http://localhost:8081',
     SEAT_LIST_CACHE_MS: options.seatListCacheMs ?? 0,
     WAITING_ROOM: 'off',
+    PAYMENT_SIMULATOR_URL: options.gateway && 'http://unused',
     ...options.configuration,
   };
   const operations = OperationsModule.forRoot({ name: 'booking-api', configuration, logger, shutdown });
@@ -262,7 +277,7 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
     .overrideProvider(ReservationPublisher)
     .useValue(publisher)
     .overrideProvider(PaymentGateway)
-    .useValue(payments)
+    .useValue(options.gateway ?? payments)
     .overrideProvider(BacklogService)
     .useValue({ lag: null, estimatedDrainMs: options.estimatedDrainMs ?? (() => null) })
     .compile();
@@ -285,6 +300,7 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
     app,
     seatLock,
     redis,
+    redisUrl,
     publisher,
     payments,
     repository,
@@ -328,6 +344,7 @@ export interface Reserve {
   readonly key?: string | null;
   readonly cardToken?: string;
   readonly basketToken?: string;
+  readonly expectedTotal?: number;
   readonly body?: unknown;
   readonly address?: string;
   readonly eventId?: string;
@@ -355,6 +372,7 @@ export async function reserve(app: NestFastifyApplication, request: Reserve = {}
         userId,
         seats: chosen,
         basketToken: request.basketToken,
+        expectedTotal: request.expectedTotal === undefined ? null : { amount: request.expectedTotal, currency: 'EUR' },
         payment: { method: 'card', cardToken },
       },
     ),

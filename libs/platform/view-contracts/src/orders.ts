@@ -38,6 +38,14 @@ export const basketSchema = holdSchema.extend({
   total: moneySchema,
 });
 
+/** `GET /events/:id/basket`: the basket of the session, whichever tab has filled it. */
+export const currentBasketSchema = basketSchema.omit({ refused: true }).extend({
+  /** Null if the session has no basket. */
+  token: z.string().nullable(),
+  /** Ids of the orders that wait for 3-D Secure. `POST /events/:id/challenges/:orderId` returns their outcome. */
+  challenges: z.array(z.string()),
+});
+
 export const extensionRequestSchema = z.object({ token: z.string() });
 /** The request fails with 409 `BASKET_GONE` or 429 `NO_EXTENSION_LEFT`. */
 export const extensionSchema = holdSchema;
@@ -47,6 +55,8 @@ export const reservationRequestSchema = z.object({
   userId: z.string(),
   seats: z.array(z.string()).min(1).max(6),
   basketToken: z.string().optional(),
+  /** The total that the page shows. */
+  expectedTotal: moneySchema.optional(),
   payment: z.object({ method: z.literal('card'), cardToken: z.string() }),
 });
 
@@ -80,6 +90,20 @@ export const reservationStatusSchema = z.object({
   nextPollMs: z.int().nullable(),
 });
 
+/** `GET /reservations`: the orders of the session, latest first. */
+export const listedOrderSchema = z.object({
+  orderId: z.string(),
+  /** Grants access to the order. */
+  token: z.string(),
+  status: orderStatusSchema,
+  eventId: z.string(),
+  eventName: z.string(),
+  startsAt: z.iso.datetime(),
+  timeZone: z.string(),
+  /** Without seats that were returned. `description` is such as `Stalls, row 4, seat 18`. */
+  seats: z.array(pricedSeatSchema.extend({ description: z.string() })),
+});
+
 /** Body of every error response (RFC 9457). `SEAT_TAKEN` lists the seat ids in `seats`, `PAYMENT_DECLINED` has a `reason`. */
 export const problemSchema = z.object({
   code: z.string(),
@@ -90,12 +114,21 @@ export const problemSchema = z.object({
   /** Whose limit has been reached, and that limit. */
   holder: z.enum(['session', 'card', 'address']).optional(),
   maxSeats: z.int().optional(),
+  /** `PAYMENT_ACTION_REQUIRED` */
+  orderId: z.string().optional(),
+  challengeUrl: z.string().optional(),
+  expiresAt: z.iso.datetime().optional(),
+  /** `TOTAL_CHANGED` */
+  total: moneySchema.optional(),
+  prices: z.array(pricedSeatSchema).optional(),
 });
 
 export type Money = z.infer<typeof moneySchema>;
 export type EventSummary = z.infer<typeof eventSummarySchema>;
 export type BasketRequest = z.infer<typeof basketRequestSchema>;
 export type Basket = z.infer<typeof basketSchema>;
+export type CurrentBasket = z.infer<typeof currentBasketSchema>;
+export type ListedOrder = z.infer<typeof listedOrderSchema>;
 export type Extension = z.infer<typeof extensionSchema>;
 export type ReservationRequest = z.infer<typeof reservationRequestSchema>;
 export type AcceptedReservation = z.infer<typeof acceptedReservationSchema>;

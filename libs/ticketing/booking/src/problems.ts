@@ -27,6 +27,11 @@ export const problems = {
     title: 'Payment declined',
     hint: 'Retry with another card and a new idempotency key. Seats in a basket stay there until its hold ends; others are free again.',
   },
+  PAYMENT_ACTION_REQUIRED: {
+    status: 402,
+    title: 'The buyer must authenticate the payment',
+    hint: 'Send the buyer to `challengeUrl`. The seats stay locked until `expiresAt`. Then get the outcome with POST /events/{id}/challenges/{orderId}, or retry with the same idempotency key.',
+  },
   PLACE_REQUIRED: {
     status: 403,
     title: 'Buyers are served in turn',
@@ -51,6 +56,11 @@ export const problems = {
     status: 409,
     title: 'Seats already taken',
     hint: 'Choose other seats. `seats` lists those that are taken.',
+  },
+  TOTAL_CHANGED: {
+    status: 409,
+    title: 'Total differs from the expected one',
+    hint: 'Nothing was charged. Show `total` to the buyer, and order again with it as `expectedTotal`.',
   },
   SALE_NOT_STARTED: {
     status: 409,
@@ -158,6 +168,12 @@ export const problems = {
     title: 'Payment provider unavailable',
     hint: 'Nothing was sold, and the payment was voided. Retry with the same idempotency key.',
     retryAfterSeconds: 2,
+  },
+  PAYMENT_RATE_LIMITED: {
+    status: 503,
+    title: 'Payment provider is busy',
+    hint: 'Nothing was reserved or charged. Wait, then retry with the same idempotency key.',
+    retryAfterSeconds: 1,
   },
   RESERVATION_NOT_WRITTEN: {
     status: 503,

@@ -58,7 +58,12 @@ export class CheckoutStore {
 
   /** Returns the ids of orders whose check is due, and moves their next check to `nextAt`. */
   async claimDueChecks(now: number, nextAt: number, limit: number): Promise<string[]> {
-    return (await runScript(this.#redis, 'claim-challenges', [CHALLENGE_SCHEDULE_KEY], [now, nextAt, limit])) as string[];
+    return (await runScript(
+      this.#redis,
+      'claim-challenges',
+      [CHALLENGE_SCHEDULE_KEY],
+      [now, nextAt, limit],
+    )) as string[];
   }
 }
 

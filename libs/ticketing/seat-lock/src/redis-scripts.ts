@@ -41,7 +41,14 @@ interface Script {
 }
 
 /** These scripts do not use the prelude, which Redis would execute in every call. */
-const WITHOUT_PRELUDE: readonly ScriptName[] = ['complete', 'mark-unknown', 'bind-request', 'push-recent', 'save-challenge', 'claim-challenges'];
+const WITHOUT_PRELUDE: readonly ScriptName[] = [
+  'complete',
+  'mark-unknown',
+  'bind-request',
+  'push-recent',
+  'save-challenge',
+  'claim-challenges',
+];
 
 const prelude = readLua('prelude');
 const scripts = Object.fromEntries(scriptNames.map((name) => [name, readScript(name)])) as Readonly<

@@ -35,6 +35,7 @@ import { CheckoutStore } from './checkout-store.ts';
 import { SectionBaskets } from './cluster/section-baskets.ts';
 import { SectionOrders } from './cluster/section-orders.ts';
 import { changesKey, epochsKey, requestKey, seatKey, tagOf } from './keys.ts';
+import { PendingContacts } from './pending-contacts.ts';
 import { findNotLoaded, type ReadSold, reconcile } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { loadScripts, runScript } from './redis-scripts.ts';
@@ -77,6 +78,7 @@ const DEFAULT_REQUEST_TTL_MS = 24 * 60 * 60 * 1000;
 
 export class SeatLock {
   readonly checkouts: CheckoutStore;
+  readonly contacts: PendingContacts;
   readonly #redis: RedisClient;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
@@ -90,6 +92,7 @@ export class SeatLock {
       randomId: options.randomId ?? randomUUID,
     };
     this.checkouts = new CheckoutStore(redis);
+    this.contacts = new PendingContacts(redis);
     this.#redis = redis;
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
     this.#baskets = redis.isCluster ? new SectionBaskets(redis, settings) : new SlotLocks(redis, settings);

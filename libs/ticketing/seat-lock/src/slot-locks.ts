@@ -114,7 +114,12 @@ export class SlotLocks {
   async addHolders(attempt: Attempt, holders: readonly LimitedHolder[]): Promise<OverLimit | null> {
     const keys = [attempt.requestKey, ...holders.map((holder) => holderKey(attempt.tag, holder))];
     const labels = attempt.seats.map(({ seatId }) => seatLabelOf(seatId));
-    const over = await runScript(this.#redis, 'add-holders', keys, [limitsOf(holders), attempt.token, attempt.orderId, ...labels]);
+    const over = await runScript(this.#redis, 'add-holders', keys, [
+      limitsOf(holders),
+      attempt.token,
+      attempt.orderId,
+      ...labels,
+    ]);
     return over === 0 ? null : toOverLimit(holders, String(over));
   }
 
@@ -165,7 +170,13 @@ export class SlotLocks {
 
   #wholeOrder({ eventId, seatIds, token }: AcquireRequest): OrderScope {
     const { randomId } = this.#settings;
-    return { tag: eventId, claim: randomId(), token: token ?? randomId(), seatSet: String(seatIds.length), role: 'first' };
+    return {
+      tag: eventId,
+      claim: randomId(),
+      token: token ?? randomId(),
+      seatSet: String(seatIds.length),
+      role: 'first',
+    };
   }
 
   /**

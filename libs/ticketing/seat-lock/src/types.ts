@@ -119,9 +119,14 @@ export interface BasketPart extends BasketContents {
 }
 
 export type BasketResult =
-  | { readonly type: 'held'; readonly token: string; readonly hold: Hold; readonly refused: readonly TakenSeat[];
-/** Of the seats that were in the basket before. */
-readonly keptPrices: Prices }
+  | {
+      readonly type: 'held';
+      readonly token: string;
+      readonly hold: Hold;
+      readonly refused: readonly TakenSeat[];
+      /** Of the seats that were in the basket before. */
+      readonly keptPrices: Prices;
+    }
   /** The basket has expired, or its seats have been paid for. */
   | { readonly type: 'gone' }
   | OverLimit

@@ -1,0 +1,115 @@
+import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
+import { BookingProblem } from '@seatlog/booking';
+import type { PaymentNotification } from '@seatlog/payments';
+import { errorMessage } from '@seatlog/runtime';
+import { SeatLock } from '@seatlog/seat-lock';
+import type { Logger } from '@seatlog/service';
+import { LOGGER, Shutdown } from '@seatlog/service/nest';
+import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
+import { CheckoutService } from '../checkout/checkout.service.ts';
+import { paymentProblem } from '../checkout/failures.ts';
+import type { Resumption } from '../checkout/order.ts';
+import { PaymentNotifications } from '../payments/payment-notifications.ts';
+import { StepTimer } from '../reservations/step-timer.ts';
+import { type ChallengeOutcome, ChallengeStore, FIRST_CHECK_MS, type OpenChallenge } from './challenge-store.ts';
+
+const SWEEP_INTERVAL_MS = 1000;
+const MAX_CHECKS_PER_SWEEP = 20;
+/** Delay of the next check after one without a result, for example because its process was killed. */
+const RECHECK_MS = 5000;
+const STOP_TIMEOUT_MS = 500;
+
+/**
+ * Completes orders after 3-D Secure (P7). The returning browser, the provider's webhook and a timer for closed tabs and
+ * lost webhooks all do the same: they place the stored order again. It has the same idempotency key, so it resumes the
+ * attempt, only one of them works on it at a time, and the others get its response.
+ */
+@Injectable()
+export class ChallengeService implements OnApplicationBootstrap, OnApplicationShutdown {
+  #timer: NodeJS.Timeout | undefined;
+  #sweeping: Promise<void> | null = null;
+
+  constructor(
+    private readonly checkout: CheckoutService,
+    private readonly challenges: ChallengeStore,
+    private readonly seatLock: SeatLock,
+    private readonly metrics: CheckoutMetrics,
+    private readonly notifications: PaymentNotifications,
+    private readonly shutdown: Shutdown,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    this.notifications.subscribe((notification) => this.#onWebhook(notification));
+    this.#timer = setInterval(() => {
+      this.#sweeping ??= this.sweep(Date.now())
+        .catch((error: unknown) => this.logger.debug({ cause: errorMessage(error) }, 'cannot read due challenges'))
+        .finally(() => (this.#sweeping = null));
+    }, SWEEP_INTERVAL_MS);
+  }
+
+  onApplicationShutdown(): Promise<void> {
+    clearInterval(this.#timer);
+    return this.shutdown.step('challenges', STOP_TIMEOUT_MS, () => this.#sweeping);
+  }
+
+  /** Returns the response of the order, or throws why there is none. */
+  async resume(sessionId: string, eventId: string, orderId: string, resumption: Resumption): Promise<string> {
+    const challenge = await this.challenges.read(orderId);
+    if (challenge?.sessionId !== sessionId || challenge.eventId !== eventId) {
+      throw new BookingProblem('NOT_FOUND', 'This session has no challenge for this order');
+    }
+    const outcome = 'outcome' in challenge ? challenge.outcome : await this.#placeAgain(challenge, resumption);
+    if ('body' in outcome) return outcome.body;
+    throw new BookingProblem(outcome.code, undefined, { members: outcome.members });
+  }
+
+  /** Checks the challenges that are due. The interval doubles, because each check counts against the provider's limit. */
+  async sweep(now: number): Promise<void> {
+    const { checkouts } = this.seatLock;
+    const check = async (orderId: string) => {
+      const challenge = await this.challenges.read(orderId);
+      if (challenge === null || 'outcome' in challenge) return checkouts.scheduleCheck(orderId, null);
+      const nextAt = Math.min(now + Math.max(now - challenge.openedAt, FIRST_CHECK_MS), challenge.expiresAt);
+      if (await this.#isWaiting(challenge)) await checkouts.scheduleCheck(orderId, nextAt);
+    };
+    await Promise.all((await checkouts.claimDueChecks(now, now + RECHECK_MS, MAX_CHECKS_PER_SWEEP)).map(check));
+  }
+
+  /** A webhook only says when to ask the provider, so it does no harm if it is doubled, late or out of order (P8). */
+  async #onWebhook({ subject, orderId, reference }: PaymentNotification): Promise<void> {
+    const challenge = subject === 'payment' && orderId !== null ? await this.challenges.read(orderId) : null;
+    if (challenge?.reference !== reference || 'outcome' in challenge) return;
+    await this.seatLock.checkouts.scheduleCheck(challenge.orderId, Date.now() + RECHECK_MS);
+    await this.#isWaiting(challenge);
+  }
+
+  /** Places the order again, and returns whether the buyer has yet to authenticate. */
+  async #isWaiting(challenge: OpenChallenge): Promise<boolean> {
+    try {
+      await this.#placeAgain(challenge, 'complete');
+    } catch (error) {
+      if (error instanceof BookingProblem) return error.code === 'PAYMENT_ACTION_REQUIRED';
+      this.logger.warn({ cause: errorMessage(error), orderId: challenge.orderId }, 'cannot complete order');
+    }
+    return false;
+  }
+
+  /** Throws unless the order has a final outcome. */
+  async #placeAgain(challenge: OpenChallenge, resumption: Resumption): Promise<ChallengeOutcome> {
+    const timer = new StepTimer();
+    const order = this.checkout.placeOrder({ ...challenge.command, resumption, timer });
+    const outcome = await this.metrics.observe(timer, order).then(({ body }) => ({ body }), toFinalOutcome);
+    await this.challenges.end(challenge, outcome);
+    return outcome;
+  }
+}
+
+function toFinalOutcome(error: unknown): ChallengeOutcome {
+  if (!(error instanceof BookingProblem) || error.status >= 500) throw error;
+  if (error.code === 'PAYMENT_ACTION_REQUIRED' || error.code === 'IDEMPOTENCY_IN_FLIGHT') throw error;
+  // The attempt no longer exists, because another request has ended it or Redis has lost it.
+  const isGone = error.code === 'BASKET_GONE' || error.code === 'IDEMPOTENCY_MISMATCH';
+  const { code, members } = isGone ? paymentProblem({ type: 'ended', reason: 'cancelled' }) : error;
+  return { code, members };
+}

@@ -1,0 +1,66 @@
+import { applyDecorators, Controller, Delete, Header, HttpCode, Param, Post } from '@nestjs/common';
+import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { eventIdSchema } from '@seatlog/booking';
+import { z } from 'zod';
+import { ApiProblems } from '../http/api-problems.ts';
+import { acceptedSchema } from '../reservations/reservation-schemas.ts';
+import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
+import { ChallengeService } from './challenge.service.ts';
+
+const OrderOutcome = (): MethodDecorator =>
+  applyDecorators(
+    HttpCode(202),
+    Header('content-type', 'application/json; charset=utf-8'),
+    ApiResponse({ status: 202, description: 'The order is accepted', standardSchema: acceptedSchema }),
+    ApiBuyerSession(),
+    ApiProblems(
+      'VALIDATION',
+      'PAYMENT_ACTION_REQUIRED',
+      'PAYMENT_DECLINED',
+      'PLACE_REQUIRED',
+      'NOT_FOUND',
+      'IDEMPOTENCY_IN_FLIGHT',
+      'OVERLOADED',
+      'SEAT_LOCK_UNAVAILABLE',
+      'RESERVATION_UNKNOWN',
+      'SHUTTING_DOWN',
+    ),
+  );
+
+@ApiTags('reservations')
+@Controller('events/:id/challenges/:orderId')
+export class ChallengesController {
+  constructor(private readonly challenges: ChallengeService) {}
+
+  @Post()
+  @ApiOperation({
+    summary: 'Get the outcome of an order after 3-D Secure',
+    description:
+      'Asks the provider, and completes the order if the buyer has authenticated. Safe to retry. The order also ' +
+      'completes without this request. Its outcome is kept for a day.',
+  })
+  @OrderOutcome()
+  complete(
+    @BuyerSession() sessionId: string,
+    @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Param('orderId', { schema: z.uuid() }) orderId: string,
+  ): Promise<string> {
+    return this.challenges.resume(sessionId, eventId, orderId, 'complete');
+  }
+
+  @Delete()
+  @ApiOperation({
+    summary: 'Give up 3-D Secure, for example to use another card',
+    description:
+      'Cancels the payment, releases the seats and responds with `PAYMENT_DECLINED`. If the buyer has already ' +
+      'authenticated, the order is accepted instead.',
+  })
+  @OrderOutcome()
+  abandon(
+    @BuyerSession() sessionId: string,
+    @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Param('orderId', { schema: z.uuid() }) orderId: string,
+  ): Promise<string> {
+    return this.challenges.resume(sessionId, eventId, orderId, 'abandon');
+  }
+}

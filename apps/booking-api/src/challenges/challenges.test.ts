@@ -1,0 +1,186 @@
+import { answerChallenge, type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { PaymentNotifications } from '../payments/payment-notifications.ts';
+import { type ApiFixture, apiFixture, EVENT, reserve, seat, sessionHeader } from '../testing/api-fixture.ts';
+import { CHALLENGE_TIMEOUT_MS } from './challenge-store.ts';
+import { ChallengeService } from './challenge.service.ts';
+
+describe('orders with a provider that has state, on two instances of the API', () => {
+  let provider: LocalSimulator;
+  let [first, second] = [] as unknown as [ApiFixture, ApiFixture];
+  beforeAll(async () => {
+    provider = await startSimulator();
+    first = await apiFixture({ gateway: provider.gateway, holdLimits: { MAX_SEATS_PER_CARD: 3 } });
+    second = await apiFixture({ gateway: provider.gateway, redisUrl: first.redisUrl });
+  });
+  afterAll(async () => {
+    for (const each of [second, first, provider]) await each[Symbol.asyncDispose]();
+  });
+  let key: string;
+  let paymentsBefore: Set<string>;
+  beforeEach(async ({ task }) => {
+    await first.reset();
+    await second.reset();
+    key = task.id;
+    paymentsBefore = new Set((await Array.fromAsync(provider.gateway.list())).map(({ reference }) => reference));
+  });
+  afterEach(() => {
+    vi.useRealTimers();
+    vi.restoreAllMocks();
+  });
+
+  const payments = async () =>
+    (await Array.fromAsync(provider.gateway.list())).filter(({ reference }) => !paymentsBefore.has(reference));
+  const statuses = async () => (await payments()).map(({ status }) => status).sort();
+  const written = () => [...first.publisher.written, ...second.publisher.written];
+  const seatState = async () => (await first.seatLock.readSeats([seat(1)]))[0];
+  const call = async (api: ApiFixture, method: 'GET' | 'PUT' | 'POST' | 'DELETE', path: string, buyer = 'ann') => {
+    const payload = method === 'PUT' ? { payload: { seats: [seat(1)] } } : {};
+    const response = await api.app.inject({
+      method,
+      url: `/events/${EVENT}/${path}`,
+      headers: sessionHeader(buyer),
+      ...payload,
+    });
+    return { status: response.statusCode, body: response.json() };
+  };
+  const sweep = (api: ApiFixture, afterMs: number) => api.app.get(ChallengeService).sweep(Date.now() + afterMs);
+
+  async function startChallenge(request = {}) {
+    const { status, body } = await reserve(first.app, { key, cardToken: 'tok_3ds', ...request });
+    expect([status, body['code']]).toEqual([402, 'PAYMENT_ACTION_REQUIRED']);
+    const { orderId, challengeUrl } = body as { orderId: string; challengeUrl: string };
+    const reference = (await payments())[0]?.reference ?? '';
+    const notification = {
+      id: 'evt',
+      subject: 'payment',
+      reference,
+      orderId,
+      attemptId: null,
+      eventId: EVENT,
+    } as const;
+    const webhook = (api: ApiFixture) => api.app.get(PaymentNotifications).publish(notification);
+    return { orderId, challengeUrl, webhook, path: `challenges/${orderId}`, body };
+  }
+
+  it('P7: holds the seats for ten minutes, which no retry extends, and shows the challenge only to its session', async () => {
+    const { orderId, path, body, webhook } = await startChallenge();
+    await webhook(second);
+    expect((await call(second, 'POST', path)).body).toEqual(body);
+    expect((await reserve(second.app, { key, cardToken: 'tok_3ds' })).body).toEqual(body);
+    expect((await reserve(second.app, { key: 'other', cardToken: 'tok_ok' })).body).toEqual(body);
+    const held = await seatState();
+    const margin = (held?.state === 'HELD' ? held.lockedUntil : 0) - Date.parse(String(body['expiresAt']));
+    expect(margin).toBeGreaterThanOrEqual(0);
+    expect(margin).toBeLessThan(120_000);
+    expect((await reserve(first.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
+    expect((await call(first, 'GET', 'basket')).body).toMatchObject({ token: null, challenges: [orderId] });
+    expect((await call(first, 'DELETE', path, 'bob')).status).toBe(404);
+    expect((await call(first, 'POST', 'challenges/1')).status).toBe(400);
+    expect([written(), await statuses()]).toEqual([[], ['action-required']]);
+  });
+
+  it.each(['browser', 'webhook', 'timer', 'browser, webhook, timer'])(
+    'P7: completes the order once, by %s',
+    async (ways) => {
+      const { orderId, challengeUrl, path, webhook } = await startChallenge();
+      expect(await answerChallenge(challengeUrl, 'pass')).toContain(`/hall/${EVENT}/payment/${orderId}`);
+      await Promise.all(
+        [second, first].flatMap((api) => [
+          ...(ways.includes('browser') ? [call(api, 'POST', path)] : []),
+          ...(ways.includes('webhook') ? [webhook(api)] : []),
+          ...(ways.includes('timer') ? [sweep(api, 60_000)] : []),
+        ]),
+      );
+      await vi.waitFor(async () => expect((await call(first, 'GET', 'basket')).body.challenges).toEqual([]), 60_000);
+      expect(written()).toMatchObject([{ orderId, paymentReference: (await payments())[0]?.reference }]);
+      await webhook(first);
+      const outcome = await call(first, 'DELETE', path);
+      expect(outcome).toMatchObject({ status: 202, body: { orderId } });
+      expect((await reserve(first.app, { key, cardToken: 'tok_3ds' })).body).toEqual(outcome.body);
+      expect([written().length, await statuses()]).toEqual([1, ['authorized']]);
+    },
+  );
+
+  it('P7: completes the order later if the log is unavailable when the webhook arrives', async () => {
+    const { challengeUrl, webhook } = await startChallenge();
+    await answerChallenge(challengeUrl, 'pass');
+    first.publisher.outcomes.push('not-written');
+    await webhook(first);
+    await sweep(second, 6000);
+    await vi.waitFor(() => expect(written()).toHaveLength(1), 60_000);
+    expect(await statuses()).toEqual(['authorized']);
+  });
+
+  it('P7: returns the seats to the basket after a failed challenge, and remembers why it failed', async () => {
+    const basket = (await call(first, 'PUT', 'basket')).body;
+    const { challengeUrl, path, webhook } = await startChallenge({ basketToken: basket.token });
+    await answerChallenge(challengeUrl, 'fail');
+    await webhook(second);
+    expect((await call(first, 'POST', path)).body).toMatchObject({
+      code: 'PAYMENT_DECLINED',
+      reason: 'authentication_failed',
+    });
+    expect((await call(first, 'GET', 'basket')).body).toMatchObject({ seats: basket.seats, challenges: [] });
+    expect([written(), await statuses()]).toEqual([[], ['declined']]);
+  });
+
+  it.each(['abandoned', 'expired'])(
+    'P2, P7: cancels the payment and frees the seats of a challenge that is %s',
+    async (how) => {
+      const { path } = await startChallenge();
+      if (how === 'expired') {
+        vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + CHALLENGE_TIMEOUT_MS });
+        await sweep(second, 0);
+      } else await call(second, 'DELETE', path);
+      await vi.waitFor(async () => expect(await statuses()).toEqual(['cancelled']), 60_000);
+      expect([written(), await seatState()]).toEqual([[], { state: 'FREE' }]);
+      expect((await call(first, 'POST', path)).body).toMatchObject({ status: 402, reason: `authentication_${how}` });
+    },
+  );
+
+  it('P7: starts no second payment if Redis has lost the attempt', async () => {
+    const { path } = await startChallenge();
+    await first.redis.del(await first.redis.keys(`seatlog:{${EVENT}}:[rs]e*`));
+    expect((await call(first, 'POST', path)).body).toMatchObject({ code: 'PAYMENT_DECLINED' });
+    expect(await payments()).toHaveLength(1);
+  });
+
+  it('P4: looks a payment up after its response was lost, and before a retry would repeat it', async () => {
+    const authorize = provider.gateway.authorize.bind(provider.gateway);
+    const calls = vi.spyOn(provider.gateway, 'authorize').mockImplementation(async (...args) => {
+      await authorize(...args);
+      throw new Error('connection reset');
+    });
+    first.publisher.outcomes.push('unknown');
+    expect((await reserve(first.app, { key })).body['code']).toBe('RESERVATION_UNKNOWN');
+    expect((await reserve(second.app, { key })).status).toBe(202);
+    expect([calls.mock.calls.length, await statuses()]).toEqual([1, ['authorized']]);
+  });
+
+  it('P4: does not sell for a payment that was cancelled before the retry', async () => {
+    first.publisher.outcomes.push('unknown');
+    await reserve(first.app, { key });
+    await provider.gateway.cancel({ reference: (await payments())[0]?.reference ?? '', idempotencyKey: key });
+    expect((await reserve(first.app, { key })).body['code']).toBe('PAYMENT_DECLINED');
+    expect([written(), await seatState()]).toEqual([[], { state: 'FREE' }]);
+  });
+
+  it('P2: cancels the money of an attempt that was not written', async () => {
+    first.publisher.outcomes.push('not-written');
+    expect((await reserve(first.app, { key })).body['code']).toBe('RESERVATION_NOT_WRITTEN');
+    expect((await reserve(first.app, { key })).status).toBe(202);
+    expect(await statuses()).toEqual(['authorized', 'cancelled']);
+  });
+
+  it('T31: limits a card whose tokens differ, and cancels the payment above the limit', async () => {
+    const authorize = provider.gateway.authorize.bind(provider.gateway);
+    vi.spyOn(provider.gateway, 'authorize').mockImplementation((request, signal) =>
+      authorize({ ...request, cardToken: 'tok_same' }, signal),
+    );
+    expect((await reserve(first.app, { key, cardToken: 'tok_1', seats: [seat(2), seat(3)] })).status).toBe(202);
+    const refused = await reserve(first.app, { userId: 'bob', cardToken: 'tok_2', seats: [seat(1), seat(4)] });
+    expect(refused.body).toMatchObject({ code: 'PURCHASE_LIMIT_REACHED', holder: 'card' });
+    expect([await statuses(), await seatState()]).toEqual([['authorized', 'cancelled'], { state: 'FREE' }]);
+  });
+});

@@ -1,0 +1,41 @@
+import { randomUUID } from 'node:crypto';
+import { Injectable } from '@nestjs/common';
+import { type AcquireRequest, type AcquireResult, type OverLimit, SeatLock } from '@seatlog/seat-lock';
+import { paymentProblem } from './failures.ts';
+import { refusalOf } from './lock-problems.ts';
+import { type AdmittedRequest, totalOf } from './order.ts';
+import { paymentRequestOf, ProviderCalls } from './provider-calls.ts';
+
+/**
+ * Lets a buyer order although too many unpaid seats are held from the same address: the card is authorized first, and the
+ * seats are locked afterwards. A client that never pays therefore blocks no seats. A card that needs 3-D Secure is
+ * refused, because its seats would be held without a payment.
+ */
+@Injectable()
+export class CardCheck {
+  constructor(
+    private readonly seatLock: SeatLock,
+    private readonly provider: ProviderCalls,
+  ) {}
+
+  async acquireAfterPayment(request: AdmittedRequest, lock: AcquireRequest, limit: OverLimit): Promise<AcquireResult> {
+    const { orderId, entry, seatIds } = request;
+    const basket = await this.seatLock.readBasket(lock.eventId, lock.sessionId);
+    const kept = basket.token === lock.basketToken ? basket.prices : undefined;
+    const seats = seatIds.map((seatId) => ({ seatId, amount: kept?.get(seatId) ?? entry.prices.get(seatId) ?? 0 }));
+    const refusal = refusalOf(request, seats, true);
+    if (refusal !== null) throw refusal;
+    const holders = lock.holders?.filter(({ type }) => type !== 'address') ?? [];
+    if (totalOf({ seats }) === 0) return this.seatLock.acquire({ ...lock, holders });
+
+    // The attempt gets the same token, so step 3 finds this payment. A card token can be used only once.
+    const token = randomUUID();
+    const payment = paymentRequestOf(request, { attemptId: token, orderId, seats });
+    const authorization = await this.provider.authorize(payment);
+    const result = authorization.type === 'approved' ? await this.seatLock.acquire({ ...lock, holders, token }) : limit;
+    if (result.type === 'acquired') return result;
+    if (authorization.type !== 'declined' && authorization.type !== 'rate-limited') await this.provider.cancel(payment);
+    if (authorization.type === 'approved' || authorization.type === 'action-required') return result;
+    throw paymentProblem(authorization);
+  }
+}
