@@ -14,5 +14,6 @@ export type * from './sale.ts';
 export * from './shop.ts';
 export * from './stage.ts';
 export type * from './stream.ts';
+export * from './tickets.ts';
 export * from './waiting-room.ts';
 export type * from './broker-events.ts';

@@ -4,7 +4,11 @@ import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/
 import { BookingRepository } from './booking-repository.ts';
 import { checkDatabaseAtStart } from './check-database.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
+import { ContactRepository } from './tickets/contact-repository.ts';
+import { MailRepository } from './tickets/mail-repository.ts';
+import { TicketRepository } from './tickets/ticket-repository.ts';
 
+const REPOSITORIES = [BookingRepository, ContactRepository, MailRepository, TicketRepository];
 const DATABASE = Symbol('DATABASE');
 const STOPPING = Symbol('STOPPING');
 const CLOSE_TIMEOUT_MS = 1000;
@@ -14,7 +18,7 @@ interface DatabaseConfiguration {
   readonly DATABASE_POOL_SIZE?: number;
 }
 
-/** Provides the `BookingRepository`. */
+/** Provides the repositories. */
 export class DatabaseModule implements OnApplicationShutdown {
   readonly #database: BookingDatabase;
   readonly #shutdown: Shutdown;
@@ -58,11 +62,11 @@ Module({
         });
       },
     },
-    {
-      provide: BookingRepository,
+    ...REPOSITORIES.map((Repository) => ({
+      provide: Repository,
       inject: [DATABASE],
-      useFactory: (database: BookingDatabase) => new BookingRepository(database),
-    },
+      useFactory: (database: BookingDatabase) => new Repository(database),
+    })),
   ],
-  exports: [BookingRepository],
+  exports: REPOSITORIES,
 })(DatabaseModule);

@@ -51,4 +51,13 @@ export {
 export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
 export { recordRefunds } from './statements/record-refunds.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './statements/seed-event.ts';
+export { ContactRepository } from './tickets/contact-repository.ts';
+export {
+  type DueMail,
+  type MailOutcome,
+  MailRepository,
+  type MailRequest,
+  type NewMail,
+} from './tickets/mail-repository.ts';
+export { type StoredTicket, type TicketOrder, TicketRepository } from './tickets/ticket-repository.ts';
 export { writeLedger } from './statements/write-ledger.ts';

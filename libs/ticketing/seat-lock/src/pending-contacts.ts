@@ -27,9 +27,13 @@ export class PendingContacts {
     if (orderIds.length === 0) return new Map();
     const keys = orderIds.map((orderId) => PREFIX + orderId);
     // The keys of one command must be in the same slot of a cluster.
-    const reading = this.#redis.isCluster ? Promise.all(keys.map((key) => this.#redis.get(key))) : this.#redis.mget(keys);
+    const reading = this.#redis.isCluster
+      ? Promise.all(keys.map((key) => this.#redis.get(key)))
+      : this.#redis.mget(keys);
     const values = await reading.catch(rethrow);
-    return new Map(orderIds.flatMap((id, index) => (values[index] ? [[id, JSON.parse(values[index]) as Contact]] : [])));
+    return new Map(
+      orderIds.flatMap((id, index) => (values[index] ? [[id, JSON.parse(values[index]) as Contact]] : [])),
+    );
   }
 
   async delete(orderIds: readonly string[]): Promise<void> {

@@ -1,0 +1,152 @@
+/** Tickets and the door in the booking API, and orders and mail in the console. */
+import { z } from 'zod';
+
+/** `cancelled` includes rejected and returned seats. */
+const ticketStateSchema = z.enum(['pending', 'valid', 'admitted', 'cancelled']);
+
+const ticketSchema = z.object({
+  seatId: z.string(),
+  place: z.string().meta({ examples: ['Stalls, row A, seat 12a'] }),
+  state: ticketStateSchema,
+  code: z.string().nullable().meta({ description: 'Text of the QR code. null while pending, and once cancelled' }),
+  admittedAt: z.iso.datetime().nullable(),
+});
+
+/** `GET /reservations/:token/tickets` */
+export const orderTicketsSchema = z
+  .object({
+    eventName: z.string(),
+    when: z.string().meta({ description: "Start of the event in the venue's time, as text" }),
+    where: z.string().nullable(),
+    name: z.string().nullable(),
+    tickets: z.array(ticketSchema),
+  })
+  .meta({ id: 'OrderTickets' });
+
+/** `POST /door/events/:id/scans` */
+export const scanRequestSchema = z
+  .object({
+    code: z.string().max(4096),
+    scanId: z
+      .string()
+      .regex(/^[\w-]{8,64}$/)
+      .meta({ description: 'Random, and the same in every retry of this scan' }),
+    gate: z
+      .string()
+      .trim()
+      .max(40)
+      .refine((gate) => !/[\p{Cc}\p{Cs}]/u.test(gate), 'contains control characters')
+      .default('')
+      .meta({ description: 'Name of the door' }),
+  })
+  .meta({ id: 'ScanRequest' });
+
+export const scanResultSchema = z
+  .object({
+    result: z.enum([
+      'ADMITTED',
+      'ALREADY_ADMITTED',
+      'CANCELLED',
+      'RESOLD',
+      'NOT_CONFIRMED',
+      'OTHER_EVENT',
+      'UNKNOWN_CODE',
+    ]),
+    ticket: z
+      .object({
+        eventName: z.string(),
+        when: z.string(),
+        place: z.string(),
+        name: z.string().nullable(),
+        admittedAt: z.iso.datetime().nullable(),
+        gate: z.string(),
+      })
+      .nullable()
+      .meta({ description: 'null for `UNKNOWN_CODE`' }),
+  })
+  .meta({ id: 'ScanResult' });
+
+export type TicketState = z.infer<typeof ticketStateSchema>;
+export type Ticket = z.infer<typeof ticketSchema>;
+export type OrderTickets = z.infer<typeof orderTicketsSchema>;
+export type ScanRequest = z.infer<typeof scanRequestSchema>;
+export type ScanResult = z.infer<typeof scanResultSchema>;
+
+/** `GET /door/events` */
+export interface DoorEvent {
+  readonly eventId: string;
+  readonly name: string;
+  readonly when: string;
+}
+
+/** `GET /door/events/:id` */
+export interface DoorCounts {
+  readonly sold: number;
+  readonly admitted: number;
+}
+
+/** `GET /door/events/:id/orders?search=` */
+export interface DoorOrder {
+  /** The number on the ticket: the first digits of the order id. */
+  readonly number: string;
+  readonly name: string | null;
+  readonly tickets: readonly Ticket[];
+}
+
+export interface Found<T> {
+  readonly orders: readonly T[];
+  /** More orders match than are listed. */
+  readonly hasMore: boolean;
+}
+
+/** `GET /api/orders?search=` */
+export interface OperatorOrder {
+  readonly orderId: string;
+  readonly eventName: string;
+  readonly userId: string;
+  readonly name: string | null;
+  readonly email: string | null;
+  readonly status: 'PENDING' | 'CONFIRMED' | 'REJECTED' | 'CANCELLED';
+  readonly createdAt: string;
+  readonly currency: string;
+  readonly tickets: readonly (Omit<Ticket, 'code'> & {
+    readonly amount: number;
+    readonly reason: string | null;
+    readonly gate: string;
+  })[];
+}
+
+export interface MailSummary {
+  readonly mailId: number;
+  readonly kind: 'confirmation' | 'refund';
+  /** `KEPT` is in the built-in mailbox. `SKIPPED` had no valid ticket left to send. */
+  readonly status: 'DUE' | 'SENT' | 'KEPT' | 'SKIPPED' | 'FAILED';
+  readonly createdAt: string;
+  /** Of the latest attempt. */
+  readonly error: string | null;
+}
+
+/** `GET /api/orders/:id` */
+export interface OperatorOrderDetails extends OperatorOrder {
+  readonly mails: readonly MailSummary[];
+}
+
+export interface MailMessage {
+  readonly to: { readonly name: string; readonly address: string };
+  readonly subject: string;
+  readonly text: string;
+  readonly html: string;
+  /** `content` is in base64. The HTML refers to images by their `cid`. */
+  readonly attachments: readonly {
+    readonly filename: string;
+    readonly contentType: string;
+    readonly content: string;
+    readonly cid?: string;
+  }[];
+}
+
+/** `GET /api/mailbox`, latest first. `GET /api/mailbox/:id` returns a `MailMessage`. */
+export interface MailboxEntry extends Pick<MailMessage, 'to' | 'subject'> {
+  readonly mailId: number;
+  readonly createdAt: string;
+}

@@ -1,0 +1,67 @@
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { lockOrders } from '../statements/lock-ledger.ts';
+import { type BookingTransaction, inTransaction } from '../transaction.ts';
+
+export interface Scan {
+  /** The event at whose door the ticket is scanned. */
+  readonly eventId: string;
+  readonly reservationId: string;
+  readonly scanId: string;
+  readonly gate: string;
+}
+
+export interface Admission {
+  readonly result: 'ADMITTED' | 'ALREADY_ADMITTED' | 'CANCELLED' | 'RESOLD' | 'NOT_CONFIRMED' | 'OTHER_EVENT';
+  readonly orderId: string;
+}
+
+/**
+ * Admits a ticket once. Returns null if the reservation is not recorded.
+ *
+ * The ledger takes the same lock of the order to cancel a seat. So either the cancellation is first and the door refuses
+ * the ticket, or the admission is first and the ledger ignores the cancellation.
+ */
+export function admit(database: BookingDatabase, scan: Scan): Promise<Admission | null> {
+  return inTransaction(database, async (transaction) => {
+    const {
+      rows: [found],
+    } = await sql<{ order_id: string; event_id: string }>`
+      SELECT order_id, event_id FROM reservations WHERE id = ${scan.reservationId}`.execute(transaction);
+    if (found === undefined) return null;
+    const orderId = found.order_id;
+    if (found.event_id !== scan.eventId) return { result: 'OTHER_EVENT', orderId };
+    const [order] = await lockOrders(transaction, [orderId]);
+    if (order?.status === 'PENDING') return { result: 'NOT_CONFIRMED', orderId };
+    return { result: (await refusalOf(transaction, scan)) ?? (await insertAdmission(transaction, scan)), orderId };
+  });
+}
+
+async function refusalOf(
+  transaction: BookingTransaction,
+  { reservationId }: Scan,
+): Promise<'CANCELLED' | 'RESOLD' | null> {
+  const {
+    rows: [owner],
+  } = await sql<{ id: string }>`
+    SELECT id FROM reservations
+    WHERE status = 'CONFIRMED' AND seat_id = (SELECT seat_id FROM reservations WHERE id = ${reservationId})`.execute(
+    transaction,
+  );
+  if (owner === undefined) return 'CANCELLED';
+  return owner.id === reservationId ? null : 'RESOLD';
+}
+
+async function insertAdmission(transaction: BookingTransaction, scan: Scan): Promise<'ADMITTED' | 'ALREADY_ADMITTED'> {
+  // The update makes the statement return the row of an earlier scan.
+  const {
+    rows: [first],
+  } = await sql<{ scan_id: string }>`
+    WITH stamped AS (
+      UPDATE reservations SET admitted_at = now() WHERE id = ${scan.reservationId} AND admitted_at IS NULL
+    )
+    INSERT INTO admissions (reservation_id, scan_id, gate) VALUES (${scan.reservationId}, ${scan.scanId}, ${scan.gate})
+    ON CONFLICT (reservation_id) DO UPDATE SET scan_id = admissions.scan_id
+    RETURNING scan_id`.execute(transaction);
+  return first?.scan_id === scan.scanId ? 'ADMITTED' : 'ALREADY_ADMITTED';
+}

@@ -1,0 +1,59 @@
+import { type Contact, searchForm } from '@seatlog/booking';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { inTransaction } from '../transaction.ts';
+
+/** Names and addresses of buyers, by order id. */
+export class ContactRepository {
+  readonly #database: BookingDatabase;
+
+  constructor(database: BookingDatabase) {
+    this.#database = database;
+  }
+
+  /** Keeps a contact that is already stored or erased. */
+  async add(contacts: ReadonlyMap<string, Contact>): Promise<void> {
+    if (contacts.size === 0) return;
+    const values = [...contacts.values()];
+    await sql`
+      INSERT INTO contacts (order_id, name, email, search_text)
+      SELECT * FROM unnest(
+        ${[...contacts.keys()]}::uuid[],
+        ${values.map(({ name }) => name)}::text[],
+        ${values.map(({ email }) => email)}::text[],
+        ${values.map(searchTextOf)}::text[]
+      ) ON CONFLICT DO NOTHING`.execute(this.#database);
+  }
+
+  async replace(orderId: string, contact: Contact): Promise<void> {
+    await sql`
+      INSERT INTO contacts (order_id, name, email, search_text)
+      VALUES (${orderId}, ${contact.name}, ${contact.email}, ${searchTextOf(contact)})
+      ON CONFLICT (order_id) DO UPDATE
+      SET name = excluded.name, email = excluded.email, search_text = excluded.search_text`.execute(this.#database);
+  }
+
+  /** Returns the ids of the orders with this address, in any case, or whose id begins with this text. */
+  async findOrders(emailOrOrder: string): Promise<string[]> {
+    const wanted = emailOrOrder.toLowerCase();
+    // `lower` depends on the locale of the database, so the addresses are compared here.
+    const { rows } = await sql<{ id: string; email: string | null }>`
+      SELECT order_id AS id, email FROM contacts WHERE strpos(search_text, ${searchForm(wanted)}) > 0
+      UNION ALL SELECT id, NULL FROM orders WHERE starts_with(id::text, ${wanted})`.execute(this.#database);
+    return rows.filter(({ id, email }) => email?.toLowerCase() === wanted || id.startsWith(wanted)).map(({ id }) => id);
+  }
+
+  /** Also deletes the mails of these orders, because their texts and errors contain the contact. */
+  erase(orderIds: readonly string[]): Promise<void> {
+    return inTransaction(this.#database, async (transaction) => {
+      await sql`
+        INSERT INTO contacts (order_id, search_text) SELECT DISTINCT unnest(${orderIds}::uuid[]), ''
+        ON CONFLICT (order_id) DO UPDATE SET name = NULL, email = NULL, search_text = ''`.execute(transaction);
+      await sql`DELETE FROM mails WHERE order_id = ANY(${orderIds}::uuid[])`.execute(transaction);
+    });
+  }
+}
+
+function searchTextOf({ name, email }: Contact): string {
+  return searchForm(`${name ?? ''} ${email ?? ''}`);
+}

@@ -1,0 +1,148 @@
+import { type Contact, type OrderSeat, type OrderStatus, type PlacedOrder, searchForm } from '@seatlog/booking';
+import { describeSeat, type Venue } from '@seatlog/seating-plans';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { type CatalogueEvent, findSeats, readEvent } from '../statements/read-catalogue.ts';
+import { type Admission, admit, type Scan } from './admit.ts';
+
+export interface StoredTicket {
+  readonly reservationId: string;
+  readonly seatId: string;
+  /** Such as `Stalls, row A, seat 12a`. */
+  readonly place: string;
+  readonly amount: number;
+  readonly state: 'pending' | 'valid' | 'admitted' | 'cancelled';
+  readonly reason: string | null;
+  readonly admittedAt: Date | null;
+  readonly gate: string;
+}
+
+export interface TicketOrder extends PlacedOrder, Contact {
+  /** null if the event has been deleted. */
+  readonly event: CatalogueEvent | null;
+  /** Name and address in one line. */
+  readonly venue: string | null;
+  readonly status: OrderStatus;
+  readonly createdAt: Date;
+  /** The recorded seats. */
+  readonly tickets: readonly StoredTicket[];
+}
+
+export interface OrderSearch {
+  /** Every word must occur in the name, the address or the user id, or begin the order id. */
+  readonly text: string;
+  /** Default: all events. */
+  readonly eventId?: string | undefined;
+  readonly limit: number;
+}
+
+interface OrderRow extends Contact {
+  readonly orderId: string;
+  readonly eventId: string;
+  readonly userId: string;
+  readonly currency: string;
+  readonly seats: readonly OrderSeat[];
+  readonly status: OrderStatus;
+  readonly createdAt: Date;
+}
+
+interface TicketRow extends Omit<StoredTicket, 'place' | 'state'> {
+  readonly orderId: string;
+  readonly status: string;
+}
+
+const ORDERS_PER_READ = 500;
+
+/** Orders as people see them: with names, seat labels and admissions. */
+export class TicketRepository {
+  readonly #database: BookingDatabase;
+
+  constructor(database: BookingDatabase) {
+    this.#database = database;
+  }
+
+  /** Returns the orders in the order of the ids. Unknown ids are omitted. */
+  async readOrders(orderIds: readonly string[]): Promise<TicketOrder[]> {
+    const { rows: orders } = await sql<OrderRow>`
+      SELECT o.id AS "orderId", o.event_id AS "eventId", o.user_id AS "userId", o.currency, o.seats, o.status,
+             o.created_at AS "createdAt", c.name, c.email
+      FROM unnest(${orderIds}::uuid[]) WITH ORDINALITY AS requested (id, position)
+      JOIN orders AS o USING (id) LEFT JOIN contacts AS c ON c.order_id = o.id
+      ORDER BY position`.execute(this.#database);
+    if (orders.length === 0) return [];
+    const { rows } = await sql<TicketRow>`
+      SELECT r.order_id AS "orderId", r.id AS "reservationId", r.seat_id AS "seatId", r.price AS amount, r.status,
+             r.reason, r.admitted_at AS "admittedAt", coalesce(a.gate, '') AS gate
+      FROM reservations AS r LEFT JOIN admissions AS a ON a.reservation_id = r.id
+      WHERE r.order_id = ANY(${orderIds}::uuid[]) ORDER BY length(r.seat_id), r.seat_id`.execute(this.#database);
+    const seats = await findSeats(
+      this.#database,
+      rows.map(({ seatId }) => seatId),
+    );
+    const events = new Map<string, CatalogueEvent | null>();
+    for (const id of new Set(orders.map(({ eventId }) => eventId))) events.set(id, await readEvent(this.#database, id));
+    const byOrder = Map.groupBy(rows, ({ orderId }) => orderId);
+    return orders.map((order) => ({
+      ...order,
+      event: events.get(order.eventId) ?? null,
+      venue: describeVenue(events.get(order.eventId)?.venue ?? null),
+      tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
+        const seat = seats.get(row.seatId);
+        return { ...row, place: seat === undefined ? row.seatId : describeSeat(seat), state: stateOf(row, order) };
+      }),
+    }));
+  }
+
+  /** Returns the latest matching orders. */
+  async search({ text, eventId, limit }: OrderSearch): Promise<{ orders: TicketOrder[]; hasMore: boolean }> {
+    const words = searchForm(text)
+      .split(/[\s,#\0]+/)
+      .filter((word) => word !== '');
+    const conditions = words.map(
+      (word) => sql`(strpos(c.search_text, ${word}) > 0 OR strpos(lower(o.user_id), ${word}) > 0
+                     OR starts_with(o.id::text, ${word}))`,
+    );
+    const { rows } = await sql<{ id: string }>`
+      SELECT o.id FROM orders AS o LEFT JOIN contacts AS c ON c.order_id = o.id
+      WHERE ${sql.join([eventId === undefined ? sql`true` : sql`o.event_id = ${eventId}`, ...conditions], sql` AND `)}
+      ORDER BY o.created_at DESC, o.id LIMIT ${limit + 1}`.execute(this.#database);
+    return { orders: await this.readOrders(rows.slice(0, limit).map(({ id }) => id)), hasMore: rows.length > limit };
+  }
+
+  /** Returns the confirmed orders of an event by name, in parts. Orders without a name are last. */
+  async confirmedOrders(eventId: string): Promise<AsyncIterable<readonly TicketOrder[]>> {
+    const { rows } = await sql<{ id: string }>`
+      SELECT o.id FROM orders AS o LEFT JOIN contacts AS c ON c.order_id = o.id
+      WHERE o.event_id = ${eventId} AND o.status = 'CONFIRMED'
+      ORDER BY c.name IS NULL, c.search_text, o.id`.execute(this.#database);
+    return this.#readInParts(rows.map(({ id }) => id));
+  }
+
+  async countAdmissions(eventId: string): Promise<{ sold: number; admitted: number }> {
+    const { rows } = await sql<{ sold: number; admitted: number }>`
+      SELECT count(*) AS sold, count(admitted_at) AS admitted
+      FROM reservations WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(this.#database);
+    return rows[0] ?? { sold: 0, admitted: 0 };
+  }
+
+  admit(scan: Scan): Promise<Admission | null> {
+    return admit(this.#database, scan);
+  }
+
+  async *#readInParts(orderIds: readonly string[]): AsyncIterable<readonly TicketOrder[]> {
+    for (let start = 0; start < orderIds.length; start += ORDERS_PER_READ) {
+      yield await this.readOrders(orderIds.slice(start, start + ORDERS_PER_READ));
+    }
+  }
+}
+
+/** A seat of a pending order is not valid yet, because another seat can still fail the order. */
+function stateOf(ticket: TicketRow, order: OrderRow): StoredTicket['state'] {
+  if (ticket.status !== 'CONFIRMED') return 'cancelled';
+  if (ticket.admittedAt !== null) return 'admitted';
+  return order.status === 'PENDING' ? 'pending' : 'valid';
+}
+
+function describeVenue(venue: Venue | null): string | null {
+  return venue === null ? null : [venue.name, venue.address ?? []].flat().join(', ');
+}
