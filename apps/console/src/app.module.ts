@@ -7,6 +7,8 @@ import { clusterApp } from './cluster-app.module.ts';
 import { JourneysController } from './journeys/journeys.controller.ts';
 import { SeatMapService } from './journeys/seat-map.service.ts';
 import { LabController } from './lab/lab.controller.ts';
+import { MailboxController } from './orders/mailbox.controller.ts';
+import { OrdersController } from './orders/orders.controller.ts';
 import { ReservationLog } from './reservation-log.service.ts';
 import { AuditController } from './sale/audit.controller.ts';
 import { DeadLetterService } from './sale/dead-letter.service.ts';
@@ -22,6 +24,8 @@ import { StageController } from './stage/stage.controller.ts';
     AuditController,
     JourneysController,
     LabController,
+    MailboxController,
+    OrdersController,
     SaleController,
     StageController,
   ],

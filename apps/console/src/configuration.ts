@@ -13,6 +13,9 @@ export const configurationSchema = z.object({
   OPERATOR_SECRET: bearerSecretField
     .optional()
     .describe('Secret for the routes that manage events, orders and mail, which are closed without it.'),
+  DOOR_SECRET: bearerSecretField
+    .optional()
+    .describe('The door secret of the booking API, for the link that operators pass on.'),
   PROTECT_CONSOLE: field.boolean.default(false).describe('Requires OPERATOR_SECRET on all routes of the console.'),
   MAP_URL: field.httpUrl
     .optional()

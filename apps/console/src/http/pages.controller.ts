@@ -4,7 +4,7 @@ import { sendPage } from '@seatlog/service/pages';
 import type { FastifyReply } from 'fastify';
 import type { ClusterConfiguration } from '../configuration.ts';
 
-const SECTIONS = ['sale', 'cluster', 'topics', 'groups', 'lab', 'walk'];
+const SECTIONS = ['sale', 'orders', 'mailbox', 'cluster', 'topics', 'groups', 'lab', 'walk'];
 
 @Controller()
 export class PagesController {

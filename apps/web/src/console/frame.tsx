@@ -9,6 +9,8 @@ import { Loading } from './page.tsx';
 
 const SECTIONS = [
   { path: '/sale', name: 'Sale' },
+  { path: '/orders', name: 'Orders' },
+  { path: '/mailbox', name: 'Mailbox' },
   { path: '/cluster', name: 'Cluster', isOfCluster: true },
   { path: '/topics', name: 'Topics', isOfCluster: true },
   { path: '/groups', name: 'Groups', isOfCluster: true },

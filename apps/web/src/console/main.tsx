@@ -13,6 +13,9 @@ import { watchCapabilities } from './capabilities.ts';
 import { Frame } from './frame.tsx';
 import { NotFound } from './page.tsx';
 
+const OrdersPage = lazy(() => import('../orders/orders-page.tsx'));
+const OrderPage = lazy(() => import('../orders/order-page.tsx'));
+const MailboxPage = lazy(() => import('../orders/mailbox-page.tsx'));
 const ClusterPage = lazy(() => import('../cluster/cluster-page.tsx'));
 const TopicsPage = lazy(() => import('../topics/topics-page.tsx'));
 const TopicPage = lazy(() => import('../topics/topic-page.tsx'));
@@ -34,6 +37,9 @@ render(
         <Router>
           <Route path="/sale" component={SalePage} />
           <Route path="/sale/audit" component={AuditPage} />
+          <Route path="/orders" component={OrdersPage} />
+          <Route path="/orders/:id" component={OrderPage} />
+          <Route path="/mailbox" component={MailboxPage} />
           <Route path="/cluster" component={ClusterPage} />
           <Route path="/topics" component={TopicsPage} />
           <Route path="/topics/:topic" component={TopicPage} />

@@ -1,0 +1,116 @@
+import { randomUUID } from 'node:crypto';
+import {
+  Body,
+  Controller,
+  ConflictException,
+  Get,
+  Header,
+  HttpCode,
+  Inject,
+  NotFoundException,
+  Param,
+  Post,
+  Query,
+  UseGuards,
+} from '@nestjs/common';
+import { emailSchema } from '@seatlog/booking';
+import {
+  BookingRepository,
+  ContactRepository,
+  MailRepository,
+  type TicketOrder,
+  TicketRepository,
+} from '@seatlog/booking-database';
+import { linkWithSecret } from '@seatlog/service';
+import { CONFIGURATION } from '@seatlog/service/nest';
+import type { Found, OperatorOrder, OperatorOrderDetails } from '@seatlog/view-contracts';
+import { z } from 'zod';
+import type { Configuration } from '../configuration.ts';
+import { OperatorGuard } from '../http/operator.guard.ts';
+
+const MAX_FOUND_ORDERS = 50;
+const idSchema = z.uuid('This is not the id of an order');
+const searchSchema = z.string().max(200).default('');
+const mailSchema = z.object({ email: emailSchema.min(1, 'is required') });
+
+@Controller('api')
+@UseGuards(OperatorGuard)
+export class OrdersController {
+  constructor(
+    private readonly bookings: BookingRepository,
+    private readonly tickets: TicketRepository,
+    private readonly contacts: ContactRepository,
+    private readonly mails: MailRepository,
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<Configuration, 'DOOR_SECRET' | 'PARTITION_KEY' | 'SHOP_URL'>,
+  ) {}
+
+  @Get('orders')
+  @Header('cache-control', 'no-store')
+  async search(@Query('search', { schema: searchSchema }) text: string): Promise<Found<OperatorOrder>> {
+    const { orders, hasMore } = await this.tickets.search({ text, limit: MAX_FOUND_ORDERS });
+    return { orders: orders.map(toOperatorOrder), hasMore };
+  }
+
+  @Get('orders/:id')
+  @Header('cache-control', 'no-store')
+  async read(@Param('id', { schema: idSchema }) orderId: string): Promise<OperatorOrderDetails> {
+    return { ...toOperatorOrder(await this.#find(orderId)), mails: await this.mails.ofOrder(orderId) };
+  }
+
+  /** Idempotent. Neither the refund deadline nor an admission binds an operator. */
+  @Post('orders/:id/cancellation')
+  @HttpCode(200)
+  async cancel(@Param('id', { schema: idSchema }) orderId: string): Promise<OperatorOrderDetails> {
+    await this.bookings.cancelOrders([orderId], 'OPERATOR', this.configuration.PARTITION_KEY);
+    return this.read(orderId);
+  }
+
+  /** Sends the tickets again. The address replaces that of the order. */
+  @Post('orders/:id/mails')
+  @HttpCode(200)
+  async sendTickets(
+    @Param('id', { schema: idSchema }) orderId: string,
+    @Body({ schema: mailSchema }) { email }: z.infer<typeof mailSchema>,
+  ): Promise<OperatorOrderDetails> {
+    const { name, status } = await this.#find(orderId);
+    if (status !== 'CONFIRMED') throw new ConflictException('Only a confirmed order has tickets.');
+    await this.contacts.replace(orderId, { name, email });
+    if ((await this.mails.retryNow(orderId)) === 0) {
+      await this.mails.add([{ messageId: randomUUID(), orderId, request: { kind: 'confirmation' } }]);
+    }
+    return this.read(orderId);
+  }
+
+  @Get('door')
+  @Header('cache-control', 'no-store')
+  door(): { readonly url: string | null } {
+    const { DOOR_SECRET, SHOP_URL } = this.configuration;
+    return { url: DOOR_SECRET === undefined ? null : linkWithSecret(new URL('/door', SHOP_URL).href, DOOR_SECRET) };
+  }
+
+  async #find(orderId: string): Promise<TicketOrder> {
+    const [order] = await this.tickets.readOrders([orderId]);
+    if (order === undefined) throw new NotFoundException('There is no order with this id.');
+    return order;
+  }
+}
+
+function toOperatorOrder(order: TicketOrder): OperatorOrder {
+  const { orderId, userId, name, email, status, currency } = order;
+  const tickets = order.tickets.map(({ seatId, place, state, amount, reason, gate, admittedAt }) => {
+    return { seatId, place, state, amount, reason, gate, admittedAt: admittedAt?.toISOString() ?? null };
+  });
+  const eventName = order.event?.name ?? order.eventId;
+  return {
+    orderId,
+    eventName,
+    userId,
+    name,
+    email,
+    status,
+    currency,
+    createdAt: order.createdAt.toISOString(),
+    tickets,
+  };
+}

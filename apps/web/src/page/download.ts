@@ -1,0 +1,21 @@
+import { secretHeaders } from './secret.ts';
+
+/** Browsers read the file after the click has returned. */
+const KEEP_MS = 60_000;
+
+export function saveFile(content: Blob, name: string): void {
+  const href = URL.createObjectURL(content);
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), KEEP_MS);
+}
+
+/** Saves a response that needs the secret, which a link cannot send. Returns false if it did not arrive completely. */
+export async function download(url: string, name: string): Promise<boolean> {
+  try {
+    const response = await fetch(url, { headers: secretHeaders(url) });
+    if (response.ok) saveFile(await response.blob(), name);
+    return response.ok;
+  } catch {
+    return false;
+  }
+}
