@@ -96,12 +96,14 @@ x-after-set-up: &after-set-up
 services:
   booking-api:
     <<: *ticketing
-    command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, apps/booking-api/dist/main.js]
+    command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
     environment:
       <<: [*environment, *payments]
       REDIS_URL: redis://redis:6379
       # Taken from the environment of Docker Compose. If it is not set there, token.env contains a generated secret.
       TOKEN_SECRET:
+      OPERATOR_SECRET:
+      DOOR_SECRET:
       WAITING_ROOM: ${WAITING_ROOM:-auto}
       MAX_HELD_SEATS_PER_ADDRESS: ${MAX_HELD_SEATS_PER_ADDRESS:-48}
       MAX_SEATS_PER_SESSION: ${MAX_SEATS_PER_SESSION:-12}
@@ -137,11 +139,19 @@ services:
 
   refund-notifier:
     <<: *ticketing
-    command: [node, --enable-source-maps, apps/refund-notifier/dist/main.js]
+    command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, apps/refund-notifier/dist/main.js]
     environment:
       <<: [*environment, *payments]
+      REDIS_URL: redis://redis:6379
+      TOKEN_SECRET:
+      SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
+      # Without these two, mails stay in the mailbox of the console.
+      SMTP_URL:
+      MAIL_FROM:
+    volumes: ['secrets:/var/lib/seatlog/secrets:ro']
     depends_on:
       <<: *after-set-up
+      redis: { condition: service_healthy }
       payment-simulator: { condition: service_healthy }
 
   payment-simulator:
@@ -184,21 +194,26 @@ services:
 
   console:
     <<: *ticketing
-    command: [node, --enable-source-maps, apps/console/dist/main.js]
+    command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, apps/console/dist/main.js]
     environment:
       <<: *environment
+      OPERATOR_SECRET:
+      DOOR_SECRET:
+      PROTECT_CONSOLE: ${PROTECT_CONSOLE:-false}
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
       REDIS_URL: redis://redis:6379
       MAP_URL: http://seat-projector:8080
       BROKER_HTTP_URLS: http://broker-1:9404,http://broker-2:9404,http://broker-3:9404
     ports: ['127.0.0.1:${CONSOLE_PORT:-8081}:8080']
+    volumes: ['secrets:/var/lib/seatlog/secrets:ro']
     depends_on:
       <<: *after-set-up
       redis: { condition: service_healthy }
       seat-projector: { condition: service_healthy }
 
-  # Runs once and creates the schema, the topics, the demo events and the token secret. Idempotent.
+  # Runs once and creates the schema, the topics, the demo events and the secrets. Idempotent.
+  # `docker compose logs set-up` shows the links to the console and to the door.
   set-up:
     <<: *ticketing
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: ticketing }
@@ -210,6 +225,12 @@ services:
       REPLICATION_FACTOR: '3'
       SEED_DEMO_EVENT: 'true'
       TOKEN_SECRET_FILE: /var/lib/seatlog/secrets/token.env
+      OPERATOR_SECRET_FILE: /var/lib/seatlog/secrets/operator.env
+      DOOR_SECRET_FILE: /var/lib/seatlog/secrets/door.env
+      OPERATOR_SECRET:
+      DOOR_SECRET:
+      SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
+      CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
     volumes: ['secrets:/var/lib/seatlog/secrets']
     depends_on:
       broker-1: { condition: service_healthy }

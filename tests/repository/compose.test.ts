@@ -44,12 +44,18 @@ const brokers = ['broker-1', 'broker-2', 'broker-3'] as const;
 
 const isOneShot = (candidate: Service): boolean => candidate.restart === 'no';
 
-/** Returns the environment of a container if TOKEN_SECRET is set from outside. */
+const OUTSIDE: Readonly<Record<string, string>> = {
+  STRIPE_SECRET_KEY: 'sk_test_x',
+  SMTP_URL: 'smtp://127.0.0.1:2525',
+  MAIL_FROM: 'tickets@example.org',
+};
+
+/** Returns the environment of a container if its variables without a value are set from outside. */
 const environmentOf = (name: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(service(name).environment ?? {}).map(([variable, value]) => [
       variable,
-      value ?? (variable === 'STRIPE_SECRET_KEY' ? 'sk_test_x' : 'handed in from outside, of enough characters'),
+      value ?? OUTSIDE[variable] ?? 'handed-in-from-outside-with-enough-characters',
     ]),
   );
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { MAX_SEATS_PER_ORDER, MIN_TOKEN_SECRET_LENGTH, partitionKeyTypes } from '@seatlog/booking';
 import { paymentFields } from '@seatlog/payments';
-import { field, redisFields, serviceFields } from '@seatlog/service';
+import { bearerSecretField, field, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 const count = (fallback: number) => field.integer({ min: 1, max: 100_000 }).default(fallback);
@@ -115,6 +115,10 @@ export const configurationSchema = z
       .default(fileURLToPath(new URL('../../web/dist/shop', import.meta.url)))
       .describe('Folder with the built pages of the shop.'),
     MAP_URL: field.baseUrl.default('http://localhost:8082').describe('Address of the seat projector for browsers.'),
+    DOOR_SECRET: bearerSecretField.optional().describe('Secret of the door page, which is closed without it.'),
+    OPERATOR_SECRET: bearerSecretField
+      .optional()
+      .describe('Requests that send it as X-Operator-Secret are exempt from the limits per address, for load tests.'),
     CONSOLE_URL: field.baseUrl
       .optional()
       .describe('Address of the console for browsers, without which the shop has no journeys, ghost buyers and audit.'),

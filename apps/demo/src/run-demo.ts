@@ -53,6 +53,9 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     appEnvironment: {
       ...HOLD_LIMITS,
       ...(options.stripe === true ? stripeVariables() : {}),
+      SEND_MAIL: 'true',
+      SMTP_URL: process.env['SMTP_URL'] ?? '',
+      MAIL_FROM: process.env['MAIL_FROM'] ?? '',
       PROTECT_CONSOLE: process.env['PROTECT_CONSOLE'] ?? 'false',
       WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto',
       PRODUCER_ACKS: process.env['PRODUCER_ACKS'] ?? 'all',
@@ -101,13 +104,14 @@ function openShop(
 }
 
 function welcome({ endpoints, dataDirectory }: Stack): string {
-  const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl, operatorSecret } = endpoints;
+  const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl, operatorSecret, doorSecret } = endpoints;
   const brokerPorts = BROKER_PORTS.slice(0, brokerHttpUrls.length);
   const addresses = [
     ['API', `${bookingApiUrl}/docs`],
     ...(apps['console'] === undefined
       ? []
-      : [['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, brokers, lab)`]]),
+      : [['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, mailbox, brokers, lab)`]]),
+    ['Door', `${bookingApiUrl}/door#secret=${doorSecret}  (scans tickets)`],
     ['Statistics', `${apps['event-statistics']}/statistics/${demoEvent.eventId}`],
     ['Payments', `${endpoints.paymentSimulatorUrl}  (simulated provider)`],
     ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],

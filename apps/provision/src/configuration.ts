@@ -1,4 +1,4 @@
-import { clientFields, field } from '@seatlog/service';
+import { bearerSecretField, clientFields, field } from '@seatlog/service';
 import { z } from 'zod';
 
 /** Kafka has the same limit. */
@@ -12,6 +12,16 @@ export const configurationSchema = z.object({
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),
+  OPERATOR_SECRET_FILE: field.path.optional().describe('Like TOKEN_SECRET_FILE, for OPERATOR_SECRET.'),
+  DOOR_SECRET_FILE: field.path.optional().describe('Like TOKEN_SECRET_FILE, for DOOR_SECRET.'),
+  OPERATOR_SECRET: bearerSecretField.optional().describe('If it is set, the logged link to the console has no secret.'),
+  DOOR_SECRET: bearerSecretField.optional().describe('If it is set, the logged link to the door has no secret.'),
+  CONSOLE_URL: field.baseUrl
+    .optional()
+    .describe('Address of the console, for a link with the generated secret in the log.'),
+  SHOP_URL: field.baseUrl
+    .optional()
+    .describe('Address of the shop, for a link to the door with the generated secret in the log.'),
   TOKEN_SECRET_FILE: field.path
     .optional()
     .describe('File that stores a generated TOKEN_SECRET, for use with `node --env-file`.'),

@@ -7,6 +7,7 @@
 import { createTicketingTopics, demoEvents, migrate, putOnSale } from '@seatlog/booking-database';
 import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
+import { staffLinks } from './staff-links.ts';
 import { ensureTokenSecret } from './token-secret.ts';
 
 const SERVICE = 'provision';
@@ -36,6 +37,7 @@ try {
   if (TOKEN_SECRET_FILE !== undefined && ensureTokenSecret(TOKEN_SECRET_FILE)) {
     logger.info({ file: TOKEN_SECRET_FILE }, 'token secret created');
   }
+  for (const { page, url } of staffLinks(configuration)) logger.info({ url }, `open the ${page}`);
 } catch (error) {
   logger.fatal({ error }, 'provisioning failed');
   // Exit without waiting for the steps that are still running.

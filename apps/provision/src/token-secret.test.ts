@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { staffLinks } from './staff-links.ts';
 import { ensureTokenSecret } from './token-secret.ts';
 
 let folder: string;
@@ -12,6 +13,27 @@ beforeEach(() => {
 });
 
 afterEach(() => rmSync(folder, { recursive: true }));
+
+it('E12: generates the secrets of the staff once, and puts them into links unless they are set from outside', () => {
+  const [OPERATOR_SECRET_FILE, DOOR_SECRET_FILE] = [join(folder, 'operator.env'), join(folder, 'door.env')];
+  const settings = {
+    OPERATOR_SECRET_FILE,
+    DOOR_SECRET_FILE,
+    CONSOLE_URL: 'http://console.test',
+    SHOP_URL: 'http://shop.test',
+  };
+  const links = (more = {}) => staffLinks({ ...settings, ...more } as never).map(({ url }) => url);
+  const first = links();
+  const { OPERATOR_SECRET, DOOR_SECRET } = parseEnv(
+    readFileSync(OPERATOR_SECRET_FILE, 'utf8') + readFileSync(DOOR_SECRET_FILE, 'utf8'),
+  );
+  expect(first).toEqual([
+    `http://console.test/sale#secret=${OPERATOR_SECRET}`,
+    `http://shop.test/door#secret=${DOOR_SECRET}`,
+  ]);
+  expect(OPERATOR_SECRET).not.toBe(DOOR_SECRET);
+  expect(links({ DOOR_SECRET: 'of-the-operator' })).toEqual([first[0], 'http://shop.test/door']);
+});
 
 describe('token secret', () => {
   it('is created once, readable only by its owner, and reused', () => {

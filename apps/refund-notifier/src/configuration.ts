@@ -2,6 +2,7 @@ import { partitionKeyTypes } from '@seatlog/booking';
 import { paymentFields } from '@seatlog/payments';
 import { field, groupFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
+import { mailFields } from './mail/configuration.ts';
 
 export const configurationSchema = z.object({
   ...serviceFields(3003),
@@ -14,6 +15,7 @@ export const configurationSchema = z.object({
     .choice(partitionKeyTypes)
     .default('seat')
     .describe('Key of the records that this service writes, which must be the same as in the booking API.'),
+  ...mailFields,
   ...paymentFields,
   PAYMENT_SETTLEMENT_PERCENT: field
     .integer({ min: 1, max: 100 })

@@ -68,6 +68,7 @@ spec:
       - { resource: { type: group, name: refund-notifier }, operations: [Read] }
       - { resource: { type: topic, name: payment-events }, operations: [Read] }
       - { resource: { type: group, name: payments }, operations: [Read] }
+      - { resource: { type: group, name: mail }, operations: [Read] }
       - { resource: { type: topic, name: simulated-payments }, operations: [Read, Write] }
       - { resource: { type: topic, name: reservation-events }, operations: [Describe] }
       - { resource: { type: group, name: db-writer }, operations: [Describe] }

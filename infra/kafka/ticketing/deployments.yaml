@@ -28,6 +28,10 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: REDIS_URL } }
             - name: TOKEN_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: TOKEN_SECRET } }
+            - name: DOOR_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: DOOR_SECRET, optional: true } }
+            - name: OPERATOR_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: OPERATOR_SECRET, optional: true } }
             # Your ingress must set this header.
             - { name: CLIENT_ADDRESS_HEADER, value: 'x-forwarded-for' }
             - { name: MAX_HELD_SEATS_PER_ADDRESS, value: '48' }
@@ -95,6 +99,15 @@ spec:
           env:
             - name: KAFKA_SASL_JAAS_CONFIG
               valueFrom: { secretKeyRef: { name: refund-notifier, key: sasl.jaas.config } }
+            - name: REDIS_URL
+              valueFrom: { secretKeyRef: { name: ticketing, key: REDIS_URL } }
+            - name: TOKEN_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: TOKEN_SECRET } }
+            # Without these two, mails stay in the mailbox of the console.
+            - name: SMTP_URL
+              valueFrom: { secretKeyRef: { name: ticketing, key: SMTP_URL, optional: true } }
+            - name: MAIL_FROM
+              valueFrom: { secretKeyRef: { name: ticketing, key: MAIL_FROM, optional: true } }
             - name: PAYMENT_SIMULATOR_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: PAYMENT_SIMULATOR_SECRET, optional: true } }
             - name: STRIPE_SECRET_KEY
@@ -163,7 +176,11 @@ spec:
               valueFrom: { secretKeyRef: { name: console, key: sasl.jaas.config } }
             - name: REDIS_URL
               valueFrom: { secretKeyRef: { name: ticketing, key: REDIS_URL } }
-            # The console has no login, so only `kubectl port-forward` may reach it.
+            - name: OPERATOR_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: OPERATOR_SECRET, optional: true } }
+            - name: DOOR_SECRET
+              valueFrom: { secretKeyRef: { name: ticketing, key: DOOR_SECRET, optional: true } }
+            # Most routes of the console need no secret, so only `kubectl port-forward` may reach it.
             - { name: HTTP_HOST, value: '127.0.0.1' }
             - { name: CONSOLE_URL, value: 'http://localhost:8081' }
             - { name: MAP_URL, value: 'http://seat-projector' }

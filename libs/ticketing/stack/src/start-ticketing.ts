@@ -32,8 +32,13 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
   await checkExternalServices(stack.external ?? {});
   return startStack({
     ...stack,
-    // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
-    appEnvironment: { WAITING_ROOM: 'off', ...stack.appEnvironment },
+    appEnvironment: {
+      // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
+      WAITING_ROOM: 'off',
+      // Only the console shows the mailbox.
+      SEND_MAIL: String(stack.console !== undefined),
+      ...stack.appEnvironment,
+    },
     steps: {
       migrate: ({ databaseUrl }) => prepareDatabase(databaseUrl, stack.external?.databaseUrl !== undefined),
       createTopics: async ({ brokers, replicationFactor }) => {

@@ -1,0 +1,43 @@
+import { MIN_TOKEN_SECRET_LENGTH } from '@seatlog/booking';
+import { field } from '@seatlog/service';
+import addressparser from 'nodemailer/lib/addressparser';
+import { z } from 'zod';
+
+const isSender = (text: string): boolean =>
+  addressparser(text).length === 1 && addressparser(text)[0]?.address?.includes('@') === true;
+
+/** Optional, because a deployment without them still pays refunds. */
+export const mailFields = {
+  SEND_MAIL: field.boolean
+    .default(true)
+    .describe('Stores the contacts of buyers and sends their mails, if REDIS_URL, TOKEN_SECRET and SHOP_URL are set.'),
+  REDIS_URL: field
+    .url('redis', 'rediss')
+    .optional()
+    .describe('URL of the Redis server, in which the contacts of new orders wait.'),
+  TOKEN_SECRET: field
+    .secret(MIN_TOKEN_SECRET_LENGTH)
+    .optional()
+    .describe('The secret of the booking API, which signs the tickets in mails.'),
+  SHOP_URL: field.baseUrl.optional().describe('Address of the shop in browsers, for the links in mails.'),
+  SMTP_URL: field
+    .url('smtp', 'smtps')
+    .optional()
+    .describe(
+      'Mail server, such as smtps://user:password@host, without which all mails stay in the mailbox of the console.',
+    ),
+  MAIL_FROM: field
+    .key()
+    .refine(isSender, 'must be one address, such as Blue Room <tickets@example.org>')
+    .optional()
+    .describe('Sender of the mails, which SMTP_URL requires.'),
+};
+
+export const mailSchema = z
+  .object(mailFields)
+  .refine(({ SMTP_URL, MAIL_FROM }) => SMTP_URL === undefined || MAIL_FROM !== undefined, {
+    path: ['MAIL_FROM'],
+    error: 'is required with SMTP_URL',
+  });
+
+export type MailConfiguration = z.infer<typeof mailSchema>;
