@@ -26,6 +26,7 @@ const benchmarks = [
   'footprint',
   'database',
   'route',
+  'overload',
   'web',
   'planner',
   'start',

@@ -1,0 +1,76 @@
+/**
+ * Offers 2 and 10 times the orders that a booking API can handle:
+ *
+ *     npm run bench -- overload [other checkout] [--cpu 0.15] [--seconds 15]
+ *
+ * The API is limited to a share of one CPU, so that it is the bottleneck, and the generator can exceed it tenfold.
+ */
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { percent, printReport, table } from './report.ts';
+import { limitCpu } from './sale/cpu-limit.ts';
+import { startSale } from './sale/sale.ts';
+
+const FACTORS = [2, 10];
+const MIN_SHARE_OF_PEAK = 0.8;
+const WARM_UP = { rate: 800, seconds: 2, orders: 5000, maxSteps: 8 };
+const STEP = { seconds: 3, growth: 1.25, minServedShare: 0.9 };
+const RECOVERY_SECONDS = 5;
+/** The rate of normal operation, as a share of the peak. */
+const CALM_SHARE = 0.4;
+
+const { values, positionals } = parseArgs({
+  options: { cpu: { type: 'string', default: '0.15' }, seconds: { type: 'string', default: '15' } },
+  allowPositionals: true,
+});
+const [share, seconds] = [Number(values.cpu), Number(values.seconds)];
+if (!(share > 0 && share <= 1 && seconds >= 1)) throw new Error('--cpu must be in (0, 1], and --seconds at least 1');
+const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
+
+await using sale = await startSale({ checkout, seats: Math.ceil(20_000 + 30_000 * share * seconds) });
+const api = sale.pids.get('booking-api') ?? Number.NaN;
+
+async function measure(name: string, rate: number, duration: number) {
+  const cpuBefore = cpuNanoseconds(api);
+  const { counts, beganAt, endedAt, fromSchedule, series } = await sale.offer(Math.round(rate), duration);
+  const acceptedPerSecond = counts.acked / Math.max(duration, (endedAt - beganAt) / 1000);
+  const cpuMs = (cpuNanoseconds(api) - cpuBefore) / 1e6;
+  const step = { name, rate, acceptedPerSecond, p99Ms: fromSchedule.p99, cpuMs, counts, series };
+  console.error(`${name}: accepted per second ${series.map(({ acked }) => acked).join(' ')}`);
+  return step;
+}
+
+let warmUp = await measure('warm-up', WARM_UP.rate, WARM_UP.seconds);
+for (let [step, orders] = [1, 0]; step < WARM_UP.maxSteps && (orders += warmUp.counts.acked) < WARM_UP.orders; step += 1) {
+  warmUp = await measure('warm-up', WARM_UP.rate, WARM_UP.seconds);
+}
+using _limit = limitCpu(api, share);
+const steps = [];
+for (let rate = (1000 * share * warmUp.counts.acked) / warmUp.cpuMs; ; rate *= STEP.growth) {
+  const step = await measure('rising', rate, STEP.seconds);
+  steps.push(step);
+  if (step.acceptedPerSecond < rate * STEP.minServedShare) break;
+}
+const peak = Math.max(...steps.map(({ acceptedPerSecond }) => acceptedPerSecond));
+steps.push(await measure('calm', peak * CALM_SHARE, STEP.seconds));
+for (const factor of FACTORS) {
+  steps.push(await measure(`${factor} times the peak`, peak * factor, seconds));
+  steps.push(await measure(`the next ${RECOVERY_SECONDS - 2} s`, peak * CALM_SHARE, RECOVERY_SECONDS - 2));
+  steps.push(await measure('the 2 s after them', peak * CALM_SHARE, 2));
+}
+
+const rows = steps.map(({ name, rate, acceptedPerSecond, p99Ms, cpuMs, counts }) => [
+  name,
+  ...[rate, acceptedPerSecond].map((value) => value.toFixed(0)),
+  percent(acceptedPerSecond / peak),
+  ...[p99Ms, cpuMs].map((value) => value.toFixed(0)),
+  Object.entries({ ...counts.refused, unknown: counts.undecided, 'not sent': counts.dropped })
+    .flatMap(([reason, count]) => (count > 0 ? `${count} ${reason}` : []))
+    .join(', '),
+]);
+printReport(
+  `${table([['', 'offered/s', 'accepted/s', 'of the peak', 'p99 ms', 'CPU ms', 'failed'], ...rows])}
+  The API had ${percent(share)} of a CPU. Limit under overload: ${percent(MIN_SHARE_OF_PEAK)} of the peak.`,
+  { benchmark: 'overload', share, peak, steps },
+);

@@ -1,0 +1,61 @@
+/** A shop with three brokers and acks=all, and the lab's generator in front of it. */
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { Journal } from '@seatlog/audit';
+import { defaultSettings, type Settings } from '@seatlog/load-tests';
+import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import type { GeneratorEvent, LoadResult } from '@seatlog/load-tests/levels/sale/generator';
+import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/generator-main';
+import { placeOpeningOrder } from '@seatlog/load-tests/levels/sale/opening-order';
+import type { TallySecond } from '@seatlog/load-tests/levels/sale/tally';
+import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { programFile, repositoryRoot, type StackEndpoints, wipeDataDirectory } from '@seatlog/local-stack';
+import type { TicketingOptions } from '@seatlog/ticketing-stack';
+import type { ShopMethods } from './shop-main.ts';
+
+const SESSIONS = 2000;
+
+export interface SaleOptions extends Pick<TicketingOptions, 'appEnvironment' | 'paymentSimulator'> {
+  /** Default: this one. It must be installed and built. */
+  readonly checkout?: string | undefined;
+  readonly seats: number;
+  readonly settings?: Partial<Settings>;
+}
+
+export interface Sale extends AsyncDisposable {
+  readonly endpoints: StackEndpoints;
+  readonly pids: ReadonlyMap<string, number>;
+  offer(rate: number, seconds: number): Promise<LoadResult & { readonly series: readonly TallySecond[] }>;
+}
+
+export async function startSale(options: SaleOptions): Promise<Sale> {
+  const { checkout = repositoryRoot, seats, settings: changes, ...shopOptions } = options;
+  await using resources = new AsyncDisposableStack();
+  const dataDirectory = resources.adopt(fs.mkdtempSync(path.join(os.tmpdir(), 'seatlog-sale-')), wipeDataDirectory);
+  // As root, PostgreSQL runs as another user.
+  fs.chmodSync(dataDirectory, 0o755);
+  const venue = createVenue('benchmark', seats);
+  const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
+  resources.defer(() => shop.call('stop'));
+  const stack = { dataDirectory, events: [venue.event], brokers: 3, ...shopOptions };
+  const { endpoints, pids } = await shop.call('start', checkout, stack);
+  const { bookingApiUrl } = endpoints;
+  await placeOpeningOrder({ bookingApiUrl, eventId: venue.event.eventId, seatId: venue.openingSeatId }, new Journal());
+
+  const generator = resources.use(new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers')));
+  const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
+  const venues = { 'warm-up': venue, measurement: venue };
+  await generator.call('prepare', { settings, bookingApiUrl, venues, sessions: SESSIONS, seed: 1 });
+  const owned = resources.move();
+  return {
+    endpoints,
+    pids,
+    async offer(rate, seconds) {
+      const series: TallySecond[] = [];
+      generator.onEvent = (event) => event.type === 'second' && series.push(event.point);
+      return { ...(await generator.call('offer', 'measurement', rate, seconds)), series };
+    },
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
+}

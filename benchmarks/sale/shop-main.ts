@@ -1,0 +1,22 @@
+/** Runs the shop of a checkout with that checkout's own code, which may be a release. */
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import { serveObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import type { Stack } from '@seatlog/local-stack';
+import type { startTicketing, TicketingOptions } from '@seatlog/ticketing-stack';
+
+let stack: Stack | undefined;
+
+const methods = {
+  async start(checkout: string, options: TicketingOptions) {
+    const entry = createRequire(path.join(checkout, 'package.json')).resolve('@seatlog/ticketing-stack');
+    const module = (await import(entry)) as { startTicketing: typeof startTicketing };
+    stack = await module.startTicketing(options);
+    return { endpoints: stack.endpoints, pids: new Map([...stack.processes].map(([name, { pid }]) => [name, pid])) };
+  },
+  stop: () => stack?.stop(),
+};
+
+export type ShopMethods = typeof methods;
+
+serveObject(() => methods);
