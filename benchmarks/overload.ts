@@ -42,8 +42,9 @@ async function measure(name: string, rate: number, duration: number) {
 }
 
 let warmUp = await measure('warm-up', WARM_UP.rate, WARM_UP.seconds);
-for (let [step, orders] = [1, 0]; step < WARM_UP.maxSteps && (orders += warmUp.counts.acked) < WARM_UP.orders; step += 1) {
+for (let [step, orders] = [1, warmUp.counts.acked]; step < WARM_UP.maxSteps && orders < WARM_UP.orders; step += 1) {
   warmUp = await measure('warm-up', WARM_UP.rate, WARM_UP.seconds);
+  orders += warmUp.counts.acked;
 }
 using _limit = limitCpu(api, share);
 const steps = [];
