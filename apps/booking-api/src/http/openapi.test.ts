@@ -42,6 +42,7 @@ describe('OpenAPI documentation', () => {
       'get /waiting-room/{id}',
       'post /events/{id}/basket/extension',
       'post /events/{id}/reservations',
+      'post /reservations/{token}/returns',
       'post /session',
       'post /waiting-room/{id}/place/renewal',
       'put /events/{id}/basket',

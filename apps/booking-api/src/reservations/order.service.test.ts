@@ -121,6 +121,42 @@ describe('reservation by token', () => {
     );
   });
 
+  it('P14: returns single seats of a confirmed order, unless they were admitted', async () => {
+    const returnSeats = async (...numbers: readonly number[]) => {
+      const payload = { seats: numbers.map(seat) };
+      const response = await fixture.app.inject({ method: 'POST', url: `/reservations/${token}/returns`, payload });
+      const written = fixture.publisher.written.splice(0).map(({ type, seatId }) => `${type} ${seatId}`);
+      return response.statusCode === 202 ? written : response.json().code;
+    };
+    const [first] = recorded({}).seats;
+    const store = (change: object) => {
+      const seats = [
+        { ...first!, ...change },
+        { ...first!, seatId: seat(2) },
+      ];
+      fixture.repository.orders.set(reservationId, recorded({ status: 'CONFIRMED', seats }));
+    };
+    fixture.publisher.written.length = 0;
+    fixture.repository.orders.set(reservationId, recorded({}));
+    expect([await returnSeats(1), await returnSeats(3), await returnSeats()]).toEqual([
+      'NOT_CONFIRMED',
+      'VALIDATION',
+      'VALIDATION',
+    ]);
+    store({});
+    expect(await returnSeats(1, 1)).toEqual([`SeatReturned ${seat(1)}`]);
+    store({ admittedAt: new Date() });
+    expect([await returnSeats(1), await returnSeats(2)]).toEqual(['ALREADY_ADMITTED', [`SeatReturned ${seat(2)}`]]);
+    expect((await get(fixture.app, `/reservations/${token}`, 'DELETE')).body['code']).toBe('ALREADY_ADMITTED');
+    store({ status: 'CANCELLED', reason: 'RETURNED' });
+    expect([await returnSeats(1), await returnSeats(2)]).toEqual([[], [`ReservationCancelled ${seat(2)}`]]);
+    expect((await get(fixture.app, `/reservations/${token}`)).body['seats']).toMatchObject([
+      { refund: 'on-its-way' },
+      { refund: null },
+    ]);
+    fixture.repository.orders.set(reservationId, recorded({}));
+  });
+
   it('DELETE of an order that has ended publishes nothing', async () => {
     const previous = fixture.repository.orders.get(reservationId);
     fixture.repository.orders.set(reservationId, recorded({ status: 'CANCELLED', reason: 'BUYER' }));

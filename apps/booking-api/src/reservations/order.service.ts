@@ -2,9 +2,13 @@ import { Inject, Injectable } from '@nestjs/common';
 import {
   BookingProblem,
   hasFailed,
+  isLive,
+  type Payment,
   refundProblem,
+  refundStateOf,
   reservationCancelledEvents,
   reservationIdOf,
+  seatReturnedEvents,
   verifyStatusToken,
   type PlacedOrder,
 } from '@seatlog/booking';
@@ -22,7 +26,7 @@ const MIN_POLL_INTERVAL_MS = 40;
 const MAX_POLL_INTERVAL_MS = 250;
 
 /**
- * Reads and cancels an order by its status token. The token contains the whole order: a valid token without a row in
+ * Reads and cancels an order, or returns some of its seats, by its status token. The token contains the whole order: a valid token without a row in
  * the database means PENDING, and cancelling needs no database.
  */
 @Injectable()
@@ -37,35 +41,84 @@ export class OrderService {
 
   async status(token: string): Promise<ReservationStatusView> {
     const order = this.#verifyToken(token);
-    try {
-      return toStatusView(order, await this.bookings.readOrder(order.orderId), Date.now());
-    } catch (error) {
-      const fields = { cause: errorMessage(error), orderId: order.orderId };
-      this.logger.warn(fields, 'cannot read reservation status');
-      throw new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause: error });
-    }
+    return this.#read(order, async () => {
+      const state = await this.bookings.readOrder(order.orderId);
+      const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
+      return toStatusView(
+        order,
+        state,
+        hasEndedSeats ? await this.bookings.readPayment(order.orderId) : null,
+        Date.now(),
+      );
+    });
   }
 
   /** Resolves when the cancellation is in the log, or if the order has already ended. */
   async cancel(token: string, stepTimer: StepTimer): Promise<PlacedOrder> {
     const order = this.#verifyToken(token);
-    if (await this.#hasEnded(order.orderId)) return order;
-    // If the event has been deleted, its tickets are still refunded.
-    const entry = this.catalogue.events.find(({ event }) => event.eventId === order.eventId);
-    const problem = entry === undefined ? null : refundProblem(entry.event, Date.now());
-    if (problem !== null) throw problem;
-    stepTimer.begin('publish');
-    const outcome = await this.publisher.publish(reservationCancelledEvents(order, Date.now()));
-    stepTimer.pause();
-    if (outcome.type !== 'written') throw new BookingProblem('CANCELLATION_UNKNOWN');
-    this.logger.info({ orderId: order.orderId, records: outcome.records }, 'cancellation accepted');
+    // Without the database the cancellation is published anyway, because the worker makes the same checks.
+    const state = await this.bookings.readOrder(order.orderId).catch(() => null);
+    if (state !== null && hasFailed(state)) return order;
+    await this.#publishReturn(order, state, remainingSeats(order, state), stepTimer);
     return order;
   }
 
-  /** Returns false if the database is unavailable, because the worker also ignores cancellations of ended orders. */
-  async #hasEnded(orderId: string): Promise<boolean> {
-    const order = await this.bookings.readOrder(orderId).catch(() => null);
-    return order !== null && hasFailed(order);
+  /** Resolves when the return of these seats is in the log (P14). Seats that have already ended are left out. */
+  async returnSeats(token: string, seatIds: readonly string[], stepTimer: StepTimer): Promise<PlacedOrder> {
+    const order = this.#verifyToken(token);
+    const foreign = seatIds.filter((seatId) => !order.seats.some((seat) => seat.seatId === seatId));
+    if (foreign.length > 0) {
+      throw new BookingProblem('VALIDATION', `seats: not part of this order: ${foreign.join(', ')}`);
+    }
+    const state = await this.#read(order, () => this.bookings.readOrder(order.orderId));
+    if (state === null || state.status === 'PENDING') throw new BookingProblem('NOT_CONFIRMED');
+    const seats = remainingSeats(order, state).filter(({ seatId }) => seatIds.includes(seatId));
+    if (seats.length > 0 && !hasFailed(state)) await this.#publishReturn(order, state, seats, stepTimer);
+    return order;
+  }
+
+  /** Giving back all remaining seats cancels the order. */
+  async #publishReturn(
+    order: PlacedOrder,
+    state: OrderState | null,
+    seats: PlacedOrder['seats'],
+    stepTimer: StepTimer,
+  ): Promise<void> {
+    const seatIds = seats.map(({ seatId }) => seatId);
+    const problem = await this.#deadlineProblem(order);
+    if (problem !== null) throw problem;
+    const admitted = state?.seats.filter((seat) => isAdmitted(seat) && seatIds.includes(seat.seatId)) ?? [];
+    if (admitted.length > 0) {
+      throw new BookingProblem('ALREADY_ADMITTED', undefined, {
+        members: { seats: admitted.map(({ seatId }) => seatId) },
+      });
+    }
+    const events =
+      seats.length === remainingSeats(order, state).length
+        ? reservationCancelledEvents({ ...order, seats }, Date.now())
+        : seatReturnedEvents(order, seatIds, Date.now());
+    stepTimer.begin('publish');
+    const outcome = await this.publisher.publish(events);
+    stepTimer.pause();
+    if (outcome.type !== 'written') throw new BookingProblem('CANCELLATION_UNKNOWN');
+    this.logger.info({ orderId: order.orderId, records: outcome.records }, 'cancellation accepted');
+  }
+
+  /** The catalogue has no events that are over. If the event has been deleted, its tickets are still refunded. */
+  async #deadlineProblem(order: PlacedOrder): Promise<BookingProblem | null> {
+    const event =
+      this.catalogue.events.find((entry) => entry.event.eventId === order.eventId)?.event ??
+      (await this.#read(order, () => this.bookings.readEvent(order.eventId)));
+    return event === null ? null : refundProblem(event, Date.now());
+  }
+
+  async #read<T>({ orderId }: PlacedOrder, read: () => Promise<T>): Promise<T> {
+    try {
+      return await read();
+    } catch (error) {
+      this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot read reservation status');
+      throw new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause: error });
+    }
   }
 
   #verifyToken(token: string): PlacedOrder {
@@ -75,7 +128,21 @@ export class OrderService {
   }
 }
 
-function toStatusView(order: PlacedOrder, state: OrderState | null, now: number): ReservationStatusView {
+/** The seats that have not been returned. */
+function remainingSeats({ seats }: PlacedOrder, state: OrderState | null): PlacedOrder['seats'] {
+  return seats.filter(({ seatId }) => !state?.seats.some((seat) => seat.seatId === seatId && !isLive(seat)));
+}
+
+function isAdmitted(seat: OrderState['seats'][number] | undefined): boolean {
+  return (seat?.admittedAt ?? null) !== null;
+}
+
+function toStatusView(
+  order: PlacedOrder,
+  state: OrderState | null,
+  payment: Payment | null,
+  now: number,
+): ReservationStatusView {
   const { orderId, currency } = order;
   const recorded = new Map(state?.seats.map((seat) => [seat.seatId, seat]));
   const status = state?.status ?? 'PENDING';
@@ -93,6 +160,8 @@ function toStatusView(order: PlacedOrder, state: OrderState | null, now: number)
         status: seat?.status ?? 'PENDING',
         reason: seat?.reason ?? null,
         price: { amount, currency },
+        refund: seat === undefined || isLive(seat) ? null : refundStateOf(payment, seatId),
+        admitted: isAdmitted(seat),
         source: seat?.source ?? null,
       };
     }),

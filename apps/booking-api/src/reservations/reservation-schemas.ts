@@ -3,6 +3,7 @@ import {
   MAX_IDEMPOTENCY_KEY_LENGTH,
   moneySchema,
   orderStatuses,
+  refundStates,
   reservationStatuses,
   seatIdSchema,
   MAX_SEATS_PER_ORDER,
@@ -101,6 +102,11 @@ export const statusSchema = z
         status: z.enum(['PENDING', ...reservationStatuses]),
         reason: z.string().nullable(),
         price: moneySchema,
+        refund: z.enum(refundStates).nullable().meta({
+          description:
+            'The money of a seat that has ended, otherwise null. `refunded`, and `released` if it was never captured, are confirmed by the payment provider',
+        }),
+        admitted: z.boolean().meta({ description: 'The ticket has been used at the door' }),
         source: z.object({ partition: z.int(), offset: z.int() }).nullable().meta({
           description: 'Record of `reservation-events` from which this state was written to the database',
         }),
@@ -113,6 +119,12 @@ export const statusSchema = z
   .meta({ id: 'ReservationStatus' });
 
 export type ReservationStatusView = z.infer<typeof statusSchema>;
+
+export const returnBodySchema = z
+  .object({ seats: z.array(seatIdSchema).min(1).max(MAX_SEATS_PER_ORDER) })
+  .meta({ id: 'ReturnRequest' });
+
+export type ReturnBody = z.infer<typeof returnBodySchema>;
 
 export const cancellationSchema = z
   .object({ ...orderIdFields, statusUrl: z.string() })

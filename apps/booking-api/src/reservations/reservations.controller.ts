@@ -1,9 +1,16 @@
-import { Controller, Delete, Get, Header, HttpCode, Param, Res } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Header, HttpCode, Param, Post, Res } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { PlacedOrder } from '@seatlog/booking';
 import type { FastifyReply } from 'fastify';
 import { ApiProblems } from '../http/api-problems.ts';
 import { OrderService } from './order.service.ts';
-import { cancellationSchema, statusSchema, type ReservationStatusView } from './reservation-schemas.ts';
+import {
+  cancellationSchema,
+  type ReturnBody,
+  returnBodySchema,
+  statusSchema,
+  type ReservationStatusView,
+} from './reservation-schemas.ts';
 import { StepTimer } from './step-timer.ts';
 
 @ApiTags('reservations')
@@ -31,6 +38,8 @@ export class ReservationsController {
     'NOT_FOUND',
     'REQUEST_TOO_LONG',
     'NOT_REFUNDABLE',
+    'ALREADY_ADMITTED',
+    'STATUS_UNAVAILABLE',
     'CANCELLATION_UNKNOWN',
     'OVERLOADED',
     'NEWER_VERSION',
@@ -39,10 +48,54 @@ export class ReservationsController {
   async cancel(
     @Param('token') token: string,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<{ orderId: string; reservationId: string; statusUrl: string }> {
+  ): Promise<AcceptedCancellation> {
     const stepTimer = new StepTimer();
-    const order = await this.orders.cancel(token, stepTimer);
-    void reply.header('server-timing', stepTimer.toHeader());
-    return { orderId: order.orderId, reservationId: order.orderId, statusUrl: `/reservations/${token}` };
+    return accepted(await this.orders.cancel(token, stepTimer), token, reply, stepTimer);
   }
+
+  @Post('reservations/:token/returns')
+  @HttpCode(202)
+  @ApiOperation({
+    summary: 'Return single seats of a confirmed order',
+    description:
+      'Their price is refunded, and the other seats stay valid. Responds once the return is in the log. Safe to retry.',
+  })
+  @ApiResponse({ status: 202, description: 'Accepted', standardSchema: cancellationSchema })
+  @ApiProblems(
+    'VALIDATION',
+    'NOT_FOUND',
+    'REQUEST_TOO_LONG',
+    'NOT_CONFIRMED',
+    'NOT_REFUNDABLE',
+    'ALREADY_ADMITTED',
+    'STATUS_UNAVAILABLE',
+    'CANCELLATION_UNKNOWN',
+    'OVERLOADED',
+    'NEWER_VERSION',
+    'SHUTTING_DOWN',
+  )
+  async returnSeats(
+    @Param('token') token: string,
+    @Body({ schema: returnBodySchema }) { seats }: ReturnBody,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<AcceptedCancellation> {
+    const stepTimer = new StepTimer();
+    return accepted(await this.orders.returnSeats(token, seats, stepTimer), token, reply, stepTimer);
+  }
+}
+
+interface AcceptedCancellation {
+  readonly orderId: string;
+  readonly reservationId: string;
+  readonly statusUrl: string;
+}
+
+function accepted(
+  { orderId }: PlacedOrder,
+  token: string,
+  reply: FastifyReply,
+  stepTimer: StepTimer,
+): AcceptedCancellation {
+  void reply.header('server-timing', stepTimer.toHeader());
+  return { orderId, reservationId: orderId, statusUrl: `/reservations/${token}` };
 }

@@ -165,6 +165,10 @@ class FakeRepository {
     return order;
   }
 
+  async readPayment(): Promise<null> {
+    return null;
+  }
+
   #throwFailure(): void {
     if (this.failure !== null) throw this.failure;
   }

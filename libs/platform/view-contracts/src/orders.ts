@@ -83,6 +83,9 @@ export const reservationStatusSchema = z.object({
       reservationId: z.string(),
       status: orderStatusSchema,
       reason: z.string().nullable(),
+      /** The money of a seat that has ended. `released`: it was never captured. */
+      refund: z.enum(['on-its-way', 'refunded', 'released', 'failed']).nullish(),
+      admitted: z.boolean().optional(),
       source: z.object({ partition: z.int(), offset: z.int() }).nullable(),
     }),
   ),

@@ -13,7 +13,7 @@ export function saleProblem(
   { saleStartsAt, saleEndsAt, cancelledAt = null }: EventTimes,
   now: number,
 ): BookingProblem | null {
-  if (cancelledAt !== null) return new BookingProblem('EVENT_CANCELLED');
+  if (cancelledAt !== null) return new BookingProblem('SALE_ENDED', 'The event has been cancelled');
   if (saleStartsAt !== null && now < saleStartsAt.getTime()) {
     const retryAfterSeconds = Math.ceil((saleStartsAt.getTime() - now) / 1000);
     return new BookingProblem('SALE_NOT_STARTED', `The sale starts at ${saleStartsAt.toISOString()}`, {

@@ -72,11 +72,6 @@ export const problems = {
     title: 'Sale has ended',
     hint: 'Nothing was reserved. Seats of this event can no longer be bought.',
   },
-  EVENT_CANCELLED: {
-    status: 409,
-    title: 'Event has been cancelled',
-    hint: 'Nothing was reserved. All earlier orders are refunded.',
-  },
   NOT_CONFIRMED: {
     status: 409,
     title: 'Order is not confirmed yet',

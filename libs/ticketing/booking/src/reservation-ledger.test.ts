@@ -1,6 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { orderIdOf } from './identifiers.ts';
-import { reservationCancelledEvents, reservationCreatedEvents, type PlacedOrder } from './order-request.ts';
+import {
+  reservationCancelledEvents,
+  reservationCreatedEvents,
+  type PlacedOrder,
+  seatReturnedEvents,
+} from './order-request.ts';
 import type { ReservationEvent } from './reservation-events.ts';
 import { ReservationLedger } from './reservation-ledger.ts';
 import { NOW, InMemoryReservationStore } from './testing/reservation-store.ts';
@@ -35,6 +40,26 @@ describe('reservation rules', () => {
       return 'status' in decision ? `${decision.type} ${decision.status}` : decision.type;
     });
   const [ann, bob] = [orderOf('ann', 1, FIRST), orderOf('bob', 2, FIRST)];
+
+  it('P14: returns single seats, and cancels the order with its last one', () => {
+    const order = orderOf('ann', 1, FIRST, SECOND);
+    const [first, second] = [FIRST, SECOND].map((seatId) => seatReturnedEvents(order, [seatId], NOW)[0]!);
+    store.apply(...created(order));
+    expect(decide(first, first)).toEqual(['return', 'ignore ALREADY_CANCELLED']);
+    expect([store.orders.get(order.orderId)?.status, store.liveOf(SECOND).length]).toEqual(['CONFIRMED', 1]);
+    expect(decide(...created(bob), second)).toEqual(['confirm', 'return']);
+    expect(store.orders.get(order.orderId)).toMatchObject({ status: 'CANCELLED', reason: 'BUYER' });
+    expect(store.refunds.map(({ seatId }) => seatId)).toEqual([FIRST, SECOND]);
+  });
+
+  it('P14: a buyer cannot give back a seat that was admitted, but the others', () => {
+    const order = orderOf('ann', 1, FIRST, SECOND);
+    store.apply(...created(order));
+    const used = store.liveOf(FIRST)[0]!;
+    store.reservations.set(used.reservationId, { ...used, isAdmitted: true });
+    expect(decide(...cancelled(order))).toEqual(['ignore ADMITTED', 'ignore ADMITTED']);
+    expect(decide(...seatReturnedEvents(order, [FIRST, SECOND], NOW))).toEqual(['ignore ADMITTED', 'return']);
+  });
 
   // One entry for each path through `decide`.
   const paths: [string, readonly ReservationEvent[], readonly string[]][] = [

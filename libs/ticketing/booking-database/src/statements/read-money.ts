@@ -61,7 +61,7 @@ export interface StoredPayment extends Payment {
 export async function readPayment(database: BookingDatabase, orderId: string): Promise<StoredPayment | null> {
   const { rows } = await sql<StoredPayment>`
     SELECT ${paymentColumns}, payments.settled_at AS "settledAt"
-    FROM payments JOIN orders ON orders.id = order_id AND payment_reference = reference
+    FROM payments JOIN orders ON orders.id = order_id AND coalesce(payment_reference, reference) = reference
     WHERE order_id = ${orderId}`.execute(database);
   return rows[0] ?? null;
 }

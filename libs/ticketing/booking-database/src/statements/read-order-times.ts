@@ -1,4 +1,4 @@
-import type { OrderStatus, ReservationStatus } from '@seatlog/booking';
+import type { EndReason, OrderStatus, ReservationStatus } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 
@@ -7,6 +7,7 @@ export interface ReservationTimes {
   readonly seatId: string;
   readonly orderStatus: OrderStatus;
   readonly status: ReservationStatus;
+  readonly reason: EndReason | null;
   /** When the API published the event. */
   readonly occurredAt: Date;
   readonly recordedAt: Date;
@@ -21,7 +22,7 @@ export interface ReservationTimes {
 /** Returns the reservations of an order sorted by seat id. */
 export async function readOrderTimes(database: BookingDatabase, orderId: string): Promise<readonly ReservationTimes[]> {
   const { rows } = await sql<ReservationTimes>`
-    SELECT seat_id AS "seatId", orders.status AS "orderStatus", reservations.status,
+    SELECT seat_id AS "seatId", orders.status AS "orderStatus", reservations.status, reservations.reason,
            occurred_at AS "occurredAt", recorded_at AS "recordedAt", ended_at AS "endedAt",
            (SELECT min(notified_at) FROM refunds WHERE reservation_id = reservations.id) AS "refundedAt",
            source_partition AS "partition", source_offset AS "offset"

@@ -21,6 +21,8 @@ export interface OrderedSeat {
   readonly price: number;
   readonly currency: string;
   readonly recordedAt: Date;
+  /** When the ticket was used at the door. */
+  readonly admittedAt?: Date | null;
   /** The record that first mentioned the reservation; null if there was none. */
   readonly source: { readonly partition: number; readonly offset: number } | null;
 }
@@ -47,6 +49,7 @@ export async function readOrder(database: BookingDatabase, orderId: string): Pro
       'reservations.price',
       'reservations.currency',
       'reservations.recorded_at',
+      'reservations.admitted_at',
       'reservations.source_partition',
       'reservations.source_offset',
     ])
@@ -78,6 +81,7 @@ function toOrderedSeats(
     price: number;
     currency: string;
     recorded_at: Date;
+    admitted_at: Date;
     source_partition: number;
     source_offset: number;
   }>,
@@ -85,7 +89,9 @@ function toOrderedSeats(
   const { reservation_id: reservationId, seat_id: seatId, epoch, status, price, currency, recorded_at } = row;
   if (reservationId === null || seatId === null || epoch === null || status === null) return [];
   if (price === null || currency === null || recorded_at === null) return [];
-  const { source_partition: partition, source_offset: offset, reason } = row;
+  const { source_partition: partition, source_offset: offset, reason, admitted_at: admittedAt } = row;
   const source = partition === null || offset === null ? null : { partition, offset };
-  return [{ seatId, reservationId, epoch, status, reason, price, currency, recordedAt: recorded_at, source }];
+  return [
+    { seatId, reservationId, epoch, status, reason, price, currency, recordedAt: recorded_at, admittedAt, source },
+  ];
 }
