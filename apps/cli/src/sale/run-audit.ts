@@ -6,6 +6,7 @@ import {
   type StackEndpoints,
 } from '@seatlog/local-stack';
 import { audit, type AuditReport, collectFacts, readJournal, rules, waitUntilIdle } from '@seatlog/audit';
+import { formatMoney } from '@seatlog/booking';
 import { findRunningDemo, withoutGhostBuyers } from '@seatlog/demo';
 import { auditOutput } from '@seatlog/load-tests';
 import type { Context } from '../context.ts';
@@ -35,11 +36,16 @@ async function endpointsToAudit(
   return demo.endpoints;
 }
 
-function formatReport({ ok, figures, violations }: AuditReport): string {
+function formatReport({ ok, figures, money, warnings, violations }: AuditReport): string {
   const { seats, confirmed, rejected, cancelled, refunded, orders, events } = figures;
   const lines = [
     `${orders} orders, ${events} records in the log`,
     `${seats} seats: ${confirmed} sold; reservations: ${cancelled} cancelled, ${rejected} rejected, ${refunded} refunded`,
+    ...money.map(({ eventId, currency, captured, refunded: returned, sold }) => {
+      const format = (amount: number): string => (currency === '' ? '0' : formatMoney({ amount, currency }));
+      return `${eventId}: ${format(captured)} captured and ${format(returned)} refunded at the provider, ${format(sold)} sold`;
+    }),
+    ...warnings.map((warning) => `! ${warning}`),
     ...violations.map(({ rule, message }) => `✗ ${rule}: ${message} (${rules[rule]})`),
     ok ? '✓ no violations' : `✗ ${violations.length} violations`,
   ];

@@ -6,6 +6,7 @@ import { isLive } from '@seatlog/booking';
 import { checkAcceptance } from './checks/acceptance.ts';
 import { checkLeftovers } from './checks/leftovers.ts';
 import { checkLogOrder } from './checks/log-order.ts';
+import { checkMoney, type MoneyFigures, moneyFigures } from './checks/money.ts';
 import { checkOrders } from './checks/orders.ts';
 import { checkPayments } from './checks/payments.ts';
 import { checkRedis } from './checks/redis.ts';
@@ -29,6 +30,9 @@ export interface AuditFigures {
 export interface AuditReport {
   readonly ok: boolean;
   readonly figures: AuditFigures;
+  readonly money: readonly MoneyFigures[];
+  /** What could not be checked. */
+  readonly warnings: readonly string[];
   readonly violations: readonly Violation[];
 }
 
@@ -40,6 +44,7 @@ const checks = [
   checkRejections,
   checkRefunds,
   checkPayments,
+  checkMoney,
   checkLeftovers,
   checkRedis,
   checkWaitingRoom,
@@ -47,7 +52,12 @@ const checks = [
 
 export function audit(facts: AuditFacts): AuditReport {
   const violations = checks.flatMap((check) => check(facts));
-  return { ok: violations.length === 0, figures: figuresOf(facts), violations };
+  const warnings = (facts.provider?.notAsked ?? []).map((name) => {
+    const [provider, variable] =
+      name === 'stripe' ? ['Stripe', 'STRIPE_SECRET_KEY'] : ['the simulated provider', 'PAYMENT_SIMULATOR_URL'];
+    return `The payments at ${provider} were not checked. Set ${variable}.`;
+  });
+  return { ok: violations.length === 0, figures: figuresOf(facts), money: moneyFigures(facts), warnings, violations };
 }
 
 export function countViolations(report: AuditReport, ...rules: readonly Rule[]): number {

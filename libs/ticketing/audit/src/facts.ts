@@ -8,6 +8,7 @@ import type {
   ReservationEvent,
   ReservationStatus,
 } from '@seatlog/booking';
+import type { ProviderName, ProviderPayment } from '@seatlog/payments';
 import type { JournalEntry } from './journal.ts';
 
 export interface LogPosition {
@@ -37,6 +38,7 @@ export interface ReservationFact {
   readonly occurredAt: number;
   /** The first record of this reservation; null if it was recorded without one. */
   readonly source: LogPosition | null;
+  readonly isAdmitted?: boolean;
 }
 
 export interface RefundFact {
@@ -49,12 +51,29 @@ export interface RefundFact {
   readonly paymentReference: string | null;
 }
 
+/** Our record of a payment. The audit uses it only to know which payments the notifier has met. */
+export interface PaymentFact {
+  readonly orderId: string;
+  readonly reference: string;
+  readonly isDue: boolean;
+}
+
+export interface ProviderFacts {
+  readonly asked: readonly ProviderName[];
+  /** Providers that hold payments of orders, but are not configured for the audit. */
+  readonly notAsked: readonly ProviderName[];
+  readonly payments: readonly ProviderPayment[];
+  /** The reconciliation should have cancelled an authorization without an order that is older than this. */
+  readonly orphansBefore: number;
+}
+
 export interface DatabaseFacts {
   readonly seatIds: readonly string[];
   readonly orders: readonly OrderFact[];
   readonly reservations: readonly ReservationFact[];
   readonly outbox: readonly string[];
   readonly refunds: readonly RefundFact[];
+  readonly payments?: readonly PaymentFact[];
   /** Ids of records that are parked because an earlier record of the same seat failed. */
   readonly parked: readonly string[];
 }
@@ -96,6 +115,7 @@ export interface AuditFacts {
   readonly journal: readonly JournalEntry[] | null;
   readonly database: DatabaseFacts;
   readonly log: LogFacts;
+  readonly provider?: ProviderFacts;
   readonly locks: readonly LockFact[];
   readonly lags: readonly LagFact[];
 }

@@ -23,6 +23,8 @@ export const rules = {
   'refund-notice-missing': 'A refund was not published to the log.',
   'payment-unaccounted': 'A payment neither belongs to an order nor was voided or refunded.',
   'payment-voided': 'A seat is sold, but its payment was voided.',
+  'money-differs': 'At the provider, captured minus refunded is not the price of the live seats.',
+  'authorization-open': 'An authorization was neither captured nor cancelled.',
   'dead-letter': 'A record could not be processed.',
   'parked-record': 'A record is parked.',
   lag: 'A consumer group has not read all records.',

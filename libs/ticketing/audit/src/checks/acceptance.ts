@@ -3,7 +3,7 @@
  * others may buy at the same time.
  */
 import { isLive } from '@seatlog/booking';
-import type { AuditFacts, OrderFact } from '../facts.ts';
+import type { AuditFacts, OrderFact, ReservationFact } from '../facts.ts';
 import type { JournalEntry, ReserveEntry } from '../journal.ts';
 import { type Violation, violation } from '../violation.ts';
 
@@ -98,6 +98,7 @@ function keysWithTwoOrders(reserves: readonly ReserveEntry[]): readonly Violatio
 }
 
 const TERMINAL = new Set<string>(['CONFIRMED', 'REJECTED', 'CANCELLED']);
+const CANCELLED_BY_SHOP = new Set<string>(['OPERATOR', 'EVENT_CANCELLED', 'PAYMENT_FAILED']);
 
 /** Compares with the last status that the client received, unless it tried to cancel afterwards. */
 function statusMismatches({ database }: AuditFacts, journal: readonly JournalEntry[]): readonly Violation[] {
@@ -109,6 +110,7 @@ function statusMismatches({ database }: AuditFacts, journal: readonly JournalEnt
   }
   return [...lastSeen].flatMap(([orderId, status]) => {
     const recorded = orders.get(orderId)?.status ?? 'nothing';
+    if (status === 'CONFIRMED' && CANCELLED_BY_SHOP.has(orders.get(orderId)?.reason ?? '')) return [];
     if (!TERMINAL.has(status) || recorded === status) return [];
     return [
       violation('status-mismatch', `Order ${orderId} was reported as ${status}, but is recorded as ${recorded}`, [
@@ -118,13 +120,19 @@ function statusMismatches({ database }: AuditFacts, journal: readonly JournalEnt
   });
 }
 
+/** The worker ignores a cancellation that reaches it after a ticket was used. */
+export function admittedOrders(reservations: readonly ReservationFact[]): ReadonlySet<string> {
+  return new Set(reservations.filter(({ isAdmitted }) => isAdmitted === true).map(({ orderId }) => orderId));
+}
+
 function lostCancellations({ database }: AuditFacts, journal: readonly JournalEntry[]): readonly Violation[] {
   const cancelled = new Set(
     journal.flatMap((entry) => (entry.request === 'cancel' && entry.accepted ? [entry.orderId] : [])),
   );
   const isActive = (order: OrderFact): boolean => order.status === 'CONFIRMED' || order.status === 'PENDING';
+  const admitted = admittedOrders(database.reservations);
   return database.orders
-    .filter((order) => cancelled.has(order.orderId) && isActive(order))
+    .filter((order) => cancelled.has(order.orderId) && isActive(order) && !admitted.has(order.orderId))
     .map((order) =>
       violation('cancellation-lost', `Order ${order.orderId} was cancelled, but is ${order.status}`, [order.orderId]),
     );

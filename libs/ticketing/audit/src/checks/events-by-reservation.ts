@@ -22,10 +22,10 @@ export class EventsByReservation {
     return this.#byReservation.get(reservationId) ?? [];
   }
 
-  /** Omits cancellations that the worker must ignore. */
+  /** Includes returns. Omits those that the worker must ignore. */
   cancellationsOf({ reservationId, userId, epoch }: ReservationFact): readonly LoggedEvent[] {
     return this.of(reservationId).filter(
-      ({ value }) => value.type === 'ReservationCancelled' && value.userId === userId && value.epoch >= epoch,
+      ({ value }) => value.type !== 'ReservationCreated' && value.userId === userId && value.epoch >= epoch,
     );
   }
 

@@ -7,6 +7,7 @@
  */
 import type { AuditFacts, LogPosition, ReservationFact } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
+import { admittedOrders } from './acceptance.ts';
 import { EventsByReservation, isAt, isBefore, positionOf } from './events-by-reservation.ts';
 
 export function checkLogOrder({ database, log }: AuditFacts): readonly Violation[] {
@@ -27,6 +28,7 @@ function eventsWithoutRow(
   seats: ReadonlySet<string>,
 ): readonly Violation[] {
   const found: Violation[] = [];
+  const admitted = admittedOrders([...rows.values()]);
   for (const [id, [first]] of events.all()) {
     // The event of an unknown seat becomes a dead letter, which is reported separately.
     if (first === undefined || !seats.has(first.value.seatId)) continue;
@@ -37,9 +39,9 @@ function eventsWithoutRow(
       continue;
     }
     const [cancelled] = events.cancellationsOf(row);
-    if (cancelled === undefined || row.status !== 'CONFIRMED') continue;
+    if (cancelled === undefined || row.status !== 'CONFIRMED' || admitted.has(row.orderId)) continue;
     const at = positionOf(cancelled);
-    found.push(violation('event-without-row', `ReservationCancelled of ${id} at ${at} had no effect`, [id, at]));
+    found.push(violation('event-without-row', `${cancelled.value.type} of ${id} at ${at} had no effect`, [id, at]));
   }
   return found;
 }
@@ -65,7 +67,7 @@ function rowWithoutEvent(row: ReservationFact, events: EventsByReservation): rea
     return [violation('order-swapped', message, [reservationId, where])];
   }
   const mayBeCancelled = events.cancellationsOf(row).length > 0 || events.isTruncatedOutside(source.partition);
-  if (row.status === 'CANCELLED' && row.reason === 'BUYER' && !mayBeCancelled) {
+  if (isGivenBack(row) && !mayBeCancelled) {
     const message = `${reservationId} was cancelled by its buyer, but the log has no cancellation`;
     return [violation('row-without-event', message, [reservationId])];
   }
@@ -97,7 +99,7 @@ function ownerViolations(inOrder: readonly LocatedReservation[], events: EventsB
       const message = `The epoch of ${owner.seatId} changed from ${previous.epoch} to ${owner.epoch}`;
       found.push(violation('epoch-not-rising', message, ids));
     }
-    const cancellations = previous.reason === 'BUYER' ? events.cancellationsOf(previous) : [];
+    const cancellations = isGivenBack(previous) ? events.cancellationsOf(previous) : [];
     const [cancellation] = cancellations;
     // A repeated cancellation can be in another partition than the first one.
     if (cancellation !== undefined && cancellations.every((each) => isBefore(owner.source, each))) {
@@ -108,6 +110,10 @@ function ownerViolations(inOrder: readonly LocatedReservation[], events: EventsB
   });
 }
 
+function isGivenBack({ reason }: ReservationFact): boolean {
+  return reason === 'BUYER' || reason === 'RETURNED';
+}
+
 function wasLive(row: LocatedReservation, events: EventsByReservation): boolean {
-  return row.status === 'CONFIRMED' || (row.reason === 'BUYER' && events.isCreatedAt(row.reservationId, row.source));
+  return row.status === 'CONFIRMED' || (isGivenBack(row) && events.isCreatedAt(row.reservationId, row.source));
 }

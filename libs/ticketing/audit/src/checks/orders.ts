@@ -10,7 +10,9 @@ export function checkOrders({ database }: AuditFacts): readonly Violation[] {
     const { orderId, status } = order;
     unknown.delete(orderId);
     const live = (rows.get(orderId) ?? []).filter(isLive).length;
-    const wrong = (status === 'CONFIRMED' && live !== order.seats.length) || (hasFailed(order) && live > 0);
+    const returned = (rows.get(orderId) ?? []).filter(({ reason }) => reason === 'RETURNED').length;
+    const isWhole = live > 0 && live + returned === order.seats.length;
+    const wrong = (status === 'CONFIRMED' && !isWhole) || (hasFailed(order) && live > 0);
     if (status === 'PENDING') {
       found.push(violation('order-unfinished', `Order ${orderId} is still PENDING`, [orderId]));
     } else if (wrong) {

@@ -1,7 +1,8 @@
 /**
- * Compares the ledger of the payment provider with the orders: the price of the sold seats plus the refunds must equal
+ * Compares the ledger of the in-process simulator with the orders: the price of the sold seats plus the refunds must equal
  * the authorized amount. An authorization that no record refers to expires at the provider, so it is only a violation if
- * the buyer's request was rejected, which must void it.
+ * the buyer's request was rejected, which must void it. This also covers releases that did not capture; `money.ts`
+ * checks the captures and refunds.
  */
 import { isLive, orderIdOf } from '@seatlog/booking';
 import type { AuditFacts } from '../facts.ts';

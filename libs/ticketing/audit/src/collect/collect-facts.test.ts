@@ -49,7 +49,9 @@ async function writeSale(database: BookingDatabase): Promise<void> {
   await recordRefunds(
     database,
     'test',
-    messages.map((message) => refundRequestedSchema.parse(message.payload)),
+    messages
+      .filter(({ topic }) => topic === 'refund-events')
+      .map((message) => refundRequestedSchema.parse(message.payload)),
   );
   await deleteFromOutbox(
     database,

@@ -6,9 +6,10 @@ import { collectDatabase } from './database-facts.ts';
 import { collectLags } from './lag-facts.ts';
 import { collectLocks } from './lock-facts.ts';
 import { collectLog } from './log-facts.ts';
+import { collectProvider, type ProviderOptions } from './provider-facts.ts';
 
 export async function collectFacts(
-  endpoints: ServiceEndpoints,
+  endpoints: ServiceEndpoints & ProviderOptions,
   journal: readonly JournalEntry[] | null,
 ): Promise<AuditFacts> {
   const client = createClient({
@@ -24,7 +25,7 @@ export async function collectFacts(
       collectLags(client),
       collectLocks(endpoints.redisUrl, database.seatIds),
     ]);
-    return { journal, database, log, locks, lags };
+    return { journal, database, log, locks, lags, provider: await collectProvider(client, database, endpoints) };
   } finally {
     await client.close();
   }

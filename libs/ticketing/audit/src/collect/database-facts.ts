@@ -1,7 +1,7 @@
 /** Reads all tables in one snapshot. */
 import type { EndReason, OrderSeat, OrderStatus, ReservationStatus } from '@seatlog/booking';
 import pg from 'pg';
-import type { DatabaseFacts } from '../facts.ts';
+import type { DatabaseFacts, PaymentFact } from '../facts.ts';
 
 interface OrderRow {
   readonly id: string;
@@ -25,6 +25,7 @@ interface ReservationRow {
   readonly occurred_at: Date;
   readonly source_partition: number | null;
   readonly source_offset: number | null;
+  readonly admitted_at: Date | null;
 }
 
 interface RefundRow {
@@ -41,9 +42,10 @@ interface RefundRow {
 const ORDERS = 'SELECT id, user_id, seats, status, reason, payment_reference FROM orders';
 const RESERVATIONS = `
   SELECT id, order_id, seat_id, user_id, epoch::float8, status, reason, price, currency, occurred_at,
-         source_partition, source_offset::float8
+         source_partition, source_offset::float8, admitted_at
   FROM reservations`;
 const REFUNDS = 'SELECT id, reservation_id, order_id, amount, currency, reason, payment_reference FROM refunds';
+const PAYMENTS = 'SELECT order_id AS "orderId", reference, due_at IS NOT NULL AS "isDue" FROM payments';
 const OUTBOX = 'SELECT message_id AS id FROM outbox ORDER BY id';
 const PARKED = `
   SELECT topic || '-' || partition || '@' || record_offset AS id FROM parked_records
@@ -63,6 +65,7 @@ export async function collectDatabase(databaseUrl: string): Promise<DatabaseFact
       orders: (await client.query<OrderRow>(ORDERS)).rows.map(toOrder),
       reservations: (await client.query<ReservationRow>(RESERVATIONS)).rows.map(toReservation),
       refunds: (await client.query<RefundRow>(REFUNDS)).rows.map(toRefund),
+      payments: (await client.query<PaymentFact>(PAYMENTS)).rows,
       outbox: await ids(OUTBOX),
       parked: await ids(PARKED),
     };
@@ -95,6 +98,7 @@ function toReservation(row: ReservationRow): DatabaseFacts['reservations'][numbe
     price: { amount: row.price, currency: row.currency },
     occurredAt: row.occurred_at.getTime(),
     source: partition === null || offset === null ? null : { partition, offset },
+    ...(row.admitted_at === null ? {} : { isAdmitted: true }),
   };
 }
 

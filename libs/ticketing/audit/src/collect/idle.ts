@@ -8,8 +8,8 @@ const IDLE_TIMEOUT_MS = 120_000;
 const POLL_INTERVAL_MS = 250;
 
 /**
- * Waits until the system is idle: no consumer lag, no unpublished message, no pending order and no missing refund.
- * Returns false after the timeout; the audit then reports what is unfinished.
+ * Waits until the system is idle: no consumer lag, no unpublished message, no pending order, no missing refund and
+ * no payment with steps left. Returns false after the timeout; the audit then reports what is unfinished.
  */
 export async function waitUntilIdle(endpoints: ServiceEndpoints, timeoutMs = IDLE_TIMEOUT_MS): Promise<boolean> {
   const client = createClient({
@@ -18,8 +18,10 @@ export async function waitUntilIdle(endpoints: ServiceEndpoints, timeoutMs = IDL
     ...securityFromEnvironment(),
     allowAutoTopicCreation: false,
   });
-  const isIdle = async (): Promise<boolean> =>
+  const seemsIdle = async (): Promise<boolean> =>
     (await collectLags(client)).every(({ lag }) => lag === 0) && isDatabaseIdle(endpoints.databaseUrl);
+  // Work moves between the topics and the database in both directions, so one look can miss it.
+  const isIdle = async (): Promise<boolean> => (await seemsIdle()) && seemsIdle();
   try {
     return await until('the system is idle', isIdle, { timeoutMs, intervalMs: POLL_INTERVAL_MS }).catch(() => false);
   } finally {
@@ -28,7 +30,16 @@ export async function waitUntilIdle(endpoints: ServiceEndpoints, timeoutMs = IDL
 }
 
 async function isDatabaseIdle(databaseUrl: string): Promise<boolean> {
-  const { outbox, orders, reservations, refunds } = await collectDatabase(databaseUrl);
+  const { outbox, orders, reservations, refunds, payments = [] } = await collectDatabase(databaseUrl);
   const ended = reservations.filter((row) => !isLive(row)).length;
-  return outbox.length === 0 && orders.every((order) => order.status !== 'PENDING') && refunds.length >= ended;
+  const paid = new Set(payments.map(({ orderId }) => orderId));
+  return (
+    outbox.length === 0 &&
+    orders.every(
+      ({ orderId, status, paymentReference }) =>
+        status !== 'PENDING' && (paymentReference === null || paid.has(orderId)),
+    ) &&
+    refunds.length >= ended &&
+    payments.every(({ isDue }) => !isDue)
+  );
 }

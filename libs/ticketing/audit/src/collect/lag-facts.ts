@@ -1,4 +1,4 @@
-import { refundEvents, reservationEvents } from '@seatlog/booking';
+import { paymentEvents, refundEvents, reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient } from '@seatlog/kafka-client';
 import type { LagFact } from '../facts.ts';
 import { fetchOffsetRanges } from './log-facts.ts';
@@ -8,7 +8,7 @@ export async function collectLags(client: KafkaClient): Promise<readonly LagFact
   try {
     const groups = await fetchGroupOffsets(admin);
     const lags: LagFact[] = [];
-    for (const topic of [reservationEvents.name, refundEvents.name]) {
+    for (const topic of [reservationEvents.name, refundEvents.name, paymentEvents.name]) {
       const offsetRanges = await fetchOffsetRanges(admin, topic);
       const readers = groups.filter(({ offsets }) => offsets.some((one) => one.topic === topic && one.offset !== null));
       // If no group has read the topic, all its records count as lag.

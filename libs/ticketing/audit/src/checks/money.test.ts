@@ -1,0 +1,71 @@
+import type { ProviderPayment } from '@seatlog/payments';
+import { expect, it } from 'vitest';
+import { audit } from '../audit.ts';
+import type { AuditFacts } from '../facts.ts';
+import { EVENT_ID, factsOf } from '../testing/sale.ts';
+
+const buy = (buyer, seats) => ({ type: 'buy', buyer, seats, ignoresLocks: false, repeated: false }) as const;
+const sale = factsOf({ seatCount: 3, actions: [buy(1, [1, 2]), buy(2, [3]), { type: 'cancel', order: 1 }], turns: [] });
+const price = sale.database.reservations[0]!.price.amount;
+const refund = (status: 'succeeded' | 'failed') => ({ refundId: 'r', amount: price, status, failureReason: null });
+
+function paymentOf(reference: string, change: Partial<ProviderPayment> = {}): ProviderPayment {
+  const fields = { attemptId: 'a', orderId: null, eventId: EVENT_ID, reason: null, amount: 0, currency: 'EUR' };
+  const unused = { challengeUrl: null, cardFingerprint: null };
+  return {
+    reference,
+    ...fields,
+    ...unused,
+    status: 'authorized',
+    capturedAmount: 0,
+    refunds: [],
+    createdAt: 10,
+    ...change,
+  };
+}
+
+/** The orders get the references `<prefix>0` and `<prefix>1`. Our own rows are always right. */
+function withProvider(payments: readonly ProviderPayment[], prefix = 'pi_sim_'): AuditFacts {
+  const orders = sale.database.orders
+    .toSorted((a, b) => a.userId.localeCompare(b.userId))
+    .map((order, index) => ({ ...order, paymentReference: `${prefix}${index}` }));
+  const provider = { asked: ['in-process', 'simulator'], notAsked: [], payments, orphansBefore: 100 } as const;
+  return { ...sale, database: { ...sale.database, orders }, log: { ...sale.log, payments: [] }, provider };
+}
+
+const found = (...payments: readonly ProviderPayment[]) =>
+  audit(withProvider(payments)).violations.map(({ rule }) => rule);
+const sold = paymentOf('pi_sim_0', { status: 'captured', capturedAmount: 2 * price });
+const refunded = paymentOf('pi_sim_1', { status: 'captured', capturedAmount: price, refunds: [refund('succeeded')] });
+
+it('P13: accepts money that adds up at the provider, and states it per event', () => {
+  expect(audit(withProvider([sold, refunded]))).toMatchObject({
+    ok: true,
+    money: [{ eventId: EVENT_ID, currency: 'EUR', captured: 3 * price, refunded: price, sold: 2 * price }],
+  });
+  expect(found(sold, paymentOf('pi_sim_1', { status: 'cancelled' }))).toEqual([]);
+});
+
+it('P13: finds what is wrong only at the provider', () => {
+  expect(found(paymentOf('pi_sim_0'), refunded)).toEqual(['money-differs', 'authorization-open']);
+  expect(found(refunded)).toEqual(['money-differs']);
+  expect(found(sold, paymentOf('pi_sim_1'))).toEqual(['authorization-open']);
+  expect(found(sold, { ...refunded, refunds: [refund('failed')] })).toEqual(['money-differs']);
+  expect(found(sold, refunded, { ...sold, reference: 'pi_sim_charged_twice' })).toEqual(['money-differs']);
+  // The sum of the event is right, but the wrong buyer has the refund.
+  expect(found({ ...sold, refunds: refunded.refunds }, { ...refunded, refunds: [] })).toHaveLength(2);
+});
+
+it('P13: reports an old authorization without an order, but no recent one and none of another deployment', () => {
+  expect(found(sold, refunded, paymentOf('pi_sim_x'))).toEqual(['authorization-open']);
+  expect(found(sold, refunded, paymentOf('pi_sim_x', { createdAt: 100 }))).toEqual([]);
+  expect(found(sold, refunded, paymentOf('pi_sim_x', { eventId: 'other' }))).toEqual([]);
+});
+
+it('P13: accepts the orders of releases that did not capture, and warns of a provider that it cannot ask', () => {
+  const old = ['sim_0', 'sim_1'].map((reference) => paymentOf(reference, { eventId: null }));
+  expect(audit(withProvider(old, 'sim_')).ok).toBe(true);
+  const atStripe = withProvider([], 'pi_');
+  const { warnings } = audit({ ...atStripe, provider: { ...atStripe.provider!, notAsked: ['stripe'] } });
+  expect(warnings).toEqual(['The payments at Stripe were not checked. Set STRIPE_SECRET_KEY.']);
+});
