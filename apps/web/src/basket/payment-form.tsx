@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import { buyer, NAME_PATTERN, rename } from '../shop/buyer.ts';
 import { cards } from '../shop/cards.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import type { Basket } from './basket.ts';
+import { ContactFields } from './contact-fields.tsx';
 import styles from './payment-form.module.css';
 import type { Payment, PaymentState } from './payment.ts';
 
@@ -42,6 +42,7 @@ export function PaymentForm({ basket, payment, amount }: PaymentFormProps) {
         <span>{texts.total}</span>
         <b>{amount}</b>
       </p>
+      <ContactFields isDisabled={state.type !== 'ready'} />
       <label class={styles['card']}>
         {texts.card}
         <select
@@ -80,7 +81,6 @@ export function PaymentForm({ basket, payment, amount }: PaymentFormProps) {
           )}
         </div>
       )}
-      <BuyerName />
     </form>
   );
 }
@@ -112,49 +112,4 @@ function Countdown({ seconds }: { readonly seconds: number }) {
     return () => clearInterval(timer);
   }, [left]);
   return <span aria-hidden="true"> {texts.nextTry(left.value)}</span>;
-}
-
-function BuyerName() {
-  const isEditing = useSignal(false);
-  const input = useRef<HTMLInputElement>(null);
-  useEffect(() => input.current?.select(), [isEditing.value]);
-  if (!isEditing.value) {
-    return (
-      <small>
-        {texts.buyingAs(buyer.value)}{' '}
-        <button type="button" class="link" onClick={() => (isEditing.value = true)}>
-          {texts.changeName}
-        </button>
-      </small>
-    );
-  }
-  const save = () => {
-    if (input.current === null) return;
-    // Keyboards of phones add a space after a suggested word.
-    input.current.value = input.current.value.trim();
-    if (!input.current.reportValidity()) return;
-    rename(input.current.value);
-    isEditing.value = false;
-  };
-  return (
-    <div class={styles['name']}>
-      <input
-        ref={input}
-        class="field small"
-        aria-label={texts.name}
-        defaultValue={buyer.value}
-        pattern={NAME_PATTERN}
-        title={texts.nameRule}
-        required
-        onKeyDown={(event) => {
-          if (event.key !== 'Enter') return;
-          event.preventDefault();
-          save();
-        }}
-      />
-      <button type="button" class="button small" onClick={save}>
-        {texts.saveName}
-      </button>
-    </div>
-  );
 }

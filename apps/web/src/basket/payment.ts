@@ -7,6 +7,7 @@ import type { AcceptedReservation, Problem, ReservationRequest } from '@seatlog/
 import { pause, sendRequest, type Failure } from '../page/http.ts';
 import { randomHex } from '../shop/random.ts';
 import type { Basket } from './basket.ts';
+import { contact } from './contact-fields.tsx';
 import { classifyFailure, type FailureType } from './payment-outcome.ts';
 
 export type PaymentState =
@@ -76,6 +77,7 @@ export class Payment {
     }
     const request: ReservationRequest = {
       userId: userId(),
+      ...contact.peek(),
       seats,
       payment: { method: 'card', cardToken },
       ...(basket.token === undefined ? {} : { basketToken: basket.token }),

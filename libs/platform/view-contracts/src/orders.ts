@@ -53,6 +53,8 @@ export const extensionSchema = holdSchema;
 /** `POST /events/:id/reservations`, with an `Idempotency-Key` header. */
 export const reservationRequestSchema = z.object({
   userId: z.string(),
+  name: z.string().optional(),
+  email: z.string().optional(),
   seats: z.array(z.string()).min(1).max(6),
   basketToken: z.string().optional(),
   /** The total that the page shows. */
