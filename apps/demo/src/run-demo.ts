@@ -30,7 +30,7 @@ export interface DemoOptions {
 }
 
 const BROKER_PORTS = [9092, 9093, 9094] as const;
-const PORTS = { bookingApi: 8080, console: 8081, seatProjector: 8082, eventStatistics: 8083 } as const;
+const PORTS = { bookingApi: 8080, console: 8081, seatProjector: 8082, eventStatistics: 8083, paymentSimulator: 8084 } as const;
 /** The demo listens on loopback, so it can trust the header with the addresses of the ghost buyers. */
 const HOLD_LIMITS = {
   MAX_HELD_SEATS_PER_ADDRESS: process.env['MAX_HELD_SEATS_PER_ADDRESS'] ?? '48',
@@ -84,11 +84,11 @@ function stripeVariables(): Readonly<Record<string, string>> {
 
 /** Ports that are in use are null, so that the stack selects free ones. */
 async function usualPorts(): Promise<StackPorts> {
-  const ports = [PORTS.bookingApi, PORTS.console, PORTS.seatProjector, PORTS.eventStatistics, ...BROKER_PORTS];
+  const ports = [PORTS.bookingApi, PORTS.console, PORTS.seatProjector, PORTS.eventStatistics, PORTS.paymentSimulator, ...BROKER_PORTS];
   const free = ports.map(async (port) => ((await isPortFree(port)) ? port : null));
-  const [bookingApi = null, console = null, seatProjector = null, eventStatistics = null, ...brokers] =
+  const [bookingApi = null, console = null, seatProjector = null, eventStatistics = null, paymentSimulator = null, ...brokers] =
     await Promise.all(free);
-  return { bookingApi, console, seatProjector, eventStatistics, brokers };
+  return { bookingApi, console, seatProjector, eventStatistics, paymentSimulator, brokers };
 }
 
 function openShop(
@@ -113,7 +113,7 @@ function welcome({ endpoints, dataDirectory }: Stack): string {
       : [['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, mailbox, brokers, lab)`]]),
     ['Door', `${bookingApiUrl}/door#secret=${doorSecret}  (scans tickets)`],
     ['Statistics', `${apps['event-statistics']}/statistics/${demoEvent.eventId}`],
-    ['Payments', `${endpoints.paymentSimulatorUrl}  (simulated provider)`],
+    ['Payments', `${endpoints.paymentSimulatorUrl}/metrics  (simulated provider)`],
     ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],
     ...brokerHttpUrls.map((url, index) => ['', `broker-${index + 1}: ${url}/state`]),
     ['PostgreSQL', databaseUrl],
