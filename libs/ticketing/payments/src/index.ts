@@ -24,6 +24,5 @@ export {
   type RefundResult,
 } from './payment-gateway.ts';
 export { providerOf } from './references.ts';
-export { SimulatedPaymentGateway } from './simulated-payment-gateway.ts';
 export { configureSimulator, readSimulator, type SimulatorState } from './simulator/control.ts';
 export { type SimulatorSettings, simulatorSettingsSchema } from './simulator/settings.ts';

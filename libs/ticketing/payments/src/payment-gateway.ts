@@ -15,9 +15,9 @@ export interface PaymentRequest {
   /** The idempotency key. Authorizing an attempt again returns the first result and reserves no more money. */
   readonly attemptId: string;
   readonly orderId: string;
-  readonly eventId?: string;
+  readonly eventId: string;
   /** A test event never reaches a real provider. */
-  readonly isTestEvent?: boolean;
+  readonly isTestEvent: boolean;
   readonly amount: number;
   readonly currency: string;
   /** A confirmation token of Stripe's Payment Element, or a test card such as `tok_ok`. */
@@ -167,11 +167,6 @@ export abstract class PaymentGateway {
 
   /** Returns null for an event that concerns no payment of Seatlog. Throws an `InvalidWebhookError`. */
   abstract verifyWebhook(rawBody: Uint8Array, signature: string | undefined): PaymentNotification | null;
-
-  /** @deprecated Use `cancel`. */
-  async void(attemptId: string): Promise<void> {
-    await this.cancel({ attemptId, isTestEvent: false, idempotencyKey: `cancel-${attemptId}` });
-  }
 }
 
 export function matchesFilter(payment: ProviderPayment, { eventId, from, to, onlyOpen }: PaymentFilter): boolean {

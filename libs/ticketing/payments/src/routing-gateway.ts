@@ -30,8 +30,7 @@ export class RoutingGateway extends PaymentGateway {
   }
 
   async authorize(request: PaymentRequest, signal: AbortSignal): Promise<PaymentResult> {
-    const { attemptId, isTestEvent = true } = request;
-    return this.#gatewayOf({ attemptId, isTestEvent }).authorize(request, signal);
+    return this.#gatewayOf(request).authorize(request, signal);
   }
 
   async capture(request: CaptureRequest): Promise<CaptureResult> {

@@ -19,7 +19,15 @@ const key = () => ({ idempotencyKey: randomUUID() });
 const euros = (amount: number) => ({ amount, currency: 'EUR' });
 
 function payment(cardToken = 'tok_ok', fields = {}) {
-  return { attemptId: randomUUID(), orderId: randomUUID(), eventId: 'gala', ...euros(9000), cardToken, ...fields };
+  return {
+    attemptId: randomUUID(),
+    orderId: randomUUID(),
+    eventId: 'gala',
+    isTestEvent: true,
+    ...euros(9000),
+    cardToken,
+    ...fields,
+  };
 }
 
 async function start(options: Parameters<typeof startSimulator>[0] = {}) {
@@ -102,7 +110,7 @@ describe('the Stripe adapter with the simulated provider', () => {
     const [lost, late] = [payment(), payment('tok_slow_50')];
     await expect(gateway.authorize(lost, never)).rejects.toThrow('lost');
     configure({ lostResponseShare: 0 });
-    expect(await gateway.find({ ...lost, isTestEvent: true })).toMatchObject({ status: 'authorized' });
+    expect(await gateway.find(lost)).toMatchObject({ status: 'authorized' });
     await expect(gateway.authorize(late, AbortSignal.abort())).rejects.toThrow('aborted');
     for (const { attemptId } of [late, lost, lost, payment()]) {
       expect(await gateway.cancel({ attemptId, isTestEvent: true, ...key() })).toEqual({ type: 'cancelled' });

@@ -213,7 +213,7 @@ function toIntentParameters(request: PaymentRequest, amount: number): Stripe.Pay
     // 3-D Secure is then a redirect, which needs no script of Stripe.
     use_stripe_sdk: false,
     ...(returnUrl === undefined ? {} : { return_url: returnUrl }),
-    metadata: { seatlog_attempt: attemptId, seatlog_order: orderId, seatlog_event: eventId ?? '' },
+    metadata: { seatlog_attempt: attemptId, seatlog_order: orderId, seatlog_event: eventId },
     ...WITH_CARD,
   };
 }

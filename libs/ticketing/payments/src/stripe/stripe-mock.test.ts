@@ -38,6 +38,7 @@ it.skipIf(program === '')('stripe-mock accepts every request of the adapter', as
     attemptId: randomUUID(),
     orderId: randomUUID(),
     eventId: 'gala',
+    isTestEvent: false,
     amount: 9000,
     currency: 'EUR',
     cardToken: 'ctoken_1',
@@ -52,7 +53,7 @@ it.skipIf(program === '')('stripe-mock accepts every request of the adapter', as
     gateway.capture({ ...call, reference }),
     gateway.cancel({ ...call, reference }),
     gateway.refund({ ...call, reference }),
-    gateway.find({ attemptId: call.attemptId, isTestEvent: false }),
+    gateway.find(call),
     gateway.find({ reference }),
     Array.fromAsync(gateway.list({ from: 1000, to: Date.now() })),
   ]);
