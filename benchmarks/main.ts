@@ -27,6 +27,7 @@ const benchmarks = [
   'database',
   'route',
   'overload',
+  'provider',
   'web',
   'planner',
   'start',

@@ -20,22 +20,26 @@ export interface SaleOptions extends Pick<TicketingOptions, 'appEnvironment' | '
   /** Default: this one. It must be installed and built. */
   readonly checkout?: string | undefined;
   readonly seats: number;
+  /** Further seats, which the generator does not order. */
+  readonly spareSeats?: number;
   readonly settings?: Partial<Settings>;
 }
 
 export interface Sale extends AsyncDisposable {
   readonly endpoints: StackEndpoints;
+  readonly eventId: string;
+  readonly spareSeatIds: readonly string[];
   readonly pids: ReadonlyMap<string, number>;
   offer(rate: number, seconds: number): Promise<LoadResult & { readonly series: readonly TallySecond[] }>;
 }
 
 export async function startSale(options: SaleOptions): Promise<Sale> {
-  const { checkout = repositoryRoot, seats, settings: changes, ...shopOptions } = options;
+  const { checkout = repositoryRoot, seats, spareSeats = 0, settings: changes, ...shopOptions } = options;
   await using resources = new AsyncDisposableStack();
   const dataDirectory = resources.adopt(fs.mkdtempSync(path.join(os.tmpdir(), 'seatlog-sale-')), wipeDataDirectory);
   // As root, PostgreSQL runs as another user.
   fs.chmodSync(dataDirectory, 0o755);
-  const venue = createVenue('benchmark', seats);
+  const venue = createVenue('benchmark', seats + spareSeats);
   const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
   resources.defer(() => shop.call('stop'));
   const stack = { dataDirectory, events: [venue.event], brokers: 3, ...shopOptions };
@@ -45,11 +49,14 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
 
   const generator = resources.use(new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers')));
   const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
-  const venues = { 'warm-up': venue, measurement: venue };
+  const onSale = { ...venue, seatIds: venue.seatIds.slice(0, seats) };
+  const venues = { 'warm-up': onSale, measurement: onSale };
   await generator.call('prepare', { settings, bookingApiUrl, venues, sessions: SESSIONS, seed: 1 });
   const owned = resources.move();
   return {
     endpoints,
+    eventId: venue.event.eventId,
+    spareSeatIds: venue.seatIds.slice(seats),
     pids,
     async offer(rate, seconds) {
       const series: TallySecond[] = [];

@@ -30,7 +30,13 @@ export interface DemoOptions {
 }
 
 const BROKER_PORTS = [9092, 9093, 9094] as const;
-const PORTS = { bookingApi: 8080, console: 8081, seatProjector: 8082, eventStatistics: 8083, paymentSimulator: 8084 } as const;
+const PORTS = {
+  bookingApi: 8080,
+  console: 8081,
+  seatProjector: 8082,
+  eventStatistics: 8083,
+  paymentSimulator: 8084,
+} as const;
 /** The demo listens on loopback, so it can trust the header with the addresses of the ghost buyers. */
 const HOLD_LIMITS = {
   MAX_HELD_SEATS_PER_ADDRESS: process.env['MAX_HELD_SEATS_PER_ADDRESS'] ?? '48',
@@ -84,10 +90,23 @@ function stripeVariables(): Readonly<Record<string, string>> {
 
 /** Ports that are in use are null, so that the stack selects free ones. */
 async function usualPorts(): Promise<StackPorts> {
-  const ports = [PORTS.bookingApi, PORTS.console, PORTS.seatProjector, PORTS.eventStatistics, PORTS.paymentSimulator, ...BROKER_PORTS];
+  const ports = [
+    PORTS.bookingApi,
+    PORTS.console,
+    PORTS.seatProjector,
+    PORTS.eventStatistics,
+    PORTS.paymentSimulator,
+    ...BROKER_PORTS,
+  ];
   const free = ports.map(async (port) => ((await isPortFree(port)) ? port : null));
-  const [bookingApi = null, console = null, seatProjector = null, eventStatistics = null, paymentSimulator = null, ...brokers] =
-    await Promise.all(free);
+  const [
+    bookingApi = null,
+    console = null,
+    seatProjector = null,
+    eventStatistics = null,
+    paymentSimulator = null,
+    ...brokers
+  ] = await Promise.all(free);
   return { bookingApi, console, seatProjector, eventStatistics, paymentSimulator, brokers };
 }
 

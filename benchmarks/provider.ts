@@ -1,0 +1,132 @@
+/**
+ * Sells through the Stripe adapter and the simulated provider:
+ *
+ *     npm run bench -- provider [latency|limit] [--rate 400] [--seconds 8] [--buyers 20000]
+ *
+ * `latency` offers the same orders to an instant provider and to one of 2 s in turns, while other buyers choose seats.
+ * `limit` sends a crowd through the waiting room to a provider that allows 25 requests per second.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { configureSimulator, readSimulator } from '@seatlog/payments';
+import { BookingApi, createSession } from '@seatlog/shop-client';
+import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { median, percent, printReport, table, times } from './report.ts';
+import { type Sale, startSale } from './sale/sale.ts';
+
+const SLOW_MS = 2000;
+const MIN_SHARE_OF_INSTANT = 0.8;
+/** The order is symmetric, so that a drift of the machine affects both alike. The first turn warms up. */
+const TURNS = [0, 0, SLOW_MS, SLOW_MS, 0];
+const CHOICE_INTERVAL_MS = 50;
+const LIMIT = { perSecond: 25, minUsedShare: 0.9, seats: 600, arrivalSeconds: 20 };
+/** The first and the last seats are left out, because the queue has yet to open or has no seats to offer. */
+const STEADY = { from: 0.2, to: 0.8 };
+
+const { values, positionals } = parseArgs({
+  options: {
+    rate: { type: 'string', default: '400' },
+    seconds: { type: 'string', default: '8' },
+    buyers: { type: 'string', default: '20000' },
+  },
+  allowPositionals: true,
+});
+const [rate, seconds, buyers] = [Number(values.rate), Number(values.seconds), Number(values.buyers)];
+const parts = positionals.length > 0 ? positionals : ['latency', 'limit'];
+if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) => !/^(latency|limit)$/.test(part))) {
+  throw new Error(`Use latency or limit, --rate from 1, --seconds from 3 and --buyers from ${LIMIT.seats}`);
+}
+
+/** Changes a basket until `done` settles. Returns the sorted latencies, with Infinity for a failure. */
+async function chooseSeats(sale: Sale, done: Promise<unknown>): Promise<readonly number[]> {
+  const api = new BookingApi(sale.endpoints.bookingApiUrl, 1);
+  const session = await createSession(api);
+  const stopped = done.then(() => true);
+  const latencies: number[] = [];
+  while (!(await Promise.race([stopped, pause(CHOICE_INTERVAL_MS)]))) {
+    const start = performance.now();
+    const { status } = await api.putBasket(session, sale.eventId, [sale.spareSeatIds[latencies.length % 2] ?? '']);
+    latencies.push(status === 200 ? performance.now() - start : Infinity);
+  }
+  await api.putBasket(session, sale.eventId, []);
+  await api.close();
+  return latencies.sort((a, b) => a - b);
+}
+
+async function measureTurn(sale: Sale, latencyMs: number) {
+  await configureSimulator(sale.endpoints.paymentSimulatorUrl ?? '', { latencyMs });
+  const cpuMs = (): number => cpuNanoseconds(sale.pids.get('payment-simulator') ?? Number.NaN) / 1e6;
+  const cpuBefore = cpuMs();
+  const offered = sale.offer(rate, seconds);
+  const choices = await chooseSeats(sale, offered);
+  const { counts, beganAt, endedAt, fromSchedule } = await offered;
+  return {
+    latencyMs,
+    // The last responses come one latency after the last request.
+    acceptedPerSecond: counts.acked / Math.max(seconds, (endedAt - beganAt - latencyMs) / 1000),
+    orderP99Ms: fromSchedule.p99,
+    choiceP50Ms: median(choices),
+    choiceP95Ms: choices[Math.floor(choices.length * 0.95)] ?? Number.NaN,
+    providerCpuMsPerOrder: (cpuMs() - cpuBefore) / counts.acked,
+  };
+}
+
+async function measureLatency() {
+  const seats = Math.ceil(1.2 * rate * seconds * TURNS.length);
+  await using sale = await startSale({ seats, spareSeats: 2, paymentSimulator: {} });
+  const turns = [];
+  for (const latencyMs of TURNS) turns.push(await measureTurn(sale, latencyMs));
+  const measured = turns.slice(1);
+  const ratioOf = (figure: 'acceptedPerSecond' | 'choiceP50Ms'): number => {
+    const at = (ms: number) => median(measured.filter(({ latencyMs }) => latencyMs === ms).map((turn) => turn[figure]));
+    return at(SLOW_MS) / at(0);
+  };
+  const ratios = { accepted: ratioOf('acceptedPerSecond'), choice: ratioOf('choiceP50Ms') };
+  const header = [
+    'provider ms',
+    'accepted/s',
+    'order p99 ms',
+    'choice p50 ms',
+    'choice p95 ms',
+    'its CPU ms per order',
+  ];
+  const rows = measured.map((turn) => Object.values(turn).map((value) => value.toFixed(value < 10 ? 1 : 0)));
+  const text = `${table([header, ...rows])}
+  Of ${rate} orders per second, the slow provider accepts ${times(ratios.accepted)} as many. Limit: ${times(MIN_SHARE_OF_INSTANT)}.
+  Choosing a seat takes ${times(ratios.choice)} as long.`;
+  return { text, result: { rate, turns: measured, ratios } };
+}
+
+async function measureLimit() {
+  await using sale = await startSale({
+    seats: LIMIT.seats,
+    settings: { profile: 'crowd' },
+    appEnvironment: { WAITING_ROOM: 'auto' },
+    paymentSimulator: { rateLimit: LIMIT.perSecond, latencyMs: 300 },
+  });
+  const offered = sale.offer(Math.round(buyers / LIMIT.arrivalSeconds), LIMIT.arrivalSeconds);
+  const stopped = offered.then(() => true);
+  const samples = [];
+  do {
+    const { requests } = await readSimulator(sale.endpoints.paymentSimulatorUrl ?? '');
+    samples.push({ at: performance.now(), ...requests });
+  } while (!(await Promise.race([stopped, pause(500)])));
+  const { counts, crowd } = await offered;
+  const { served: total = 0, rateLimited = 0 } = samples.at(-1) ?? {};
+  const steady = samples.filter(({ served }) => served >= total * STEADY.from && served <= total * STEADY.to);
+  const [first, last] = [steady[0], steady.at(-1)];
+  const perSecond = first && last ? (1000 * (last.served - first.served)) / (last.at - first.at) : Number.NaN;
+  const result = { buyers, orders: counts.acked, perSecond, rateLimited, errorPages: crowd?.errorPages };
+  const text = `  ${buyers} buyers for ${LIMIT.seats} seats: ${result.orders} orders, and ${result.errorPages} buyers saw an error. Limit: 0.
+  The provider served ${perSecond.toFixed(1)} of ${LIMIT.perSecond} requests per second, or ${percent(perSecond / LIMIT.perSecond)}. Limit: ${percent(LIMIT.minUsedShare)}.
+  It responded to ${rateLimited} requests with 429.`;
+  return { text, result };
+}
+
+const latency = parts.includes('latency') ? await measureLatency() : null;
+const limit = parts.includes('limit') ? await measureLimit() : null;
+printReport([latency, limit].flatMap((part) => part?.text ?? []).join('\n\n'), {
+  benchmark: 'provider',
+  latency: latency?.result,
+  limit: limit?.result,
+});
