@@ -9,7 +9,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
-import { BookingApi, createSession } from '@seatlog/shop-client';
+import { BookingApi } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { median, percent, printReport, table, times } from './report.ts';
 import { type Sale, startSale } from './sale/sale.ts';
@@ -40,7 +40,7 @@ if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) =
 /** Changes a basket until `done` settles. Returns the sorted latencies, with Infinity for a failure. */
 async function chooseSeats(sale: Sale, done: Promise<unknown>): Promise<readonly number[]> {
   const api = new BookingApi(sale.endpoints.bookingApiUrl, 1);
-  const session = await createSession(api);
+  const session = String((await api.createSession()).body['session']);
   const stopped = done.then(() => true);
   const latencies: number[] = [];
   while (!(await Promise.race([stopped, pause(CHOICE_INTERVAL_MS)]))) {
