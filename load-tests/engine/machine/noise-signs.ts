@@ -3,6 +3,8 @@ import type { MachineNoise, Measurement, NoiseSign } from '../run-folder/attempt
 import { median } from '../statistics/median.ts';
 
 const MAX_OTHERS_SHARE = 0.1;
+/** Steal that is usual for a machine is noise too, because it comes in bursts. */
+const MAX_STEAL_SHARE = 0.08;
 const MAX_EXTRA_STEAL_SHARE = 0.05;
 const MAX_GENERATOR_DELAY_MS = 5;
 const MAX_PROBE_RATIO = 1.15;
@@ -25,8 +27,11 @@ export function machineSigns(noise: MachineNoise, earlier: readonly MachineNoise
   if (othersShare !== null && othersShare > MAX_OTHERS_SHARE) {
     signs.set('others', `processes outside the lab used ${percent(othersShare)} of the machine`);
   }
-  if (stealShare !== null && stealShare > usual((one) => one.stealShare) + MAX_EXTRA_STEAL_SHARE) {
-    signs.set('steal', `the host took ${percent(stealShare)} of the CPU time`);
+  if (
+    stealShare !== null &&
+    stealShare > Math.min(MAX_STEAL_SHARE, usual((one) => one.stealShare) + MAX_EXTRA_STEAL_SHARE)
+  ) {
+    signs.set('steal', `the hypervisor gave ${percent(stealShare)} of the CPU time to other virtual machines`);
   }
   const probeRatio = probeMs(noise) / usual(probeMs);
   if (probeRatio > MAX_PROBE_RATIO) signs.set('probe', `fixed work took ${percent(probeRatio - 1)} longer than usual`);

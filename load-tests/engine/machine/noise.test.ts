@@ -5,7 +5,7 @@ import { CpuMeter, parseStat } from './process-cpu.ts';
 
 const quiet: MachineNoise = {
   othersShare: 0.02,
-  stealShare: 0.1,
+  stealShare: 0.01,
   cpuPressure: 0,
   ioPressure: 0,
   probeBefore: 50,
@@ -21,12 +21,17 @@ describe('signs of noise', () => {
     [{}, []],
     [{ othersShare: null, stealShare: null, swappedPages: null }, []],
     [{ othersShare: 0.11 }, ['others']],
-    [{ stealShare: 0.16 }, ['steal']],
+    [{ stealShare: 0.07 }, ['steal']],
     [{ probeAfter: 70 }, ['probe']],
     [{ syncMs: 3.5 }, ['sync']],
     [{ swappedPages: 1, clockJumpMs: 1000, freeDiskShare: 0.04 }, ['swap', 'clock', 'disk']],
   ])('of %j are %j', (changes, signs) => {
     expect([...machineSigns({ ...quiet, ...changes }, [quiet, quiet]).keys()]).toEqual(signs);
+  });
+
+  it('include steal of 10 %, also if it is usual or there is no other attempt', () => {
+    const stolen = { ...quiet, stealShare: 0.1 };
+    for (const earlier of [[], [stolen, stolen]]) expect([...machineSigns(stolen, earlier).keys()]).toEqual(['steal']);
   });
 
   it('include a late generator, unless the cell is saturated', () => {

@@ -37,8 +37,13 @@ export function gradeRun({ plan, attempts }: Run, twinDistances: readonly number
   const noise = mainCause(measured, plan.fingerprint.cores);
   const lacksTwin = twinDistances.length === 0;
   if (noise !== null && (lacksTwin || setAside > COMPARABLE.setAside)) return { name: 'worthless', ...noise };
+  const steal = median(measured.map(({ machine }) => machine?.stealShare ?? 0));
   if (lacksTwin) {
-    const reason = 'There was no sign of noise, but no speed was measured twice in a round.';
+    const sign =
+      steal < QUOTABLE.steal
+        ? 'There was no sign of noise, but'
+        : `The host took ${percent(steal)} of the CPU time, and`;
+    const reason = `${sign} no speed was measured twice in a round.`;
     return { name: 'comparable', reason, remedy: 'Use --repeats 5 to see how much the figures vary.' };
   }
   const twin = median(twinDistances);
@@ -46,7 +51,6 @@ export function gradeRun({ plan, attempts }: Run, twinDistances: readonly number
   const name = twin > COMPARABLE.twin ? 'worthless' : 'comparable';
   if (noise !== null && setAside >= QUOTABLE.setAside) return { ...noise, name, reason: `${reason} ${noise.reason}` };
   if (twin > QUOTABLE.twin) return { name, reason, remedy: 'Measure for longer, with a higher --seconds.' };
-  const steal = median(measured.map(({ machine }) => machine?.stealShare ?? 0));
   if (steal < QUOTABLE.steal) return { name: 'quotable', reason, remedy: null };
   return { name, reason: `${reason} The host took ${percent(steal)} of the CPU time.`, remedy: causes.steal[1] };
 }
