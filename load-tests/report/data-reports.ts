@@ -1,4 +1,5 @@
 /** The formats for other programs. */
+import { stringify } from 'csv-stringify/sync';
 import type { Attempt, Latency } from '../engine/run-folder/attempt.ts';
 import { hasLatency } from '../engine/statistics/attempt-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
@@ -30,12 +31,9 @@ export function csvReport({ plan, cells }: RunSummary): string {
     ...verdictNames.map((name) => verdict[name]?.found),
     ...names.flatMap((name) => [figures[name]?.median, figures[name]?.low, figures[name]?.high]),
   ]);
-  // Configs are text, but -1 is a number to a spreadsheet too.
-  const guard = (text: string): string => (/^[=+\-@\t\r]/.test(text) && !/^-\d+$/.test(text) ? `'${text}` : text);
-  const quote = (text: string): string => (/[",;\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
-  const field = (value: string | number | null | undefined): string =>
-    typeof value === 'string' ? quote(guard(value)) : String(value ?? '');
-  return [header, ...rows].map((row) => `${row.map(field).join(',')}\r\n`).join('');
+  // Configs are text, but -1 is a number to a spreadsheet too. Some spreadsheets split at semicolons.
+  const cast = { string: (value: string) => ({ value, escape_formulas: !/^-\d+$/.test(value) }) };
+  return stringify([header, ...rows], { record_delimiter: 'windows', quoted_match: /[;\r\n]/, cast });
 }
 
 /** Returns the attempt with the median latency. Its quantiles and its series belong together, unlike their medians. */
