@@ -1,4 +1,4 @@
-/** The lab, for the commands `seatlog lab` and `seatlog plan`. */
+/** The lab, for the commands `seatlog load`, `seatlog lab` and `seatlog plan`. */
 export { commandLine } from './engine/plan/command-line.ts';
 export { LoadWindow } from './levels/broker/load-window.ts';
 export { ProduceWorkload } from './levels/broker/produce-workload.ts';
@@ -35,12 +35,26 @@ export { ticketingLevel } from './levels/sale/ticketing-level.ts';
 export type { Attempt, Run } from './engine/run-folder/attempt.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
 export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine/run-folder/run-folder.ts';
-export { ExitCode } from './engine/runner/exit-code.ts';
+export { ExitCode, exitCodeOf } from './engine/runner/exit-code.ts';
 export { levelOf } from './levels/levels.ts';
 export { activeRun, checkMachineIsFree } from './engine/runner/machine-lock.ts';
 export { planRun, runLab } from './lab.ts';
 export { detectableDifference } from './engine/statistics/difference.ts';
-export { summarizeRun } from './engine/statistics/summarize-run.ts';
+export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
 export { auditOutput, drillOutput, formerSpikeKeys, withFormerRules } from './deprecated.ts';
 export { markdownText } from './report/tables.ts';
+export { type Curve, curveSchedule, curveSeconds, type Stage } from './engine/generator/arrival-schedule.ts';
+export {
+  MAX_LOAD_SECONDS,
+  MAX_RATE,
+  parseInstant,
+  parseShard,
+  parseStages,
+  parseThreshold,
+} from './engine/plan/load-options.ts';
+export type { LoadPlan, Threshold } from './engine/plan/load-plan.ts';
+export { thresholdNames } from './engine/runner/plan-run.ts';
+export { judgeThresholds, limitOf, loadReaders } from './engine/statistics/load-figures.ts';
+export type { ShopAccess } from './levels/sale/target-trial.ts';
+export { junitReport } from './report/junit-report.ts';

@@ -9,11 +9,12 @@ import { typicalAttempt } from './data-reports.ts';
 import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, unitOfWork } from './labels.ts';
 import { type Content, foldedTable, html, type Markup, section } from './markup.ts';
 import { colour, formatTick, legend, lines, MAX_SERIES, panels, plot, type Point } from './plot.ts';
+import { isTooNoisy } from './sentences.ts';
 import { cpuByProcess } from './tables.ts';
 
 /** Limits that keep the page small. The files of the run have everything. */
 const MAX_PANELS = 6;
-const MAX_POINTS = 120;
+export const MAX_POINTS = 120;
 const MAX_PARTITION_BARS = 48;
 
 /** Returns at most `count` items at equal distances, including the first and the last. */
@@ -26,7 +27,8 @@ function spread<T>(items: readonly T[], count: number): readonly T[] {
 }
 
 const selection = (shown: number, all: number): string => (shown < all ? ` ${shown} of ${all} cells are drawn.` : '');
-const optional = (value: number | null | undefined): string => (typeof value === 'number' ? formatNumber(value) : '–');
+export const optional = (value: number | null | undefined): string =>
+  typeof value === 'number' ? formatNumber(value) : '–';
 const lostIn = ({ verdict }: Attempt): number => verdict.lost?.found ?? 0;
 
 function caption({ plan }: RunSummary, cell: Cell, remark?: Content): Markup {
@@ -161,14 +163,15 @@ export function latencyByQuantile(summary: RunSummary): Content {
   );
   const guide = `Users experience the time from the schedule. Where the time from the send is lower, requests had to wait before they were sent.${selection(shown.length, all.length)}`;
   return section(
-    { title: 'Latency by quantile', guide, isWide: shown.length > 1, isWorthless: summary.grade.name === 'worthless' },
+    { title: 'Latency by quantile', guide, isWide: shown.length > 1, isWorthless: isTooNoisy(summary) },
     legend(origins),
     panels(charts),
     foldedTable('Table of the quantiles, in ms', [['cell', 'measured', ...labels], ...rows]),
   );
 }
 
-export function capacitySteps({ capacities, timedAttempts, grade }: RunSummary): Content {
+export function capacitySteps(summary: RunSummary): Content {
+  const { capacities, timedAttempts } = summary;
   const shown = spread(capacities, MAX_SERIES);
   const series = shown.map(({ steps }) =>
     steps
@@ -187,7 +190,7 @@ export function capacitySteps({ capacities, timedAttempts, grade }: RunSummary):
     ]),
   );
   return section(
-    { title, guide, isWorthless: grade.name === 'worthless' },
+    { title, guide, isWorthless: isTooNoisy(summary) },
     legend(shown.map(({ cell }) => cell.replaceAll(',', ' '))),
     plot(title, {
       x: { zero: true, ticks: 5, tickFormat: formatTick, label: 'acknowledged per second' },
@@ -201,7 +204,8 @@ export function capacitySteps({ capacities, timedAttempts, grade }: RunSummary):
   );
 }
 
-export function cpuTimes({ plan, cells, timedAttempts, grade }: RunSummary): Content {
+export function cpuTimes(summary: RunSummary): Content {
+  const { plan, cells, timedAttempts } = summary;
   const processes = cpuByProcess(timedAttempts).map(([process]) => process);
   if (processes.length === 0) return null;
   const roleOf = (process: string): string => process.replace(/-\d+$/, '');
@@ -227,7 +231,7 @@ export function cpuTimes({ plan, cells, timedAttempts, grade }: RunSummary): Con
   });
   const guide = `CPU time per 1,000 acknowledged ${unitOfWork(plan)}s, in the order of the legend. It depends less on the number of cores than a rate does.`;
   return section(
-    { title: 'CPU time by process', guide, isWorthless: grade.name === 'worthless' },
+    { title: 'CPU time by process', guide, isWorthless: isTooNoisy(summary) },
     legend(names),
     bars,
     foldedTable('Table of the processes, in ms', [

@@ -1,5 +1,6 @@
 /** The report as one HTML file that needs neither scripts nor a network. */
 import { readFileSync } from 'node:fs';
+import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
 import type { GradeName } from '../engine/statistics/cell.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
@@ -15,25 +16,29 @@ import {
   timelines,
 } from './detail-charts.ts';
 import { figureLabel, formatFigure, plural } from './labels.ts';
+import { loadNotes } from './load-answer.ts';
+import { loadSections, loadSummary } from './load-charts.ts';
 import { type Content, foldedTable, html, htmlTable, list, type Markup, section } from './markup.ts';
 import {
-  answer,
   caveats,
   confidenceSentence,
   describeMachine,
+  furtherAnswer,
   gradeSentences,
   type Headline,
   headline,
+  isTooNoisy,
   problems,
 } from './sentences.ts';
+import type { Table } from './tables.ts';
 
 const styles = readFileSync(new URL('report.css', import.meta.url), 'utf8').replace(/\s+/g, ' ');
 const MAX_LISTED_ATTEMPTS = 50;
 
 const verdictBadges: Readonly<Record<Headline['type'], Markup>> = {
   clean: html`<b class="badge good">✓ No damage</b>`,
-  damage: html`<b class="badge bad">✗ Damage, as theory predicts</b>`,
-  unexpected: html`<b class="badge damage">✗ Contradicts theory</b>`,
+  damage: html`<b class="badge bad">✗ Damage, as expected</b>`,
+  unexpected: html`<b class="badge damage">✗ Failed</b>`,
   unknown: html`<b class="badge warn">? Undecided</b>`,
 };
 
@@ -55,7 +60,39 @@ function page(title: string, subtitle: string, introduction: Content, sections: 
   `.markup;
 }
 
+const loadBadges: Readonly<Record<Headline['type'], Markup>> = {
+  ...verdictBadges,
+  clean: html`<b class="badge good">✓ Passed</b>`,
+  unknown: html`<b class="badge warn">! Needs attention</b>`,
+};
+
+function loadReport(summary: RunSummary, load: LoadPlan): string {
+  const { plan, attempts } = summary;
+  const { type, text, detail } = headline(summary);
+  const attempt = attempts.find(({ status }) => status !== 'failed');
+  const notes = attempt && list(loadNotes(summary, attempt));
+  const introduction = html`<p class="badges">${loadBadges[type]}</p><h1>${text}</h1><p class="lead">${detail}</p>
+    ${attempt && loadSummary(load, attempt)}${notes && html`<div class="quiet">${notes}</div>`}<pre>${plan.command}</pre>`;
+  const shop = load.target === undefined ? 'a temporary shop' : `${load.event ?? 'a shop'} at ${load.target}`;
+  const machine = `${load.target === undefined ? 'The shop and the buyers' : 'The buyers'} ran on ${describeMachine(plan.fingerprint)}.`;
+  return page(
+    plan.run,
+    `Load test of ${shop} · ${plan.createdAt.slice(0, 16).replace('T', ' ')} UTC`,
+    introduction,
+    attempt && [
+      loadSections(attempt),
+      cpuTimes(summary),
+      partitionShares(summary),
+      section(
+        { title: 'Machine and all figures', guide: `${machine} The seed was ${plan.seed}.` },
+        foldedTable('Table of the figures', figureRows(summary)),
+      ),
+    ],
+  );
+}
+
 export function htmlReport(summary: RunSummary): string {
+  if (summary.plan.load !== undefined) return loadReport(summary, summary.plan.load);
   const { plan, attempts, cells, grade, mainFigures } = summary;
   const { type, text, detail } = headline(summary);
   const failures = list([...problems(summary), ...missedThresholds(summary)]);
@@ -64,7 +101,7 @@ export function htmlReport(summary: RunSummary): string {
   const introduction = html`<p class="badges">${verdictBadges[type]} ${plan.asks === 'speed' && gradeBadges[grade.name]}</p>
     ${plan.question !== null && html`<p class="question">${plan.question}</p>`}
     <h1>${text}</h1>
-    <p class="lead">${detail} ${needsAnswer && html`<b>${answer(summary)}</b>`}</p>
+    <p class="lead">${detail} ${needsAnswer && html`<b>${furtherAnswer(summary)}</b>`}</p>
     ${failures && html`<div class="notice bad">${failures}</div>`}
     ${grade.name === 'worthless' && plan.asks === 'speed' && html`<p class="notice warn">${gradeSentences(summary)}</p>`}
     <pre>${plan.command}</pre>`;
@@ -107,13 +144,17 @@ function readingHelp(summary: RunSummary): Markup {
   );
 }
 
-function allFigures({ cells, grade, timedAttempts }: RunSummary): Markup {
+function figureRows({ cells }: RunSummary): Table {
   const rows = cells.flatMap(({ figures }) =>
     Object.entries(figures).map(([name, figure]) => [figureLabel(name), formatFigure(name, figure)]),
   );
-  const isWorthless = grade.name === 'worthless' && timedAttempts.length > 0;
+  return [['figure', 'value'], ...rows];
+}
+
+function allFigures(summary: RunSummary): Markup {
+  const isWorthless = isTooNoisy(summary) && summary.timedAttempts.length > 0;
   const guide = 'Latencies count from the scheduled time, and cover only accepted requests.';
-  return section({ title: 'Figures', guide, isWorthless }, htmlTable('Figures', [['figure', 'value'], ...rows]));
+  return section({ title: 'Figures', guide, isWorthless }, htmlTable('Figures', figureRows(summary)));
 }
 
 function machineAndSettings({ plan }: RunSummary): Markup {

@@ -6,7 +6,7 @@ import { compareRuns, terminalComparison } from './compare-runs.ts';
 import { htmlReport } from './html-report.ts';
 import { keptFiles, MAX_KEPT_BYTES, pageWithFigures } from './kept-run.ts';
 import { renderComparison, renderReport } from './render-report.ts';
-import { answer, headline } from './sentences.ts';
+import { headline } from './sentences.ts';
 import { markdownFigures, markdownReport, terminalReport } from './text-reports.ts';
 
 const matrix = { acks: ['all', '1'], fault: ['none', 'kill-leader'] };
@@ -14,7 +14,7 @@ const large = runWithAllCharts([1, 3, 6, 12, 48]);
 
 describe('the headline', () => {
   it.each<[Partial<Attempt>, string]>([
-    [{}, 'Nothing was lost, duplicated or reordered.'],
+    [{}, 'p50 latency: 2 ms.'],
     [
       { verdict: { lost: outcome(4, 'possible') } },
       '20 acknowledged records were lost with acks=1, and none with acks=all.',
@@ -29,9 +29,12 @@ describe('the headline', () => {
     expect(headline(summarizeRun(run)).text).toBe(text);
   });
 
-  it('is followed by the largest difference', () => {
+  it('L8 answers a question about speed with the largest difference', () => {
     const run = syntheticRun(matrix, ({ acks }) => withLatency(acks === '1' ? 1.5 : 4));
-    expect(answer(summarizeRun(run))).toBe('p50 latency: 1.5 ms with acks=1, against 4 ms with acks=all.');
+    expect(headline(summarizeRun(run))).toMatchObject({
+      text: 'p50 latency: 1.5 ms with acks=1, against 4 ms with acks=all.',
+      detail: expect.stringContaining('Nothing was lost, duplicated or reordered.'),
+    });
   });
 });
 

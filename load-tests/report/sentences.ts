@@ -17,9 +17,10 @@ import {
   plural,
   unitOfWork,
 } from './labels.ts';
+import { loadHeadline } from './load-answer.ts';
 
 export interface Headline {
-  /** `damage` is damage that theory predicts, and `unexpected` anything that contradicts theory. */
+  /** `damage` is damage that the settings allow, and `unexpected` is any failure. */
   readonly type: 'clean' | 'damage' | 'unexpected' | 'unknown';
   readonly text: string;
   readonly detail: string;
@@ -33,7 +34,28 @@ const foundIn = (cells: readonly Cell[], name: VerdictName): number =>
 const attemptsOf = (cells: readonly Cell[]) =>
   cells.flatMap(({ attempts }) => attempts).filter(({ status }) => status !== 'failed');
 
+/** A report on a question begins with its answer. If there was damage, that is the answer. */
 export function headline(summary: RunSummary): Headline {
+  const { load, question, asks, figures } = summary.plan;
+  if (load !== undefined) return loadHeadline(load, summary);
+  const verdict = verdictHeadline(summary);
+  const asksForFigure = question !== null && verdict.type === 'clean' && (asks === 'speed' || figures.length > 0);
+  const text = asksForFigure ? answer(summary) : null;
+  return text === null ? verdict : { type: 'clean', text, detail: `${verdict.text} ${verdict.detail}` };
+}
+
+/** Returns the answer if the headline is not already it. */
+export function furtherAnswer(summary: RunSummary): string | null {
+  const text = answer(summary);
+  return text === headline(summary).text ? null : text;
+}
+
+/** Only a comparison of speeds is marked. A load test has a note instead. */
+export function isTooNoisy({ plan, grade }: RunSummary): boolean {
+  return grade.name === 'worthless' && plan.asks === 'speed' && plan.load === undefined;
+}
+
+export function verdictHeadline(summary: RunSummary): Headline {
   const { plan, cells } = summary;
   const attempts = attemptsOf(cells);
   const contradiction = contradictionHeadline(summary);
@@ -43,7 +65,7 @@ export function headline(summary: RunSummary): Headline {
   if (damage !== undefined) {
     const affected = sum(cells.map(({ verdict }) => verdict[damage]?.attemptsWithAny ?? 0));
     const detail = [
-      `Theory predicts this. It happened in ${affected} of ${plural(attempts.length, 'attempt')}.`,
+      `These settings allow that. It happened in ${affected} of ${plural(attempts.length, 'attempt')}.`,
       ...others.map((name) => `In addition, ${damagePhrase(summary, cells, name)}.`),
     ];
     return { type: 'damage', text: damageSentences(summary, damage), detail: detail.join(' ') };
@@ -53,7 +75,12 @@ export function headline(summary: RunSummary): Headline {
   );
   if (unknown.length > 0) {
     const detail = `${unknown.length} of ${plural(cells.length, 'cell')} could not be checked, or did not run.`;
-    return { type: 'unknown', text: 'The verdict is undecided.', detail };
+    const why = summary.attempts.find(({ status }) => status === 'failed')?.why?.split('\n')[0];
+    return {
+      type: 'unknown',
+      text: 'The verdict is undecided.',
+      detail: why === undefined ? detail : `${detail} ${why}`,
+    };
   }
   if (checked.length === 0) {
     return { type: 'clean', text: 'All checks passed.', detail: `The lab ran ${plural(attempts.length, 'attempt')}.` };
@@ -77,7 +104,7 @@ function contradictionHeadline(summary: RunSummary): Headline | null {
   if (damage !== undefined) {
     const affected = unexpected(damage).filter((cell) => foundIn([cell], damage) > 0);
     const text = `${damagePhrase(summary, affected, damage)}, which must not happen.`;
-    return { type: 'unexpected', text, detail: `Theory rules this out for ${where(affected)}.` };
+    return { type: 'unexpected', text, detail: `It should be impossible with ${where(affected)}.` };
   }
   const failed = attempts.filter(({ violations }) => violations.length > 0);
   if (failed.length > 0) {
@@ -86,7 +113,7 @@ function contradictionHeadline(summary: RunSummary): Headline | null {
   }
   const missing = DAMAGES.find((name) => unexpected(name).length > 0);
   if (missing === undefined) return null;
-  const detail = `Theory predicts ${missing} ${unitOfWork(plan)}s for ${where(unexpected(missing))}, but there were none.`;
+  const detail = `${capitalize(missing)} ${unitOfWork(plan)}s were expected with ${where(unexpected(missing))}, but there were none.`;
   return { type: 'unexpected', text: 'A fault did not have the expected effect.', detail };
 }
 

@@ -2,15 +2,17 @@ import { terminalLines, terminalText } from '@seatlog/runtime';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { missedThresholds } from '../engine/statistics/thresholds.ts';
 import { figureLabel, formatFigure, plural } from './labels.ts';
+import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';
 import {
-  answer,
   caveats,
   confidenceSentence,
   describeMachine,
+  furtherAnswer,
   gradeSentences,
   type Headline,
   headline,
   problems,
+  verdictHeadline,
 } from './sentences.ts';
 import {
   alignedText,
@@ -35,11 +37,16 @@ export function bullets(texts: readonly (string | null)[]): string {
 
 export function terminalReport(summary: RunSummary): string {
   const { type, text, detail } = headline(summary);
+  const beginning = `${symbols[type]} ${text}\n  ${detail}`;
+  if (summary.plan.load !== undefined) {
+    const { tables, notes } = loadParts(summary);
+    return terminalLines(paragraphs(beginning, ...tables.map(alignedText), bullets(notes)));
+  }
   const isMatrix = summary.cells.length > 1;
   const report = paragraphs(
-    `${symbols[type]} ${text}\n  ${detail}`,
+    beginning,
     alignedText(verdictTable(summary)),
-    isMatrix ? answer(summary) : null,
+    isMatrix ? furtherAnswer(summary) : null,
     ...(isMatrix ? [figureTable(summary)] : [allFigures(summary), cpuTable(summary)]).map(alignedText),
     bullets([
       ...problems(summary),
@@ -50,6 +57,17 @@ export function terminalReport(summary: RunSummary): string {
     ]),
   );
   return terminalLines(report);
+}
+
+/** The first table has no header. */
+function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; readonly notes: readonly string[] } {
+  const { load } = summary.plan;
+  const [attempt] = summary.attempts;
+  if (load === undefined || attempt === undefined || attempt.status === 'failed') return { tables: [], notes: [] };
+  const facts = loadFacts(load, attempt).map(({ label, value, remark }) => [label, `${value} (${remark})`]);
+  const cpu = load.target === undefined ? cpuTable(summary) : [];
+  const tables = [[...facts, ...loadFindings(load, attempt)], failureTable(attempt), stepTable(attempt), cpu];
+  return { tables, notes: loadNotes(summary, attempt) };
 }
 
 function allFigures({ cells }: RunSummary): Table {
@@ -63,6 +81,12 @@ function allFigures({ cells }: RunSummary): Table {
 export function markdownReport(summary: RunSummary): string {
   const { plan, attempts } = summary;
   const { type, text, detail } = headline(summary);
+  if (plan.load !== undefined) {
+    const { tables, notes } = loadParts(summary);
+    const withHeaders = tables.map((table, index) => markdownTable(index === 0 ? [['', ''], ...table] : table));
+    const beginning = `# ${markdownText(text)}\n${markdownText(detail)}`;
+    return `${paragraphs(beginning, ...withHeaders, markdownBullets(notes), markdownCode(plan.command))}\n`;
+  }
   const figures = markdownTable(figureTable(summary));
   const report = paragraphs(
     `# ${markdownText(plan.question ?? plan.run)}`,
@@ -78,7 +102,7 @@ export function markdownReport(summary: RunSummary): string {
       ...caveats(summary),
       `${plural(attempts.length, 'attempt')} on ${plan.createdAt.slice(0, 10)}: ${describeMachine(plan.fingerprint)}.`,
     ]),
-    markdownText(answer(summary) ?? ''),
+    markdownText(furtherAnswer(summary) ?? ''),
   );
   return `${report}\n`;
 }
@@ -89,7 +113,7 @@ export function markdownReport(summary: RunSummary): string {
  */
 export function markdownFigures(summary: RunSummary): string {
   const { command, fingerprint } = summary.plan;
-  const { text, detail } = headline(summary);
+  const { text, detail } = verdictHeadline(summary);
   return paragraphs(
     markdownCode(command.replace(/^npx /, '')),
     `**${markdownText(text)}** ${markdownText(detail)}`,

@@ -1,7 +1,6 @@
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BookingApi } from '@seatlog/shop-client';
-import { createSession } from '@seatlog/load-tests/levels/sale/buyer';
+import { BookingApi, createSession } from '@seatlog/shop-client';
 import { Generator } from '@seatlog/load-tests/levels/sale/generator';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { SaleStack } from '../sale/faults/sale-stack.ts';

@@ -46,7 +46,7 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   expect(result.counts.seats).toBeGreaterThan(counts.acked);
   expect(JSON.parse(readFileSync(result.file, 'utf8'))).toEqual(result);
 
-  expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('Nothing was lost');
+  expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('No order was lost');
   expect(processesOf(folder)).toEqual([]);
 });
 

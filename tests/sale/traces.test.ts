@@ -6,8 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Journal } from '@seatlog/audit';
-import { type ApiRequest, BookingApi } from '@seatlog/shop-client';
-import { Buyer } from '@seatlog/load-tests/levels/sale/buyer';
+import { type ApiRequest, BookingApi, Buyer } from '@seatlog/shop-client';
 import { SaleStack } from './faults/sale-stack.ts';
 
 interface WithAttributes {

@@ -3,7 +3,7 @@ export { GhostBuyers } from './ghosts/ghost-buyers.ts';
 export { withoutGhostBuyers } from './ghosts/without-ghost-buyers.ts';
 export { runDemo } from './run-demo.ts';
 export { runSmokeCommand } from './run-smoke-command.ts';
-export { findRunningDemo } from './running-demo.ts';
+export { findDemoAt, findRunningDemo } from './running-demo.ts';
 export { planSmoke, type SmokeSize } from './smoke/plan.ts';
 export { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
 export { TaskRunner } from './smoke/task-runner.ts';

@@ -33,6 +33,17 @@ export function findRunningDemo(folders = demoFolders(), readStack = readRunning
   throw new CommandError(`Several demos are running. Choose one with ${choices.join(' or ')}.`);
 }
 
+/** Returns the running demo whose shop has this URL, if there is one. */
+export function findDemoAt(shopUrl: string): RunningDemo | undefined {
+  const origin = (url: string): string => url.replace('//localhost:', '//127.0.0.1:');
+  return demoFolders()
+    .flatMap((dataDirectory) => {
+      const stack = readRunningStack(dataDirectory);
+      return stack === undefined ? [] : [{ dataDirectory, endpoints: stack.endpoints }];
+    })
+    .find(({ endpoints }) => origin(endpoints.bookingApiUrl) === origin(shopUrl));
+}
+
 function demoFolders(): readonly string[] {
   const defaults = ['3-nodes', 'one-node'].map(layoutDirectory);
   return existsSync(latestDemoFile) ? [readFileSync(latestDemoFile, 'utf8'), ...defaults] : defaults;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { arrivalSchedule, profiles } from './arrival-schedule.ts';
+import { type ArrivalSchedule, arrivalSchedule, curveSchedule, shardOf, profiles } from './arrival-schedule.ts';
 
 const arrivalTimes = (...of: Parameters<typeof arrivalSchedule>): readonly number[] => {
   const { count, at } = arrivalSchedule(...of);
@@ -37,5 +37,24 @@ describe('arrivals', () => {
         expect(times.every((time, index) => index === 0 || time > (times[index - 1] ?? 0))).toBe(true);
       }),
     );
+  });
+});
+
+describe('a curve', () => {
+  const schedule = curveSchedule([
+    [2, 0, 100],
+    [1, 0, 0],
+    [2, 100, 0],
+  ]);
+  const times = (some: ArrivalSchedule) => Array.from({ length: some.count }, (_, index) => some.at(index));
+
+  it('L4 has as many arrivals in each second as the area below it', () => {
+    const perSecond = Map.groupBy(times(schedule), (ms) => Math.floor(ms / 1000));
+    expect([0, 1, 2, 3, 4].map((second) => perSecond.get(second)?.length ?? 0)).toEqual([25, 75, 0, 75, 25]);
+  });
+
+  it('L6 is divided among the shards without gaps or repeats', () => {
+    const all = [1, 2, 3].flatMap((index) => times(shardOf(schedule, { index, count: 3 })));
+    expect(all.toSorted((a, b) => a - b)).toEqual(times(schedule));
   });
 });

@@ -40,6 +40,10 @@ export class LatencyHistogram {
     this.#histogram.recordValue(Math.max(0, Math.round(milliseconds * 1000)));
   }
 
+  add(other: LatencyHistogram): void {
+    this.#histogram.add(other.#histogram);
+  }
+
   percentile(percent: number): number {
     return this.#histogram.totalCount === 0 ? 0 : this.#histogram.getValueAtPercentile(percent) / 1000;
   }

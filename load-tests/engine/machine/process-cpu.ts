@@ -6,6 +6,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 /** Linux reports CPU times in hundredths of a second, independent of the tick rate of the kernel. */
 export const MS_PER_TICK = 10;
+const PEAK_SECONDS = 3;
+const MIN_WINDOW_MS = 1500;
 
 /** Returns null if the system has no such file, or its process has exited. */
 export function readProc(file: string): string | null {
@@ -50,6 +52,9 @@ export function parseStat(stat: string): { readonly parent: number; readonly tic
 
 /** Adds up CPU time by process name from its creation on. A killed process counts up to its last sample. */
 export class CpuMeter {
+  /** The cores that each process used in its busiest `PEAK_SECONDS`. */
+  readonly peakCores = new Map<string, number>();
+  readonly #seconds: (readonly [atMs: number, usedMs: ReadonlyMap<string, number>])[] = [];
   readonly #pids: () => ReadonlyMap<string, number>;
   readonly #read: typeof readCpuTimes;
   readonly #lastMs = new Map<number, number>();
@@ -60,6 +65,19 @@ export class CpuMeter {
     this.#read = read;
     this.sample();
     this.#usedMs.clear();
+  }
+
+  /** Call it once a second. */
+  endSecond(atMs = performance.now()): void {
+    const usedMs = this.sample();
+    const [startMs, startUsedMs] = this.#seconds[0] ?? [atMs];
+    if (this.#seconds.push([atMs, usedMs]) > PEAK_SECONDS) this.#seconds.shift();
+    // Seconds can be reported in a burst.
+    if (atMs - startMs < MIN_WINDOW_MS) return;
+    for (const [name, ms] of usedMs) {
+      const cores = (ms - (startUsedMs?.get(name) ?? 0)) / (atMs - startMs);
+      this.peakCores.set(name, Math.max(cores, this.peakCores.get(name) ?? 0));
+    }
   }
 
   /** Returns the milliseconds so far. */

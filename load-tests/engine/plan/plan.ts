@@ -1,5 +1,6 @@
 /** The content of `plan.json`, which never changes after a run has started. */
 import type { Fingerprint } from '../machine/fingerprint.ts';
+import type { LoadPlan } from './load-plan.ts';
 import type { ConfigName, LevelName, SettingName, Settings, SettingValue } from './settings.ts';
 
 export interface Dimension {
@@ -49,6 +50,8 @@ export interface Plan {
   readonly notes: readonly string[];
   readonly estimatedSeconds: number;
   readonly fingerprint: Fingerprint;
+  /** Only in a run of `seatlog load`. */
+  readonly load?: LoadPlan;
 }
 
 /** Format version of all files in the folder of a run. */

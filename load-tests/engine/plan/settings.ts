@@ -172,7 +172,13 @@ export const settingDefinitions = {
       'soak',
       'crowd',
       'queue-polls',
+      'page',
     ),
+  ),
+  think: setting(
+    TICKETING,
+    'mean time from the basket to the payment in the profile page, in ms',
+    time('ms', 2000, 0, 60_000),
   ),
   seats: setting(TICKETING, 'seats on sale; with 0, the profile decides', integer(0, 0, 200_000)),
   mix: setting(

@@ -2,6 +2,7 @@
 import type { LatencyFigures } from '../generator/latency-histogram.ts';
 import type { Fingerprint } from '../machine/fingerprint.ts';
 import type { Plan, PlannedAttempt } from '../plan/plan.ts';
+import type { Threshold } from '../plan/load-plan.ts';
 import type { Verdict } from '../verdict.ts';
 
 /** Records or orders of the measurement, without the warm-up. */
@@ -30,6 +31,10 @@ export interface SeriesPoint {
   readonly delivered: number;
   readonly lag: number | null;
   readonly p99Ms: number | null;
+  /** Only in a sale, like `failures`. */
+  readonly p50Ms?: number | null;
+  /** Failed requests by reason. */
+  readonly failures?: Readonly<Record<string, number>>;
   /** Size of the smallest ISR. */
   readonly isr: number | null;
 }
@@ -48,6 +53,20 @@ export interface FaultRecord {
   readonly wasController?: boolean;
 }
 
+/** The requests that failed for one reason. */
+export interface Failure {
+  /** The code of the shop's problem, or one such as `TIMEOUT` or `HTTP_502`. */
+  readonly reason: string;
+  readonly count: number;
+  /** A clause for people. */
+  readonly explanation: string;
+}
+
+export interface Bottleneck {
+  readonly type: 'cpu' | 'provider' | 'gate' | 'generator' | 'slow' | 'failure' | 'none';
+  readonly text: string;
+}
+
 /** What a subject reports about an attempt. */
 export interface Measurement {
   readonly seconds: number;
@@ -63,6 +82,13 @@ export interface Measurement {
   /** p99 of the time by which the generator noticed arrivals late. */
   readonly generatorDelayP99Ms?: number;
   readonly fault?: FaultRecord;
+  /** Of a sale, the most frequent first. */
+  readonly failures?: readonly Failure[];
+  readonly bottleneck?: Bottleneck;
+  /** Whether a sale was only checked through the public API, or also in its stores. */
+  readonly check?: 'outside' | 'full' | undefined;
+  /** Of `--find-limit`, sorted by their rate. */
+  readonly steps?: readonly LimitStep[] | undefined;
   readonly recordsByPartition?: readonly number[];
   /** The subject's own report, such as the findings of a replay. */
   readonly details?: unknown;
@@ -123,6 +149,11 @@ export interface CapacityStep {
   readonly ackedPerSecond: number;
   readonly p99Ms: number;
   readonly held: boolean;
+}
+
+export interface LimitStep extends CapacityStep {
+  readonly p50Ms: number;
+  readonly missed: readonly (Threshold & { readonly value: number | null })[];
 }
 
 /** The capacity of a cell with `--rate auto` is between `low` and `high` per second. */

@@ -44,7 +44,10 @@ export class RunFolder {
   /** Also deletes the process logs of old runs. */
   static create(plan: Plan, root = labDirectory()): RunFolder {
     let run = plan.run;
-    for (let copy = 2; existsSync(join(root, run)); copy += 1) run = `${plan.run}-${copy}`;
+    mkdirSync(root, { recursive: true });
+    // Returns undefined if the folder exists, so two load tests that start together cannot get the same one.
+    for (let copy = 2; mkdirSync(join(root, run), { recursive: true }) === undefined; copy += 1)
+      run = `${plan.run}-${copy}`;
     const folder = new RunFolder(join(root, run));
     mkdirSync(join(folder.path, 'attempts'), { recursive: true });
     folder.write('plan.json', planFile({ ...plan, run }));

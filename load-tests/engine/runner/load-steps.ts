@@ -33,24 +33,29 @@ export function isUnsteady(series: readonly SeriesPoint[]): boolean {
 }
 
 /**
- * Raises the rate until a step fails, or lowers it until one holds. A step fails only if it does so twice, because one
- * stall of the machine would otherwise end the search.
+ * Raises the rate until a step fails, or lowers it until one holds, and then halves the gap `bisections` times. A step
+ * fails only if it does so twice, because one stall of the machine would otherwise end the search. `offer` can end the
+ * search by returning null.
  */
-export async function findCapacity(
-  offer: (rate: number) => Promise<CapacityStep>,
+export async function findCapacity<Step extends CapacityStep>(
+  offer: (rate: number) => Promise<Step | null>,
   firstRate: number,
-): Promise<Omit<Capacity, 'cell'>> {
-  const steps: CapacityStep[] = [];
+  bisections = 0,
+): Promise<Pick<Capacity, 'low' | 'high'> & { readonly steps: readonly Step[] }> {
+  const steps: Step[] = [];
   let low = 0;
   let high: number | null = null;
-  let rate = firstRate;
-  while ((low === 0 || high === null) && rate >= 1 && steps.length < MAX_STEPS) {
+  let remaining = bisections;
+  for (let rate = firstRate; rate > low && steps.length < MAX_STEPS; ) {
     const first = await offer(rate);
-    const step = first.held ? first : await offer(rate);
+    if (first === null) break;
+    const step = first.held ? first : ((await offer(rate)) ?? first);
     steps.push(step);
     if (step.held) low = rate;
     else high = rate;
-    rate = step.held ? Math.ceil(rate * STEP_FACTOR) : Math.floor(rate / STEP_FACTOR);
+    if (high === null) rate = Math.ceil(rate * STEP_FACTOR);
+    else if (low === 0) rate = Math.floor(rate / STEP_FACTOR);
+    else rate = remaining-- > 0 ? Math.floor((low + high) / 2) : low;
   }
   return { low, high, steps: steps.toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond) };
 }

@@ -20,13 +20,16 @@ export function checkMachineIsFree(): void {
   if (active !== null) throw machineIsBusy(active.run, active.pid);
 }
 
+/** A load test of a running shop only locks its folder, so that shards can share a machine. */
 export function lockMachine(folder: RunFolder): Disposable {
   using locks = new DisposableStack();
-  for (const file of [folder.lockFile, lockFile()]) {
+  const hasTarget = folder.plan().load?.target !== undefined;
+  for (const file of hasTarget ? [folder.lockFile] : [folder.lockFile, lockFile()]) {
     const lock = tryLock(file);
     if (!isLock(lock)) throw machineIsBusy(activeRun()?.run ?? folder.id, lock.holder);
     locks.defer(() => lock.release());
   }
+  if (hasTarget) return locks.move();
   rmSync(nameFile(), { force: true });
   writeFileSync(nameFile(), folder.id, { flag: 'wx' });
   locks.defer(() => rmSync(nameFile(), { force: true }));

@@ -14,6 +14,8 @@ export interface TrialOptions extends MeasurementListener {
   readonly settings: Settings;
   readonly rate: number | 'max';
   readonly asks: Plan['asks'];
+  /** The system under test is then not among the lab's processes, and must not count as noise. */
+  readonly hasTarget?: boolean;
   readonly directory: string;
   readonly earlierNoise: readonly MachineNoise[];
 }
@@ -21,7 +23,7 @@ export interface TrialOptions extends MeasurementListener {
 export async function measureTrial(trial: Trial, options: TrialOptions): Promise<TrialResult> {
   const { settings, rate } = options;
   const asksSpeed = options.asks === 'speed';
-  if (asksSpeed) await waitUntilSettled();
+  if (asksSpeed && !options.hasTarget) await waitUntilSettled();
   const offerSecond = trial.offer?.bind(trial, rate, 1, 'warm-up');
   const warmUpSeconds = offerSecond === undefined ? 0 : await warmUp(offerSecond, settings['warm-up'], asksSpeed);
 
@@ -30,7 +32,7 @@ export async function measureTrial(trial: Trial, options: TrialOptions): Promise
   const cpu = new CpuMeter(() => trial.pids());
   await trial.measure(rate, {
     onSecond(point) {
-      cpu.sample();
+      cpu.endSecond();
       series.push(point);
       options.onSecond(point);
     },
@@ -43,8 +45,9 @@ export async function measureTrial(trial: Trial, options: TrialOptions): Promise
   const cpuMs = cpu.sample();
   const machine = stopNoiseMeter();
 
-  const measurement = await trial.evaluate(cpuMs);
+  const measurement = await trial.evaluate(cpuMs, cpu.peakCores);
   const signs = new Map([...machineSigns(machine, options.earlierNoise), ...generatorSigns(measurement)]);
+  if (options.hasTarget) signs.delete('others');
   const thousands = measurement.counts.acked / 1000;
   return {
     ...measurement,

@@ -17,9 +17,8 @@ export function planRunOn(level: Level, matrix: Matrix, { name, command }: Pick<
       `"${name}" cannot be the name of a run. Use --name with up to 60 letters, digits and dashes.`,
     );
   }
-  const figures = [...figureNames, ...level.figures];
-  checkNames('figure', matrix.figures, figures);
-  checkNames('threshold', Object.keys(matrix.thresholds), [...verdictNames, ...figures]);
+  checkNames('figure', matrix.figures, [...figureNames, ...level.figures]);
+  checkNames('threshold', Object.keys(matrix.thresholds), thresholdNames(level));
   const createdAt = new Date().toISOString();
   const run = `${createdAt.slice(0, 19).replace('T', '-').replaceAll(':', '')}-${name}`;
   const seed = matrix.seed ?? randomInt(SEED_RANGE);
@@ -31,6 +30,10 @@ export function planRunOn(level: Level, matrix: Matrix, { name, command }: Pick<
     seed,
     fingerprint: fingerprint(),
   });
+}
+
+export function thresholdNames(level: Level): readonly string[] {
+  return [...verdictNames, ...figureNames, ...level.figures];
 }
 
 function checkNames(what: string, names: readonly string[], known: readonly string[]): void {

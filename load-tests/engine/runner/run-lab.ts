@@ -161,6 +161,7 @@ class Runner {
         settings,
         rate,
         asks: this.#plan.asks,
+        hasTarget: this.#plan.load?.target !== undefined,
         directory: this.#folder.path,
         earlierNoise: this.#attempts.flatMap(({ machine }) => machine ?? []),
         onSecond: (point) => this.#emit({ type: 'second', number, ...point }),
@@ -206,6 +207,7 @@ class Runner {
     signal.throwIfAborted();
     this.#subject ??= this.#level.createSubject({
       plan: this.#plan,
+      runDirectory: this.#folder.path,
       dataDirectory: this.#dataDirectory,
       external: externalServices(),
       signal,

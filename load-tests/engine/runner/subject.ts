@@ -26,6 +26,8 @@ export interface Level {
 
 export interface SubjectContext {
   readonly plan: Plan;
+  /** For files that are part of the result. */
+  readonly runDirectory: string;
   /**
    * For the data of all processes. The runner ends orphans in it, deletes it after the subject, and keeps its `logs`
    * folder after an unexpected verdict.
@@ -57,6 +59,9 @@ export interface Trial extends AsyncDisposable {
   offer?(rate: number | 'max', seconds: number, purpose: 'warm-up' | 'capacity'): Promise<CapacityStep>;
   /** Generates the load and injects the faults. Noise and CPU time are measured around this call. */
   measure(rate: number | 'max', listener: MeasurementListener): Promise<void>;
-  /** Drains, repairs, and checks the result. `cpuMs` is the CPU time of the measurement by process. */
-  evaluate(cpuMs: ReadonlyMap<string, number>): Promise<Measurement>;
+  /**
+   * Drains, repairs, and checks the result. `cpuMs` is the CPU time of the measurement by process, and `peakCores` the
+   * cores that each used in its busiest seconds.
+   */
+  evaluate(cpuMs: ReadonlyMap<string, number>, peakCores: ReadonlyMap<string, number>): Promise<Measurement>;
 }

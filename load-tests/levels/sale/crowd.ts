@@ -6,12 +6,15 @@ import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import {
   type BookingApi,
   type Card,
+  interpretResponse,
+  type Order,
+  outcomeOf,
   type QueueVisit,
   retryTransient,
+  sessionIdOf,
   takePlace,
   waitForTurn,
 } from '@seatlog/shop-client';
-import { interpretResponse, outcomeOf, sessionIdOf } from './buyer.ts';
 import type { FreeSeats } from './free-seats.ts';
 import type { SeatRequest } from './seat-requests.ts';
 import type { Tally } from './tally.ts';
@@ -28,6 +31,8 @@ export interface CrowdOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly eventId: string;
+  readonly buyerPrefix: string;
+  readonly onAccepted: (order: Order) => unknown;
   readonly seats: FreeSeats;
   readonly journal: JournalEntry[];
   readonly tally: Tally;
@@ -87,7 +92,7 @@ export class Crowd {
     const { status, body } = await retryTransient(() => api.createSession(), pause);
     if (status !== 201) return null;
     const session = String(body['session']);
-    const userId = `${eventId}-${number}`;
+    const userId = `${this.#options.buyerPrefix}-${number}`;
     const entry = { request: 'place', userId, eventId, sessionId: sessionIdOf(session), arrivedAt } as const;
     const onPlace = ({ number, state, queue: { queueId } }: Place): void => {
       if (queueId !== null) journal.push({ ...entry, at: clock.now(), queueId, number, state });
@@ -161,7 +166,9 @@ export class Crowd {
       journal.push({ ...order, request: 'reserve', at: clock.now(), sessionId: sessionIdOf(session), outcome });
       return response;
     };
-    const outcome = outcomeOf(interpretResponse(request, await retryTransient(send, pause), clock.monotonic()));
+    const result = interpretResponse(request, await retryTransient(send, pause), clock.monotonic());
+    if (result.type === 'accepted') this.#options.onAccepted(result.order);
+    const outcome = outcomeOf(result);
     const tookMs = clock.monotonic() - sentAt;
     tally.responded(outcome, tookMs, tookMs);
     if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);

@@ -1,5 +1,5 @@
-import type { BookingApi, ListedRow } from '@seatlog/shop-client';
-import type { Venue } from './venue.ts';
+import { type BookingApi, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
+import type { SeatsOnSale } from './venue.ts';
 
 /** The seats that buyers would see as free on a live seat map. Each one is offered to one buyer at a time. */
 export class FreeSeats {
@@ -9,7 +9,7 @@ export class FreeSeats {
   #seatIds: string[];
   #reading: Promise<void> | null = null;
 
-  constructor(api: BookingApi, venue: Venue) {
+  constructor(api: BookingApi, venue: SeatsOnSale) {
     this.#api = api;
     this.#eventId = venue.event.eventId;
     this.#seatIds = [...venue.seatIds];
@@ -33,9 +33,7 @@ export class FreeSeats {
     const { status, body } = await this.#api.seats(this.#eventId);
     if (status !== 200) return;
     const rows = body['rows'] as readonly ListedRow[];
-    this.isSoldOut = rows.every(({ states }) => /^s*$/.test(states));
-    this.#seatIds = rows.flatMap(({ section, row, from, states }) =>
-      [...states.matchAll(/\./g)].map(({ index }) => `${this.#eventId}:${section}-${row}-${from + index}`),
-    );
+    this.isSoldOut = rows.every(({ states }) => !/[.h]/.test(states));
+    this.#seatIds = seatIdsIn(this.#eventId, rows, '.');
   }
 }

@@ -4,19 +4,20 @@
  */
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { JournalEntry } from '@seatlog/audit';
-import { arrivalSchedule } from '../../engine/generator/arrival-schedule.ts';
-import { OpenArrivals } from '../../engine/generator/open-arrivals.ts';
+import { BookingApi, createSession, interpretResponse, type Order, outcomeOf, sessionIdOf } from '@seatlog/shop-client';
+import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../engine/generator/arrival-schedule.ts';
+import { type Arrival, OpenArrivals } from '../../engine/generator/open-arrivals.ts';
+import type { Shard } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
-import { BookingApi } from '@seatlog/shop-client';
-import { createSession, interpretResponse, outcomeOf, sessionIdOf } from './buyer.ts';
 import { Crowd } from './crowd.ts';
 import { FreeSeats } from './free-seats.ts';
 import { parseMix } from './mix.ts';
 import type { SampledOrder } from './order-sampler.ts';
 import { profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
+import { Shoppers } from './shoppers.ts';
 import { Tally, type TallyResult, type TallySecond } from './tally.ts';
-import type { Venue } from './venue.ts';
+import type { SeatsOnSale } from './venue.ts';
 
 /** Samples at most one order in this interval, so that polling does not add significant load. */
 const SAMPLE_INTERVAL_MS = 200;
@@ -28,18 +29,34 @@ const ORDERING_SHARE = 0.7;
 export type Phase = 'warm-up' | 'measurement';
 
 export interface GeneratorJob {
-  readonly settings: Pick<Settings, 'profile' | 'mix' | 'connections' | 'keep-alive' | 'warm-up'>;
+  readonly settings: Pick<Settings, 'profile' | 'mix' | 'connections' | 'keep-alive' | 'warm-up' | 'think'>;
   readonly bookingApiUrl: string;
-  readonly venues: Readonly<Record<Phase, Venue>>;
+  readonly venues: Readonly<Record<Phase, SeatsOnSale>>;
   /** Later buyers reuse the sessions in the same order. */
   readonly sessions: number;
   readonly seed: number;
+  /** Replaces the rate of the measurement. */
+  readonly curve?: Curve | undefined;
+  readonly shard?: Shard | undefined;
+  readonly operatorSecret?: string | undefined;
+  /** Keeps the buyers apart from those of other runs for the same event. Default: the id of the event. */
+  readonly buyerPrefix?: string;
+  /** Emits all accepted orders instead of samples. */
+  readonly reportsOrders?: boolean;
+}
+
+/** `statusUrl` is a path, and allows anyone to cancel the order. */
+export interface AcceptedOrder extends SampledOrder {
+  readonly seatIds: readonly string[];
+  /** Whether the shop has accepted its cancellation. */
+  readonly isCancelled?: boolean;
 }
 
 /** Only emitted during the measurement. */
 export type GeneratorEvent =
   | { readonly type: 'second'; readonly point: TallySecond }
-  | { readonly type: 'sample'; readonly order: SampledOrder };
+  | { readonly type: 'sample'; readonly order: SampledOrder }
+  | { readonly type: 'orders'; readonly orders: readonly AcceptedOrder[] };
 
 export interface GeneratorPorts {
   readonly clock: Clock;
@@ -48,12 +65,15 @@ export interface GeneratorPorts {
 }
 
 export interface LoadResult extends TallyResult {
+  /** As planned. */
+  readonly seconds: number;
   /** Milliseconds since the epoch. `endedAt` is the time of the last response. */
   readonly beganAt: number;
   readonly lastStartAt: number;
   readonly endedAt: number;
   /** Only if the buyers went through the waiting room. */
   readonly crowd: ReturnType<Crowd['figures']> | undefined;
+  readonly shoppers: Shoppers['figures'] | undefined;
 }
 
 export class Generator {
@@ -64,6 +84,9 @@ export class Generator {
   readonly #requests: Readonly<Record<Phase, SeatRequests>>;
   readonly #sessions: readonly string[];
   readonly #freeSeats: Partial<Record<Phase, FreeSeats>> = {};
+  #tally = new Tally();
+  #orders: AcceptedOrder[] = [];
+  #reportedSeconds = 0;
   #earlierBuyers = 0;
   #earlierSeconds = 0;
   #sampledAt = -Infinity;
@@ -82,7 +105,11 @@ export class Generator {
     this.#job = job;
     this.#ports = ports;
     this.#sessions = sessions;
-    this.#api = new BookingApi(job.bookingApiUrl, settings.connections, settings['keep-alive'] === 'on');
+    this.#api = new BookingApi(job.bookingApiUrl, settings.connections, {
+      keepAlive: settings['keep-alive'] === 'on',
+      operatorSecret: job.operatorSecret,
+      onResponse: (response) => this.#tally.request(response, behaviour.queues === true),
+    });
     this.#requests = {
       'warm-up': new SeatRequests(venues['warm-up'].seatIds, behaviour, seed),
       measurement: new SeatRequests(venues.measurement.seatIds, behaviour, seed),
@@ -92,112 +119,159 @@ export class Generator {
   /** Resolves when all requests have ended. */
   async offer(phase: Phase, rate: number, seconds: number): Promise<LoadResult> {
     const { clock, timers } = this.#ports;
-    const { profile, connections } = this.#job.settings;
-    const schedule = arrivalSchedule(phase === 'warm-up' ? 'constant' : profiles[profile].ramp, rate, seconds);
+    const { settings, curve, shard } = this.#job;
+    const { ramp, queues, shops } = profiles[settings.profile];
+    const schedule =
+      phase === 'warm-up'
+        ? arrivalSchedule('constant', rate, seconds)
+        : shardOf(curve === undefined ? arrivalSchedule(ramp, rate, seconds) : curveSchedule(curve), shard);
     // Generated in advance, so that they use no CPU time during the measurement.
-    const requests = this.#requests[phase].take(schedule.count, rate);
-    const tally = new Tally();
-    const crowd = profiles[profile].queues && this.#createCrowd(phase, tally);
+    const requests = shops ? [] : this.#requests[phase].take(schedule.count, rate / (shard?.count ?? 1));
+    const tally = (this.#tally = new Tally());
+    const shoppers = shops && this.#createShoppers(phase);
+    const crowd = queues && !shops ? this.#createCrowd(phase) : undefined;
     let lastStartAt = clock.now();
     const arrivals = new OpenArrivals({
       clock,
       timers,
       schedule,
-      // Buyers in a queue need no connection between their requests.
-      maxInFlight: crowd ? schedule.count : connections,
+      // Buyers who queue or think need no connection between their requests.
+      maxInFlight: (crowd ?? shoppers) ? schedule.count : settings.connections,
       onDue: (_, delayMs) => tally.due(delayMs),
-      onDropped: () => {
-        tally.counts.dropped += 1;
-      },
-      start: async ({ index, scheduledAt }) => {
+      onDropped: () => tally.dropped(),
+      start: (arrival) => {
+        const { index, scheduledAt } = arrival;
+        if (shoppers && this.#api.waitingRequests > settings.connections) return Promise.resolve(tally.dropped());
         tally.started(clock.monotonic() - scheduledAt);
         lastStartAt = clock.now();
-        if (crowd) return crowd.visit(this.#earlierBuyers + index, scheduledAt, requests[index] as SeatRequest);
-        const visit = this.#visit({ phase, index, scheduledAt }, requests[index] as SeatRequest, tally);
-        await Promise.all([visit, ...Array.from({ length: profiles[profile].readers }, () => this.#readSeats(tally))]);
-        for (let poll = 0; poll < profiles[profile].polls; poll += 1) await this.#pollQueue(tally);
+        if (shoppers)
+          return shoppers.visit(this.#buyerName(phase, index)).then((order) => this.#accepted(phase, order));
+        const request = requests[index] as SeatRequest;
+        if (crowd) return crowd.visit(this.#earlierBuyers + index, scheduledAt, request);
+        return this.#visit(phase, arrival, request);
       },
     });
     const beganAt = clock.now();
-    await Promise.all([arrivals.run(), phase === 'measurement' && this.#reportSeconds(seconds, tally)]);
+    const running = arrivals.run();
+    const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
+    await Promise.all([running, phase === 'measurement' && this.#reportSeconds(seconds, isShopping)]);
+    this.#reportOrders();
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
-    return { beganAt, lastStartAt, endedAt: clock.now(), crowd: crowd?.figures(), ...tally.result() };
+    const figures = { crowd: crowd?.figures(), shoppers: shoppers?.figures };
+    return { seconds, beganAt, lastStartAt, endedAt: clock.now(), ...figures, ...tally.result() };
   }
 
-  #createCrowd(phase: Phase, tally: Tally): Crowd | undefined {
+  #buyerName(phase: Phase, index: number): string {
+    return `${this.#job.buyerPrefix ?? this.#job.venues[phase].event.eventId}-${this.#earlierBuyers + index}`;
+  }
+
+  /** Buyers of the warm-up do not think, because each of its steps should take a second. */
+  #createShoppers(phase: Phase): Shoppers {
+    const { settings, venues, seed } = this.#job;
+    return new Shoppers({
+      api: this.#api,
+      eventId: venues[phase].event.eventId,
+      habits: { ...parseMix(settings.mix), thinkMs: phase === 'warm-up' ? 0 : settings.think },
+      seed: seed + this.#earlierBuyers,
+      journal: this.journal,
+      tally: this.#tally,
+    });
+  }
+
+  #createCrowd(phase: Phase): Crowd | undefined {
     if (phase === 'warm-up' && this.#earlierSeconds < ORDERING_SHARE * this.#job.settings['warm-up']) return undefined;
     const [api, venue] = [this.#api, this.#job.venues[phase]];
-    const seats = (this.#freeSeats[phase] ??= new FreeSeats(api, venue));
     const { eventId } = venue.event;
-    const isPatient = phase === 'measurement';
-    return new Crowd({ ...this.#ports, api, eventId, seats, journal: this.journal, tally, isPatient });
+    return new Crowd({
+      ...this.#ports,
+      api,
+      eventId,
+      buyerPrefix: this.#job.buyerPrefix ?? eventId,
+      seats: (this.#freeSeats[phase] ??= new FreeSeats(api, venue)),
+      journal: this.journal,
+      tally: this.#tally,
+      isPatient: phase === 'measurement',
+      onAccepted: (order) => this.#job.reportsOrders && this.#accepted(phase, order),
+    });
   }
 
-  async #reportSeconds(seconds: number, tally: Tally): Promise<void> {
+  async #reportSeconds(seconds: number, isShopping: () => boolean): Promise<void> {
     const { clock, timers, emit } = this.#ports;
     const beganAt = clock.monotonic();
-    for (let second = 1; second <= seconds; second += 1) {
+    for (let second = 1; second <= seconds || isShopping(); second += 1) {
       const remainingMs = beganAt + second * 1000 - clock.monotonic();
       if (remainingMs > 0) await new Promise<void>((resolve) => timers.schedule(remainingMs, resolve));
-      emit({ type: 'second', point: tally.endSecond() });
+      this.#reportOrders();
+      this.#reportedSeconds += 1;
+      emit({ type: 'second', point: this.#tally.endSecond(this.#reportedSeconds) });
     }
   }
 
-  async #readSeats(tally: Tally): Promise<void> {
-    tally.otherResponse('seatListReads', await this.#api.downloadSeats(this.#job.venues.measurement.event.eventId));
+  #reportOrders(): void {
+    if (this.#orders.length > 0) this.#ports.emit({ type: 'orders', orders: this.#orders });
+    this.#orders = [];
   }
 
-  async #pollQueue(tally: Tally): Promise<void> {
-    const { status } = await this.#api.queueStatus(this.#job.venues.measurement.event.eventId);
-    tally.otherResponse('queuePolls', status === 200);
-  }
-
-  async #visit(
-    { phase, index, scheduledAt }: Visitor,
-    { type, seatIds, card }: SeatRequest,
-    tally: Tally,
-  ): Promise<void> {
+  #accepted(phase: Phase, order: Order | null, isCancelled?: boolean): void {
+    if (order === null || phase === 'warm-up') return;
     const { clock, emit } = this.#ports;
-    const { eventId } = this.#job.venues[phase].event;
-    const number = this.#earlierBuyers + index;
-    const session = this.#sessions[number % this.#sessions.length] ?? '';
+    const { orderId, statusUrl, request } = order;
+    const { userId, idempotencyKey, seatIds } = request;
+    const accepted = { orderId, statusUrl, userId, idempotencyKey, seatIds, acceptedAt: clock.now() };
+    if (this.#job.reportsOrders) this.#orders.push(isCancelled ? { ...accepted, isCancelled } : accepted);
+    else if (isCancelled === undefined && order.acceptedAt - this.#sampledAt >= SAMPLE_INTERVAL_MS) {
+      this.#sampledAt = order.acceptedAt;
+      emit({ type: 'sample', order: accepted });
+    }
+  }
+
+  #visit(phase: Phase, arrival: Arrival, request: SeatRequest): Promise<void> {
+    const { readers, polls } = profiles[this.#job.settings.profile];
+    const ordering = this.#order(phase, arrival, request);
+    return readers + polls === 0 ? ordering : this.#read(ordering, readers, polls);
+  }
+
+  async #read(ordering: Promise<void>, readers: number, polls: number): Promise<void> {
+    const [api, tally, { eventId }] = [this.#api, this.#tally, this.#job.venues.measurement.event];
+    const readSeats = async (): Promise<void> => tally.otherResponse('seatListReads', await api.downloadSeats(eventId));
+    await Promise.all([ordering, ...Array.from({ length: readers }, readSeats)]);
+    for (let poll = 0; poll < polls; poll += 1)
+      tally.otherResponse('queuePolls', (await api.queueStatus(eventId)).status === 200);
+  }
+
+  async #order(phase: Phase, { index, scheduledAt }: Arrival, { type, seatIds, card }: SeatRequest): Promise<void> {
+    const [{ clock }, tally, { eventId }] = [this.#ports, this.#tally, this.#job.venues[phase].event];
+    const session = this.#sessions[(this.#earlierBuyers + index) % this.#sessions.length] ?? '';
     if (type === 'abandon') {
       const { status } = await this.#api.putBasket(session, eventId, seatIds);
       return tally.otherResponse('abandonedHolds', status === 200);
     }
-    const buyer = { userId: `${eventId}-${number}`, idempotencyKey: `${eventId}-${number}`, eventId };
-    const request = { ...buyer, session, seatIds, card };
+    const userId = this.#buyerName(phase, index);
+    const request = { userId, idempotencyKey: userId, eventId, session, seatIds, card };
     const sentAt = clock.monotonic();
     const response = await this.#api.reserve(request);
     const respondedAt = clock.monotonic();
     const result = interpretResponse(request, response, respondedAt);
     const outcome = outcomeOf(result);
     tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
-    this.journal.push({
-      ...buyer,
-      at: clock.now(),
-      sessionId: sessionIdOf(session),
-      request: 'reserve',
-      seatIds,
-      outcome,
-    });
+    const [at, sessionId] = [clock.now(), sessionIdOf(session)];
+    this.journal.push({ userId, idempotencyKey: userId, eventId, at, sessionId, request: 'reserve', seatIds, outcome });
     if (result.type !== 'accepted') return;
+    if (type !== 'cancel') return this.#accepted(phase, result.order);
 
-    const { orderId, statusUrl, token } = result.order;
-    if (type === 'cancel') {
-      const accepted = (await this.#api.cancel(token)).status === 202;
-      tally.otherResponse('cancellations', accepted);
-      this.journal.push({ ...buyer, at: clock.now(), request: 'cancel', orderId, accepted });
-    } else if (phase === 'measurement' && respondedAt - this.#sampledAt >= SAMPLE_INTERVAL_MS) {
-      this.#sampledAt = respondedAt;
-      emit({ type: 'sample', order: { ...buyer, orderId, statusUrl, acceptedAt: clock.now() } });
-    }
+    const { orderId, token } = result.order;
+    const accepted = (await this.#api.cancel(token)).status === 202;
+    tally.otherResponse('cancellations', accepted);
+    this.journal.push({
+      userId,
+      idempotencyKey: userId,
+      eventId,
+      at: clock.now(),
+      request: 'cancel',
+      orderId,
+      accepted,
+    });
+    this.#accepted(phase, result.order, accepted);
   }
-}
-
-interface Visitor {
-  readonly phase: Phase;
-  readonly index: number;
-  readonly scheduledAt: number;
 }

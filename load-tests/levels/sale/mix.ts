@@ -8,9 +8,12 @@ export interface Mix {
   /** Buyers that request one of the few popular seats. Most of them are rejected. */
   readonly popular: number;
   readonly declined: number;
+  /** In the profile `page`: buyers who let the shop choose, and who leave without paying. */
+  readonly best: number;
+  readonly leaving: number;
 }
 
-export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0 };
+export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0, leaving: 0.1 };
 
 /** Shares can be joined by `+`, because a comma separates the values of a matrix. */
 export function parseMix(text: string): Mix {

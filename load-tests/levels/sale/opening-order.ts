@@ -4,8 +4,7 @@
  */
 import { CommandError } from '@seatlog/local-stack';
 import type { Journal } from '@seatlog/audit';
-import { BookingApi } from '@seatlog/shop-client';
-import { Buyer } from './buyer.ts';
+import { BookingApi, Buyer } from '@seatlog/shop-client';
 
 export interface OpeningOrder {
   readonly bookingApiUrl: string;

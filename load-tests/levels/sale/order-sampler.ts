@@ -5,8 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusEntry } from '@seatlog/audit';
-import { BookingApi } from '@seatlog/shop-client';
-import { isTerminal } from './buyer.ts';
+import { BookingApi, isTerminal } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 
 export const MAX_SAMPLED_ORDERS = 32;

@@ -17,6 +17,8 @@ export interface Profile {
   readonly polls: number;
   /** Buyers go through the waiting room, which is off otherwise. */
   readonly queues?: true;
+  /** Buyers send the requests of the page, and choose their seats themselves. */
+  readonly shops?: true;
 }
 
 const constant: Profile = { ramp: 'constant', choice: 'distinct', cancelling: 0, abandoning: 0, readers: 0, polls: 0 };
@@ -33,4 +35,5 @@ export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   soak: { ...constant, cancelling: 0.5, abandoning: 0.1 },
   crowd: { ...constant, seats: 5000, queues: true },
   'queue-polls': { ...constant, seats: 1, polls: 10 },
+  page: { ...constant, queues: true, shops: true },
 };

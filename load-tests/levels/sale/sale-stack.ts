@@ -1,19 +1,24 @@
 /** Starts the system for one sale. */
 import { sessionProperties } from '../faults/index.ts';
 import type { Stack } from '@seatlog/local-stack';
+import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
 import { startTicketing } from '@seatlog/ticketing-stack';
-import type { GeneratorJob } from './generator.ts';
+import type { Phase } from './generator.ts';
 import { parseMix } from './mix.ts';
 import { profiles } from './profiles.ts';
 import { needsProxies, saleFaults, victimOf } from './sale-faults.ts';
 import { BASKET_HOLD_MS } from './seat-requests.ts';
-import { createVenue } from './venue.ts';
+import { createVenue, type Venue } from './venue.ts';
 
+/** The generator and the audit keep all orders in memory. */
+export const MAX_BUYERS = 300_000;
 /** Cold processes cannot handle the full rate. */
 export const WARM_UP_SHARE = 0.5;
 const MIN_SEATS = 20_000;
+/** For all steps of `--find-limit`, up to about 3,000 buyers per second. */
+const SEARCH_SEATS = 100_000;
 const MAX_SEATS = 200_000;
 /** More seats than requested, so that buyers are not rejected because the event is sold out. */
 const SPARE_SEATS = 1.05;
@@ -49,22 +54,23 @@ export function plannedBuyers({ rate }: Settings, seconds: number): number {
   return (typeof rate === 'number' ? rate : AUTO.rate) * seconds;
 }
 
-export function createVenues(eventId: string, settings: Settings): GeneratorJob['venues'] {
+export type Venues = Readonly<Record<Phase, Venue>>;
+
+export function createVenues(eventId: string, settings: Settings, load?: LoadPlan): Venues {
   const seatsFor = (seconds: number): number =>
     Math.min(MAX_SEATS, Math.ceil(plannedBuyers(settings, seconds) * (1 + parseMix(settings.mix).pairs) * SPARE_SEATS));
   const warmUpSeconds = settings['warm-up'] + (settings.rate === 'auto' ? AUTO.warmUpSeconds : EXTRA_WARM_UP_SECONDS);
-  const seats = settings.seats || (profiles[settings.profile].seats ?? Math.max(MIN_SEATS, seatsFor(settings.seconds)));
+  const seats =
+    settings.seats ||
+    (profiles[settings.profile].seats ??
+      Math.max(load?.findsLimit ? SEARCH_SEATS : MIN_SEATS, seatsFor(settings.seconds)));
   return {
     'warm-up': createVenue(`${eventId}-warm-up`, seatsFor(warmUpSeconds * WARM_UP_SHARE)),
     measurement: createVenue(eventId, seats),
   };
 }
 
-export function startSaleStack(
-  context: SubjectContext,
-  settings: Settings,
-  venues: GeneratorJob['venues'],
-): Promise<Stack> {
+export function startSaleStack(context: SubjectContext, settings: Settings, venues: Venues): Promise<Stack> {
   const { plan, dataDirectory, external, signal } = context;
   const { partitions, brokers, workers } = settings;
   return startTicketing({
@@ -84,7 +90,7 @@ export function startSaleStack(
       PRODUCER_ACKS: settings.acks,
       PARTITION_KEY: settings.key,
       BOOKING_MODE: settings.guards === 'all' ? settings.mode : 'unguarded',
-      BASKET_HOLD_MS: String(BASKET_HOLD_MS),
+      ...(profiles[settings.profile].shops ? {} : { BASKET_HOLD_MS: String(BASKET_HOLD_MS) }),
       ...Object.fromEntries(shortTimeoutsOf(settings).flatMap(({ variables }) => Object.entries(variables))),
     },
     brokerProperties: {

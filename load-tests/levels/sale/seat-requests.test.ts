@@ -65,7 +65,7 @@ describe('a mix', () => {
   it.each([
     ['pairs', '--mix pairs: a share must be a number from 0 to 1'],
     ['pairs=1.5', '--mix pairs=1.5: a share must be a number from 0 to 1'],
-    ['vip=0.1', '--mix vip=0.1: unknown share. Available shares: pairs, popular, declined'],
+    ['vip=0.1', '--mix vip=0.1: unknown share. Available shares: pairs, popular, declined, best, leaving'],
   ])('%s is rejected', (text, message) => {
     expect(() => parseMix(text)).toThrow(message);
   });

@@ -6,6 +6,7 @@ import { sum } from '../../engine/statistics/sum.ts';
 
 const TIMEOUT_MS = 900;
 const WORKER_TIMEOUT_MS = 10_000;
+const BACKLOG = 'booking_backlog_records';
 const DECISIONS = 'seatlog_reservation_decisions_total';
 
 const isWorker = (name: string): boolean => name.startsWith('reservation-worker');
@@ -42,7 +43,7 @@ export class StackGauges implements AsyncDisposable {
     if (delay !== null) worst['booking-api'] = Math.max(worst['booking-api'] ?? 0, delay * 1000);
     const previous = this.#orders;
     this.#orders = result?.rows[0]?.orders ?? previous;
-    return { delivered: this.#orders - previous, lag: metricValue(metrics, 'booking_backlog_records') };
+    return { delivered: this.#orders - previous, lag: metricValue(metrics, BACKLOG) };
   }
 
   /** Call it before a worker is killed, and at the end. */
@@ -73,6 +74,11 @@ export class StackGauges implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.#database.end();
   }
+}
+
+/** Returns null if a proxy hides the metrics of the booking API. */
+export async function readLag(url: string): Promise<number | null> {
+  return metricValue(await fetchMetrics(url, TIMEOUT_MS), BACKLOG);
 }
 
 async function fetchMetrics(url: string, timeoutMs: number): Promise<string> {

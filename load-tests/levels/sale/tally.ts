@@ -1,14 +1,17 @@
 import type { ReservationOutcome } from '@seatlog/audit';
+import type { ApiResponse, NoResponse } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
-import type { Counts, Latency, SeriesPoint } from '../../engine/run-folder/attempt.ts';
+import type { Counts, Failure, Latency, SeriesPoint } from '../../engine/run-folder/attempt.ts';
+import { addFailures, explain, NOT_SENT, reasonOf } from './failures.ts';
 
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
 
-export type TallySecond = Pick<SeriesPoint, 'second' | 'offered' | 'acked' | 'p99Ms'>;
+export type TallySecond = Pick<SeriesPoint, 'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures'>;
 
 export interface TallyResult {
   readonly counts: Omit<Counts, 'delivered'>;
+  readonly failures: readonly Failure[];
   readonly fromSchedule: Latency;
   readonly fromSend: Latency;
   /** From the scheduled time. Separate, because refusals are fast and would improve the other latencies. */
@@ -20,14 +23,17 @@ export interface TallyResult {
   readonly otherRequests: Tally['otherRequests'];
 }
 
-export function latencyOf(histogram: LatencyHistogram): Latency {
-  return { ...histogram.figures(), histogram: histogram.encode() };
-}
-
 /** Counts the arrivals and responses of one period of load. */
 export class Tally {
   readonly counts = { offered: 0, started: 0, acked: 0, undecided: 0, dropped: 0 };
-  readonly otherRequests = { cancellations: 0, abandonedHolds: 0, seatListReads: 0, queuePolls: 0, otherFailures: 0 };
+  readonly otherRequests = {
+    requests: 0,
+    cancellations: 0,
+    abandonedHolds: 0,
+    seatListReads: 0,
+    queuePolls: 0,
+    otherFailures: 0,
+  };
   readonly #refused = new Map<string, number>();
   readonly #fromSchedule = LatencyHistogram.empty();
   readonly #fromSend = LatencyHistogram.empty();
@@ -35,7 +41,21 @@ export class Tally {
   readonly #ofSecond = LatencyHistogram.empty();
   readonly #delays = LatencyHistogram.empty();
   readonly #startDelays = LatencyHistogram.empty();
-  #previous = { second: 0, offered: 0, acked: 0 };
+  readonly #failures = new Map<string, { reason: string; count: number; explanation: string }>();
+  #failuresOfSecond = new Map<string, number>();
+  #previous = { offered: 0, acked: 0 };
+
+  dropped(): void {
+    this.counts.dropped += 1;
+    this.#failed(NOT_SENT);
+  }
+
+  /** Call it for every request, including retries. */
+  request(response: ApiResponse | NoResponse, queues: boolean): void {
+    this.otherRequests.requests += 1;
+    const reason = reasonOf(response, queues);
+    if (reason !== null) this.#failed(reason, response);
+  }
 
   due(delayMs: number): void {
     this.counts.offered += 1;
@@ -67,26 +87,43 @@ export class Tally {
   }
 
   /** Returns what has happened since the previous call. */
-  endSecond(): TallySecond {
+  endSecond(second: number): TallySecond {
     const { offered, acked } = this.counts;
     const previous = this.#previous;
-    const second = previous.second + 1;
-    const p99Ms = acked === previous.acked ? null : this.#ofSecond.percentile(99);
+    const latency = (percent: number) => (acked === previous.acked ? null : this.#ofSecond.percentile(percent));
+    const point = {
+      second,
+      offered: offered - previous.offered,
+      acked: acked - previous.acked,
+      p50Ms: latency(50),
+      p99Ms: latency(99),
+      failures: Object.fromEntries(this.#failuresOfSecond),
+    };
     this.#ofSecond.clear();
-    this.#previous = { second, offered, acked };
-    return { second, offered: offered - previous.offered, acked: acked - previous.acked, p99Ms };
+    this.#failuresOfSecond = new Map();
+    this.#previous = { offered, acked };
+    return point;
   }
 
   result(): TallyResult {
     return {
       counts: { ...this.counts, refused: Object.fromEntries(this.#refused) },
-      fromSchedule: latencyOf(this.#fromSchedule),
-      fromSend: latencyOf(this.#fromSend),
-      ofRefusals: this.#ofRefusals.figures(),
-      generatorDelay: this.#delays.figures(),
-      startDelay: this.#startDelays.figures(),
+      failures: addFailures([...this.#failures.values()]),
+      fromSchedule: this.#fromSchedule.summary(),
+      fromSend: this.#fromSend.summary(),
+      ofRefusals: this.#ofRefusals.summary(),
+      generatorDelay: this.#delays.summary(),
+      startDelay: this.#startDelays.summary(),
       generatorDelayP99Ms: this.#delays.percentile(99),
       otherRequests: this.otherRequests,
     };
+  }
+
+  #failed(code: string, response?: ApiResponse | NoResponse): void {
+    const reason = this.#failures.has(code) || this.#failures.size < MAX_CODES ? code : 'others';
+    const failure = this.#failures.get(reason) ?? { reason, count: 0, explanation: explain(reason, response) };
+    failure.count += 1;
+    this.#failures.set(reason, failure);
+    this.#failuresOfSecond.set(reason, (this.#failuresOfSecond.get(reason) ?? 0) + 1);
   }
 }

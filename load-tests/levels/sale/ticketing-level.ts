@@ -5,10 +5,9 @@ import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { parseMix } from './mix.ts';
 import { needsProxies, saleFaults, victimOf } from './sale-faults.ts';
-import { failsBroker, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
+import { failsBroker, MAX_BUYERS, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
+import type { ShopAccess } from './target-trial.ts';
 
-/** The generator and the audit keep all orders in memory. */
-const MAX_BUYERS = 300_000;
 /** Starting the system, auditing the sale, and stopping. */
 const OVERHEAD_SECONDS = 8;
 
@@ -17,12 +16,12 @@ const figures = [
   ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid'],
   ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
   ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'soldOutSpreadMs'],
-  ...['queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
+  ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
   ...['faults', 'redeliveredEvents', 'restartsWithRedelivery', 'idleWorkers', 'busiestWorkerShare'],
 ];
 
-/** Without `build`, the sales use the existing build of the apps. */
-export function ticketingLevel({ build = true } = {}): Level {
+/** Without `build`, the sales use the existing build of the apps. `access` is for a plan with a target. */
+export function ticketingLevel({ build = true, access = {} }: { build?: boolean; access?: ShopAccess } = {}): Level {
   return {
     defaults: { key: 'seat', rate: 500 },
     figures,
@@ -34,6 +33,8 @@ export function ticketingLevel({ build = true } = {}): Level {
       let built: Promise<void> | undefined;
       return {
         async prepare(settings, seed) {
+          if (context.plan.load?.target !== undefined)
+            return (await import('./target-trial.ts')).TargetTrial.start(context, settings, seed, access);
           if (build) await (built ??= buildApps(context.signal, context.onProgress));
           // Other commands of the lab do not need the clients of HTTP and Redis.
           const { SaleTrial } = await import('./sale-trial.ts');

@@ -1,6 +1,11 @@
 import { formatSeatId } from '@seatlog/booking';
 import type { EventToSeed, SectionToSeed } from '@seatlog/booking-database';
 
+export interface SeatsOnSale {
+  readonly event: { readonly eventId: string };
+  readonly seatIds: readonly string[];
+}
+
 export interface Venue {
   readonly event: EventToSeed;
   /** Seat of the opening order, which checks that the system works before the load starts. Not part of `seatIds`. */

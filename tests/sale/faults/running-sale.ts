@@ -5,7 +5,7 @@
  */
 import { eventIdOf, seatLabelOf } from '@seatlog/booking';
 import { type JournalEntry, Journal } from '@seatlog/audit';
-import { Buyer, createSession, sessionIdOf } from '@seatlog/load-tests/levels/sale/buyer';
+import { Buyer, createSession, sessionIdOf } from '@seatlog/shop-client';
 import { planSmoke, type SmokeSize, TaskRunner } from '@seatlog/demo';
 import { ImpatientApi } from './impatient-api.ts';
 import type { SaleStack } from './sale-stack.ts';

@@ -2,8 +2,7 @@
 import { until } from '@seatlog/local-stack';
 import { onTestFinished } from 'vitest';
 import { type JournalEntry, Journal } from '@seatlog/audit';
-import { BookingApi } from '@seatlog/shop-client';
-import { type PurchaseResult, Buyer, type Order } from '@seatlog/load-tests/levels/sale/buyer';
+import { BookingApi, type PurchaseResult, Buyer, type Order } from '@seatlog/shop-client';
 import type { SaleStack } from './sale-stack.ts';
 
 const CONNECTIONS = 32;

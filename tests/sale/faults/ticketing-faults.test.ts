@@ -6,7 +6,7 @@ import { collectLog } from '@seatlog/audit';
 import { reportLogTails } from '../../log-tails.ts';
 import { LOSERS, RunningSale } from './running-sale.ts';
 import { type ProcessName, SaleStack } from './sale-stack.ts';
-import type { Order } from '@seatlog/load-tests/levels/sale/buyer';
+import type { Order } from '@seatlog/shop-client';
 import { Shop } from './shop.ts';
 import { restartVictim, kill, type Victim } from './victims.ts';
 

@@ -1,15 +1,10 @@
 /** The CSV of `reset-offsets`: `[group,]topic,partition,offset`, as Kafka's tool writes it and spreadsheets save it. */
 import type { TopicPartitionOffset } from '@seatlog/kafka-client';
-import { bareValue, InputError, inputAt, parseInteger, parseLong, quoted, trimSpaces } from '@seatlog/runtime';
-import { CsvError, parse } from 'csv-parse/sync';
+import { bareValue, InputError, inputAt, parseInteger, parseLong, quoted } from '@seatlog/runtime';
 import { stringify } from 'csv-stringify/sync';
 import { MAX_INT32 } from '../arguments.ts';
+import { type Row, rowsOf } from '../csv-rows.ts';
 import { partitionName } from '../partitions.ts';
-
-interface Row {
-  readonly line: number;
-  readonly cells: readonly string[];
-}
 
 export interface OffsetRow extends TopicPartitionOffset {
   /** File and line, for messages. */
@@ -23,7 +18,6 @@ type Columns = Readonly<Record<'group' | 'topic' | 'partition' | 'offset' | 'cou
 
 const FORMAT = 'write [group,]topic,partition,offset in each row';
 const DELIMITERS = [',', ';', '\t', '|'];
-const SAMPLE_LINES = 20;
 const MAX_NAMED_GROUPS = 5;
 /** The apostrophe with which the export keeps a spreadsheet from reading a name as a formula. */
 const FORMULA_GUARD = /^'(?=[=+\-@\t\r＝＋－＠])/;
@@ -34,7 +28,7 @@ export function formatOffsetsCsv(rows: readonly (readonly (string | number)[])[]
 
 /** Throws an `InputError` with the line of a row that is not an offset. Only blank rows are skipped without a note. */
 export function parseOffsetsCsv(text: string, file: string, note: Note): OffsetRow[] {
-  const rows = rowsOf(text, file);
+  const rows = rowsOf(text, file, { delimiters: DELIMITERS, minCells: 3, hint: FORMAT });
   const headerIndex = rows.findIndex((row) => columnsOf(row) !== null);
   const header = rows[headerIndex];
   // Without a header, a title must not end in a number, because it could be a damaged row.
@@ -90,41 +84,6 @@ export function offsetsByGroup(
     note(`warning: ignoring ${others.length} row(s) of other groups: ${list.join(', ')}`);
   }
   return new Map([...plans].map(([groupId, plan]) => [groupId, [...plan.values()]]));
-}
-
-function rowsOf(text: string, file: string): Row[] {
-  // Excel reads the delimiter from a first line such as `sep=;`.
-  const [declaration = '', declared] = /^"?sep=(.)"?(?=\n)/i.exec(text) ?? [];
-  const body = text.slice(declaration.length);
-  const rows: Row[] = [];
-  try {
-    parse(body, {
-      delimiter: declared ?? delimiterOf(body),
-      record_delimiter: '\n',
-      relax_column_count: true,
-      relax_quotes: true,
-      // Rows of another length are slow in csv-parse, and so would be many empty lines.
-      skip_empty_lines: true,
-      on_record: (cells: string[], { lines }) => {
-        const length = cells.findLastIndex((cell) => trimSpaces(cell) !== '') + 1;
-        if (length > 0) rows.push({ line: lines, cells: cells.slice(0, length) });
-        return null;
-      },
-    });
-  } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    const line = (rows.at(-1)?.line ?? 0) + 1;
-    throw new InputError('INVALID_LINE', `${file}, line ${line}: a quote is not closed`, FORMAT);
-  }
-  return rows;
-}
-
-/** Returns the delimiter that splits most of the first lines into at least three cells. */
-function delimiterOf(text: string): string {
-  const lines = text.trimStart().split('\n', SAMPLE_LINES);
-  const unquoted = lines.map((line) => line.replaceAll(/"[^"]*"/g, ''));
-  const scores = DELIMITERS.map((delimiter) => unquoted.filter((line) => line.split(delimiter, 3).length === 3).length);
-  return DELIMITERS[scores.indexOf(Math.max(...scores))] ?? ',';
 }
 
 /** Returns the positions of the columns, or null if the row is not a header. */

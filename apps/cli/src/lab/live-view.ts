@@ -74,12 +74,14 @@ export class LiveView {
 
 const joined = (parts: readonly (string | false)[]): string => parts.filter((part) => part !== false).join('  ');
 
-export function secondText({ second, offered, acked, lag, p99Ms, isr }: EventOf<'second'>): string {
+export function secondText({ second, offered, acked, lag, p99Ms, isr, failures }: EventOf<'second'>): string {
+  const reasons = Object.entries(failures ?? {}).map(([reason, count]) => `${formatNumber(count)} ${reason}`);
   return joined([
-    `  ${second} s  offered ${formatNumber(offered)}/s  acked ${formatNumber(acked)}/s`,
+    `  ${second} s  offered ${formatNumber(offered)}/s  ${failures ? 'accepted' : 'acked'} ${formatNumber(acked)}/s`,
     lag !== null && `lag ${formatNumber(lag)}`,
     p99Ms !== null && `p99 ${formatNumber(p99Ms)} ms`,
     isr !== null && `ISR ${isr}`,
+    reasons.length > 0 && `failed: ${reasons.join(', ')}`,
   ]);
 }
 

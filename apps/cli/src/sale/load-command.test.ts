@@ -2,10 +2,10 @@ import { Command } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 import { defineLoad } from './load-command.ts';
-import { planLoad } from './run-load.ts';
+import { planLoad } from './plan-load.ts';
 
 function parse(line: string) {
-  const { build: _, ...options } = defineLoad(new Command()).parse(line.split(' '), { from: 'user' }).opts();
+  const options = defineLoad(new Command()).parse(line.split(' '), { from: 'user' }).opts();
   return planLoad(options, []);
 }
 
@@ -29,4 +29,30 @@ it.each([
   ['lab spike --rate 5 --seconds 5 --keep-alive --no-web --profile rush', 'one of constant, spike, opening-rush'],
 ])('%s is rejected', async (line, message) => {
   expect(await runSeatlog(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
+
+it.each([
+  ['--target http://127.0.0.1:1 --rate 5 --seconds 5 --acks 1', '--acks cannot be used with --target'],
+  ['--target 127.0.0.1:1 --rate 5 --seconds 5', 'does not begin with http://'],
+  ['--stages 5s:10 --rate 5', '--stages cannot be used with --rate'],
+  ['--stages 5s:1,000', '"000" is not a stage'],
+  ['--stages 5s:0', 'no buyer would arrive'],
+  ['--stages 1h:1000', 'at most 300000 buyers'],
+  ['--stages 5s:5 --threshold p99<5', 'Did you mean p99Ms?'],
+  ['--stages 5s:5 --target http://127.0.0.1:1 --shard 1/2', '--shard needs --start-at'],
+  ['--stages 5s:5 --start-at 2020-01-01T10:00', 'is not within the next 24 hours'],
+])('load %s is rejected', (line, message) => {
+  const run = () => runSeatlog(`load ${line}`);
+  return expect(run()).resolves.toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
+
+it('L4 plans stages that ramp and hold, for buyers who behave like the page', () => {
+  const { load, cells } = parse('--stages 10s:0-500,1m:500,10s:0');
+  expect(load?.curve).toEqual([
+    [10, 0, 500],
+    [60, 500, 500],
+    [10, 500, 0],
+  ]);
+  expect(cells[0]?.settings).toMatchObject({ profile: 'page', seconds: 80 });
+  expect(parse('--rate 5 --seconds 5').cells[0]?.settings.profile).toBe('constant');
 });

@@ -1,14 +1,22 @@
-import { type CommandUnknownOpts, InvalidArgumentError } from '@commander-js/extra-typings';
-import { acceptOpposites, repeated, typedArguments } from '../arguments.ts';
+import { type Command, type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { parseBaseUrl } from '@seatlog/runtime';
+import { acceptOpposites, decimal, optionValue, repeated, seconds, typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 
 const NOTES = `
-An arrival that cannot start within a second of its scheduled time is dropped and counted. Latencies count from the
-scheduled time. Exit code: 0 audit passed, 1 audit failed, 2 no result. The last line is JSON.
-If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one.
+Examples:
+  seatlog load --rate 500 --seconds 20
+  seatlog load --target http://127.0.0.1:8080 --event winter-jazz --stages 10s:0-500,1m:500,10s:0 --threshold 'p99Ms<250'
+
+Exit code: 0 passed, 1 a check failed or no order was accepted, 2 no result, 99 a threshold was missed. The last line is JSON.
+OPERATOR_SECRET lifts the target's limits per address. DATABASE_URL, REDIS_URL and BROKERS name its stores for the full
+audit; without a target, these servers are used instead of new ones.
 To compare several values, use seatlog lab run --level ticketing.`;
 
+const OWN_SHOP = 'Without --target:';
+
 export type LoadOptions = ReturnType<ReturnType<typeof defineLoad>['opts']>;
+export type OutputOptions = Pick<LoadOptions, 'check' | 'junit' | 'results' | 'threshold' | 'json'>;
 
 export function addLoadCommand(program: CommandUnknownOpts, context: Context): void {
   const command = defineLoad(program).action(async (options) => {
@@ -17,40 +25,77 @@ export function addLoadCommand(program: CommandUnknownOpts, context: Context): v
     context.exitCode = await runLoad(context, options, typedArguments(command));
   });
   acceptOpposites(command);
+  const merge = command.enablePositionalOptions().command('merge');
+  addOutputOptions(merge.description('make one report and one audit of the shards of a load test'))
+    .argument('<folders...>', 'the folder of each shard')
+    .action(async (folders, options) => {
+      context.failureCode = 2;
+      const { mergeLoad } = await import('./run-load.ts');
+      context.exitCode = await mergeLoad(context, folders, options, typedArguments(merge));
+    });
 }
 
 /** The lab validates the values of its settings. */
 export function defineLoad(program: CommandUnknownOpts) {
-  return program
+  const command = program
     .command('load')
-    .description('load-test one ticket sale and audit it')
-    .requiredOption('--rate <n>', 'arrivals per second; buyers do not wait for earlier responses')
-    .requiredOption('--seconds <n>', 'duration of the measurement')
+    .description('load-test a running shop or a temporary one, and check the sale')
+    .option('--target <url>', 'address of a running shop (default: start a temporary one)', optionValue(parseBaseUrl))
+    .option('--event <id|file>', 'a test event of the target; without --target, an event file')
+    .option('--rate <n>', 'buyers per second, who do not wait for earlier responses')
+    .option('--seconds <n>', 'duration of the measurement')
+    .option('--stages <list>', 'instead of both: durations and rates, as in 10s:0-500,1m:500,10s:0')
+    .option('--arrivals <file>', 'instead of both: a CSV file with the time of each arrival, or with counts per second')
+    .option('--speed <factor>', 'play --arrivals faster or slower (default: 1)', decimal(0.01, 999))
+    .option('--find-limit', 'raise the rate until a threshold breaks, from --rate (100) in steps of --seconds (10)')
     .option(
       '--profile <name>',
-      'constant (default), spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls',
+      'page, constant, spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls (default: page; constant for --rate and --seconds without --target and --event)',
     )
+    .option('--think <time>', 'mean time from the basket to the payment in the profile page (default: 2s)')
+    .option('--seats <n>', 'seats on sale (default: as in the profile, or enough for all buyers and at least 20000)')
+    .option(
+      '--mix <shares>',
+      'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, and who leave (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1)',
+    )
+    .option('--connections <n>', 'maximum number of concurrent requests (default: 512)')
+    .option('--no-keep-alive', 'use a new connection for each request, like a real crowd')
+    .option('--seed <n>', 'random seed; the same seed repeats the same requests')
+    .option('--shard <i/n>', 'send only this part of the arrivals; see seatlog load merge')
+    .option('--start-at <time>', 'start at this time in ISO 8601, or in seconds since 1970')
+    .option(
+      '--settle <time>',
+      'how long the check of a target waits while no order ends (default: 30s)',
+      seconds(3600),
+    );
+  return addOutputOptions(command)
+    .optionsGroup(OWN_SHOP)
     .option('--partitions <n>', 'partitions of reservation-events (default: 6)')
     .option('--acks <acks>', 'acks of the producer in the booking API: all (default), 1 or 0')
     .option('--brokers <n>', 'number of brokers: 1 (default), or 3 that replicate all topics')
     .option('--workers <n>', 'number of reservation worker processes (default: 1)')
     .option('--web', 'also run the seat projector and the console')
-    .option('--seats <n>', 'seats on sale (default: as in the profile, or enough for all buyers and at least 20000)')
-    .option(
-      '--mix <shares>',
-      'buyers who request two seats, who request one of 20 popular seats, and whose card is declined (default: pairs=0.5,popular=0,declined=0)',
-    )
-    .option('--connections <n>', 'maximum number of concurrent requests (default: 512)')
-    .option('--no-keep-alive', 'use a new connection for each request, like a real crowd')
     .option('--warm-up <n>', 'minimum seconds at half the rate before the measurement (default: 5)')
-    .option('--seed <n>', 'random seed; the same seed repeats the same requests')
     .option('--fsync', 'make the brokers flush records to disk before they acknowledge them')
     .option('--kill <name@n>', 'kill a process n seconds into the measurement; it is restarted (repeatable)', kill)
     .option('--fault <name>', 'any fault of seatlog lab run, such as flush-redis@5s (repeatable)', repeated)
     .option('--data <folder>', 'keep the data and the logs of the processes in this folder')
-    .option('--results <folder>', 'folder for the run and its report (default: .data/lab)')
     .option('--no-build', 'in a checkout: use the existing build of the apps')
     .addHelpText('after', NOTES);
+}
+
+function addOutputOptions<Options extends Record<string, unknown>>(command: Command<[], Options>) {
+  return command
+    .option('--threshold <rule>', "a limit such as 'p99Ms<250' or 'failedShare<1%' (repeatable)", repeated)
+    .addOption(
+      new Option(
+        '--check <scope>',
+        'of a target (default: full for the demo, or if the variables name the stores)',
+      ).choices(['outside', 'full'] as const),
+    )
+    .option('--junit <file>', 'write the checks and the thresholds as JUnit XML')
+    .option('--json', 'write an event per second and the result to stdout, and everything else to stderr')
+    .option('--results <folder>', 'folder for the run and its report (default: .data/lab)');
 }
 
 function kill(text: string, previous: readonly string[] = []): readonly string[] {

@@ -1,93 +1,144 @@
-/** A load test is a run of the lab at the ticketing level with one cell and one attempt. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import {
   type Attempt,
-  commandLine,
   callerPath,
   checkMachineIsFree,
+  commandLine,
   ExitCode,
+  exitCodeOf,
+  findRun,
   formerSpikeKeys,
   headline,
+  judgeThresholds,
+  junitReport,
   type LabEvent,
-  parseMatrix,
-  type Plan,
-  planRun,
+  limitOf,
   RunFolder,
   runLab,
+  type RunSummary,
   summarizeRun,
   terminalReport,
   ticketingLevel,
+  writeReports,
 } from '@seatlog/load-tests';
-import { CommandError, externalServices } from '@seatlog/local-stack';
+import { mergeShards } from '@seatlog/load-tests/levels/sale/merge-shards';
+import { externalServices } from '@seatlog/local-stack';
 import type { Context } from '../context.ts';
 import { secondText } from '../lab/live-view.ts';
-import type { LoadOptions } from './load-command.ts';
+import type { LoadOptions, OutputOptions } from './load-command.ts';
+import { parseThresholds, planLoad } from './plan-load.ts';
+import { accessTo } from './shop-access.ts';
 
-export function planLoad(options: Omit<LoadOptions, 'data' | 'results' | 'build'>, args: readonly string[]): Plan {
-  const { kill = [], fault = [], fsync, keepAlive, web, warmUp = '5', brokers = '1', ...settings } = options;
-  const matrix = parseMatrix({
-    ...settings,
-    level: 'ticketing',
-    repeats: 1,
-    brokers,
-    'warm-up': warmUp,
-    fault: [...fault, ...kill].join('+') || 'none',
-    durability: fsync ? 'synced' : 'page-cache',
-    'keep-alive': keepAlive ? 'on' : 'off',
-    web: web ? 'on' : 'off',
-  });
-  return planRun(matrix, { name: 'spike', command: commandLine('load', args) });
-}
+const rootOf = ({ results }: OutputOptions): string | undefined =>
+  results === undefined ? undefined : callerPath(results);
 
+/** Progress goes to stderr, so that stdout begins with the answer. */
 export async function runLoad(context: Context, options: LoadOptions, args: readonly string[]): Promise<number> {
-  const { data, results, build, ...settings } = options;
-  const {
-    print: write,
-    terminal: { signal },
-  } = context;
-  const plan = planLoad(settings, args);
-  checkMachineIsFree();
-  const folder = RunFolder.create(plan, results === undefined ? undefined : callerPath(results));
+  const { data, build, target, check, shard } = options;
+  const { signal, env } = context.terminal;
+  const plan = planLoad(options, args, (line) => context.note(line));
+  // The other shards may still be buying, so only the merge can audit the stores.
+  const access =
+    target === undefined ? {} : accessTo(target, check ?? (shard === undefined ? undefined : 'outside'), env);
+  if (target === undefined) checkMachineIsFree();
+  const folder = RunFolder.create(plan, rootOf(options));
   const onEvent = (event: LabEvent): void => {
-    if (event.type === 'second') write(`${secondText(event)}\n`);
-    if (event.type === 'progress' || event.type === 'fault') write(`${event.message.trim()}\n`);
+    if (options.json) context.print(`${JSON.stringify(event)}\n`);
+    else if (event.type === 'second') context.note(secondText(event));
+    else if (event.type === 'progress' || event.type === 'fault') context.note(event.message.trim());
   };
   const keptData = data === undefined ? {} : { keepDataIn: callerPath(data) };
-  const exitCode = await runLab(folder, { signal, onEvent, level: ticketingLevel({ build }), ...keptData });
-  const summary = summarizeRun(folder.read());
-  const [attempt] = summary.attempts;
-  if (attempt === undefined) return exitCode;
-  if (attempt.status === 'failed') throw new CommandError(`The sale failed: ${attempt.why}`);
-
-  // Unlike an experiment, a load test also fails if theory predicts the damage.
-  const ok = headline(summary).type === 'clean';
-  const result = spikeOutput(folder, attempt, { ok, grade: summary.grade.name });
-  const json = JSON.stringify(result, (key, value: unknown) => (key === 'histogram' ? undefined : value));
-  writeFileSync(result.file, `${json}\n`);
-  write(
-    `\n${terminalReport(summary)}\n\n${ok ? '✓ audit passed' : '✗ audit failed'}. Report: ${join(folder.path, 'report.html')}\n`,
-  );
-  write(`${json}\n`);
-  return ok ? ExitCode.OK : ExitCode.UNEXPECTED;
+  const exitCode = await runLab(folder, { signal, onEvent, level: ticketingLevel({ build, access }), ...keptData });
+  return printResult(context, folder, options) ?? exitCode;
 }
 
-function spikeOutput(folder: RunFolder, attempt: Attempt, judgement: { readonly ok: boolean; readonly grade: string }) {
-  const plan = folder.plan();
-  const { counts, latencyMs, figures, verdict, violations, cpuMsPerThousand } = attempt;
-  const former = formerSpikeKeys({
-    plan,
-    attempt,
-    external: externalServices(),
-    file: join(folder.path, 'spike.json'),
-  });
+export async function mergeLoad(
+  context: Context,
+  names: readonly string[],
+  options: OutputOptions,
+  args: readonly string[],
+): Promise<number> {
+  const { signal, env } = context.terminal;
+  const folders = names.map((name) => findRun(name, rootOf(options)));
+  const thresholds = options.threshold && parseThresholds(options.threshold);
+  const target = folders[0]?.plan().load?.target;
+  const stores = target === undefined ? undefined : accessTo(target, options.check, env).stores;
+  const { plan, attempt } = await mergeShards(folders, stores, signal);
+  const folder = RunFolder.create(
+    {
+      ...plan,
+      run: plan.run.replace(/\d+of\d+(-\d+)?$/, 'merged'),
+      name: 'spike-merged',
+      command: commandLine('load merge', args),
+      load: { ...plan.load, thresholds: thresholds ?? plan.load.thresholds },
+    },
+    rootOf(options),
+  );
+  folder.writeAttempt(attempt);
+  await writeReports(folder);
+  const exitCode = printResult(context, folder, options) ?? ExitCode.NO_RESULT;
+  folder.openEvents()({ type: 'ended', state: 'finished', exitCode });
+  return exitCode;
+}
+
+/** Returns the exit code, or null if the run was interrupted. */
+function printResult(context: Context, folder: RunFolder, options: OutputOptions): number | null {
+  const summary = summarizeRun(folder.read());
+  const [attempt] = summary.attempts;
+  if (attempt === undefined) return null;
+  const hasOwnShop = summary.plan.load?.target === undefined && attempt.status !== 'failed';
+  const result = (hasOwnShop ? spikeOutput : loadOutput)(folder, summary, attempt);
+  const json = JSON.stringify(result, (key, value: unknown) => (key === 'histogram' ? undefined : value));
+  writeFileSync(result.file, `${json}\n`);
+  if (options.junit !== undefined) {
+    mkdirSync(dirname(callerPath(options.junit)), { recursive: true });
+    writeFileSync(callerPath(options.junit), junitReport(summary));
+  }
+  const verdict = verdictText(result.exitCode, attempt);
+  const text = `${terminalReport(summary)}\n\n${verdict}. Report: ${result.report}`;
+  if (options.json) context.note(text);
+  else context.print(`${text}\n`);
+  context.print(`${json}\n`);
+  return result.exitCode;
+}
+
+function verdictText(exitCode: number, { check, counts }: Attempt): string {
+  const name = check === 'full' ? 'audit' : 'check from outside';
+  if (exitCode === ExitCode.NO_RESULT) return '✗ no result';
+  if (exitCode === ExitCode.UNEXPECTED) return counts.acked === 0 ? '✗ failed' : `✗ ${name} failed`;
+  return exitCode === ExitCode.OK ? `✓ ${name} passed` : `✗ ${name} passed, but a threshold was missed`;
+}
+
+function loadOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
+  const { counts, latencyMs, figures, verdict, violations, cpuMsPerThousand, failures = [], steps = [] } = attempt;
+  const { load, seed } = summary.plan;
+  const { text, detail } = headline(summary);
+  const exitCode = exitCodeOf(summary);
   return {
-    ...judgement,
-    ...former,
-    seed: plan.seed,
-    counts: { ...former.counts, ...counts },
-    latencyMs: { ...former.latencyMs, ...latencyMs },
-    ...{ figures, verdict, violations, cpuMsPerThousand },
+    /** Whether the checks passed. Thresholds only change the exit code. */
+    ok: exitCode === ExitCode.OK || exitCode === ExitCode.THRESHOLD,
+    exitCode,
+    headline: `${text} ${detail}`,
+    grade: summary.grade.name as string,
+    ...{ seed, counts, latencyMs, figures, verdict, violations, cpuMsPerThousand, failures, steps },
+    bottleneck: attempt.bottleneck ?? null,
+    check: attempt.check ?? null,
+    thresholds: load?.findsLimit ? [] : judgeThresholds(load?.thresholds ?? [], attempt),
+    limitPerSecond: limitOf(attempt).held?.offeredPerSecond ?? null,
     folder: folder.path,
+    report: join(folder.path, 'report.html'),
+    file: join(folder.path, 'spike.json'),
+  };
+}
+
+function spikeOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
+  const output = loadOutput(folder, summary, attempt);
+  const former = formerSpikeKeys({ plan: summary.plan, attempt, external: externalServices(), file: output.file });
+  return {
+    ...former,
+    ...output,
+    counts: { ...former.counts, ...output.counts },
+    latencyMs: { ...former.latencyMs, ...output.latencyMs },
   };
 }

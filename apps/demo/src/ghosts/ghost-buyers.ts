@@ -7,20 +7,13 @@
 import { setMaxListeners } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Random, systemRandom, systemSleep } from '@seatlog/runtime';
-import type { Basket, GhostBuyers as Settings, GhostCrowd, Place } from '@seatlog/view-contracts';
-import {
-  BookingApi,
-  chooseSeats,
-  type ListedRow,
-  type QueueVisit,
-  type ReservationRequest,
-  takePlace,
-  waitForTurn,
-} from '@seatlog/shop-client';
+import type { GhostBuyers as Settings, GhostCrowd, Place } from '@seatlog/view-contracts';
+import { BookingApi, Buyer, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
 
 const TARGET_SHARE = 0.5;
 const DECLINED_CARDS = 0.05;
-const MAX_DECISION_MS = 10_000;
+const BEST_AVAILABLE = 0;
+const MEAN_DECISION_MS = 5000;
 /** In a rush, people decide faster. Otherwise, most of the hall would be in baskets. */
 const AVERAGE_VISITORS = 150;
 /** Maximum number of buyers who are deciding or paying at the same time. */
@@ -31,10 +24,8 @@ const MAX_TICKETS = 10_000;
 const CROWD_SIZE = 1000;
 const QUEUE_OPENING_MS = 500;
 const ARRIVAL_INTERVAL_MS = 100;
-const SEAT_LIST_INTERVAL_MS = 1000;
 const CONNECTIONS = 64;
-const MAX_ATTEMPTS = 10;
-const RETRY_DELAY_MS = 1000;
+const PATIENCE_MS = 10_000;
 
 export interface GhostBuyersOptions {
   readonly bookingApiUrl: string;
@@ -49,23 +40,25 @@ export class GhostBuyers {
   readonly #options: GhostBuyersOptions;
   readonly #random: Random;
   readonly #api: BookingApi;
+  readonly #buyer: Buyer;
+  readonly #seatMap: SeatMap;
   readonly #stopping = new AbortController();
   /** Status tokens of the orders, oldest first. */
   readonly #tickets: string[];
   readonly #runId = Date.now().toString(36);
-  #rows: readonly ListedRow[] = [];
   #visitors = 0;
-  #orders = 0;
+  #arrivals = 0;
   #crowd: 'absent' | 'arriving' | 'arrived' = 'absent';
 
   constructor(options: GhostBuyersOptions) {
     this.#options = options;
     this.#random = options.random ?? systemRandom;
     this.#api = new BookingApi(options.bookingApiUrl, CONNECTIONS);
+    this.#buyer = new Buyer(this.#api, null, { patienceMs: PATIENCE_MS, pause: (ms) => this.#pause(ms) });
+    this.#seatMap = new SeatMap(this.#api, options.eventId, this.#random);
     this.#tickets = readTickets(options.ticketFile);
     setMaxListeners(0, this.#stopping.signal);
     void this.#admitVisitors();
-    void this.#watchSeats();
   }
 
   get settings(): Settings {
@@ -101,97 +94,45 @@ export class GhostBuyers {
     }
   }
 
-  async #watchSeats(): Promise<void> {
-    do {
-      if (this.#settings.perMinute === 0) continue;
-      const response = await this.#api.seats(this.#options.eventId);
-      if (response.status === 200) this.#rows = response.body['rows'] as readonly ListedRow[];
-    } while (await this.#pause(SEAT_LIST_INTERVAL_MS));
-  }
-
   async #visit(): Promise<void> {
     this.#visitors += 1;
-    const visit = await this.#arrive();
-    await this.#queueAndShop(visit, await takePlace(visit));
+    await this.#shop(this.#arrive(), null);
     this.#visitors -= 1;
   }
 
   /** The buyers ask for a place twice, because the first ones arrive before the queue opens. */
   async #runCrowd(): Promise<void> {
     this.#crowd = 'arriving';
-    const visits = await Promise.all(Array.from({ length: CROWD_SIZE }, () => this.#arrive()));
-    await Promise.all(visits.map(takePlace));
+    const visits = Array.from({ length: CROWD_SIZE }, () => this.#arrive());
+    await Promise.all(visits.map((visit) => visit.enter()));
     await this.#pause(QUEUE_OPENING_MS);
-    const places = await Promise.all(visits.map(takePlace));
+    const places = await Promise.all(visits.map((visit) => visit.enter()));
     this.#crowd = 'arrived';
-    await Promise.all(visits.map((visit, index) => this.#queueAndShop(visit, places[index] ?? null)));
+    await Promise.all(visits.map((visit, index) => this.#shop(visit, places[index] ?? null)));
     this.#crowd = 'absent';
   }
 
-  async #arrive(): Promise<QueueVisit> {
-    const { body } = await this.#api.createSession();
-    const { eventId } = this.#options;
-    return { api: this.#api, eventId, session: String(body['session']), pause: (ms) => this.#pause(ms) };
-  }
-
-  async #queueAndShop(visit: QueueVisit, first: Place | null): Promise<void> {
-    const place = await waitForTurn(visit, first);
-    if (place === null) return;
-    if (place.state !== 'waiting') await this.#shop(visit);
-    if (place.state !== 'not-needed') await this.#api.place('DELETE', visit.session, visit.eventId);
-  }
-
-  async #shop({ session, eventId }: QueueVisit): Promise<void> {
-    const seats = chooseSeats(this.#rows, this.#isChosen(this.#settings.pairs) ? 2 : 1, this.#random) ?? [];
-    const basket = await this.#api.putBasket(
-      session,
-      eventId,
-      seats.map((seat) => `${eventId}:${seat}`),
-    );
-    const hasDecided = basket.status === 200 && (await this.#pause(this.#decisionMs()));
-    const { perMinute, abandon } = this.#settings;
-    const isBuying = hasDecided && perMinute > 0 && !this.#isChosen(abandon);
-    if (!isBuying || !(await this.#buy(session, basket.body as unknown as Basket))) {
-      await this.#api.putBasket(session, eventId, []);
-    }
-  }
-
-  /** Returns false if the seats are still in the basket. */
-  async #buy(session: string, { seats, token }: Basket): Promise<boolean> {
-    if (seats.length === 0) return false;
-    const order = {
-      session,
+  #arrive(): Visit {
+    const { perMinute, pairs, abandon } = this.#settings;
+    const thinkMs = Math.min(MEAN_DECISION_MS, (AVERAGE_VISITORS * 60_000) / Math.max(1, perMinute));
+    const habits = { pairs, best: BEST_AVAILABLE, leaving: abandon, declined: DECLINED_CARDS, thinkMs };
+    this.#arrivals += 1;
+    return new Visit({
+      buyer: this.#buyer,
       eventId: this.#options.eventId,
-      seatIds: seats.map(({ seatId }) => seatId),
-      basketToken: token,
-    };
-    const ticket =
-      (this.#isChosen(DECLINED_CARDS) ? await this.#pay({ ...order, card: 'declined' }) : null) ??
-      (await this.#pay({ ...order, card: 'good' }));
-    if (ticket === null) return false;
-    this.#tickets.push(ticket);
+      userId: `ghost-${this.#runId}-${this.#arrivals}`,
+      wish: wishOf(habits, this.#random),
+      seatMap: this.#seatMap,
+      isCalledOff: () => this.#settings.perMinute === 0,
+    });
+  }
+
+  async #shop(visit: Visit, place: Place | null): Promise<void> {
+    const end = await visit.run(place);
+    if (end.type !== 'bought') return;
+    this.#tickets.push(end.order.token);
     if (this.#tickets.length > MAX_TICKETS) this.#tickets.shift();
-    if (this.#isChosen(this.#settings.cancel) || this.#soldShare() > TARGET_SHARE) await this.#returnTicket();
-    return true;
-  }
-
-  /** Returns the status token of the order, or null if the visitor bought nothing. */
-  async #pay(order: Omit<ReservationRequest, 'userId' | 'idempotencyKey'>): Promise<string | null> {
-    this.#orders += 1;
-    const userId = `ghost-${this.#runId}-${this.#orders}`;
-    const request = { ...order, userId, idempotencyKey: userId };
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
-      const { status, body } = await this.#api.reserve(request);
-      if (status === 202) return String(body['token']);
-      const isFinal = status !== null && status < 500 && body['code'] !== 'IDEMPOTENCY_IN_FLIGHT';
-      if (isFinal || !(await this.#pause(RETRY_DELAY_MS))) return null;
-    }
-    return null;
-  }
-
-  #decisionMs(): number {
-    const averageInRush = (AVERAGE_VISITORS * 60_000) / Math.max(1, this.#settings.perMinute);
-    return this.#random.fraction() * Math.min(MAX_DECISION_MS, 2 * averageInRush);
+    if (this.#random.fraction() < this.#settings.cancel || this.#soldShare() > TARGET_SHARE) await this.#returnTicket();
   }
 
   async #returnTicket(): Promise<void> {
@@ -200,12 +141,8 @@ export class GhostBuyers {
   }
 
   #soldShare(): number {
-    const states = this.#rows.map((row) => row.states).join('');
+    const states = this.#seatMap.rows.map((row) => row.states).join('');
     return states.replaceAll(/[^s]/g, '').length / states.length;
-  }
-
-  #isChosen(share: number): boolean {
-    return this.#random.fraction() < share;
   }
 
   /** Returns false if the buyers must stop. */

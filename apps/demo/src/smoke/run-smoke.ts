@@ -18,9 +18,8 @@ import {
   type Violation,
   waitUntilIdle,
 } from '@seatlog/audit';
-import { BookingApi, waitForSeatMap } from '@seatlog/shop-client';
-import { Buyer } from '@seatlog/load-tests/levels/sale/buyer';
-import type { LatencyFigures } from '@seatlog/load-tests/engine/generator/latency-histogram';
+import { BookingApi, Buyer, waitForSeatMap } from '@seatlog/shop-client';
+import { type LatencyFigures, LatencyHistogram } from '@seatlog/load-tests/engine/generator/latency-histogram';
 import type { LeaderKill } from './leader-kill.ts';
 import { planSmoke, smokeSize } from './plan.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -73,8 +72,9 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
   const { tasksByBuyer } = planSmoke(await freeSeats(endpoints.databaseUrl, eventId), smokeSize, seed);
   const journal = new Journal(join(options.directory, 'smoke-journal.jsonl'));
   const api = new BookingApi(endpoints.bookingApiUrl, CONNECTIONS);
-  const buyer = new Buyer(api, journal);
-  const taskRunner = new TaskRunner(buyer, eventId, `smoke-${Date.now().toString(36)}`);
+  const latencies = { acceptMs: LatencyHistogram.empty(), confirmMs: LatencyHistogram.empty() };
+  const buyer = new Buyer(api, journal, latencies);
+  const taskRunner = new TaskRunner(buyer, eventId, `smoke-${Date.now().toString(36)}`, { usesBaskets: true });
   print(`selling: ${tasksByBuyer.length} buyers, ${smokeSize.seats} seats, seed ${seed}`);
   const startedAt = performance.now();
   const faultInjector = new SmokeFaults(tasksByBuyer.flat().length, options.fault);
@@ -103,7 +103,7 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
     seatMapFailures,
     journal,
     taskRunner,
-    buyer,
+    latencies,
     seconds,
     seed,
     killed,
@@ -148,7 +148,7 @@ interface SmokeRun {
   readonly seatMapFailures: readonly string[];
   readonly journal: Journal;
   readonly taskRunner: TaskRunner;
-  readonly buyer: Buyer;
+  readonly latencies: Readonly<Record<'acceptMs' | 'confirmMs', LatencyHistogram>>;
   readonly seconds: number;
   readonly seed: number;
   readonly killed: LeaderKill | null;
@@ -156,7 +156,7 @@ interface SmokeRun {
 }
 
 function summarize(outcome: SmokeRun): SmokeSummary {
-  const { report, seatMapFailures, journal, taskRunner, buyer, seconds, seed, killed, buyers } = outcome;
+  const { report, seatMapFailures, journal, taskRunner, latencies, seconds, seed, killed, buyers } = outcome;
   const { confirmed, rejected, cancelled, refunded } = report.figures;
   const { counts, failures } = taskRunner;
   const accepted = new Set(
@@ -186,8 +186,8 @@ function summarize(outcome: SmokeRun): SmokeSummary {
     repeated: counts.repeated,
     declined: counts.declined,
     resold: counts.resold,
-    acceptMs: buyer.acceptMs.figures(),
-    confirmMs: buyer.confirmMs.figures(),
+    acceptMs: latencies.acceptMs.figures(),
+    confirmMs: latencies.confirmMs.figures(),
     seconds,
     seed,
     killed,

@@ -1,8 +1,7 @@
 /**
  * Executes the tasks of the plan. Each task checks the responses that its buyers receive; the audit checks the rest.
  */
-import type { Buyer, Order, Purchase } from '@seatlog/load-tests/levels/sale/buyer';
-import type { Card } from '@seatlog/shop-client';
+import { type Buyer, type Card, type Order, type Purchase, Visit } from '@seatlog/shop-client';
 import type { Task } from './plan.ts';
 
 export interface TaskCounts {
@@ -24,9 +23,11 @@ export class TaskRunner {
   readonly #buyer: Buyer;
   readonly #eventId: string;
   readonly #runId: string;
+  readonly #usesBaskets: boolean;
   #keys = 0;
 
-  constructor(buyer: Buyer, eventId: string, runId: string) {
+  constructor(buyer: Buyer, eventId: string, runId: string, { usesBaskets = false } = {}) {
+    this.#usesBaskets = usesBaskets;
     this.#buyer = buyer;
     this.#eventId = eventId;
     this.#runId = runId;
@@ -35,6 +36,7 @@ export class TaskRunner {
   async run(task: Task): Promise<void> {
     switch (task.type) {
       case 'buy':
+        if (this.#usesBaskets) return this.#visit(task.buyer, task.seatIds);
         return void (await this.#buy(this.#request(task.buyer, task.seatIds)));
       case 'compete':
         return this.#compete(task.buyers, task.seatIds);
@@ -45,6 +47,17 @@ export class TaskRunner {
       case 'cancel':
         return this.#cancel(task);
     }
+  }
+
+  /** Buys like the page, with a place and a basket. The special cases send their orders directly. */
+  async #visit(buyer: number, seatIds: readonly string[]): Promise<void> {
+    const { eventId, userId, idempotencyKey } = this.#request(buyer, seatIds);
+    const wish = { count: seatIds.length, choice: seatIds, thinkMs: 0, leaves: false, isDeclined: false };
+    const end = await new Visit({ buyer: this.#buyer, eventId, userId: idempotencyKey, wish }).run();
+    if (end.type !== 'bought')
+      return this.#fail(`${userId} could not buy ${seatIds.join(', ')}: ${JSON.stringify(end)}`);
+    this.counts.accepted += 1;
+    await this.#expectStatus(end.order, 'CONFIRMED');
   }
 
   async #buy(request: Purchase): Promise<Order | null> {

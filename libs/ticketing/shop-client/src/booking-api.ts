@@ -1,31 +1,11 @@
 /** Client of the booking API. Returns network errors as `NoResponse` instead of throwing, and never retries. */
 import { crc32 } from 'node:zlib';
-import { Pool } from 'undici';
+import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse } from './http-client.ts';
 
-/** Longer than any deadline of the API, so no response can arrive later. */
-const RESPONSE_TIMEOUT_MS = 15_000;
-
-export interface ApiResponse {
-  readonly status: number;
-  readonly body: Readonly<Record<string, unknown>>;
-  readonly retryAfterMs: number | null;
-}
-
-export interface NoResponse {
-  readonly status: null;
-  readonly body: Readonly<Record<string, never>>;
-  readonly reason: string;
-}
+export type { ApiResponse, NoResponse };
 
 const CARD_TOKENS = { good: 'tok_ok', declined: 'tok_declined' } as const;
 export type Card = keyof typeof CARD_TOKENS;
-
-export interface ApiRequest {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  readonly path: string;
-  readonly headers?: Record<string, string>;
-  readonly body?: string;
-}
 
 export interface ReservationRequest {
   readonly userId: string;
@@ -36,19 +16,34 @@ export interface ReservationRequest {
   readonly card: Card;
   /** The basket that holds the seats, if there is one. */
   readonly basketToken?: string;
+  /** The total that the buyer was shown. */
+  readonly expectedTotal?: { readonly amount: number; readonly currency: string };
+}
+
+export interface BookingApiOptions {
+  /** If false, each request uses a new connection, like the requests of a real crowd. */
+  readonly keepAlive?: boolean;
+  /** Lifts the limits per address, which all buyers of one machine would share. */
+  readonly operatorSecret?: string | undefined;
+  readonly onResponse?: (response: ApiResponse | NoResponse) => void;
 }
 
 export class BookingApi {
-  readonly #pool: Pool;
+  readonly #client: HttpClient;
+  readonly #options: BookingApiOptions;
 
-  /** Without `keepAlive`, each request uses a new connection, like the requests of a real crowd. */
-  constructor(url: string, connections: number, keepAlive = true) {
-    this.#pool = new Pool(url, {
-      connections,
-      pipelining: keepAlive ? 1 : 0,
-      headersTimeout: RESPONSE_TIMEOUT_MS,
-      bodyTimeout: RESPONSE_TIMEOUT_MS,
-    });
+  constructor(url: string, connections: number, options: BookingApiOptions = {}) {
+    this.#client = new HttpClient(url, connections, options.keepAlive ?? true);
+    this.#options = options;
+  }
+
+  /** Requests that wait for a connection. */
+  get waitingRequests(): number {
+    return this.#client.waiting;
+  }
+
+  events(): Promise<ApiResponse | NoResponse> {
+    return this.send({ method: 'GET', path: '/events' });
   }
 
   createSession(): Promise<ApiResponse | NoResponse> {
@@ -56,15 +51,18 @@ export class BookingApi {
   }
 
   reserve(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
-    const { userId, session, seatIds, card, eventId, idempotencyKey, basketToken } = request;
+    const { userId, session, seatIds, card, eventId, idempotencyKey, basketToken, expectedTotal } = request;
+    const headers = this.#headersOf(session);
+    headers['idempotency-key'] = idempotencyKey;
     return this.send({
       method: 'POST',
       path: `/events/${eventId}/reservations`,
-      headers: { ...headersOf(session), 'idempotency-key': idempotencyKey },
+      headers,
       body: JSON.stringify({
         userId,
         seats: seatIds,
         basketToken,
+        expectedTotal,
         payment: { method: 'card', cardToken: CARD_TOKENS[card] },
       }),
     });
@@ -73,12 +71,18 @@ export class BookingApi {
   /** Holds these seats, and releases the others in the basket of the session. */
   putBasket(session: string, eventId: string, seatIds: readonly string[]): Promise<ApiResponse | NoResponse> {
     const body = JSON.stringify({ seats: seatIds });
-    return this.send({ method: 'PUT', path: `/events/${eventId}/basket`, headers: headersOf(session), body });
+    return this.send({ method: 'PUT', path: `/events/${eventId}/basket`, headers: this.#headersOf(session), body });
+  }
+
+  /** Lets the shop choose and hold the best free seats. */
+  holdBest(session: string, eventId: string, count: number): Promise<ApiResponse | NoResponse> {
+    const path = `/events/${eventId}/basket/best`;
+    return this.send({ method: 'POST', path, headers: this.#headersOf(session), body: JSON.stringify({ count }) });
   }
 
   /** Takes or reads the place of the session in the waiting room, or gives it up. */
   place(method: 'PUT' | 'DELETE', session: string, eventId: string): Promise<ApiResponse | NoResponse> {
-    const { 'content-type': _, ...headers } = headersOf(session);
+    const { 'content-type': _, ...headers } = this.#headersOf(session);
     return this.send({ method, path: `/waiting-room/${eventId}/place`, headers });
   }
 
@@ -92,18 +96,9 @@ export class BookingApi {
 
   /** Requests the compressed seat list like a browser, and discards it. Returns whether that succeeded. */
   async downloadSeats(eventId: string): Promise<boolean> {
-    try {
-      const headers = { 'accept-encoding': 'gzip' };
-      const { statusCode, body } = await this.#pool.request({
-        method: 'GET',
-        path: `/events/${eventId}/seats?form=rows`,
-        headers,
-      });
-      await body.arrayBuffer();
-      return statusCode === 200;
-    } catch {
-      return false;
-    }
+    const path = `/events/${eventId}/seats?form=rows`;
+    const { status } = await this.send({ method: 'GET', path, headers: { 'accept-encoding': 'gzip' }, discards: true });
+    return status === 200;
   }
 
   status(statusUrl: string): Promise<ApiResponse | NoResponse> {
@@ -116,33 +111,30 @@ export class BookingApi {
 
   /** Waits for the requests in flight. */
   close(): Promise<void> {
-    return this.#pool.close();
+    return this.#client.close();
   }
 
   /** Aborts the requests in flight. */
   destroy(): Promise<void> {
-    return this.#pool.destroy();
+    return this.#client.destroy();
   }
 
   protected async send(request: ApiRequest): Promise<ApiResponse | NoResponse> {
-    try {
-      const { statusCode, headers, body } = await this.#pool.request(request);
-      const text = await body.text();
-      const seconds = Number(headers['retry-after'] ?? Number.NaN);
-      return {
-        status: statusCode,
-        body: text === '' ? {} : (JSON.parse(text) as Record<string, unknown>),
-        retryAfterMs: Number.isFinite(seconds) ? seconds * 1000 : null,
-      };
-    } catch (error) {
-      return { status: null, body: {}, reason: error instanceof Error ? error.message : String(error) };
-    }
+    const response = await this.#client.send(request);
+    this.#options.onResponse?.(response);
+    return response;
   }
-}
 
-/** Each buyer has an address of its own, like the buyers behind the proxy of a real shop. */
-function headersOf(session: string): Record<string, string> {
-  const hash = crc32(session);
-  const address = `10.${hash & 0xff}.${(hash >>> 8) & 0xff}.${(hash >>> 16) & 0xff}`;
-  return { 'content-type': 'application/json', authorization: `Bearer ${session}`, 'x-forwarded-for': address };
+  /** Each buyer has an address of its own, like the buyers behind the proxy of a real shop. */
+  #headersOf(session: string): Record<string, string> {
+    const hash = crc32(session);
+    const address = `10.${hash & 0xff}.${(hash >>> 8) & 0xff}.${(hash >>> 16) & 0xff}`;
+    const headers: Record<string, string> = {
+      'content-type': 'application/json',
+      authorization: `Bearer ${session}`,
+      'x-forwarded-for': address,
+    };
+    if (this.#options.operatorSecret !== undefined) headers['x-operator-secret'] = this.#options.operatorSecret;
+    return headers;
+  }
 }

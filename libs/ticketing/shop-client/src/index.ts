@@ -1,12 +1,19 @@
-/** The client with which load tests, the smoke sale and ghost buyers use the shop. */
+/** The client and the behaviour of the simulated buyers in load tests, the smoke sale and the demo. */
+export { BookingApi, type BookingApiOptions, type Card, type ReservationRequest } from './booking-api.ts';
 export {
-  type ApiRequest,
-  type ApiResponse,
-  BookingApi,
-  type Card,
-  type NoResponse,
-  type ReservationRequest,
-} from './booking-api.ts';
+  Buyer,
+  createSession,
+  interpretResponse,
+  isTerminal,
+  type Order,
+  outcomeOf,
+  type Purchase,
+  type PurchaseResult,
+  sessionIdOf,
+} from './buyer.ts';
 export { chooseSeats, type ListedRow } from './choose-seats.ts';
+export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
+export { seatIdsIn, SeatMap } from './seat-map.ts';
+export { type Habits, Visit, type VisitEnd, type Wish, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
 export { type QueueVisit, retryTransient, takePlace, waitForTurn } from './wait-for-turn.ts';

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Journal } from '@seatlog/audit';
-import { BookingApi } from '@seatlog/shop-client';
+import { BookingApi } from './booking-api.ts';
 import { Buyer, type Order, type Purchase } from './buyer.ts';
 
 type Reply = 'hang up' | { readonly status: number; readonly body: object; readonly retryAfter?: number };

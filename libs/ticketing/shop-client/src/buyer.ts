@@ -2,9 +2,11 @@
  * A correct client of the booking API. Retries a reservation with the same idempotency key until the response is
  * final, polls the order until it ends, and can cancel it. Writes each response to the journal.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Journal, ReservationOutcome } from '@seatlog/audit';
-import type { ApiResponse, BookingApi, NoResponse, ReservationRequest } from '@seatlog/shop-client';
-import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
+import type { BookingApi, ReservationRequest } from './booking-api.ts';
+import type { ApiResponse, NoResponse } from './http-client.ts';
+import { retryTransient } from './wait-for-turn.ts';
 
 const BUYER_TIMEOUT_MS = 120_000;
 const MIN_BACKOFF_MS = 50;
@@ -20,6 +22,7 @@ const RETRIABLE_CODES = new Set([
   'WAITING_ROOM_UNAVAILABLE',
   'SEAT_LOCK_UNAVAILABLE',
   'PAYMENT_UNAVAILABLE',
+  'PAYMENT_RATE_LIMITED',
   'RESERVATION_NOT_WRITTEN',
   'RESERVATION_UNKNOWN',
   'STATUS_UNAVAILABLE',
@@ -44,55 +47,78 @@ export type PurchaseResult =
   | { readonly type: 'refused'; readonly status: number; readonly code: string }
   | { readonly type: 'gave-up'; readonly reason: string };
 
-export class Buyer {
+export interface BuyerOptions {
+  /** How long a request is retried, and an order is polled. Default: two minutes. */
+  readonly patienceMs?: number;
+  /** Resolves with false if the buyer must stop. */
+  readonly pause?: (ms: number) => Promise<boolean>;
   /** From the request to the 202 response. */
-  readonly acceptMs = LatencyHistogram.empty();
+  readonly acceptMs?: { record(ms: number): void };
   /** From the 202 response until the buyer sees CONFIRMED. */
-  readonly confirmMs = LatencyHistogram.empty();
-  readonly #api: BookingApi;
-  readonly #journal: Journal;
+  readonly confirmMs?: { record(ms: number): void };
+}
+
+export class Buyer {
+  readonly api: BookingApi;
+  readonly pause: (ms: number) => Promise<boolean>;
+  readonly #journal: Pick<Journal, 'write'> | null;
+  readonly #options: BuyerOptions;
+  readonly #patienceMs: number;
   /** Sessions, keyed by user. */
   readonly #sessions = new Map<string, Promise<string>>();
 
-  constructor(api: BookingApi, journal: Journal) {
-    this.#api = api;
+  constructor(api: BookingApi, journal: Pick<Journal, 'write'> | null, options: BuyerOptions = {}) {
+    this.api = api;
+    this.pause = options.pause ?? ((ms) => sleep(ms, true));
     this.#journal = journal;
+    this.#options = options;
+    this.#patienceMs = options.patienceMs ?? BUYER_TIMEOUT_MS;
+  }
+
+  /** Returns a `pause` that gives up after `limitMs` from now. */
+  pauseFor(limitMs = this.#patienceMs): (ms: number) => Promise<boolean> {
+    const end = performance.now() + limitMs;
+    return async (ms) => performance.now() + ms < end && this.pause(ms);
+  }
+
+  retry(send: () => Promise<ApiResponse | NoResponse>): Promise<ApiResponse | NoResponse> {
+    return retryTransient(send, this.pauseFor());
   }
 
   /** The requests of a user have the same session. */
   async reserve(purchase: Purchase): Promise<PurchaseResult> {
     const { userId } = purchase;
-    const session = this.#sessions.get(userId) ?? createSession(this.#api);
+    const session = this.#sessions.get(userId) ?? createSession(this.api);
     this.#sessions.set(userId, session);
-    const request = { ...purchase, session: await session };
-    const end = performance.now() + BUYER_TIMEOUT_MS;
+    return this.order({ ...purchase, session: await session });
+  }
+
+  async order(request: ReservationRequest): Promise<PurchaseResult> {
+    const pause = this.pauseFor();
     for (let attempt = 0; ; attempt += 1) {
       const begin = performance.now();
-      const response = await this.#api.reserve(request);
+      const response = await this.api.reserve(request);
       const result = interpretResponse(request, response, performance.now());
       this.#record(request, result);
-      if (result.type === 'accepted') this.acceptMs.record(performance.now() - begin);
+      if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !RETRIABLE_CODES.has(result.code));
-      if (isFinal || performance.now() > end) return result;
-      await backOff(attempt, response.status === null ? null : response.retryAfterMs);
+      if (isFinal || !(await pause(backOffMs(attempt, response)))) return result;
     }
   }
 
   /** Polls the status until `isDone` returns true or the time is over. Returns the last status. */
   async follow(order: Order, isDone: (status: string) => boolean = isTerminal): Promise<string> {
-    const end = performance.now() + BUYER_TIMEOUT_MS;
+    const pause = this.pauseFor();
     let status = 'PENDING';
-    for (let attempt = 0; performance.now() < end; attempt += 1) {
-      const response = await this.#api.status(order.statusUrl);
+    for (let attempt = 0; ; attempt += 1) {
+      const response = await this.api.status(order.statusUrl);
       if (response.status === 200) status = textOf(response, 'status') ?? status;
-      if (isDone(status)) break;
-      const nextPollMs = response.status === 200 ? Number(response.body['nextPollMs'] ?? Number.NaN) : Number.NaN;
-      await backOff(attempt, Number.isFinite(nextPollMs) ? nextPollMs : null);
+      if (isDone(status) || !(await pause(backOffMs(attempt, response)))) break;
     }
-    if (status === 'CONFIRMED') this.confirmMs.record(performance.now() - order.acceptedAt);
+    if (status === 'CONFIRMED') this.#options.confirmMs?.record(performance.now() - order.acceptedAt);
     const { userId, eventId, idempotencyKey } = order.request;
     const { orderId } = order;
-    this.#journal.write({
+    this.#journal?.write({
       at: Date.now(),
       userId,
       eventId,
@@ -105,23 +131,22 @@ export class Buyer {
   }
 
   async cancel(order: Order): Promise<boolean> {
-    const end = performance.now() + BUYER_TIMEOUT_MS;
+    const pause = this.pauseFor();
     const { userId, eventId, idempotencyKey } = order.request;
     for (let attempt = 0; ; attempt += 1) {
-      const response = await this.#api.cancel(order.token);
+      const response = await this.api.cancel(order.token);
       const accepted = response.status === 202;
       const entry = { at: Date.now(), userId, eventId, idempotencyKey, orderId: order.orderId };
-      this.#journal.write({ ...entry, request: 'cancel', accepted });
+      this.#journal?.write({ ...entry, request: 'cancel', accepted });
       const isFinal = response.status !== null && response.status < 500 && response.status !== 429;
-      if (isFinal || performance.now() > end) return accepted;
-      await backOff(attempt, response.status === null ? null : response.retryAfterMs);
+      if (isFinal || !(await pause(backOffMs(attempt, response)))) return accepted;
     }
   }
 
   #record(request: ReservationRequest, result: PurchaseResult): void {
     const { userId, session, eventId, idempotencyKey, seatIds } = request;
     const outcome = outcomeOf(result);
-    this.#journal.write({
+    this.#journal?.write({
       at: Date.now(),
       userId,
       sessionId: sessionIdOf(session),
@@ -142,7 +167,7 @@ export async function createSession(api: BookingApi): Promise<string> {
     const session = response.status === 201 ? textOf(response, 'session') : undefined;
     if (session !== undefined) return session;
     if (performance.now() > end) throw new Error(`Cannot create a session: ${JSON.stringify(response)}`);
-    await backOff(attempt, response.status === null ? null : response.retryAfterMs);
+    await sleep(backOffMs(attempt, response));
   }
 }
 
@@ -210,7 +235,7 @@ function textOf(response: ApiResponse, field: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-function backOff(attempt: number, requestedMs: number | null): Promise<void> {
-  const ms = requestedMs ?? MIN_BACKOFF_MS * 2 ** Math.min(attempt, 10);
-  return new Promise((resolve) => setTimeout(resolve, Math.min(ms, MAX_BACKOFF_MS)));
+function backOffMs(attempt: number, response: ApiResponse | NoResponse): number {
+  const requestedMs = response.status === null ? null : (response.body['nextPollMs'] ?? response.retryAfterMs);
+  return Math.min(typeof requestedMs === 'number' ? requestedMs : MIN_BACKOFF_MS * 2 ** attempt, MAX_BACKOFF_MS);
 }

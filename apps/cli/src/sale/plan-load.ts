@@ -1,0 +1,163 @@
+/** A load test is a run of the lab at the ticketing level with one cell and one attempt. */
+import {
+  callerPath,
+  commandLine,
+  type Curve,
+  curveSchedule,
+  curveSeconds,
+  type LoadPlan,
+  loadReaders,
+  parseInstant,
+  parseMatrix,
+  parseShard,
+  parseStages,
+  parseThreshold,
+  type Plan,
+  planRun,
+  type Threshold,
+  thresholdNames,
+  ticketingLevel,
+  unknownName,
+} from '@seatlog/load-tests';
+import { bareValue, inputAt, readTextFile } from '@seatlog/runtime';
+import { UsageError } from '../failures.ts';
+import { parseArrivalsCsv } from './arrivals-csv.ts';
+import type { LoadOptions } from './load-command.ts';
+
+const DEFAULT_SETTLE_SECONDS = 30;
+const SEARCH = { rate: '100', seconds: '10', thresholds: ['p99Ms<500', 'failedShare<1%'] };
+const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
+const MAX_START_DELAY_MS = 86_400_000;
+const OWN_SHOP = [
+  'partitions',
+  'acks',
+  'brokers',
+  'workers',
+  'web',
+  'warmUp',
+  'fsync',
+  'kill',
+  'fault',
+  'data',
+] as const;
+
+const flag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+
+export function planLoad(options: LoadOptions, args: readonly string[], note: (line: string) => void = () => {}): Plan {
+  checkCombination(options);
+  const load = loadPlanOf(options, note);
+  const { curve, target, shard } = load;
+  const { kill = [], fault = [], warmUp = '5', brokers = '1' } = options;
+  const { partitions, acks, workers, seats, mix, connections, seed, think } = options;
+  // Commands that earlier releases accepted keep their buyers.
+  const isPlain = [curve, target, load.event, load.findsLimit, think].every((value) => value === undefined);
+  const duration = curve === undefined ? 0 : Math.ceil(curveSeconds(curve));
+  const settings = {
+    ...{ partitions, acks, workers, seats, mix, connections, seed, think, brokers },
+    level: 'ticketing',
+    repeats: 1,
+    profile: options.profile ?? (isPlain ? 'constant' : 'page'),
+    rate: curve === undefined ? (options.rate ?? SEARCH.rate) : Math.ceil(curveSchedule(curve).count / duration),
+    seconds: curve === undefined ? (options.seconds ?? SEARCH.seconds) : duration,
+    'warm-up': target === undefined ? warmUp : 0,
+    fault: [...fault, ...kill].join('+') || 'none',
+    durability: options.fsync ? 'synced' : 'page-cache',
+    'keep-alive': options.keepAlive ? 'on' : 'off',
+    web: options.web ? 'on' : 'off',
+  };
+  const matrix = parseMatrix(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)));
+  const name = shard === undefined ? 'spike' : `spike-${shard.index}of${shard.count}`;
+  const plan = planRun(matrix, { name, command: commandLine('load', args) });
+  if (plan.cells[0]?.settings.rate === 'auto' && (target !== undefined || load.findsLimit))
+    throw new UsageError('--rate needs a number here', 'use --find-limit to search for the highest rate');
+  return { ...plan, load };
+}
+
+export function parseThresholds(texts: readonly string[], findsLimit = false): Threshold[] {
+  const known = findsLimit
+    ? Object.keys(loadReaders)
+    : [...new Set([...Object.keys(loadReaders), ...thresholdNames(ticketingLevel())])];
+  return texts.map((text) => {
+    const threshold = inputAt('--threshold', () => parseThreshold(text));
+    if (!known.includes(threshold.name)) throw unknownName('threshold', threshold.name, known);
+    return threshold;
+  });
+}
+
+function checkCombination(options: LoadOptions): void {
+  const given = (...names: readonly (keyof LoadOptions)[]): string[] =>
+    names.filter((name) => options[name] !== undefined && options[name] !== false).map(flag);
+  const exclude = ([first]: readonly string[], [second]: readonly string[], hint: string): void => {
+    if (first !== undefined && second !== undefined)
+      throw new UsageError(`${first} cannot be used with ${second}`, hint);
+  };
+  const need = ([first]: readonly string[], name: keyof LoadOptions, hint: string): void => {
+    if (first !== undefined && options[name] === undefined) throw new UsageError(`${first} needs ${flag(name)}`, hint);
+  };
+  exclude(
+    given(...OWN_SHOP),
+    given('target'),
+    'it applies only to the temporary shop that the test starts without a target',
+  );
+  exclude(given('stages'), given('arrivals'), 'choose one');
+  exclude(
+    given('stages', 'arrivals'),
+    given('rate', 'seconds', 'findLimit'),
+    'both determine the arrivals, so choose one',
+  );
+  exclude(given('findLimit'), given('shard', 'fault', 'kill'), 'find the limit first, and then use --rate');
+  need(given('speed'), 'arrivals', 'it changes the speed of a recording');
+  need(
+    given('shard', 'check', 'settle'),
+    'target',
+    'a temporary shop has one generator, and always gets the full audit',
+  );
+  need(given('shard'), 'startAt', 'give all shards the same time, such as $(date -d +1min +%s)');
+  if (given('stages', 'arrivals', 'findLimit').length > 0) return;
+  const missing = (['rate', 'seconds'] as const).find((name) => options[name] === undefined);
+  if (missing !== undefined)
+    throw new UsageError(
+      `required option '--${missing} <n>' not specified`,
+      'use --rate with --seconds, or --stages, --arrivals or --find-limit',
+    );
+}
+
+function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPlan {
+  const { target, event, shard, startAt, findLimit, threshold = [], settle = DEFAULT_SETTLE_SECONDS } = options;
+  if (target !== undefined && new URL(target).username !== '')
+    throw new UsageError(
+      '--target contains a user name',
+      "remove it; the header Authorization carries the buyer's session",
+    );
+  const start = startAt === undefined ? undefined : inputAt('--start-at', () => parseInstant(startAt));
+  if (start !== undefined && (start < Date.now() || start > Date.now() + MAX_START_DELAY_MS)) {
+    const hint = `it is ${new Date().toISOString().slice(0, 19)}Z, and a time without a zone is in UTC`;
+    throw new UsageError(`--start-at ${startAt} is not within the next 24 hours`, hint);
+  }
+  const thresholds = parseThresholds(threshold, findLimit);
+  // A step in which all requests fail quickly must not count as held.
+  const defaults = findLimit ? parseThresholds(SEARCH.thresholds) : [];
+  const isMissing = ({ name }: Threshold): boolean =>
+    name === 'failedShare' ? !thresholds.some((one) => one.name.startsWith('failed')) : thresholds.length === 0;
+  return {
+    target,
+    event: event === undefined ? undefined : target === undefined ? callerPath(event) : bareValue(event),
+    curve: curveOf(options, note),
+    shard: shard === undefined ? undefined : inputAt('--shard', () => parseShard(shard)),
+    startAt: start,
+    findsLimit: findLimit || undefined,
+    thresholds: [...thresholds, ...defaults.filter(isMissing)],
+    settleMs: settle * 1000,
+  };
+}
+
+function curveOf({ stages, arrivals, speed = 1 }: LoadOptions, note: (line: string) => void): Curve | undefined {
+  const curve =
+    stages !== undefined
+      ? inputAt('--stages', () => parseStages(stages))
+      : arrivals &&
+        parseArrivalsCsv(readTextFile(callerPath(arrivals), { maxBytes: MAX_ARRIVALS_BYTES }), arrivals, speed, note);
+  if (curve === undefined) return undefined;
+  if (curve !== '' && curveSchedule(curve).count > 0) return curve;
+  throw new UsageError('no buyer would arrive', 'use a rate or count above 0');
+}

@@ -1,0 +1,26 @@
+import { findDemoAt, withoutGhostBuyers } from '@seatlog/demo';
+import type { ShopAccess } from '@seatlog/load-tests';
+import { externalServices, readRunningStack } from '@seatlog/local-stack';
+import { bareValue } from '@seatlog/runtime';
+import { UsageError } from '../failures.ts';
+
+/** If the target is the demo of this machine, its folder has what the variables would otherwise name. */
+export function accessTo(target: string, check: 'outside' | 'full' | undefined, env: NodeJS.ProcessEnv): ShopAccess {
+  const demo = findDemoAt(target);
+  const { databaseUrl, redisUrl, brokers } = externalServices(env);
+  const stores = demo
+    ? {
+        endpoints: demo.endpoints,
+        quietly: <Result>(audit: () => Promise<Result>) => withoutGhostBuyers(demo.endpoints, audit),
+      }
+    : databaseUrl && redisUrl && brokers
+      ? { endpoints: { databaseUrl, redisUrl, brokers } }
+      : undefined;
+  if (check === 'full' && stores === undefined)
+    throw new UsageError('--check full needs the stores of the shop', 'set DATABASE_URL, REDIS_URL and BROKERS');
+  return {
+    operatorSecret: bareValue(env['OPERATOR_SECRET'] ?? '') || demo?.endpoints.operatorSecret,
+    stores: check === 'outside' ? undefined : stores,
+    pids: demo && (() => readRunningStack(demo.dataDirectory)?.processes ?? {}),
+  };
+}

@@ -1,0 +1,113 @@
+/** Sends requests to one origin. Returns network errors as `NoResponse` instead of throwing, and never retries. */
+import { type Dispatcher, Pool } from 'undici';
+
+/** Longer than any deadline of the API, so no response can arrive later. */
+const RESPONSE_TIMEOUT_MS = 15_000;
+
+export interface ApiRequest {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  readonly path: string;
+  readonly headers?: Record<string, string>;
+  readonly body?: string;
+  /** Discards the body of a successful response. */
+  readonly discards?: true;
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  /** Empty if the body is not JSON, like the error page of a proxy. */
+  readonly body: Readonly<Record<string, unknown>>;
+  readonly retryAfterMs: number | null;
+}
+
+export interface NoResponse {
+  readonly status: null;
+  readonly body: Readonly<Record<string, never>>;
+  readonly reason: string;
+  /** Code of the error, such as `ECONNREFUSED`. */
+  readonly code?: string | undefined;
+}
+
+export class HttpClient {
+  readonly #pool: Pool;
+  readonly #prefix: string;
+
+  constructor(url: string, connections: number, keepAlive: boolean) {
+    const { origin, pathname } = new URL(url);
+    this.#prefix = pathname.replace(/\/$/, '');
+    this.#pool = new Pool(origin, {
+      connections,
+      pipelining: keepAlive ? 1 : 0,
+      headersTimeout: RESPONSE_TIMEOUT_MS,
+      bodyTimeout: RESPONSE_TIMEOUT_MS,
+    });
+  }
+
+  /** Requests that wait for a connection. */
+  get waiting(): number {
+    return this.#pool.stats.queued;
+  }
+
+  /** Uses `dispatch`, because the streams of `request` would double the CPU time of a load test. */
+  send({ method, path, headers = {}, body, discards }: ApiRequest): Promise<ApiResponse | NoResponse> {
+    return new Promise((resolve) => {
+      this.#pool.dispatch(
+        { method, path: this.#prefix + path, headers, body: body ?? null },
+        new Reader(resolve, discards),
+      );
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#pool.close();
+  }
+
+  destroy(): Promise<void> {
+    return this.#pool.destroy();
+  }
+}
+
+class Reader implements Dispatcher.DispatchHandler {
+  readonly #resolve: (response: ApiResponse | NoResponse) => void;
+  readonly #discards: boolean;
+  readonly #chunks: Buffer[] = [];
+  #status = 0;
+  #retryAfterMs: number | null = null;
+
+  constructor(resolve: (response: ApiResponse | NoResponse) => void, discards = false) {
+    this.#resolve = resolve;
+    this.#discards = discards;
+  }
+
+  onRequestStart(): void {
+    // undici recognizes the version of a handler by this method.
+  }
+
+  onResponseStart(_: unknown, status: number, headers: Readonly<Record<string, unknown>>): void {
+    const seconds = Number(headers['retry-after'] ?? Number.NaN);
+    this.#status = status;
+    this.#retryAfterMs = Number.isFinite(seconds) ? seconds * 1000 : null;
+  }
+
+  onResponseData(_: unknown, chunk: Buffer): void {
+    if (!this.#discards || this.#status >= 400) this.#chunks.push(chunk);
+  }
+
+  onResponseEnd(): void {
+    const bytes = this.#chunks.length === 1 ? this.#chunks[0] : Buffer.concat(this.#chunks);
+    this.#resolve({ status: this.#status, body: parseBody(String(bytes)), retryAfterMs: this.#retryAfterMs });
+  }
+
+  onResponseError(_: unknown, { message, code }: NodeJS.ErrnoException): void {
+    // The error for a host with several addresses has no message.
+    this.#resolve({ status: null, body: {}, reason: message || String(code), code });
+  }
+}
+
+function parseBody(text: string): ApiResponse['body'] {
+  try {
+    return /^[[{]/.test(text) ? (JSON.parse(text) as ApiResponse['body']) : {};
+  } catch {
+    return {};
+  }
+}

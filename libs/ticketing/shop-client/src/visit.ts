@@ -1,0 +1,165 @@
+/**
+ * What a simulated person does in the shop, with the requests of its pages: session, waiting room, seat map, best
+ * available or own choice, basket, thinking, and then paying or leaving.
+ */
+import type { Random } from '@seatlog/runtime';
+import type { Basket, Place } from '@seatlog/view-contracts';
+import type { Buyer, Order, PurchaseResult } from './buyer.ts';
+import type { ApiResponse, NoResponse } from './http-client.ts';
+import type { SeatMap } from './seat-map.ts';
+import { type QueueVisit, takePlace, waitForTurn } from './wait-for-turn.ts';
+
+/** How often a buyer starts again, because others were faster or a queue has opened. */
+const MAX_ROUNDS = 4;
+const MAX_WAIT_MS = 300_000;
+
+/** All but `thinkMs` are shares of the buyers. */
+export interface Habits {
+  readonly pairs: number;
+  /** They let the shop choose. */
+  readonly best: number;
+  /** They leave without paying. */
+  readonly leaving: number;
+  /** Their first card is declined. */
+  readonly declined: number;
+  /** Mean time from the basket to the payment. */
+  readonly thinkMs: number;
+}
+
+export interface Wish {
+  readonly count: number;
+  readonly choice: 'best' | 'own' | readonly string[];
+  readonly thinkMs: number;
+  readonly leaves: boolean;
+  readonly isDeclined: boolean;
+}
+
+export function wishOf({ pairs, best, leaving, declined, thinkMs }: Habits, random: Random): Wish {
+  return {
+    count: random.fraction() < pairs ? 2 : 1,
+    choice: random.fraction() < best ? 'best' : 'own',
+    thinkMs: 2 * thinkMs * random.fraction(),
+    leaves: random.fraction() < leaving,
+    isDeclined: random.fraction() < declined,
+  };
+}
+
+export interface VisitOptions {
+  readonly buyer: Buyer;
+  readonly eventId: string;
+  /** Unique, because the idempotency keys are derived from it. */
+  readonly userId: string;
+  readonly wish: Wish;
+  /** Only needed for an own choice. */
+  readonly seatMap?: SeatMap;
+  /** Returns true if the buyer should leave instead of paying. */
+  readonly isCalledOff?: () => boolean;
+  /** `tookMs` includes retries. */
+  readonly onOrder?: (result: PurchaseResult, tookMs: number) => void;
+}
+
+export type VisitEnd =
+  | { readonly type: 'bought'; readonly order: Order }
+  | { readonly type: 'left' | 'sold-out' }
+  | { readonly type: 'failed'; readonly reason: string };
+
+const failed = (reason: unknown): VisitEnd => ({ type: 'failed', reason: String(reason) });
+const reasonOf = (response: ApiResponse | NoResponse): unknown =>
+  response.status === null ? response.reason : (response.body['code'] ?? `status ${response.status}`);
+
+export class Visit {
+  hasQueued = false;
+  readonly #options: VisitOptions;
+  #session: string | null = null;
+  #orders = 0;
+
+  constructor(options: VisitOptions) {
+    this.#options = options;
+  }
+
+  /** Creates the session if necessary, and asks for a place. Returns null if the shop fails. */
+  async enter(): Promise<Place | null> {
+    const { buyer } = this.#options;
+    if (this.#session === null) {
+      const { status, body } = await buyer.retry(() => buyer.api.createSession());
+      if (status !== 201) return null;
+      this.#session = String(body['session']);
+    }
+    return takePlace(this.#inQueue(buyer.pauseFor()));
+  }
+
+  /** `first` is the result of an earlier `enter`. */
+  async run(first: Place | null = null): Promise<VisitEnd> {
+    const { buyer, eventId } = this.#options;
+    let end = failed('other buyers were faster');
+    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+      const taken = (round === 0 ? first : null) ?? (await this.enter());
+      this.hasQueued ||= taken !== null && taken.state !== 'not-needed';
+      const place = taken && (await waitForTurn(this.#inQueue(buyer.pauseFor(MAX_WAIT_MS)), taken));
+      const result =
+        place === null
+          ? failed('no place in the waiting room')
+          : place.queue.phase === 'sold-out' && place.state !== 'admitted' && place.state !== 'not-needed'
+            ? ({ type: 'sold-out' } as const)
+            : await this.#shop();
+      if (result === 'again') continue;
+      end = result;
+      break;
+    }
+    if (this.hasQueued && this.#session !== null) await buyer.api.place('DELETE', this.#session, eventId);
+    return end;
+  }
+
+  #inQueue(pause: QueueVisit['pause']): QueueVisit {
+    const { buyer, eventId } = this.#options;
+    return { api: buyer.api, eventId, session: this.#session ?? '', pause };
+  }
+
+  async #shop(): Promise<VisitEnd | 'again'> {
+    const { buyer, eventId, wish, isCalledOff } = this.#options;
+    const response = await this.#fillBasket();
+    if (response === null || response.body['code'] === 'NO_SEATS_AVAILABLE') return { type: 'sold-out' };
+    if (response.status !== 200) return reasonOf(response) === 'PLACE_REQUIRED' ? 'again' : failed(reasonOf(response));
+    const basket = response.body as unknown as Basket;
+    if (basket.refused.length > 0) return 'again';
+    const isPaying = (await buyer.pause(wish.thinkMs)) && !wish.leaves && isCalledOff?.() !== true;
+    const end = isPaying ? await this.#pay(basket) : ({ type: 'left' } as const);
+    if (end !== 'again' && end.type !== 'bought') await buyer.api.putBasket(this.#session ?? '', eventId, []);
+    return end;
+  }
+
+  /** Returns null if the seat map shows no free seat. */
+  async #fillBasket(): Promise<ApiResponse | NoResponse | null> {
+    const { buyer, eventId, wish, seatMap } = this.#options;
+    const [api, session] = [buyer.api, this.#session ?? ''];
+    // The buyers share the parsed list, but each causes the load of reading it.
+    await Promise.all([api.downloadSeats(eventId), seatMap?.refresh()]);
+    const { choice, count } = wish;
+    if (choice === 'best' || (choice === 'own' && !seatMap?.rows.length))
+      return buyer.retry(() => api.holdBest(session, eventId, count));
+    const seatIds = choice === 'own' ? (seatMap?.choose(count) ?? []) : choice;
+    return seatIds.length === 0 ? null : buyer.retry(() => api.putBasket(session, eventId, seatIds));
+  }
+
+  async #pay(basket: Basket): Promise<VisitEnd | 'again'> {
+    const { buyer, eventId, userId, wish, onOrder } = this.#options;
+    const seatIds = basket.seats.map(({ seatId }) => seatId);
+    const card = wish.isDeclined && this.#orders === 0 ? 'declined' : 'good';
+    this.#orders += 1;
+    const order = { userId, eventId, idempotencyKey: `${userId}-${this.#orders}`, seatIds, card } as const;
+    const startedAt = performance.now();
+    const result = await buyer.order({
+      ...order,
+      session: this.#session ?? '',
+      basketToken: basket.token,
+      expectedTotal: basket.total,
+    });
+    onOrder?.(result, performance.now() - startedAt);
+    if (result.type === 'accepted') return { type: 'bought', order: result.order };
+    if (result.type === 'gave-up') return failed(result.reason);
+    if (result.code === 'PAYMENT_DECLINED' && this.#orders < MAX_ROUNDS) return this.#pay(basket);
+    return ['PLACE_REQUIRED', 'SEAT_TAKEN', 'BASKET_GONE', 'TOTAL_CHANGED'].includes(result.code)
+      ? 'again'
+      : failed(result.code);
+  }
+}

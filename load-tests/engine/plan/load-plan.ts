@@ -1,0 +1,31 @@
+/** What only `seatlog load` can ask for. */
+import type { Curve } from '../generator/arrival-schedule.ts';
+
+export interface Threshold {
+  readonly name: string;
+  readonly operator: '<' | '<=' | '>' | '>=';
+  readonly limit: number;
+}
+
+/** One of several generators that share the arrivals. `index` counts from 1. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+export interface LoadPlan {
+  /** URL of a running shop. Without it, the test starts its own. */
+  readonly target?: string | undefined;
+  /** With a target, the id of its event. Otherwise the path of an event file. */
+  readonly event?: string | undefined;
+  /** Replaces the constant rate. The setting `rate` is then its mean. */
+  readonly curve?: Curve | undefined;
+  readonly shard?: Shard | undefined;
+  /** Milliseconds since the epoch. */
+  readonly startAt?: number | undefined;
+  /** The settings `rate` and `seconds` are then those of the first step. */
+  readonly findsLimit?: boolean | undefined;
+  readonly thresholds: readonly Threshold[];
+  /** How long the check from outside waits while no order ends. */
+  readonly settleMs: number;
+}

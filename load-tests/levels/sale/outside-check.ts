@@ -1,0 +1,112 @@
+/** Checks a sale with nothing but the public API of the shop. */
+import { systemSleep } from '@seatlog/runtime';
+import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
+import type { Measurement } from '../../engine/run-folder/attempt.ts';
+import { MAX_EXAMPLES, type Outcome } from '../../engine/verdict.ts';
+import { explain, reasonOf } from './failures.ts';
+import type { AcceptedOrder } from './generator.ts';
+
+export const CHECK_CONNECTIONS = 32;
+const POLL_INTERVAL_MS = 250;
+const MAX_NAMED_SEATS = 3;
+
+/** A line of `orders.jsonl` after the check. */
+export interface CheckedOrder extends AcceptedOrder {
+  /** The last one that the shop reported; `UNKNOWN` if it reported none. */
+  readonly status: string;
+  readonly soldSeatIds: readonly string[];
+  /** Why the status is `UNKNOWN`. */
+  readonly problem?: string;
+}
+
+export interface CheckOptions {
+  readonly api: BookingApi;
+  readonly settleMs: number;
+  readonly signal: AbortSignal;
+}
+
+const hasEnded = ({ status, isCancelled }: CheckedOrder): boolean =>
+  isTerminal(status) && !(isCancelled === true && status === 'CONFIRMED');
+
+/** Polls the orders until all have ended, or none has for `settleMs`. */
+export async function readOrders(accepted: readonly AcceptedOrder[], options: CheckOptions): Promise<CheckedOrder[]> {
+  const { api, settleMs, signal } = options;
+  const orders = accepted.map((order): CheckedOrder => ({ ...order, status: 'UNKNOWN', soldSeatIds: [] }));
+  let [endedAt, respondedAt] = [performance.now(), performance.now()];
+  const poll = async (open: Iterable<readonly [number, CheckedOrder]>): Promise<void> => {
+    for (const [index, { problem: _, ...order }] of open) {
+      if (signal.aborted || performance.now() - respondedAt > settleMs) return;
+      const response = await api.status(order.statusUrl);
+      const { status, seats } = response.body as { status?: string; seats?: { seatId: string; status: string }[] };
+      if (response.status !== 200 || !Array.isArray(seats)) {
+        if (order.status === 'UNKNOWN')
+          orders[index] = { ...order, problem: explain(reasonOf(response) ?? '', response) };
+        continue;
+      }
+      const soldSeatIds = seats.flatMap((seat) => (seat.status === 'CONFIRMED' ? seat.seatId : []));
+      const checked = (orders[index] = { ...order, status: String(status), soldSeatIds });
+      respondedAt = performance.now();
+      if (hasEnded(checked)) endedAt = respondedAt;
+    }
+  };
+  for (;;) {
+    const open = [...orders.entries()].filter(([, order]) => !hasEnded(order)).values();
+    await Promise.all(Array.from({ length: CHECK_CONNECTIONS }, () => poll(open)));
+    if (orders.every(hasEnded) || performance.now() - endedAt > settleMs) return orders;
+    await systemSleep(POLL_INTERVAL_MS, signal);
+  }
+}
+
+/** Only compares the seats of these orders, because other buyers may have bought any other. */
+export async function checkSeatMap(
+  eventId: string,
+  orders: readonly CheckedOrder[],
+  options: CheckOptions,
+): Promise<string[]> {
+  const { api, settleMs, signal } = options;
+  const seatIds = [...new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds))];
+  const deadline = performance.now() + settleMs;
+  while (seatIds.length > 0) {
+    const response = await api.seats(eventId);
+    const sold = new Set(seatIdsIn(eventId, (response.body['rows'] ?? []) as readonly ListedRow[], 's'));
+    const missing = seatIds.filter((seatId) => !sold.has(seatId));
+    if (missing.length === 0) break;
+    if (performance.now() > deadline) {
+      if (response.status !== 200)
+        return [`The seat map cannot be read: ${explain(reasonOf(response) ?? '', response)}.`];
+      const examples = missing.slice(0, MAX_NAMED_SEATS).join(', ');
+      return [`The seat map does not show ${missing.length} of the confirmed seats as sold, such as ${examples}.`];
+    }
+    await systemSleep(POLL_INTERVAL_MS, signal);
+  }
+  return [];
+}
+
+/** Pure. */
+export function outsideVerdict(orders: readonly CheckedOrder[]): Pick<Measurement, 'verdict' | 'violations'> {
+  const outcome = (examples: readonly string[]): Outcome => ({
+    found: examples.length,
+    examined: orders.length,
+    expected: 'none',
+    examples: examples.slice(0, MAX_EXAMPLES),
+  });
+  const sales = orders.flatMap(({ orderId, soldSeatIds }) => soldSeatIds.map((seatId) => ({ seatId, orderId })));
+  const oversold = [...Map.groupBy(sales, ({ seatId }) => seatId)]
+    .filter(([, same]) => same.length > 1)
+    .map(([seatId, same]) => `${seatId} is in ${same.length} confirmed orders`);
+  const unknown = orders.filter(({ status }) => status === 'UNKNOWN');
+  const lost = orders
+    .filter((order) => !hasEnded(order) && order.status !== 'UNKNOWN')
+    .map(
+      ({ orderId, status, isCancelled }) =>
+        `Order ${orderId} was ${isCancelled ? 'cancelled' : 'accepted'}, but is still ${status}`,
+    );
+  const problem = unknown.find((order) => order.problem !== undefined)?.problem ?? 'the shop did not respond';
+  return {
+    verdict: {
+      lost: { ...outcome(lost), found: lost.length === 0 && unknown.length > 0 ? null : lost.length },
+      oversold: outcome(oversold),
+    },
+    violations: unknown.length === 0 ? [] : [`The status of ${unknown.length} orders cannot be read: ${problem}.`],
+  };
+}

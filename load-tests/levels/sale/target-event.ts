@@ -1,0 +1,41 @@
+/** Asks a running shop whether an event may be load-tested. Throws an error that says why not. */
+import { type BookingApi, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
+import { explain, reasonOf } from './failures.ts';
+
+const MAX_NAMED_EVENTS = 5;
+
+interface ListedEvent {
+  readonly eventId: string;
+  readonly test?: unknown;
+}
+
+/** Returns the free seats. */
+export async function openTestEvent(api: BookingApi, target: string, eventId: string | undefined): Promise<string[]> {
+  const response = await api.events();
+  const events: unknown = response.body;
+  if (response.status === null || response.status >= 500)
+    throw new Error(`Cannot reach a shop at ${target}: ${explain(reasonOf(response) ?? '', response)}.`);
+  if (response.status !== 200 || !Array.isArray(events)) {
+    const problem = `GET ${target}/events returned ${response.status === 200 ? 'no list of events' : `status ${response.status}`}`;
+    throw new Error(`There is no shop at this URL: ${problem}. Use the address of the shop's front page.`);
+  }
+  const event = (events as readonly ListedEvent[]).find((one) => one.eventId === eventId);
+  const tests = (events as readonly ListedEvent[]).flatMap((one) => (one.test === true ? one.eventId : []));
+  const choices =
+    tests.length === 0 ? 'It has no test event.' : `Its test events: ${tests.slice(0, MAX_NAMED_EVENTS).join(', ')}.`;
+  if (eventId === undefined) throw new Error(`Choose an event of the shop with --event. ${choices}`);
+  if (event === undefined) throw new Error(`The shop has no event "${eventId}" on sale. ${choices}`);
+  if (event.test === undefined)
+    throw new Error(`The shop is too old to say whether ${eventId} is a test event. Upgrade it.`);
+  if (event.test !== true) {
+    throw new Error(
+      `${eventId} is not a test event, and a load test buys real seats. Apply a copy of its file with another id and "test: true".`,
+    );
+  }
+  const seats = await api.seats(eventId);
+  if (seats.status !== 200)
+    throw new Error(`The seats of ${eventId} cannot be read: ${explain(reasonOf(seats) ?? '', seats)}.`);
+  const free = seatIdsIn(eventId, seats.body['rows'] as readonly ListedRow[], '.');
+  if (free.length === 0) throw new Error(`${eventId} has no free seat. Use another test event.`);
+  return free;
+}

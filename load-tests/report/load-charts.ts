@@ -1,0 +1,89 @@
+/** The parts of the HTML report that only a load test has. */
+import * as Plot from '@observablehq/plot';
+import type { LoadPlan } from '../engine/plan/load-plan.ts';
+import type { Attempt, SeriesPoint } from '../engine/run-folder/attempt.ts';
+import { sum } from '../engine/statistics/sum.ts';
+import { MAX_POINTS, optional } from './detail-charts.ts';
+import { capitalize } from './labels.ts';
+import { failureTable, loadFacts, loadFindings, stepTable } from './load-answer.ts';
+import { type Content, foldedTable, html, htmlTable, type Markup, section } from './markup.ts';
+import { legend, lines, panels, plot, type Point } from './plot.ts';
+
+type Reader = (point: SeriesPoint) => number | null | undefined;
+
+export function loadSummary(load: LoadPlan, attempt: Attempt): Markup {
+  const facts = loadFacts(load, attempt).map(
+    ({ label, value, remark }) => html`<p><span>${label}</span><b>${value}</b><span>${remark}</span></p>`,
+  );
+  const findings = loadFindings(load, attempt).map(
+    ([label, text]) => html`<dt>${label}<dd class="${text.startsWith('✗') && 'bad'}">${capitalize(text)}`,
+  );
+  return html`<div class="facts">${facts}</div><dl class="findings">${findings}</dl>`;
+}
+
+export function loadSections(attempt: Attempt): Content {
+  const [failures, steps] = [failureTable(attempt), stepTable(attempt)];
+  return [
+    failures.length > 0 &&
+      section(
+        {
+          title: 'Failed requests',
+          guide: 'Each retry counts. A seat that is taken or a declined card is not a failure.',
+          isWide: true,
+        },
+        html`<div class="reasons">${htmlTable('Failed requests', failures)}</div>`,
+      ),
+    attempt.series.length > 1 && seconds(attempt),
+    steps.length > 0 &&
+      section(
+        { title: 'Steps of the search', guide: 'A step that missed a threshold was tried twice.' },
+        htmlTable('Steps', steps),
+      ),
+  ];
+}
+
+function seconds({ series, fault }: Attempt): Markup {
+  const size = Math.ceil(series.length / MAX_POINTS);
+  const groups = [...Map.groupBy(series, (_, index) => Math.floor(index / size)).values()];
+  const end = series.at(-1)?.second ?? 0;
+  const chart = (label: string, readers: Readonly<Record<string, Reader>>): Content => {
+    // The highest value stands for several seconds, so that a long run hides no peak.
+    const points = Object.values(readers).map((read) =>
+      groups.flatMap((group): Point[] => {
+        const values = group.flatMap((point) => read(point) ?? []);
+        return values.length === 0 ? [] : [[(group[0]?.second ?? 0) - 0.5, Math.max(...values)]];
+      }),
+    );
+    if (points.flat().length === 0) return null;
+    const x = { domain: [0, end], ticks: Math.min(end, 6), tickFormat: (second: number) => `${second} s`, label: null };
+    const marks = [fault && Plot.ruleX([fault.atMs / 1000], { stroke: 'var(--bad)' }), ...lines(points)];
+    return [legend(Object.keys(readers)), plot(label, { x, y: { zero: true, label }, marks, marginBottom: 24 })];
+  };
+  const failed: Reader = ({ failures = {} }) => sum(Object.values(failures));
+  const charts = [
+    [
+      'Rates',
+      chart('per second', {
+        buyers: ({ offered }) => offered,
+        'accepted orders': ({ acked }) => acked,
+        'failed requests': failed,
+      }),
+    ],
+    ['Latency of accepted orders', chart('ms', { p50: ({ p50Ms }) => p50Ms, p99: ({ p99Ms }) => p99Ms })],
+    ['Events that wait for a worker', chart('events', { lag: ({ lag }) => lag })],
+  ] as const;
+  const rows = groups.flatMap(([point]) =>
+    point === undefined
+      ? []
+      : [[point.second, point.offered, point.acked, failed(point), point.p50Ms, point.p99Ms, point.lag].map(optional)],
+  );
+  const guide = `p99 is the time within which 99 of 100 orders were accepted, and p50 the time for half of them.${fault ? ' The red line is the fault.' : ''}`;
+  return section(
+    { title: 'Second by second', guide, isWide: true },
+    panels(charts.flatMap(([title, content]) => (content === null ? [] : [[html`<b>${title}</b>`, content] as const]))),
+    foldedTable('Table of the seconds', [
+      ['second', 'buyers', 'accepted', 'failed', 'p50 in ms', 'p99 in ms', 'lag'],
+      ...rows,
+    ]),
+  );
+}
