@@ -47,7 +47,7 @@ export function headline(summary: RunSummary): Headline {
 /** Returns the answer if the headline is not already it. */
 export function furtherAnswer(summary: RunSummary): string | null {
   const text = answer(summary);
-  return text === headline(summary).text ? null : text;
+  return summary.plan.load !== undefined || text === headline(summary).text ? null : text;
 }
 
 /** Only a comparison of speeds is marked. A load test has a note instead. */

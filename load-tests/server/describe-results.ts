@@ -12,11 +12,11 @@ import {
   unitOfWork,
 } from '../report/labels.ts';
 import {
-  answer,
   caveats,
   confidenceSentence,
   describeMachine,
   gradeSentences,
+  furtherAnswer,
   headline,
   problems,
 } from '../report/sentences.ts';
@@ -43,7 +43,7 @@ export function describeResults(summary: RunSummary, comparison: Comparison | nu
   ];
   return {
     headline: text,
-    detail: comparison?.headline ?? script?.summary ?? `${detail} ${answer(summary) ?? ''}`,
+    detail: comparison?.headline ?? script?.summary ?? `${detail} ${furtherAnswer(summary) ?? ''}`.trim(),
     asks: plan.asks,
     grade: summary.grade.name,
     unit: unitOfWork(plan),
