@@ -5,9 +5,10 @@
  * disconnects, or that sends or reads slowly, therefore cannot keep a slot: the handler settles anyway, because
  * everything it awaits has a timeout.
  */
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
-import type { FastifyInstance, FastifyReply, onRequestHookHandler, RouteOptions } from 'fastify';
+import type { FastifyInstance, RouteOptions } from 'fastify';
 import { sendProblem } from '../http/problem.filter.ts';
 import type { AdmissionGate, Decide } from './admission-gate.ts';
 
@@ -22,6 +23,7 @@ export interface AdmissionHookOptions {
 /** Must be called before the routes are added, because it wraps each route as it is added. */
 export function addAdmissionHook(server: FastifyInstance, options: AdmissionHookOptions): void {
   const { health } = options;
+  decideEarly(server, options);
   server.addHook('onRoute', (route) => {
     if (isGuarded(route.url)) guard(route, options);
   });
@@ -32,37 +34,70 @@ export function addAdmissionHook(server: FastifyInstance, options: AdmissionHook
   });
 }
 
-function guard(route: RouteOptions, { reservations, reads, health, onRejected }: AdmissionHookOptions): void {
-  const isRead = [route.method].flat().every((method) => method === 'GET' || method === 'HEAD');
-  const gate = isRead ? reads : reservations;
-  const request = (decide: Decide): void =>
-    !isRead && health.isDraining ? decide(new BookingProblem('SHUTTING_DOWN')) : gate.request(decide);
-  const reject = (reply: FastifyReply, problem: BookingProblem) => {
-    onRejected(problem.code);
-    return sendProblem(reply, problem);
+function requestSlot({ reservations, reads, health }: AdmissionHookOptions, isRead: boolean, decide: Decide): void {
+  if (isRead) reads.request(decide);
+  else if (health.isDraining) decide(new BookingProblem('SHUTTING_DOWN'));
+  else reservations.request(decide);
+}
+
+/**
+ * Decides before Fastify sees a request, because routing would be a large part of the cost of a rejection. This acquires no
+ * slot, because a body may take long to arrive.
+ */
+function decideEarly({ server, routing }: FastifyInstance, options: AdmissionHookOptions): void {
+  const responses = new WeakMap<BookingProblem, { readonly headers: string[]; readonly body: string }>();
+  const reject = (response: ServerResponse, problem: BookingProblem): void => {
+    options.onRejected(problem.code);
+    const { headers, body } = responses.get(problem) ?? rawResponse(problem);
+    responses.set(problem, { headers, body });
+    if (options.health.isDraining) response.shouldKeepAlive = false;
+    response.writeHead(problem.status, headers).end(body, 'latin1');
   };
+  server.off('request', routing).prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
+    if (!isGuarded(request.url ?? '')) return routing(request, response);
+    requestSlot(options, isReadMethod(request.method), (rejection) =>
+      rejection === null ? routing(request, response) : reject(response, rejection),
+    );
+  });
+}
 
-  // Decide before the body is parsed if possible. This acquires no slot, because a body may take long to arrive.
-  const rejectEarly: onRequestHookHandler = (_request, reply, done) =>
-    request((rejection) => (rejection === null ? done() : void reject(reply, rejection)));
-  route.onRequest = [rejectEarly, route.onRequest ?? []].flat();
+function rawResponse(problem: BookingProblem): { readonly headers: string[]; readonly body: string } {
+  const bytes = Buffer.from(JSON.stringify(problem.toDocument()));
+  const headers = {
+    'content-type': 'application/problem+json; charset=utf-8',
+    'content-length': String(bytes.length),
+    'retry-after': String(problem.retryAfterSeconds ?? 1),
+  };
+  // Node.js writes a string together with the headers.
+  return { headers: Object.entries(headers).flat(), body: bytes.toString('latin1') };
+}
 
+function guard(route: RouteOptions, options: AdmissionHookOptions): void {
+  const isRead = [route.method].flat().every(isReadMethod);
+  const gate = isRead ? options.reads : options.reservations;
   const { handler } = route;
-  route.handler = async function handleAdmitted(fastifyRequest, reply) {
+  route.handler = async function handleAdmitted(request, reply) {
     const rejection = await new Promise<BookingProblem | null>((resolve) =>
-      request((decision) => {
+      requestSlot(options, isRead, (decision) => {
         if (decision === null) gate.enter();
         resolve(decision);
       }),
     );
-    if (rejection !== null) return reject(reply, rejection);
+    if (rejection !== null) {
+      options.onRejected(rejection.code);
+      return sendProblem(reply, rejection);
+    }
     try {
       // Fastify would send an empty response if this returned undefined before the handler has replied.
-      return (await handler.call(this, fastifyRequest, reply)) ?? reply;
+      return (await handler.call(this, request, reply)) ?? reply;
     } finally {
       gate.leave();
     }
   };
+}
+
+function isReadMethod(method: string | undefined): boolean {
+  return method === 'GET' || method === 'HEAD';
 }
 
 /** Health, metrics and documentation are always served. */
