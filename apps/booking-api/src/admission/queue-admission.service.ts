@@ -18,9 +18,12 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
+import { CheckIns } from '../waiting-room/check-ins.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
+import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 import { BacklogService } from './backlog.service.ts';
+import { ProviderAdmission } from './provider-admission.ts';
 
 const CHECK_INTERVAL_MS = 100;
 /** Limits the load on Redis: the 60,000 seats of a stadium are counted every 6 s. */
@@ -42,6 +45,9 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     private readonly catalogue: CatalogueService,
     private readonly log: QueueLogService,
     private readonly visitors: VisitorCounter,
+    private readonly checkIns: CheckIns,
+    private readonly waitingRoom: WaitingRoomService,
+    private readonly provider: ProviderAdmission,
     private readonly seatLock: SeatLock,
     private readonly backlog: BacklogService,
     private readonly metrics: CheckoutMetrics,
@@ -51,7 +57,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   ) {
     this.#waiting = new Gauge({
       name: 'booking_waiting_buyers',
-      help: 'Places in the waiting room that have not been admitted yet',
+      help: 'Buyers in the waiting room who are present and have not been admitted yet',
       labelNames: ['event'],
       registers: [registry],
     });
@@ -90,7 +96,8 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     const { eventId } = entry.event;
     try {
       const queue = this.log.queueOf(eventId);
-      this.#waiting.set({ event: eventId }, queue === undefined ? 0 : queue.places - queue.admitted);
+      this.#waiting.set({ event: eventId }, queue?.waiting ?? 0);
+      if (queue !== undefined) await this.#recordBuyers(queue, eventId);
       const record =
         queue === undefined ? this.#opening(entry, isSaleStrained) : await this.#nextStep(queue, entry, isSaleStrained);
       if (record === null) return;
@@ -101,11 +108,19 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     }
   }
 
+  async #recordBuyers(queue: Queue, eventId: string): Promise<void> {
+    await this.waitingRoom.placeEarlierVisitors(queue, eventId);
+    const at = Date.now();
+    const numbers = this.checkIns.take(queue, at);
+    if (numbers !== null) await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers });
+  }
+
   #opening({ event }: CatalogueEntry, isSaleStrained: boolean): QueueRecord | null {
     const { WAITING_ROOM_THRESHOLD: threshold, MAX_DRAWN_PLACES_PER_ADDRESS: maxPerAddress } = this.configuration;
     const { eventId } = event;
     const at = Date.now();
-    if (!isCrowd(this.visitors.count(eventId, at), threshold, isSaleStrained)) return null;
+    const isAtLimit = isSaleStrained || this.provider.delayMs > ROUND_MS;
+    if (!isCrowd(this.visitors.count(eventId, at), threshold, isAtLimit)) return null;
     const notOnSale = saleProblem(event, at);
     if (notOnSale?.code === 'SALE_ENDED') return null;
     return { type: 'Opened', eventId, queueId: at, at, draw: notOnSale === null ? null : { maxPerAddress } };
@@ -124,8 +139,23 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     if (now - (lastRound?.at ?? 0) < ROUND_MS) return null;
     const seats = await this.#seatCounts(queue, entry, now);
     if (queue.lastRound !== lastRound) return null;
-    const round = nextRound(queue, { now, seats, isStrained: isSaleStrained, maxShoppers, threshold });
+    const round = nextRound(queue, {
+      now,
+      seats,
+      isStrained: isSaleStrained,
+      latencyMs: this.metrics.latency.p95(performance.now()),
+      paymentsPerSecond: this.provider.authorizationsPerSecond / (1 + this.#otherBusyQueues(queue)),
+      paymentDelayMs: this.provider.delayMs,
+      maxShoppers,
+      threshold,
+    });
     return round && { ...round, ...fields };
+  }
+
+  /** They share the provider's limit. */
+  #otherBusyQueues(own: Queue): number {
+    const queues = this.catalogue.events.map(({ event }) => this.log.queueOf(event.eventId));
+    return queues.filter((queue) => queue !== own && queue?.phase === 'admitting' && queue.waiting > 0).length;
   }
 
   async #seatCounts(queue: Queue, entry: CatalogueEntry, now: number): Promise<SeatCounts | null> {

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { BookingProblem } from '@seatlog/booking';
 import { Counter, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
+import { RecentLatency } from '../admission/recent-latency.ts';
 import type { StepTimer } from '../reservations/step-timer.ts';
 import type { CheckoutResponse } from './order.ts';
 
@@ -16,6 +17,8 @@ const FAILURES = new Set([
 @Injectable()
 export class CheckoutMetrics {
   readonly totals = { accepted: 0, failed: 0 };
+  /** Of orders, without the time of the payment provider. */
+  readonly latency = new RecentLatency();
   readonly #reservations: Counter<'outcome'>;
   readonly #durations: Histogram<'step'>;
 
@@ -46,7 +49,9 @@ export class CheckoutMetrics {
       this.countOutcome(error instanceof BookingProblem ? error.code : 'failed');
       throw error;
     } finally {
-      for (const [step, ms] of timer.end()) this.#durations.observe({ step }, ms / 1000);
+      const durations = timer.end();
+      for (const [step, ms] of durations) this.#durations.observe({ step }, ms / 1000);
+      this.latency.add(performance.now(), (durations.get('total') ?? 0) - (durations.get('payment') ?? 0));
     }
   }
 

@@ -1,19 +1,34 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CROWD_WINDOW_MS, LOBBY_MS } from '@seatlog/booking';
+import { CROWD_WINDOW_MS, LOBBY_MS, SHOPPING_MS } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 
-/** Counts the sessions that want seats of each event at this process, up to the threshold. */
+/** As long as a turn lasts. Pages that wait for the start of a sale ask at least this often. */
+const REMEMBERED_MS = 600_000;
+const MAX_REMEMBERED = 5000;
+
+export interface Visit {
+  readonly sessionId: string;
+  readonly address: string | undefined;
+  readonly isOrder: boolean;
+  readonly at: number;
+}
+
+/** Counts and remembers the sessions that want seats of an event at this process while it has no queue. */
 @Injectable()
 export class VisitorCounter {
   readonly #windows = new Map<string, { readonly endsAt: number; readonly sessions: Set<string> }>();
+  /** The latest visit of each session, in the order of their first visits. */
+  readonly #visits = new Map<string, Map<string, Visit>>();
 
   constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD'>) {}
 
-  add({ eventId, saleStartsAt }: CatalogueEvent, sessionId: string, now: number): void {
+  add({ eventId, saleStartsAt }: CatalogueEvent, visit: Visit): void {
+    const { sessionId, at: now } = visit;
     const startsAt = saleStartsAt?.getTime() ?? now;
     if (now < startsAt - LOBBY_MS) return;
+    this.#remember(eventId, visit);
     let window = this.#windows.get(eventId);
     if (window === undefined || now >= window.endsAt) {
       window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set() };
@@ -25,5 +40,24 @@ export class VisitorCounter {
   count(eventId: string, now: number): number {
     const window = this.#windows.get(eventId);
     return window === undefined || now >= window.endsAt ? 0 : window.sessions.size;
+  }
+
+  /** Returns and forgets the recent visitors. Those who have ordered or been silent have probably gone. */
+  take(eventId: string, now: number): readonly (Visit & { readonly isAway: boolean })[] {
+    const visits = [...(this.#visits.get(eventId)?.values() ?? [])];
+    this.#visits.delete(eventId);
+    return visits
+      .filter(({ at }) => now - at < REMEMBERED_MS)
+      .map((visit) => ({ ...visit, isAway: visit.isOrder || now - visit.at >= SHOPPING_MS }));
+  }
+
+  #remember(eventId: string, visit: Visit): void {
+    const visits = this.#visits.get(eventId) ?? new Map<string, Visit>();
+    const address = visit.address ?? visits.get(visit.sessionId)?.address;
+    visits.set(visit.sessionId, { ...visit, address });
+    if (visits.size <= MAX_REMEMBERED) return void this.#visits.set(eventId, visits);
+    // Forgets a fifth at a time, those who have been silent for longest.
+    const silent = [...visits.values()].sort((a, b) => a.at - b.at).slice(0, MAX_REMEMBERED / 5);
+    for (const { sessionId } of silent) visits.delete(sessionId);
   }
 }

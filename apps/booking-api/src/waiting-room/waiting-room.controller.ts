@@ -35,7 +35,9 @@ export class WaitingRoomController {
   @Put('place')
   @ApiOperation({
     summary: 'Take a place in the queue, or get the one that you have',
-    description: 'A session has one place per event. Seats can be bought in the states `not-needed` and `admitted`.',
+    description:
+      'A session has one place per event. Seats can be bought in the states `not-needed` and `admitted`. ' +
+      'While you wait, repeat the request after `poll.checkInMs`, or others may be admitted before you.',
   })
   @ApiResponse(placeResponse)
   @ApiBuyerSession()

@@ -1,21 +1,27 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingProblem, pollSchedule, type Queue, requestFingerprint } from '@seatlog/booking';
+import { BookingProblem, pollSchedule, type Queue, type QueueRecord, requestFingerprint } from '@seatlog/booking';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Place, QueueStatus } from '@seatlog/view-contracts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
+import { CheckIns } from './check-ins.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
+
+/** How long newcomers wait after a queue has opened, so that all processes can place their earlier visitors first. */
+const HEAD_START_MS = 500;
 
 export interface Visitor {
   readonly eventId: string;
   readonly sessionId: string;
+  /** Address of the client. */
+  readonly address?: string;
   /** An order without a session. It cannot take a place, so it does not count towards opening a queue. */
   readonly isSessionDerived?: boolean;
 }
 
 export interface JoinCommand extends Visitor {
-  /** Address of the client. */
   readonly address: string;
   /** Whether a place that is used or expired is replaced by one at the end of the queue. */
   readonly renews: boolean;
@@ -32,10 +38,14 @@ export type Access = 'open' | 'admitted' | 'finishing' | 'denied';
 /** The places of buyers. All methods can throw `NOT_FOUND` and `WAITING_ROOM_UNAVAILABLE`. */
 @Injectable()
 export class WaitingRoomService {
+  /** Per queue, the records for its earlier visitors that are not in the log yet, and their append. */
+  readonly #earlier = new WeakMap<Queue, { records: readonly QueueRecord[]; appended: Promise<void> | null }>();
+
   constructor(
     private readonly catalogue: CatalogueService,
     private readonly log: QueueLogService,
     private readonly visitors: VisitorCounter,
+    private readonly checkIns: CheckIns,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'TOKEN_SECRET'>,
   ) {}
 
@@ -49,6 +59,8 @@ export class WaitingRoomService {
       queueId: queue?.id ?? null,
       places: queue?.places ?? 0,
       admitted: queue?.admitted ?? 0,
+      turns: queue?.turns ?? 0,
+      waiting: queue?.waiting ?? 0,
       admittedPerSecond,
       seatsLeft: queue?.lastRound?.seatsLeft ?? null,
       poll: pollSchedule(admittedPerSecond),
@@ -61,17 +73,35 @@ export class WaitingRoomService {
   async join(command: JoinCommand): Promise<Place> {
     const queue = this.#visit(command);
     if (queue === undefined) return this.#placeOf(command);
+    await this.placeEarlierVisitors(queue, command.eventId);
     const fields = recordFields(queue, command);
     const place = queue.placeOf(command.sessionId, fields.at);
     const hasEnded = place?.state === 'used' || place?.state === 'expired';
     if (place === undefined || (hasEnded && command.renews)) {
       if (queue.isFull) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE', 'The queue is full');
+      const headStartMs = queue.phase === 'before-draw' ? 0 : queue.id + HEAD_START_MS - fields.at;
+      if (headStartMs > 0) await sleep(Math.min(headStartMs, HEAD_START_MS));
       const earlyFrom = this.#earlyFrom(command, fields.at);
       await this.log.append({ type: 'Joined', ...fields, earlyFrom, replaces: place?.number ?? undefined });
     } else if (place.state === 'admitted' && !place.hasEntered) {
       await this.log.append({ type: 'Entered', ...fields });
+    } else if (place.state === 'waiting' && place.number !== null) {
+      this.checkIns.add(queue, place.number);
     }
     return this.#placeOf(command);
+  }
+
+  /** Takes places for those who visited this process before the queue opened (L16). Idempotent. */
+  placeEarlierVisitors(queue: Queue, eventId: string): Promise<void> {
+    const earlier = this.#earlier.get(queue) ?? { records: this.#earlierRecords(queue, eventId), appended: null };
+    this.#earlier.set(queue, earlier);
+    return (earlier.appended ??= Promise.all(earlier.records.map((record) => this.log.append(record))).then(
+      () => void (earlier.records = []),
+      (error: unknown) => {
+        earlier.appended = null;
+        throw error;
+      },
+    ));
   }
 
   /** Has no effect before the draw. */
@@ -83,7 +113,7 @@ export class WaitingRoomService {
   }
 
   accessOf(visitor: Visitor, orderId?: string): Access {
-    const queue = this.#visit(visitor);
+    const queue = this.#visit(visitor, orderId !== undefined);
     if (queue === undefined) return 'open';
     // The order that has used the place can start again if Redis has lost its seats.
     if (orderId !== undefined && queue.hasOrder(orderId)) return 'admitted';
@@ -100,14 +130,25 @@ export class WaitingRoomService {
     return current?.id !== queue.id || current.hasOrder(orderId);
   }
 
-  #visit({ eventId, sessionId, isSessionDerived = false }: Visitor): Queue | undefined {
+  #earlierRecords(queue: Queue, eventId: string): readonly QueueRecord[] {
+    return this.visitors.take(eventId, Date.now()).flatMap(({ sessionId, address, at, isAway }) => {
+      const joined = { type: 'Joined', ...recordFields(queue, { eventId, sessionId }), isAway } as const;
+      if (queue.phase !== 'before-draw') return joined;
+      // A place without an address would be behind the draw, which the visitor can still join.
+      return address === undefined ? [] : { ...joined, earlyFrom: this.#earlyFrom({ eventId, address }, at) };
+    });
+  }
+
+  #visit({ eventId, sessionId, address, isSessionDerived = false }: Visitor, isOrder = false): Queue | undefined {
     const { event } = this.catalogue.find(eventId);
     const queue = this.log.queueOf(eventId);
-    if (queue === undefined && this.log.isEnabled && !isSessionDerived) this.visitors.add(event, sessionId, Date.now());
+    if (queue === undefined && this.log.isEnabled && !isSessionDerived) {
+      this.visitors.add(event, { sessionId, address, isOrder, at: Date.now() });
+    }
     return queue;
   }
 
-  #earlyFrom({ eventId, address }: JoinCommand, now: number): string | undefined {
+  #earlyFrom({ eventId, address }: Pick<JoinCommand, 'eventId' | 'address'>, now: number): string | undefined {
     const { saleStartsAt } = this.catalogue.find(eventId).event;
     const isEarly = saleStartsAt !== null && now < saleStartsAt.getTime();
     return isEarly ? requestFingerprint([this.configuration.TOKEN_SECRET, address]) : undefined;
@@ -116,10 +157,13 @@ export class WaitingRoomService {
   #placeOf({ eventId, sessionId }: Visitor): Place {
     const queue = this.status(eventId);
     if (queue.phase === 'off') return { state: 'not-needed', number: null, turnEndsAt: null, queue };
-    const place = this.log.queueOf(eventId)?.placeOf(sessionId, queue.now);
+    const current = this.log.queueOf(eventId);
+    const place = current?.placeOf(sessionId, queue.now);
     // The queue became full or was replaced while the record was in flight.
     if (place === undefined) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
-    return { state: place.state, number: place.number, turnEndsAt: place.turnEndsAt, queue };
+    const { state, number, turnEndsAt } = place;
+    const ahead = state === 'waiting' && number !== null ? current?.ahead(number) : undefined;
+    return { state, number, turnEndsAt, ahead, queue };
   }
 }
 

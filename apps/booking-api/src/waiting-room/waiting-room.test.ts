@@ -49,10 +49,11 @@ async function putBasket({ app }: ApiFixture, buyer: string, payload: { seats: s
   ).json();
 }
 
-/** The visitors neither take places nor hold seats, because their baskets do not exist. */
+/** The visitors hold no seats, because their baskets do not exist. They get the places 1 and 2, and give them up. */
 async function openQueue(api: ApiFixture): Promise<void> {
   const visit = (buyer: string) => putBasket(api, buyer, { seats: [seat(10)], token: crypto.randomUUID() });
   await expect.poll(() => Promise.all(['x', 'y'].map(visit)).then(() => phaseOf(api))).not.toBe('off');
+  for (const buyer of ['x', 'y']) await join(api, buyer).then(() => send(api, buyer, 'DELETE'));
 }
 
 it('Q1: opens for a crowd, and lets earlier buyers finish', async () => {
@@ -71,14 +72,24 @@ it('Q1: opens for a crowd, and lets earlier buyers finish', async () => {
   expect((await reserve(api.app, { key: '3', seats: [seat(3)], basketToken: token })).status).toBe(403);
 });
 
+it('L16: places the visitors of all processes ahead of those who come after the queue has opened', async () => {
+  const [first, second] = [await startApi(), await startApi()];
+  expect(await join(second, 'ann')).toMatchObject({ state: 'not-needed' });
+  await join(first, 'bob');
+  await join(first, 'cy');
+  await expect.poll(() => phaseOf(first), { interval: 5 }).not.toBe('off');
+  expect(await join(first, 'late')).toMatchObject({ number: 4 });
+  expect((await join(first, 'ann')).number).toBeLessThan(4);
+});
+
 it('Q3, Q4, Q6: shares places between processes, and sells once to a buyer who orders at two of them', async () => {
   const first = await startApi();
   await openQueue(first);
   await turnOf(first, 'ann');
   await join(first, 'bob');
   const second = await startApi();
-  expect(await join(second, 'cy')).toMatchObject({ state: 'waiting', number: 3 });
-  expect(await join(second, 'bob')).toMatchObject({ state: 'waiting', number: 2 });
+  expect(await join(second, 'cy')).toMatchObject({ state: 'waiting', number: 5, ahead: 1 });
+  expect(await join(second, 'bob')).toMatchObject({ state: 'waiting', number: 4, ahead: 0 });
 
   const orders = [first, second].map(({ app }, index) =>
     reserve(app, { key: `key-${index}`, seats: [seat(index + 1)], cardToken: 'tok_slow_100' }),
@@ -88,7 +99,7 @@ it('Q3, Q4, Q6: shares places between processes, and sells once to a buyer who o
     expect(payments.authorized.length - payments.voided.length).toBe(publisher.written.length);
   }
   await turnOf(second, 'bob');
-  expect((await send(second, 'ann', 'POST', 'place/renewal')).json()).toMatchObject({ state: 'waiting', number: 4 });
+  expect((await send(second, 'ann', 'POST', 'place/renewal')).json()).toMatchObject({ state: 'waiting', number: 6 });
   expect((await send(second, 'bob', 'DELETE')).statusCode).toBe(204);
   await turnOf(first, 'cy');
 });

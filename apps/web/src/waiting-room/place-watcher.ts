@@ -1,9 +1,12 @@
-/** Follows the visitor's place. It polls the status that all buyers share, and requests the place only if that has changed. */
+/**
+ * Follows the visitor's place. It polls the status that all buyers share, and requests the place only if that has
+ * changed, or to show that the visitor is still there.
+ */
 import { signal } from '@preact/signals';
 import type { Place, QueueStatus } from '@seatlog/view-contracts';
 import { type Failure, type Reply, sendRequest } from '../page/http.ts';
 import { ServerClock } from '../stream/server-clock.ts';
-import { hasChanged, pollDelayMs } from './progress.ts';
+import { hasChanged, needsCheckIn, pollDelayMs, withStatus } from './progress.ts';
 
 /** Spreads the requests of buyers who arrived together. */
 const JITTER = 0.2;
@@ -16,6 +19,7 @@ export class PlaceWatcher {
   readonly #url: string;
   readonly #closed = new AbortController();
   #isRenewing = false;
+  #checkedInAt = 0;
   #wake = () => {};
 
   constructor(eventId: string) {
@@ -59,13 +63,15 @@ export class PlaceWatcher {
       return reply;
     }
     const place = this.place.peek();
-    if (place !== null) {
+    if (place !== null && !needsCheckIn(place, Date.now() - this.#checkedInAt)) {
       const reply = await sendRequest<QueueStatus>(this.#url);
       if (!reply.ok) return reply;
       // A cache can return a status that is older than the place.
       const queue = reply.value.now > place.queue.now ? reply.value : place.queue;
-      if (!hasChanged(place, queue)) return { ...reply, value: { ...place, queue } };
+      if (!hasChanged(place, queue)) return { ...reply, value: withStatus(place, queue) };
     }
-    return sendRequest<Place>(`${this.#url}/place`, { method: 'PUT' });
+    const reply = await sendRequest<Place>(`${this.#url}/place`, { method: 'PUT' });
+    if (reply.ok) this.#checkedInAt = Date.now();
+    return reply;
   }
 }

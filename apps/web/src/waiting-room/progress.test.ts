@@ -1,6 +1,6 @@
 import type { Place, QueueStatus } from '@seatlog/view-contracts';
 import { expect, it } from 'vitest';
-import { hasChanged, peopleAhead, pollDelayMs, waitMinutes } from './progress.ts';
+import { hasChanged, needsCheckIn, peopleAhead, pollDelayMs, waitMinutes, withStatus } from './progress.ts';
 
 const queue: QueueStatus = {
   phase: 'admitting',
@@ -25,6 +25,14 @@ it('Q8: estimates the wait from the pace of the queue, but not while it does not
   expect(waitMinutes(place(6100))).toEqual({ low: 7, high: 15 });
   expect(waitMinutes(place(6100, { phase: 'paused' }))).toBeNull();
   expect(waitMinutes(place(6100, { admittedPerSecond: 0 }))).toBeNull();
+});
+
+it('L17: counts only the people ahead who are present, and checks in while it waits', () => {
+  const poll = { ...queue.poll, checkInMs: 15_000 };
+  const waiting = { ...place(6100, { turns: 90, poll }), ahead: 300 };
+  expect(waitMinutes(waiting)).toEqual({ low: 0, high: 1 });
+  expect([140, 900].map((turns) => peopleAhead(withStatus(waiting, { ...queue, turns })))).toEqual([250, 0]);
+  expect([14_999, 15_000].map((ms) => needsCheckIn(waiting, ms))).toEqual([false, true]);
 });
 
 it('polls more often near the front', () => {

@@ -4,9 +4,17 @@ import type { Place, QueueStatus } from '@seatlog/view-contracts';
 /** The wait is shown as a range around the estimate, because the pace of the queue changes. */
 const RANGE = { low: 0.7, high: 1.5 };
 
-/** An upper limit, because it includes buyers who have gone. */
-export function peopleAhead({ number, queue }: Place): number {
-  return number === null ? queue.places : Math.max(0, number - queue.admitted - 1);
+export function peopleAhead({ number, ahead, queue }: Place): number {
+  return number === null ? queue.places : (ahead ?? Math.max(0, number - queue.admitted - 1));
+}
+
+export function withStatus(place: Place, queue: QueueStatus): Place {
+  const admitted = (queue.turns ?? 0) - (place.queue.turns ?? 0);
+  return { ...place, queue, ...(place.ahead !== undefined && { ahead: Math.max(0, place.ahead - admitted) }) };
+}
+
+export function needsCheckIn({ state, queue }: Place, sinceCheckInMs: number): boolean {
+  return state === 'waiting' && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity);
 }
 
 /** Returns null while the queue does not move. */

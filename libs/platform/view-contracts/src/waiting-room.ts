@@ -8,13 +8,20 @@ export const queueStatusSchema = z.object({
   /** Numbers are only valid within one queue. */
   queueId: z.int().nullable(),
   places: z.int(),
-  /** Highest admitted number. */
+  /** Highest number that has been called. Buyers who were away then are admitted when they request their place. */
   admitted: z.int(),
+  /** How many buyers have been admitted. Optional fields are missing in the responses of release 52e982ef. */
+  turns: z.int().optional(),
+  /** Waiting buyers who are present. */
+  waiting: z.int().optional(),
   /** Average of the last minute. */
   admittedPerSecond: z.number(),
   seatsLeft: z.int().nullable(),
-  /** Read the status again after `msPerPlace` for each buyer ahead, within the limits. */
-  poll: z.object({ minMs: z.int(), maxMs: z.int(), msPerPlace: z.number() }),
+  /**
+   * Read the status again after `msPerPlace` for each buyer ahead, within the limits. Request the place instead once
+   * `checkInMs` have passed since you last did, or you count as gone.
+   */
+  poll: z.object({ minMs: z.int(), maxMs: z.int(), msPerPlace: z.number(), checkInMs: z.int().optional() }),
   saleStartsAt: z.int().nullable(),
   now: z.int(),
 });
@@ -26,6 +33,8 @@ export const placeSchema = z.object({
   /** From 1; null without a queue and before the draw. */
   number: z.int().nullable(),
   turnEndsAt: z.int().nullable(),
+  /** Only while `waiting`: the buyers ahead who are present. It falls as `turns` rises. */
+  ahead: z.int().optional(),
   queue: queueStatusSchema,
 });
 

@@ -48,6 +48,8 @@ export interface PlaceEntry extends Omit<BuyerEntry, 'idempotencyKey'>, Pick<Pla
   readonly sessionId: string;
   /** Time of the buyer's first request. */
   readonly arrivedAt: number;
+  /** When the buyer was told that there is no queue. */
+  readonly visitedAt?: number | undefined;
   readonly queueId: number;
 }
 

@@ -39,17 +39,30 @@ export async function takePlace({ api, eventId, session, pause, onPlace }: Queue
 /** Returns the place when it no longer waits or the event is sold out, and null as `takePlace` does. */
 export async function waitForTurn(visit: QueueVisit, first: Place | null): Promise<Place | null> {
   let place = first;
+  let sinceCheckInMs = 0;
+  const checkIn = (): Promise<Place | null> => {
+    sinceCheckInMs = 0;
+    return takePlace(visit);
+  };
   while (place !== null && ['in-draw', 'after-draw', 'waiting'].includes(place.state)) {
     const { number, queue } = place;
     if (queue.phase === 'sold-out') break;
-    const ahead = number === null ? queue.places : number - queue.admitted - 1;
-    if (!(await visit.pause(pollDelayMs(ahead, queue.admittedPerSecond)))) return null;
+    const ahead: number = number === null ? queue.places : (place.ahead ?? number - queue.admitted - 1);
+    const delayMs = pollDelayMs(ahead, queue.admittedPerSecond);
+    if (!(await visit.pause(delayMs))) return null;
+    sinceCheckInMs += delayMs;
+    if (number !== null && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity)) {
+      place = await checkIn();
+      continue;
+    }
     const response = await visit.api.queueStatus(visit.eventId);
     if (response.status === null || response.status === 503) continue;
     if (response.status !== 200) return null;
     const status = response.body as QueueStatus;
     const isDue = number === null ? status.phase !== 'before-draw' : number <= status.admitted;
-    place = isDue || status.queueId !== queue.queueId ? await takePlace(visit) : { ...place, queue: status };
+    if (isDue || status.queueId !== queue.queueId) place = await checkIn();
+    else if (place.ahead === undefined) place = { ...place, queue: status };
+    else place = { ...place, queue: status, ahead: ahead - ((status.turns ?? 0) - (queue.turns ?? 0)) };
   }
   return place;
 }

@@ -40,6 +40,7 @@ function found(change: Partial<typeof sound>, truncatedTopics = new Set<string>(
 
 it('accepts a fair queue, any order of overlapping requests and of the draw, and any purchase after the queue', () => {
   expect(found({})).toEqual([]);
+  expect(found({ records: sound.records.with(3, { ...admitted, numbers: [1] }) })).toEqual([]);
   expect(found({ ...swapped, places: [{ ...place(1, 2), at: 22 }, place(2, 1)] })).toEqual([]);
   expect(found({ ...swapped, places: [place(1, null), place(2, null), ...swapped.places] })).toEqual([]);
   expect(found({ records: [...sound.records, { type: 'Closed', ...fields }], orders: [1, 1, 2] })).toEqual([]);
@@ -50,6 +51,16 @@ it.each<[string, Partial<typeof sound>, string]>([
   ['a buyer is ahead of the draw', { places: [place(2, null), ...sound.places] }, 'served-out-of-turn'],
   ['a buyer orders without admission', { orders: [1, 2] }, 'served-out-of-turn'],
   ['a buyer orders too early', { records: sound.records.with(3, { ...admitted, at: 5000 }) }, 'served-out-of-turn'],
+  [
+    'L17: a buyer orders who was passed over',
+    { records: sound.records.with(3, { ...admitted, upTo: 2, numbers: [2] }) },
+    'served-out-of-turn',
+  ],
+  [
+    'L16: a visitor from before the queue is behind a latecomer',
+    { ...swapped, places: [{ ...place(1, 2), arrivedAt: 0, visitedAt: 0, at: 99 }, place(2, 1)] },
+    'served-out-of-turn',
+  ],
   ['a place is not in the log', { records: [opened, joined(1), admitted] }, 'place-lost'],
   ['a number changes', { places: [...sound.places, place(2, 3)] }, 'place-lost'],
   ['a place has two orders', { orders: [1, 1] }, 'place-used-twice'],

@@ -33,6 +33,7 @@ export function checkWaitingRoom(facts: AuditFacts): readonly Violation[] {
       ...(isDeleted ? [] : lostPlaces(seen, records)),
       ...sharedNumbers(places),
       ...overtakenBuyers(places),
+      ...overtakenVisitors(places),
       ...(isDeleted ? [] : misusedPlaces(places, records, ordersByBuyer(facts))),
     ];
   });
@@ -81,6 +82,17 @@ function overtakenBuyers(places: readonly Numbered[]): readonly Violation[] {
   return found;
 }
 
+/** Whoever came before the queue opened is ahead of those who came later (L16). A draw has its own order. */
+function overtakenVisitors(places: readonly Numbered[]): readonly Violation[] {
+  const latecomer = places.find(({ arrivedAt, queueId, wasInDraw }) => arrivedAt > queueId && !wasInDraw);
+  return places.flatMap(({ userId, number, visitedAt }) => {
+    if (latecomer === undefined || number <= latecomer.number || (visitedAt ?? Infinity) >= latecomer.arrivedAt)
+      return [];
+    const message = `${userId} came before the queue opened, but has place ${number} behind ${latecomer.number}`;
+    return violation('served-out-of-turn', message, [latecomer.userId, userId]);
+  });
+}
+
 function misusedPlaces(
   places: readonly Numbered[],
   records: readonly QueueRecord[],
@@ -89,9 +101,15 @@ function misusedPlaces(
   const closedAt = records.find(({ type }) => type === 'Closed')?.at ?? Infinity;
   const proposals = records.filter((record) => record.type === 'Admitted');
   const rounds = [...Map.groupBy(proposals, ({ round }) => round).values()].flatMap((same) => same.slice(0, 1));
+  const admissions = new Map(rounds.flatMap(({ numbers = [], at }) => numbers.map((number) => [number, at] as const)));
+  // Rounds of release 52e982ef have no list, and admit all numbers that they call.
+  const calledAt = (number: number): number => {
+    const round = rounds.find(({ upTo }) => upTo >= number);
+    return round === undefined || round.numbers !== undefined ? Infinity : round.at;
+  };
   return places.flatMap(({ eventId, sessionId, userId, number }) => {
     const own = (orders.get(`${eventId} ${sessionId}`) ?? []).filter(({ occurredAt }) => occurredAt < closedAt);
-    const admittedAt = rounds.find(({ upTo }) => upTo >= number)?.at ?? Infinity;
+    const admittedAt = admissions.get(number) ?? calledAt(number);
     const ids = [userId, ...own.map(({ orderId }) => orderId)];
     const found: Violation[] = [];
     if (own.length > 1) found.push(violation('place-used-twice', `Place ${number} has ${own.length} orders`, ids));

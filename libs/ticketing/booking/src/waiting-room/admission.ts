@@ -1,6 +1,6 @@
 /** When a queue opens and closes, and how many buyers it admits. */
 import type { QueueRecordOf } from './queue-record.ts';
-import type { Queue } from './queue.ts';
+import { type Queue, ROUND_MS } from './queue.ts';
 
 /** Visitors are counted in windows of this length, but in a single window during `LOBBY_MS` before a sale. */
 export const CROWD_WINDOW_MS = 10_000;
@@ -11,7 +11,11 @@ const MAX_FAILURES_PER_ORDER = 0.25;
 const SEATS_PER_SHOPPER = 2;
 /** Buyers per round while there are few orders, such as at the start. */
 export const START_RATE = 50;
+const MIN_RATE = 5;
 const MAX_GROWTH = 1.5;
+const MIN_GROWTH = 0.5;
+/** For the 95th percentile in the API. Buyers also wait for the network and the event loop, and their p99 is higher. */
+const TARGET_LATENCY_MS = 125;
 const CALM_MS = 60_000;
 /** For this long, returned tickets go to the buyers in the queue. */
 const SOLD_OUT_MS = 15 * 60_000;
@@ -42,13 +46,20 @@ export interface AdmissionFacts {
   readonly freeSeats: number;
   /** Paid orders. */
   readonly ordersPerSecond: number;
+  /** Of recent orders, without the provider's time; null if unknown. */
+  readonly latencyMs?: number | null;
+  /** How many more buyers the payment provider can serve. Default: any number. */
+  readonly payments?: number;
 }
 
 /** Returns how many buyers a round admits if the sale is not strained. There is one round per second. */
-export function admissionCount({ waiting, shoppers, maxShoppers, freeSeats, ordersPerSecond }: AdmissionFacts): number {
+export function admissionCount(facts: AdmissionFacts): number {
+  const { waiting, shoppers, maxShoppers, freeSeats, ordersPerSecond, latencyMs, payments = Infinity } = facts;
   const vacancies = Math.min(maxShoppers, Math.ceil(freeSeats / SEATS_PER_SHOPPER)) - shoppers;
-  const rate = Math.max(START_RATE, Math.floor(ordersPerSecond * MAX_GROWTH));
-  return Math.max(0, Math.min(waiting, vacancies, rate));
+  const headroom = TARGET_LATENCY_MS / (latencyMs ?? 0);
+  const growth = Math.min(MAX_GROWTH, Math.max(MIN_GROWTH, headroom));
+  const rate = Math.floor(Math.max(MIN_RATE, START_RATE * Math.min(1, headroom), ordersPerSecond * growth));
+  return Math.max(0, Math.min(waiting, vacancies, rate, payments));
 }
 
 export interface SeatCounts {
@@ -63,6 +74,11 @@ export interface RoundFacts {
   /** null if they cannot be counted. */
   readonly seats: SeatCounts | null;
   readonly isStrained: boolean;
+  readonly latencyMs: number | null;
+  /** This queue's share of the provider's rate limit; Infinity if the limit is unknown. */
+  readonly paymentsPerSecond: number;
+  /** How long orders wait for the provider's rate limit. */
+  readonly paymentDelayMs: number;
   readonly maxShoppers: number;
   readonly threshold: number;
 }
@@ -74,23 +90,40 @@ export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly t
   const { now, seats, threshold } = facts;
   const { lastRound, admitted, places } = queue;
   const { phase, count } = classify(queue, facts);
+  const numbers = queue.line.slice(0, count);
+  // Clients that do not check in count as gone, and return when their numbers are called.
+  const upTo = Math.min(places, Math.max(admitted + count, numbers.at(-1) ?? 0));
   const isCalm = queue.admittingMs(now) >= CALM_MS && queue.admittedSince(now - CALM_MS) < threshold;
-  if (isCalm && phase === 'admitting' && admitted + count === places) return { type: 'Closed' };
+  if (isCalm && phase === 'admitting' && upTo === places && count >= queue.waiting) return { type: 'Closed' };
   const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
-  if (count > 0 || phase !== lastRound?.phase || seatsLeft !== lastRound.seatsLeft) {
-    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, upTo: admitted + count, phase, seatsLeft };
+  if (numbers.length > 0 || upTo > admitted || phase !== lastRound?.phase || seatsLeft !== lastRound.seatsLeft) {
+    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, upTo, numbers, phase, seatsLeft };
   }
   return phase === 'sold-out' && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
 }
 
 function classify(queue: Queue, facts: RoundFacts): { readonly phase: Round['phase']; readonly count: number } {
-  const { now, seats, maxShoppers } = facts;
+  const { now, seats, maxShoppers, latencyMs } = facts;
   if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0) return { phase: 'sold-out', count: 0 };
   if (seats === null || facts.isStrained) return { phase: 'paused', count: 0 };
   const freeSeats = seats.free - SEATS_PER_SHOPPER * queue.ordersSince(seats.at);
   const shoppers = queue.shoppers(now);
   if (freeSeats <= shoppers * SEATS_PER_SHOPPER) return { phase: 'last-seats', count: 0 };
-  const waiting = queue.places - queue.admitted;
+  const waiting = Math.max(queue.waiting, queue.places - queue.admitted);
   const ordersPerSecond = queue.ordersPerSecond(now);
-  return { phase: 'admitting', count: admissionCount({ waiting, shoppers, maxShoppers, freeSeats, ordersPerSecond }) };
+  const payments = paymentAllowance(queue, facts);
+  const count = admissionCount({ waiting, shoppers, maxShoppers, freeSeats, ordersPerSecond, latencyMs, payments });
+  return { phase: 'admitting', count };
+}
+
+/** Each admitted buyer gets one payment of the limit. If the buyer does not order, it goes to the next one. */
+function paymentAllowance(queue: Queue, { now, paymentsPerSecond, paymentDelayMs }: RoundFacts): number {
+  // The buyers who are already admitted use all of the next round's limit.
+  if (paymentDelayMs > ROUND_MS) return 0;
+  if (paymentsPerSecond === Infinity) return Infinity;
+  // Rounds are not exactly a second apart, and the rate has a fraction.
+  const paymentsUntil = (time: number): number => Math.floor((paymentsPerSecond * (time - queue.id)) / 1000);
+  const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / paymentsPerSecond);
+  const since = Math.max(queue.lastRound?.at ?? now - ROUND_MS, now - maxGapMs);
+  return paymentsUntil(now) - paymentsUntil(since) + queue.lapsedShoppers(now);
 }

@@ -29,15 +29,21 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     earlyFrom: z.string().optional(),
     /** Number of the buyer's previous place, which has ended. */
     replaces: count.optional(),
+    /** The place is for a visitor from before the queue, who has probably gone. */
+    isAway: z.boolean().optional(),
   }),
+  /** Waiting buyers who have checked in. */
+  z.object({ type: z.literal('Present'), ...queueFields, numbers: z.array(count) }),
   z.object({ type: z.literal('Drawn'), ...queueFields, seed: z.string() }),
   z.object({
     type: z.literal('Admitted'),
     ...queueFields,
     /** From 1. Only the first record of each round has an effect. */
     round: count,
-    /** Highest admitted number. */
+    /** Highest number that has been called. */
     upTo: count,
+    /** The admitted buyers. Without it, they are all whose numbers this round calls. */
+    numbers: z.array(count).optional(),
     phase: z.enum(['admitting', 'paused', 'last-seats', 'sold-out']),
     /** Seats that are not sold; null if unknown. */
     seatsLeft: count.nullable(),

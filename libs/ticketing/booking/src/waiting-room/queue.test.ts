@@ -12,6 +12,8 @@ const admitted = (round: number, upTo: number) =>
   ({ type: 'Admitted', ...fields, round, upTo, phase: 'admitting', seatsLeft: 100 }) as const;
 const three = [opened, ...['ann', 'bob', 'cy'].map(joined)];
 
+const unlimited = { latencyMs: null, paymentsPerSecond: Infinity, paymentDelayMs: 0 };
+
 function replay(...records: readonly QueueRecord[]): Queue {
   const queues = new Map<string, Queue>();
   for (const record of records) applyQueueRecord(queues, record);
@@ -91,7 +93,7 @@ describe('a queue', () => {
 
 describe('admission', () => {
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts: RoundFacts = { now: 1000, seats, isStrained: false, maxShoppers: 2, threshold: 10 };
+  const facts: RoundFacts = { now: 1000, seats, isStrained: false, maxShoppers: 2, threshold: 10, ...unlimited };
 
   it('Q1: needs a smaller crowd if the sale is strained', () => {
     expect([499, 500].map((visitors) => isCrowd(visitors, 500, false))).toEqual([false, true]);
@@ -110,7 +112,7 @@ describe('admission', () => {
     [{ freeSeats: 1, shoppers: 2 }, 0],
   ])('Q5: with %j, admits %i buyers', (change, count) => {
     const plenty = { waiting: 9000, shoppers: 0, maxShoppers: 1000, freeSeats: 9000, ordersPerSecond: 0 };
-    expect(admissionCount({ ...plenty, ...change })).toBe(count);
+    expect(admissionCount({ ...plenty, latencyMs: null, payments: Infinity, ...change })).toBe(count);
   });
 
   it.each([
@@ -139,5 +141,127 @@ describe('admission', () => {
     expect(nextRound(queue, { ...facts, seats: null })).toBeNull();
     expect(nextRound(queue, { ...facts, seats: { free: 1, unsold: 1, at: 0 } })).toMatchObject({ upTo: 1 });
     expect(nextRound(queue, { ...facts, seats: null, now: 900_000 })?.type).toBe('Closed');
+  });
+});
+
+/** Runs a queue second by second. `present` check in, and admitted buyers order at once if `orders` says so. */
+function simulate(
+  buyers: number,
+  options: {
+    seconds: number;
+    present: (number: number, second: number) => boolean;
+    facts: (second: number) => Partial<RoundFacts>;
+    orders?: (number: number) => boolean;
+    msPerRound?: number;
+  },
+) {
+  const numbers = Array.from({ length: buyers }, (_, index) => index + 1);
+  const queue = replay(opened, ...numbers.map((number) => joined(`b${number}`)));
+  const turns: { second: number; number: number }[] = [];
+  for (let second = 0; second < options.seconds; second += 1) {
+    const now = second * (options.msPerRound ?? 1000);
+    const present = numbers.filter((number) => (number + second) % 20 === 0 && options.present(number, second));
+    queue.apply({ type: 'Present', ...fields, at: now, numbers: present });
+    const seats = { free: 100_000, unsold: 100_000, at: now };
+    const facts = { now, seats, isStrained: false, maxShoppers: 5000, threshold: 0, ...unlimited };
+    const round = nextRound(queue, { ...facts, ...options.facts(second) });
+    if (round?.type !== 'Admitted') continue;
+    queue.apply({ ...round, ...fields, at: now });
+    for (const number of round.numbers ?? []) {
+      turns.push({ second, number });
+      if (options.orders?.(number)) queue.apply({ ...ordered(`b${number}`, `o${number}`), at: now });
+    }
+  }
+  return { queue, turns };
+}
+
+describe('a queue that buyers leave without notice', () => {
+  const twoSeats = () => ({ seats: { free: 2, unsold: 2, at: Infinity } });
+
+  it('L17: offers returned seats to a buyer who is present within 45 s, and counts only those who are present', () => {
+    const { queue, turns } = simulate(5000, { seconds: 46, present: (number) => number > 4997, facts: twoSeats });
+    expect(turns).toEqual([
+      { second: 0, number: 1 },
+      { second: 30, number: 2 },
+      { second: 45, number: 4998 },
+    ]);
+    expect([queue.waiting, queue.ahead(5000), queue.admitted, queue.turns]).toEqual([2, 1, 4998, 3]);
+  });
+
+  it('L17: keeps the place of a buyer who was passed over, who is next after returning', () => {
+    const { queue } = simulate(100, { seconds: 46, present: (number) => number > 97, facts: twoSeats });
+    expect(queue.placeOf('b50', 0)?.state).toBe('waiting');
+    queue.apply({ type: 'Present', ...fields, at: 46_000, numbers: [50] });
+    expect(queue.line).toEqual([50, 99, 100]);
+    queue.apply({ type: 'Left', ...fields, sessionId: 'b99', number: 99 });
+    expect(queue.line).toEqual([50, 100]);
+  });
+
+  it('L17: calls the numbers of clients that never check in, at the usual pace', () => {
+    const paused = (second: number) => ({ isStrained: second < 50 });
+    const { queue, turns } = simulate(1000, { seconds: 52, present: () => false, facts: paused });
+    expect([turns, queue.admitted]).toEqual([[], 100]);
+  });
+
+  it('L17: counts nobody as gone after an outage, or in the records of an older release', () => {
+    const tick = (at: number): QueueRecord => ({ type: 'Present', ...fields, at, numbers: [] });
+    expect(replay(...three, tick(0), tick(600_000)).line).toEqual([1, 2, 3]);
+    const old = replay(...three, { ...admitted(1, 1), at: 600_000 }, tick(900_000));
+    expect([old.line, old.placeOf('ann', 900_000)?.state]).toEqual([[2, 3], 'admitted']);
+  });
+
+  it('L17, Q7: is sold out again after returned seats are sold, and does not keep them for earlier shoppers', () => {
+    const queue = replay(...three, admitted(1, 1), { type: 'Entered', ...fields, sessionId: 'ann' });
+    const rounds = [0, 1, 0].map((unsold) => {
+      const seats = { free: unsold, unsold, at: 0 };
+      const round = nextRound(queue, {
+        now: 1000,
+        seats,
+        isStrained: false,
+        maxShoppers: 9,
+        threshold: 9,
+        ...unlimited,
+      });
+      if (round?.type === 'Admitted') queue.apply({ ...round, ...fields });
+      return round;
+    });
+    expect(rounds).toMatchObject([{ phase: 'sold-out' }, { phase: 'admitting', numbers: [2] }, { phase: 'sold-out' }]);
+  });
+});
+
+describe('the pace of a queue', () => {
+  const everybody = { present: () => true, orders: () => true };
+
+  it.each([
+    [60, 200, 300],
+    [125, 200, 200],
+    [200, 200, 125],
+    [5000, 200, 100],
+    [250, 0, 25],
+    [5000, 0, 5],
+  ])('L18: at a latency of %i ms and %i orders per second, is %i', (latencyMs, ordersPerSecond, count) => {
+    const plenty = { waiting: 9000, shoppers: 0, maxShoppers: 1000, freeSeats: 9000, payments: Infinity };
+    expect(admissionCount({ ...plenty, latencyMs, ordersPerSecond })).toBe(count);
+  });
+
+  it.each([12.5, 0.25])('P12: is the limit of %d payments per second, also with uneven rounds', (paymentsPerSecond) => {
+    const { turns } = simulate(2000, {
+      ...everybody,
+      seconds: 100,
+      msPerRound: 1080,
+      facts: () => ({ paymentsPerSecond }),
+    });
+    expect(turns.length / (108 * paymentsPerSecond)).toBeCloseTo(1, 1);
+    expect(turns.length).toBeLessThanOrEqual(Math.ceil(108 * paymentsPerSecond));
+  });
+
+  it('P12: gives the payments of buyers who do not order to others', () => {
+    const orders = (number: number) => number % 2 === 0;
+    const { queue } = simulate(6000, { ...everybody, orders, seconds: 200, facts: () => ({ paymentsPerSecond: 10 }) });
+    expect(queue.ordersSince(169_000) / 30).toBeCloseTo(10, 0);
+  });
+
+  it('P12: is 0 while orders wait for a limit that was not configured', () => {
+    expect(simulate(99, { ...everybody, seconds: 5, facts: () => ({ paymentDelayMs: 1001 }) }).turns).toEqual([]);
   });
 });

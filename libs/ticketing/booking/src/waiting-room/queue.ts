@@ -6,8 +6,11 @@
  * in-draw, after-draw ── Drawn ──> waiting ── Admitted ──> admitted ── Ordered ──> used
  *                                                                  └── Left, or TURN_MS ──> expired
  * ```
+ *
+ * Rounds pass over buyers who are gone. These keep waiting with their numbers, so they are next when they return.
  */
 import { draw } from './draw.ts';
+import { GONE_MS, PresenceClock } from './presence.ts';
 import type { QueueRecord, QueueRecordOf } from './queue-record.ts';
 
 /** How long an admitted buyer can start to choose seats. */
@@ -37,6 +40,13 @@ interface Entry {
   number: number | null;
   admittedAt: number | null;
   hasEntered: boolean;
+  /** When the buyer counts as gone, by the presence clock. */
+  goneAt: number;
+}
+
+interface Round extends Omit<QueueRecordOf<'Admitted'>, 'numbers'> {
+  /** Buyers who were admitted in this round and all earlier ones. */
+  readonly turns: number;
 }
 
 /** Buyers who wait for the draw. */
@@ -53,7 +63,10 @@ export class Queue {
   readonly #byNumber: Entry[] = [];
   /** Until when each admitted buyer counts as a shopper. */
   readonly #shoppers = new Map<Entry, number>();
-  readonly #rounds: QueueRecordOf<'Admitted'>[] = [];
+  readonly #rounds: Round[] = [];
+  readonly #presence = new PresenceClock();
+  /** Cache of `line`. */
+  #line: number[] | null = null;
   readonly #orderIds = new Set<string>();
   readonly #orderTimes: number[] = [];
   readonly #sessionsWithOrder = new Set<string>();
@@ -67,7 +80,7 @@ export class Queue {
     return this.#lobby === null ? (this.lastRound?.phase ?? 'admitting') : 'before-draw';
   }
 
-  get lastRound(): QueueRecordOf<'Admitted'> | undefined {
+  get lastRound(): Round | undefined {
     return this.#rounds.at(-1);
   }
 
@@ -79,9 +92,43 @@ export class Queue {
     return this.places >= MAX_PLACES;
   }
 
-  /** Highest admitted number. */
+  /** Highest number that has been called. */
   get admitted(): number {
     return this.lastRound?.upTo ?? 0;
+  }
+
+  /** How many buyers have been admitted. */
+  get turns(): number {
+    return this.lastRound?.turns ?? 0;
+  }
+
+  /** The numbers of the waiting buyers who are present, in ascending order. */
+  get line(): readonly number[] {
+    const { elapsedMs } = this.#presence;
+    return (this.#line ??= this.#byNumber
+      .filter(({ state, goneAt }) => state === 'waiting' && goneAt > elapsedMs)
+      .map(({ number }) => number ?? 0));
+  }
+
+  /** Waiting buyers who are present. */
+  get waiting(): number {
+    return this.#lobby === null ? this.line.length : this.places;
+  }
+
+  /** How many buyers in the line have lower numbers. */
+  ahead(number: number): number {
+    const { line } = this;
+    let [low, high] = [0, line.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((line[middle] ?? 0) < number) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  needsPresenceRecord(now: number): boolean {
+    return this.#presence.isDue(now) && this.line.length > 0;
   }
 
   placeOf(sessionId: string, now: number): Place | undefined {
@@ -109,6 +156,11 @@ export class Queue {
     return [...this.#shoppers.values()].filter((until) => until > now).length;
   }
 
+  /** Admitted buyers who have stopped counting as shoppers since the last round, without an order. */
+  lapsedShoppers(now: number): number {
+    return this.#shoppers.size - this.shoppers(now);
+  }
+
   ordersSince(time: number): number {
     return this.#orderTimes.length - 1 - this.#orderTimes.findLastIndex((at) => at <= time);
   }
@@ -123,7 +175,7 @@ export class Queue {
   }
 
   admittedSince(time: number): number {
-    return this.admitted - (this.#rounds.findLast(({ at }) => at <= time)?.upTo ?? 0);
+    return this.turns - (this.#rounds.findLast(({ at }) => at <= time)?.turns ?? 0);
   }
 
   admittedPerSecond(now: number): number {
@@ -135,6 +187,8 @@ export class Queue {
     switch (record.type) {
       case 'Joined':
         return this.#join(record);
+      case 'Present':
+        return this.#checkIn(record);
       case 'Drawn':
         return this.#draw(record);
       case 'Admitted':
@@ -148,10 +202,11 @@ export class Queue {
     }
   }
 
-  #join({ sessionId, earlyFrom, replaces }: QueueRecordOf<'Joined'>): void {
+  #join({ sessionId, earlyFrom, replaces, isAway }: QueueRecordOf<'Joined'>): void {
     const previous = this.#bySession.get(sessionId);
     if (this.isFull || (previous !== undefined && previous.number !== replaces)) return;
-    const entry: Entry = { state: 'after-draw', number: null, admittedAt: null, hasEntered: false };
+    const goneAt = isAway === true ? 0 : this.#presence.elapsedMs + GONE_MS;
+    const entry: Entry = { state: 'after-draw', number: null, admittedAt: null, hasEntered: false, goneAt };
     this.#bySession.set(sessionId, entry);
     if (this.#lobby === null) return this.#append(entry);
     const { entries, countByAddress, maxPerAddress } = this.#lobby;
@@ -160,6 +215,16 @@ export class Queue {
     const count = countByAddress.get(earlyFrom) ?? 0;
     if (maxPerAddress > 0) countByAddress.set(earlyFrom, count + 1);
     if (maxPerAddress === 0 || count < maxPerAddress) entry.state = 'in-draw';
+  }
+
+  #checkIn({ numbers, at }: QueueRecordOf<'Present'>): void {
+    this.#presence.advanceTo(at);
+    for (const entry of this.#entriesOf(numbers)) entry.goneAt = this.#presence.elapsedMs + GONE_MS;
+    this.#line = null;
+  }
+
+  #entriesOf(numbers: readonly number[]): readonly Entry[] {
+    return numbers.flatMap((number) => this.#byNumber[number - 1] ?? []);
   }
 
   #draw({ seed }: QueueRecordOf<'Drawn'>): void {
@@ -173,19 +238,25 @@ export class Queue {
   #append(entry: Entry): void {
     entry.state = 'waiting';
     entry.number = this.#byNumber.push(entry);
+    if (entry.goneAt > this.#presence.elapsedMs) this.#line?.push(entry.number);
   }
 
-  #admit(record: QueueRecordOf<'Admitted'>): void {
-    const { round, upTo, at } = record;
+  #admit({ numbers, ...record }: QueueRecordOf<'Admitted'>): void {
+    const { round, upTo, at, phase } = record;
     if (round !== this.#rounds.length + 1) return;
     for (const [entry, until] of this.#shoppers) if (until <= at) this.#shoppers.delete(entry);
-    for (const entry of this.#byNumber.slice(this.admitted, upTo)) {
+    // Those who had their turn have seen that nothing is left, so returned seats must not wait for them.
+    if (phase === 'sold-out') this.#shoppers.clear();
+    let { turns } = this;
+    for (const entry of numbers === undefined ? this.#byNumber.slice(this.admitted, upTo) : this.#entriesOf(numbers)) {
       if (entry.state !== 'waiting') continue;
       entry.state = 'admitted';
       entry.admittedAt = at;
-      this.#shoppers.set(entry, at + NO_SHOW_MS);
+      this.#shoppers.set(entry, at + Math.min(NO_SHOW_MS, entry.goneAt - this.#presence.elapsedMs));
+      turns += 1;
     }
-    this.#rounds.push(record);
+    if (turns > this.turns) this.#line = null;
+    this.#rounds.push({ ...record, turns });
   }
 
   #enter({ sessionId, at }: QueueRecordOf<'Entered'>): void {
@@ -197,7 +268,10 @@ export class Queue {
 
   #leave({ sessionId, number }: QueueRecordOf<'Left'>): void {
     const entry = this.#bySession.get(sessionId);
-    if (entry?.number === number && entry.state !== 'used') this.#end(entry, 'expired');
+    if (entry?.number !== number || entry.state === 'used') return;
+    entry.state = 'expired';
+    if (this.#shoppers.has(entry)) this.#shoppers.set(entry, -Infinity);
+    if (this.#line?.[this.ahead(number)] === number) this.#line.splice(this.ahead(number), 1);
   }
 
   #order({ sessionId, orderId, at }: QueueRecordOf<'Ordered'>): void {
@@ -206,11 +280,8 @@ export class Queue {
     this.#orderTimes.push(at);
     this.#sessionsWithOrder.add(sessionId);
     const entry = this.#bySession.get(sessionId);
-    if (entry?.state === 'admitted') this.#end(entry, 'used');
-  }
-
-  #end(entry: Entry, state: 'used' | 'expired'): void {
-    entry.state = state;
+    if (entry?.state !== 'admitted') return;
+    entry.state = 'used';
     this.#shoppers.delete(entry);
   }
 }

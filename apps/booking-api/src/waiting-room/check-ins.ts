@@ -1,0 +1,26 @@
+import { Injectable } from '@nestjs/common';
+import { type Queue, ROUND_MS } from '@seatlog/booking';
+
+/** Keeps a record far below the size limit of the brokers. */
+const MAX_NUMBERS_PER_RECORD = 50_000;
+
+/** Collects the numbers of the buyers who check in at this process, so that one record per second carries them all. */
+@Injectable()
+export class CheckIns {
+  readonly #batches = new WeakMap<Queue, { readonly numbers: Set<number>; takenAt: number }>();
+
+  add(queue: Queue, number: number): void {
+    const batch = this.#batches.get(queue) ?? { numbers: new Set(), takenAt: 0 };
+    this.#batches.set(queue, batch);
+    if (batch.numbers.size < MAX_NUMBERS_PER_RECORD) batch.numbers.add(number);
+  }
+
+  /** Returns null unless a record is due. It is also due without numbers, because only records let time pass. */
+  take(queue: Queue, now: number): number[] | null {
+    const batch = this.#batches.get(queue);
+    const hasNumbers = batch !== undefined && batch.numbers.size > 0 && now - batch.takenAt >= ROUND_MS;
+    if (!hasNumbers) return queue.needsPresenceRecord(now) ? [] : null;
+    this.#batches.set(queue, { numbers: new Set(), takenAt: now });
+    return [...batch.numbers];
+  }
+}
