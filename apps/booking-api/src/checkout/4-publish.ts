@@ -22,6 +22,7 @@ export class PublishStep {
       paymentReference: payment.reference,
       lockedUntil: order.attempt.lockedUntil,
       occurredAt: Date.now(),
+      sessionId: command.isSessionDerived ? undefined : command.sessionId,
     });
     const outcome = await command.timer.measure('publish', this.publisher.publish(events));
     if (outcome.type === 'written') return outcome.records;

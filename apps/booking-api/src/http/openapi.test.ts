@@ -38,6 +38,7 @@ describe('OpenAPI documentation', () => {
       'delete /waiting-room/{id}/place',
       'get /events',
       'get /events/{id}/seats',
+      'get /reservations',
       'get /reservations/{token}',
       'get /waiting-room/{id}',
       'post /events/{id}/basket/extension',

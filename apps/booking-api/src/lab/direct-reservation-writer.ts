@@ -22,14 +22,14 @@ export class DirectReservationWriter {
 
   /** Never rejects. */
   async publish(events: readonly ReservationEvent[]): Promise<PublishOutcome> {
-    const ignoreOwners = this.configuration.BOOKING_MODE === 'unguarded';
+    const isUnguarded = this.configuration.BOOKING_MODE === 'unguarded';
     try {
-      const { seatUpdates } = await this.bookings.applyReservationEvents(
+      const { seatUpdates } = await this.bookings[isUnguarded ? 'applyUnguarded' : 'applyReservationEvents'](
         events.map((event) => ({ event, source: null })),
-        { now: Date.now(), keyType: this.configuration.PARTITION_KEY, ignoreOwners },
+        { now: Date.now(), keyType: this.configuration.PARTITION_KEY },
       );
       await this.#updateSeatLock(
-        ignoreOwners ? seatUpdates.map((update) => ({ ...update, type: 'freed' })) : seatUpdates,
+        isUnguarded ? seatUpdates.map((update) => ({ ...update, type: 'freed' })) : seatUpdates,
       );
       return { type: 'written', records: [] };
     } catch (error) {

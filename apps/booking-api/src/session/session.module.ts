@@ -1,6 +1,12 @@
 import { Module } from '@nestjs/common';
+import { SessionOrdersController } from './session-orders.controller.ts';
+import { SessionOrdersService } from './session-orders.service.ts';
 import { SessionController } from './session.controller.ts';
 import { SessionService } from './session.service.ts';
 
-@Module({ controllers: [SessionController], providers: [SessionService], exports: [SessionService] })
+@Module({
+  controllers: [SessionController, SessionOrdersController],
+  providers: [SessionService, SessionOrdersService],
+  exports: [SessionService],
+})
 export class SessionModule {}

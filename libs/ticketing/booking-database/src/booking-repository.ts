@@ -8,6 +8,7 @@ import {
   applyReservationEvents,
   type SourcedEvent,
 } from './statements/apply-reservation-events.ts';
+import { applyUnguarded } from './statements/apply-unguarded.ts';
 import { auditEvent, type EventAudit, findRecorded, type ReservationRecord } from './statements/audit-event.ts';
 import {
   type DeadLetter,
@@ -40,6 +41,7 @@ import {
 import { type OrderState, readOrder } from './statements/read-order.ts';
 import { readOrderTimes, type ReservationTimes } from './statements/read-order-times.ts';
 import { readSale, type SaleRows } from './statements/read-sale.ts';
+import { readSessionOrders, type SessionOrder, type SessionOrdersQuery } from './statements/read-session-orders.ts';
 import { readSeatStates } from './statements/read-seat-states.ts';
 import { type RecordedRefunds, recordRefunds } from './statements/record-refunds.ts';
 import {
@@ -89,6 +91,15 @@ export class BookingRepository {
 
   applyReservationEvents(events: readonly SourcedEvent[], options: ApplyOptions): Promise<AppliedEvents> {
     return applyReservationEvents(this.#database, events, options);
+  }
+
+  /** Only for the lab. */
+  applyUnguarded(events: readonly SourcedEvent[], options: ApplyOptions): Promise<AppliedEvents> {
+    return applyUnguarded(this.#database, events, options);
+  }
+
+  readSessionOrders(query: SessionOrdersQuery): Promise<SessionOrder[]> {
+    return readSessionOrders(this.#database, query);
   }
 
   findPendingOrders(options: { readonly olderThanMs: number; readonly limit: number }): Promise<string[]> {

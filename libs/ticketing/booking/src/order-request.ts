@@ -15,7 +15,7 @@ export interface PlacedOrder {
 /** Returns one event per seat, in the order of the seats. The same order always has the same reservation ids. */
 export function reservationCreatedEvents(
   order: PlacedOrder,
-  payment: { readonly paymentReference: string; readonly lockedUntil: number; readonly occurredAt: number },
+  payment: Pick<ReservationCreated, 'paymentReference' | 'lockedUntil' | 'occurredAt' | 'sessionId'>,
 ): ReservationCreated[] {
   return order.seats.map((seat) => ({ type: 'ReservationCreated', ...toSeatEvent(order, seat), ...payment }));
 }

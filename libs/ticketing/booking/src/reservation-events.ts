@@ -45,6 +45,11 @@ export const reservationCreatedSchema = z.object({
   orderSeats,
   paymentReference: z.string().min(1).max(128),
   lockedUntil: instantSchema,
+  /** The session that can list the order. Its id grants no access without the signature. */
+  sessionId: z
+    .string()
+    .regex(/^[\w-]{1,64}$/)
+    .optional(),
 });
 
 /**

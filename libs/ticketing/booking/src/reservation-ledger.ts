@@ -240,7 +240,8 @@ export class ReservationLedger {
     if (order === undefined) {
       const { orderId, eventId, userId, orderSeats: seats } = event;
       const currency = event.price.currency;
-      const opened = { orderId, eventId, userId, seats, currency, paymentReference };
+      const sessionId = event.type === 'ReservationCreated' ? event.sessionId : undefined;
+      const opened = { orderId, eventId, userId, seats, currency, paymentReference, sessionId };
       this.#changeOrder({ ...opened, status: 'PENDING', reason: null });
     } else if (order.paymentReference === null && paymentReference !== null) {
       this.#changeOrder({ ...order, paymentReference });

@@ -74,6 +74,8 @@ export interface StoredOrder {
   readonly status: OrderStatus;
   readonly reason: EndReason | null;
   readonly paymentReference: string | null;
+  /** Only written, when the order is created. */
+  readonly sessionId?: string | undefined;
 }
 
 /** A seat can have only one live reservation. The unique index uses the same condition. */

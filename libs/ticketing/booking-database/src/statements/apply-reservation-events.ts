@@ -5,7 +5,6 @@ import {
   type PartitionKeyType,
   type ReservationEvent,
   type SeatUpdate,
-  type StoredState,
 } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
 import type { BookingDatabase } from '../database.ts';
@@ -27,8 +26,6 @@ export interface ApplyOptions {
   readonly keyType?: PartitionKeyType;
   /** Rejects and refunds new reservations even if the seat is free. Cancellations are applied. Default false. */
   readonly rejectNew?: boolean;
-  /** For negative controls: decides as if no other order had the seats, which leaves only the unique index. */
-  readonly ignoreOwners?: boolean;
 }
 
 export interface AppliedEvents {
@@ -49,14 +46,14 @@ export async function applyReservationEvents(
   database: BookingDatabase,
   events: readonly SourcedEvent[],
   options: ApplyOptions,
+  readLocked: typeof lockLedger = lockLedger,
 ): Promise<AppliedEvents> {
   if (events.length === 0) return { decisions: [], seatUpdates: [] };
   return inTransaction(database, async (transaction) => {
-    const locked = await lockLedger(
+    const stored = await readLocked(
       transaction,
       events.map(({ event }) => event),
     );
-    const stored = options.ignoreOwners ? withoutOtherOrders(locked, events) : locked;
     const ledger = new ReservationLedger(options.rejectNew ? { ...stored, seatIds: [] } : stored, options.now);
     const decisions = events.map(({ event, source }) => ledger.apply(event, source));
     const traceContexts = new Map(events.map(({ event, traceContext }) => [event.orderId, traceContext]));
@@ -65,9 +62,4 @@ export async function applyReservationEvents(
     );
     return { decisions, seatUpdates: ledger.seatUpdates() };
   });
-}
-
-function withoutOtherOrders(stored: StoredState, events: readonly SourcedEvent[]): StoredState {
-  const orderIds = new Set(events.map(({ event }) => event.orderId));
-  return { ...stored, reservations: [...stored.reservations].filter(({ orderId }) => orderIds.has(orderId)) };
 }

@@ -34,8 +34,8 @@ export async function writeLedger(
 async function insertOrders(transaction: BookingTransaction, orders: readonly StoredOrder[]): Promise<void> {
   if (orders.length === 0) return;
   const insertion = sql`
-    INSERT INTO orders (id, event_id, user_id, seats, currency, status, reason, payment_reference, settled_at)
-    SELECT id, event_id, user_id, seats::jsonb, currency, status, reason, payment_reference,
+    INSERT INTO orders (id, event_id, user_id, seats, currency, status, reason, payment_reference, session_id, settled_at)
+    SELECT id, event_id, user_id, seats::jsonb, currency, status, reason, payment_reference, session_id,
            CASE WHEN status <> 'PENDING' THEN now() END
     FROM unnest(
       ${orders.map((order) => order.orderId)}::uuid[],
@@ -45,8 +45,9 @@ async function insertOrders(transaction: BookingTransaction, orders: readonly St
       ${orders.map((order) => order.currency)}::text[],
       ${orders.map((order) => order.status)}::text[],
       ${orders.map((order) => order.reason)}::text[],
-      ${orders.map((order) => order.paymentReference)}::text[]
-    ) AS new_order (id, event_id, user_id, seats, currency, status, reason, payment_reference)`;
+      ${orders.map((order) => order.paymentReference)}::text[],
+      ${orders.map((order) => order.sessionId ?? null)}::text[]
+    ) AS new_order (id, event_id, user_id, seats, currency, status, reason, payment_reference, session_id)`;
   await rethrowUniqueViolation(insertion.execute(transaction));
 }
 

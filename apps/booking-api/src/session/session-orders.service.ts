@@ -1,0 +1,69 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { BookingProblem, signStatusToken, verifyStatusToken } from '@seatlog/booking';
+import { BookingRepository } from '@seatlog/booking-database';
+import { errorMessage } from '@seatlog/runtime';
+import { SeatLock } from '@seatlog/seat-lock';
+import { describeSeat } from '@seatlog/seating-plans';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import type { ListedOrder } from '@seatlog/view-contracts';
+import type { Configuration } from '../configuration.ts';
+
+export const MAX_LISTED_ORDERS = 100;
+
+/** Lists the orders of a session (P16): those in the database, and from Redis those that still wait in the log. */
+@Injectable()
+export class SessionOrdersService {
+  constructor(
+    private readonly bookings: BookingRepository,
+    private readonly seatLock: SeatLock,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'TOKEN_SECRET'>,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  async list(sessionId: string): Promise<ListedOrder[]> {
+    try {
+      return await this.#list(sessionId);
+    } catch (error) {
+      this.logger.warn({ cause: errorMessage(error) }, 'cannot list orders');
+      throw new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause: error });
+    }
+  }
+
+  async #list(sessionId: string): Promise<ListedOrder[]> {
+    const secret = this.configuration.TOKEN_SECRET;
+    // Tickets stay available while Redis is down.
+    const tokens = await this.seatLock.checkouts.readRecent(sessionId, 'orders').catch(() => []);
+    const recent = tokens.flatMap((token) => verifyStatusToken(token, secret) ?? []);
+    const orderIds = recent.map(({ orderId }) => orderId);
+    const recorded = await this.bookings.readSessionOrders({ sessionId, orderIds, limit: MAX_LISTED_ORDERS });
+    const waiting = recent
+      .filter(({ orderId }) => !recorded.some((order) => order.orderId === orderId))
+      .map((order) => ({ ...order, status: 'PENDING' as const, endedSeatIds: [] as readonly string[] }));
+    const orders = [...waiting, ...recorded].slice(0, MAX_LISTED_ORDERS);
+    if (orders.length === 0) return [];
+
+    const seats = await this.bookings.findSeats(orders.flatMap((order) => order.seats.map(({ seatId }) => seatId)));
+    const eventIds = [...new Set(orders.map(({ eventId }) => eventId))];
+    const events = await Promise.all(eventIds.map((eventId) => this.bookings.readEvent(eventId)));
+    return orders.flatMap((order) => {
+      const { orderId, status, eventId, currency, endedSeatIds } = order;
+      const event = events[eventIds.indexOf(eventId)] ?? null;
+      if (event === null) return [];
+      const kept = order.seats.filter(({ seatId }) => status !== 'CONFIRMED' || !endedSeatIds.includes(seatId));
+      return {
+        orderId,
+        token: signStatusToken(order, secret),
+        status,
+        eventId,
+        eventName: event.name,
+        startsAt: event.startsAt.toISOString(),
+        timeZone: event.timeZone,
+        seats: kept.map(({ seatId, amount }) => {
+          const seat = seats.get(seatId);
+          return { seatId, price: { amount, currency }, description: seat === undefined ? '' : describeSeat(seat) };
+        }),
+      };
+    });
+  }
+}
