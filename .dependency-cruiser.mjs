@@ -127,10 +127,10 @@ export default {
     {
       name: 'pages-import-types',
       comment:
-        'Browsers load everything that the pages import. Import only the types of the contracts, because the schemas are for servers.',
+        'Browsers load everything that the pages import. Import only the types of the contracts, because the schemas are for servers. Only the seating plans run in both.',
       severity: 'error',
-      from: { path: '^apps\\/web\\/src\\/', pathNot: isTest },
-      to: { path: '^libs\\/', dependencyTypesNot: ['type-only'] },
+      from: { path: '^(apps\\/web|libs\\/ticketing\\/seating-plans)\\/src\\/', pathNot: isTest },
+      to: { path: '^libs\\/', pathNot: '^libs\\/ticketing\\/seating-plans\\/', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'no-deep-imports',

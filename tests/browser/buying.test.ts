@@ -13,7 +13,7 @@ import {
   secondsLeft,
 } from './shop-page.ts';
 
-const two = ['A · row 4 · seat 18', 'A · row 4 · seat 19'];
+const two = ['Stalls · row 4 · seat 18', 'Stalls · row 4 · seat 19'];
 
 describe.runIf(hasBrowser)('buying seats', () => {
   useBrowser();
@@ -92,7 +92,7 @@ describe.runIf(hasBrowser)('buying seats', () => {
     await expect.poll(() => secondsLeft(page)).toBeLessThanOrEqual(200);
     await page.reload();
     await heldFor(page).waitFor();
-    expect(await basketSeats(page)).toEqual(['A · row 4 · seat 18']);
+    expect(await basketSeats(page)).toEqual(['Stalls · row 4 · seat 18']);
   });
 
   it('works if the shop locks seats only at payment', async () => {

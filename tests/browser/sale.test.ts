@@ -19,7 +19,7 @@ import {
 } from './shop-page.ts';
 
 const TOKEN_SECRET = 'a secret that two instances of the API share';
-const two = ['A · row 4 · seat 10', 'A · row 4 · seat 11'];
+const two = ['Stalls · row 4 · seat 10', 'Stalls · row 4 · seat 11'];
 
 let stack: SaleStack;
 let relay: SilentRelay;
@@ -147,7 +147,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     expect(await page.evaluate(() => [scrollX, scrollY])).toEqual([0, 0]);
     expect(await page.getByRole('dialog').count()).toBe(0);
     await page.getByRole('button', { name: 'Take seat 9' }).click();
-    await expect.poll(() => basketSeats(page)).toEqual([...two, 'A · row 4 · seat 9']);
+    await expect.poll(() => basketSeats(page)).toEqual([...two, 'Stalls · row 4 · seat 9']);
   });
 
   it('W6: extends a hold a minute before its end', async () => {
@@ -184,7 +184,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, in a basket' }).waitFor();
     await page.getByText('Your seats are no longer held.').first().waitFor();
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, available' }).waitFor();
-    await page.getByText('A · row 4 · seat 10: still available').waitFor();
+    await page.getByText('Stalls · row 4 · seat 10: still available').waitFor();
     await impatient.stop();
   });
 

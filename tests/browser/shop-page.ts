@@ -57,7 +57,7 @@ export async function pay(page: Page, card?: string): Promise<void> {
 export const confirmation = (page: Page): Locator =>
   page.getByRole('heading', { name: 'Your reservation is confirmed' });
 
-/** Seats in the basket, such as `A · row 4 · seat 18`. */
+/** Seats in the basket, such as `Stalls · row 4 · seat 18`. */
 export const basketSeats = (page: Page): Promise<readonly string[]> =>
   page
     .getByRole('region', { name: 'Your basket' })

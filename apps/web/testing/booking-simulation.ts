@@ -1,9 +1,12 @@
 /** Baskets and reservations in memory, with the rules of the booking API. Seats belong to a basket or to an order. */
 import { randomUUID } from 'node:crypto';
+import { SeatPicker } from '@seatlog/seating-plans';
 import type {
   AcceptedReservation,
   Basket,
   BasketRequest,
+  BestSeats,
+  BestSeatsRequest,
   Extension,
   Problem,
   ReservationRequest,
@@ -64,7 +67,7 @@ export class BookingSimulation {
     return this.#orders;
   }
 
-  putBasket(session: string, { seats, token }: BasketRequest): Basket {
+  putBasket(session: string, { seats, token }: Omit<BasketRequest, 'userId'>): Basket {
     const { hall } = this.#options;
     const basket = token === undefined ? this.#createBasket(session) : this.#requireBasket(session, token);
     const isAvailable = (seatId: string) => basket.seats.includes(seatId) || hall.stateOf(seatId) === '.';
@@ -81,6 +84,15 @@ export class BookingSimulation {
       total: this.#totalOf(granted),
       ...extensionOf(basket),
     };
+  }
+
+  pickSeats(session: string, { keep = [], replace = [], token, ...wish }: BestSeatsRequest): BestSeats {
+    const { hall } = this.#options;
+    const isFree = (seat: number) => hall.stateOf(seat) === '.' || replace.includes(hall.layout.seatIdOf(seat));
+    const picked = new SeatPicker(hall.layout).pick(wish, isFree);
+    if (picked === null) throw new BookingError(409, 'NO_SEATS_AVAILABLE');
+    const seats = [...keep, ...picked.seats.map((seat) => hall.layout.seatIdOf(seat))];
+    return { ...this.putBasket(session, { seats, token }), together: picked.isTogether };
   }
 
   extendBasket(session: string, token: string): Extension {
@@ -209,9 +221,8 @@ export class BookingSimulation {
   }
 
   #priceOf(seatId: string): AcceptedReservation['total'] {
-    const { currency, sections } = this.#options.hall.plan;
-    const section = sections.find(({ name }) => seatId.includes(`:${name}-`));
-    return { amount: section?.price ?? 0, currency };
+    const { hall } = this.#options;
+    return { amount: hall.layout.priceOf(hall.seatOf(seatId)), currency: hall.plan.currency };
   }
 
   #totalOf(seats: readonly string[]): AcceptedReservation['total'] {

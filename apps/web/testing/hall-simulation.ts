@@ -1,5 +1,6 @@
 /** The seat map of one hall, with its event stream. */
 import type { ServerResponse } from 'node:http';
+import { HallLayout } from '@seatlog/seating-plans';
 import type { HallChange, HallSnapshot, SeatCounts, SeatingPlan, SeatState } from '@seatlog/view-contracts';
 
 /** Changes are collected for this long. */
@@ -9,10 +10,10 @@ const MAX_STORED_EVENTS = 1000;
 
 export class HallSimulation {
   readonly plan: SeatingPlan;
+  readonly layout: HallLayout;
   /** Events that were sent, by type. */
   readonly sent = { snapshot: 0, change: 0, building: 0 };
   readonly #states: SeatState[];
-  readonly #seatIds: ReadonlyMap<string, number>;
   readonly #clients = new Set<ServerResponse>();
   readonly #changed = new Set<number>();
   /** Changes are not sent while this is true, so that pages see an older state. */
@@ -25,8 +26,8 @@ export class HallSimulation {
 
   constructor(plan: SeatingPlan) {
     this.plan = plan;
-    this.#states = Array.from({ length: plan.seats }, () => '.');
-    this.#seatIds = new Map(seatIdsOf(plan).map((seatId, seat) => [seatId, seat]));
+    this.layout = new HallLayout(plan);
+    this.#states = Array.from({ length: plan.seats }, (_, seat) => (this.layout.isBlocked(seat) ? '-' : '.'));
   }
 
   get counts(): SeatCounts {
@@ -46,13 +47,13 @@ export class HallSimulation {
   /** Accepts `A-4-12`, `spring-gala:A-4-12` or the position in the plan. */
   seatOf(name: string | number): number {
     if (typeof name === 'number') return name;
-    const seat = this.#seatIds.get(name.includes(':') ? name : `${this.plan.eventId}:${name}`);
-    if (seat === undefined) throw new Error(`${this.plan.eventId} has no seat ${name}`);
+    const seat = this.layout.seatOf(name.includes(':') ? name : `${this.plan.eventId}:${name}`);
+    if (seat === null) throw new Error(`${this.plan.eventId} has no seat ${name}`);
     return seat;
   }
 
   has(seatId: string): boolean {
-    return this.#seatIds.has(seatId);
+    return this.layout.seatOf(seatId) !== null;
   }
 
   stateOf(name: string | number): SeatState {
@@ -138,12 +139,4 @@ export class HallSimulation {
   #broadcast(text: string): void {
     for (const client of this.#clients) client.write(text);
   }
-}
-
-function seatIdsOf({ eventId, sections }: SeatingPlan): readonly string[] {
-  return sections.flatMap((section) =>
-    section.rows.flatMap((row) =>
-      Array.from({ length: row.count }, (_, place) => `${eventId}:${section.name}-${row.name}-${row.from + place}`),
-    ),
-  );
 }

@@ -8,6 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import type {
   BasketRequest,
+  BestSeatsRequest,
   GhostBuyers,
   ReservationRequest,
   SeatingPlan,
@@ -128,6 +129,11 @@ export class ShopServer {
           if (!hasBaskets) throw new BookingError(404, 'NOT_FOUND');
           return this.#bookingOf(id).putBasket(sessionOf(request), body as BasketRequest);
         },
+      ],
+      [
+        'POST',
+        /^\/events\/([^/]+)\/basket\/best$/,
+        ({ request, body }, id) => this.#bookingOf(id).pickSeats(sessionOf(request), body as BestSeatsRequest),
       ],
       [
         'POST',

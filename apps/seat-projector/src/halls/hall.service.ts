@@ -7,7 +7,7 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { HoldUpdate } from '@seatlog/seat-lock';
 import type { HallProgress, HallSummary, SeatState } from '@seatlog/view-contracts';
 import type { Configuration } from '../configuration.ts';
-import { Hall } from './hall.ts';
+import { ProjectedHall } from './hall.ts';
 import { Holds } from './holds.ts';
 
 /** Changes are collected for this long. */
@@ -19,7 +19,7 @@ const SNAPSHOT_MS = 1000;
 
 interface LiveHall {
   /** Replaced when the event changes, like the text of its seating plan. */
-  hall: Hall;
+  hall: ProjectedHall;
   plan: JsonText;
   readonly holds: Holds;
   readonly stream: EventStream;
@@ -194,17 +194,17 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     const { eventId, revision } = event;
     const previous = this.#halls.get(eventId);
     if (previous?.hall.plan.revision === revision) return;
-    const seats = await this.bookings.readSeats(eventId);
-    const hall = new Hall(event, seats);
+    const hall = new ProjectedHall(event, await this.bookings.readHall(eventId));
     const plan = await encodeJson(hall.plan);
     if (this.#isStopped) return;
     const live = Object.assign(previous ?? this.#createLiveHall(hall, plan), { hall, plan });
+    delete live.encoded;
     this.#halls.set(eventId, live);
     this.#replaceStates(live);
-    this.logger.info({ eventId, revision, seats: seats.length }, 'event loaded');
+    this.logger.info({ eventId, revision, seats: hall.seatIds.length }, 'event loaded');
   }
 
-  #createLiveHall(hall: Hall, plan: JsonText): LiveHall {
+  #createLiveHall(hall: ProjectedHall, plan: JsonText): LiveHall {
     const stream = new EventStream({ snapshot: () => this.#snapshotOf(live) });
     const live: LiveHall = { hall, plan, holds: new Holds(), stream };
     return live;

@@ -3,7 +3,7 @@ import { plainSeat } from '@seatlog/seating-plans';
 import { type HallSnapshot, type SeatState, seatingPlanSchema } from '@seatlog/view-contracts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Hall } from './hall.ts';
+import { ProjectedHall } from './hall.ts';
 
 const stalls = { name: 'A', title: 'Stalls', aisles: [-1, 1] };
 const times = { startsAt: new Date(3), saleStartsAt: null, saleEndsAt: new Date(2), refundableUntil: new Date(1) };
@@ -13,9 +13,10 @@ const seatOf = (section: string, row: string, number: number): CatalogueSeat =>
   plainSeat('gala', { section, row, number, price: section === 'A' ? 9500 : 4500 });
 /** Row A-1 has no seat 3. */
 const seats = [seatOf('A', '1', 2), seatOf('A', '1', 4), seatOf('A', '2', 1), seatOf('B', '1', 1), seatOf('B', '1', 2)];
+const stored = { categories: [], areas: [], stage: null, sections: [{ ...stalls, hasGaps: true }], seats };
 
 it('numbers the seats in the order of the plan, and includes missing ones as not for sale', () => {
-  const hall = new Hall(event, seats);
+  const hall = new ProjectedHall(event, stored);
   expect(seatingPlanSchema.parse(hall.plan)).toMatchObject({
     revision: 3,
     seats: 6,
@@ -46,7 +47,7 @@ it('a snapshot and the changes after it equal the later snapshot', () => {
   const changes = fc.array(fc.record({ seat: fc.nat(6), state, isTaken: fc.boolean() }));
   fc.assert(
     fc.property(changes, changes, (before, after) => {
-      const hall = new Hall(event, seats);
+      const hall = new ProjectedHall(event, stored);
       const set = (index: number, value: SeatState) => hall.set(seats[index]?.seatId ?? 'gala:X-1-1', value);
       for (const { seat, state: value } of before) set(seat, value);
       // The snapshot also contains changes that are sent again afterwards.
@@ -84,7 +85,7 @@ it.each([
   const stadium = Array.from({ length: sections }, (_, section) =>
     places.map(([row, number]) => seatOf(`S${section}`, row, number)),
   ).flat();
-  const hall = new Hall(event, stadium);
+  const hall = new ProjectedHall(event, { ...stored, seats: stadium });
   expect(hall.counts.free).toBe(1000 * sections);
   expect(JSON.stringify(hall.snapshot(0, true)).length).toBeLessThan(maxBytes);
   expect(JSON.stringify(hall.plan).length).toBeLessThan(maxBytes);

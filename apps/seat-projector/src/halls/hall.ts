@@ -1,4 +1,3 @@
-import type { CatalogueEvent, CatalogueSeat } from '@seatlog/booking-database';
 import {
   type HallChange,
   type HallSnapshot,
@@ -7,10 +6,10 @@ import {
   type SeatState,
   seatIdsOf,
 } from '@seatlog/view-contracts';
-import { createSeatingPlan } from '@seatlog/seating-plans';
+import { createSeatingPlan, type Hall, type StoredEvent } from '@seatlog/seating-plans';
 
 /** The seat states of one event. Collects changes until `takeChange`. */
-export class Hall {
+export class ProjectedHall {
   readonly plan: SeatingPlan;
   /** Seats that are for sale. */
   readonly seatIds: readonly string[];
@@ -19,9 +18,9 @@ export class Hall {
   readonly #changed = new Set<number>();
   readonly #counts = { '.': 0, h: 0, s: 0, '-': 0 };
 
-  constructor(event: CatalogueEvent, seats: readonly CatalogueSeat[]) {
-    this.plan = createSeatingPlan(event, seats);
-    const forSale = new Set(seats.map(({ seatId }) => seatId));
+  constructor(event: StoredEvent, hall: Hall) {
+    this.plan = createSeatingPlan(event, hall);
+    const forSale = new Set(hall.seats.flatMap(({ seatId, blocked }) => (blocked ? [] : [seatId])));
     const seatIds = seatIdsOf(this.plan);
     this.#positions = new Map(
       seatIds.flatMap((seatId, position) => (forSale.has(seatId) ? [[seatId, position] as const] : [])),

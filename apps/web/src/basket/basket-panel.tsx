@@ -9,7 +9,7 @@ import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { focusHeading } from '../page/use-title.ts';
 import { Icon } from '../theme/icon.tsx';
 import styles from './basket-panel.module.css';
-import { MAX_SEATS, type Basket, type BasketNotice } from './basket.ts';
+import type { Basket, BasketNotice } from './basket.ts';
 import { formatCountdown, HOLD_SECONDS } from './countdown.ts';
 import { PaymentForm } from './payment-form.tsx';
 import type { Payment } from './payment.ts';
@@ -81,14 +81,17 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
         {secondsLeft !== null && <TimeBar secondsLeft={secondsLeft} />}
         {isEmpty && (
           <p class={styles['hint']}>
-            {isOnSale ? texts.hint(hasHolds, HOLD_SECONDS, MAX_SEATS) : texts.notOnSale(sale.value)}
+            {isOnSale ? texts.hint(hasHolds, HOLD_SECONDS, basket.maxSeats) : texts.notOnSale(sale.value)}
           </p>
         )}
         <ul>
           {seats.map((seat) => (
             <li key={seat}>
-              <span>{texts.place(layout, seat)}</span>
-              <span>{formatMoney({ amount: layout.rowOf(seat).section.price, currency: layout.plan.currency })}</span>
+              <span>
+                {texts.place(layout, seat)}
+                {layout.flagsOf(seat).length > 0 && <small> ({texts.flagsOf(layout, seat).join(', ')})</small>}
+              </span>
+              <span>{formatMoney({ amount: layout.priceOf(seat), currency: layout.plan.currency })}</span>
               <button
                 type="button"
                 class="button plain small icon"
@@ -144,9 +147,11 @@ function Notice({ hall, basket, notice }: NoticeProps) {
     case 'expired':
       return <Expired hall={hall} basket={basket} seats={notice.seats} />;
     case 'full':
-      return <p class={styles['notice']}>{texts.full(MAX_SEATS)}</p>;
+      return <p class={styles['notice']}>{texts.full(basket.maxSeats)}</p>;
     case 'none-found':
-      return <p class={styles['notice']}>{texts.noneFound(notice.count)}</p>;
+      return <p class={styles['notice']}>{texts.noneFound(notice.wish)}</p>;
+    case 'apart':
+      return <p class={styles['notice']}>{texts.apart}</p>;
     case 'limit':
       return <p class={styles['notice']}>{texts.limit(notice.problem)}</p>;
     case 'unheld':

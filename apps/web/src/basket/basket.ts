@@ -3,24 +3,25 @@
  * one request is in flight at a time, and each lists all seats.
  */
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals';
+import { type LayoutSection, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
 import type { Basket as BasketContents, Problem } from '@seatlog/view-contracts';
-import { findNearestSeat, findSeats, type SeatCriteria } from '../seat-map/find-seats.ts';
 import type { Hall } from '../seat-map/hall.ts';
+import { findNearestSeat } from '../seat-map/nearest-seat.ts';
 import { announce } from '../page/announcer.tsx';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { pause, type Failure } from '../page/http.ts';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 
-export const MAX_SEATS = 6;
-/** How often seats are suggested if other buyers are faster. */
-const MAX_SUGGESTIONS = 3;
+const DEFAULT_MAX_SEATS = 6;
 
 export type BasketNotice =
   /** Other buyers have these seats. */
   | { readonly type: 'taken'; readonly seats: readonly number[]; readonly alternative: number | null }
   | { readonly type: 'expired'; readonly seats: readonly number[] }
-  | { readonly type: 'none-found'; readonly count: number }
+  | { readonly type: 'none-found'; readonly wish: SeatWish }
+  /** No neighbours were free. */
+  | { readonly type: 'apart' }
   | { readonly type: 'full' }
   | { readonly type: 'limit'; readonly problem: Problem }
   /** These seats can be bought, but are not held. */
@@ -41,6 +42,7 @@ export class Basket {
   readonly total: ReadonlySignal<number>;
   readonly timer = new HoldTimer(() => this.expire());
   readonly isLocked = signal(false);
+  readonly maxSeats: number;
   #isClosed = false;
   readonly #options: BasketOptions;
   readonly #storageKey: string;
@@ -48,13 +50,15 @@ export class Basket {
   /** The seats that the server knows. */
   #sent: readonly number[] = this.seats.peek();
   #sending: Promise<void> | null = null;
-  #suggestion: { readonly criteria: SeatCriteria; readonly triesLeft: number } | null = null;
+  /** Seats that the server has yet to pick. A wish for a section adds to the basket; any other replaces its seats. */
+  readonly #wishes: Signal<readonly SeatWish[]> = signal([]);
 
   constructor(options: BasketOptions) {
     const { layout } = options.hall;
     this.#options = options;
+    this.maxSeats = layout.plan.maxSeatsPerOrder ?? DEFAULT_MAX_SEATS;
     this.#storageKey = `seatlog.basket.${layout.plan.eventId}`;
-    this.total = computed(() => this.seats.value.reduce((sum, seat) => sum + layout.rowOf(seat).section.price, 0));
+    this.total = computed(() => this.seats.value.reduce((sum, seat) => sum + layout.priceOf(seat), 0));
     effect(() => options.hall.setYours(this.seats.value));
   }
 
@@ -88,23 +92,37 @@ export class Basket {
       this.#change(seats.filter((other) => other !== seat));
       announce(texts.released(hall.layout, seat));
     } else if (hall.lookOf(seat) !== 'free') announce(texts.seat(hall.layout, seat, hall.lookOf(seat)));
-    else if (seats.length >= MAX_SEATS) this.#notify({ type: 'full' }, texts.full(MAX_SEATS));
-    else this.#choose([...seats, seat]);
+    else if (this.#hasRoomFor(seats.length + 1)) this.#choose([...seats, seat]);
   }
 
-  /** Replaces the seats with adjacent ones. */
-  suggest(criteria: SeatCriteria, triesLeft = MAX_SUGGESTIONS): void {
-    const { hall } = this.#options;
-    const found = this.isLocked.peek() || !hall.isReady ? [] : findSeats(hall, criteria);
-    if (found === null) this.#notify({ type: 'none-found', count: criteria.count }, texts.noneFound(criteria.count));
-    if (found === null || found.length === 0) return;
-    this.#choose(found);
-    this.#suggestion = { criteria, triesLeft: triesLeft - 1 };
+  /** Replaces the seats with the best ones. Standing places stay. */
+  suggest(wish: SeatWish): void {
+    const standing = this.seats.peek().filter((seat) => this.#isStanding(seat));
+    if (this.#hasRoomFor(standing.length + wish.count)) this.#wish(wish);
   }
 
-  /** Holds the seats that are still free after a hold has ended. */
+  /** Returns the number of places in a standing room, including those that are still being picked. */
+  countIn(section: LayoutSection): number {
+    const wishes = this.#wishes.value.filter((wish) => wish.section === section.name);
+    return wishes.reduce((sum, { count }) => sum + count, this.#seatsIn(section, this.seats.value).length);
+  }
+
+  /** Adds or removes a place in a standing room. */
+  step(section: LayoutSection, change: -1 | 1): void {
+    const last = this.#seatsIn(section, this.seats.peek()).at(-1);
+    if (change < 0) return last === undefined ? undefined : this.toggle(last);
+    const count = this.#wishes.peek().reduce((sum, wish) => sum + wish.count, this.seats.peek().length);
+    if (this.#hasRoomFor(count + 1)) this.#wish({ count: 1, section: section.name });
+  }
+
+  /** Holds the seats that are still free after a hold has ended, and as many standing places as before. */
   holdAgain(seats: readonly number[]): void {
-    this.#choose(seats.filter((seat) => this.#options.hall.lookOf(seat) === 'free'));
+    const { hall } = this.#options;
+    this.#choose(seats.filter((seat) => !this.#isStanding(seat) && hall.lookOf(seat) === 'free'));
+    const standing = seats.filter((seat) => this.#isStanding(seat));
+    for (const [{ name }, { length }] of Map.groupBy(standing, (seat) => hall.layout.rowOf(seat).section)) {
+      this.#wish({ count: length, section: name });
+    }
   }
 
   releaseAll(): void {
@@ -133,7 +151,8 @@ export class Basket {
     const rest = this.seats.peek().filter((seat) => !taken.includes(seat));
     this.#change(rest);
     hall.markTaken(taken, refused[0]?.state === 'SOLD' ? 's' : 'h');
-    const alternative = findNearestSeat(hall, rest.length === 0 ? taken : rest);
+    const seated = (rest.length === 0 ? taken : rest).filter((seat) => !this.#isStanding(seat));
+    const alternative = seated.length === 0 ? null : findNearestSeat(hall, seated);
     this.#notify({ type: 'taken', seats: taken, alternative }, texts.taken(hall.layout, taken));
   }
 
@@ -150,11 +169,31 @@ export class Basket {
 
   /** Forgets the seats without releasing them, because they have been bought. */
   clear(): void {
+    this.#wishes.value = [];
     this.timer.stop();
     this.#token = undefined;
     this.#sent = [];
     this.seats.value = this.#sent;
     sessionStorage.removeItem(this.#storageKey);
+  }
+
+  #isStanding(seat: number): boolean {
+    return this.#options.hall.layout.rowOf(seat).section.isStanding;
+  }
+
+  #seatsIn(section: LayoutSection, seats: readonly number[]): readonly number[] {
+    return seats.filter((seat) => this.#options.hall.layout.rowOf(seat).section === section);
+  }
+
+  #hasRoomFor(count: number): boolean {
+    if (count > this.maxSeats) this.#notify({ type: 'full' }, texts.full(this.maxSeats));
+    return count <= this.maxSeats;
+  }
+
+  #wish(wish: SeatWish): void {
+    if (this.isLocked.peek()) return;
+    this.#wishes.value = [...this.#wishes.peek(), wish];
+    this.#sending ??= this.#send().finally(() => (this.#sending = null));
   }
 
   #choose(seats: readonly number[]): void {
@@ -164,7 +203,6 @@ export class Basket {
 
   #change(seats: readonly number[]): void {
     batch(() => {
-      this.#suggestion = null;
       this.notice.value = null;
       this.seats.value = seats;
     });
@@ -174,8 +212,14 @@ export class Basket {
 
   async #send(): Promise<void> {
     const { holds, userId } = this.#options;
-    while (!this.#isClosed && !this.isLocked.peek() && !isSame(this.#sent, this.seats.peek())) {
+    while (!this.#isClosed && !this.isLocked.peek()) {
       const requested = this.seats.peek();
+      if (isSame(this.#sent, requested)) {
+        const [wish] = this.#wishes.peek();
+        if (wish === undefined) return;
+        await this.#pick(wish);
+        continue;
+      }
       const seats = [...this.seatIds];
       const token = this.#token === undefined ? {} : { token: this.#token };
       const reply = await holds.put({ userId: userId(), seats, ...token });
@@ -183,6 +227,33 @@ export class Basket {
       if (reply.ok) this.#accept(requested, reply.value);
       else if (!this.#handleFailure(reply)) await pause(reply.retryAfterMs);
     }
+  }
+
+  async #pick(wish: SeatWish): Promise<void> {
+    const { hall, holds } = this.#options;
+    const before = this.seats.peek();
+    const replaced = before.filter((seat) => wish.section === undefined && !this.#isStanding(seat));
+    const toIds = (seats: readonly number[]) => seats.map((seat) => hall.layout.seatIdOf(seat));
+    const keep = toIds(before.filter((seat) => !replaced.includes(seat)));
+    const reply = await holds.pick({ ...wish, keep, replace: toIds(replaced), token: this.#token });
+    if (this.#isClosed) return;
+    const isSoldOut = reply?.ok === false && reply.problem?.code === 'NO_SEATS_AVAILABLE';
+    if (reply?.ok === false && !isSoldOut && !this.#handleFailure(reply)) return pause(reply.retryAfterMs);
+    const isFree = (seat: number) => hall.lookOf(seat) === 'free' || replaced.includes(seat);
+    const held = reply?.ok === true ? this.#toSeats(reply.value.seatIds) : [];
+    // Without holds, the same rules pick from what the map shows.
+    const picked = reply === null ? new SeatPicker(hall.layout).pick(wish, isFree) : null;
+    const seats = picked?.seats ?? held.filter((seat) => !before.includes(seat) || replaced.includes(seat));
+    batch(() => {
+      this.#wishes.value = this.#wishes.peek().slice(1);
+      if (isSoldOut || (reply === null && picked === null))
+        this.#notify({ type: 'none-found', wish }, texts.noneFound(wish));
+      if (seats.length === 0) return;
+      // The visitor may have changed the basket in the meantime.
+      this.#choose([...new Set([...this.seats.peek().filter((seat) => !replaced.includes(seat)), ...seats])]);
+      if (reply?.ok === true) this.#accept(held, reply.value);
+      if (!(reply?.ok === true ? reply.value : picked)?.isTogether) this.#notify({ type: 'apart' }, texts.apart);
+    });
   }
 
   #accept(requested: readonly number[], { token, refused, hold, unheld = [] }: HeldSeats): void {
@@ -198,10 +269,7 @@ export class Basket {
       const seats = this.#toSeats(unheld);
       this.#notify({ type: 'unheld', seats }, texts.unheld(this.#options.hall.layout, seats));
     }
-    if (refused.length === 0) return;
-    const suggestion = this.#suggestion;
-    this.refuse(refused);
-    if (suggestion !== null && suggestion.triesLeft > 0) this.suggest(suggestion.criteria, suggestion.triesLeft);
+    if (refused.length > 0) this.refuse(refused);
   }
 
   /** Returns false if the request should be repeated. */
@@ -211,6 +279,7 @@ export class Basket {
     else if (problem?.code === 'NO_EXTENSION_LEFT') this.timer.extensionsLeft.value = 0;
     else if (problem?.code === 'VALIDATION' || problem?.code === 'NOT_FOUND') this.seats.value = this.#sent;
     else if (problem?.holder !== undefined) this.#undoAdditions(problem);
+    else if (problem?.code === 'SALE_ENDED' || problem?.code === 'SALE_NOT_STARTED') this.seats.value = this.#sent;
     else {
       this.notice.value = { type: 'unreachable' };
       return false;

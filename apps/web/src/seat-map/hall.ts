@@ -3,6 +3,7 @@
  * Views subscribe to single rows, so that a change renders only what it affects.
  */
 import { batch, signal, type Signal } from '@preact/signals';
+import { HallLayout } from '@seatlog/seating-plans';
 import type {
   HallChange,
   HallProgress,
@@ -14,7 +15,6 @@ import type {
 import type { StreamEvent } from '../stream/event-parser.ts';
 import { EventStream } from '../stream/event-stream.ts';
 import { ServerClock } from '../stream/server-clock.ts';
-import { HallLayout } from './hall-layout.ts';
 import type { SeatLook } from './seat-shapes.ts';
 import { applyChange, replaceStates } from './seat-states.ts';
 
@@ -42,6 +42,10 @@ export class Hall {
   readonly yours: Signal<ReadonlySet<number>> = signal(new Set());
   /** Free seats by section. */
   readonly freeSeats: Signal<readonly number[]>;
+  /** Free seats by price, from the highest. */
+  readonly freeByPrice: Signal<readonly number[]> = signal([]);
+  /** Free seats by section, and then by price. */
+  readonly #freeOfSections: number[][] = [];
   readonly #states: SeatState[];
   readonly #rowVersions: readonly Signal<number>[];
   readonly #listeners = new Set<SeatListener>();
@@ -49,6 +53,8 @@ export class Hall {
   readonly #onNewRevision: (revision: number) => void;
   readonly #changedSections = new Set<number>();
   #latestCounts: SeatCounts | null = null;
+  /** True once the server has another plan, whose changes would mean other seats. */
+  #isOutdated = false;
   #countTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** `onNewRevision` is called when the server has replaced the seating plan. */
@@ -137,7 +143,8 @@ export class Hall {
     batch(() => {
       if (type === 'building') this.#showProgress(payload as HallProgress);
       if (type === 'snapshot') this.#replace(payload as HallSnapshot);
-      if (type === 'change') this.#update(payload as HallChange, applyChange(this.#states, payload as HallChange));
+      if (type === 'change' && !this.#isOutdated)
+        this.#update(payload as HallChange, applyChange(this.#states, payload as HallChange));
     });
   }
 
@@ -147,7 +154,8 @@ export class Hall {
   }
 
   #replace(snapshot: HallSnapshot): void {
-    if (snapshot.revision !== this.plan.revision) return this.#onNewRevision(snapshot.revision);
+    this.#isOutdated = snapshot.revision !== this.plan.revision;
+    if (this.#isOutdated) return this.#onNewRevision(snapshot.revision);
     this.holds.value = snapshot.holds;
     this.progress.value = null;
     this.status.value = 'live';
@@ -178,18 +186,25 @@ export class Hall {
     clearTimeout(this.#countTimer);
     this.#countTimer = undefined;
     this.counts.value = this.#latestCounts;
-    if (this.#changedSections.size > 0) this.freeSeats.value = this.#countFreeSeats(this.#changedSections);
+    if (this.#changedSections.size > 0) this.#countFreeSeats(this.#changedSections);
     this.#changedSections.clear();
   }
 
-  #countFreeSeats(sections: ReadonlySet<number>): readonly number[] {
-    return this.freeSeats.value.map((previous, index) => {
-      const section = this.layout.sections[index];
-      if (section === undefined || !sections.has(index)) return previous;
-      const end = section.firstSeat + section.seatCount;
-      let count = 0;
-      for (let seat = section.firstSeat; seat < end; seat += 1) if (this.lookOf(seat) === 'free') count += 1;
-      return count;
-    });
+  #countFreeSeats(changed: ReadonlySet<number>): void {
+    const { layout } = this;
+    for (const { index, firstSeat, seatCount, prices } of layout.sections.filter((each) => changed.has(each.index))) {
+      const counts = layout.prices.map(() => 0);
+      const only = prices.length === 1 ? prices[0] : undefined;
+      for (let seat = firstSeat; seat < firstSeat + seatCount; seat += 1) {
+        if (this.lookOf(seat) !== 'free') continue;
+        const at = ((only ?? layout.priceClassOf(seat))?.rank ?? 1) - 1;
+        counts[at] = (counts[at] ?? 0) + 1;
+      }
+      this.#freeOfSections[index] = counts;
+    }
+    const sum = (counts: readonly number[] = []) => counts.reduce((total, count) => total + count, 0);
+    const seated = this.#freeOfSections.filter((_, index) => layout.sections[index]?.isStanding === false);
+    this.freeSeats.value = layout.sections.map(({ index }) => sum(this.#freeOfSections[index]));
+    this.freeByPrice.value = layout.prices.map((_, at) => sum(seated.map((counts) => counts[at] ?? 0)));
   }
 }

@@ -1,8 +1,7 @@
 /** Decides which part of the hall is visible, and moves there smoothly. */
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { PITCH, type Bounds, type HallLayout, type Point } from './hall-layout.ts';
-import { blendViews, clampView, fitBounds, zoomAt, type MapView, type Size } from './map-view.ts';
-import { STAGE_DEPTH, STAGE_HALF_WIDTH } from './plan-painter.ts';
+import { type Bounds, type HallLayout, type Position, SEAT_PITCH } from '@seatlog/seating-plans';
+import { blendViews, clampView, fitBounds, visibleBounds, zoomAt, type MapView, type Size } from './map-view.ts';
 
 const DURATION_MS = 240;
 /** Distance between the seats of an open section, in pixels. */
@@ -10,7 +9,7 @@ const OPEN_PITCH = 32;
 /** Largest scale at which the whole hall is shown. */
 const MAX_HALL_SCALE = 1.5;
 /** Space around the seats for the names of rows. */
-const MARGIN = { top: 10, side: 30, bottom: 14 };
+const MARGIN = { top: 10, side: 42, bottom: 14 };
 
 export class MapCamera {
   readonly view: ReadonlySignal<MapView>;
@@ -18,19 +17,32 @@ export class MapCamera {
   readonly #bounds: Bounds;
   #size: Size = { width: 0, height: 0 };
   /** What the map shows: the whole hall, or a point in its middle. Null after the visitor has moved the map. */
-  #target: 'hall' | Point | null = 'hall';
+  #target: 'hall' | Position | null = 'hall';
   #frame = 0;
 
   constructor(layout: HallLayout) {
     const { left, right, top, bottom } = layout.bounds;
     this.view = this.#view;
-    const stage = { halfWidth: STAGE_HALF_WIDTH * layout.stageScale, depth: STAGE_DEPTH * layout.stageScale };
-    const names = layout.sections.map(({ nameRadius, front, angle }) => layout.onArc(2 * nameRadius - front, angle).y);
+    // Arcs have their headings between the rows.
+    const end = layout.sections[0]?.heading === null ? 1.5 * SEAT_PITCH : 0;
+    const firstSeat = Math.min(...layout.sections.map(({ bounds }) => bounds.top));
     this.#bounds = {
-      left: Math.min(left, -stage.halfWidth) - MARGIN.side,
-      right: Math.max(right, stage.halfWidth) + MARGIN.side,
-      top: Math.min(top - PITCH, -stage.depth, ...names) - MARGIN.top,
-      bottom: bottom + MARGIN.bottom,
+      left: left - MARGIN.side,
+      right: right + MARGIN.side,
+      top: Math.min(top, firstSeat - Math.max(SEAT_PITCH, end)) - MARGIN.top,
+      bottom: bottom + Math.max(MARGIN.bottom, end),
+    };
+  }
+
+  /** The most that can be shown at the current scale. */
+  get frame(): Bounds {
+    const { left, top, right, bottom } = this.#bounds;
+    const seen = visibleBounds(this.#view.peek(), this.#size);
+    return {
+      left: Math.min(left, seen.left),
+      top: Math.min(top, seen.top),
+      right: Math.max(right, seen.right),
+      bottom: Math.max(bottom, seen.bottom),
     };
   }
 
@@ -50,8 +62,8 @@ export class MapCamera {
   }
 
   /** Zooms in on a point, unless seats are already at least `minPitch` pixels apart. */
-  approach(point: Point, minPitch: number): void {
-    if (this.#view.peek().scale * PITCH >= minPitch) return this.reveal(point);
+  approach(point: Position, minPitch: number): void {
+    if (this.#view.peek().scale * SEAT_PITCH >= minPitch) return this.reveal(point);
     this.#target = point;
     this.#moveTo(this.#viewOf(point));
   }
@@ -71,9 +83,9 @@ export class MapCamera {
   }
 
   /** Pans until the point is in view. */
-  reveal(point: Point): void {
+  reveal(point: Position): void {
     const { scale, x, y } = this.#view.peek();
-    const margin = 2 * PITCH * scale;
+    const margin = 2 * SEAT_PITCH * scale;
     const missing = (position: number, length: number) =>
       Math.max(0, margin - position) - Math.max(0, position - length + margin);
     const right = missing(point.x * scale + x, this.#size.width);
@@ -81,9 +93,9 @@ export class MapCamera {
     if (right !== 0 || down !== 0) this.pan(right, down);
   }
 
-  #viewOf(target: 'hall' | Point): MapView {
+  #viewOf(target: 'hall' | Position): MapView {
     if (target === 'hall') return fitBounds(this.#bounds, this.#size, MAX_HALL_SCALE);
-    const scale = OPEN_PITCH / PITCH;
+    const scale = OPEN_PITCH / SEAT_PITCH;
     return { scale, x: this.#size.width / 2 - target.x * scale, y: this.#size.height / 2 - target.y * scale };
   }
 

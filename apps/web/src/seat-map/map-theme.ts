@@ -1,9 +1,15 @@
 /** Resolves the colours of the theme for a canvas, which does not understand custom properties. */
+import type { LayoutSection } from '@seatlog/seating-plans';
+
 const colourNames = [
   'price-1',
   'price-2',
   'price-3',
   'price-4',
+  'price-5',
+  'price-6',
+  'price-7',
+  'price-8',
   'held',
   'sold',
   'accent',
@@ -40,9 +46,16 @@ export function priceColour(colours: MapColours, priceClass: number): string {
   return colours[`price-${priceColourNumber(priceClass)}`];
 }
 
-/** Halls with more than four prices repeat the colours. */
-export function priceColourNumber(priceClass: number): 1 | 2 | 3 | 4 {
-  return (((priceClass - 1) % 4) + 1) as 1 | 2 | 3 | 4;
+type ColourNumber = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
+
+/** Halls with more than eight prices repeat the colours. */
+export function priceColourNumber(priceClass: number): ColourNumber {
+  return (((priceClass - 1) % 8) + 1) as ColourNumber;
+}
+
+/** A section with several prices has no colour. */
+export function colourOfSection({ prices: [first, second] }: LayoutSection): ColourNumber | undefined {
+  return first === undefined || second !== undefined ? undefined : priceColourNumber(first.rank);
 }
 
 export function contextOf(

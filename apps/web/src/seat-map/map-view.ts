@@ -1,5 +1,5 @@
 /** Which part of the hall is visible: a point of the hall is shown at `x + scale * point.x` CSS pixels, and so on. */
-import { PITCH, type Bounds } from './hall-layout.ts';
+import { SEAT_PITCH, type Bounds } from '@seatlog/seating-plans';
 
 export interface MapView {
   readonly scale: number;
@@ -28,7 +28,7 @@ export function fitBounds(bounds: Bounds, size: Size, maxScale: number): MapView
 
 /** Zooms and keeps the point under `x`, `y` (pixels) in place. */
 export function zoomAt(view: MapView, factor: number, x: number, y: number, minScale: number): MapView {
-  const scale = Math.min(MAX_PITCH / PITCH, Math.max(minScale, view.scale * factor));
+  const scale = Math.min(MAX_PITCH / SEAT_PITCH, Math.max(minScale, view.scale * factor));
   const ratio = scale / view.scale;
   return { scale, x: x - (x - view.x) * ratio, y: y - (y - view.y) * ratio };
 }

@@ -1,6 +1,7 @@
 /** A small picture of the whole hall that shows where some seats are. */
-import { groupSeats } from './find-seats.ts';
-import { PITCH, type HallLayout } from './hall-layout.ts';
+import { boundsOf, type HallLayout, type Position, SEAT_PITCH } from '@seatlog/seating-plans';
+import { useMemo } from 'preact/hooks';
+import { isFilled } from './headings.ts';
 import styles from './mini-map.module.css';
 
 interface MiniMapProps {
@@ -13,34 +14,34 @@ interface MiniMapProps {
   readonly label?: string;
 }
 
-const STAGE = 'M-230-46H230V-20Q0 30-230-20Z';
+/** Larger halls have a line for each group of neighbours instead of a dot for each seat. */
+const MAX_DOTS = 5000;
+/** Marks grow with halls that are wider than this, so that they stay visible. */
+const USUAL_WIDTH = 1100;
 
 export function MiniMap({ layout, seats, frame, label }: MiniMapProps) {
   const { left, right, top, bottom } = layout.bounds;
-  const rows = new Set(seats.map((seat) => layout.rowOf(seat)));
-  const start = Math.min(-52 * layout.stageScale, top - PITCH);
-  const viewBox = `${left - PITCH} ${start} ${right - left + 2 * PITCH} ${bottom + PITCH - start}`;
+  const paths = useMemo(() => ({ seats: seatPath(layout), areas: areaPath(layout) }), [layout]);
+  const margin = 30 * Math.max(1, (right - left) / USUAL_WIDTH / 2);
   return (
     <svg
       class={styles['map']}
-      viewBox={viewBox}
+      viewBox={`${left - margin} ${top - margin} ${right - left + 2 * margin} ${bottom - top + 2 * margin}`}
       {...(label === undefined ? { 'aria-hidden': 'true' } : { role: 'img', 'aria-label': label })}
     >
-      <path class={styles['stage']} d={STAGE} transform={`scale(${layout.stageScale})`} />
-      <path class={styles['seats']} d={rowPaths(layout)} stroke-dasharray={`0 ${PITCH}`} />
-      {[...rows].map((row) => {
-        const points = seats.filter((seat) => layout.rowOf(seat) === row).map((seat) => layout.positionOf(seat));
-        const xs = points.map(({ x }) => x);
-        const from = Math.min(...xs) - 32;
+      <path class={styles['stage']} d={paths.areas} />
+      <path class={styles['seats']} d={paths.seats} />
+      {[...Map.groupBy(seats, (seat) => layout.rowOf(seat))].map(([row, ofRow]) => {
+        const mark = boundsOf(ofRow.map((seat) => layout.positionOf(seat)));
         return (
           <rect
             key={row.index}
             class={styles['mark']}
-            x={from}
-            y={(points[0]?.y ?? 0) - 30}
-            width={Math.max(...xs) + 32 - from}
-            height="60"
-            rx="8"
+            x={mark.left - margin}
+            y={mark.top - margin}
+            width={mark.right - mark.left + 2 * margin}
+            height={mark.bottom - mark.top + 2 * margin}
+            rx={SEAT_PITCH / 3}
           />
         );
       })}
@@ -49,16 +50,19 @@ export function MiniMap({ layout, seats, frame, label }: MiniMapProps) {
   );
 }
 
-/** One arc for each group of adjacent seats. Dashes of length 0 with round ends make the seats. */
-function rowPaths(layout: HallLayout): string {
-  const arcs = layout.rows.flatMap((row) =>
-    groupSeats(row, () => true).map((group) => {
-      const from = layout.positionOf(group[0] ?? row.firstSeat);
-      const to = layout.positionOf(group.at(-1) ?? row.firstSeat);
-      const radius = Math.round(row.radius);
-      // Slightly longer than the distance. Otherwise rounding could remove the last dash.
-      return `M${from.x.toFixed(1)} ${from.y.toFixed(1)}A${radius} ${radius} 0 0 0 ${(to.x + 1).toFixed(1)} ${to.y.toFixed(1)}`;
-    }),
-  );
-  return arcs.join('');
+const lineThrough = (points: readonly Position[]): string =>
+  `M${points.map(({ x, y }) => `${Math.round(x)} ${Math.round(y)}`).join('L')}`;
+
+/** Lines of length 0 with round ends make the dots. */
+function seatPath(layout: HallLayout): string {
+  if (layout.positions.length <= MAX_DOTS) return layout.positions.map((at) => `${lineThrough([at])}h0`).join('');
+  const blocks = layout.rows.flatMap((row) => (row.section.isStanding ? [] : row.blocks));
+  const cornersOf = (block: readonly number[]) =>
+    block.filter((_, place) => place % 8 === 0 || place === block.length - 1).map((seat) => layout.positionOf(seat));
+  return blocks.map((block) => `${lineThrough(cornersOf(block))}h0`).join('');
+}
+
+function areaPath(layout: HallLayout): string {
+  const filled = layout.areas.filter((area) => area.outline !== undefined && isFilled(layout, area));
+  return filled.map(({ outline = [] }) => `${lineThrough(outline)}Z`).join('');
 }

@@ -1,9 +1,8 @@
-import { formatMoney } from '../page/formats.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
-import type { HallLayout, HallSection } from './hall-layout.ts';
+import type { HallLayout, LayoutSection } from '@seatlog/seating-plans';
 import type { Hall } from './hall.ts';
 import type { MapCamera } from './map-camera.ts';
-import { priceColourNumber } from './map-theme.ts';
+import { colourOfSection } from './map-theme.ts';
 import { visibleBounds } from './map-view.ts';
 import { MiniMap } from './mini-map.tsx';
 import styles from './seat-map.module.css';
@@ -12,7 +11,7 @@ interface OpenSectionProps {
   readonly hall: Hall;
   readonly layout: HallLayout;
   readonly camera: MapCamera;
-  readonly section: HallSection;
+  readonly section: LayoutSection;
   readonly onLeave: () => void;
 }
 
@@ -26,9 +25,8 @@ export function OpenSection({ hall, layout, camera, section, onLeave }: OpenSect
         <MiniMap layout={layout} seats={[...hall.yours.value]} frame={frame} />
         {texts.wholeHall}
       </button>
-      <p data-price={priceColourNumber(section.priceClass)}>
-        <b>{section.name}</b> {section.title}{' '}
-        <b>{formatMoney({ amount: section.price, currency: layout.plan.currency })}</b>
+      <p data-price={colourOfSection(section)}>
+        <b>{section.letter}</b> {section.label} <b>{texts.sectionPrice(layout, section)}</b>
       </p>
     </div>
   );

@@ -1,26 +1,38 @@
-/** Paints everything on the map except for the seats: stage, lines between sections, names of rows. */
-import { endOfRow, PITCH, type HallLayout, type HallRow } from './hall-layout.ts';
+/** Paints everything on the map except for the seats: stage, walls, texts, lines between sections, names of rows. */
+import {
+  type Area,
+  around,
+  type Bounds,
+  distance,
+  type HallLayout,
+  type LayoutRow,
+  overlap,
+  type Position,
+  SEAT_PITCH,
+} from '@seatlog/seating-plans';
+import { coversPlan, type Heading, isFilled, textWidth } from './headings.ts';
 import { contextOf, type MapTheme } from './map-theme.ts';
-import type { MapView } from './map-view.ts';
+import { type MapView, visibleBounds } from './map-view.ts';
 
-export const STAGE_HALF_WIDTH = 230;
-export const STAGE_DEPTH = 46;
 /** Names of rows are omitted if rows are closer together than this, in pixels. */
 const MIN_PITCH_OF_NAMES = 13;
 /** Width of the column at the left edge that names the rows of a hall that is wider than the view. */
 const EDGE = 28;
+/** Sizes of the plan's texts in pixels. Smaller ones are omitted. */
+const TEXT = { min: 5, max: 18, stage: 14 };
 
 export interface PlanPicture {
   readonly layout: HallLayout;
   readonly theme: MapTheme;
   readonly view: MapView;
   readonly pixelRatio: number;
+  readonly headings: readonly Heading[];
   /** Names of these rows are highlighted. */
-  readonly highlighted: ReadonlySet<HallRow>;
+  readonly highlighted: ReadonlySet<LayoutRow>;
 }
 
 export function paintPlan(canvas: HTMLCanvasElement, picture: PlanPicture): void {
-  const { view, pixelRatio } = picture;
+  const { layout, view, pixelRatio } = picture;
   const context = contextOf(canvas);
   context.resetTransform();
   context.clearRect(0, 0, canvas.width, canvas.height);
@@ -29,82 +41,128 @@ export function paintPlan(canvas: HTMLCanvasElement, picture: PlanPicture): void
   const scale = view.scale * pixelRatio;
   context.setTransform(scale, 0, 0, scale, view.x * pixelRatio, view.y * pixelRatio);
   context.lineWidth = 1 / view.scale;
-  paintStage(context, picture);
   paintSectionLines(context, picture);
+  for (const area of layout.areas) paintShape(context, area, picture);
+  clearHeadings(context, picture);
+  for (const area of layout.areas) paintText(context, area, picture);
   context.setTransform(pixelRatio, 0, 0, pixelRatio, 0, 0);
-  if (PITCH * view.scale >= MIN_PITCH_OF_NAMES) paintRowNames(context, picture, canvas.height / pixelRatio);
+  if (SEAT_PITCH * view.scale < MIN_PITCH_OF_NAMES) return;
+  paintRowNames(context, picture, { width: canvas.width / pixelRatio, height: canvas.height / pixelRatio });
 }
 
-function paintStage(context: CanvasRenderingContext2D, { layout, theme, view }: PlanPicture): void {
-  const { radius, stageScale } = layout;
-  const halfWidth = STAGE_HALF_WIDTH * stageScale;
-  const depth = STAGE_DEPTH * stageScale;
-  const angle = halfWidth / radius;
+function trace(context: CanvasRenderingContext2D, points: readonly Position[]): void {
+  for (const [index, { x, y }] of points.entries()) context[index === 0 ? 'moveTo' : 'lineTo'](x, y);
+}
+
+/** The colours are those of the theme, because those of a plan would not suit both light and dark pages. */
+function paintShape(context: CanvasRenderingContext2D, area: Area, { layout, theme, view }: PlanPicture): void {
+  if (area.outline === undefined) return;
   context.beginPath();
-  context.arc(0, -radius, radius, Math.PI / 2 - angle, Math.PI / 2 + angle);
-  context.lineTo(-0.89 * halfWidth, -depth);
-  context.lineTo(0.89 * halfWidth, -depth);
+  trace(context, area.outline);
   context.closePath();
   context.fillStyle = theme.colours.tint;
   context.strokeStyle = theme.colours['line-strong'];
-  context.fill();
+  if (area.role === 'standing') context.setLineDash([4 / view.scale, 3 / view.scale]);
+  else if (isFilled(layout, area)) context.fill();
   context.stroke();
-  context.font = `550 ${Math.min(0.74 * depth, 14 / view.scale)}px ${theme.font}`;
-  context.fillStyle = theme.colours.ink;
-  context.fillText('Stage', 0, -0.43 * depth);
+  context.setLineDash([]);
 }
 
-/** A line in front of each section except for those at the stage, with a gap for its name. */
-function paintSectionLines(context: CanvasRenderingContext2D, { layout, theme, view }: PlanPicture): void {
-  const [first] = layout.sections;
+function paintText(context: CanvasRenderingContext2D, area: Area, { theme, view }: PlanPicture): void {
+  const { text, role, outline } = area;
+  if (text === undefined || text.size * view.scale < TEXT.min) return;
+  context.save();
+  context.translate(text.x, text.y);
+  context.rotate(text.turn);
+  context.font = `550 ${Math.min(text.size, TEXT[role === 'stage' ? 'stage' : 'max'] / view.scale)}px ${theme.font}`;
+  context.fillStyle = theme.colours[outline === undefined ? 'quiet' : 'ink'];
+  context.fillText(text.text, 0, 0);
+  context.restore();
+}
+
+function paintSectionLines(context: CanvasRenderingContext2D, { layout, theme }: PlanPicture): void {
   context.strokeStyle = theme.colours.line;
-  for (const { angle, halfWidth, nameRadius, title } of layout.sections) {
-    if (nameRadius === first?.nameRadius) continue;
-    const gap = (52 + title.length * 4) / view.scale / nameRadius;
-    const end = (halfWidth + PITCH) / nameRadius;
-    if (gap >= end) continue;
-    for (const [from, to] of [
-      [-end, -gap],
-      [gap, end],
-    ] as const) {
-      context.beginPath();
-      context.arc(0, -layout.radius, nameRadius, Math.PI / 2 - angle - to, Math.PI / 2 - angle - from);
-      context.stroke();
-    }
+  context.beginPath();
+  for (const { heading } of layout.sections) trace(context, heading?.line ?? []);
+  context.stroke();
+}
+
+/** Interrupts lines where a heading is. */
+function clearHeadings(context: CanvasRenderingContext2D, { headings, view }: PlanPicture): void {
+  for (const { x, y, turn, width, section, isHidden } of headings) {
+    const isOnLine = (section.heading?.line.length ?? 0) > 0;
+    if (isHidden || (section.heading !== null && !isOnLine)) continue;
+    const [length, height] = [(width + (isOnLine ? 24 : 4)) / view.scale, (isOnLine ? 20 : 14) / view.scale];
+    context.save();
+    context.translate(x, y);
+    context.rotate(turn);
+    context.clearRect(-length / 2, -height / 2, length, height);
+    context.restore();
   }
 }
 
-function paintRowNames(context: CanvasRenderingContext2D, picture: PlanPicture, height: number): void {
-  const { layout, theme, view } = picture;
+function paintRowNames(
+  context: CanvasRenderingContext2D,
+  { layout, theme, view, headings, highlighted }: PlanPicture,
+  size: { readonly width: number; readonly height: number },
+): void {
   const { colours, font } = theme;
-  const nameAt = (row: HallRow, x: number, y: number) => {
-    if (!(y > -PITCH && y < height + PITCH)) return;
-    const isHighlighted = picture.highlighted.has(row);
-    context.font = isHighlighted ? `800 13px ${font}` : `400 11px ${font}`;
-    context.fillStyle = isHighlighted ? colours.accent : colours.quiet;
-    context.fillText(row.name, x, y);
+  const visible = visibleBounds(view, size);
+  const rows = layout.rows.filter((row) => row.label !== '' && !row.section.isStanding && overlap(row.bounds, visible));
+  let isBold: boolean | undefined;
+  const write = (row: LayoutRow, x: number, y: number, maxWidth?: number) => {
+    if (isBold !== highlighted.has(row)) {
+      isBold = highlighted.has(row);
+      context.font = isBold ? `800 13px ${font}` : `400 11px ${font}`;
+      context.fillStyle = isBold ? colours.accent : colours.quiet;
+    }
+    context.fillText(row.label, x, y * view.scale + view.y, maxWidth);
   };
-  const isWider = layout.bounds.left * view.scale + view.x < -PITCH;
-  if (isWider) {
-    context.fillStyle = colours.paper;
-    context.fillRect(0, 0, EDGE, height);
-  }
-  for (const row of layout.rows) {
-    if (isWider) {
-      const y = yOnRow(layout, row, (EDGE - view.x) / view.scale);
-      if (y !== null) nameAt(row, EDGE / 2, y * view.scale + view.y);
-      continue;
+  const edge = visible.left + EDGE / view.scale;
+  const cut = rows.flatMap((row) => {
+    const y = row.bounds.left < visible.left ? yOnRow(layout, row, edge) : null;
+    return y === null ? [] : [{ row, y }];
+  });
+  const taken: Bounds[] = headings.flatMap(({ bounds, isHidden }) => (isHidden ? [] : [bounds]));
+  for (const row of rows) {
+    const [halfWidth, halfHeight] = [textWidth(row.label, 11) / 2 / view.scale, 5 / view.scale];
+    for (const at of endsOf(layout, row, halfWidth)) {
+      // Arcs leave room for the names.
+      if (row.section.heading === null) {
+        const bounds = around(at, halfWidth, halfHeight);
+        if (coversPlan(layout, bounds) || taken.some((other) => overlap(bounds, other))) continue;
+        taken.push(bounds);
+      }
+      write(row, at.x * view.scale + view.x, at.y);
     }
-    for (const side of [-1, 1]) {
-      const { x, y } = layout.onRow(row, side * (endOfRow(row) + PITCH * 0.45));
-      nameAt(row, x * view.scale + view.x, y * view.scale + view.y);
-    }
   }
+  if (cut.length === 0) return;
+  context.fillStyle = colours.paper;
+  context.fillRect(0, 0, EDGE, size.height);
+  isBold = undefined;
+  for (const { row, y } of cut) write(row, EDGE / 2, y, EDGE - 2);
 }
 
-/** Returns where a row crosses a vertical line, or null if it ends before. */
-function yOnRow(layout: HallLayout, row: HallRow, x: number): number | null {
-  const angle = Math.asin(x / row.radius);
-  if (Math.abs(angle - row.section.angle) * row.radius > endOfRow(row)) return null;
-  return row.radius * Math.cos(angle) - layout.radius;
+/** Returns the places for the name of a row, which continue its ends. */
+function endsOf(layout: HallLayout, { seats }: LayoutRow, halfWidth: number): readonly Position[] {
+  const beyond = (last: number | undefined, previous: number | undefined): Position => {
+    const end = layout.positionOf(last ?? 0);
+    const inner = previous === undefined ? { x: end.x + 1, y: end.y } : layout.positionOf(previous);
+    const length = distance(end, inner) || 1;
+    const [x, y] = [(end.x - inner.x) / length, (end.y - inner.y) / length];
+    const reach = Math.max(0.95 * SEAT_PITCH, 0.55 * SEAT_PITCH + halfWidth * Math.abs(x));
+    return { x: end.x + x * reach, y: end.y + y * reach };
+  };
+  const start = beyond(seats[0], seats[1]);
+  return seats.length < 4 ? [start] : [start, beyond(seats.at(-1), seats.at(-2))];
+}
+
+/** Returns where a row crosses a vertical line, or null if it does not, or only steeply. */
+function yOnRow(layout: HallLayout, { seats }: LayoutRow, x: number): number | null {
+  const next = seats.findIndex((seat) => layout.positionOf(seat).x >= x);
+  if (next < 1) return null;
+  const [a, b] = [layout.positionOf(seats[next - 1] ?? 0), layout.positionOf(seats[next] ?? 0)];
+  return Math.abs(b.y - a.y) > b.x - a.x || b.x - a.x > 4 * SEAT_PITCH
+    ? null
+    : a.y + ((b.y - a.y) * (x - a.x)) / (b.x - a.x);
 }

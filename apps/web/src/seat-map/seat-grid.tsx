@@ -5,7 +5,7 @@
 import { useComputed, type Signal } from '@preact/signals';
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { HallLayout, HallRow, HallSection } from './hall-layout.ts';
+import type { HallLayout, LayoutRow, LayoutSection } from '@seatlog/seating-plans';
 import type { Hall } from './hall.ts';
 import type { MapCamera } from './map-camera.ts';
 import { visibleBounds } from './map-view.ts';
@@ -18,7 +18,7 @@ interface SeatGridProps {
   readonly hall: Hall;
   readonly layout: HallLayout;
   readonly camera: MapCamera;
-  readonly section: HallSection;
+  readonly section: LayoutSection;
   /** The seat with the tab stop. */
   readonly activeSeat: Signal<number>;
   /** True if the active seat should get the focus as soon as it is in the DOM. */
@@ -32,11 +32,11 @@ interface SeatGridProps {
 export function SeatGrid(props: SeatGridProps) {
   const { hall, layout, camera, section, activeSeat, wantsFocus, labelledSeat, onToggle, onLeave } = props;
   const grid = useRef<HTMLDivElement>(null);
-  const rendered = useRef<readonly HallRow[]>([]);
+  const rendered = useRef<readonly LayoutRow[]>([]);
   const rows = useComputed(() => {
     const bounds = visibleBounds(camera.view.value, camera.size);
-    const next = visibleRows(layout, section, bounds, layout.rowOf(activeSeat.value).order);
-    const isSame = next.length === rendered.current.length && next[0] === rendered.current[0];
+    const next = visibleRows(section, bounds, layout.rowOf(activeSeat.value).order);
+    const isSame = next.length === rendered.current.length && next.every((row, at) => row === rendered.current[at]);
     if (!isSame) rendered.current = next;
     return rendered.current;
   });
@@ -91,17 +91,13 @@ export function SeatGrid(props: SeatGridProps) {
 }
 
 interface SeatRowProps extends Pick<SeatGridProps, 'hall' | 'layout' | 'activeSeat'> {
-  readonly row: HallRow;
+  readonly row: LayoutRow;
 }
 
 function SeatRow({ hall, layout, row, activeSeat }: SeatRowProps) {
-  const activePlace = useComputed(() => {
-    const place = activeSeat.value - row.firstSeat;
-    return place >= 0 && place < row.count ? place : null;
-  });
+  const active = useComputed(() => (layout.rowOf(activeSeat.value) === row ? activeSeat.value : null));
   hall.watchRow(row.index);
-  const cells = Array.from({ length: row.count }, (_, place) => {
-    const seat = row.firstSeat + place;
+  const cells = row.seats.map((seat, place) => {
     const look = hall.lookOf(seat);
     const { x, y } = layout.positionOf(seat);
     return (
@@ -109,7 +105,7 @@ function SeatRow({ hall, layout, row, activeSeat }: SeatRowProps) {
         key={seat}
         role="gridcell"
         data-seat={seat}
-        tabIndex={place === activePlace.value ? 0 : -1}
+        tabIndex={seat === active.value ? 0 : -1}
         style={`transform:translate(${x.toFixed(1)}px,${y.toFixed(1)}px)`}
         aria-colindex={place + 1}
         aria-label={texts.seat(layout, seat, look)}

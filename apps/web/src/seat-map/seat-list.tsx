@@ -1,14 +1,13 @@
 /** The same seats as a list: one line per row. Adjacent free seats form a group. */
 import type { Signal } from '@preact/signals';
+import { groupSeats, type LayoutRow, type LayoutSection } from '@seatlog/seating-plans';
 import { useRef } from 'preact/hooks';
-import { formatMoney } from '../page/formats.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { Icon } from '../theme/icon.tsx';
-import { groupSeats } from './find-seats.ts';
-import type { HallRow, HallSection } from './hall-layout.ts';
 import type { Hall } from './hall.ts';
-import { priceColourNumber } from './map-theme.ts';
+import { colourOfSection, priceColourNumber } from './map-theme.ts';
 import styles from './seat-list.module.css';
+import { SeatSymbol } from './seat-symbol.tsx';
 
 interface SeatListProps {
   readonly hall: Hall;
@@ -20,26 +19,28 @@ interface SeatListProps {
 export function SeatList({ hall, openSection, onToggle }: SeatListProps) {
   return (
     <div class={styles['list']}>
-      {hall.layout.sections.map((section) => (
-        <Section key={section.index} hall={hall} section={section} openSection={openSection} onToggle={onToggle} />
-      ))}
+      {hall.layout.sections
+        .filter(({ isStanding }) => !isStanding)
+        .map((section) => (
+          <Section key={section.index} hall={hall} section={section} openSection={openSection} onToggle={onToggle} />
+        ))}
     </div>
   );
 }
 
-function Section({ hall, section, openSection, onToggle }: SeatListProps & { readonly section: HallSection }) {
+function Section({ hall, section, openSection, onToggle }: SeatListProps & { readonly section: LayoutSection }) {
   const isOpen = openSection.value === section.index;
-  const price = formatMoney({ amount: section.price, currency: hall.plan.currency });
+  const price = texts.sectionPrice(hall.layout, section);
   return (
-    <section class={styles['section']} data-price={priceColourNumber(section.priceClass)}>
+    <section class={styles['section']} data-price={colourOfSection(section)}>
       <h2>
         <button
           type="button"
           aria-expanded={isOpen}
           onClick={() => (openSection.value = isOpen ? null : section.index)}
         >
-          <b>{section.name}</b>
-          <span>{section.title}</span>
+          <b>{section.letter}</b>
+          <span>{section.label}</span>
           <small>{hall.isReady && texts.available(hall.freeSeats.value[section.index] ?? 0)}</small>
           <b class={styles['price']}>{price}</b>
           <Icon name={isOpen ? 'up' : 'down'} />
@@ -58,7 +59,7 @@ function Section({ hall, section, openSection, onToggle }: SeatListProps & { rea
 
 interface RowProps {
   readonly hall: Hall;
-  readonly row: HallRow;
+  readonly row: LayoutRow;
   readonly onToggle: (seat: number) => void;
 }
 
@@ -67,16 +68,25 @@ function Row({ hall, row, onToggle }: RowProps) {
   const shown = useRef(new Set<number>());
   hall.watchRow(row.index);
   const isFree = (seat: number) => hall.lookOf(seat) === 'free';
-  const free = groupSeats(row, isFree);
-  const groups = groupSeats(row, (seat) => {
+  const free = groupSeats(row.blocks, isFree);
+  const groups = groupSeats(row.blocks, (seat) => {
     if (isFree(seat) || hall.lookOf(seat) === 'yours') shown.current.add(seat);
     return shown.current.has(seat);
   });
   const count = free.reduce((sum, group) => sum + group.length, 0);
+  const prices = [...new Set(groups.flat().flatMap((seat) => hall.layout.priceClassOf(seat) ?? []))];
   return (
     <li>
-      <b>{texts.row(row.name)}</b>
-      <small>{texts.rowSummary(count, Math.max(0, ...free.map((group) => group.length)))}</small>
+      <b>{texts.row(row.label)}</b>
+      <small>
+        {texts.rowSummary(count, Math.max(0, ...free.map((group) => group.length)))}
+        {row.section.prices.length > 1 &&
+          prices.map((each) => (
+            <b key={each.rank} data-price={priceColourNumber(each.rank)}>
+              {texts.money(hall.layout, each.price)}
+            </b>
+          ))}
+      </small>
       <div class={styles['groups']}>
         {groups.map((group) => (
           <span key={group[0]}>
@@ -93,20 +103,26 @@ function Row({ hall, row, onToggle }: RowProps) {
 function Seat({ hall, seat, onToggle }: Omit<RowProps, 'row'> & { readonly seat: number }) {
   const look = hall.lookOf(seat);
   const isTaken = look !== 'free' && look !== 'yours';
+  const { layout } = hall;
   return (
-    <label>
+    <label data-price={priceColourNumber(layout.priceClassOf(seat)?.rank ?? 1)}>
       <input
         type="checkbox"
         checked={look === 'yours'}
         aria-disabled={isTaken}
-        aria-label={texts.seat(hall.layout, seat, look)}
+        aria-label={texts.seat(layout, seat, look)}
         onChange={(event) => {
           onToggle(seat);
           // The basket may have refused the seat.
           event.currentTarget.checked = hall.lookOf(seat) === 'yours';
         }}
       />
-      <span>{hall.layout.numberOf(seat)}</span>
+      <span>
+        {layout.labelOf(seat)}
+        {layout.flagsOf(seat).map((flag) => (
+          <SeatSymbol key={flag} look="free" flag={flag} />
+        ))}
+      </span>
     </label>
   );
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { galaPlan } from '../../testing/plans.ts';
-import { HallLayout } from './hall-layout.ts';
+import { HallLayout } from '@seatlog/seating-plans';
 import { seatAfterKey } from './seat-navigation.ts';
 
 const layout = new HallLayout(galaPlan);

@@ -1,38 +1,71 @@
-import type { HallLayout, HallRow } from './hall-layout.ts';
+import { distance, type HallLayout, type Position } from '@seatlog/seating-plans';
 
 const PAGE = 5;
+/** A seat in another row may be this many times as far to the side as it is ahead. */
+const ACROSS_SPREAD = 3;
+/** At the end of a row, only seats that are almost straight ahead continue it. */
+const ALONG_SPREAD = 0.25;
 
-/** Returns the seat that a key leads to from `seat`, within its section, or null for keys that do not move. */
+const [UP, DOWN] = [
+  { x: 0, y: -1 },
+  { x: 0, y: 1 },
+];
+const moves: Readonly<Record<string, readonly [direction: Position, times: number]>> = {
+  ArrowLeft: [{ x: -1, y: 0 }, 1],
+  ArrowRight: [{ x: 1, y: 0 }, 1],
+  ArrowUp: [UP, 1],
+  ArrowDown: [DOWN, 1],
+  PageUp: [UP, PAGE],
+  PageDown: [DOWN, PAGE],
+};
+
+/**
+ * Returns the seat that a key leads to from `seat`, within its section, or null for keys that do not move. Arrows go where
+ * they point on the map, whatever the numbers are.
+ */
 export function seatAfterKey(layout: HallLayout, seat: number, key: string): number | null {
-  const row = layout.rowOf(seat);
-  const place = seat - row.firstSeat;
-  switch (key) {
-    case 'ArrowLeft':
-      return row.firstSeat + Math.max(0, place - 1);
-    case 'ArrowRight':
-      return row.firstSeat + Math.min(row.count - 1, place + 1);
-    case 'Home':
-      return row.firstSeat;
-    case 'End':
-      return row.firstSeat + row.count - 1;
-    case 'ArrowUp':
-      return moveByRows(row, place, -1);
-    case 'ArrowDown':
-      return moveByRows(row, place, 1);
-    case 'PageUp':
-      return moveByRows(row, place, -PAGE);
-    case 'PageDown':
-      return moveByRows(row, place, PAGE);
-    default:
-      return null;
-  }
+  const { seats } = layout.rowOf(seat);
+  if (key === 'Home' || key === 'End') return seats.at(key === 'Home' ? 0 : -1) ?? seat;
+  const [direction, times = 0] = moves[key] ?? [];
+  if (direction === undefined) return null;
+  let next = seat;
+  for (let step = 0; step < times; step += 1) next = move(layout, next, direction);
+  return next;
 }
 
-/** Keeps the distance from the middle, because rows have different lengths. */
-function moveByRows(row: HallRow, place: number, rows: number): number {
-  const { section } = row;
-  const order = Math.min(section.rows.length - 1, Math.max(0, row.order + rows));
-  const target = section.rows[order] ?? row;
-  const moved = place + Math.trunc((target.count - row.count) / 2);
-  return target.firstSeat + Math.min(target.count - 1, Math.max(0, moved));
+/** Follows the row, or crosses it at a right angle, so that curved rows behave like straight ones. */
+function move(layout: HallLayout, seat: number, direction: Position): number {
+  const { seats } = layout.rowOf(seat);
+  const place = seats.indexOf(seat);
+  const [before = seat, after = seat] = [seats[place - 1], seats[place + 1]];
+  const [from, to] = [layout.positionOf(before), layout.positionOf(after)];
+  const length = distance(from, to);
+  if (length === 0) return nearestAhead(layout, seat, direction, ACROSS_SPREAD) ?? seat;
+  const tangent = { x: (to.x - from.x) / length, y: (to.y - from.y) / length };
+  const along = tangent.x * direction.x + tangent.y * direction.y;
+  const across = tangent.x * direction.y - tangent.y * direction.x;
+  // In a diagonal row, left and right follow the row.
+  if (Math.abs(along) + (direction.y === 0 ? 0.01 : -0.01) > Math.abs(across)) {
+    const neighbour = along > 0 ? after : before;
+    return neighbour === seat ? (nearestAhead(layout, seat, direction, ALONG_SPREAD) ?? seat) : neighbour;
+  }
+  const normal = { x: -tangent.y * Math.sign(across), y: tangent.x * Math.sign(across) };
+  return nearestAhead(layout, seat, normal, ACROSS_SPREAD) ?? seat;
+}
+
+function nearestAhead(layout: HallLayout, seat: number, direction: Position, spread: number): number | null {
+  const row = layout.rowOf(seat);
+  const start = layout.positionOf(seat);
+  let best: { readonly seat: number; readonly cost: number } | null = null;
+  for (const other of row.section.rows) {
+    if (other === row) continue;
+    for (const candidate of other.seats) {
+      const { x, y } = layout.positionOf(candidate);
+      const ahead = (x - start.x) * direction.x + (y - start.y) * direction.y;
+      const aside = Math.abs((x - start.x) * direction.y - (y - start.y) * direction.x);
+      const cost = ahead + aside / 2;
+      if (ahead > 0 && aside <= spread * ahead && cost < (best?.cost ?? Infinity)) best = { seat: candidate, cost };
+    }
+  }
+  return best?.seat ?? null;
 }

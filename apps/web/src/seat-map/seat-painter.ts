@@ -3,13 +3,14 @@
  * change of the view repaints all visible seats: copying 20,000 pictures pixel by pixel takes a fraction of the time of
  * 20,000 calls of `drawImage`.
  */
-import { PITCH, type HallLayout } from './hall-layout.ts';
-import { contextOf, priceColour, type MapColours, type MapTheme } from './map-theme.ts';
+import { type HallLayout, SEAT_PITCH, type SeatFlag, seatFlags } from '@seatlog/seating-plans';
+import { contextOf, priceColour, priceColourNumber, type MapColours, type MapTheme } from './map-theme.ts';
 import type { MapView } from './map-view.ts';
-import { seatShapes, tick, type SeatLook } from './seat-shapes.ts';
+import { flagSigns, seatShapes, tick, type SeatLook } from './seat-shapes.ts';
 
 /** Free seats show their numbers if seats are at least this far apart, in pixels. */
 const MIN_PITCH_OF_NUMBERS = 30;
+const FLAG = 16;
 
 interface Picture {
   readonly canvas: HTMLCanvasElement;
@@ -27,8 +28,9 @@ export class SeatPainter {
   readonly #theme: MapTheme;
   readonly #xs: Float32Array;
   readonly #ys: Float32Array;
-  readonly #priceClasses: Uint8Array;
-  /** Pictures of a seat, keyed by its look, and for free seats also by price class. */
+  /** How each seat looks when it is free: its colour, plus `FLAG` times its first flag, counted from 1. */
+  readonly #styles: Uint8Array;
+  /** Pictures of a seat, keyed by its look, and for free seats by their style. */
   readonly #pictures = new Map<SeatLook | number, Picture>();
   #image = new ImageData(1, 1);
   #view: MapView = { scale: 1, x: 0, y: 0 };
@@ -42,11 +44,17 @@ export class SeatPainter {
     this.#layout = layout;
     this.#lookOf = lookOf;
     this.#theme = theme;
-    const seats = Array.from({ length: layout.plan.seats }, (_, seat) => seat);
-    const positions = seats.map((seat) => layout.positionOf(seat));
-    this.#xs = Float32Array.from(positions, ({ x }) => x);
-    this.#ys = Float32Array.from(positions, ({ y }) => y);
-    this.#priceClasses = Uint8Array.from(seats, (seat) => layout.rowOf(seat).section.priceClass);
+    const { positions } = layout;
+    this.#xs = new Float32Array(positions.length);
+    this.#ys = new Float32Array(positions.length);
+    this.#styles = new Uint8Array(positions.length);
+    positions.forEach(({ x, y }, seat) => {
+      const [flag] = layout.flagsOf(seat);
+      const sign = flag === undefined ? 0 : FLAG * (seatFlags.indexOf(flag) + 1);
+      this.#xs[seat] = x;
+      this.#ys[seat] = y;
+      this.#styles[seat] = priceColourNumber(layout.priceClassOf(seat)?.rank ?? 1) + sign;
+    });
   }
 
   paint(view: MapView, pixelRatio: number): void {
@@ -62,7 +70,7 @@ export class SeatPainter {
     const hasNumbers = this.#hasNumbers;
     for (let seat = 0; seat < this.#xs.length; seat += 1) {
       const { x, y } = this.#toPixels(seat);
-      const margin = PITCH * this.#scale;
+      const margin = SEAT_PITCH * this.#scale;
       if (x < -margin || y < -margin || x > width + margin || y > height + margin) continue;
       const look = this.#lookOf(seat);
       const picture = this.#pictureOf(look, seat);
@@ -81,6 +89,8 @@ export class SeatPainter {
     // Covers the largest shape, but not those of the neighbours.
     const half = Math.ceil(10.5 * this.#scale);
     for (const seat of seats) {
+      // Standing room is not drawn.
+      if (seat >= this.#xs.length) continue;
       const { x, y } = this.#toPixels(seat);
       const look = this.#lookOf(seat);
       const { canvas } = this.#pictureOf(look, seat);
@@ -93,13 +103,14 @@ export class SeatPainter {
   }
 
   get #hasNumbers(): boolean {
-    return PITCH * this.#view.scale >= MIN_PITCH_OF_NUMBERS;
+    return SEAT_PITCH * this.#view.scale >= MIN_PITCH_OF_NUMBERS;
   }
 
   #paintNumber(seat: number): void {
+    if ((this.#styles[seat] ?? 0) > FLAG) return;
     const { x, y } = this.#toPixels(seat);
     this.#context.fillStyle = this.#theme.colours.card;
-    this.#context.fillText(String(this.#layout.numberOf(seat)), x, y + 0.7 * this.#scale);
+    this.#context.fillText(this.#layout.labelOf(seat), x, y + 0.7 * this.#scale, 15 * this.#scale);
   }
 
   #toPixels(seat: number): { readonly x: number; readonly y: number } {
@@ -111,17 +122,17 @@ export class SeatPainter {
   }
 
   #pictureOf(look: SeatLook, seat: number): Picture {
-    const priceClass = this.#priceClasses[seat] ?? 1;
-    const key = look === 'free' ? priceClass : look;
+    const style = this.#styles[seat] ?? 1;
+    const key = look === 'free' ? style : look;
     const known = this.#pictures.get(key);
     if (known !== undefined) return known;
     const canvas = document.createElement('canvas');
-    const size = 2 * Math.ceil((PITCH / 2) * this.#scale);
+    const size = 2 * Math.ceil((SEAT_PITCH / 2) * this.#scale);
     canvas.width = canvas.height = size;
     const context = contextOf(canvas, { willReadFrequently: true });
     context.translate(size / 2, size / 2);
     context.scale(this.#scale, this.#scale);
-    drawSeat(context, look, priceClass, this.#theme.colours);
+    drawSeat(context, look, style % FLAG, seatFlags[Math.floor(style / FLAG) - 1], this.#theme.colours);
     const picture = { canvas, size, pixels: new Uint32Array(context.getImageData(0, 0, size, size).data.buffer) };
     this.#pictures.set(key, picture);
     return picture;
@@ -141,7 +152,13 @@ function copyPicture({ size, pixels }: Picture, target: Uint32Array, width: numb
   }
 }
 
-function drawSeat(context: CanvasRenderingContext2D, look: SeatLook, priceClass: number, colours: MapColours): void {
+function drawSeat(
+  context: CanvasRenderingContext2D,
+  look: SeatLook,
+  priceClass: number,
+  flag: SeatFlag | undefined,
+  colours: MapColours,
+): void {
   const colourOf = {
     free: priceColour(colours, priceClass),
     held: colours.held,
@@ -156,5 +173,6 @@ function drawSeat(context: CanvasRenderingContext2D, look: SeatLook, priceClass:
   };
   context.lineCap = context.lineJoin = 'round';
   draw(seatShapes[look], colourOf[look]);
+  if (look === 'free' && flag !== undefined) draw(flagSigns[flag], colours.card);
   if (look === 'yours') draw(tick, colours['on-accent']);
 }

@@ -1,5 +1,5 @@
 import type { ReadonlySignal } from '@preact/signals';
-import { PITCH, type HallLayout } from './hall-layout.ts';
+import { SEAT_PITCH, type HallLayout } from '@seatlog/seating-plans';
 import type { Hall } from './hall.ts';
 import type { MapCamera } from './map-camera.ts';
 import styles from './seat-map.module.css';
@@ -12,8 +12,8 @@ interface SeatTipProps {
   readonly seat: ReadonlySignal<number | null>;
 }
 
-/** Half of the width that a label may need, in pixels. */
-const HALF_WIDTH = 96;
+/** In pixels. */
+const CHARACTER_WIDTH = 7;
 
 /** The label of the seat under the pointer or with the focus. Screen readers get it from the cell. */
 export function SeatTip({ hall, layout, camera, seat }: SeatTipProps) {
@@ -21,17 +21,19 @@ export function SeatTip({ hall, layout, camera, seat }: SeatTipProps) {
   const { scale, x, y } = camera.view.value;
   const at = layout.positionOf(seat.value);
   hall.watchRow(layout.rowOf(seat.value).index);
-  const size = (PITCH + 2) * scale;
+  const size = (SEAT_PITCH + 2) * scale;
   const left = at.x * scale + x;
+  const text = texts.tip(layout, seat.value, hall.lookOf(seat.value));
+  const halfWidth = (text.length * CHARACTER_WIDTH) / 2 + 12;
   // Keeps the text inside of the map.
-  const shift = Math.max(0, HALF_WIDTH - left) - Math.max(0, left + HALF_WIDTH - camera.size.width);
+  const shift = Math.max(0, halfWidth - left) - Math.max(0, left + halfWidth - camera.size.width);
   return (
     <div
       class={styles['tip']}
       style={`transform:translate(${left}px,${at.y * scale + y}px);--size:${size}px;--shift:${shift}px`}
       aria-hidden="true"
     >
-      <span>{texts.tip(layout, seat.value, hall.lookOf(seat.value))}</span>
+      <span>{text}</span>
     </div>
   );
 }

@@ -1,51 +1,38 @@
-import type { ReadonlySignal, Signal } from '@preact/signals';
-import { formatMoney } from '../page/formats.ts';
-import type { HallLayout } from './hall-layout.ts';
-import type { Hall } from './hall.ts';
-import { priceColourNumber } from './map-theme.ts';
+import type { ReadonlySignal } from '@preact/signals';
+import type { LayoutSection } from '@seatlog/seating-plans';
+import type { Heading } from './headings.ts';
+import { colourOfSection } from './map-theme.ts';
 import type { MapView } from './map-view.ts';
 import styles from './seat-map.module.css';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 
 interface SectionNamesProps {
-  readonly hall: Hall;
-  readonly layout: HallLayout;
+  readonly headings: ReadonlySignal<readonly Heading[]>;
   readonly view: ReadonlySignal<MapView>;
-  readonly openSection: Signal<number | null>;
+  /** By section. */
+  readonly freeSeats: ReadonlySignal<readonly number[]>;
+  readonly onOpen: (section: LayoutSection) => void;
 }
 
-/** In pixels. Narrower sections show only their letter and price. */
-const MIN_WIDTH_OF_TITLE = 190;
-
-/** Names and prices on the curve in front of each section. They open the section. */
-export function SectionNames({ hall, layout, view, openSection }: SectionNamesProps) {
+/** Names and prices next to the sections. They open the section. */
+export function SectionNames({ headings, view, freeSeats, onOpen }: SectionNamesProps) {
   const { scale, x, y } = view.value;
   return (
     <div class={styles['names']}>
-      {layout.sections.map((section, index) => {
-        const at = layout.onArc(section.nameRadius, section.angle);
-        const left = at.x * scale + x;
-        const top = at.y * scale + y;
-        return (
-          <button
-            key={section.name}
-            type="button"
-            data-section={index}
-            style={`transform:translate(${left}px,${top}px) rotate(${at.turn}rad) translate(-50%,-50%)`}
-            onClick={() => {
-              openSection.value = null;
-              openSection.value = index;
-            }}
-          >
-            <b>{section.name}</b>
-            {2 * section.halfWidth * scale > MIN_WIDTH_OF_TITLE && ` ${section.title}`}{' '}
-            <b data-price={priceColourNumber(section.priceClass)}>
-              {formatMoney({ amount: section.price, currency: layout.plan.currency })}
-            </b>
-            <span class="sr-only">, {texts.available(hall.freeSeats.value[index] ?? 0)}</span>
-          </button>
-        );
-      })}
+      {headings.value.map(({ section, name, title, price, turn, isHidden, ...at }) => (
+        <button
+          key={section.index}
+          type="button"
+          data-section={section.index}
+          data-kind={isHidden ? 'hidden' : section.heading === null ? 'free' : 'fixed'}
+          style={`transform:translate(${at.x * scale + x}px,${at.y * scale + y}px) rotate(${turn}rad) translate(-50%,-50%)`}
+          onClick={() => onOpen(section)}
+        >
+          <b>{name}</b>
+          {title !== '' && ` ${title}`} <b data-price={colourOfSection(section)}>{price}</b>
+          <span class="sr-only">, {texts.available(freeSeats.value[section.index] ?? 0)}</span>
+        </button>
+      ))}
     </div>
   );
 }

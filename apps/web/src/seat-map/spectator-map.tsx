@@ -1,4 +1,5 @@
 /** A picture of the hall for visitors who cannot choose seats yet. It loads only what a shared cache can store. */
+import { HallLayout, SEAT_PITCH } from '@seatlog/seating-plans';
 import type { HallSnapshot, SeatingPlan } from '@seatlog/view-contracts';
 import { useEffect, useMemo } from 'preact/hooks';
 import { formatNumber } from '../page/formats.ts';
@@ -8,17 +9,17 @@ import { useWidth } from '../page/use-width.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { settings } from '../shop/settings.ts';
 import { appearance } from '../theme/theme.ts';
-import { HallLayout, PITCH } from './hall-layout.ts';
+import { isFilled } from './headings.ts';
 import { contextOf, readMapTheme } from './map-theme.ts';
 import styles from './spectator-map.module.css';
 
 const REFRESH_MS = 5000;
 
-/** Sizes are shares of the distance between seats. They differ, so that the picture also works without colours. */
+/** Sizes are shares of the distance between seats. They tell the states apart, because colours mean prices. */
 const marks = [
-  { state: '.', count: 'free', colour: 'price-1', size: 0.75 },
-  { state: 'h', count: 'held', colour: 'price-2', size: 0.5 },
-  { state: 's', count: 'sold', colour: 'sold', size: 0.25 },
+  { state: '.', count: 'free', colour: 'ink', size: 0.75 },
+  { state: 'h', count: 'held', colour: 'held', size: 0.5 },
+  { state: 's', count: 'sold', colour: 'line-strong', size: 0.25 },
 ] as const;
 
 export function SpectatorMap({ eventId }: { readonly eventId: string }) {
@@ -52,20 +53,30 @@ function Seats({ plan, states }: { readonly plan: SeatingPlan; readonly states: 
 
 function paint(canvas: HTMLCanvasElement, layout: HallLayout, states: string, width: number): void {
   const { left, right, top, bottom } = layout.bounds;
-  const scale = width / (right - left + PITCH);
+  const scale = width / (right - left + SEAT_PITCH);
   canvas.width = width;
-  canvas.height = (bottom - top + PITCH) * scale;
+  canvas.height = (bottom - top + SEAT_PITCH) * scale;
   const { colours } = readMapTheme(canvas);
   const context = contextOf(canvas);
   context.scale(scale, scale);
-  context.translate(PITCH / 2 - left, PITCH / 2 - top);
+  context.translate(SEAT_PITCH / 2 - left, SEAT_PITCH / 2 - top);
+  context.fillStyle = colours.tint;
+  context.strokeStyle = colours['line-strong'];
+  context.lineWidth = devicePixelRatio / scale;
+  for (const area of layout.areas) {
+    context.beginPath();
+    for (const { x, y } of area.outline ?? []) context.lineTo(x, y);
+    context.closePath();
+    if (isFilled(layout, area)) context.fill();
+    context.stroke();
+  }
   // Tiny seats overlap, because gaps of less than a pixel would cause moiré.
-  const unit = scale * PITCH < 4 ? 1.8 * PITCH : PITCH;
+  const unit = scale * SEAT_PITCH < 4 ? 1.8 * SEAT_PITCH : SEAT_PITCH;
   for (const { state, colour, size } of marks) {
     const side = size * unit;
     context.fillStyle = colours[colour];
     for (let seat = states.indexOf(state); seat >= 0; seat = states.indexOf(state, seat + 1)) {
-      const { x, y } = layout.positionOf(seat);
+      const { x = NaN, y = NaN } = layout.positions[seat] ?? {};
       context.fillRect(x - side / 2, y - side / 2, side, side);
     }
   }

@@ -9,8 +9,10 @@ import { HoldDialog } from '../basket/hold-dialog.tsx';
 import { createHolds } from '../basket/holds.ts';
 import { Payment, type AcceptedOrder } from '../basket/payment.ts';
 import { Hall } from '../seat-map/hall.ts';
+import { Legend } from '../seat-map/legend.tsx';
 import { SeatList } from '../seat-map/seat-list.tsx';
 import { SeatMap } from '../seat-map/seat-map.tsx';
+import { Icon } from '../theme/icon.tsx';
 import { isNarrow } from '../theme/theme.ts';
 import { storeTicket } from '../tickets/ticket-store.ts';
 import { useTurn } from '../waiting-room/use-turn.ts';
@@ -25,6 +27,7 @@ import { Prices } from './prices.tsx';
 import { useSaleState } from './sale-window.ts';
 import { settings } from './settings.ts';
 import { shopTexts } from './shop-texts.ts';
+import { StandingRoom } from './standing-room.tsx';
 import { Toolbar, type HallView } from './toolbar.tsx';
 import { TopBar } from './top-bar.tsx';
 import { useLoaded } from '../page/use-loaded.ts';
@@ -38,12 +41,16 @@ export function HallPage({ params }: { readonly params?: Readonly<Record<string,
   const query = revision === null ? '' : `?revision=${revision}`;
   const plan = useLoaded<SeatingPlan>(shop === null ? null : `${shop.mapUrl}/halls/${eventId}${query}`);
   const turn = useTurn(eventId, shop?.waitingRoom ?? false);
-  if (plan.type === 'missing') return <NotFound text={shopTexts.eventNotFound} />;
-  if (shop === null || plan.type === 'loading' || turn.type === 'asking') return <Skeleton />;
+  // A revision is missing if the event has changed again. The previous plan stays until its map reports that one.
+  const shown = useRef<SeatingPlan | null>(null);
+  if (plan.type === 'loaded') shown.current = plan.value;
+  if (shown.current?.eventId !== eventId) shown.current = null;
+  if (plan.type === 'missing' && shown.current === null) return <NotFound text={shopTexts.eventNotFound} />;
+  if (shop === null || shown.current === null || turn.type === 'asking') return <Skeleton />;
   return (
     <HallView
-      key={plan.value.revision}
-      plan={plan.value}
+      key={shown.current.revision}
+      plan={shown.current}
       shop={shop}
       turnEndsAt={turn.endsAt}
       onNewRevision={setRevision}
@@ -105,9 +112,10 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   }, [hall, payment, basket]);
 
   const sale = useSaleState(hall);
-  const toggle = (seat: number) => {
-    if (sale.peek().type === 'open') basket.toggle(seat);
+  const whileOnSale = (action: () => void) => {
+    if (sale.peek().type === 'open') action();
   };
+  const toggle = (seat: number) => whileOnSale(() => basket.toggle(seat));
   const show = (next: HallView) => {
     view.value = next;
     history.replaceState(null, '', `?view=${next}`);
@@ -121,12 +129,24 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
       <TopBar />
       <main>
         <div class={styles['title']}>
+          <a class={styles['back']} href="/" aria-label={texts.allEvents}>
+            <Icon name="left" size={20} />
+          </a>
           <h1 data-long={isLong(plan.name)}>{plan.name}</h1>
-          <p>{formatStart(plan.startsAt)}</p>
+          <p>
+            {formatStart(plan.startsAt)}
+            {plan.venue !== undefined && <span>{plan.venue.name}</span>}
+          </p>
         </div>
         <div class={styles['plan']} data-status={hall.status.value}>
           {(!isNarrow.value || !isMap || hasOverview) && (
-            <Toolbar hall={hall} basket={basket} view={view.value} onView={show} />
+            <Toolbar
+              hall={hall}
+              basket={basket}
+              view={view.value}
+              onView={show}
+              onFind={(wish) => whileOnSale(() => basket.suggest(wish))}
+            />
           )}
           {turnEndsAt !== null && (
             <p class="message">
@@ -140,6 +160,16 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
           ) : (
             <SeatList hall={hall} openSection={openSection} onToggle={toggle} />
           )}
+          <div class={styles['below']}>
+            <Legend layout={hall.layout} />
+            {(!isNarrow.value || !isMap || hasOverview) && (
+              <StandingRoom
+                hall={hall}
+                basket={basket}
+                onStep={(section, change) => whileOnSale(() => basket.step(section, change))}
+              />
+            )}
+          </div>
           {hasOverview && <Prices hall={hall} openSection={openSection} />}
         </div>
       </main>

@@ -2,7 +2,7 @@
 import { formatCountdown } from '../basket/countdown.ts';
 import type { SaleState } from './sale-window.ts';
 import type { Problem } from '@seatlog/view-contracts';
-import type { HallLayout, HallSection } from '../seat-map/hall-layout.ts';
+import type { HallLayout, LayoutRow, LayoutSection, PriceClass, SeatFlag, SeatWish } from '@seatlog/seating-plans';
 import type { SeatLook } from '../seat-map/seat-shapes.ts';
 import { formatMinute, formatMoney, formatNumber, formatTime, spellMoney } from '../page/formats.ts';
 
@@ -21,18 +21,39 @@ const plural = (count: number, one: string, many = `${one}s`): string =>
 const list = (items: readonly (string | number)[]): string =>
   new Intl.ListFormat('en-GB', { type: 'conjunction' }).format(items.map(String));
 
-const seatName = (layout: HallLayout, seat: number): string =>
-  `Row ${layout.rowOf(seat).name}, seat ${layout.numberOf(seat)}`;
-
-const seatNumbers = (layout: HallLayout, seats: readonly number[]): string => {
-  const numbers = seats.map((seat) => layout.numberOf(seat));
-  return `${seats.length === 1 ? 'Seat' : 'Seats'} ${list(numbers)}`;
+const flags: Readonly<Record<SeatFlag, string>> = {
+  wheelchair: 'Wheelchair place',
+  companion: 'Companion seat',
+  'restricted-view': 'Restricted view',
 };
 
-const priceOf = (layout: HallLayout, seat: number) => ({
-  amount: layout.rowOf(seat).section.price,
-  currency: layout.plan.currency,
-});
+const flagsOf = (layout: HallLayout, seat: number): readonly string[] =>
+  layout.flagsOf(seat).map((flag) => lower(flags[flag]));
+
+const seatName = (layout: HallLayout, seat: number): string => {
+  const { label, section } = layout.rowOf(seat);
+  if (section.isStanding) return `Standing place in ${section.label}`;
+  return label === '' ? `Seat ${layout.labelOf(seat)}` : `Row ${label}, seat ${layout.labelOf(seat)}`;
+};
+
+const seatNumbers = (layout: HallLayout, seats: readonly number[]): string => {
+  const isStanding = seats.every((seat) => layout.rowOf(seat).section.isStanding);
+  if (isStanding) return seats.length === 1 ? 'A standing place' : plural(seats.length, 'standing place');
+  return `${seats.length === 1 ? 'Seat' : 'Seats'} ${list(seats.map((seat) => layout.labelOf(seat)))}`;
+};
+
+/** `Stalls · row 4 · seats 18, 19` or `Floor · 2 standing places` */
+function placeInRow(layout: HallLayout, { label, section }: LayoutRow, seats: readonly number[]): string {
+  if (section.isStanding)
+    return `${section.label} · ${seats.length === 1 ? 'standing' : `${seats.length} standing places`}`;
+  const labels = `${seats.length === 1 ? 'seat' : 'seats'} ${seats.map((seat) => layout.labelOf(seat)).join(', ')}`;
+  return [section.label, ...(label === '' ? [] : [`row ${label}`]), labels].join(' · ');
+}
+
+const money = ({ plan }: HallLayout, amount: number): string => formatMoney({ amount, currency: plan.currency });
+
+/** Plans from editors often have ids as the names of categories. */
+const isReadable = (name: string): boolean => !/^[\da-f]{8}-[\da-f]{4}-/i.test(name);
 
 const lower = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
@@ -87,9 +108,8 @@ export const hallTexts = {
   reconnecting: 'Reconnecting … You can still buy.',
   holdsUnavailable: 'Seats in other baskets are not shown at the moment.',
   building: 'The seat map is loading. You can choose seats as soon as it is complete.',
-  fewer: 'One seat fewer',
-  more: 'One seat more',
-  together: 'together',
+  stepper: { all: 'Number of seats', fewer: 'One seat fewer', more: 'One seat more' },
+  together: (count: number) => (count === 1 ? 'seat' : 'together'),
   price: 'Price',
   anyPrice: 'Any price',
   find: 'Find seats',
@@ -99,55 +119,86 @@ export const hallTexts = {
   zoomIn: 'Zoom in',
   zoomOut: 'Zoom out',
   wholeHall: 'Whole hall',
-  grid: (section: HallSection) => `Seats in ${section.title === '' ? `section ${section.name}` : section.title}`,
+  allEvents: 'All events',
+  grid: (section: LayoutSection) => `Seats in ${section.label.length > 1 ? '' : 'section '}${section.label}`,
+  preview: (name: string) => `The hall of ${name}`,
+  legend: 'Legend',
+  flags,
+  flagsOf,
+  money,
+  sectionPrice: (layout: HallLayout, { prices }: LayoutSection) => {
+    const lowest = prices.at(-1);
+    return lowest === undefined ? '' : `${prices.length > 1 ? 'from ' : ''}${money(layout, lowest.price)}`;
+  },
+  category: ({ names, rank }: PriceClass) => {
+    const readable = names.filter(isReadable);
+    return readable.length === 0 || readable.length > 3 ? `Category ${rank}` : readable.join(', ');
+  },
+  standingRoom: 'Standing room',
+  standingLeft: ({ label }: LayoutSection, free: number | null) => {
+    const left = free === null ? [] : [free === 0 ? 'sold out' : `${formatNumber(free)} left`];
+    return [...(/standing/i.test(label) ? [] : ['standing']), ...left].join(', ');
+  },
+  standingStepper: ({ label }: LayoutSection) => ({
+    all: `Standing places in ${label}`,
+    fewer: `One place fewer in ${label}`,
+    more: `One place more in ${label}`,
+  }),
   available: (count: number) => `${formatNumber(count)} available`,
   left: (count: number) => `${formatNumber(count)} left`,
   prices: 'Prices',
-  row: (name: string) => `Row ${name}`,
+  row: (label: string) => (label === '' ? 'Seats' : `Row ${label}`),
   rowSummary: (free: number, together: number) =>
     free === 0 ? 'Sold out' : `${free} available${together > 1 ? `, ${together} together` : ''}`,
   /** Accessible name of a seat. */
-  seat: (layout: HallLayout, seat: number, look: SeatLook) =>
-    `${seatName(layout, seat)}, ${spellMoney(priceOf(layout, seat))}, ${looks[look]}`,
+  seat: (layout: HallLayout, seat: number, look: SeatLook) => {
+    const amount = layout.priceOf(seat);
+    const price = layout.isBlocked(seat) ? [] : [spellMoney({ amount, currency: layout.plan.currency })];
+    return [seatName(layout, seat), ...flagsOf(layout, seat), ...price, looks[look]].join(', ');
+  },
   /** Label of a seat on the map. */
   tip: (layout: HallLayout, seat: number, look: SeatLook) =>
-    `${seatName(layout, seat)} · ${look === 'free' ? formatMoney(priceOf(layout, seat)) : looks[look]}`,
+    [
+      seatName(layout, seat),
+      ...flagsOf(layout, seat),
+      look === 'free' ? money(layout, layout.priceOf(seat)) : looks[look],
+    ].join(' · '),
 
   // Basket
   basket: 'Your basket',
   hint: (isHeld: boolean, holdSeconds: number, max: number) =>
     `Choose up to ${max} seats.${isHeld ? ` They are held for ${duration(holdSeconds)} from the first one.` : ''}`,
   notOnSale: (sale: SaleState) =>
-    sale.type === 'not-started' ? `The sale starts in ${longDuration(sale.secondsLeft)}.` : 'The sale has ended.',
+    sale.type === 'not-started'
+      ? `The sale starts in ${longDuration(sale.secondsLeft)}.`
+      : sale.type === 'cancelled'
+        ? 'This event has been cancelled.'
+        : 'The sale has ended.',
   heldFor: 'Held for',
   heldForTime: (seconds: number) => `Held for ${formatCountdown(seconds)}`,
-  place: (layout: HallLayout, seat: number) => {
-    const { name, section } = layout.rowOf(seat);
-    return `${section.name} · row ${name} · seat ${layout.numberOf(seat)}`;
-  },
-  /** `A · row 4 · seats 18, 19` */
+  place: (layout: HallLayout, seat: number) => placeInRow(layout, layout.rowOf(seat), [seat]),
   places: (layout: HallLayout, seatIds: readonly string[]) => {
     const seats = seatIds.flatMap((seatId) => layout.seatOf(seatId) ?? []);
-    const rows = [...new Set(seats.map((seat) => layout.rowOf(seat)))];
-    const places = rows.map((row) => {
-      const numbers = seats.filter((seat) => layout.rowOf(seat) === row).map((seat) => layout.numberOf(seat));
-      return `${row.section.name} · row ${row.name} · ${numbers.length === 1 ? 'seat' : 'seats'} ${numbers.join(', ')}`;
-    });
-    return places.join('; ');
+    const rows = Map.groupBy(seats, (seat) => layout.rowOf(seat));
+    return [...rows].map(([row, ofRow]) => placeInRow(layout, row, ofRow)).join('; ');
   },
   remove: (layout: HallLayout, seat: number) => `Remove ${lower(seatName(layout, seat))}`,
   summary: (count: number, amount: string) => `${plural(count, 'seat')} · ${amount}`,
   taken: (layout: HallLayout, seats: readonly number[]) =>
     `${seatNumbers(layout, seats)} ${seats.length === 1 ? 'has' : 'have'} just been taken.`,
   take: (layout: HallLayout, seat: number, isSameRow: boolean) =>
-    `Take ${isSameRow ? `seat ${layout.numberOf(seat)}` : lower(seatName(layout, seat))}`,
+    `Take ${isSameRow ? `seat ${layout.labelOf(seat)}` : lower(seatName(layout, seat))}`,
   full: (max: number) => `An order can have up to ${max} seats.`,
   limit,
   unheld: (layout: HallLayout, seats: readonly number[]) =>
     `We can't hold ${lower(seatNumbers(layout, seats))} for you, because many seats are already held from your network. ` +
     `You can still buy ${seats.length === 1 ? 'it' : 'them'}, unless someone else is faster.`,
-  noneFound: (count: number) =>
-    count === 1 ? 'No seat is available at this price.' : `No ${count} seats together are available at this price.`,
+  noneFound: ({ count, price, section }: SeatWish) => {
+    if (section !== undefined) return 'No more standing places are available.';
+    const seats = count === 1 ? 'No seat is' : `Fewer than ${count} seats are`;
+    return `${seats} available${price === undefined ? '' : ' at this price'}.`;
+  },
+  apart: 'These seats are not all next to each other. They are the closest that are available.',
   unreachable: "We can't reach the shop. Your seats stay selected, and we keep trying.",
   expired: 'Your seats are no longer held.',
   stillFree: 'still available',

@@ -7,9 +7,10 @@ import type { Hall } from '../seat-map/hall.ts';
 export type SaleState =
   | { readonly type: 'open' }
   | { readonly type: 'not-started'; readonly secondsLeft: number }
-  | { readonly type: 'ended' };
+  | { readonly type: 'ended' | 'cancelled' };
 
-export function saleStateAt({ saleStartsAt, saleEndsAt }: SeatingPlan, now: number): SaleState {
+export function saleStateAt({ saleStartsAt, saleEndsAt, cancelledAt }: SeatingPlan, now: number): SaleState {
+  if (cancelledAt !== undefined) return { type: 'cancelled' };
   const startsAt = saleStartsAt === undefined ? now : Date.parse(saleStartsAt);
   const endsAt = saleEndsAt === undefined ? Infinity : Date.parse(saleEndsAt);
   if (now < startsAt) return { type: 'not-started', secondsLeft: Math.ceil((startsAt - now) / 1000) };

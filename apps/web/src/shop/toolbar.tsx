@@ -1,10 +1,12 @@
 import { useSignal } from '@preact/signals';
-import { MAX_SEATS, type Basket } from '../basket/basket.ts';
+import type { SeatWish } from '@seatlog/seating-plans';
+import type { Basket } from '../basket/basket.ts';
 import type { Hall } from '../seat-map/hall.ts';
 import { SeatSymbol } from '../seat-map/seat-symbol.tsx';
 import { Icon } from '../theme/icon.tsx';
 import { formatMoney, formatNumber } from '../page/formats.ts';
 import { hallTexts as texts } from './hall-texts.ts';
+import { Stepper } from './stepper.tsx';
 import styles from './toolbar.module.css';
 
 export type HallView = 'map' | 'list';
@@ -14,12 +16,13 @@ interface ToolbarProps {
   readonly basket: Basket;
   readonly view: HallView;
   readonly onView: (view: HallView) => void;
+  readonly onFind: (wish: SeatWish) => void;
 }
 
 /** Minimum number of seats of a hall whose counts need more space. */
 const LARGE_HALL = 1500;
 
-export function Toolbar({ hall, basket, view, onView }: ToolbarProps) {
+export function Toolbar({ hall, basket, view, onView, onFind }: ToolbarProps) {
   return (
     <div class={styles['tools']} data-large={hall.plan.seats >= LARGE_HALL}>
       <div class="choice" role="group" aria-label={texts.view}>
@@ -31,7 +34,7 @@ export function Toolbar({ hall, basket, view, onView }: ToolbarProps) {
         </button>
       </div>
       <LiveState hall={hall} />
-      <SeatFinder hall={hall} basket={basket} />
+      <SeatFinder hall={hall} basket={basket} onFind={onFind} />
     </div>
   );
 }
@@ -73,38 +76,32 @@ function LiveState({ hall }: { readonly hall: Hall }) {
   );
 }
 
-function SeatFinder({ hall, basket }: Pick<ToolbarProps, 'hall' | 'basket'>) {
-  const count = useSignal(2);
+function SeatFinder({ hall, basket, onFind }: Pick<ToolbarProps, 'hall' | 'basket' | 'onFind'>) {
+  const count = useSignal(Math.min(2, basket.maxSeats));
   const price = useSignal<number | undefined>(undefined);
-  const prices = [...new Set(hall.layout.sections.map((section) => section.price))];
+  const seated = hall.layout.sections.filter(({ isStanding }) => !isStanding);
+  const prices = hall.layout.prices.filter((each) => seated.some((section) => section.prices.includes(each)));
+  if (seated.length === 0) return null;
   const step = (change: number) => {
-    count.value = Math.min(MAX_SEATS, Math.max(1, count.value + change));
+    count.value = Math.min(basket.maxSeats, Math.max(1, count.value + change));
   };
   return (
     <form
       class={styles['find']}
       onSubmit={(event) => {
         event.preventDefault();
-        basket.suggest({ count: count.value, price: price.value });
+        onFind({ count: count.value, price: price.value });
       }}
     >
-      <div class={styles['stepper']}>
-        <button type="button" aria-label={texts.fewer} onClick={() => step(-1)}>
-          <Icon name="minus" />
-        </button>
-        <output>{count}</output>
-        <button type="button" aria-label={texts.more} onClick={() => step(1)}>
-          <Icon name="plus" />
-        </button>
-      </div>
-      <span>{texts.together}</span>
+      <Stepper labels={texts.stepper} value={count.value} onStep={step} />
+      <span>{texts.together(count.value)}</span>
       <select
         class="field small"
         aria-label={texts.price}
         onChange={({ currentTarget: { value } }) => (price.value = value === '' ? undefined : Number(value))}
       >
         <option value="">{texts.anyPrice}</option>
-        {prices.map((amount) => (
+        {prices.map(({ price: amount }) => (
           <option key={amount} value={amount}>
             {formatMoney({ amount, currency: hall.plan.currency })}
           </option>

@@ -7,6 +7,7 @@ const paths = {
   play: 'M5 3.2v9.6L12.5 8z',
   fit: 'M3 6V3h3M10 3h3v3M13 10v3h-3M6 13H3v-3',
   out: 'M6 4h6v6M12 4l-8 8',
+  left: 'M10 3.5L5.5 8 10 12.5',
   right: 'M6 3.5L10.5 8 6 12.5',
   down: 'M3.5 6L8 10.5 12.5 6',
   up: 'M3.5 10L8 5.5 12.5 10',

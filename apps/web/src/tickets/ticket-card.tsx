@@ -1,6 +1,6 @@
+import { HallLayout } from '@seatlog/seating-plans';
 import type { ReservationStatus, SeatingPlan } from '@seatlog/view-contracts';
 import { useMemo } from 'preact/hooks';
-import { HallLayout } from '../seat-map/hall-layout.ts';
 import { MiniMap } from '../seat-map/mini-map.tsx';
 import { formatStart } from '../page/formats.ts';
 import type { StoredTicket } from './ticket-store.ts';
@@ -45,20 +45,22 @@ export function TicketCard({ plan, status, amount, stored }: TicketCardProps) {
       </div>
       <div class={styles['places']} data-rows={Math.min(rows.length, 3)}>
         {rows.map((row) => {
-          const numbers = seats.filter((seat) => layout.rowOf(seat) === row).map((seat) => layout.numberOf(seat));
+          const numbers = seats.filter((seat) => layout.rowOf(seat) === row).map((seat) => layout.labelOf(seat));
           return (
             <dl key={row.index}>
               <div>
-                <dt>{row.section.title === '' ? texts.section : row.section.title}</dt>
-                <dd>{row.section.name}</dd>
+                <dt>{row.section.letter === '' ? texts.section : row.section.label}</dt>
+                <dd>{row.section.letter || row.section.label}</dd>
               </div>
+              {row.label !== '' && !row.section.isStanding && (
+                <div>
+                  <dt>{texts.row}</dt>
+                  <dd>{row.label}</dd>
+                </div>
+              )}
               <div>
-                <dt>{texts.row}</dt>
-                <dd>{row.name}</dd>
-              </div>
-              <div>
-                <dt>{texts.seats(numbers.length)}</dt>
-                <dd>{numbers.join(', ')}</dd>
+                <dt>{row.section.isStanding ? texts.standing : texts.seats(numbers.length)}</dt>
+                <dd>{row.section.isStanding ? numbers.length : numbers.join(', ')}</dd>
               </div>
             </dl>
           );

@@ -1,6 +1,6 @@
 /** Texts of the list of tickets and of a single ticket. */
 import type { Problem, ReservationStatus } from '@seatlog/view-contracts';
-import type { HallLayout } from '../seat-map/hall-layout.ts';
+import type { HallLayout } from '@seatlog/seating-plans';
 import { formatStart } from '../page/formats.ts';
 
 const list = (items: readonly (string | number)[]): string =>
@@ -48,14 +48,16 @@ export const ticketTexts = {
   order: 'Order',
   section: 'Section',
   row: 'Row',
+  standing: 'Standing places',
   seats: (count: number) => (count === 1 ? 'Seat' : 'Seats'),
   /** Describes the picture of the hall. */
   place: (layout: HallLayout, seats: readonly number[]) => {
     const rows = new Set(seats.map((seat) => layout.rowOf(seat)));
     return `Your place in the hall: ${list(
-      [...rows].map(
-        ({ name, section }) => `row ${name} of ${section.title === '' ? `section ${section.name}` : section.title}`,
-      ),
+      [...rows].map(({ label, section }) => {
+        const name = section.label.length > 1 ? section.label : `section ${section.label}`;
+        return label === '' || section.isStanding ? name : `row ${label} of ${name}`;
+      }),
     )}`;
   },
   cancel: 'Cancel and get a refund …',

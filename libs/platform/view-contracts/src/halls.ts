@@ -1,24 +1,58 @@
 /** Seating plans and live seat maps. Amounts are in minor units (cents), times in milliseconds of the sender's clock. */
 import { z } from 'zod';
+import { basketSchema } from './orders.ts';
 
 const countsSchema = z.object({ free: z.int(), held: z.int(), sold: z.int() });
 
 /** `GET /halls` returns a list of these. */
 export const hallSummarySchema = z.object({ eventId: z.string(), revision: z.int(), counts: countsSchema });
 
+/** Indexes of seats in their row, from 0. */
+const placesSchema = z.array(z.int()).optional();
+
+/** Seats whose ids have consecutive numbers. Consecutive entries with the same name are parts of one row. */
 const rowSchema = z.object({
+  /** Part of the seat ids. */
   name: z.string(),
-  /** Number of the first seat. The others follow without gaps. */
+  /** Number in the id of the first seat. The others follow without gaps. */
   from: z.int(),
   count: z.int().positive(),
+  /** What people call the row. Default: the name. */
+  label: z.string().optional(),
+  /** What people call the seats. Default: their numbers. */
+  labels: z.array(z.string()).optional(),
+  /** Index in `categories`, for all seats or for each. Default: that of the section. */
+  category: z.union([z.int(), z.array(z.int())]).optional(),
+  /** x and y of each seat in tenths, each relative to the seat before it. Missing if the hall is drawn as arcs. */
+  steps: z.array(z.int()).optional(),
+  flags: z.object({ wheelchair: placesSchema, companion: placesSchema, 'restricted-view': placesSchema }).optional(),
+  /** Seats that are not for sale. */
+  blocked: placesSchema,
+});
+
+/** Neighbouring seats are about 24 apart. x grows to the right and y downwards. */
+const positionSchema = z.object({ x: z.number(), y: z.number() });
+
+/** A stage, a wall or a label. */
+const areaSchema = z.object({
+  outline: z.array(positionSchema).optional(),
+  /** Centred on its position, and turned clockwise in radians. */
+  text: positionSchema.extend({ text: z.string(), size: z.number(), turn: z.number() }).optional(),
 });
 
 const sectionSchema = z.object({
   /** Part of the seat ids, such as `A`. */
   name: z.string(),
-  /** Such as `Stalls`. */
+  /** What people call the section, such as `Stalls`. Default: the name. */
   title: z.string().optional(),
+  /** The lowest price. */
   price: z.int(),
+  /** Index in `categories`. Without it, seats have the price of their section. */
+  category: z.int().optional(),
+  /** Standing room. Its seats are not shown, and only count the places. Such sections are last. */
+  standing: z.boolean().optional(),
+  /** Where the standing room is: its top left corner and its size. */
+  box: positionSchema.extend({ width: z.number(), height: z.number() }).optional(),
   /** Distances of the aisles from the middle of each row, in seats. -8 and 8 enclose 16 seats. */
   aisles: z.array(z.int()).optional(),
   /** From the stage to the back. */
@@ -40,6 +74,18 @@ export const seatingPlanSchema = z.object({
   saleEndsAt: z.iso.datetime().optional(),
   /** Tickets can be cancelled until then. */
   refundableUntil: z.iso.datetime().optional(),
+  cancelledAt: z.iso.datetime().optional(),
+  /** IANA name. Default: UTC. */
+  timeZone: z.string().optional(),
+  venue: z.object({ name: z.string(), address: z.string().optional() }).optional(),
+  /** True if load tests and ghost buyers are allowed. */
+  test: z.boolean().optional(),
+  /** Default: 6. */
+  maxSeatsPerOrder: z.int().optional(),
+  /** A name appears once for each of its prices. */
+  categories: z.array(z.object({ name: z.string(), price: z.int() })).optional(),
+  areas: z.array(areaSchema).optional(),
+  stage: positionSchema.optional(),
   /** From the stage to the back. */
   sections: z.array(sectionSchema).min(1),
 });
@@ -68,6 +114,25 @@ export const hallChangeSchema = z.object({
 /** `event: building` of `GET /halls/:eventId/stream`: progress of the seat map in records, before its first snapshot. */
 export const hallProgressSchema = z.object({ read: z.int(), of: z.int() });
 
+/** `POST /events/:id/basket/best` picks seats and holds them. */
+export interface BestSeatsRequest {
+  readonly count: number;
+  /** In minor units. */
+  readonly price?: number | undefined;
+  readonly maxPrice?: number | undefined;
+  /** The `name` of a section or of a standing room in the seating plan. */
+  readonly section?: string | undefined;
+  /** Seats of the basket that stay in it. */
+  readonly keep?: readonly string[] | undefined;
+  /** Seats of the basket that may be picked again. */
+  readonly replace?: readonly string[] | undefined;
+  readonly token?: string | undefined;
+}
+
+/** `together` is false if no neighbours were free. */
+export const bestSeatsSchema = basketSchema.extend({ together: z.boolean() });
+
+export type BestSeats = z.infer<typeof bestSeatsSchema>;
 export type HallSummary = z.infer<typeof hallSummarySchema>;
 export type SeatingPlan = z.infer<typeof seatingPlanSchema>;
 export type SeatState = (typeof seatStates)[number];

@@ -5,9 +5,8 @@
  * the right and y away from the stage. Small halls have one section behind the other. In large halls, several sections
  * share a tier, side by side.
  */
+import { type Position, SEAT_PITCH as PITCH } from './hall.ts';
 
-/** Distance between neighbouring seats and rows. */
-export const PITCH = 24;
 const AISLE = 22;
 const MIN_RADIUS = 1010;
 const STAGE = { gap: 6, halfWidth: 230, depth: 46 };
@@ -17,11 +16,6 @@ const MIN_NAME_GAP = 36;
 const ASPECT = 1.25;
 /** Straight pieces that make a curve. */
 const CURVE_STEPS = 32;
-
-export interface Position {
-  readonly x: number;
-  readonly y: number;
-}
 
 export interface ArcSection {
   /** From the stage to the back. */
@@ -45,6 +39,7 @@ export interface Arcs {
   readonly headings: readonly ArcHeading[];
   /** The outline of the stage. */
   readonly stage: readonly Position[];
+  readonly stageDepth: number;
 }
 
 type Tier = readonly ArcSection[];
@@ -89,7 +84,8 @@ export function placeOnArcs(sections: readonly ArcSection[], isSmall = false): A
 
   const scale = Math.max(0.6, width / MIN_RADIUS);
   const back = { x: 0.89 * STAGE.halfWidth * scale, y: -STAGE.depth * scale };
-  return { seats, headings, stage: [...curve(centre, 0, STAGE.halfWidth * scale), back, { ...back, x: -back.x }] };
+  const stage = [...curve(centre, 0, STAGE.halfWidth * scale), back, { ...back, x: -back.x }];
+  return { seats, headings, stage, stageDepth: -back.y };
 }
 
 /**

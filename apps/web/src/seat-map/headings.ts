@@ -1,0 +1,180 @@
+/** Finds places for the names of sections, where they cover no seat and no other text. Names keep their size. */
+import {
+  type Area,
+  around,
+  type Bounds,
+  boundsOf,
+  centreOf,
+  type HallLayout,
+  type LayoutSection,
+  overlap,
+  type Position,
+  SEAT_PITCH,
+} from '@seatlog/seating-plans';
+
+/** What a heading shows. Empty parts are left out. */
+export interface Wording {
+  readonly name: string;
+  readonly title: string;
+  readonly price: string;
+}
+
+export interface Heading extends Position, Wording {
+  readonly section: LayoutSection;
+  /** Clockwise, in radians. */
+  readonly turn: number;
+  /** In pixels. */
+  readonly width: number;
+  readonly bounds: Bounds;
+  /** True if there is no room. The heading then appears only when it has the focus. */
+  readonly isHidden: boolean;
+}
+
+type Place = Position & { readonly turn: number };
+
+/** Sizes of the font in pixels, as in seat-map.module.css. */
+const FONT = { fixed: 16, free: 13 };
+/** In pixels. Narrower sections show only their letter and price. */
+const MIN_WIDTH_OF_TITLE = 190;
+const SEAT_RADIUS = 9;
+/** Halls with more sections have headings only where they are seen. */
+const MAX_HEADINGS = 100;
+
+/** An upper estimate, in the unit of `size`. Characters from U+2E80 on are square. */
+export function textWidth(text: string, size: number): number {
+  let width = 0;
+  for (const character of text) width += character < '\u2e80' ? 0.56 : 1.05;
+  return width * size;
+}
+
+/** `frame` is the most that the map can show, and `visible` what it shows. */
+export function placeHeadings(
+  layout: HallLayout,
+  { scale, frame, visible }: { readonly scale: number; readonly frame: Bounds; readonly visible: Bounds },
+  priceOf: (section: LayoutSection) => string,
+): readonly Heading[] {
+  const isCrowded = layout.sections.length > MAX_HEADINGS;
+  const taken: Bounds[] = [];
+  const isClear = (bounds: Bounds) => !taken.some((other) => overlap(bounds, other));
+  const isFree = (bounds: Bounds) => isInside(bounds, frame) && isClear(bounds) && !coversPlan(layout, bounds);
+  const headings = layout.sections
+    .filter(({ bounds }) => !isCrowded || overlap(bounds, visible))
+    .map((section): Heading => {
+      const size = section.heading === null ? FONT.free : FONT.fixed;
+      const wordings = wordingsOf(section, priceOf(section), scale, size);
+      const options = wordings.values().flatMap((wording) => {
+        const width = widthOf(wording, size);
+        const [halfWidth, halfHeight] = [width / 2 / scale, (section.heading === null ? 8 : 5) / scale];
+        const places =
+          section.heading === null ? placesAround(layout, section, halfWidth, halfHeight) : [section.heading];
+        return places.map(({ x, y, turn }) => {
+          const bounds =
+            Math.abs(turn) > 1 ? around({ x, y }, halfHeight, halfWidth) : around({ x, y }, halfWidth, halfHeight);
+          return { ...wording, section, x, y, turn, width, bounds, isHidden: false };
+        });
+      });
+      const heading = hasOwnText(layout, section)
+        ? undefined
+        : options.find(({ bounds }) => (section.heading === null ? isFree(bounds) : isClear(bounds)));
+      if (heading !== undefined) taken.push(heading.bounds);
+      const { bounds, label: name } = section;
+      const hidden = {
+        name,
+        title: '',
+        price: priceOf(section),
+        ...centreOf(bounds),
+        turn: 0,
+        width: 0,
+        isHidden: true,
+      };
+      return heading ?? { ...hidden, section, bounds };
+    });
+  return isCrowded ? headings.filter(({ isHidden }) => !isHidden) : headings;
+}
+
+/** Returns whether a rectangle touches a seat, a text or a filled shape of the plan. */
+export function coversPlan(layout: HallLayout, bounds: Bounds): boolean {
+  const { left, top, right, bottom } = bounds;
+  const near = {
+    left: left - SEAT_RADIUS,
+    top: top - SEAT_RADIUS,
+    right: right + SEAT_RADIUS,
+    bottom: bottom + SEAT_RADIUS,
+  };
+  return layout.seatsWithin(near).next().done !== true || obstaclesOf(layout).some((other) => overlap(bounds, other));
+}
+
+/** Shapes around seats are walls, which have only an outline. */
+export function isFilled(layout: HallLayout, { outline = [], role }: Area): boolean {
+  return role !== undefined || layout.seatsWithin(boundsOf(outline)).next().done === true;
+}
+
+const obstacles = new WeakMap<HallLayout, readonly Bounds[]>();
+
+function obstaclesOf(layout: HallLayout): readonly Bounds[] {
+  const known =
+    obstacles.get(layout) ??
+    layout.areas.flatMap((area) => {
+      const { outline, text } = area;
+      const shapes = outline !== undefined && isFilled(layout, area) ? [boundsOf(outline)] : [];
+      if (text === undefined) return shapes;
+      const [halfWidth, halfHeight] = [textWidth(text.text, text.size) / 2, text.size / 2];
+      const [cos, sin] = [Math.abs(Math.cos(text.turn)), Math.abs(Math.sin(text.turn))];
+      return [...shapes, around(text, halfWidth * cos + halfHeight * sin, halfWidth * sin + halfHeight * cos)];
+    });
+  obstacles.set(layout, known);
+  return known;
+}
+
+/** Returns whether the author of the plan has labelled the section. */
+function hasOwnText({ areas }: HallLayout, { label }: LayoutSection): boolean {
+  return areas.some(({ text, role }) => role === undefined && text?.text.toLowerCase() === label.toLowerCase());
+}
+
+/** From the longest. */
+function wordingsOf(section: LayoutSection, price: string, scale: number, size: number): readonly Wording[] {
+  const { letter, label, bounds, heading, isStanding } = section;
+  const room = (bounds.right - bounds.left + SEAT_PITCH) * scale;
+  const name = letter === '' ? label : letter;
+  const long = [
+    ...(letter !== '' && room > MIN_WIDTH_OF_TITLE ? [{ name, title: label, price }] : []),
+    { name, title: '', price },
+  ];
+  // A fixed heading must leave room for those beside it.
+  const fits = (wording: Wording) => heading === null || isStanding || widthOf(wording, size) < room + 72 * scale;
+  return [...long.filter(fits), { name, title: '', price: '' }];
+}
+
+function widthOf({ name, title, price }: Wording, size: number): number {
+  return textWidth([name, title, price].filter((part) => part !== '').join(' '), size) + 4;
+}
+
+/** From the best: in front of the section, behind it, and beside it. */
+function placesAround(layout: HallLayout, section: LayoutSection, halfWidth: number, halfHeight: number): Place[] {
+  const { bounds } = section;
+  const centre = centreOf(bounds);
+  const gap = SEAT_RADIUS + 1.3 * halfHeight;
+  // In a curved section, the seats in the middle are not the outermost ones.
+  const column = [
+    ...layout.seatsWithin({ ...bounds, left: centre.x - halfWidth - gap, right: centre.x + halfWidth + gap }),
+  ]
+    .filter((seat) => layout.rowOf(seat).section === section)
+    .map((seat) => layout.positionOf(seat));
+  const { top, bottom } = column.length === 0 ? bounds : boundsOf(column);
+  const ends = [top - gap, bottom + gap].map((y) => ({ x: centre.x, y, turn: 0 }));
+  if (layout.stage.y > centre.y) ends.reverse();
+  const isTall = bounds.bottom - bounds.top > 2 * (bounds.right - bounds.left + SEAT_PITCH);
+  const reach = isTall ? gap : gap - halfHeight + halfWidth;
+  const sides = [
+    { x: bounds.left - reach, y: centre.y, turn: isTall ? -Math.PI / 2 : 0 },
+    { x: bounds.right + reach, y: centre.y, turn: isTall ? Math.PI / 2 : 0 },
+  ];
+  if (centre.x > layout.stage.x) sides.reverse();
+  return isTall ? [...sides, ...ends] : [...ends, ...sides];
+}
+
+function isInside(inner: Bounds, outer: Bounds): boolean {
+  return (
+    inner.left >= outer.left && inner.right <= outer.right && inner.top >= outer.top && inner.bottom <= outer.bottom
+  );
+}

@@ -1,0 +1,192 @@
+/**
+ * The rules of best available (E6) and of standing room (E7). The first of these steps that finds seats decides, and
+ * takes those that are nearest to the stage:
+ *
+ * 1. Neighbours that leave no single seat beside them.
+ * 2. Any neighbours.
+ * 3. Neighbours, including seats with a restricted view.
+ * 4. The longest group of neighbours, and the free seats that are closest to it.
+ *
+ * Places for wheelchairs and their companions are never picked: those who need them choose them.
+ */
+import { boundsOf, centreOf, distance } from './geometry.ts';
+import type { HallLayout, LayoutSection } from './hall-layout.ts';
+import { SEAT_PITCH } from './hall.ts';
+
+export interface SeatWish {
+  readonly count: number;
+  /** In minor units. */
+  readonly price?: number | undefined;
+  readonly maxPrice?: number | undefined;
+  /** The name of a section. Standing room is only picked if it is named, or if no seat could fit the wish. */
+  readonly section?: string | undefined;
+}
+
+export interface PickedSeats {
+  readonly seats: readonly number[];
+  /** False if the seats are not all neighbours. */
+  readonly isTogether: boolean;
+}
+
+type IsFree = (seat: number) => boolean;
+
+/** Neighbours that fit a wish. */
+interface Block {
+  readonly seats: readonly number[];
+  /** The cost of its best seat. */
+  readonly cost: number;
+}
+
+/** Sitting to the side is worse than sitting further back by this factor. */
+const SIDEWAYS = 1.6;
+/** Added to a group that cuts an even number of free seats into two odd ones, which pairs cannot fill. */
+const ODD_REST_COST = 2 * SEAT_PITCH;
+const MAX_CACHED_WISHES = 16;
+
+export class SeatPicker {
+  readonly #layout: HallLayout;
+  /** By seat. Lower is better. */
+  readonly #costs: Float32Array;
+  readonly #blocks = new Map<string, readonly Block[]>();
+
+  constructor(layout: HallLayout) {
+    const { stage, positions } = layout;
+    const middle = centreOf(boundsOf(positions));
+    const length = distance(middle, stage);
+    // A stage in the middle of the seats has no sides.
+    const isCentral = length < 2 * SEAT_PITCH;
+    const [ahead, weight] = isCentral
+      ? [{ x: 0, y: 1 }, 1]
+      : [{ x: (middle.x - stage.x) / length, y: (middle.y - stage.y) / length }, SIDEWAYS];
+    this.#layout = layout;
+    this.#costs = new Float32Array(layout.plan.seats);
+    positions.forEach((position, seat) => {
+      const [x, y] = [position.x - stage.x, position.y - stage.y];
+      this.#costs[seat] = Math.hypot(x * ahead.x + y * ahead.y, weight * (x * ahead.y - y * ahead.x));
+    });
+  }
+
+  /**
+   * Returns null only if fewer seats than wanted are free. `skip` passes over that many fitting blocks, if there are
+   * enough, so that a buyer who keeps losing the best seats to others gets the next ones.
+   */
+  pick(wish: SeatWish, isFree: IsFree, skip = 0): PickedSeats | null {
+    const { count } = wish;
+    const blocks = this.#blocksFor(wish);
+    if (this.#isStanding(blocks)) {
+      const free = this.candidates(wish, isFree, count * (skip + 1));
+      return free.length < count ? null : { seats: free.slice(-count), isTogether: true };
+    }
+    const hasView: IsFree = (seat) => isFree(seat) && this.#layout.flagsOf(seat).length === 0;
+    const isPlain = this.#layout.flags.includes('restricted-view') ? hasView : isFree;
+    const group =
+      this.#bestGroup(blocks, count, isPlain, skip, true) ??
+      this.#bestGroup(blocks, count, isPlain, skip, false) ??
+      (isPlain === isFree ? null : this.#bestGroup(blocks, count, isFree, skip, false));
+    return group === null ? this.#gather(blocks, count, isFree) : { seats: group, isTogether: true };
+  }
+
+  /** Returns up to `limit` free seats that fit the wish, from the best blocks. */
+  candidates(wish: SeatWish, isFree: IsFree, limit: number): readonly number[] {
+    const seats = this.#blocksFor(wish).values();
+    return [
+      ...seats
+        .flatMap((block) => block.seats)
+        .filter(isFree)
+        .take(limit),
+    ];
+  }
+
+  #isStanding([first]: readonly Block[]): boolean {
+    return (first?.seats[0] ?? -1) >= this.#layout.positions.length;
+  }
+
+  #bestGroup(blocks: readonly Block[], count: number, isFree: IsFree, skip: number, isTidy: boolean) {
+    let best: { readonly seats: readonly number[]; readonly cost: number } | null = null;
+    let skipsLeft = skip;
+    for (const block of blocks) {
+      if (best !== null && skipsLeft === 0 && block.cost >= best.cost) break;
+      const group = this.#bestInBlock(block.seats, count, isFree, isTidy);
+      if (group === null) continue;
+      if (best === null || skipsLeft > 0 || group.cost < best.cost) {
+        if (best !== null && skipsLeft > 0) skipsLeft -= 1;
+        best = group;
+      }
+    }
+    return best?.seats ?? null;
+  }
+
+  #bestInBlock(seats: readonly number[], count: number, isFree: IsFree, isTidy: boolean) {
+    let best = { start: -1, cost: Infinity };
+    for (let from = 0, end = 0; from + count <= seats.length; from = end + 1) {
+      for (end = from; end < seats.length && isFree(seats[end] ?? 0); ) end += 1;
+      for (let start = from; start + count <= end; start += 1) {
+        const [before, after] = [start - from, end - start - count];
+        if (isTidy && (before === 1 || after === 1)) continue;
+        let sum = 0;
+        for (let at = start; at < start + count; at += 1) sum += this.#costs[seats[at] ?? 0] ?? 0;
+        const cost = sum / count + (before % 2 === 1 && after % 2 === 1 ? ODD_REST_COST : 0);
+        if (cost < best.cost) best = { start, cost };
+      }
+    }
+    return best.start < 0 ? null : { seats: seats.slice(best.start, best.start + count), cost: best.cost };
+  }
+
+  #gather(blocks: readonly Block[], count: number, isFree: IsFree): PickedSeats | null {
+    const free = blocks.flatMap(({ seats }) => seats.filter(isFree));
+    if (free.length < count) return null;
+    let core: readonly number[] | null = null;
+    for (let size = count - 1; core === null; size -= 1) core = this.#bestGroup(blocks, size, isFree, 0, false);
+    const middle = centreOf(boundsOf(core.map((seat) => this.#layout.positionOf(seat))));
+    const others = free
+      .filter((seat) => !core.includes(seat))
+      .map((seat) => ({ seat, gap: distance(this.#layout.positionOf(seat), middle) }))
+      .sort((a, b) => a.gap - b.gap);
+    return { seats: [...core, ...others.slice(0, count - core.length).map(({ seat }) => seat)], isTogether: false };
+  }
+
+  /** From the best. */
+  #blocksFor(wish: SeatWish): readonly Block[] {
+    const { price, maxPrice = Infinity, section } = wish;
+    const prices = this.#layout.prices.filter((each) => each.price <= maxPrice && each.price === (price ?? each.price));
+    const key = `${section ?? ''} ${prices[0]?.rank} ${prices.length}`;
+    let blocks = this.#blocks.get(key);
+    if (blocks === undefined) {
+      const amounts = new Set(prices.map((each) => each.price));
+      const sections = this.#layout.sections.filter(({ name }) => name === (section ?? name));
+      const blocksOf = (isStanding: boolean) =>
+        sections.flatMap((each) => (each.isStanding === isStanding ? this.#blocksIn(each, amounts) : []));
+      const seated = blocksOf(false);
+      blocks = seated.length > 0 ? seated.sort((a, b) => a.cost - b.cost) : blocksOf(true);
+      if (this.#blocks.size >= MAX_CACHED_WISHES) this.#blocks.clear();
+      this.#blocks.set(key, blocks);
+    }
+    return blocks;
+  }
+
+  #blocksIn(section: LayoutSection, prices: ReadonlySet<number>): readonly Block[] {
+    if (!section.prices.some(({ price }) => prices.has(price))) return [];
+    const layout = this.#layout;
+    const fits = (seat: number) =>
+      !layout.isBlocked(seat) &&
+      prices.has(layout.priceOf(seat)) &&
+      layout.flagsOf(seat).every((flag) => flag === 'restricted-view');
+    return section.rows
+      .flatMap((row) => groupSeats(row.blocks, fits))
+      .map((seats) => ({ seats, cost: seats.reduce((min, seat) => Math.min(min, this.#costs[seat] ?? 0), Infinity) }));
+  }
+}
+
+/** Returns the neighbours that match, split at seats that do not. */
+export function groupSeats(blocks: readonly (readonly number[])[], matches: (seat: number) => boolean): number[][] {
+  const groups: number[][] = [];
+  for (const block of blocks) {
+    let group: number[] | null = null;
+    for (const seat of block) {
+      if (!matches(seat)) group = null;
+      else if (group === null) groups.push((group = [seat]));
+      else group.push(seat);
+    }
+  }
+  return groups;
+}
