@@ -65,6 +65,7 @@ COPY --from=ticketing-packages /app ./
 COPY libs libs
 COPY apps/payment-simulator apps/payment-simulator
 COPY apps/provision apps/provision
+COPY examples/events examples/events
 COPY apps/set-up apps/set-up
 COPY --from=build /app/apps/booking-api/dist apps/booking-api/dist
 COPY --from=build /app/apps/console/dist apps/console/dist

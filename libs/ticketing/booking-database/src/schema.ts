@@ -41,7 +41,8 @@ export interface SeatsTable {
   x: number | null;
   y: number | null;
   flags: Generated<SeatFlag[]>;
-  row_order: number | null;
+  currency: string | null;
+  ordinal: number | null;
   status: Generated<'ON_SALE' | 'BLOCKED' | 'REMOVED'>;
 }
 

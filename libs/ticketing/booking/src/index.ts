@@ -2,7 +2,12 @@
  * Rules for reserving seats: ids, events and their topics, decisions of the worker, status tokens and HTTP problems.
  * Pure: no I/O, clock or randomness. Times are in milliseconds since the epoch.
  */
-export { MAX_IDEMPOTENCY_KEY_LENGTH, MAX_SEATS_PER_ORDER, MAX_USER_ID_LENGTH } from './limits.ts';
+export {
+  DEFAULT_SEATS_PER_ORDER,
+  MAX_IDEMPOTENCY_KEY_LENGTH,
+  MAX_SEATS_PER_ORDER,
+  MAX_USER_ID_LENGTH,
+} from './limits.ts';
 export {
   eventIdOf,
   eventIdSchema,

@@ -3,10 +3,10 @@
 export const seatFlags = ['wheelchair', 'companion', 'restricted-view'] as const;
 export type SeatFlag = (typeof seatFlags)[number];
 
-/** The usual distance between neighbouring seats. Plans in pixels or metres are scaled to it when they are read. */
+/** The usual distance between neighbouring seats on the map. */
 export const SEAT_PITCH = 24;
 
-/** In the units of `SEAT_PITCH`. As on a screen, x grows to the right and y downwards. Both can be negative. */
+/** In the unit of the plan, such as pixels or metres. As on a screen, x grows to the right and y downwards. Both can be negative. */
 export interface Position {
   readonly x: number;
   readonly y: number;
@@ -41,6 +41,8 @@ export interface HallSection {
   readonly title?: string | undefined;
   /** For arcs: distances of the aisles from the middle of each row, in seats. -8 and 8 enclose 16 seats. */
   readonly aisles?: readonly number[] | undefined;
+  /** For arcs: a missing number is an empty place. Set for sections that no event file has described. */
+  readonly hasGaps?: boolean | undefined;
   readonly standing?: boolean | undefined;
   /** Where a standing area is, if the plan says so: its top left corner and its size. */
   readonly box?: (Position & { readonly width: number; readonly height: number }) | undefined;
@@ -81,7 +83,7 @@ export interface HallDrawing {
 export interface Hall extends HallDrawing {
   /** In the order of the seats. Standing areas are last. */
   readonly sections: readonly HallSection[];
-  /** Grouped by section, then by row, and sorted by number. Includes blocked seats. */
+  /** Grouped by section, then by row, in the order of the file. Includes blocked seats. */
   readonly seats: readonly HallSeat[];
 }
 
@@ -109,8 +111,22 @@ export interface EventDetails {
   readonly test: boolean;
 }
 
+/** What an event file describes. */
+export interface EventDefinition {
+  readonly details: EventDetails;
+  readonly hall: Hall;
+}
+
+/** An event whose file names no end is over this long after its start. */
+export const DEFAULT_DURATION_MS = 12 * 3_600_000;
+
+export function endOf({ startsAt, endsAt }: Pick<EventDetails, 'startsAt' | 'endsAt'>): Date {
+  return endsAt ?? new Date(startsAt.getTime() + DEFAULT_DURATION_MS);
+}
+
 /** An event in the database. */
 export interface StoredEvent extends EventDetails {
+  /** Includes removed ones. */
   readonly sections: readonly HallSection[];
   /** Increases with every change of the event or its seats. */
   readonly revision: number;

@@ -25,8 +25,10 @@ ALTER TABLE seats
   -- Null if the hall is drawn as arcs, and for standing room.
   ADD COLUMN x          double precision,
   ADD COLUMN y          double precision,
+  -- That of the event, so that the worker reads it under the lock of the seat. Null if no event file has set it.
+  ADD COLUMN currency   text,
   ADD COLUMN flags      text[] NOT NULL DEFAULT '{}',
-  -- Position of the seat's row in its section. Rows without one are sorted by name.
-  ADD COLUMN row_order  integer,
+  -- Position in the event file. Seats without one are sorted by section, row and number.
+  ADD COLUMN ordinal    integer,
   -- A removed seat keeps its row, so that cancelled tickets keep their labels and its id is not given to another seat.
   ADD COLUMN status     text NOT NULL DEFAULT 'ON_SALE' CHECK (status IN ('ON_SALE', 'BLOCKED', 'REMOVED'));

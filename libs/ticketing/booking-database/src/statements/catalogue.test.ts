@@ -34,7 +34,7 @@ describe('catalogue', () => {
     expect(await seedEvent(fixture.database, matinee)).toEqual({ insertedSeats: 0, seats: 22 });
     const wider = { ...matinee, name: 'Other', sections: [{ name: 'B', rows: 11, seatsPerRow: 3, price: 1000 }] };
     expect(await seedEvent(fixture.database, wider)).toEqual({ insertedSeats: 0, seats: 22 });
-    const events = await readEvents(fixture.database);
+    const events = await readEvents(fixture.database, { includeOver: true });
     expect(events.map(({ eventId, revision }) => [eventId, revision])).toEqual([
       ['matinee', 1],
       [EVENT, 1],
@@ -56,7 +56,7 @@ describe('catalogue', () => {
     await seedEvent(fixture.database, { ...matinee, eventId: 'soiree', sections });
     const seats = await readSeats(fixture.database, 'soiree');
     expect([...Map.groupBy(seats, ({ row }) => row).values()].map(({ length }) => length)).toEqual([2, 3, 4]);
-    const events = await readEvents(fixture.database);
+    const events = await readEvents(fixture.database, { includeOver: true });
     expect(events.find(({ eventId }) => eventId === 'soiree')?.sections).toEqual([stalls]);
   });
 

@@ -32,7 +32,7 @@ export async function lockLedger(
     orderIds: orders.map((order) => order.orderId),
   });
   const cancelledEventIds = seats.flatMap((seat) => seat.cancelled_event_id ?? []);
-  return { seatIds: seats.map((seat) => seat.id), cancelledEventIds, orders, reservations };
+  return { seatIds: seatsOnSale(seats, events), cancelledEventIds, orders, reservations };
 }
 
 /** Locks these orders and returns them. Unknown ids are omitted. */
@@ -73,12 +73,25 @@ export async function readReservations(
 
 interface LockedSeat {
   readonly id: string;
+  readonly status: string;
+  readonly currency: string | null;
   readonly cancelled_event_id: string | null;
+}
+
+/** Omits seats that were withdrawn, or whose currency was changed, while their order was in flight. */
+function seatsOnSale(seats: readonly LockedSeat[], events: readonly ReservationEvent[]): string[] {
+  const onSale = new Map(seats.filter(({ status }) => status === 'ON_SALE').map(({ id, currency }) => [id, currency]));
+  for (const { type, seatId, price } of events) {
+    if (type === 'ReservationCreated' && (onSale.get(seatId) ?? price.currency) !== price.currency)
+      onSale.delete(seatId);
+  }
+  return [...onSale.keys()];
 }
 
 async function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<LockedSeat[]> {
   const { rows } = await sql<LockedSeat>`
-    SELECT id, CASE WHEN event_id IN (SELECT id FROM events WHERE cancelled_at IS NOT NULL) THEN event_id END
+    SELECT id, status, currency,
+           CASE WHEN event_id IN (SELECT id FROM events WHERE cancelled_at IS NOT NULL) THEN event_id END
                AS cancelled_event_id
     FROM seats WHERE id = ANY(${seatIds}::text[]) ORDER BY id FOR NO KEY UPDATE`.execute(transaction);
   return rows;

@@ -1,4 +1,5 @@
-import type { Hall, HallSeat, HallSection, StoredEvent } from '@seatlog/seating-plans';
+import { type Hall, type HallSeat, type HallSection, type StoredEvent } from '@seatlog/seating-plans';
+import { DEFAULT_DURATION_MS, type StoredHall } from '@seatlog/seating-plans/definitions';
 import { type Selectable, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import type { SeatsTable } from '../schema.ts';
@@ -27,9 +28,42 @@ function selectEvents(database: BookingDatabase) {
     .orderBy('id');
 }
 
-/** Returns the events sorted by start time. */
-export function readEvents(database: BookingDatabase): Promise<CatalogueEvent[]> {
-  return selectEvents(database).execute();
+/** An event is over when it has ended, and its tickets can neither be bought nor cancelled. */
+const isCurrent = sql<boolean>`
+  greatest(coalesce(ends_at, starts_at + ${DEFAULT_DURATION_MS} * interval '1 ms'), sale_ends_at, refundable_until) > now()`;
+
+/** Returns the events that are not over, sorted by start time. */
+export function readEvents(
+  database: BookingDatabase,
+  { includeOver = false }: { readonly includeOver?: boolean | undefined } = {},
+): Promise<CatalogueEvent[]> {
+  return selectEvents(database)
+    .$if(!includeOver, (query) => query.where(isCurrent))
+    .execute();
+}
+
+export async function countCurrentEvents(database: BookingDatabase, exceptIds: readonly string[]): Promise<number> {
+  const { rows } = await sql<{ count: number }>`
+    SELECT count(*) FROM events WHERE ${isCurrent} AND id <> ALL(${exceptIds}::text[])`.execute(database);
+  return rows[0]?.count ?? 0;
+}
+
+export interface SectionCounts {
+  readonly eventId: string;
+  readonly section: string;
+  /** For sale, including the sold ones. */
+  readonly seats: number;
+  readonly blocked: number;
+  readonly sold: number;
+}
+
+export async function countSeats(database: BookingDatabase, eventIds: readonly string[]): Promise<SectionCounts[]> {
+  const { rows } = await sql<SectionCounts>`
+    SELECT seats.event_id AS "eventId", section, count(*) FILTER (WHERE seats.status = 'ON_SALE') AS seats,
+           count(*) FILTER (WHERE seats.status = 'BLOCKED') AS blocked, count(reservations.id) AS sold
+    FROM seats LEFT JOIN reservations ON seat_id = seats.id AND reservations.status = 'CONFIRMED'
+    WHERE seats.event_id = ANY(${eventIds}::text[]) GROUP BY seats.event_id, section`.execute(database);
+  return rows;
 }
 
 /** Also finds an event that is over. */
@@ -50,25 +84,43 @@ export async function readHall(database: BookingDatabase, eventId: string): Prom
     .select(seatColumns)
     .where('event_id', '=', eventId)
     .where('status', '<>', 'REMOVED')
+    .orderBy('ordinal')
     .orderBy('section')
-    .orderBy('row_order')
     // Sort by length first, because most rows are numbers and 2 comes before 10.
     .orderBy((builder) => builder.fn('length', ['row_name']))
     .orderBy('row_name')
     .orderBy('number')
     .execute();
-  const described = new Map(event.sections.map((section, index) => [section.name, { section, index }]));
+  const described = new Map(event.sections.map((section) => [section.name, section]));
   const groups = [...Map.groupBy(rows, ({ section }) => section)].map(([name, ofSection]) => ({
-    section: described.get(name)?.section ?? { name },
+    section: { name, ...described.get(name), ...(ofSection[0]?.ordinal === null ? { hasGaps: true } : {}) },
     ofSection,
-    // Sections are sorted by name, unless an event file has given them an order.
-    order: ofSection[0]?.row_order === null ? 0 : (described.get(name)?.index ?? 0),
   }));
-  groups.sort((a, b) => a.order - b.order);
   return {
     ...event.drawing,
     sections: groups.map(({ section }) => section),
     seats: groups.flatMap(({ section, ofSection }) => ofSection.map((row) => toSeat(row, section))),
+  };
+}
+
+/** Like `readHall`, with the removed sections and seats. */
+export async function readStoredHall(
+  database: BookingDatabase,
+  { eventId, sections }: CatalogueEvent,
+): Promise<StoredHall> {
+  const hall = await readHall(database, eventId);
+  const rows = await database
+    .selectFrom('seats')
+    .select(seatColumns)
+    .where('event_id', '=', eventId)
+    .where('status', '=', 'REMOVED')
+    .orderBy('id')
+    .execute();
+  const current = new Set(hall.sections.map(({ name }) => name));
+  return {
+    ...hall,
+    removedSections: sections.filter(({ name }) => !current.has(name)),
+    removedSeats: rows.map((row) => toSeat(row, { name: row.section })),
   };
 }
 
@@ -108,11 +160,11 @@ const seatColumns = [
   'x',
   'y',
   'flags',
-  'row_order',
+  'ordinal',
   'status',
 ] as const;
 
-function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id'>, section: HallSection): HallSeat {
+function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>, section: HallSection): HallSeat {
   const sectionLabel = section.title ?? section.name;
   return {
     seatId: row.id,

@@ -1,0 +1,199 @@
+import type { PlacedOrder } from '@seatlog/booking';
+import { parseEvent } from '@seatlog/event-files';
+import { describeSeat } from '@seatlog/seating-plans';
+import { sql } from 'kysely';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import {
+  cancelled,
+  created,
+  type DatabaseFixture,
+  databaseFixture,
+  orderOf,
+  until,
+} from '../testing/database-fixture.ts';
+import { applyEvents, type ApplyEventsOptions, MAX_CURRENT_EVENTS } from './apply-events.ts';
+import { findSeats, readEvent, readEvents, readHall, readSeats } from './read-catalogue.ts';
+import { seedEvent } from './seed-event.ts';
+
+const SETTINGS = {
+  id: 'jazz',
+  name: 'Jazz',
+  timeZone: 'Europe/Berlin',
+  startsAt: '2999-03-01 20:00',
+  currency: 'EUR',
+  sections: [{ name: 'Loge Süd', rows: 'B, A', seats: '1-3', price: 80 }],
+};
+const withSeats = (seats: string) => ({ sections: [{ ...SETTINGS.sections[0], seats }] });
+const fileOf = (changes: object = {}) =>
+  parseEvent({ name: 'jazz.json', bytes: Buffer.from(JSON.stringify({ ...SETTINGS, ...changes })) }, () =>
+    expect.unreachable(),
+  );
+const orderFor = (seat: string): PlacedOrder => ({
+  ...orderOf(seat, 1, 1),
+  eventId: 'jazz',
+  seats: [{ seatId: `jazz:${seat}`, epoch: 1, amount: 8000 }],
+});
+
+describe('applying an event file', () => {
+  let fixture: DatabaseFixture;
+  beforeAll(async () => {
+    fixture = await databaseFixture();
+  });
+  afterAll(() => fixture[Symbol.asyncDispose]());
+  beforeEach(async () => {
+    await fixture.reset();
+    await sql`TRUNCATE events CASCADE`.execute(fixture.database);
+  });
+  const apply = async (changes: object = {}, options?: ApplyEventsOptions) =>
+    (await applyEvents(fixture.database, [fileOf(changes)], options))[0];
+  const revision = async () => (await readEvent(fixture.database, 'jazz'))?.revision;
+  const seats = () => readSeats(fixture.database, 'jazz');
+
+  it('E1: stores what the file says, once, and nothing in a dry run', async () => {
+    const settings = {
+      venue: { name: 'Blue Room' },
+      flags: { wheelchair: ['Loge Süd/A/1'] },
+      blocked: ['Loge Süd/B/2'],
+      standing: [{ name: 'Floor', capacity: 2, price: 1 }],
+    };
+    expect(await apply(settings, { dryRun: true })).toMatchObject({ outcome: 'created', seats: 7 });
+    expect(await revision()).toBeUndefined();
+    const results = await Promise.all([apply(settings), apply(settings)]);
+    expect(new Set(results.map((result) => result?.outcome))).toEqual(new Set(['created', 'unchanged']));
+    expect(await readEvent(fixture.database, 'jazz')).toMatchObject({ ...fileOf(settings).details, revision: 1 });
+    expect(await readHall(fixture.database, 'jazz')).toEqual(fileOf(settings).hall);
+  });
+
+  it('E1: changes prices, times, texts and unsold seats, and lists each change', async () => {
+    await apply();
+    await fixture.apply(...created(orderFor('LOGESUD-A-1')));
+    const settings = {
+      name: 'Late Jazz',
+      saleEndsAt: '2999-03-01 21:00',
+      ...withSeats('1, 2, 4'),
+      prices: { 'Loge Süd/A': 90 },
+      blocked: ['Loge Süd/B/1'],
+    };
+    const { changes } = (await apply(settings, { dryRun: true })) ?? {};
+    expect(changes).toEqual([
+      'change name from Jazz to Late Jazz',
+      expect.stringMatching(/^change saleEndsAt from .* 20:00 CET to .* 21:00 CET$/),
+      'add 2 seats (Loge Süd, row B, seat 4; Loge Süd, row A, seat 4)',
+      'remove 2 seats (Loge Süd, row B, seat 3; Loge Süd, row A, seat 3)',
+      'block 1 seat (Loge Süd, row B, seat 1)',
+      'change the price from 80.00 to 90.00 for 2 seats (Loge Süd, row A, seat 1; Loge Süd, row A, seat 2)',
+    ]);
+    expect(await revision()).toBe(1);
+    expect(await apply(settings)).toMatchObject({ outcome: 'changed', changes });
+    expect(await seats()).toEqual(fileOf(settings).hall.seats);
+    expect(await apply(settings)).toMatchObject({ outcome: 'unchanged' });
+    expect(await revision()).toBe(2);
+  });
+
+  it.each([
+    [withSeats('2-3'), 'cannot remove 1 sold seat (Loge Süd, row A, seat 1)'],
+    [{ blocked: ['Loge Süd'] }, 'cannot block 1 sold seat (Loge Süd, row A, seat 1)'],
+    [{ currency: 'USD' }, 'cannot change the currency from EUR to USD after a sale'],
+    [{ test: true }, expect.stringContaining('cannot change test')],
+  ])('E1: refuses %j after a sale, and then stores no other event either', async (settings, refusal) => {
+    await apply();
+    await fixture.apply(...created(orderFor('LOGESUD-A-1')));
+    const results = await applyEvents(fixture.database, [fileOf({ id: 'other' }), fileOf(settings)]);
+    expect(results[1]).toMatchObject({ outcome: 'refused', refusals: [refusal] });
+    expect(await readEvents(fixture.database)).toMatchObject([{ eventId: 'jazz', revision: 1 }]);
+  });
+
+  it.each([[withSeats('2-3')], [{ blocked: ['Loge Süd/A/1'] }], [{ currency: 'USD' }]])(
+    'E1: an order that is still in the log is rejected after %j',
+    async (settings) => {
+      await apply();
+      await apply(settings);
+      expect((await fixture.apply(...created(orderFor('LOGESUD-A-1')))).decisions).toMatchObject([{ type: 'reject' }]);
+    },
+  );
+
+  it('E1: waits for an order that the worker is recording, and then keeps its seat', async () => {
+    await apply();
+    const { database } = fixture;
+    const waiting = async (count: number) => {
+      const { rows } =
+        await sql`SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`.execute(
+          database,
+        );
+      return rows.length === count;
+    };
+    // The worker has locked the seat when it gets stuck at the orders.
+    const blocker = await database.startTransaction().execute();
+    await sql`LOCK orders IN EXCLUSIVE MODE`.execute(blocker);
+    const worker = fixture.apply(...created(orderFor('LOGESUD-A-1')));
+    await until(() => waiting(1));
+    const applied = apply(withSeats('2-3'));
+    await until(() => waiting(2));
+    await blocker.rollback().execute();
+    expect((await worker).decisions).toEqual([{ type: 'confirm' }]);
+    expect(await applied).toMatchObject({ outcome: 'refused' });
+  });
+
+  it('E1: takes unsold places from a standing area that shrinks', async () => {
+    const floor = (capacity: number) => ({ standing: [{ name: 'Floor', capacity, price: 80 }] });
+    await apply(floor(5));
+    await fixture.apply(...created(orderFor('FLOOR-1-4')), ...created(orderFor('FLOOR-1-5')));
+    expect(await apply(floor(1))).toMatchObject({ refusals: ['cannot remove 1 sold place (Floor, standing)'] });
+    await apply(floor(3));
+    expect((await seats()).filter(({ standing }) => standing).map(({ number }) => number)).toEqual([1, 4, 5]);
+    expect(await apply(floor(3))).toMatchObject({ outcome: 'unchanged' });
+  });
+
+  it('E3: keeps the ids of seats, and never gives the id of a removed seat to another one', async () => {
+    await apply();
+    const order = orderFor('LOGESUD-A-3');
+    await fixture.apply(...created(order), ...cancelled(order));
+    await apply(withSeats('1, 1a, 2'));
+    const row = (await seats()).filter(({ rowLabel }) => rowLabel === 'A');
+    expect(row.map(({ seatLabel, seatId }) => `${seatLabel} ${seatId}`)).toEqual([
+      '1 jazz:LOGESUD-A-1',
+      '1a jazz:LOGESUD-A-4',
+      '2 jazz:LOGESUD-A-2',
+    ]);
+    expect([...(await findSeats(fixture.database, ['jazz:LOGESUD-A-3'])).values()].map(describeSeat)).toEqual([
+      'Loge Süd, row A, seat 3',
+    ]);
+    expect(await apply(withSeats('1, 1a, 2'))).toMatchObject({ outcome: 'unchanged' });
+  });
+
+  it('E3: keeps the ids of an event of an earlier release, whose section can be renamed by its id', async () => {
+    const sections = [{ name: 'A', title: 'Stalls', rows: 11, seatsPerRow: 2, price: 8000 }];
+    await seedEvent(fixture.database, { ...fileOf().details, sections });
+    const before = await seats();
+    expect(await apply({ sections: [{ name: 'Stalls', rows: 11, seats: 2, price: 80 }] })).toMatchObject({
+      outcome: 'unchanged',
+    });
+    await fixture.apply(...created(orderFor('A-1-1')));
+    expect(await apply({ sections: [{ id: 'A', name: 'Parkett', rows: 11, seats: 2, price: 80 }] })).toMatchObject({
+      outcome: 'changed',
+    });
+    expect(await seats()).toEqual(before.map((seat) => ({ ...seat, sectionLabel: 'Parkett', category: 'Parkett' })));
+  });
+
+  it('does not reopen a cancelled event', async () => {
+    await apply();
+    await sql`UPDATE events SET cancelled_at = now(), sale_ends_at = now()`.execute(fixture.database);
+    expect(await apply()).toMatchObject({ outcome: 'unchanged', notes: [expect.stringContaining('is cancelled')] });
+  });
+
+  it('E13: an event that is over is not listed and does not count for the limit, but its seats are found', async () => {
+    await apply({ startsAt: '2020-03-01 20:00' });
+    expect(await readEvents(fixture.database)).toEqual([]);
+    expect((await findSeats(fixture.database, ['jazz:LOGESUD-A-1'])).size).toBe(1);
+    await sql`
+      INSERT INTO events (id, name, currency, starts_at, sale_ends_at, refundable_until)
+      SELECT 'e' || number, '', 'EUR', now(), now(), now() FROM generate_series(2, ${MAX_CURRENT_EVENTS}) AS number`.execute(
+      fixture.database,
+    );
+    expect(await apply({ id: 'last' })).toMatchObject({ outcome: 'created' });
+    expect(await apply({ id: 'more' })).toMatchObject({
+      refusals: ['cannot have more than 1000 events that are not over'],
+    });
+    expect(await apply({ id: 'last', name: 'Renamed' })).toMatchObject({ outcome: 'changed' });
+  });
+});

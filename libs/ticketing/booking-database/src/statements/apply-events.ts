@@ -1,0 +1,219 @@
+/**
+ * Creates or changes events from their files, all of them or none.
+ *
+ * A change of seats locks them as the worker does, before it reads which are sold. An order in flight is therefore
+ * either recorded first, and protects its seats, or finds them withdrawn, and is rejected.
+ */
+import {
+  compareEvents,
+  endOf,
+  type EventChanges,
+  type EventDefinition,
+  labelOf,
+  mergeHall,
+  type Sales,
+  sectionIdsOf,
+  type StoredHall,
+  summarizeEvent,
+} from '@seatlog/seating-plans/definitions';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../database.ts';
+import { type BookingTransaction, inTransaction } from '../transaction.ts';
+import { countCurrentEvents, readEvent, readStoredHall } from './read-catalogue.ts';
+
+/** Events that are not over. Every service keeps their seats in memory. */
+export const MAX_CURRENT_EVENTS = 1000;
+
+/** Key of the advisory lock that makes concurrent calls wait for each other. */
+const APPLY_LOCK = 7_283_566;
+const SEATS_PER_STATEMENT = 10_000;
+
+export interface ApplyEventsOptions {
+  /** Only reports what would change. */
+  readonly dryRun?: boolean | undefined;
+  /** Leaves an event as it is if it exists. */
+  readonly onlyNew?: boolean | undefined;
+}
+
+export interface AppliedEvent {
+  readonly eventId: string;
+  /** If one event is refused, no event is stored. */
+  readonly outcome: 'created' | 'changed' | 'unchanged' | 'refused';
+  /** Seats for sale. */
+  readonly seats: number;
+  /** One line per change, or the description of a new event. */
+  readonly changes: readonly string[];
+  readonly refusals: readonly string[];
+  readonly notes: readonly string[];
+}
+
+interface Plan extends EventChanges {
+  /** With the ids of the stored seats. */
+  readonly event: EventDefinition;
+  readonly stored: StoredHall | null;
+  readonly isCancelled?: boolean;
+}
+
+export function applyEvents(
+  database: BookingDatabase,
+  events: readonly EventDefinition[],
+  options: ApplyEventsOptions = {},
+): Promise<AppliedEvent[]> {
+  return inTransaction(database, async (transaction) => {
+    if (options.dryRun !== true) await sql`SELECT pg_advisory_xact_lock(${APPLY_LOCK})`.execute(transaction);
+    let room =
+      MAX_CURRENT_EVENTS -
+      (await countCurrentEvents(
+        transaction,
+        events.map(({ details }) => details.eventId),
+      ));
+    const plans: (readonly [EventDefinition, Plan])[] = [];
+    for (const event of events) {
+      const plan = await planEvent(transaction, event, options);
+      if (endOf(event.details).getTime() > Date.now()) room--;
+      const isTooMany = room < 0 && plan.changes.length > 0;
+      plans.push([
+        event,
+        isTooMany
+          ? {
+              ...plan,
+              refusals: [...plan.refusals, `cannot have more than ${MAX_CURRENT_EVENTS} events that are not over`],
+            }
+          : plan,
+      ]);
+    }
+    if (options.dryRun !== true && plans.every(([, { refusals }]) => refusals.length === 0)) {
+      for (const [, plan] of plans) if (plan.changes.length > 0) await writeEvent(transaction, plan);
+    }
+    return plans.map(([wanted, plan]) => toResult(wanted, plan));
+  });
+}
+
+async function planEvent(
+  transaction: BookingTransaction,
+  wanted: EventDefinition,
+  { dryRun, onlyNew }: ApplyEventsOptions,
+): Promise<Plan> {
+  const { eventId } = wanted.details;
+  if (dryRun !== true) await sql`SELECT FROM events WHERE id = ${eventId} FOR NO KEY UPDATE`.execute(transaction);
+  const details = await readEvent(transaction, eventId);
+  if (details === null)
+    return { event: wanted, stored: null, changes: summarizeEvent(wanted), refusals: [], affectsSeats: true };
+  const stored = await readStoredHall(transaction, details);
+  if (onlyNew === true)
+    return { event: { details, hall: stored }, stored, changes: [], refusals: [], affectsSeats: false };
+  const compare = async (): Promise<Plan> => {
+    const sales = await readSales(transaction, eventId);
+    const event = { details: wanted.details, hall: mergeHall(eventId, wanted.hall, stored, sales.sold) };
+    return { event, stored, ...compareEvents({ details, hall: stored }, event, sales) };
+  };
+  const plan = await compare();
+  if (details.cancelledAt) return { ...plan, changes: [], refusals: [], affectsSeats: false, isCancelled: true };
+  if (dryRun === true || !plan.affectsSeats || plan.refusals.length > 0) return plan;
+  await sql`SELECT count(*) FROM (SELECT FROM seats WHERE event_id = ${eventId} ORDER BY id FOR NO KEY UPDATE) AS locked`.execute(
+    transaction,
+  );
+  return compare();
+}
+
+async function readSales(transaction: BookingTransaction, eventId: string): Promise<Sales> {
+  const { rows } = await sql<{ seat_id: string; is_sold: boolean }>`
+    SELECT seat_id, bool_or(status = 'CONFIRMED') AS is_sold FROM reservations WHERE event_id = ${eventId}
+    GROUP BY seat_id`.execute(transaction);
+  return { sold: new Set(rows.filter((row) => row.is_sold).map((row) => row.seat_id)), hasOrders: rows.length > 0 };
+}
+
+async function writeEvent(
+  transaction: BookingTransaction,
+  { event: { details, hall }, stored, affectsSeats }: Plan,
+): Promise<void> {
+  const { eventId } = details;
+  const current = new Set(hall.sections.map(({ name }) => name));
+  const former = [...(stored?.sections ?? []), ...(stored?.removedSections ?? [])].filter(
+    ({ name }) => !current.has(name),
+  );
+  const columns = {
+    name: details.name,
+    venue: details.venue && JSON.stringify(details.venue),
+    time_zone: details.timeZone,
+    starts_at: details.startsAt,
+    ends_at: details.endsAt,
+    sale_starts_at: details.saleStartsAt,
+    sale_ends_at: details.saleEndsAt,
+    refundable_until: details.refundableUntil,
+    currency: details.currency,
+    max_seats_per_order: details.maxSeatsPerOrder,
+    test: details.test,
+    // Removed sections stay, because their titles are the labels of cancelled tickets.
+    sections: JSON.stringify([...hall.sections, ...former]),
+    drawing: JSON.stringify({ categories: hall.categories, areas: hall.areas, stage: hall.stage }),
+  };
+  await transaction
+    .insertInto('events')
+    .values({ id: eventId, ...columns })
+    .onConflict((conflict) => conflict.column('id').doUpdateSet({ ...columns, revision: sql`events.revision + 1` }))
+    .execute();
+  if (!affectsSeats) return;
+  const kept = new Set(hall.seats.map(({ seatId }) => seatId));
+  const removed = (stored?.seats ?? []).map(({ seatId }) => seatId).filter((seatId) => !kept.has(seatId));
+  await sql`UPDATE seats SET status = 'REMOVED' WHERE id = ANY(${removed}::text[])`.execute(transaction);
+  await writeSeats(transaction, { details, hall });
+}
+
+async function writeSeats(transaction: BookingTransaction, { details, hall }: EventDefinition): Promise<void> {
+  const changing = ['price', 'currency', 'category', 'x', 'y', 'flags', 'ordinal', 'status'];
+  const fixed = ['id', 'event_id', 'section', 'row_name', 'number', 'row_label', 'seat_label'];
+  const list = (columns: readonly string[]) => sql.join(columns.map((column) => sql.ref(column)));
+  const of = (table: string) => list(changing.map((column) => `${table}.${column}`));
+  for (let start = 0; start < hall.seats.length; start += SEATS_PER_STATEMENT) {
+    const rows = hall.seats.slice(start, start + SEATS_PER_STATEMENT).map((seat, index) => ({
+      id: seat.seatId,
+      event_id: details.eventId,
+      section: seat.section,
+      row_name: seat.row,
+      number: seat.number,
+      row_label: seat.rowLabel === seat.row ? null : seat.rowLabel,
+      seat_label: seat.seatLabel === String(seat.number) ? null : seat.seatLabel,
+      price: seat.price,
+      currency: details.currency,
+      category: seat.category === seat.sectionLabel ? null : seat.category,
+      ...seat.position,
+      flags: seat.flags,
+      ordinal: start + index,
+      status: seat.blocked ? 'BLOCKED' : 'ON_SALE',
+    }));
+    await sql`
+      INSERT INTO seats (${list([...fixed, ...changing])})
+      SELECT ${list([...fixed, ...changing])} FROM json_populate_recordset(NULL::seats, ${JSON.stringify(rows)})
+      ON CONFLICT (id) DO UPDATE SET (${list(changing)}) = (${of('excluded')})
+      WHERE (${of('seats')}) IS DISTINCT FROM (${of('excluded')})`.execute(transaction);
+  }
+}
+
+function toResult(
+  wanted: EventDefinition,
+  { event: { details, hall }, stored, changes, refusals, isCancelled }: Plan,
+): AppliedEvent {
+  const ids = new Map(hall.sections.map((section) => [labelOf(section), section.name]));
+  const derived = sectionIdsOf(wanted.hall.sections.map((section) => ({ title: labelOf(section) })));
+  const notes = wanted.hall.sections.flatMap((section, index) => {
+    const id = ids.get(labelOf(section)) ?? section.name;
+    return id === section.name || derived[index] === section.name
+      ? []
+      : `the section ${labelOf(section)} keeps its id ${id}`;
+  });
+  // Not a refusal, because a folder with the file of a cancelled event must stay usable.
+  if (isCancelled === true)
+    notes.push('the event is cancelled, so its file is not applied; use another id to sell it again');
+  else if (endOf(details).getTime() <= Date.now()) notes.push('the event is over, so the shop does not list it');
+  else if (details.saleEndsAt.getTime() <= Date.now()) notes.push('the sale has ended');
+  return {
+    eventId: details.eventId,
+    outcome:
+      refusals.length > 0 ? 'refused' : stored === null ? 'created' : changes.length > 0 ? 'changed' : 'unchanged',
+    seats: hall.seats.filter(({ blocked }) => !blocked).length,
+    changes,
+    refusals,
+    notes,
+  };
+}

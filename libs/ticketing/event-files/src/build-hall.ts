@@ -1,0 +1,226 @@
+/** Combines a plan with the prices, flags, blocked seats and standing areas of the event file. */
+import { quoted } from '@seatlog/runtime';
+import { type Hall, type HallArea, type HallSection, type Position, seatFlags } from '@seatlog/seating-plans';
+import { assignSeatIds, type LabelledSeat, sectionIdsOf } from '@seatlog/seating-plans/definitions';
+import type { DraftPlan, DraftSeat } from './draft.ts';
+import type { EventSettings } from './event-schema.ts';
+import { foldName } from './labels.ts';
+import { MAX_PARTS, MAX_SEATS_PER_EVENT } from './limits.ts';
+import { parsePrice } from './numbers.ts';
+import { lineOf, listNames, type Path, type Problems, type Source } from './problems.ts';
+import { SeatIndex } from './seat-index.ts';
+
+interface Context {
+  readonly settings: EventSettings;
+  readonly source: Source;
+  readonly problems: Problems;
+}
+
+const STAGE = /^(the)?(main)?(stage|screen|buhne|leinwand|scene|escenario|palco(scenico)?|podium|scena)$/;
+const FLAG_SETTINGS = {
+  wheelchair: 'wheelchair',
+  companion: 'companion',
+  'restricted-view': 'restrictedView',
+} as const;
+
+export function buildHall(plan: DraftPlan, context: Context): Hall {
+  const { settings, source, problems } = context;
+  const count = (settings.standing ?? []).reduce((sum, { capacity }) => sum + capacity, plan.seats.length);
+  if (count === 0)
+    throw problems.fatal(
+      { source, at: settings.plan === undefined ? [] : ['plan'] },
+      'the event has no seats; set plan, sections or standing',
+    );
+  if (count > MAX_SEATS_PER_EVENT) {
+    throw problems.fatal({ source, at: [] }, `the event has ${count} seats, but the limit is ${MAX_SEATS_PER_EVENT}`);
+  }
+  const renamed = renameCategories(plan.seats, context);
+  const index = new SeatIndex(plan.seats, problems);
+  for (const [kind, size] of Object.entries({
+    sections: index.sections.size,
+    categories: index.categories.size,
+    shapes: plan.areas.length,
+  })) {
+    if (size > MAX_PARTS)
+      throw problems.fatal({ source, at: ['plan'] }, `the plan has ${size} ${kind}, but the limit is ${MAX_PARTS}`);
+  }
+  problems.throwIfAny();
+  markSeats(index, context);
+  setPrices(index, context);
+  const sections = listSections(index, plan.areas, context);
+  const seats = [...index.seats.map(toLabelledSeat), ...standingSeats(context)];
+  if (settings.stage !== undefined && !plan.seats.some(({ position }) => position !== null)) {
+    problems.add({ source, at: ['stage'] }, 'stage needs a plan whose seats have positions');
+  }
+  problems.throwIfAny();
+  const colors = new Map(plan.categories.map(({ name, color }) => [renamed.get(name) ?? name, color]));
+  return {
+    categories: [...new Set(seats.map(({ category }) => category))].map((name) => ({ name, color: colors.get(name) })),
+    areas: plan.areas,
+    stage: settings.stage ?? findStage(plan.areas),
+    sections,
+    seats: assignSeatIds(settings.id, sections, seats),
+  };
+}
+
+function renameCategories(
+  seats: readonly DraftSeat[],
+  { settings, source, problems }: Context,
+): ReadonlyMap<string, string> {
+  const renamed = new Map(Object.entries(settings.categories ?? {}));
+  const known = new Set(seats.map((seat) => seat.category || seat.sectionLabel));
+  for (const name of renamed.keys()) {
+    if (!known.has(name))
+      problems.add(
+        { source, at: ['categories', name] },
+        `no seat has the category ${quoted(name)}; the plan has ${listNames(known)}`,
+      );
+  }
+  for (const seat of seats) {
+    const category = seat.category || seat.sectionLabel;
+    seat.category = renamed.get(category) ?? category;
+  }
+  return renamed;
+}
+
+function select(index: SeatIndex, selector: string, at: Path, { source, problems }: Context): readonly DraftSeat[] {
+  return problems.attempt({ source, at }, String(at[0]), () => index.select(selector)) ?? [];
+}
+
+function markSeats(index: SeatIndex, context: Context): void {
+  const { blocked = [], flags = {} } = context.settings;
+  const selected = (selectors: readonly string[], at: Path): ReadonlySet<DraftSeat> => {
+    const seats = new Set<DraftSeat>();
+    for (const selector of new Set(selectors)) {
+      for (const seat of select(index, selector, [...at, selectors.indexOf(selector)], context)) seats.add(seat);
+    }
+    return seats;
+  };
+  for (const seat of selected(blocked, ['blocked'])) seat.blocked = true;
+  for (const flag of seatFlags) {
+    const name = FLAG_SETTINGS[flag];
+    for (const seat of selected(flags[name] ?? [], ['flags', name])) {
+      seat.flags = seatFlags.filter((each) => each === flag || seat.flags.includes(each));
+    }
+  }
+}
+
+/** The price of the smallest selection wins, so that the order of the lines does not matter. */
+function setPrices(index: SeatIndex, context: Context): void {
+  const { settings, source, problems } = context;
+  const standing = new Set(settings.standing?.map(({ name }) => name));
+  const entries = Object.entries(settings.prices ?? {}).flatMap(([selector, text]) => {
+    if (standing.has(selector) && !index.categories.has(selector)) return [];
+    const at = ['prices', selector];
+    const price = problems.attempt({ source, at }, 'price', () => parsePrice(text, settings.currency)) ?? 0;
+    return [{ price, seats: select(index, selector, at, context) }];
+  });
+  for (const { price, seats } of entries.sort((a, b) => b.seats.length - a.seats.length)) {
+    for (const seat of seats) seat.price = price;
+  }
+  for (const [category, seats] of index.categories) {
+    const unpriced = seats.filter(({ price, blocked }) => price === null && !blocked);
+    const [first] = unpriced;
+    if (first === undefined) continue;
+    if (unpriced.length < seats.length && typeof first.at === 'number' && seats.some(({ price }) => price !== null)) {
+      for (const seat of unpriced) problems.add(seat, 'the seat has no price; write 0 for a free seat');
+    } else {
+      const where = first.source === source ? '' : ` (${first.source.file}, line ${lineOf(first)})`;
+      const place =
+        first.source === source ? first : { source, at: [settings.prices === undefined ? 'plan' : 'prices'] };
+      problems.add(place, `the category ${quoted(category)}${where} has no price; add it to prices or to blocked`);
+    }
+  }
+}
+
+function listSections(
+  index: SeatIndex,
+  areas: readonly HallArea[],
+  { settings, source, problems }: Context,
+): HallSection[] {
+  const { sections = [], standing = [] } = settings;
+  const [names, ids] = [new Set<string>(), new Set<string>()];
+  for (const [setting, list] of [
+    ['sections', sections],
+    ['standing', standing],
+  ] as const) {
+    for (const [position, { name, id }] of list.entries()) {
+      const place = { source, at: [setting, position] };
+      if (setting === 'sections' && !index.sections.has(name)) {
+        problems.add(place, `the plan has no section ${quoted(name)}, only ${listNames(index.sections.keys())}`);
+      }
+      // Several entries of `sections` can describe the rows of one section.
+      if (setting === 'standing' && (index.sections.has(name) || names.has(name)))
+        problems.add(place, `another section has the name ${quoted(name)}`);
+      else if (id !== undefined && (ids.has(id) || names.has(name)))
+        problems.add(place, `the id ${quoted(id)} is used twice, or is not in the first entry of its section`);
+      names.add(name);
+      if (id !== undefined) ids.add(id);
+    }
+  }
+  const described = Map.groupBy(sections, ({ name }) => name);
+  const listed = [
+    ...[...index.sections.keys()].map((title) => {
+      const entries = described.get(title) ?? [];
+      return { title, id: entries[0]?.id, aisles: entries.find(({ aisles }) => aisles !== undefined)?.aisles };
+    }),
+    ...standing.map(({ name, id, area }) => ({ title: name, id, standing: true, box: area ?? findBox(areas, name) })),
+  ];
+  const sectionIds = sectionIdsOf(listed);
+  return listed.map(({ id: _id, ...section }, position) => ({ name: sectionIds[position] ?? '', ...section }));
+}
+
+function toLabelledSeat({
+  sectionLabel,
+  rowLabel,
+  seatLabel,
+  category,
+  price,
+  position,
+  flags,
+  blocked,
+}: DraftSeat): LabelledSeat {
+  return { sectionLabel, rowLabel, seatLabel, category, price: price ?? 0, position, flags, blocked, standing: false };
+}
+
+function standingSeats({ settings, source, problems }: Context): LabelledSeat[] {
+  const prices = new Map(Object.entries(settings.prices ?? {}));
+  return (settings.standing ?? []).flatMap(({ name, capacity, price: own }, position) => {
+    const place = { source, at: ['standing', position] };
+    const text = prices.get(name) ?? own;
+    if (text === undefined) problems.add(place, `the standing area ${quoted(name)} has no price`);
+    const price = problems.attempt(place, 'price', () => parsePrice(text ?? '0', settings.currency)) ?? 0;
+    const seat = {
+      sectionLabel: name,
+      rowLabel: '',
+      seatLabel: '',
+      category: name,
+      price,
+      position: null,
+      flags: [],
+      blocked: false,
+      standing: true,
+    };
+    return Array.from({ length: capacity }, () => seat);
+  });
+}
+
+function findBox(areas: readonly HallArea[], name: string): HallSection['box'] {
+  const area = areas.find(
+    ({ shape, rotation, text }) =>
+      shape === 'rectangle' && rotation === 0 && foldName(text?.text ?? '') === foldName(name),
+  );
+  return area?.shape === 'rectangle' ? { ...area.position, width: area.width, height: area.height } : undefined;
+}
+
+/** Returns the place of the stage's label. */
+function findStage(areas: readonly HallArea[]): Position | null {
+  const area = areas.find(({ text }) => STAGE.test(foldName(text?.text ?? '')));
+  if (area?.text === undefined) return null;
+  const { x, y } = area.text.position;
+  const angle = (area.rotation * Math.PI) / 180;
+  return {
+    x: area.position.x + x * Math.cos(angle) - y * Math.sin(angle),
+    y: area.position.y + x * Math.sin(angle) + y * Math.cos(angle),
+  };
+}

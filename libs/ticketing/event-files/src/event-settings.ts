@@ -1,0 +1,131 @@
+/** Parses the text of an event file: YAML, or JSON as a subset of it. */
+import { versionProblem } from '@seatlog/booking';
+import { quoted } from '@seatlog/runtime';
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import type { z } from 'zod';
+import { EVENT_FILE_VERSION, eventFileSchema, type EventSettings } from './event-schema.ts';
+import { foldName, parseLabel } from './labels.ts';
+import { formatPath, type Path, type Problems, type Source } from './problems.ts';
+
+const SYNTAX_HINT = 'indent with spaces, and put quotes around text with a colon or #';
+const COMMA_HINT = 'inside { }, put quotes around a value with a comma';
+const EXPECTED: Readonly<Record<string, string>> = {
+  string: 'a single value',
+  array: 'a list, such as [a, b]',
+  object: 'settings, such as { name: value }',
+  record: 'settings, such as { name: value }',
+};
+
+export function readEventSettings(
+  text: string,
+  file: string,
+  problems: Problems,
+): { settings: EventSettings; source: Source } {
+  const lineCounter = new LineCounter();
+  const plain = text.replaceAll(/\p{Zs}/gu, ' ').replaceAll(/[\u200b\u2060]/g, '');
+  // The library's check of unique keys takes quadratic time.
+  const document = parseDocument(plain, {
+    schema: 'failsafe',
+    merge: true,
+    uniqueKeys: false,
+    prettyErrors: false,
+    lineCounter,
+  });
+  const lineAt = (offset: number): number => lineCounter.linePos(offset).line;
+  const source: Source = { file, lineOf: (path) => (path.length === 0 ? null : lineAt(offsetOf(document, path))) };
+  const [error] = document.errors;
+  if (error !== undefined) {
+    const message =
+      error.code === 'MULTIPLE_DOCS'
+        ? 'a second document begins; use one file per event'
+        : `${error.message}; ${SYNTAX_HINT}`;
+    throw problems.fatal({ source, at: lineAt(error.pos[0]) }, message);
+  }
+  if (!isMap(document.contents)) {
+    throw problems.fatal({ source, at: 1 }, 'this is not an event file; `seatlog events init` writes an example');
+  }
+  if (document.has('zones')) {
+    throw problems.fatal({ source, at: 1 }, 'this is a seating plan; name it under plan in an event file');
+  }
+  const version = document.get('version');
+  const newer =
+    typeof version === 'string' && /^\d+$/.test(version)
+      ? versionProblem('The file', Number(version), EVENT_FILE_VERSION)
+      : null;
+  if (newer !== null) throw problems.fatal({ source, at: ['version'] }, newer);
+  tidy(document, (offset) => ({ source, at: lineAt(offset) }), problems);
+  problems.throwIfAny();
+
+  let data: unknown;
+  try {
+    data = document.toJS();
+  } catch (cause) {
+    // Unknown aliases, and too many of them.
+    if (!(cause instanceof ReferenceError)) throw cause;
+    throw problems.fatal({ source, at: [] }, `${cause.message}; put quotes around text that starts with *`);
+  }
+  const result = eventFileSchema.safeParse(data, { reportInput: true });
+  if (result.success) return { settings: result.data, source };
+  for (const [at, message] of result.error.issues.flatMap(describeIssue)) problems.add({ source, at }, message);
+  problems.throwIfAny();
+  throw result.error;
+}
+
+/** Removes settings without a value, and reports what YAML would lose. */
+function tidy(
+  document: Document,
+  placeAt: (offset: number) => { source: Source; at: number },
+  problems: Problems,
+): void {
+  visit(document, {
+    Map(_, map) {
+      const names = new Set<unknown>();
+      map.items = map.items.filter(({ key, value }) => {
+        const place = placeAt((isNode(key) ? key : map).range?.[0] ?? 0);
+        const name = isScalar(key) ? problems.attempt(place, 'name', () => parseLabel(String(key.value), 2000)) : '';
+        if (name === '' || name === '__proto__') problems.add(place, 'a setting has no usable name');
+        if (names.has(name)) problems.add(place, `${quoted(name ?? '')} is set twice`);
+        names.add(name);
+        if (isScalar(key) && typeof key.value === 'string') key.value = name;
+        if (value === null) problems.add(place, `${quoted(name ?? '')} has no value; ${COMMA_HINT}`);
+        return !(isScalar(value) && value.type === 'PLAIN' && /^(~|null|)$/.test(String(value.value)));
+      });
+    },
+    Scalar(_, scalar) {
+      if (scalar.type !== 'PLAIN') return;
+      const place = placeAt(scalar.range?.[0] ?? 0);
+      if (/^\d/.test(scalar.comment ?? ''))
+        problems.warn(place, `ignoring ${quoted(`#${scalar.comment}`)} as a comment; put quotes around text with #`);
+      // Word processors replace the quotes of YAML.
+      if (typeof scalar.value === 'string') scalar.value = scalar.value.replace(/^[“„‘]([^“”„‘]*)[”“’]$/, '$1');
+    },
+  });
+}
+
+function describeIssue(issue: z.core.$ZodIssue): (readonly [Path, string])[] {
+  const { path } = issue;
+  if (issue.code === 'unrecognized_keys') {
+    return issue.keys.map((key) => {
+      const known = path.length === 0 ? Object.keys(eventFileSchema.shape) : [];
+      const similar = known.find((name) => foldName(name).startsWith(foldName(key).slice(0, 12)));
+      const hint = similar === undefined ? 'check its spelling and indentation' : `did you mean ${similar}?`;
+      return [[...path, key], `unknown setting ${quoted(formatPath([...path, key]))}; ${hint}`];
+    });
+  }
+  if (issue.code !== 'invalid_type') return [[path, `${formatPath(path)}: ${issue.message}`]];
+  if (issue.input === undefined) return [[path.slice(0, -1), `${formatPath(path)} is missing`]];
+  return [[path, `${formatPath(path)} must be ${EXPECTED[issue.expected] ?? issue.expected}`]];
+}
+
+/** Returns where the setting begins, or the nearest one that contains it. */
+function offsetOf(document: Document, path: Path): number {
+  let node: unknown = document.contents;
+  let offset = 0;
+  for (const key of path) {
+    const pair = isMap(node) ? node.items.find((item) => isScalar(item.key) && item.key.value === key) : undefined;
+    node = isSeq(node) ? node.items[Number(key)] : pair?.value;
+    const start = pair?.key ?? node;
+    if (isNode(start)) offset = start.range?.[0] ?? offset;
+  }
+  return offset;
+}

@@ -1,0 +1,48 @@
+import { type EventDefinition, formatPrice } from '@seatlog/seating-plans/definitions';
+import { stringify } from 'yaml';
+import { EVENT_FILE_VERSION } from './event-schema.ts';
+import { writePretixDrawing } from './pretix-plan.ts';
+import { writeSeatList } from './seat-list.ts';
+import { writeVenueTime } from './times.ts';
+
+/** Returns the text of each file by its name. Applying these files changes nothing. */
+export function exportEvent({ details, hall }: EventDefinition): Map<string, string> {
+  const { eventId, name, timeZone, currency } = details;
+  const time = (date: Date | null): string | undefined => (date === null ? undefined : writeVenueTime(date, timeZone));
+  const seats = hall.seats.filter(({ standing }) => !standing);
+  const ofSection = Map.groupBy(hall.seats, ({ section }) => section);
+  const hasDrawing = hall.areas.length > 0 || hall.categories.some(({ color }) => color !== undefined);
+  const files = new Map<string, string>();
+  if (seats.length > 0) files.set(`${eventId}.csv`, writeSeatList(seats, currency));
+  if (hasDrawing) files.set(`${eventId}.json`, writePretixDrawing(name, hall));
+  const standing = hall.sections.filter((section) => section.standing);
+  const settings = {
+    version: EVENT_FILE_VERSION,
+    id: eventId,
+    name,
+    venue: details.venue ?? undefined,
+    timeZone,
+    startsAt: time(details.startsAt),
+    endsAt: time(details.endsAt),
+    saleStartsAt: time(details.saleStartsAt),
+    saleEndsAt: time(details.saleEndsAt),
+    refundableUntil: time(details.refundableUntil),
+    currency,
+    maxSeatsPerOrder: details.maxSeatsPerOrder,
+    test: details.test,
+    plan: seats.length > 0 ? `${eventId}.csv` : undefined,
+    drawing: hasDrawing ? `${eventId}.json` : undefined,
+    stage: hall.stage ?? undefined,
+    sections: hall.sections
+      .filter((section) => !section.standing)
+      .map((section) => ({ name: section.title ?? section.name, id: section.name, aisles: section.aisles })),
+    standing: standing.map((section) => ({
+      name: section.title,
+      id: section.name,
+      capacity: ofSection.get(section.name)?.length,
+      price: formatPrice(ofSection.get(section.name)?.[0]?.price ?? 0, currency),
+      area: section.box,
+    })),
+  };
+  return new Map([[`${eventId}.yaml`, stringify(settings, { aliasDuplicateObjects: false })], ...files]);
+}

@@ -1,0 +1,14 @@
+/**
+ * Event files with their pretix seating plans and seat lists, as docs/events.md describes them.
+ *
+ * ```ts
+ * await applyEvents(database, [readEventFile('winter-jazz.yaml')]);
+ * ```
+ */
+export { eventJsonSchema } from './event-schema.ts';
+export { exportEvent } from './export-event.ts';
+export { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES, MAX_SEATS_PER_EVENT } from './limits.ts';
+export { type InputFile, type ParsedEvent, parseEvent } from './parse-event.ts';
+export { EventFileError, type FileProblem, formatProblem } from './problems.ts';
+export { DEMO_EVENTS_FOLDER, eventFilesIn, readDemoEvents, readEventFile, readEventFiles } from './read-event-file.ts';
+export { SCHEMA_FILE, starterEvent } from './starter-event.ts';

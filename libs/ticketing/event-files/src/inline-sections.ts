@@ -1,0 +1,59 @@
+import { parseInteger } from '@seatlog/runtime';
+import type { DraftSeat } from './draft.ts';
+import type { EventSettings } from './event-schema.ts';
+import { expandLabels } from './labels.ts';
+import { MAX_SEATS_PER_EVENT } from './limits.ts';
+import { parsePrice } from './numbers.ts';
+import type { Problems, Source } from './problems.ts';
+
+/** Returns the seats of `sections`. They have no positions, so they are drawn as arcs. */
+export function readInlineSections(
+  { sections = [], currency }: EventSettings,
+  source: Source,
+  problems: Problems,
+): DraftSeat[] {
+  const seats: DraftSeat[] = [];
+  for (const [index, section] of sections.entries()) {
+    const at = ['sections', index];
+    const read = <Value>(name: 'rows' | 'seats' | 'price', parse: (text: string) => Value): Value | undefined => {
+      const text = section[name];
+      if (text !== undefined) return problems.attempt({ source, at: [...at, name] }, name, () => parse(text));
+      if (name !== 'price') problems.add({ source, at }, `${name} is missing`);
+      return undefined;
+    };
+    const [rows = [], labels = []] = [read('rows', countOrLabels), read('seats', countOrLabels)];
+    const price = read('price', (text) => parsePrice(text, currency)) ?? null;
+    const { name: sectionLabel, category = '', frontRows = [] } = section;
+    if (
+      rows.length > 0 &&
+      labels.length > 0 &&
+      (frontRows.length > rows.length || frontRows.some((count) => count > labels.length))
+    ) {
+      problems.add({ source, at: [...at, 'frontRows'] }, 'frontRows has more rows or seats than the section');
+    }
+    for (const [order, rowLabel] of rows.entries()) {
+      for (const seatLabel of labels.slice(0, frontRows[order])) {
+        seats.push({
+          source,
+          at,
+          sectionLabel,
+          rowLabel,
+          seatLabel,
+          position: null,
+          category,
+          price,
+          flags: [],
+          blocked: false,
+        });
+      }
+      if (seats.length > MAX_SEATS_PER_EVENT)
+        throw problems.fatal({ source, at }, `an event has at most ${MAX_SEATS_PER_EVENT} seats`);
+    }
+  }
+  return seats;
+}
+
+function countOrLabels(text: string): readonly string[] {
+  const isCount = /^[+-]?\d+(?:[.,]\d{3}|\.\d+)?$/.test(text.trim());
+  return expandLabels(isCount ? `1-${parseInteger(text, { min: 1, max: MAX_SEATS_PER_EVENT })}` : text);
+}

@@ -1,0 +1,89 @@
+/** Prices and coordinates, with a decimal point or a decimal comma. */
+import { decimalsOf, MAX_AMOUNT } from '@seatlog/booking';
+import { bareValue, InputError, quoted } from '@seatlog/runtime';
+import { formatPrice } from '@seatlog/seating-plans/definitions';
+import { MAX_COORDINATE } from './limits.ts';
+import { invalid } from './problems.ts';
+
+export type DecimalMark = '.' | ',';
+
+/** The separator may group thousands or begin a fraction. */
+const AMBIGUOUS = /^[+-]?[1-9]\d{0,2}([.,])\d{3}$/;
+const MAX_LENGTH = 40;
+
+export function parseCurrency(text: string): string {
+  const currency = bareValue(text).toUpperCase();
+  if (Intl.supportedValuesOf('currency').includes(currency)) return currency;
+  throw invalid(text, 'is not a currency', 'use its code of ISO 4217, such as EUR or USD');
+}
+
+/** Returns the minor units of a price such as `22.50`, `22,50 €` or `$1,200.00`. */
+export function parsePrice(text: string, currency: string): number {
+  const value = bareValue(text).replace(/([.,])[-–]+(?=\D*$)/, '$100');
+  if (/^free$/i.test(value)) return 0;
+  if (/^\D*[-−–(]/.test(value)) throw invalid(text, 'is negative or empty', 'write 0 for a free seat');
+  const [, before = '', digits, after = ''] =
+    (value.length <= MAX_LENGTH && /^([^\d.,]*|\p{L}+\.\s?)([.,]?\d(?:[\d.,\s'’_]*\d)?)(\D*)$/u.exec(value)) || [];
+  const decimals = decimalsOf(currency);
+  const number =
+    digits === undefined
+      ? null
+      : toNumber(digits, decimals === 0 ? 'none' : decimals === 3 && !digits.includes(',') ? '.' : null);
+  if (number === null) throw invalid(text, 'is not a price', 'write it like 22.50');
+  const unit = `${before}${after}`.replaceAll(/[\s.+]/g, '');
+  if (unit !== '' && !symbolsOf(currency).has(unit.toUpperCase())) {
+    throw invalid(text, `is not a price in ${currency}`, 'write only the number');
+  }
+  const exact = number * 10 ** decimals;
+  const amount = Math.round(exact);
+  // Spreadsheets save results of formulas such as 22.499999999999996.
+  if (Math.abs(exact - amount) > 1e-4)
+    throw invalid(text, `has more decimals than ${currency}`, `round it to ${decimals}`);
+  if (amount > MAX_AMOUNT) throw invalid(text, 'is too large', `use at most ${formatPrice(MAX_AMOUNT, currency)}`);
+  return amount;
+}
+
+/** `mark` decides what `1.234` means. Without it, such a value is refused. */
+export function parseCoordinate(text: string, mark: DecimalMark | null): number {
+  const value = bareValue(text).replace(/^[−–]/, '-');
+  const number = value.length <= MAX_LENGTH ? toNumber(value, mark) : null;
+  if (number === null) throw invalid(text, 'is not a number', 'write it like 12.5');
+  if (Math.abs(number) > MAX_COORDINATE) throw invalid(text, 'is too far away', `stay within ${MAX_COORDINATE} of 0`);
+  return number;
+}
+
+/** Returns the decimal mark of the first number that can be read in only one way. */
+export function decimalMarkOf(numbers: readonly string[]): DecimalMark | null {
+  const clear = numbers.find((text) => /^[^.,]*[.,]\d+$/.test(text) && !AMBIGUOUS.test(text));
+  if (clear === undefined) return null;
+  return clear.includes(',') ? ',' : '.';
+}
+
+function toNumber(text: string, known: DecimalMark | 'none' | null): number | null {
+  const [, ambiguous] = AMBIGUOUS.exec(text) ?? [];
+  if (ambiguous !== undefined && known === null) {
+    const problem = `${quoted(text)} is ambiguous: the separator may group thousands or begin a fraction`;
+    const fraction = String(Number(text.replace(',', '.')));
+    const hint = `write ${text.replace(ambiguous, '')} or ${/\.\d{3}$/.test(fraction) ? `${fraction}0` : fraction}`;
+    throw new InputError('AMBIGUOUS_VALUE', problem, hint);
+  }
+  if (ambiguous !== undefined) return Number(text.replace(ambiguous, ambiguous === known ? '.' : ''));
+  if (/^[+-]?(?:\d+[.,]?\d*|[.,]\d+)(?:e[+-]?\d+)?$/i.test(text)) return Number(text.replace(',', '.')) + 0;
+  const [, whole, separator, mark, fraction = '0'] =
+    /^([+-]?\d{1,3}([.,\s'’_])\d{2,3}(?:\2\d{3})*)(?:([.,])(\d+))?$/.exec(text) ?? [];
+  if (whole === undefined || separator === mark || !/\d{3}$/.test(whole)) return null;
+  return Number(`${whole.replaceAll(/[^\d-]/g, '')}.${fraction}`);
+}
+
+const symbols = new Map<string, ReadonlySet<string>>();
+
+function symbolsOf(currency: string): ReadonlySet<string> {
+  const spell = (currencyDisplay: 'symbol' | 'narrowSymbol' | 'name'): string =>
+    new Intl.NumberFormat('en', { style: 'currency', currency, currencyDisplay, maximumFractionDigits: 0 })
+      .format(1)
+      .replaceAll(/[\d\s.]/g, '')
+      .toUpperCase();
+  const known = symbols.get(currency) ?? new Set([currency, spell('symbol'), spell('narrowSymbol'), spell('name')]);
+  symbols.set(currency, known);
+  return known;
+}

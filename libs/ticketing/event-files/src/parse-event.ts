@@ -1,0 +1,126 @@
+import { DEFAULT_SEATS_PER_ORDER } from '@seatlog/booking';
+import { decodeText, formatSize, InputError } from '@seatlog/runtime';
+import { type EventDetails } from '@seatlog/seating-plans';
+import { endOf, type EventDefinition } from '@seatlog/seating-plans/definitions';
+import { buildHall } from './build-hall.ts';
+import type { DraftPlan } from './draft.ts';
+import type { EventSettings } from './event-schema.ts';
+import { readEventSettings } from './event-settings.ts';
+import { readInlineSections } from './inline-sections.ts';
+import { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
+import { isPretixPlan, readPretixPlan } from './pretix-plan.ts';
+import { EventFileError, type FileProblem, Problems, type Source } from './problems.ts';
+import { readSeatList } from './seat-list.ts';
+import { parseVenueTime } from './times.ts';
+
+export interface InputFile {
+  /** As messages show it. */
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
+/** Returns a file that the event file names, or throws an `InputError`. */
+export type OpenFile = (path: string) => InputFile;
+
+export interface ParsedEvent extends EventDefinition {
+  /** Parts of the files that were not used. */
+  readonly warnings: readonly FileProblem[];
+}
+
+/** Throws an `EventFileError` with all problems that it finds. */
+export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
+  const problems = new Problems();
+  const { settings, source } = inFile(file, MAX_EVENT_FILE_BYTES, (text) =>
+    readEventSettings(text, file.name, problems),
+  );
+  const details = readDetails(settings, source, problems);
+  const plan = readPlan(settings, source, problems, open);
+  problems.throwIfAny();
+  return { details, hall: buildHall(plan, { settings, source, problems }), warnings: problems.warnings };
+}
+
+/** Decodes a file, and gives the errors of the shared readers the form of the others. */
+function inFile<Value>({ name, bytes }: InputFile, maxBytes: number, read: (text: string) => Value): Value {
+  try {
+    if (bytes.length <= maxBytes) return read(decodeText(bytes, name));
+    throw new InputError(
+      'FILE_TOO_LARGE',
+      `${name} is larger than the limit of ${formatSize(maxBytes)}`,
+      'use a smaller file',
+    );
+  } catch (error) {
+    if (!(error instanceof InputError) || error instanceof EventFileError) throw error;
+    const [, line, colon, rest = ''] = /^(?:, line (\d+))?(:?) (.*)/s.exec(error.message.slice(name.length)) ?? [];
+    const subject = colon === ':' ? '' : `the ${line === undefined ? 'file' : 'line'} `;
+    throw new EventFileError([{ file: name, line: line === undefined ? null : Number(line), message: subject + rest }]);
+  }
+}
+
+function readDetails(settings: EventSettings, source: Source, problems: Problems): EventDetails {
+  const { id, name, venue, timeZone, currency, maxSeatsPerOrder = DEFAULT_SEATS_PER_ORDER, test = false } = settings;
+  const names = ['startsAt', 'endsAt', 'saleStartsAt', 'saleEndsAt', 'refundableUntil'] as const;
+  const [startsAt, endsAt = null, saleStartsAt = null, saleEndsAt, refundableUntil] = names.map((setting) => {
+    const text = settings[setting];
+    return text === undefined
+      ? undefined
+      : problems.attempt({ source, at: [setting] }, setting, () => parseVenueTime(text, timeZone));
+  });
+  const start = startsAt ?? new Date(Number.NaN);
+  const times = {
+    startsAt: start,
+    endsAt,
+    saleStartsAt,
+    saleEndsAt: saleEndsAt ?? start,
+    refundableUntil: refundableUntil ?? start,
+  };
+  const refuse = (setting: string, problem: string): void =>
+    problems.add({ source, at: [setting] }, `${setting} ${problem}`);
+  if (endsAt !== null && endsAt <= start) refuse('endsAt', 'is not after startsAt');
+  else {
+    for (const setting of ['saleEndsAt', 'refundableUntil'] as const) {
+      if (times[setting] > endOf(times))
+        refuse(setting, 'is after the end of the event; correct it, or set a later endsAt');
+    }
+  }
+  if (saleStartsAt !== null && saleStartsAt >= times.saleEndsAt)
+    refuse('saleStartsAt', 'is not before the end of the sale');
+  return { eventId: id, name, venue: venue ?? null, timeZone, ...times, currency, maxSeatsPerOrder, test };
+}
+
+function readPlan(settings: EventSettings, source: Source, problems: Problems, open: OpenFile): DraftPlan {
+  const read = (
+    setting: 'plan' | 'drawing',
+    parse: (text: string, name: string) => DraftPlan,
+  ): DraftPlan | undefined => {
+    const path = settings[setting];
+    const file =
+      path === undefined
+        ? undefined
+        : problems.attempt({ source, at: [setting] }, setting, () => open(path.replaceAll('\\', '/')));
+    return file && inFile(file, MAX_PLAN_BYTES, (text) => parse(text, file.name));
+  };
+  const refuse = (setting: 'columns' | 'drawing', problem: string): void => {
+    if (settings[setting] !== undefined) problems.add({ source, at: [setting] }, `${setting} ${problem}`);
+  };
+  const empty: DraftPlan = { seats: [], categories: [], areas: [] };
+  if (settings.plan === undefined) {
+    refuse('columns', 'needs a CSV file as the plan');
+    refuse('drawing', 'needs a CSV file as the plan');
+    return { ...empty, seats: readInlineSections(settings, source, problems) };
+  }
+  for (const [index, { name: _name, id: _id, aisles: _aisles, ...others }] of (settings.sections ?? []).entries()) {
+    for (const name of Object.keys(others))
+      problems.add({ source, at: ['sections', index, name] }, `${name} cannot be used together with plan`);
+  }
+  const pretix = (text: string, name: string): DraftPlan => readPretixPlan(text, name, problems);
+  const plan = read('plan', (text, name) => {
+    if (isPretixPlan(text, name)) {
+      refuse('columns', 'needs a CSV file as the plan');
+      refuse('drawing', 'needs a CSV file as the plan');
+      return pretix(text, name);
+    }
+    const seats = readSeatList(text, name, { currency: settings.currency, columns: settings.columns ?? {} }, problems);
+    return { ...(read('drawing', pretix) ?? empty), seats };
+  });
+  return plan ?? empty;
+}

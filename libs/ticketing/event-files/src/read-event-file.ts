@@ -1,0 +1,67 @@
+import { readdirSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { InputError, readInputFile } from '@seatlog/runtime';
+import type { EventDefinition } from '@seatlog/seating-plans/definitions';
+import { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
+import { type ParsedEvent, parseEvent } from './parse-event.ts';
+import { EventFileError, type FileProblem } from './problems.ts';
+
+export const DEMO_EVENTS_FOLDER = fileURLToPath(new URL('../../../../examples/events', import.meta.url));
+/** The year in the files of the demo. */
+const DEMO_YEAR = 2030;
+
+/** Reads an event file and the plan that it names. Throws an `InputError`. */
+export function readEventFile(path: string): ParsedEvent {
+  return parseEvent({ name: path, bytes: readInputFile(path, { maxBytes: MAX_EVENT_FILE_BYTES }) }, (named) => {
+    const name = isAbsolute(named) ? named : join(dirname(path), named);
+    return { name, bytes: readInputFile(name, { maxBytes: MAX_PLAN_BYTES }) };
+  });
+}
+
+/** Returns the YAML files of a folder. Hidden ones are omitted, because macOS and Kubernetes add their own. */
+export function eventFilesIn(folder: string): string[] {
+  const names = readdirSync(folder).filter((name) => /^[^.].*\.ya?ml$/i.test(name));
+  return names.sort().map((name) => join(folder, name));
+}
+
+/** Reads files and folders, and throws the problems of all of them together. */
+export function readEventFiles(paths: readonly string[]): ParsedEvent[] {
+  const files = paths.flatMap((path) => {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
+    const found = eventFilesIn(path);
+    if (found.length > 0) return found;
+    throw new InputError('FILE_NOT_FOUND', `${path} has no event files`, 'their names end in .yaml');
+  });
+  const problems: FileProblem[] = [];
+  const events = new Map<string, { readonly file: string; readonly event: ParsedEvent }>();
+  for (const file of new Set(files)) {
+    try {
+      const event = readEventFile(file);
+      const other = events.get(event.details.eventId);
+      if (other === undefined) events.set(event.details.eventId, { file, event });
+      else problems.push({ file, line: null, message: `${other.file} has the same id` });
+    } catch (error) {
+      if (!(error instanceof EventFileError)) throw error;
+      problems.push(...error.problems);
+    }
+  }
+  if (problems.length > 0) throw new EventFileError(problems);
+  return [...events.values()].map(({ event }) => event);
+}
+
+/** The dates move by whole years, because a new demo must have its events in the future. */
+export function readDemoEvents(now = new Date()): EventDefinition[] {
+  const years = Math.max(0, now.getUTCFullYear() + 2 - DEMO_YEAR);
+  const later = (time: Date): Date => new Date(new Date(time).setUTCFullYear(time.getUTCFullYear() + years));
+  return readEventFiles([DEMO_EVENTS_FOLDER]).map(({ details, hall }) => ({
+    details: {
+      ...details,
+      startsAt: later(details.startsAt),
+      endsAt: details.endsAt && later(details.endsAt),
+      saleEndsAt: later(details.saleEndsAt),
+      refundableUntil: later(details.refundableUntil),
+    },
+    hall,
+  }));
+}

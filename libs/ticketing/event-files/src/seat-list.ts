@@ -1,0 +1,187 @@
+/** Seat lists: CSV with one line per seat. */
+import { parseBoolean, quoted } from '@seatlog/runtime';
+import { type HallSeat, seatFlags } from '@seatlog/seating-plans';
+import { formatPrice } from '@seatlog/seating-plans/definitions';
+import { stringify } from 'csv-stringify/sync';
+import { type CsvRow, readCsvTable } from './csv-table.ts';
+import type { DraftSeat } from './draft.ts';
+import { foldName, parseFlags, parseLabel } from './labels.ts';
+import { MAX_SEATS_PER_EVENT } from './limits.ts';
+import { type DecimalMark, decimalMarkOf, parseCoordinate, parsePrice } from './numbers.ts';
+import { invalid, listNames, type Problems, type Source } from './problems.ts';
+
+export const columnNames = ['section', 'row', 'seat', 'category', 'price', 'x', 'y', 'flags', 'blocked'] as const;
+type Column = (typeof columnNames)[number];
+
+export interface SeatListOptions {
+  readonly currency: string;
+  /** Headings that the event file names. */
+  readonly columns: Readonly<Partial<Record<Column, string | null | undefined>>>;
+}
+
+/** Patterns of folded headings. The first one that matches a heading wins. */
+const USUAL_HEADINGS: Readonly<Record<Column, readonly RegExp[]>> = {
+  section: [/^section(name|label)?$/, /^(zone|block|sector|area|bereich|sektor)(name)?$/],
+  row: [/^row(name|label|number|no|nr)?$/, /^(reihe|rang|fila|rij)$/],
+  seat: [
+    /^seat(name|label|number|no|nr)?$/,
+    /^((sitz)?platz|sitz)(nummer|nr)?$|^(place|asiento|posto|stoel)$/,
+    /^number$/,
+  ],
+  category: [/^(price|seat)?category(name)?$/, /^(preis)?kategorie$|^categorie$|^price(level|band|zone)$/],
+  price: [/^(ticket|seat)?price(in)?([a-z]{3})?$/, /^(preis|prix|precio|prezzo|prijs)(in)?([a-z]{3})?$/],
+  x: [/^(pos|position)?x(pos|position|coordinate|px|cm|m)?$/],
+  y: [/^(pos|position)?y(pos|position|coordinate|px|cm|m)?$/],
+  flags: [/^(flags?|attributes|merkmale)$/],
+  blocked: [/^(blocked|gesperrt)$/],
+};
+
+/** A list without sections has this one. */
+const ONLY_SECTION = 'Hall';
+
+export function readSeatList(text: string, file: string, options: SeatListOptions, problems: Problems): DraftSeat[] {
+  const source: Source = { file, lineOf: () => null };
+  const isHeader = (cells: readonly string[]): boolean =>
+    columnNames.filter((column) => findColumn(cells, column, options).length > 0).length >= 2;
+  const table = readCsvTable(text, source, problems, { isHeader, maxRows: MAX_SEATS_PER_EVENT });
+  if (table === null) {
+    const hint = 'name the columns section, row and seat, or list their headings under columns in the event file';
+    throw problems.fatal(
+      { source, at: 1 },
+      text.trim() === '' ? 'the file is empty' : `the file has no header; ${hint}`,
+    );
+  }
+  const indexes = readHeader(table.header, source, options, problems);
+  const cellOf = ({ cells }: CsvRow, column: Column): string => cells[indexes.get(column) ?? -1] ?? '';
+  const mark =
+    decimalMarkOf(table.rows.flatMap((row) => [cellOf(row, 'x'), cellOf(row, 'y')])) ??
+    (table.delimiter === ',' ? '.' : null);
+  const hasPositions = table.rows.some((row) => cellOf(row, 'x') !== '' || cellOf(row, 'y') !== '');
+  const inRows = new Set(table.rows.filter((row) => cellOf(row, 'row') !== '').map((row) => cellOf(row, 'section')));
+
+  return table.rows.flatMap((row) => {
+    const place = { source, at: row.line };
+    if (row.cells.length > table.header.cells.length) {
+      problems.add(
+        place,
+        `the line has more cells than the header; put quotes around a value with ${quoted(table.delimiter)}`,
+      );
+      return [];
+    }
+    const required: Column[] = ['seat'];
+    if (indexes.has('section')) required.unshift('section');
+    if (inRows.has(cellOf(row, 'section'))) required.push('row');
+    if (hasPositions) required.push('x', 'y');
+    const missing = required.filter((column) => cellOf(row, column) === '');
+    if (missing.length > 0) {
+      problems.add(place, `the line has no ${missing.join(', ')}; fill in merged cells, and remove totals and notes`);
+      return [];
+    }
+    const read = <Value>(column: Column, parse: (cell: string) => Value): Value | undefined =>
+      cellOf(row, column) === '' ? undefined : problems.attempt(place, column, () => parse(cellOf(row, column)));
+    return [{ ...place, ...readSeat(read, options.currency, mark) }];
+  });
+}
+
+function readSeat(
+  read: <Value>(column: Column, parse: (cell: string) => Value) => Value | undefined,
+  currency: string,
+  mark: DecimalMark | null,
+): Omit<DraftSeat, 'source' | 'at'> {
+  const [x, y] = (['x', 'y'] as const).map((axis) => read(axis, (cell) => parseCoordinate(cell, mark)));
+  const flags = read('flags', parseFlags) ?? [];
+  return {
+    sectionLabel: read('section', parseCell) ?? ONLY_SECTION,
+    rowLabel: read('row', parseCell) ?? '',
+    seatLabel: read('seat', parseCell) ?? '',
+    category: read('category', parseCell) ?? '',
+    price: read('price', (cell) => parsePrice(cell, currency)) ?? null,
+    position: x === undefined || y === undefined ? null : { x, y },
+    flags: seatFlags.filter((flag) => flags.includes(flag)),
+    blocked:
+      read(
+        'blocked',
+        (cell) => /^(x|ja|wahr)$/i.test(cell) || (!/^(nein|falsch)$/i.test(cell) && parseBoolean(cell)),
+      ) === true || flags.includes('blocked'),
+  };
+}
+
+/** Undoes a number format, and refuses what a spreadsheet has destroyed. */
+function parseCell(cell: string): string {
+  if (
+    /^#(N\/A|REF!|NAME\?|VALUE!|DIV\/0!|#+)$|^\d([.,]\d+)?E\+\d+$|^\d\d?[-.] ?(Jan|Feb|Mar|Mrz|Apr|Ma[iy]|Ju[nl]|Aug|Sep|O[ck]t|Nov|De[cz])$/.test(
+      cell,
+    )
+  ) {
+    throw invalid(cell, 'was changed by a spreadsheet', 'format the column as text, and enter the value again');
+  }
+  return parseLabel(cell.replace(/^(\d+)[.,]00?$/, '$1'));
+}
+
+function findColumn(cells: readonly string[], column: Column, { columns }: SeatListOptions): number[] {
+  const headings = cells.map((cell) => foldName(cell.slice(0, 200)));
+  const taken = new Set(Object.values(columns).map((heading) => foldName(heading ?? '')));
+  const indexesOf = (matches: (heading: string) => boolean) =>
+    headings.flatMap((heading, index) => (matches(heading) ? [index] : []));
+  const named = columns[column];
+  if (named) return indexesOf((heading) => heading === foldName(named));
+  const found = USUAL_HEADINGS[column].map((pattern) =>
+    indexesOf((heading) => !taken.has(heading) && pattern.test(heading)),
+  );
+  return found.find(({ length }) => length > 0) ?? [];
+}
+
+function readHeader(
+  { line, cells }: CsvRow,
+  source: Source,
+  options: SeatListOptions,
+  problems: Problems,
+): Map<Column, number> {
+  const place = { source, at: line };
+  const indexes = new Map<Column, number>();
+  for (const column of columnNames) {
+    const found = findColumn(cells, column, options);
+    const named = options.columns[column];
+    if (found[0] !== undefined) indexes.set(column, found[0]);
+    if (found.length > 1) {
+      problems.add(
+        place,
+        `several columns could be the ${column}: ${listNames(found.map((index) => cells[index] ?? ''))}; rename one`,
+      );
+    } else if (found.length === 0 && (named || column === 'seat')) {
+      const hint = `name its heading under columns.${column} in the event file`;
+      problems.add(place, `the header has no column ${quoted(named ?? column)}, only ${listNames(cells)}; ${hint}`);
+    }
+  }
+  if (indexes.has('x') !== indexes.has('y')) problems.add(place, 'the header has only one of x and y');
+  const [, , currency] = /^(price|preis)\W+(?:in )?([A-Z]{3})\W*$/i.exec(cells[indexes.get('price') ?? -1] ?? '') ?? [];
+  if (
+    currency !== undefined &&
+    currency.toUpperCase() !== options.currency &&
+    Intl.supportedValuesOf('currency').includes(currency)
+  ) {
+    problems.add(place, `the prices are in ${currency}, but the event is in ${options.currency}`);
+  }
+  problems.throwIfAny();
+  const used = new Set(indexes.values());
+  const others = cells.filter((cell, index) => cell !== '' && !used.has(index));
+  if (others.length > 0) problems.warn(place, `ignoring the columns ${listNames(others)}`);
+  return indexes;
+}
+
+/** Starts with a byte order mark, because Excel reads UTF-8 only with one. */
+export function writeSeatList(seats: readonly HallSeat[], currency: string): string {
+  const rows = seats.map((seat) => [
+    seat.sectionLabel,
+    seat.rowLabel,
+    seat.seatLabel,
+    seat.category,
+    formatPrice(seat.price, currency),
+    seat.position?.x,
+    seat.position?.y,
+    [...seat.flags, ...(seat.blocked ? ['blocked'] : [])].join(' '),
+  ]);
+  const guard = (text: string): string => text.replace(/^(?=[=+\-@＝＋－＠])/, "'");
+  // `escape_formulas` would also turn negative coordinates into text.
+  return stringify([columnNames.slice(0, -1), ...rows], { bom: true, cast: { string: guard } });
+}

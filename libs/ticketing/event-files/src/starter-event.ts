@@ -1,0 +1,82 @@
+import { decodeText } from '@seatlog/runtime';
+import { stringify } from 'yaml';
+import type { DraftSeat } from './draft.ts';
+import { EVENT_FILE_VERSION } from './event-schema.ts';
+import type { InputFile } from './parse-event.ts';
+import { isPretixPlan, readPretixPlan } from './pretix-plan.ts';
+import { EventFileError, Problems } from './problems.ts';
+import { readSeatList } from './seat-list.ts';
+
+export const SCHEMA_FILE = 'event.schema.json';
+
+export interface StarterOptions {
+  readonly eventId: string;
+  readonly timeZone: string;
+  readonly now: Date;
+  /** Its name is the path from the event file. */
+  readonly plan?: InputFile | undefined;
+}
+
+const DAYS_AHEAD = 60;
+const EXAMPLE_HALL = `# Replace the sections with "plan: hall.json" for a pretix seating plan, or "plan: seats.csv" for a seat list.
+sections:
+  - { name: Stalls, rows: A-P, seats: 40, aisles: [-10, 10] }
+  - { name: Balcony, rows: 9, seats: 40, aisles: [0] }
+prices:
+  Stalls: 45.00
+  Balcony: 22.50
+# blocked: ["Stalls/A/1-4"]
+# flags: { wheelchair: ["Stalls/P/1-2"], companion: ["Stalls/P/3-4"] }`;
+
+/** Returns the text of an event file that can be applied as it is. */
+export function starterEvent({ eventId, timeZone, now, plan }: StarterOptions): string {
+  const day = (days: number): string => new Date(now.getTime() + days * 86_400_000).toISOString().slice(0, 10);
+  const name = eventId.replaceAll(/[-_]+/g, ' ').replace(/^./, (letter) => letter.toUpperCase());
+  return `# yaml-language-server: $schema=${SCHEMA_FILE}
+version: ${EVENT_FILE_VERSION}
+${stringify({ id: eventId, name })}venue:
+  name: Town Hall
+  # address: 1 Main Street, Springfield
+
+# Times are those of the venue's clock.
+timeZone: ${timeZone}
+startsAt: ${day(DAYS_AHEAD)} 20:00
+# saleStartsAt: ${day(7)} 10:00
+# refundableUntil: ${day(DAYS_AHEAD - 1)} 20:00
+
+currency: EUR
+${plan === undefined ? EXAMPLE_HALL : describePlan(plan)}
+# standing: [{ name: Floor, capacity: 300, price: 25 }]
+
+maxSeatsPerOrder: 6
+# true allows load tests and ghost buyers, and keeps orders away from real payments and mail.
+test: false
+`;
+}
+
+/** Lists the categories that need a price. */
+function describePlan(plan: InputFile): string {
+  const unpriced = new Set(
+    seatsOf(plan).flatMap((seat) => (seat.price === null && !seat.blocked ? [seat.category || seat.sectionLabel] : [])),
+  );
+  const blocked = [...unpriced].filter((name) => /^(not available|unavailable|blocked)$/i.test(name));
+  const prices = [...unpriced].filter((name) => !blocked.includes(name)).map((name) => [name, 25]);
+  const settings = {
+    plan: plan.name,
+    prices: prices.length > 0 ? Object.fromEntries(prices) : undefined,
+    blocked: blocked.length > 0 ? blocked : undefined,
+  };
+  return stringify(settings).trimEnd();
+}
+
+/** Returns none for a faulty plan. `apply` reports its problems, once the event file names its currency and columns. */
+function seatsOf({ name, bytes }: InputFile): readonly DraftSeat[] {
+  const text = decodeText(bytes, name);
+  try {
+    if (isPretixPlan(text, name)) return readPretixPlan(text, name, new Problems()).seats;
+    return readSeatList(text, name, { currency: 'EUR', columns: {} }, new Problems());
+  } catch (error) {
+    if (error instanceof EventFileError) return [];
+    throw error;
+  }
+}
