@@ -20,11 +20,13 @@ import { addProduceCommand } from './records/produce-command.ts';
 import { addAuditCommand } from './sale/audit-command.ts';
 import { addDeadLettersCommand } from './sale/dead-letters-command.ts';
 import { addDemoCommand } from './sale/demo-command.ts';
+import { addEventsCommand } from './sale/events-command.ts';
 import { addLoadCommand } from './sale/load-command.ts';
 
 const EXAMPLES = `
 Examples:
   seatlog demo
+  seatlog events init winter-jazz
   seatlog load --rate 200 --seconds 10
   seatlog up --brokers 3
   seatlog topics create orders --partitions 6
@@ -54,7 +56,7 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** These commands start or find their own servers, so the global options do not apply to them. */
-const STANDALONE: ReadonlySet<string | undefined> = new Set(['demo', 'load', 'audit', 'lab', 'dead-letters']);
+const STANDALONE: ReadonlySet<string | undefined> = new Set(['demo', 'events', 'load', 'audit', 'lab', 'dead-letters']);
 
 /** Runs the `seatlog` command and returns its exit code. */
 export async function seatlog(typed: readonly string[], terminal: Terminal): Promise<number> {
@@ -97,6 +99,7 @@ export function createProgram({ stdout, stderr }: Terminal) {
 export async function addCommands(program: CommandUnknownOpts, context: Context, withLab: boolean): Promise<void> {
   for (const add of [
     addDemoCommand,
+    addEventsCommand,
     addLoadCommand,
     addAuditCommand,
     addDeadLettersCommand,

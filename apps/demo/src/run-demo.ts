@@ -12,7 +12,7 @@ import {
 } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/booking-database';
 import { GhostBuyers } from './ghosts/ghost-buyers.ts';
-import { printProgress, startTicketing } from '@seatlog/ticketing-stack';
+import { printProgress, startTicketing, type TicketingOptions } from '@seatlog/ticketing-stack';
 import { recordDemo } from './running-demo.ts';
 import { Stage } from './stage.ts';
 
@@ -21,6 +21,7 @@ export interface DemoOptions {
   readonly brokers: number;
   readonly workers: number;
   readonly console: boolean;
+  readonly ownEvents?: TicketingOptions['ownEvents'];
   readonly data?: string | undefined;
   /** Settings of the simulated payment provider. */
   readonly providerLatency?: number | undefined;
@@ -54,6 +55,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     workers: options.workers,
     ports: await usualPorts(),
     seatMap: true,
+    ownEvents: options.ownEvents,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0, rateLimit: options.providerLimit ?? 0 },
     ...stage?.stackOptions,
     appEnvironment: {
@@ -73,7 +75,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   recordDemo(stack.dataDirectory);
   const processes = supervise(stack, signal, print);
   const ghostBuyers = stage === null ? null : openShop(stack, stage, processes);
-  print(welcome(stack));
+  print(welcome(stack, options.ownEvents ?? []));
   if (!signal.aborted) await once(signal, 'abort');
   await ghostBuyers?.stop();
   await stack.stop();
@@ -122,7 +124,7 @@ function openShop(
   return ghostBuyers;
 }
 
-function welcome({ endpoints, dataDirectory }: Stack): string {
+function welcome({ endpoints, dataDirectory }: Stack, ownEvents: NonNullable<DemoOptions['ownEvents']>): string {
   const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl, operatorSecret, doorSecret } = endpoints;
   const brokerPorts = BROKER_PORTS.slice(0, brokerHttpUrls.length);
   const addresses = [
@@ -143,7 +145,7 @@ function welcome({ endpoints, dataDirectory }: Stack): string {
 Seatlog is running. Open the ticket shop and buy a seat:
 
   ${bookingApiUrl}${portNote([PORTS.bookingApi], bookingApiUrl)}
-
+${ownEvents.map(({ details }) => `  ${bookingApiUrl}/hall/${details.eventId}\n`).join('')}
 Behind it:
 
 ${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join('\n')}

@@ -9,6 +9,7 @@ export const configurationSchema = z.object({
   // No default, because the operator must decide how many broker failures to tolerate.
   REPLICATION_FACTOR: field.integer({ min: 1, max: MAX_REPLICAS }).describe('Replication factor of the topics.'),
   SEED_DEMO_EVENT: field.boolean.default(false).describe('Puts the events of the demo on sale.'),
+  EVENTS_FOLDER: field.path.optional().describe('Folder whose event files are applied, as by `seatlog events apply`.'),
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),

@@ -1,10 +1,11 @@
 /**
- * Prepares the database schema and the topics, and optionally the demo events and a shared token secret. Run it before
+ * Prepares the database schema and the topics, and optionally events and a shared token secret. Run it before
  * the ticketing services start; it is idempotent.
  *
  * Exit codes: 0 success, 78 invalid environment, 1 failure or timeout.
  */
-import { createTicketingTopics, demoEvents, migrate, putOnSale } from '@seatlog/booking-database';
+import { createTicketingTopics, migrate, putEventsOnSale } from '@seatlog/booking-database';
+import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
 import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
 import { staffLinks } from './staff-links.ts';
@@ -22,17 +23,21 @@ setTimeout(() => {
   process.exit(1);
 }, DEADLINE_MS).unref();
 try {
+  const own =
+    configuration.EVENTS_FOLDER === undefined ? [] : readEventFiles(eventFilesIn(configuration.EVENTS_FOLDER));
+  for (const warning of own.flatMap(({ warnings }) => warnings)) logger.warn(formatProblem(warning));
   await Promise.all([
     migrate(DATABASE_URL, { allowOtherTables: configuration.ALLOW_OTHER_TABLES }).then((versions) =>
       logger.info({ versions }, 'database schema is up to date'),
     ),
     createTicketingTopics(BROKERS, REPLICATION_FACTOR).then(() => logger.info('topics are ready')),
   ]);
-  if (SEED_DEMO_EVENT) {
-    for (const event of demoEvents) {
-      const { seats } = await putOnSale(DATABASE_URL, event);
-      logger.info({ eventId: event.eventId, seats }, 'event is on sale');
-    }
+  const applied = [
+    ...(await putEventsOnSale(DATABASE_URL, own)),
+    ...(await putEventsOnSale(DATABASE_URL, SEED_DEMO_EVENT ? readDemoEvents() : [], { onlyNew: true })),
+  ];
+  for (const { eventId, outcome, seats, changes, notes } of applied) {
+    logger.info({ eventId, outcome, seats, changes, notes }, 'event is on sale');
   }
   if (TOKEN_SECRET_FILE !== undefined && ensureTokenSecret(TOKEN_SECRET_FILE)) {
     logger.info({ file: TOKEN_SECRET_FILE }, 'token secret created');

@@ -5,7 +5,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { demoEvents, migrate, putOnSale } from '@seatlog/booking-database';
+import { migrate, putEventsOnSale } from '@seatlog/booking-database';
+import { readDemoEvents } from '@seatlog/event-files';
 import { createClient } from '@seatlog/kafka-client';
 import { readCalibration, RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
 import { query, repositoryRoot, type Stack } from '@seatlog/local-stack';
@@ -54,7 +55,7 @@ describe.for(listReleases())('the data of release %s', (release) => {
     await restoreRedis(redisUrl, readJson(folder, 'redis.json') as RedisDump);
     // The rows are compared before the services run, because these complete orders and delete old rows.
     await migrate(databaseUrl);
-    for (const event of demoEvents) await putOnSale(databaseUrl, event);
+    await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
     missingRows = await findMissingRows(databaseUrl, dump);
     await query(databaseUrl, POSTPONE_EVENTS);
     stack = resources.use(

@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { acceptOpposites, integer, latency } from '../arguments.ts';
+import { acceptOpposites, integer, latency, repeated } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 
@@ -11,6 +11,7 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
   const command = program
     .command('demo')
     .description('run the ticket shop on this machine until Ctrl-C')
+    .option('--event <file>', 'also sell this event; a file or a folder of them (repeatable)', repeated)
     .option('--smoke', 'sell seats over HTTP, kill a partition leader, audit the sale, print a line of JSON and exit')
     .option('--secure', 'with --smoke: use TLS, SCRAM and ACLs, with generated certificates and a generated password')
     .option('--fresh', 'first delete the data of earlier runs (always the case with --smoke)')
@@ -32,11 +33,13 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
       if (flags.brokers === 2) throw new UsageError('--brokers must be 1 or 3', 'two brokers cannot outvote a failure');
       if (secure && !smoke) throw new UsageError('--secure requires --smoke', 'add --smoke');
       if (flags.stripe && smoke) throw new UsageError('--smoke sells only test events', 'remove --stripe');
+      if (flags.event && smoke) throw new UsageError('--smoke sells its own event', 'use seatlog load --event');
+      const ownEvents = flags.event && (await import('./run-events.ts')).readFiles(context, flags.event);
       context.failureCode = 1;
       const { signal } = context.terminal;
       if (flags.build) await (await import('@seatlog/local-stack')).buildApps(signal);
       const { runDemo, runSmokeCommand } = await import('@seatlog/demo');
-      const options = { ...flags, secure, fresh, workers: Math.max(1, flags.workers) };
+      const options = { ...flags, ownEvents, secure, fresh, workers: Math.max(1, flags.workers) };
       context.exitCode = await (smoke ? runSmokeCommand : runDemo)(options, signal);
     });
   acceptOpposites(command);

@@ -1,13 +1,14 @@
 import { type DeadLetter, openDatabase, readDeadLetters, resolveDeadLetters } from '@seatlog/booking-database';
-import { CommandError, externalServices, layoutDirectory, readRunningStack } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/local-stack';
 import { terminalText } from '@seatlog/runtime';
+import { findShop } from './shop-database.ts';
 
 export async function runDeadLetters(
   write: (text: string) => void,
   action: 'list' | 'replay' | 'discard',
   keys: readonly string[],
 ): Promise<void> {
-  const database = openDatabase({ url: databaseUrl(), applicationName: 'seatlog-dead-letters' });
+  const database = openDatabase({ url: findShop().databaseUrl, applicationName: 'seatlog-dead-letters' });
   try {
     const letters = await readDeadLetters(database);
     if (action === 'list') {
@@ -36,11 +37,4 @@ function describe({ key, partition, offset, parkedAt, code, message, event }: De
   const order = event === null ? '' : `  ${event.type} of order ${event.orderId}`;
   const line = `${key ?? '-'}  ${partition}@${offset}  ${parkedAt.toISOString()}  ${code}: ${message}${order}`;
   return `${terminalText(line)}\n`;
-}
-
-function databaseUrl(): string {
-  const demos = ['3-nodes', 'one-node'].map((name) => readRunningStack(layoutDirectory(name)));
-  const url = externalServices().databaseUrl ?? demos.find((demo) => demo !== undefined)?.endpoints.databaseUrl;
-  if (url === undefined) throw new CommandError('No demo is running. Set DATABASE_URL.');
-  return url;
 }

@@ -19,10 +19,12 @@ export {
   createTicketingTopics,
   DEFAULT_PARTITIONS,
   demoEvent,
-  demoEvents,
+  EventRefusedError,
+  putEventsOnSale,
   putOnSale,
   ticketingTopics,
 } from './provisioning.ts';
+export { type AppliedEvent, applyEvents, MAX_CURRENT_EVENTS } from './statements/apply-events.ts';
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
 export type { EventAudit, ReservationRecord } from './statements/audit-event.ts';
 export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/outbox.ts';
@@ -32,6 +34,7 @@ export { parkedKeyOf } from './statements/parked-records.ts';
 export {
   type CatalogueEvent,
   type CatalogueSeat,
+  countSeats,
   findSeats,
   type LiveReservation,
   readEvent,

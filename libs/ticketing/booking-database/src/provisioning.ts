@@ -11,77 +11,19 @@ import {
   waitingRoom,
 } from '@seatlog/booking';
 import { createClient, type NewTopic, securityFromEnvironment } from '@seatlog/kafka-client';
-import { openDatabase } from './database.ts';
-import { type EventToSeed, type SectionToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
+import type { EventDefinition } from '@seatlog/seating-plans/definitions';
+import { type BookingDatabase, openDatabase } from './database.ts';
+import { type AppliedEvent, applyEvents, type ApplyEventsOptions } from './statements/apply-events.ts';
+import { type EventToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
 
 /** Partitions of the event topics. Also the maximum number of workers in a group that can share the work. */
 export const DEFAULT_PARTITIONS = 6;
 const TOPIC_DEADLINE_MS = 30_000;
 /** Inserting the seats of a stadium takes much longer than the statements of a sale. */
 const SEED_TIMEOUT_MS = 120_000;
-/** The sale of an event ends when it starts, so a new demo must have its events in the future. */
-const DEMO_YEAR = Math.max(2030, new Date().getUTCFullYear() + 2);
 
-/** A theatre with 1,000 seats. */
-export const demoEvent: EventToSeed = {
-  eventId: 'spring-gala',
-  name: 'Spring Gala',
-  startsAt: new Date(`${DEMO_YEAR}-05-18T19:30:00Z`),
-  currency: 'EUR',
-  sections: [
-    {
-      name: 'A',
-      title: 'Stalls',
-      aisles: [-8, 8],
-      rows: 9,
-      seatsPerRow: 38,
-      frontRows: [30, 32, 34, 36, 36],
-      price: 9_500,
-    },
-    { name: 'B', title: 'Rear stalls', aisles: [-8, 8], rows: 6, seatsPerRow: 40, price: 6_500 },
-    { name: 'C', title: 'Circle', aisles: [-10, 10], rows: 6, seatsPerRow: 40, price: 4_500 },
-    { name: 'D', title: 'Balcony', aisles: [-10, 10], rows: 5, seatsPerRow: 40, price: 2_500 },
-  ],
-};
-
-/** The events of the demo and of the Docker setup. */
-export const demoEvents: readonly EventToSeed[] = [
-  demoEvent,
-  {
-    eventId: 'string-quartets',
-    name: 'Haydn and Schubert: String Quartets',
-    startsAt: new Date(`${DEMO_YEAR}-06-02T17:00:00Z`),
-    currency: 'EUR',
-    sections: [
-      {
-        name: 'A',
-        title: 'Parquet',
-        aisles: [0],
-        rows: 8,
-        seatsPerRow: 20,
-        frontRows: [14, 16, 16, 18, 18],
-        price: 4_800,
-      },
-      { name: 'B', title: 'Gallery', aisles: [0], rows: 4, seatsPerRow: 22, price: 2_900 },
-    ],
-  },
-  {
-    eventId: 'midsummer-open-air',
-    name: 'Midsummer Open Air',
-    startsAt: new Date(`${DEMO_YEAR}-06-22T18:00:00Z`),
-    currency: 'EUR',
-    sections: [
-      ...tierOf('Front', ['A', 'B', 'C'], 12, 8_900),
-      ...tierOf('Middle', ['D', 'E', 'F'], 16, 6_400),
-      ...tierOf('Terrace', ['G', 'H', 'I'], 20, 3_900),
-    ],
-  },
-];
-
-function tierOf(title: string, names: readonly string[], rows: number, price: number): readonly SectionToSeed[] {
-  const sides = ['left', 'centre', 'right'];
-  return names.map((name, index) => ({ name, title: `${title} ${sides[index]}`, rows, seatsPerRow: 30, price }));
-}
+/** The event of the demo that ghost buyers and the smoke sale use. */
+export const demoEvent = { eventId: 'spring-gala' } as const;
 
 /** With three replicas, the loss of one neither stops the sale nor loses acknowledged records. */
 export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_PARTITIONS): readonly NewTopic[] {
@@ -118,15 +60,37 @@ export async function createTicketingTopics(
   await client.admin().createTopics(topics, { ifNotExists: true, timeoutMs: TOPIC_DEADLINE_MS });
 }
 
-/** Creates the event and its seats, unless the event exists. Requires the schema. */
-export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
-  const database = openDatabase({
-    url: databaseUrl,
-    applicationName: 'seatlog-seed',
-    statementTimeoutMs: SEED_TIMEOUT_MS,
-  });
+/** Creates a generated test event, unless it exists. Requires the schema. */
+export function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
+  return withDatabase(databaseUrl, (database) => seedEvent(database, event));
+}
+
+export class EventRefusedError extends Error {
+  override readonly name = 'EventRefusedError';
+}
+
+/** Like `applyEvents`, but throws an `EventRefusedError` for a change that would harm buyers. Requires the schema. */
+export async function putEventsOnSale(
+  databaseUrl: string,
+  events: readonly EventDefinition[],
+  options: ApplyEventsOptions = {},
+): Promise<AppliedEvent[]> {
+  if (events.length === 0) return [];
+  const results = await withDatabase(databaseUrl, (database) => applyEvents(database, events, options));
+  const refusals = results.flatMap(({ eventId, refusals: ofEvent }) =>
+    ofEvent.map((refusal) => `${eventId}: ${refusal}`),
+  );
+  if (refusals.length > 0) throw new EventRefusedError(refusals.join('\n'));
+  return results;
+}
+
+async function withDatabase<Result>(
+  url: string,
+  work: (database: BookingDatabase) => Promise<Result>,
+): Promise<Result> {
+  const database = openDatabase({ url, applicationName: 'seatlog-seed', statementTimeoutMs: SEED_TIMEOUT_MS });
   try {
-    return await seedEvent(database, event);
+    return await work(database);
   } finally {
     await database.destroy();
   }

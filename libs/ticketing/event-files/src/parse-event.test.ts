@@ -49,7 +49,16 @@ describe('an event file', () => {
       ['12', '12a', '007'].map((seat) => `Loge Süd, row AA, seat ${seat}`),
     );
     // Fixed, because programs store these ids.
-    expect(seats.filter((_, index) => index % 6 === 3).map(({ seatId }) => seatId)).toMatchInlineSnapshot();
+    expect(seats.filter((_, index) => index % 6 === 3).map(({ seatId }) => seatId)).toMatchInlineSnapshot(`
+      [
+        "gala:LOGESUD-GAFU0R-12",
+        "gala:LOGESUD10XG-GAFU0R-12",
+        "gala:SECONDBAIKJI-GAFU0R-12",
+        "gala:SECONDBANM1F-GAFU0R-12",
+        "gala:15N9C-GAFU0R-12",
+        "gala:10AFG-GAFU0R-12",
+      ]
+    `);
   });
 
   it('sets prices, flags and blocked seats by category, section, row and seat', () => {

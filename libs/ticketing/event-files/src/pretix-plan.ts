@@ -85,23 +85,23 @@ export function readPretixPlan(json: string, file: string, problems: Problems): 
   const seats: DraftSeat[] = [];
   const areas: HallArea[] = [];
   const readArea = (area: z.infer<typeof areaSchema>, origin: Position | null | undefined, at: Path): void => {
-      const shape = shapeOf(area);
-      const words = clean(area.text?.text, at, MAX_TEXT_LENGTH);
-      if (shape === null)
-        problems.add({ source, at }, `the area has the shape ${area.shape}, but no field "${area.shape}"`);
-      else {
-        areas.push({
-          ...shape,
-          position: sum(origin, area.position),
-          rotation: area.rotation ?? 0,
-          color: colorOf(area.color, at),
-          borderColor: colorOf(area.border_color, at),
-          text:
-            words === ''
-              ? undefined
-              : { text: words, position: area.text?.position ?? ORIGIN, size: area.text?.size ?? TEXT_SIZE },
-        });
-      }
+    const shape = shapeOf(area);
+    const words = clean(area.text?.text, at, MAX_TEXT_LENGTH);
+    if (shape === null)
+      problems.add({ source, at }, `the area has the shape ${area.shape}, but no field "${area.shape}"`);
+    else {
+      areas.push({
+        ...shape,
+        position: sum(origin, area.position),
+        rotation: area.rotation ?? 0,
+        color: colorOf(area.color, at),
+        borderColor: colorOf(area.border_color, at),
+        text:
+          words === ''
+            ? undefined
+            : { text: words, position: area.text?.position ?? ORIGIN, size: area.text?.size ?? TEXT_SIZE },
+      });
+    }
   };
   for (const [zoneIndex, zone] of (plan?.zones ?? []).entries()) {
     const sectionLabel = clean(zone.name || zone.zone_id, ['zones', zoneIndex]) || `Zone ${zoneIndex + 1}`;
@@ -129,7 +129,8 @@ export function readPretixPlan(json: string, file: string, problems: Problems): 
         });
       }
     }
-    for (const [index, area] of (zone.areas ?? []).entries()) readArea(area, zone.position, ['zones', zoneIndex, 'areas', index]);
+    for (const [index, area] of (zone.areas ?? []).entries())
+      readArea(area, zone.position, ['zones', zoneIndex, 'areas', index]);
   }
   const categories = (plan?.categories ?? []).map(({ name, color }, index) => ({
     name: clean(name, ['categories', index]),

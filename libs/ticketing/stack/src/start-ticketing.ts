@@ -1,12 +1,14 @@
 import {
   createTicketingTopics,
   DatabaseRefusedError,
-  demoEvents,
+  EventRefusedError,
   type EventToSeed,
   migrate,
   MigrationError,
+  putEventsOnSale,
   putOnSale,
 } from '@seatlog/booking-database';
+import { readDemoEvents } from '@seatlog/event-files';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import {
   checkExternalServices,
@@ -18,17 +20,20 @@ import {
   startStack,
 } from '@seatlog/local-stack';
 import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
+import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
 export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
-  /** Events to put on sale. Default: those of the demo. */
+  /** Generated events to create unless they exist. Default: the events of the demo. */
   readonly events?: readonly EventToSeed[];
+  /** Events of files to create or change. */
+  readonly ownEvents?: readonly EventDefinition[] | undefined;
   /** Number of partitions of new topics. Existing topics are not changed. */
   readonly partitions?: number;
 }
 
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
-  const { events = demoEvents, partitions, ...stack } = options;
+  const { events, ownEvents = [], partitions, ...stack } = options;
   await checkExternalServices(stack.external ?? {});
   return startStack({
     ...stack,
@@ -49,7 +54,11 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
         await createTicketingTopics(brokers, replicationFactor, partitions);
       },
       seed: async ({ databaseUrl }) => {
-        for (const event of events) await putOnSale(databaseUrl, event);
+        await putEventsOnSale(databaseUrl, ownEvents).catch((error: unknown) => {
+          throw error instanceof EventRefusedError ? new CommandError(error.message) : error;
+        });
+        if (events === undefined) await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
+        for (const event of events ?? []) await putOnSale(databaseUrl, event);
       },
     },
   });

@@ -1,0 +1,237 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { eventIdSchema } from '@seatlog/booking';
+import {
+  type AppliedEvent,
+  applyEvents,
+  type BookingDatabase,
+  type CatalogueEvent,
+  countSeats,
+  readEvent,
+  readEvents,
+  readHall,
+} from '@seatlog/booking-database';
+import {
+  eventJsonSchema,
+  exportEvent,
+  formatProblem,
+  MAX_PLAN_BYTES,
+  type ParsedEvent,
+  readEventFiles,
+  SCHEMA_FILE,
+  starterEvent,
+} from '@seatlog/event-files';
+import { CommandError } from '@seatlog/local-stack';
+import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
+import { formatVenueTime } from '@seatlog/seating-plans';
+import { endOf, labelOf, summarizeEvent } from '@seatlog/seating-plans/definitions';
+import type { Context } from '../context.ts';
+import { OperationError, UsageError } from '../failures.ts';
+import { table } from '../table.ts';
+import { findShop, type Shop, withDatabase } from './shop-database.ts';
+
+interface Options {
+  readonly data?: string;
+  readonly json?: boolean;
+}
+
+interface EventsApplyOutput {
+  readonly dryRun: boolean;
+  readonly events: readonly AppliedEvent[];
+}
+
+interface ListedEvent extends Omit<CatalogueEvent, 'sections'> {
+  readonly state: 'announced' | 'on sale' | 'sale ended' | 'over' | 'cancelled';
+  /** For sale, including the sold ones. */
+  readonly seats: number;
+  readonly sold: number;
+}
+
+interface EventsListOutput {
+  readonly events: readonly ListedEvent[];
+}
+
+interface EventsShowOutput extends ListedEvent {
+  readonly sections: readonly { id: string; name: string; seats: number; blocked: number; sold: number }[];
+}
+
+export async function initEvent(
+  context: Context,
+  name: string,
+  options: { readonly plan?: string; readonly timeZone?: string },
+): Promise<void> {
+  const file = /\.ya?ml$/i.test(name) ? name : `${name}.yaml`;
+  const eventId = file.replace(/\.ya?ml$/i, '');
+  if (!eventIdSchema.safeParse(eventId).success) {
+    throw new UsageError(
+      `${quoted(name)} is not an event id`,
+      'use up to 48 letters, digits, _ and -, such as winter-jazz',
+    );
+  }
+  const { plan, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone } = options;
+  const text = starterEvent({
+    eventId,
+    timeZone,
+    now: new Date(),
+    plan: plan === undefined ? undefined : { name: plan, bytes: readInputFile(plan, { maxBytes: MAX_PLAN_BYTES }) },
+  });
+  writeNewFiles('.', new Map([[file, text]]));
+  writeFileSync(SCHEMA_FILE, `${JSON.stringify(eventJsonSchema(), null, 2)}\n`);
+  await print(context, {}, {}, [
+    `Wrote ${file}, and ${SCHEMA_FILE} for your editor. Edit the name, the times and the prices, then run:`,
+    '',
+    `  seatlog demo --event ${file}      to start a shop with it`,
+    `  seatlog events apply ${file}      if the shop is running`,
+  ]);
+}
+
+/** Reads event files and prints their warnings. */
+export function readFiles(context: Context, files: readonly string[]): ParsedEvent[] {
+  const events = readEventFiles(files);
+  for (const warning of events.flatMap(({ warnings }) => warnings)) context.note(`warning: ${formatProblem(warning)}`);
+  return events;
+}
+
+export async function applyFiles(
+  context: Context,
+  files: readonly string[],
+  options: Options & { readonly dryRun?: boolean },
+): Promise<void> {
+  const { dryRun = false } = options;
+  const events = readFiles(context, files);
+  const shop = dryRun && options.data === undefined ? findShopIfAny(context) : findShop(options.data);
+  const results =
+    shop === null
+      ? events.map(asNew)
+      : await withDatabase(shop, (database) => applyEvents(database, events, { dryRun }));
+  const refused = results.flatMap(({ eventId, refusals }) => refusals.map((refusal) => `${eventId}: ${refusal}`));
+  const lines = results.flatMap(({ eventId, outcome, seats, changes, notes }) => {
+    const isStored = !dryRun && refused.length === 0;
+    const verb = isStored || outcome === 'unchanged' || outcome === 'refused' ? outcome : `would be ${outcome}`;
+    const link = isStored && shop?.shopUrl ? [`${shop.shopUrl}/hall/${eventId}`] : [];
+    const details = [...changes, ...notes.map((note) => `note: ${note}`), ...link];
+    return [`${eventId}: ${verb}, ${seats.toLocaleString('en')} seats`, ...details.map((line) => `  ${line}`)];
+  });
+  await print(context, options, { dryRun, events: results } satisfies EventsApplyOutput, lines);
+  if (refused.length > 0) throw new OperationError(refused.join('\n'), 'nothing was changed');
+}
+
+function findShopIfAny(context: Context): Shop | null {
+  try {
+    return findShop();
+  } catch (error) {
+    if (!(error instanceof CommandError) || !error.message.startsWith('No demo')) throw error;
+    context.note('No demo is running and DATABASE_URL is not set, so only the files were checked.');
+    return null;
+  }
+}
+
+function asNew(event: ParsedEvent): AppliedEvent {
+  const seats = event.hall.seats.filter(({ blocked }) => !blocked).length;
+  return {
+    eventId: event.details.eventId,
+    outcome: 'created',
+    seats,
+    changes: summarizeEvent(event),
+    refusals: [],
+    notes: [],
+  };
+}
+
+export async function listEvents(context: Context, options: Options & { readonly all?: boolean }): Promise<void> {
+  const events = await withDatabase(findShop(options.data), async (database) => {
+    const stored = await readEvents(database, { includeOver: options.all });
+    const counts = Map.groupBy(
+      await countSeats(
+        database,
+        stored.map(({ eventId }) => eventId),
+      ),
+      ({ eventId }) => eventId,
+    );
+    return stored.map((event) => toListed(event, counts.get(event.eventId) ?? []));
+  });
+  const rows = events.map(({ eventId, name, startsAt, timeZone, state, seats, sold, test }) => [
+    eventId,
+    formatVenueTime(startsAt, timeZone),
+    `${state}${test ? ', test' : ''}`,
+    seats,
+    sold,
+    name,
+  ]);
+  await print(
+    context,
+    options,
+    { events } satisfies EventsListOutput,
+    table({ ID: 0, STARTS: 0, STATE: 0, SEATS: 0, SOLD: 0, NAME: 0 }, rows),
+  );
+}
+
+export async function showEvent(context: Context, eventId: string, options: Options): Promise<void> {
+  const { details, hall, counts } = await withDatabase(findShop(options.data), async (database) => ({
+    details: await requireEvent(database, eventId),
+    hall: await readHall(database, eventId),
+    counts: await countSeats(database, [eventId]),
+  }));
+  const bySection = new Map(counts.map((count) => [count.section, count]));
+  const sections = hall.sections.map((section) => {
+    const { seats = 0, blocked = 0, sold = 0 } = bySection.get(section.name) ?? {};
+    return { id: section.name, name: labelOf(section), seats, blocked, sold };
+  });
+  const output: EventsShowOutput = { ...toListed(details, counts), sections };
+  await print(context, options, output, [
+    `${eventId}: ${output.state}, ${output.sold} of ${output.seats} seats sold`,
+    ...summarizeEvent({ details, hall }).map((line) => `  ${line}`),
+    '',
+    ...table(
+      { SECTION: 0, ID: 0, SEATS: 0, SOLD: 0, BLOCKED: 0 },
+      sections.map(({ name, id, seats, sold, blocked }) => [name, id, seats, sold, blocked]),
+    ),
+  ]);
+}
+
+export async function exportFiles(context: Context, eventId: string, folder: string, options: Options): Promise<void> {
+  const files = await withDatabase(findShop(options.data), async (database) =>
+    exportEvent({ details: await requireEvent(database, eventId), hall: await readHall(database, eventId) }),
+  );
+  writeNewFiles(folder, files);
+  await print(
+    context,
+    {},
+    {},
+    [...files.keys()].map((name) => `Wrote ${join(folder, name)}`),
+  );
+}
+
+async function requireEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent> {
+  const event = await readEvent(database, eventId);
+  if (event !== null) return event;
+  throw new OperationError(`the event ${quoted(eventId)} does not exist`, '`seatlog events list --all` shows the ids');
+}
+
+function toListed(
+  { sections: _sections, ...event }: CatalogueEvent,
+  counts: readonly { seats: number; sold: number }[],
+): ListedEvent {
+  const total = (key: 'seats' | 'sold'): number => counts.reduce((sum, count) => sum + count[key], 0);
+  return { ...event, state: stateOf(event, new Date()), seats: total('seats'), sold: total('sold') };
+}
+
+function stateOf(event: Omit<CatalogueEvent, 'sections'>, now: Date): ListedEvent['state'] {
+  if (event.cancelledAt) return 'cancelled';
+  if (now < event.saleEndsAt) return event.saleStartsAt !== null && now < event.saleStartsAt ? 'announced' : 'on sale';
+  return now < endOf(event) ? 'sale ended' : 'over';
+}
+
+function writeNewFiles(folder: string, files: ReadonlyMap<string, string>): void {
+  const existing = [...files.keys()].map((name) => join(folder, name)).find((path) => existsSync(path));
+  if (existing !== undefined)
+    throw new OperationError(`${existing} exists`, `rename or delete ${basename(existing)} first`);
+  mkdirSync(folder, { recursive: true });
+  for (const [name, text] of files) writeFileSync(join(folder, name), text, { flag: 'wx' });
+}
+
+function print(context: Context, { json }: Options, data: object, lines: readonly string[]): Promise<void> {
+  return context.write(
+    json === true ? `${JSON.stringify(data)}\n` : lines.map((line) => `${terminalText(line)}\n`).join(''),
+  );
+}

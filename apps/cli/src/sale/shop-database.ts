@@ -1,0 +1,48 @@
+import { resolve } from 'node:path';
+import { type BookingDatabase, isTransientDatabaseError, openDatabase } from '@seatlog/booking-database';
+import { findRunningDemo } from '@seatlog/demo';
+import { CommandError, externalServices } from '@seatlog/local-stack';
+import { errorMessage } from '@seatlog/runtime';
+
+export interface Shop {
+  readonly databaseUrl: string;
+  /** null unless it is a demo. */
+  readonly shopUrl: string | null;
+}
+
+/** Writing the seats of a stadium takes much longer than the statements of a sale. */
+const STATEMENT_TIMEOUT_MS = 120_000;
+/** SQLSTATE of a missing table and of a missing column. */
+const OLD_SCHEMA: readonly unknown[] = ['42P01', '42703'];
+
+/** Returns the demo in the folder `data`, else DATABASE_URL, else the running demo. Throws a `CommandError`. */
+export function findShop(data?: string): Shop {
+  const { databaseUrl } = externalServices();
+  if (data === undefined && databaseUrl !== undefined) return { databaseUrl, shopUrl: null };
+  const { endpoints } = findRunningDemo(data === undefined ? undefined : [resolve(data)]);
+  return { databaseUrl: endpoints.databaseUrl, shopUrl: endpoints.bookingApiUrl };
+}
+
+export async function withDatabase<Result>(
+  { databaseUrl }: Shop,
+  work: (database: BookingDatabase) => Promise<Result>,
+): Promise<Result> {
+  const database = openDatabase({
+    url: databaseUrl,
+    applicationName: 'seatlog-cli',
+    statementTimeoutMs: STATEMENT_TIMEOUT_MS,
+  });
+  try {
+    return await work(database);
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && OLD_SCHEMA.includes(error.code)) {
+      throw new CommandError(
+        'The database does not have the tables of this release. Run provision or seatlog demo with it first.',
+      );
+    }
+    if (isTransientDatabaseError(error)) throw new CommandError(`Cannot use the database: ${errorMessage(error)}`);
+    throw error;
+  } finally {
+    await database.destroy();
+  }
+}
