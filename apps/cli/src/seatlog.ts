@@ -18,6 +18,7 @@ import { addPlanCommand } from './plan/plan-command.ts';
 import { addConsumeCommand } from './records/consume-command.ts';
 import { addProduceCommand } from './records/produce-command.ts';
 import { addAuditCommand } from './sale/audit-command.ts';
+import { addBuyersCommand } from './sale/buyers-command.ts';
 import { addDeadLettersCommand } from './sale/dead-letters-command.ts';
 import { addDemoCommand } from './sale/demo-command.ts';
 import { addEventsCommand } from './sale/events-command.ts';
@@ -56,7 +57,15 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** These commands start or find their own servers, so the global options do not apply to them. */
-const STANDALONE: ReadonlySet<string | undefined> = new Set(['demo', 'events', 'load', 'audit', 'lab', 'dead-letters']);
+const STANDALONE: ReadonlySet<string | undefined> = new Set([
+  'demo',
+  'events',
+  'load',
+  'audit',
+  'lab',
+  'dead-letters',
+  'buyers',
+]);
 
 /** Runs the `seatlog` command and returns its exit code. */
 export async function seatlog(typed: readonly string[], terminal: Terminal): Promise<number> {
@@ -103,6 +112,7 @@ export async function addCommands(program: CommandUnknownOpts, context: Context,
     addLoadCommand,
     addAuditCommand,
     addDeadLettersCommand,
+    addBuyersCommand,
     addUpCommand,
     addTopicsCommand,
     addProduceCommand,

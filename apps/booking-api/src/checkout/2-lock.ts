@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { requestFingerprint } from '@seatlog/booking';
+import { contactOf, requestFingerprint } from '@seatlog/booking';
 import { type AcquireRequest, type AcquireResult, type Attempt, SeatLock } from '@seatlog/seat-lock';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { HoldLimits } from '../reservations/hold-limits.ts';
@@ -33,6 +33,9 @@ export class LockStep {
     const order = toOrder(result.type, result.attempt, request);
     const refusal = refusalOf(request, order.seats, order.type === 'acquired');
     if (refusal !== null) throw await this.failures.refuse(order, refusal);
+    // Beside the log, so that it can be erased, and before the payment, so that no paid order is without it.
+    const contact = contactOf(request.command);
+    if (contact !== null) await this.seatLock.contacts.put(order.orderId, contact);
     return order;
   }
 

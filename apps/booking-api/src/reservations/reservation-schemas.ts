@@ -1,4 +1,5 @@
 import {
+  contactFields,
   currencySchema,
   MAX_IDEMPOTENCY_KEY_LENGTH,
   moneySchema,
@@ -29,6 +30,7 @@ export const reserveBodySchema = z
       .string()
       .trim()
       .check(...(userIdSchema.def.checks as z.core.$ZodCheck<string>[])),
+    ...contactFields,
     seats: z.array(seatIdSchema).min(1).max(MAX_SEATS_PER_ORDER),
     basketToken: optionalBasketTokenSchema,
     expectedTotal: orNull(totalSchema).meta({
