@@ -7,6 +7,7 @@ import { HealthRegistry, toConsumerOptions } from '@seatlog/service';
 import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
+import { MailModule } from './mail/mail.module.ts';
 import { PaymentsModule } from './payments/payments.module.ts';
 import { RefundsModule } from './refunds.module.ts';
 
@@ -28,6 +29,7 @@ import { RefundsModule } from './refunds.module.ts';
     }),
     RefundsModule,
     PaymentsModule,
+    MailModule.fromEnvironment(),
   ],
 })
 export class AppModule {

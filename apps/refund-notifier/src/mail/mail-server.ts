@@ -1,0 +1,58 @@
+import type { DueMail, MailOutcome } from '@seatlog/booking-database';
+import { errorMessage } from '@seatlog/runtime';
+import type { MailMessage } from '@seatlog/view-contracts';
+import { createTransport, type Transporter } from 'nodemailer';
+
+export const CONNECTIONS = 5;
+const TIMEOUT_MS = 20_000;
+const FIRST_DELAY_MS = 2000;
+const MAX_DELAY_MS = 15 * 60_000;
+/** About a day. Applies only while the server postpones this mail: an outage gives nothing up. */
+const MAX_ATTEMPTS = 100;
+const AUTHENTICATION_REQUIRED = 530;
+
+interface SmtpError {
+  readonly code?: string;
+  readonly command?: string;
+  readonly responseCode?: number;
+}
+
+/** Sends by SMTP, and decides from a failure whether and when to retry. */
+export class MailServer {
+  readonly #transport: Transporter;
+  readonly #from: string;
+
+  constructor(url: string, from: string) {
+    this.#from = from;
+    const timeouts = { connectionTimeout: TIMEOUT_MS, greetingTimeout: TIMEOUT_MS, socketTimeout: TIMEOUT_MS };
+    this.#transport = createTransport({ url, pool: true, maxConnections: CONNECTIONS, ...timeouts });
+  }
+
+  async send(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
+    try {
+      await this.#transport.sendMail({
+        ...message,
+        from: this.#from,
+        // The same in every attempt, so that mail programs can drop a duplicate.
+        messageId: `<${messageId}@seatlog>`,
+        attachments: message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' })),
+      });
+      return { status: 'SENT' };
+    } catch (cause) {
+      const error = errorMessage(cause);
+      if (isFinal(cause as SmtpError, attempts)) return { status: 'FAILED', error };
+      return { status: 'DUE', error, delayMs: Math.min(FIRST_DELAY_MS * 2 ** (attempts - 1), MAX_DELAY_MS) };
+    }
+  }
+
+  close(): void {
+    this.#transport.close();
+  }
+}
+
+/** Only a failure of this recipient or this text is final. Any other affects all mails, until the operator mends it. */
+function isFinal({ code, command, responseCode }: SmtpError, attempts: number): boolean {
+  if (responseCode === undefined) return code === 'EENVELOPE';
+  if ((command !== 'RCPT TO' && command !== 'DATA') || responseCode === AUTHENTICATION_REQUIRED) return false;
+  return responseCode >= 500 || attempts >= MAX_ATTEMPTS;
+}

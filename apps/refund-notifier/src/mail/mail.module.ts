@@ -1,0 +1,25 @@
+import { type DynamicModule, Inject, Module } from '@nestjs/common';
+import { type Logger, readConfigurationOrExit } from '@seatlog/service';
+import { LOGGER } from '@seatlog/service/nest';
+import { mailSchema } from './configuration.ts';
+import { MailDeliveryService } from './mail-delivery.service.ts';
+import { MailService } from './mail.service.ts';
+
+const MISSING = Symbol('MISSING');
+
+@Module({})
+export class MailModule {
+  constructor(@Inject(MISSING) missing: readonly string[], @Inject(LOGGER) logger: Logger) {
+    if (missing.length > 0)
+      logger.warn({ missing }, 'variables are missing, so no contact is stored and no mail is sent');
+  }
+
+  /** Reads the environment itself, because a consumer joins its group as soon as it is a provider. */
+  static fromEnvironment(): DynamicModule {
+    const { SEND_MAIL, REDIS_URL, TOKEN_SECRET, SHOP_URL } = readConfigurationOrExit('refund-notifier', mailSchema);
+    const needed = SEND_MAIL ? Object.entries({ REDIS_URL, TOKEN_SECRET, SHOP_URL }) : [];
+    const missing = needed.filter(([, value]) => value === undefined).map(([name]) => name);
+    const services = SEND_MAIL && missing.length === 0 ? [MailService, MailDeliveryService] : [];
+    return { module: MailModule, providers: [{ provide: MISSING, useValue: missing }, ...services] };
+  }
+}

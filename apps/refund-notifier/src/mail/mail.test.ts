@@ -1,0 +1,196 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { callbackify } from 'node:util';
+import { type PlacedOrder, reservationIdOf, signStatusToken, verifyTicketCode } from '@seatlog/booking';
+import { ContactRepository, MailRepository, TicketRepository } from '@seatlog/booking-database';
+import {
+  cancelled,
+  created,
+  databaseFixture,
+  type DatabaseFixture,
+  orderOf,
+  until,
+} from '@seatlog/booking-database/testing';
+import { connectRedis, PendingContacts } from '@seatlog/seat-lock';
+import { createLogger, Registry } from '@seatlog/service';
+import { Shutdown } from '@seatlog/service/nest';
+import { testServices } from '@seatlog/test-services';
+import jsqr from 'jsqr';
+import { PNG } from 'pngjs';
+import PostalMime, { type Email } from 'postal-mime';
+import { SMTPServer } from 'smtp-server';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { mailSchema } from './configuration.ts';
+import { MailDeliveryService } from './mail-delivery.service.ts';
+import { MailService } from './mail.service.ts';
+
+const TOKEN_SECRET = 'a secret of thirty-two characters';
+const EVENT_NAME = '<script>Jazz</script>; "Soul", & more\r\nBcc: x@example.org\r\nEND:VEVENT';
+const resources = new AsyncDisposableStack();
+const received: Email[] = [];
+const log: string[] = [];
+/** Reply codes of the server, by recipient or sender. */
+const refusals = new Map<string, number>();
+let stored: DatabaseFixture;
+let pending: PendingContacts;
+let mails: MailRepository;
+let service: MailService;
+let nextSeat = 1;
+
+async function receive(stream: NodeJS.ReadableStream): Promise<void> {
+  received.push(await PostalMime.parse(await buffer(stream)));
+}
+
+async function startServer(): Promise<string> {
+  const check = ({ address }: { address: string }, _: unknown, done: (error?: Error) => void) =>
+    done(
+      refusals.has(address)
+        ? Object.assign(new Error(`no ${address}`), { responseCode: refusals.get(address) })
+        : undefined,
+    );
+  const server = new SMTPServer({
+    disabledCommands: ['STARTTLS', 'AUTH'],
+    disableReverseLookup: true,
+    closeTimeout: 1,
+    onMailFrom: check,
+    onRcptTo: check,
+    onData: (stream, _, done) => callbackify(receive)(stream, done),
+  });
+  const socket = server.listen(0, '127.0.0.1');
+  await once(socket, 'listening');
+  resources.defer(() => new Promise((resolve) => server.close(resolve)));
+  return `smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`;
+}
+
+beforeAll(async () => {
+  stored = resources.use(await databaseFixture());
+  const { redisUrl } = resources.adopt(await testServices(), (services) => services.stop());
+  const redis = await connectRedis({ url: redisUrl, clientName: 'test', commandTimeoutMs: 60_000 });
+  pending = new PendingContacts(resources.adopt(redis, () => redis.disconnect()));
+  const configuration = mailSchema.parse({
+    REDIS_URL: redisUrl,
+    TOKEN_SECRET,
+    SHOP_URL: 'https://shop.example',
+    SMTP_URL: await startServer(),
+    MAIL_FROM: 'Blue Room <tickets@example.org>',
+  });
+  const logger = createLogger({
+    service: 'test',
+    level: 'debug',
+    destination: { write: (line: string) => void log.push(line) },
+  });
+  mails = new MailRepository(stored.database);
+  const tickets = new TicketRepository(stored.database);
+  const delivery = new MailDeliveryService(mails, tickets, new Shutdown(logger), new Registry(), configuration, logger);
+  service = new MailService(new ContactRepository(stored.database), mails, delivery, configuration);
+  delivery.onApplicationBootstrap();
+  resources.defer(() => service.onApplicationShutdown());
+  resources.defer(() => delivery.onApplicationShutdown());
+});
+afterAll(() => resources.disposeAsync());
+beforeEach(async () => {
+  received.length = 0;
+  refusals.clear();
+  await changeEvent({ test: false, name: EVENT_NAME, time_zone: 'Europe/Berlin' });
+});
+
+const changeEvent = (values: object) => stored.database.updateTable('events').set(values).execute();
+const consume = (...events: readonly object[]) => service.requestMails(events.map((value) => ({ value })) as never);
+const statusesOf = async ({ orderId }: PlacedOrder) =>
+  (await mails.ofOrder(orderId)).map(({ status }) => status).join();
+const hasStatus = (order: PlacedOrder, statuses: string) => until(async () => (await statusesOf(order)) === statuses);
+const hasError = ({ orderId }: PlacedOrder) => until(async () => Boolean((await mails.ofOrder(orderId))[0]?.error));
+
+async function buy(email: string | null, name = 'Anna Müller') {
+  const order = orderOf(`user-${nextSeat}`, 1, nextSeat++, nextSeat++);
+  await pending.put(order.orderId, { name, email });
+  await stored.apply(...created(order));
+  const record = { type: 'CaptureRequested', messageId: randomUUID(), orderId: order.orderId };
+  await consume(record);
+  return { order, record };
+}
+
+it('E9, E10: sends the codes, the link and a calendar entry once, and markup stays text', async () => {
+  const name = '<img src=x> "Müller", ben@example.org';
+  const { order, record } = await buy('anna@example.org', name);
+  await hasStatus(order, 'SENT');
+  await consume(record);
+  expect(await statusesOf(order)).toBe('SENT');
+  expect(await pending.read([order.orderId])).toEqual(new Map());
+  const [{ to, bcc, html, text, attachments }] = received as [Email];
+  expect([to, bcc]).toEqual([[{ name, address: 'anna@example.org' }], undefined]);
+  expect(html).not.toMatch(/<script|<img src=x/);
+  expect(text).toContain(`Hello ${name},`);
+  expect(text).toMatch(/14 November 2023.*23:13 CET/);
+  expect(text).toContain(`https://shop.example/tickets/${signStatusToken(order, TOKEN_SECRET)}`);
+  const files = attachments.map(({ mimeType, content }) => ({ mimeType, bytes: Buffer.from(content as ArrayBuffer) }));
+  const codes = files
+    .filter(({ mimeType }) => mimeType === 'image/png')
+    .map(({ bytes }) => {
+      const { data, width, height } = PNG.sync.read(bytes);
+      return verifyTicketCode(jsqr.default(new Uint8ClampedArray(data), width, height)?.data ?? '', TOKEN_SECRET);
+    });
+  expect(codes).toEqual(order.seats.map(({ seatId }) => reservationIdOf(order.orderId, seatId)));
+  const calendar = String(files.find(({ mimeType }) => mimeType === 'text/calendar')?.bytes)
+    .replace(/\r?\n /g, '')
+    .split(/[\r\n]+/);
+  expect(calendar).toContain('DTSTART:20231114T221320Z');
+  expect(calendar).toContain(
+    String.raw`SUMMARY:<script>Jazz</script>\; "Soul"\, & more\nBcc: x@example.org\nEND:VEVENT`,
+  );
+});
+
+it.each([
+  ['refunded', 'We have refunded €90.00'],
+  ['released', 'Your card has not been charged'],
+])('E10: sends a notice when a payment is %s', async (how, sentence) => {
+  const { order } = await buy('anna@example.org');
+  await hasStatus(order, 'SENT');
+  await stored.apply(...cancelled(order));
+  const seatIds = order.seats.map(({ seatId }) => seatId);
+  await consume({
+    type: 'PaymentReturned',
+    messageId: randomUUID(),
+    orderId: order.orderId,
+    seatIds,
+    amount: 9000,
+    how,
+  });
+  await hasStatus(order, 'SENT,SENT');
+  expect(received[1]?.text).toContain(`You have cancelled your order. ${sentence}`);
+});
+
+it('E10: a bad address blocks no other, and a postponed mail is sent later', async () => {
+  refusals.set('unknown@example.org', 550).set('full@example.org', 452);
+  const [unknown, full, none, good] = [
+    await buy('unknown@example.org'),
+    await buy('full@example.org'),
+    await buy(null),
+    await buy('good@example.org'),
+  ];
+  await Promise.all([hasStatus(good.order, 'SENT'), hasStatus(unknown.order, 'FAILED'), hasError(full.order)]);
+  expect([await statusesOf(full.order), await statusesOf(none.order)]).toEqual(['DUE', '']);
+  refusals.clear();
+  await mails.retryNow(full.order.orderId);
+  await hasStatus(full.order, 'SENT');
+  expect(log.join()).toContain('mail not sent');
+  expect(log.join()).not.toContain('@example.org');
+});
+
+it('E10: gives nothing up while the server refuses the shop itself', async () => {
+  refusals.set('tickets@example.org', 550);
+  const { order } = await buy('anna@example.org');
+  await hasError(order);
+  refusals.clear();
+  await mails.retryNow(order.orderId);
+  await hasStatus(order, 'SENT');
+});
+
+it('E10: keeps the mails of a test event in the mailbox', async () => {
+  await changeEvent({ test: true });
+  await hasStatus((await buy('anna@example.org')).order, 'KEPT');
+  expect(await mails.readMailbox()).toMatchObject([{ to: { address: 'anna@example.org' } }]);
+  expect(received).toEqual([]);
+});
