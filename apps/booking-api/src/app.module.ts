@@ -14,6 +14,7 @@ import { ProblemFilter } from './http/problem.filter.ts';
 import { SchemaPipe } from './http/schema.pipe.ts';
 import { PagesModule } from './pages/pages.module.ts';
 import { ReservationsModule } from './reservations/reservations.module.ts';
+import { TicketsModule } from './tickets/tickets.module.ts';
 
 @Module({
   imports: [
@@ -35,6 +36,7 @@ import { ReservationsModule } from './reservations/reservations.module.ts';
     CatalogueModule,
     BasketsModule,
     ReservationsModule,
+    TicketsModule,
     PagesModule,
     AdmissionModule,
   ],

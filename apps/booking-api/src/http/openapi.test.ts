@@ -34,14 +34,20 @@ describe('OpenAPI documentation', () => {
       Object.keys(methods).map((method) => `${method} ${path}`),
     );
     expect(routes.toSorted()).toEqual([
+      'delete /events/{id}/challenges/{orderId}',
       'delete /reservations/{token}',
       'delete /waiting-room/{id}/place',
       'get /events',
+      'get /events/{id}',
+      'get /events/{id}/basket',
       'get /events/{id}/seats',
       'get /reservations',
       'get /reservations/{token}',
+      'get /reservations/{token}/tickets',
       'get /waiting-room/{id}',
+      'post /door/events/{id}/scans',
       'post /events/{id}/basket/extension',
+      'post /events/{id}/challenges/{orderId}',
       'post /events/{id}/reservations',
       'post /reservations/{token}/returns',
       'post /session',
@@ -71,7 +77,12 @@ describe('OpenAPI documentation', () => {
         .filter(({ requestBody }) => requestBody !== undefined)
         .map(({ route }) => route)
         .toSorted(),
-    ).toEqual(['post /events/{id}/basket/extension', 'post /events/{id}/reservations', 'put /events/{id}/basket']);
+    ).toEqual([
+      'post /door/events/{id}/scans',
+      'post /events/{id}/basket/extension',
+      'post /events/{id}/reservations',
+      'put /events/{id}/basket',
+    ]);
   });
 
   it('lists every problem under its status', () => {

@@ -22,6 +22,11 @@ export const problems = {
     title: 'Session missing or invalid',
     hint: 'Create a session with POST /session. Send it as the cookie of that response or as `Authorization: Bearer <session>`.',
   },
+  SECRET_REQUIRED: {
+    status: 401,
+    title: 'Door secret missing or wrong',
+    hint: 'Send the value of DOOR_SECRET as `Authorization: Bearer <secret>`.',
+  },
   PAYMENT_DECLINED: {
     status: 402,
     title: 'Payment declined',

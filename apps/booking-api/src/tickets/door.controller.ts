@@ -1,0 +1,109 @@
+import { Readable } from 'node:stream';
+import { Body, Controller, Get, HttpCode, Inject, Param, Post, Query, StreamableFile, UseGuards } from '@nestjs/common';
+import { ApiBearerAuth, ApiExcludeEndpoint, ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { eventIdSchema, orderNumberOf, verifyTicketCode } from '@seatlog/booking';
+import { TicketRepository } from '@seatlog/booking-database';
+import { formatVenueTime } from '@seatlog/seating-plans';
+import { CONFIGURATION } from '@seatlog/service/nest';
+import {
+  type DoorCounts,
+  type DoorEvent,
+  type DoorOrder,
+  type Found,
+  type ScanRequest,
+  scanRequestSchema,
+  type ScanResult,
+  scanResultSchema,
+} from '@seatlog/view-contracts';
+import { z } from 'zod';
+import { CatalogueService } from '../catalogue/catalogue.service.ts';
+import type { Configuration } from '../configuration.ts';
+import { ApiProblems } from '../http/api-problems.ts';
+import { doorList } from './door-list.ts';
+import { DoorGuard } from './door.guard.ts';
+import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
+
+const MAX_FOUND_ORDERS = 20;
+const searchSchema = z.string().trim().min(1).max(200);
+const UNKNOWN: ScanResult = { result: 'UNKNOWN_CODE', ticket: null };
+
+/** Everything that the door secret allows. No response contains an address, an order id or a token. */
+@ApiTags('tickets')
+@Controller('door/events')
+@UseGuards(DoorGuard)
+export class DoorController {
+  constructor(
+    private readonly tickets: TicketRepository,
+    private readonly catalogue: CatalogueService,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'TOKEN_SECRET'>,
+  ) {}
+
+  @Post(':id/scans')
+  @HttpCode(200)
+  @ApiBearerAuth()
+  @ApiOperation({
+    summary: 'Admit a ticket',
+    description: 'Needs the door secret. A retry with the same `scanId` is admitted again.',
+  })
+  @ApiResponse({ status: 200, description: 'Admitted, or why not', standardSchema: scanResultSchema })
+  @ApiProblems('VALIDATION', 'SECRET_REQUIRED', 'STATUS_UNAVAILABLE')
+  async scan(
+    @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Body({ schema: scanRequestSchema }) { code, scanId, gate }: ScanRequest,
+  ): Promise<ScanResult> {
+    const reservationId = verifyTicketCode(code, this.configuration.TOKEN_SECRET);
+    if (reservationId === null) return UNKNOWN;
+    const admission = await this.tickets.admit({ eventId, reservationId, scanId, gate }).catch(unavailable);
+    if (admission === null) return UNKNOWN;
+    const [order] = await this.tickets.readOrders([admission.orderId]).catch(unavailable);
+    const ticket = order?.tickets.find((each) => each.reservationId === reservationId);
+    if (order === undefined || ticket === undefined) return UNKNOWN;
+    const admitted = { admittedAt: ticket.admittedAt?.toISOString() ?? null, gate: ticket.gate };
+    return {
+      result: admission.result,
+      ticket: { ...describeEvent(order), place: ticket.place, name: order.name, ...admitted },
+    };
+  }
+
+  @Get()
+  @ApiExcludeEndpoint()
+  events(): readonly DoorEvent[] {
+    return this.catalogue.events
+      .map(({ event }) => event)
+      .toSorted((a, b) => a.startsAt.getTime() - b.startsAt.getTime())
+      .map(({ eventId, name, startsAt, timeZone }) => ({ eventId, name, when: formatVenueTime(startsAt, timeZone) }));
+  }
+
+  @Get(':id')
+  @ApiExcludeEndpoint()
+  counts(@Param('id', { schema: eventIdSchema }) eventId: string): Promise<DoorCounts> {
+    return this.tickets.countAdmissions(eventId).catch(unavailable);
+  }
+
+  @Get(':id/orders')
+  @ApiExcludeEndpoint()
+  async search(
+    @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Query('search', { schema: searchSchema }) text: string,
+  ): Promise<Found<DoorOrder>> {
+    const { orders, hasMore } = await this.tickets
+      .search({ text, eventId, limit: MAX_FOUND_ORDERS })
+      .catch(unavailable);
+    return {
+      orders: orders.map(({ orderId, name, tickets }) => ({
+        number: orderNumberOf(orderId),
+        name,
+        tickets: tickets.map((ticket) => toTicket(ticket, this.configuration.TOKEN_SECRET)),
+      })),
+      hasMore,
+    };
+  }
+
+  @Get(':id/list.csv')
+  @ApiExcludeEndpoint()
+  async list(@Param('id', { schema: eventIdSchema }) eventId: string): Promise<StreamableFile> {
+    const orders = await this.tickets.confirmedOrders(eventId).catch(unavailable);
+    const text = Readable.from(doorList(orders, this.configuration.TOKEN_SECRET), { objectMode: false });
+    return new StreamableFile(text, { type: 'text/csv; charset=utf-8' });
+  }
+}

@@ -1,0 +1,40 @@
+import { Controller, Get, Header, Inject, Param } from '@nestjs/common';
+import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { BookingProblem, verifyStatusToken } from '@seatlog/booking';
+import { TicketRepository } from '@seatlog/booking-database';
+import { CONFIGURATION } from '@seatlog/service/nest';
+import { type OrderTickets, orderTicketsSchema } from '@seatlog/view-contracts';
+import type { Configuration } from '../configuration.ts';
+import { ApiProblems } from '../http/api-problems.ts';
+import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
+
+@ApiTags('tickets')
+@Controller()
+export class TicketsController {
+  constructor(
+    private readonly tickets: TicketRepository,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'TOKEN_SECRET'>,
+  ) {}
+
+  @Get('reservations/:token/tickets')
+  @Header('cache-control', 'no-store')
+  @ApiOperation({
+    summary: 'Get the ticket of each seat',
+    description: 'Ask once the status of the order is not PENDING.',
+  })
+  @ApiResponse({ status: 200, description: 'The tickets', standardSchema: orderTicketsSchema })
+  @ApiProblems('NOT_FOUND', 'REQUEST_TOO_LONG', 'STATUS_UNAVAILABLE', 'OVERLOADED', 'NEWER_VERSION')
+  async read(@Param('token') token: string): Promise<OrderTickets> {
+    const { TOKEN_SECRET } = this.configuration;
+    const placed = verifyStatusToken(token, TOKEN_SECRET);
+    if (placed === null) throw new BookingProblem('NOT_FOUND', 'No reservation matches this token');
+    const [order] = await this.tickets.readOrders([placed.orderId]).catch(unavailable);
+    if (order === undefined) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
+    return {
+      ...describeEvent(order),
+      where: order.venue,
+      name: order.name,
+      tickets: order.tickets.map((ticket) => toTicket(ticket, TOKEN_SECRET)),
+    };
+  }
+}

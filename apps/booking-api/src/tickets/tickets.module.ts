@@ -1,0 +1,7 @@
+import { Module } from '@nestjs/common';
+import { CatalogueModule } from '../catalogue/catalogue.module.ts';
+import { DoorController } from './door.controller.ts';
+import { TicketsController } from './tickets.controller.ts';
+
+@Module({ imports: [CatalogueModule], controllers: [TicketsController, DoorController] })
+export class TicketsModule {}

@@ -1,0 +1,149 @@
+import { randomUUID } from 'node:crypto';
+import { type PlacedOrder, signStatusToken } from '@seatlog/booking';
+import { BookingRepository, ContactRepository } from '@seatlog/booking-database';
+import { cancelled, created, databaseFixture, type DatabaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { parse } from 'csv-parse/sync';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { apiFixture, type ApiFixture, get, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
+
+const DOOR_SECRET = 'the-secret-of-the-door';
+let stored: DatabaseFixture;
+let api: ApiFixture;
+let nextSeat = 1;
+
+beforeAll(async () => {
+  stored = await databaseFixture();
+  api = await apiFixture({ configuration: { DATABASE_URL: stored.url, DOOR_SECRET } });
+});
+afterAll(async () => {
+  await api[Symbol.asyncDispose]();
+  await stored[Symbol.asyncDispose]();
+});
+
+const ticketsOf = async (order: PlacedOrder) =>
+  (await api.app.inject(`/reservations/${signStatusToken(order, TOKEN_SECRET)}/tickets`)).json();
+
+async function buy(name: string | null = null, seats = 1) {
+  const number = nextSeat;
+  nextSeat += seats;
+  const order = orderOf(`user-${number}`, 1, ...Array.from({ length: seats }, (_, index) => number + index));
+  await stored.apply(...created(order));
+  await new ContactRepository(stored.database).add(
+    new Map([[order.orderId, { name, email: `${number}@example.org` }]]),
+  );
+  const codes: string[] = (await ticketsOf(order)).tickets.map(({ code }: { code: string }) => code);
+  return { order, number, codes, code: codes[0] ?? '' };
+}
+
+const door = (path: string, payload?: object, secret = DOOR_SECRET) =>
+  api.app.inject({
+    url: `/door/events${path}`,
+    headers: { authorization: `Bearer ${secret}` },
+    ...(payload && { method: 'POST', payload }),
+  });
+const scan = async (code: string, more = {}, eventId = 'gala') =>
+  (await door(`/${eventId}/scans`, { code, scanId: randomUUID(), ...more })).json();
+
+it('E8: keeps the name and the address of an order out of the log, the token and the log lines', async () => {
+  const contact = { name: 'Anna Müller', email: 'anna@example.org' };
+  const body = { userId: 'u1', seats: [seat(1)], payment: { method: 'card', cardToken: 'tok_ok' }, ...contact };
+  api.repository.failure = new Error('the database is down');
+  const { status, body: accepted } = await reserve(api.app, { body });
+  api.repository.failure = null;
+  expect(status).toBe(202);
+  const token = Buffer.from(String(accepted['token']).split('.')[1] ?? '', 'base64url').toString();
+  expect(JSON.stringify([api.publisher.written, token, accepted, api.log])).not.toMatch(/Müller|anna@/);
+  expect([...(await api.seatLock.contacts.read([String(accepted['orderId'])])).values()]).toEqual([contact]);
+  const refused = await reserve(api.app, { key: 'key-2', body: { ...body, email: 'anna' } });
+  expect(refused.body).toMatchObject({ code: 'VALIDATION', issues: [{ field: 'email' }] });
+});
+
+it('E9: each seat has a code that neither opens nor cancels the order, until it is cancelled', async () => {
+  const { order, codes, code } = await buy('Anna Müller', 2);
+  expect(await ticketsOf(order)).toMatchObject({
+    name: 'Anna Müller',
+    eventName: 'Spring Gala',
+    when: expect.stringContaining('UTC'),
+  });
+  expect(new Set(codes).size).toBe(2);
+  expect(code.toLowerCase()).not.toContain(order.orderId.slice(0, 8));
+  for (const method of ['GET', 'DELETE'] as const)
+    expect((await get(api.app, `/reservations/${code}`, method)).status).toBe(404);
+  await stored.apply(...cancelled(order));
+  expect((await ticketsOf(order)).tickets).toMatchObject([
+    { state: 'cancelled', code: null },
+    { state: 'cancelled', code: null },
+  ]);
+});
+
+it('E11: twenty doors that scan one ticket at once admit it once, and only that scan succeeds again', async () => {
+  const { code } = await buy();
+  const scans = Array.from({ length: 20 }, (_, index) => ({ scanId: randomUUID(), gate: `Door ${index}` }));
+  const scanAll = () => Promise.all(scans.map((each) => scan(code, each)));
+  const outcomes = await scanAll();
+  const results = outcomes.map(({ result }) => result);
+  expect(results.toSorted((a, b) => a.localeCompare(b))).toEqual(['ADMITTED', ...Array(19).fill('ALREADY_ADMITTED')]);
+  expect(new Set(outcomes.map(({ ticket }) => ticket.gate))).toEqual(new Set([`Door ${results.indexOf('ADMITTED')}`]));
+  expect(await scanAll()).toEqual(outcomes);
+});
+
+it('E11: refuses with the reason', async () => {
+  const { order, code, number } = await buy();
+  expect(await scan(code, {}, 'other')).toMatchObject({ result: 'OTHER_EVENT', ticket: { eventName: 'Spring Gala' } });
+  expect(await scan('https://example.org')).toEqual({ result: 'UNKNOWN_CODE', ticket: null });
+  await stored.apply(...cancelled(order));
+  expect((await scan(code)).result).toBe('CANCELLED');
+  const next = orderOf('next', 2, number);
+  await stored.apply(...created(next));
+  expect((await scan(code)).result).toBe('RESOLD');
+  expect((await scan((await ticketsOf(next)).tickets[0].code)).result).toBe('ADMITTED');
+});
+
+it('E11: a ticket is admitted or refunded, never both, also if the two race', async () => {
+  const outcomes = new Set<string>();
+  for (let round = 0; round < 12; round++) {
+    const { order, code } = await buy();
+    const scanned = round === 0 ? await scan(code) : null;
+    if (round === 1) await stored.apply(...cancelled(order));
+    const [{ result }] = await Promise.all([scanned ?? scan(code), stored.apply(...cancelled(order))]);
+    outcomes.add(`${result} ${(await new BookingRepository(stored.database).readOrder(order.orderId))?.status}`);
+  }
+  expect(outcomes).toEqual(new Set(['ADMITTED CONFIRMED', 'CANCELLED CANCELLED']));
+});
+
+it('E11: finds guests without case and accents, and shows no address or order id', async () => {
+  const { order, code, number } = await buy('Jürgen Strauß');
+  const search = async (text: string) => (await door(`/gala/orders?search=${encodeURIComponent(text)}`)).json().orders;
+  for (const text of ['STRAUSS, jurgen', `#${order.orderId.slice(0, 8)}`, `Jürgen ${number}@example.org`]) {
+    expect(await search(text)).toMatchObject([{ name: 'Jürgen Strauß', tickets: [{ code }] }]);
+  }
+  expect(JSON.stringify(await search('jurgen'))).not.toMatch(new RegExp(`@|${order.orderId}`));
+  for (const text of ['%', '_', "' OR 1=1 --", 'zz\0']) expect(await search(text)).toEqual([]);
+});
+
+it('E11: the door list has each valid ticket once, and formulas in names stay text', async () => {
+  const names = ['=1+1', '+49', '-2', '@SUM(A1)', 'Zoë;=1,"x"'];
+  const codes = [];
+  for (const name of names) codes.push((await buy(name)).code);
+  await scan(codes[0] ?? '');
+  const { body } = await door('/gala/list.csv');
+  const rows: Record<string, string>[] = parse(body, { columns: true, bom: true });
+  expect(body.startsWith('\ufeff')).toBe(true);
+  expect(rows).toHaveLength((await door('/gala')).json().sold);
+  expect(codes.map((code) => rows.find((row) => row['Code'] === code))).toMatchObject([
+    { Name: "'=1+1", Admitted: 'yes' },
+    { Name: "'+49", Admitted: '' },
+    { Name: "'-2" },
+    { Name: "'@SUM(A1)" },
+    { Name: 'Zoë;=1,"x"' },
+  ]);
+});
+
+it('E12: every route of the door needs its secret', async () => {
+  for (const path of ['', '/gala', '/gala/orders?search=a', '/gala/list.csv']) {
+    expect((await door(path, undefined, 'wrong')).statusCode).toBe(401);
+  }
+  const { code } = await buy();
+  expect((await door('/gala/scans', { code, scanId: randomUUID() }, TOKEN_SECRET)).statusCode).toBe(401);
+  expect((await scan(code)).result).toBe('ADMITTED');
+});
