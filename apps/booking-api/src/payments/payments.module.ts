@@ -6,6 +6,7 @@ import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { PaymentNotifications } from './payment-notifications.ts';
+import { RefundWebhooks } from './refund-webhooks.ts';
 import { WebhooksController } from './webhooks.controller.ts';
 
 /** A request outlives the order that gives up on it by this time, so that a late approval can be cancelled. */
@@ -15,6 +16,7 @@ const LATE_RESPONSE_MS = 10_000;
   controllers: [WebhooksController],
   providers: [
     PaymentNotifications,
+    RefundWebhooks,
     {
       provide: PaymentGateway,
       inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER],

@@ -165,6 +165,8 @@ class FakeRepository {
     return order;
   }
 
+  async recheckPayment(): Promise<void> {}
+
   async readPayment(): Promise<null> {
     return null;
   }

@@ -194,8 +194,8 @@ export class BookingRepository {
     return wakePayments(this.#database, payments);
   }
 
-  recheckPayment(key: PaymentKey): Promise<void> {
-    return recheckPayment(this.#database, key);
+  recheckPayment(reference: string): Promise<void> {
+    return recheckPayment(this.#database, reference);
   }
 
   retryPayment(key: PaymentKey): Promise<boolean> {

@@ -43,11 +43,11 @@ describe('reservation rules', () => {
 
   it('P14: returns single seats, and cancels the order with its last one', () => {
     const order = orderOf('ann', 1, FIRST, SECOND);
-    const [first, second] = [FIRST, SECOND].map((seatId) => seatReturnedEvents(order, [seatId], NOW)[0]!);
+    const returned = (seatId: string) => seatReturnedEvents(order, [seatId], NOW);
     store.apply(...created(order));
-    expect(decide(first, first)).toEqual(['return', 'ignore ALREADY_CANCELLED']);
+    expect(decide(...returned(FIRST), ...returned(FIRST))).toEqual(['return', 'ignore ALREADY_CANCELLED']);
     expect([store.orders.get(order.orderId)?.status, store.liveOf(SECOND).length]).toEqual(['CONFIRMED', 1]);
-    expect(decide(...created(bob), second)).toEqual(['confirm', 'return']);
+    expect(decide(...created(bob), ...returned(SECOND))).toEqual(['confirm', 'return']);
     expect(store.orders.get(order.orderId)).toMatchObject({ status: 'CANCELLED', reason: 'BUYER' });
     expect(store.refunds.map(({ seatId }) => seatId)).toEqual([FIRST, SECOND]);
   });

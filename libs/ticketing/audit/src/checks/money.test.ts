@@ -4,7 +4,8 @@ import { audit } from '../audit.ts';
 import type { AuditFacts } from '../facts.ts';
 import { EVENT_ID, factsOf } from '../testing/sale.ts';
 
-const buy = (buyer, seats) => ({ type: 'buy', buyer, seats, ignoresLocks: false, repeated: false }) as const;
+const buy = (buyer: number, seats: readonly number[]) =>
+  ({ type: 'buy', buyer, seats, ignoresLocks: false, repeated: false }) as const;
 const sale = factsOf({ seatCount: 3, actions: [buy(1, [1, 2]), buy(2, [3]), { type: 'cancel', order: 1 }], turns: [] });
 const price = sale.database.reservations[0]!.price.amount;
 const refund = (status: 'succeeded' | 'failed') => ({ refundId: 'r', amount: price, status, failureReason: null });

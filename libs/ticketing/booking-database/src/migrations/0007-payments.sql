@@ -25,7 +25,8 @@ CREATE TABLE payments (
   -- What has been asked for since the latest claim.
   is_woken        boolean NOT NULL DEFAULT false,
   must_look_up    boolean NOT NULL DEFAULT false,
-  PRIMARY KEY (order_id, reference)
+  -- A webhook names only the reference. Free orders can share one.
+  PRIMARY KEY (reference, order_id)
 );
 
 CREATE INDEX payments_due ON payments (due_at) WHERE due_at IS NOT NULL;

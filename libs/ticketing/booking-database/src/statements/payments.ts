@@ -56,10 +56,10 @@ export async function wakePayments(database: BookingDatabase, payments: readonly
 }
 
 /** Has a payment looked up at the provider, for example after a webhook about one of its refunds. */
-export async function recheckPayment(database: BookingDatabase, { orderId, reference }: PaymentKey): Promise<void> {
+export async function recheckPayment(database: BookingDatabase, reference: string): Promise<void> {
   await sql`
     UPDATE payments SET must_look_up = true, due_at = CASE WHEN claim IS NULL THEN now() ELSE due_at END
-    WHERE order_id = ${orderId} AND reference = ${reference}`.execute(database);
+    WHERE reference = ${reference}`.execute(database);
 }
 
 /** Requests the failed refunds of a payment again, and ends a pause after an error (P5). False if it is unknown. */

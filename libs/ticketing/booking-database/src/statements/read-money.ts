@@ -59,10 +59,11 @@ export interface StoredPayment extends Payment {
 
 /** Returns the payment that pays for an order, or null if the notifier has not recorded it yet. */
 export async function readPayment(database: BookingDatabase, orderId: string): Promise<StoredPayment | null> {
+  // The second part scans the table, but runs only for an order whose cancellation is all that reached the log.
+  const reference = sql`(SELECT coalesce(payment_reference, '') FROM orders WHERE id = ${orderId})`;
+  const ofOrder = sql`SELECT ${paymentColumns}, settled_at AS "settledAt" FROM payments WHERE order_id = ${orderId}`;
   const { rows } = await sql<StoredPayment>`
-    SELECT ${paymentColumns}, payments.settled_at AS "settledAt"
-    FROM payments JOIN orders ON orders.id = order_id AND coalesce(payment_reference, reference) = reference
-    WHERE order_id = ${orderId}`.execute(database);
+    ${ofOrder} AND reference = ${reference} UNION ALL ${ofOrder} AND ${reference} = ''`.execute(database);
   return rows[0] ?? null;
 }
 

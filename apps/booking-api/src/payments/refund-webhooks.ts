@@ -1,0 +1,18 @@
+import { Injectable, type OnApplicationBootstrap } from '@nestjs/common';
+import { BookingRepository } from '@seatlog/booking-database';
+import { PaymentNotifications } from './payment-notifications.ts';
+
+/** Has the notifier look up a payment whose refund has changed. Only a webhook tells that one has failed late (P5). */
+@Injectable()
+export class RefundWebhooks implements OnApplicationBootstrap {
+  constructor(
+    private readonly notifications: PaymentNotifications,
+    private readonly bookings: BookingRepository,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    this.notifications.subscribe(async ({ subject, reference }) => {
+      if (subject === 'refund') await this.bookings.recheckPayment(reference);
+    });
+  }
+}

@@ -1,0 +1,338 @@
+/** The notifier with a real database, a broker and the simulated provider. The test is the worker and the relay. */
+import { randomUUID } from 'node:crypto';
+import { ConsoleLogger } from '@nestjs/common';
+import { Test } from '@nestjs/testing';
+import {
+  type PaymentEvent,
+  paymentEvents,
+  type PlacedOrder,
+  refundStateOf,
+  reservationCreatedEvents,
+  reservationEvents,
+  seatReturnedEvents,
+} from '@seatlog/booking';
+import { BookingRepository } from '@seatlog/booking-database';
+import {
+  cancelled,
+  type DatabaseFixture,
+  databaseFixture,
+  EVENT,
+  orderOf,
+  PRICE,
+  seat,
+  until,
+} from '@seatlog/booking-database/testing';
+import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import { KafkaModule } from '@seatlog/kafka-nest';
+import { createTestCluster } from '@seatlog/kafka-testkit';
+import { PaymentGateway, RateLimitedError } from '@seatlog/payments';
+import { type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
+import { createLogger, readConfiguration, Registry } from '@seatlog/service';
+import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { configurationSchema } from '../configuration.ts';
+import { OrphansService } from './orphans.service.ts';
+import { PaymentMetrics } from './payment-metrics.ts';
+import { RateBudget } from './rate-budget.ts';
+import { ReconciliationService } from './reconciliation.service.ts';
+import { SettlementService } from './settlement.service.ts';
+
+const resources = new AsyncDisposableStack();
+const never = new AbortController().signal;
+const published: PaymentEvent[] = [];
+let fixture: DatabaseFixture;
+let bookings: BookingRepository;
+let provider: LocalSimulator;
+let client: KafkaClient;
+let producer: ReturnType<KafkaClient['producer']>;
+let orphans: OrphansService;
+let seats = 0;
+
+beforeAll(async () => {
+  fixture = resources.use(await databaseFixture());
+  bookings = new BookingRepository(fixture.database);
+  provider = resources.use(await startSimulator());
+  provider.configure({ refundDelayMs: 0 });
+  const topics = [paymentEvents, reservationEvents].map(({ name }) => ({ name }));
+  const cluster = resources.use(await createTestCluster({ topics }));
+  client = resources.use(createClient(cluster.clientOptions));
+  producer = client.producer();
+  const variables = { DATABASE_URL: fixture.url, BROKERS: cluster.clientOptions.brokers.toString() };
+  const app = await Test.createTestingModule({
+    imports: [KafkaModule.forRoot({ client: cluster.clientOptions })],
+    providers: [
+      SettlementService,
+      ReconciliationService,
+      OrphansService,
+      PaymentMetrics,
+      Registry,
+      { provide: Shutdown, useValue: { step: (_name: string, _timeoutMs: number, run: () => unknown) => run() } },
+      { provide: PaymentGateway, useValue: provider.gateway },
+      { provide: BookingRepository, useValue: bookings },
+      { provide: CONFIGURATION, useValue: readConfiguration(configurationSchema, variables) },
+      { provide: LOGGER, useValue: createLogger({ service: 'test', level: 'silent' }) },
+    ],
+  })
+    .setLogger(new ConsoleLogger({ logLevels: [] }))
+    .compile();
+  await app.init();
+  resources.defer(() => app.close());
+  orphans = app.get(OrphansService);
+});
+afterEach(() => vi.restoreAllMocks());
+afterAll(() => resources.disposeAsync());
+
+type Paid = PlacedOrder & { readonly reference: string };
+
+async function authorize(order: PlacedOrder, cardToken = 'tok_ok'): Promise<Paid> {
+  const { orderId, currency } = order;
+  const request = { attemptId: randomUUID(), orderId, eventId: EVENT, isTestEvent: true, currency, cardToken };
+  const result = await provider.gateway.authorize({ ...request, amount: PRICE * order.seats.length }, never);
+  if (result.type === 'declined') throw new Error(result.reason);
+  return { ...order, reference: result.reference };
+}
+
+const newOrder = (count = 1) => orderOf('ann', 1, ...Array.from({ length: count }, () => (seats += 1)));
+const createdOf = (paid: Paid) =>
+  reservationCreatedEvents(paid, { paymentReference: paid.reference, lockedUntil: 1, occurredAt: 1 });
+
+async function buy(count = 1, cardToken = 'tok_ok'): Promise<Paid> {
+  const paid = await authorize(newOrder(count), cardToken);
+  await fixture.apply(...createdOf(paid));
+  return paid;
+}
+
+/** Publishes each message twice, until nothing is left to do. */
+function settle(): Promise<void> {
+  return until(async () => {
+    const rows = await fixture.database
+      .deleteFrom('outbox')
+      .where('topic', '=', paymentEvents.name)
+      .returning('payload')
+      .execute();
+    const values = rows.map(({ payload }) => payload as PaymentEvent);
+    published.push(...values);
+    await Promise.all(
+      [...values, ...values].map((value) => producer.send({ topic: paymentEvents, key: value.orderId, value })),
+    );
+    const partitions = [{ topic: paymentEvents.name, partition: 0 }];
+    const [committed] = await client.admin().fetchOffsets('payments', { partitions });
+    if ((committed?.offset ?? 0) < 2 * published.length || (await bookings.paymentBacklog()).payments > 0) return false;
+    return (
+      (await fixture.database.selectFrom('outbox').select('id').where('topic', '=', paymentEvents.name).execute())
+        .length === 0
+    );
+  });
+}
+
+/** The status, the captured amount and the refunds that have not failed. */
+async function atProvider({ reference }: Paid) {
+  const { status, capturedAmount, refunds } = (await provider.gateway.find({ reference }))!;
+  return [status, capturedAmount, ...refunds.filter((each) => each.status !== 'failed').map(({ amount }) => amount)];
+}
+
+const refundState = async ({ orderId, seats: [first] }: Paid) =>
+  refundStateOf(await bookings.readPayment(orderId), first!.seatId);
+const returnsOf = ({ orderId }: Paid) =>
+  published.filter((each) => each.type === 'PaymentReturned' && each.orderId === orderId);
+
+it('P2: captures a confirmed order once, and cancels a rejected, a duplicate and an early cancelled payment', async () => {
+  const sold = await buy(2);
+  const duplicate = await authorize(sold);
+  const rejected = await authorize(orderOf('bob', 2, seats));
+  const early = await buy(2);
+  const overtaken = await authorize(newOrder());
+  await fixture.apply(...createdOf(duplicate), ...createdOf(rejected), ...cancelled(early), ...cancelled(overtaken));
+  await fixture.apply(...createdOf(overtaken));
+  const cancel = vi.spyOn(provider.gateway, 'cancel');
+  await settle();
+  expect(await atProvider(sold)).toEqual(['captured', 2 * PRICE]);
+  for (const paid of [duplicate, rejected, early, overtaken]) expect(await atProvider(paid)).toEqual(['cancelled', 0]);
+  expect(cancel).toHaveBeenCalledTimes(4);
+  expect(returnsOf(early)).toMatchObject([{ how: 'released', amount: 2 * PRICE }]);
+  expect(returnsOf(sold)).toEqual([]);
+});
+
+it('P14, P6: refunds a returned seat and then the rest, and says so only after the provider has', async () => {
+  const paid = await buy(3, 'tok_refund_pending');
+  await settle();
+  const returned = seatReturnedEvents(paid, [paid.seats[0]!.seatId], 1);
+  await fixture.apply(...returned, ...returned);
+  expect(await refundState(paid)).toBe('on-its-way');
+  await settle();
+  expect([await refundState(paid), await atProvider(paid)]).toEqual(['refunded', ['captured', 3 * PRICE, PRICE]]);
+  expect((await bookings.readOrder(paid.orderId))?.status).toBe('CONFIRMED');
+  await fixture.apply(...cancelled(paid));
+  await settle();
+  expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE, 2 * PRICE]);
+  expect(returnsOf(paid)).toMatchObject([{ amount: PRICE }, { amount: 2 * PRICE, how: 'refunded' }]);
+});
+
+it('P4: looks up an unknown outcome, so a provider that has forgotten the key refunds only once', async () => {
+  const paid = await buy(3);
+  await settle();
+  provider.configure({ keyLifetimeMs: 0, lostResponseShare: 1 });
+  await fixture.apply(...seatReturnedEvents(paid, [paid.seats[0]!.seatId], 1));
+  await settle();
+  provider.configure({ keyLifetimeMs: 86_400_000, lostResponseShare: 0 });
+  expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE]);
+});
+
+it('P2: refunds an order that is cancelled while the outcome of its capture is unknown', async () => {
+  const paid = await buy();
+  const capture = provider.gateway.capture.bind(provider.gateway);
+  vi.spyOn(provider.gateway, 'capture').mockImplementationOnce(async (request) => {
+    await capture(request);
+    await fixture.apply(...cancelled(paid));
+    throw new Error('connection reset');
+  });
+  await settle();
+  expect(await atProvider(paid)).toEqual(['captured', PRICE, PRICE]);
+});
+
+it('P3: waits for many payments at the same time, and for one step of each', async () => {
+  const orders = await Promise.all(Array.from({ length: 30 }, () => buy()));
+  const { promise: allWaiting, resolve } = Promise.withResolvers<void>();
+  const capture = provider.gateway.capture.bind(provider.gateway);
+  const spy = vi.spyOn(provider.gateway, 'capture').mockImplementation(async (request) => {
+    if (spy.mock.calls.length === orders.length) resolve();
+    await allWaiting;
+    return capture(request);
+  });
+  await settle();
+  expect(spy).toHaveBeenCalledTimes(orders.length);
+});
+
+it('P3: spaces its calls, and pauses after a 429', async () => {
+  vi.spyOn(performance, 'now').mockReturnValue(1000);
+  const budget = new RateBudget(100);
+  expect(budget.available).toBe(50);
+  await Promise.all([1, 2, 3].map(() => budget.spend(async () => {})));
+  expect(budget.available).toBe(47);
+  await expect(budget.spend(() => Promise.reject(new RateLimitedError(5000)))).rejects.toThrow(RateLimitedError);
+  const call = vi.fn(async () => {});
+  await expect(budget.spend(call)).rejects.toMatchObject({ retryAfterMs: 5000 });
+  expect([budget.available, call.mock.calls]).toEqual([0, []]);
+});
+
+it('P5: frees the seats of a failed capture, and repeats a failed refund when an operator asks', async () => {
+  const [unpaid, paid] = [await buy(2, 'tok_capture_fails'), await buy(1, 'tok_refund_fails')];
+  await settle();
+  expect(await bookings.readOrder(unpaid.orderId)).toMatchObject({ status: 'CANCELLED', reason: 'PAYMENT_FAILED' });
+  expect(await bookings.readLiveReservations(unpaid.seats.map(({ seatId }) => seatId))).toEqual([]);
+  expect([await atProvider(unpaid), await refundState(unpaid)]).toEqual([['cancelled', 0], 'released']);
+  const announced = await fixture.database
+    .selectFrom('outbox')
+    .select('record_key')
+    .where('topic', '=', reservationEvents.name)
+    .execute();
+  expect(announced).toEqual(unpaid.seats.map(({ seatId }) => ({ record_key: seatId })));
+
+  await fixture.apply(...cancelled(paid));
+  await settle();
+  expect([await refundState(paid), returnsOf(paid)]).toEqual(['failed', []]);
+  expect(await bookings.readEventMoney(EVENT)).toMatchObject({
+    stuck: PRICE,
+    stuckPayments: [
+      { orderId: paid.orderId, problem: 'refund-failed', amount: PRICE },
+      { orderId: unpaid.orderId, problem: 'capture-failed', amount: 2 * PRICE },
+    ],
+  });
+  await Promise.all([bookings.retryPayment(paid), bookings.retryPayment(paid)]);
+  await settle();
+  expect([await refundState(paid), await atProvider(paid)]).toEqual(['refunded', ['captured', PRICE, PRICE]]);
+});
+
+it('P5: notices a refund that fails after it has succeeded, when a webhook asks for a lookup', async () => {
+  const paid = await buy();
+  await settle();
+  await fixture.apply(...cancelled(paid));
+  await settle();
+  const found = (await provider.gateway.find(paid))!;
+  const refunds = found.refunds.map((each) => ({ ...each, status: 'failed', failureReason: 'card_closed' }) as const);
+  const find = vi.spyOn(provider.gateway, 'find').mockResolvedValue({ ...found, refunds });
+  await bookings.recheckPayment(paid.reference);
+  await settle();
+  expect(await refundState(paid)).toBe('failed');
+  // An operator refunds it in the provider's dashboard.
+  find.mockResolvedValue({ ...found, refunds: [...refunds, { ...found.refunds[0]!, refundId: null }] });
+  const refund = vi.spyOn(provider.gateway, 'refund');
+  await bookings.retryPayment(paid);
+  await settle();
+  expect([await refundState(paid), refund.mock.calls]).toEqual(['refunded', []]);
+});
+
+it('P4: settles payments whose messages were lost, or that an older worker did not write', async () => {
+  const returned = await buy(2);
+  await settle();
+  const sold = await buy();
+  await fixture.apply(...seatReturnedEvents(returned, [returned.seats[1]!.seatId], 1));
+  await fixture.database.deleteFrom('outbox').execute();
+  expect(await bookings.wakeUnsettledPayments(never)).toBe(2);
+  await settle();
+  expect([await atProvider(sold), await atProvider(returned)]).toEqual([
+    ['captured', PRICE],
+    ['captured', 2 * PRICE, PRICE],
+  ]);
+  expect(await bookings.wakeUnsettledPayments(never)).toBe(0);
+});
+
+it('P4: cancels an authorization without an order, but not one whose order waits in the log', async () => {
+  const [orphan, waiting] = [await authorize(newOrder()), await authorize(newOrder())];
+  const challenged = await authorize(newOrder(), 'tok_3ds');
+  await producer.send({ topic: reservationEvents, key: seat(1), value: createdOf(waiting)[0]! });
+  const hasLooked = vi.spyOn(bookings, 'findOrphans');
+  await orphans.sweep(Date.now(), never);
+  expect(hasLooked.mock.calls[0]).toEqual([[]]);
+
+  const settings = { PAYMENT_ORPHAN_AGE_MS: -2000, WORKER_GROUP: 'workers' };
+  const logger = createLogger({ service: 'test', level: 'silent' });
+  const metrics = new PaymentMetrics(new Registry(), bookings, logger);
+  const sweep = new OrphansService(bookings, provider.gateway, metrics, client, settings, logger).sweep(
+    Date.now(),
+    never,
+  );
+  await until(() => hasLooked.mock.settledResults[2]?.type === 'fulfilled');
+  expect(hasLooked.mock.settledResults[2]?.value).toHaveLength(2);
+  await fixture.apply(...createdOf(waiting));
+  await client.admin().commitOffsets('workers', [{ topic: reservationEvents.name, partition: 0, offset: 1 }]);
+  await sweep;
+  await settle();
+  const statuses = await Promise.all([orphan, waiting, challenged].map(async (each) => (await atProvider(each))[0]));
+  expect(statuses).toEqual(['cancelled', 'captured', 'action-required']);
+});
+
+it('P10: settles a free order without the provider', async () => {
+  const order = newOrder();
+  const free = { ...order, seats: order.seats.map((each) => ({ ...each, amount: 0 })), reference: 'free' };
+  const calls = (['capture', 'refund', 'cancel', 'find'] as const).map((name) => vi.spyOn(provider.gateway, name));
+  await fixture.apply(...createdOf(free));
+  await settle();
+  await fixture.apply(...cancelled(free));
+  await settle();
+  expect(calls.flatMap(({ mock }) => mock.calls)).toEqual([]);
+  expect(returnsOf(free)).toMatchObject([{ amount: 0 }]);
+});
+
+it('P15: cancels every order of a cancelled event, also one in flight, and returns the total of the dry run', async () => {
+  const [sold, inFlight] = [await buy(2), await authorize(newOrder())];
+  await settle();
+  const [dryRun, before] = [await bookings.readCancellation(EVENT), await bookings.readEventMoney(EVENT)];
+  expect(dryRun).toMatchObject({ amount: before.captured - before.refunded, doneOrders: 0 });
+  expect([await bookings.cancelEvent(EVENT), await bookings.cancelEvent(EVENT)]).toEqual([true, false]);
+  await fixture.apply(...createdOf(inFlight));
+  await until(async () => (await bookings.readSale(EVENT)).orders.get('CONFIRMED') === undefined);
+  await settle();
+  expect([await atProvider(sold), await atProvider(inFlight)]).toEqual([
+    ['captured', 2 * PRICE, 2 * PRICE],
+    ['cancelled', 0],
+  ]);
+  const [orders, amount] = [dryRun.orders + 1, dryRun.amount + PRICE];
+  expect(await bookings.readCancellation(EVENT)).toMatchObject({
+    orders,
+    doneOrders: orders,
+    amount,
+    doneAmount: amount,
+  });
+  expect(await bookings.readEventMoney(EVENT)).toMatchObject({ authorized: 0, refunded: before.captured });
+});
