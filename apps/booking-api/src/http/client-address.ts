@@ -2,7 +2,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP, isIPv6 } from 'node:net';
 import { createParamDecorator, Inject, Injectable, type PipeTransform } from '@nestjs/common';
+import { requestFingerprint } from '@seatlog/booking';
 import { bareValue } from '@seatlog/runtime';
+import { hasBearerSecret } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyRequest } from 'fastify';
 import type { Configuration } from '../configuration.ts';
@@ -18,10 +20,17 @@ const RequestSource = createParamDecorator(
 
 @Injectable()
 class AddressPipe implements PipeTransform<Source, string> {
-  constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CLIENT_ADDRESS_HEADER'>) {}
+  constructor(
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<Configuration, 'CLIENT_ADDRESS_HEADER' | 'OPERATOR_SECRET'>,
+  ) {}
 
   transform({ ip, headers }: Source): string {
-    const { CLIENT_ADDRESS_HEADER: header } = this.configuration;
+    const { CLIENT_ADDRESS_HEADER: header, OPERATOR_SECRET: secret } = this.configuration;
+    const sent = headers['x-operator-secret'];
+    // All buyers of a load test come from one address. With the secret, each session counts as an address of its own.
+    if (sent !== undefined && hasBearerSecret(`Bearer ${String(sent)}`, secret))
+      return requestFingerprint([headers.authorization ?? headers.cookie ?? '']);
     const forwarded = header === undefined ? undefined : headers[header];
     // Clients can send the header too. The proxy appends the address that it sees.
     return toNetwork(lastAddress(forwarded?.toString() ?? '') || ip);
