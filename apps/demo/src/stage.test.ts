@@ -16,6 +16,11 @@ async function openStage() {
   const processes = new Map(['broker-1', 'console'].map((name) => [name, new ScriptedProcess(name)]));
   const ghostBuyers = {
     settings: { perMinute: 120 },
+    eventId: 'gala',
+    async moveTo(eventId: string) {
+      if (eventId === 'club') this.eventId = eventId;
+      return eventId === 'club';
+    },
     sendCrowd: () => ({ eventId: 'gala', hasArrived: true }),
     configure(settings: { perMinute: number }) {
       this.settings = settings;
@@ -39,6 +44,14 @@ async function openStage() {
 }
 
 describe('the stage', () => {
+  it('moves the ghost buyers to another test event, and to no other', async () => {
+    const { request } = await openStage();
+    expect((await request('GET', '/ghosts?eventId=club')).content).toEqual({ perMinute: 0 });
+    expect((await request('PUT', '/ghosts?eventId=real', { perMinute: 9 })).status).toBe(409);
+    expect((await request('PUT', '/ghosts?eventId=club', { perMinute: 60 })).content).toEqual({ perMinute: 60 });
+    expect((await request('GET', '/ghosts?eventId=gala')).content).toEqual({ perMinute: 0 });
+  });
+
   it('changes the ghost buyers only for a client with the key', async () => {
     const { request } = await openStage();
     const put = (perMinute: number, headers = {}) => request('PUT', '/ghosts', { perMinute }, headers);

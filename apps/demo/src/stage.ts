@@ -5,7 +5,6 @@ import type { StackOptions, SupervisedProcess } from '@seatlog/local-stack';
 import {
   ghostBuyersSchema,
   type GhostBuyers as Settings,
-  type GhostCrowd,
   type StageAction,
   type StageProcess,
   type StageRequest,
@@ -13,11 +12,16 @@ import {
 } from '@seatlog/view-contracts';
 import { ControlError, ControlServer } from '@seatlog/load-tests/server/control-server';
 import { addLabRoutes } from '@seatlog/load-tests/server/lab-routes';
+import type { GhostBuyers } from './ghosts/ghost-buyers.ts';
 
 export interface StagedSystem {
   readonly dataDirectory: string;
   readonly processes: readonly SupervisedProcess[];
-  readonly ghostBuyers: { readonly settings: Settings; configure(settings: Settings): void; sendCrowd(): GhostCrowd };
+  readonly ghostBuyers: Pick<GhostBuyers, 'settings' | 'eventId' | 'configure' | 'moveTo' | 'sendCrowd'>;
+}
+
+interface OfEvent {
+  readonly Querystring: { readonly eventId?: string };
 }
 
 export class Stage implements AsyncDisposable {
@@ -28,12 +32,16 @@ export class Stage implements AsyncDisposable {
   private constructor() {
     const { routes } = this.#server;
     addLabRoutes(routes, { suspend: () => this.#suspend(), resume: () => this.#resume() });
-    routes.get('/ghosts', () => this.#system.ghostBuyers.settings);
-    routes.put('/ghosts', ({ body }) => {
-      this.#system.ghostBuyers.configure(ghostBuyersSchema.parse(body));
+    routes.get<OfEvent>('/ghosts', ({ query }) => {
+      const { settings, eventId } = this.#system.ghostBuyers;
+      return (query.eventId ?? eventId) === eventId ? settings : { ...settings, perMinute: 0 };
+    });
+    routes.put<OfEvent>('/ghosts', async ({ body, query }) => {
+      const settings = ghostBuyersSchema.parse(body);
+      (await this.#ghostBuyersAt(query.eventId)).configure(settings);
       return this.#system.ghostBuyers.settings;
     });
-    routes.put('/crowd', () => this.#system.ghostBuyers.sendCrowd());
+    routes.put<OfEvent>('/crowd', async ({ query }) => (await this.#ghostBuyersAt(query.eventId)).sendCrowd());
     routes.get('/processes', () => this.#system.processes.map((process) => this.#statusOf(process)));
     routes.post<{ Params: { name: string } }>('/processes/:name', ({ params, body }) =>
       this.#act(params.name, stageRequestSchema.parse(body)),
@@ -72,6 +80,14 @@ export class Stage implements AsyncDisposable {
   get #system(): StagedSystem {
     if (this.#attached === null) throw new ControlError(503, 'The demo is still starting.');
     return this.#attached;
+  }
+
+  /** The ghost buyers visit one event at a time. */
+  async #ghostBuyersAt(eventId: string | undefined): Promise<StagedSystem['ghostBuyers']> {
+    const { ghostBuyers } = this.#system;
+    if (eventId === undefined || eventId === ghostBuyers.eventId || (await ghostBuyers.moveTo(eventId)))
+      return ghostBuyers;
+    throw new ControlError(409, 'Ghost buyers only visit test events that are on sale.');
   }
 
   /** Stops each process before those that it depends on. PostgreSQL and Redis are idle without them. */

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, HttpCode, Param, Post, Put, UseGuards } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post, Put, Query, UseGuards } from '@nestjs/common';
 import {
   type GhostBuyers,
   ghostBuyersSchema,
@@ -28,18 +28,21 @@ export class StageController {
   }
 
   @Put('crowd')
-  sendCrowd(): Promise<GhostCrowd> {
-    return this.stage.sendCrowd();
+  sendCrowd(@Query('eventId') eventId?: string): Promise<GhostCrowd> {
+    return this.stage.sendCrowd(eventId);
   }
 
   @Get('ghosts')
-  ghostBuyers(): Promise<GhostBuyers> {
-    return this.stage.ghostBuyers();
+  ghostBuyers(@Query('eventId') eventId?: string): Promise<GhostBuyers> {
+    return this.stage.ghostBuyers(eventId);
   }
 
-  /** Omitted shares keep their values. */
+  /** Omitted shares keep their values. With `eventId`, the buyers move to that test event. */
   @Put('ghosts')
-  setGhostBuyers(@Body({ schema: ghostBuyersSchema }) settings: GhostBuyers): Promise<GhostBuyers> {
-    return this.stage.ghostBuyers(settings);
+  setGhostBuyers(
+    @Body({ schema: ghostBuyersSchema }) settings: GhostBuyers,
+    @Query('eventId') eventId?: string,
+  ): Promise<GhostBuyers> {
+    return this.stage.ghostBuyers(eventId, settings);
   }
 }

@@ -7,6 +7,9 @@ import { requestControl } from '../http/request-control.ts';
 
 const NO_STAGE = 'This system was not started by `seatlog demo`, so the console cannot control it.';
 
+const queryOf = (eventId: string | undefined): string =>
+  eventId === undefined ? '' : `?eventId=${encodeURIComponent(eventId)}`;
+
 /** Client of the stage: the control port of the process that started the system. */
 @Injectable()
 export class StageService {
@@ -20,12 +23,12 @@ export class StageService {
   }
 
   /** Returns the settings of the ghost buyers, after changing them if there are new ones. */
-  ghostBuyers(settings?: GhostBuyers): Promise<GhostBuyers> {
-    return this.#request(settings === undefined ? 'GET' : 'PUT', '/ghosts', settings);
+  ghostBuyers(eventId?: string, settings?: GhostBuyers): Promise<GhostBuyers> {
+    return this.#request(settings === undefined ? 'GET' : 'PUT', `/ghosts${queryOf(eventId)}`, settings);
   }
 
-  sendCrowd(): Promise<GhostCrowd> {
-    return this.#request('PUT', '/crowd', {});
+  sendCrowd(eventId?: string): Promise<GhostCrowd> {
+    return this.#request('PUT', `/crowd${queryOf(eventId)}`, {});
   }
 
   processes(): Promise<readonly StageProcess[]> {

@@ -29,10 +29,19 @@ const PATIENCE_MS = 10_000;
 
 export interface GhostBuyersOptions {
   readonly bookingApiUrl: string;
+  /** The event that they visit first. */
   readonly eventId: string;
-  /** Keeps the tickets for the next run, which could not return them otherwise. */
+  /** Keeps the tickets for the next run, which could not return them otherwise. Other events get files beside it. */
   readonly ticketFile: string;
   readonly random?: Random;
+}
+
+interface Hall {
+  readonly eventId: string;
+  readonly seatMap: SeatMap;
+  /** Status tokens of the orders, oldest first. */
+  readonly tickets: string[];
+  readonly ticketFile: string;
 }
 
 export class GhostBuyers {
@@ -41,11 +50,10 @@ export class GhostBuyers {
   readonly #random: Random;
   readonly #api: BookingApi;
   readonly #buyer: Buyer;
-  readonly #seatMap: SeatMap;
   readonly #stopping = new AbortController();
-  /** Status tokens of the orders, oldest first. */
-  readonly #tickets: string[];
+  readonly #halls = new Map<string, Hall>();
   readonly #runId = Date.now().toString(36);
+  #hall: Hall;
   #visitors = 0;
   #arrivals = 0;
   #crowd: 'absent' | 'arriving' | 'arrived' = 'absent';
@@ -55,14 +63,27 @@ export class GhostBuyers {
     this.#random = options.random ?? systemRandom;
     this.#api = new BookingApi(options.bookingApiUrl, CONNECTIONS);
     this.#buyer = new Buyer(this.#api, null, { patienceMs: PATIENCE_MS, pause: (ms) => this.#pause(ms) });
-    this.#seatMap = new SeatMap(this.#api, options.eventId, this.#random);
-    this.#tickets = readTickets(options.ticketFile);
+    this.#hall = this.#hallOf(options.eventId);
     setMaxListeners(0, this.#stopping.signal);
     void this.#admitVisitors();
   }
 
   get settings(): Settings {
     return this.#settings;
+  }
+
+  get eventId(): string {
+    return this.#hall.eventId;
+  }
+
+  /** Sends all later buyers to an event. Returns false, and changes nothing, unless the shop calls it a test event. */
+  async moveTo(eventId: string): Promise<boolean> {
+    const events: unknown = (await this.#api.events()).body;
+    const isTest = (event: { readonly eventId: string; readonly test?: boolean }) =>
+      event.eventId === eventId && event.test;
+    if (!Array.isArray(events) || !events.some(isTest)) return false;
+    this.#hall = this.#hallOf(eventId);
+    return true;
   }
 
   /** Omitted shares keep their values. */
@@ -74,13 +95,27 @@ export class GhostBuyers {
   /** Sends enough buyers at once to open the waiting room, unless the previous crowd is still there. */
   sendCrowd(): GhostCrowd {
     if (this.#crowd === 'absent') void this.#runCrowd();
-    return { eventId: this.#options.eventId, hasArrived: this.#crowd === 'arrived' };
+    return { eventId: this.eventId, hasArrived: this.#crowd === 'arrived' };
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    writeFileSync(this.#options.ticketFile, JSON.stringify(this.#tickets), { mode: 0o600 });
+    for (const { ticketFile, tickets } of this.#halls.values())
+      writeFileSync(ticketFile, JSON.stringify(tickets), { mode: 0o600 });
     await this.#api.destroy();
+  }
+
+  #hallOf(eventId: string): Hall {
+    const { ticketFile: firstFile, eventId: firstId } = this.#options;
+    const ticketFile = eventId === firstId ? firstFile : firstFile.replace(/(\.json)?$/, `-${eventId}.json`);
+    const hall = this.#halls.get(eventId) ?? {
+      eventId,
+      seatMap: new SeatMap(this.#api, eventId, this.#random),
+      tickets: readTickets(ticketFile),
+      ticketFile,
+    };
+    this.#halls.set(eventId, hall);
+    return hall;
   }
 
   async #admitVisitors(): Promise<void> {
@@ -119,10 +154,10 @@ export class GhostBuyers {
     this.#arrivals += 1;
     return new Visit({
       buyer: this.#buyer,
-      eventId: this.#options.eventId,
+      eventId: this.eventId,
       userId: `ghost-${this.#runId}-${this.#arrivals}`,
       wish: wishOf(habits, this.#random),
-      seatMap: this.#seatMap,
+      seatMap: this.#hall.seatMap,
       isCalledOff: () => this.#settings.perMinute === 0,
     });
   }
@@ -130,19 +165,12 @@ export class GhostBuyers {
   async #shop(visit: Visit, place: Place | null): Promise<void> {
     const end = await visit.run(place);
     if (end.type !== 'bought') return;
-    this.#tickets.push(end.order.token);
-    if (this.#tickets.length > MAX_TICKETS) this.#tickets.shift();
-    if (this.#random.fraction() < this.#settings.cancel || this.#soldShare() > TARGET_SHARE) await this.#returnTicket();
-  }
-
-  async #returnTicket(): Promise<void> {
-    const [ticket] = this.#tickets.splice(Math.floor(this.#random.fraction() * this.#tickets.length), 1);
+    const { tickets, seatMap } = this.#hallOf(end.order.request.eventId);
+    tickets.push(end.order.token);
+    if (tickets.length > MAX_TICKETS) tickets.shift();
+    if (this.#random.fraction() >= this.#settings.cancel && soldShare(seatMap) <= TARGET_SHARE) return;
+    const [ticket] = tickets.splice(Math.floor(this.#random.fraction() * tickets.length), 1);
     if (ticket !== undefined) await this.#api.cancel(ticket);
-  }
-
-  #soldShare(): number {
-    const states = this.#seatMap.rows.map((row) => row.states).join('');
-    return states.replaceAll(/[^s]/g, '').length / states.length;
   }
 
   /** Returns false if the buyers must stop. */
@@ -151,6 +179,11 @@ export class GhostBuyers {
     await systemSleep(ms, signal).catch(() => undefined);
     return !signal.aborted;
   }
+}
+
+function soldShare({ rows }: SeatMap): number {
+  const states = rows.map((row) => row.states).join('');
+  return states.replaceAll(/[^s]/g, '').length / states.length;
 }
 
 function readTickets(file: string): string[] {
