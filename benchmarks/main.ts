@@ -28,6 +28,7 @@ const benchmarks = [
   'route',
   'overload',
   'provider',
+  'generator',
   'web',
   'planner',
   'start',

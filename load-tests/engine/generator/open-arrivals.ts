@@ -29,12 +29,15 @@ export interface OpenArrivalsOptions {
 
 export class OpenArrivals {
   readonly #options: OpenArrivalsOptions;
-  readonly #waiting: Arrival[] = [];
   readonly #ended = Promise.withResolvers<void>();
+  /** The arrivals before `#first` have started or were dropped. `Array.shift` would be slow for a long queue. */
+  #due: Arrival[] = [];
+  #first = 0;
+  /** The first one that is not due yet; null after the last. */
+  #next: Arrival | null = null;
   #startedAt: number | null = null;
-  #next = 0;
   #inFlight = 0;
-  #cancelTimer: Cancel = () => undefined;
+  #timer: { readonly at: number; readonly cancel: Cancel } | null = null;
 
   constructor(options: OpenArrivalsOptions) {
     this.#options = options;
@@ -45,58 +48,49 @@ export class OpenArrivals {
   }
 
   get waiting(): number {
-    return this.#waiting.length;
+    return this.#due.length - this.#first;
   }
 
   run(): Promise<void> {
     if (this.#startedAt === null) {
       this.#startedAt = this.#options.clock.monotonic();
+      this.#next = this.#arrivalAt(0);
       this.#turn();
     }
     return this.#ended.promise;
   }
 
+  #arrivalAt(index: number): Arrival | null {
+    const { schedule } = this.#options;
+    return index < schedule.count ? { index, scheduledAt: (this.#startedAt ?? 0) + schedule.at(index) } : null;
+  }
+
   #turn(): void {
-    this.#cancelTimer();
-    const now = this.#options.clock.monotonic();
-    this.#collectDue(now);
-    this.#dropLate(now);
-    while (this.#waiting.length > 0 && this.#inFlight < this.#options.maxInFlight) this.#startFirst();
+    const { clock, onDue, onDropped, maxInFlight, start } = this.#options;
+    const now = clock.monotonic();
+    for (let next = this.#next; next !== null && next.scheduledAt <= now; next = this.#next) {
+      this.#next = this.#arrivalAt(next.index + 1);
+      this.#due.push(next);
+      onDue?.(next, now - next.scheduledAt);
+    }
+    for (let arrival = this.#due[this.#first]; arrival !== undefined; arrival = this.#due[this.#first]) {
+      const isLate = now - arrival.scheduledAt > MAX_START_DELAY_MS;
+      if (!isLate && this.#inFlight >= maxInFlight) break;
+      this.#first += 1;
+      if (isLate) onDropped(arrival);
+      else {
+        this.#inFlight += 1;
+        void start(arrival).then(this.#onEnded);
+      }
+    }
+    if (this.#first > this.waiting) [this.#due, this.#first] = [this.#due.slice(this.#first), 0];
     this.#scheduleTurn();
   }
 
-  #collectDue(now: number): void {
-    const { onDue } = this.#options;
-    for (let next = this.#nextArrival(); next !== null && next.scheduledAt <= now; next = this.#nextArrival()) {
-      this.#next += 1;
-      this.#waiting.push(next);
-      onDue?.(next, now - next.scheduledAt);
-    }
-  }
-
-  #nextArrival(): Arrival | null {
-    const { schedule } = this.#options;
-    if (this.#startedAt === null || this.#next >= schedule.count) return null;
-    return { index: this.#next, scheduledAt: this.#startedAt + schedule.at(this.#next) };
-  }
-
-  #dropLate(now: number): void {
-    const isLate = ({ scheduledAt }: Arrival): boolean => now - scheduledAt > MAX_START_DELAY_MS;
-    for (let [first] = this.#waiting; first !== undefined && isLate(first); [first] = this.#waiting) {
-      this.#waiting.shift();
-      this.#options.onDropped(first);
-    }
-  }
-
-  #startFirst(): void {
-    const arrival = this.#waiting.shift();
-    if (arrival === undefined) return;
-    this.#inFlight += 1;
-    void this.#options.start(arrival).then(() => {
-      this.#inFlight -= 1;
-      this.#turn();
-    });
-  }
+  readonly #onEnded = (): void => {
+    this.#inFlight -= 1;
+    this.#turn();
+  };
 
   /**
    * Schedules the next turn for the next arrival, or for the time at which the first waiting one must be dropped. The
@@ -104,15 +98,20 @@ export class OpenArrivals {
    */
   #scheduleTurn(): void {
     const { clock, timers } = this.#options;
-    const [first] = this.#waiting;
-    const next = this.#nextArrival();
-    if (first === undefined && next === null) {
-      if (this.#inFlight === 0) this.#ended.resolve();
-      return;
-    }
     // One millisecond later, because an arrival that has waited for exactly `MAX_START_DELAY_MS` may still start.
-    const dropAt = first === undefined ? Infinity : first.scheduledAt + MAX_START_DELAY_MS + 1;
-    const wakeAt = Math.min(dropAt, next?.scheduledAt ?? Infinity);
-    this.#cancelTimer = timers.schedule(Math.max(0, wakeAt - clock.monotonic()), () => this.#turn());
+    const dropAt = (this.#due[this.#first]?.scheduledAt ?? Infinity) + MAX_START_DELAY_MS + 1;
+    const at = Math.min(dropAt, this.#next?.scheduledAt ?? Infinity);
+    // An earlier timer stays, because a turn without work is cheaper than a new timer for each arrival.
+    if (at !== Infinity && this.#timer !== null && this.#timer.at <= at) return;
+    this.#timer?.cancel();
+    this.#timer = null;
+    if (at !== Infinity)
+      this.#timer = { at, cancel: timers.schedule(Math.max(0, at - clock.monotonic()), this.#onTimer) };
+    else if (this.#inFlight === 0) this.#ended.resolve();
   }
+
+  readonly #onTimer = (): void => {
+    this.#timer = null;
+    this.#turn();
+  };
 }

@@ -1,0 +1,78 @@
+/**
+ * Compares the CPU time per order of the generator of `seatlog load` with that of autocannon:
+ *
+ *     node benchmarks/generator.ts [rounds] [requests per second]
+ *
+ * Both send the same request at the same rate to a server that accepts it immediately. autocannon repeats one request
+ * and ignores the body of the response. The generator builds each order, parses the response, and records both.
+ */
+import { join } from 'node:path';
+import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import { defaultSettings } from '@seatlog/load-tests/engine/plan/settings';
+import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/generator-main';
+import { GENERATOR_OPTIONS } from '@seatlog/load-tests/levels/sale/sale-load';
+import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { programFile } from '@seatlog/local-stack';
+import { cpuNanoseconds } from './broker/process-cpu.ts';
+import type { Peer, SeenRequest } from './generator/peers-main.ts';
+import { median, printReport, table, times } from './report.ts';
+
+export interface GeneratorReport {
+  readonly benchmark: 'generator';
+  readonly rounds: number;
+  readonly perSecond: number;
+  readonly seatlogCpuMicros: number;
+  readonly autocannonCpuMicros: number;
+  readonly timesAutocannon: number;
+}
+
+const SECONDS = 2;
+const CONNECTIONS = 100;
+const PEER = join(import.meta.dirname, 'generator', 'peers-main.ts');
+const [rounds = 7, perSecond = 10_000] = process.argv.slice(2).map(Number);
+
+async function cpuMicros(pid: number, send: () => Promise<number>): Promise<number> {
+  const before = cpuNanoseconds(pid);
+  const accepted = await send();
+  return (cpuNanoseconds(pid) - before) / 1000 / accepted;
+}
+
+await using shop = new RemoteObject<Peer>(PEER);
+await using peer = new RemoteObject<Peer>(PEER);
+await using generator = new RemoteObject<GeneratorMethods>(programFile('lab-buyers'), GENERATOR_OPTIONS);
+const url = await shop.call('listen');
+const venue = createVenue('gala', (rounds + 1) * perSecond * SECONDS);
+await generator.call('prepare', {
+  settings: { ...defaultSettings, mix: 'pairs=0', connections: CONNECTIONS },
+  bookingApiUrl: url,
+  venues: { 'warm-up': venue, measurement: venue },
+  sessions: 2000,
+  seed: 1,
+  reportsOrders: true,
+});
+const cannon = { url, connections: CONNECTIONS, overallRate: perSecond, amount: perSecond * SECONDS };
+const measured: (readonly [seatlog: number, autocannon: number])[] = [];
+// The first round warms both up.
+for (let round = 0; round <= rounds; round += 1) {
+  const offer = async (): Promise<number> =>
+    (await generator.call('offer', 'measurement', perSecond, SECONDS)).counts.acked;
+  const own = await cpuMicros(generator.pid, offer);
+  const request = (await shop.call('firstOrder')) as SeenRequest;
+  const other = await cpuMicros(peer.pid, () => peer.call('autocannon', cannon, request));
+  if (round > 0) measured.push([own, other]);
+}
+const report: GeneratorReport = {
+  benchmark: 'generator',
+  rounds,
+  perSecond,
+  seatlogCpuMicros: median(measured.map(([own]) => own)),
+  autocannonCpuMicros: median(measured.map(([, other]) => other)),
+  timesAutocannon: median(measured.map(([own, other]) => own / other)),
+};
+const rows = [
+  ['', 'CPU µs'],
+  ['seatlog load', report.seatlogCpuMicros.toFixed(1)],
+  ['autocannon', report.autocannonCpuMicros.toFixed(1)],
+];
+const title = `POST of an order with one seat, medians of ${rounds} rounds at ${perSecond} per second`;
+printReport([title, table(rows), `${times(report.timesAutocannon)} by CPU`].join('\n'), report);
