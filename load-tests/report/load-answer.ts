@@ -100,7 +100,7 @@ function passedHeadline(attempt: Attempt): Headline {
     return { type: 'unknown', text, detail: join(accepted, findings) };
   }
   const p99 = ms(loadReaders.p99Ms(attempt) ?? 0);
-  const text = `The shop accepted ${plural(counts.acked / seconds, 'order')} per second from ${plural(counts.offered / seconds, 'buyer')} per second, with a p99 of ${p99}.`;
+  const text = `The shop accepted ${plural(loadReaders.ratePerSecond(attempt), 'order')} per second from ${plural(counts.offered / seconds, 'buyer')} per second, with a p99 of ${p99}.`;
   const soldOut = figures['soldOutBuyers'] ? `${plural(figures['soldOutBuyers'], 'buyer')} found no free seat.` : '';
   return { type: 'clean', text, detail: join(failureSentence(attempt), soldOut, findings) };
 }
@@ -150,7 +150,7 @@ export function loadFacts(load: LoadPlan, attempt: Attempt): Fact[] {
     },
     {
       label: 'Accepted',
-      value: `${formatNumber(held?.ackedPerSecond ?? counts.acked / seconds)} orders/s`,
+      value: `${formatNumber(held?.ackedPerSecond ?? loadReaders.ratePerSecond(attempt))} orders/s`,
       remark: `${formatNumber(counts.acked)} in ${held ? 'all steps' : 'total'}${peak('acked')}`,
     },
     {
@@ -176,6 +176,7 @@ export function loadFindings(load: LoadPlan, attempt: Attempt): (readonly [label
       : `from outside only: the final state of ${orders}, their seats, and the seat map`;
   const problems = failedChecks(attempt);
   const others = [
+    [figures['queuedBuyers'], 'waited in the queue'],
     [figures['leftBuyers'], 'left without paying'],
     [figures['soldOutBuyers'], 'found no free seat'],
     [figures['failedBuyers'], 'gave up after a failure'],
@@ -190,7 +191,7 @@ export function loadFindings(load: LoadPlan, attempt: Attempt): (readonly [label
     // The headline has the first one.
     ...problems.slice(1).map((text) => ['Check', `✗ ${text}`] as const),
     ...thresholds.map((one) => ['Threshold', `${one.held ? '✓' : '✗'} ${thresholdText(one)}`] as const),
-    ...(others.length === 0 ? [] : [['Other buyers', listOf(others, 'and')] as const]),
+    ...(others.length === 0 ? [] : [['Buyers', listOf(others, 'and')] as const]),
   ];
 }
 

@@ -37,7 +37,7 @@ export function bullets(texts: readonly (string | null)[]): string {
 
 export function terminalReport(summary: RunSummary): string {
   const { type, text, detail } = headline(summary);
-  const beginning = `${symbols[type]} ${text}\n  ${detail}`;
+  const beginning = `${type === 'unknown' && summary.plan.load ? '!' : symbols[type]} ${text}\n  ${detail}`;
   if (summary.plan.load !== undefined) {
     const { tables, notes } = loadParts(summary);
     return terminalLines(paragraphs(beginning, ...tables.map(alignedText), bullets(notes)));

@@ -153,6 +153,8 @@ export interface CapacityStep {
 
 export interface LimitStep extends CapacityStep {
   readonly p50Ms: number;
+  readonly p95Ms: number;
+  readonly maxMs: number;
   readonly missed: readonly (Threshold & { readonly value: number | null })[];
 }
 

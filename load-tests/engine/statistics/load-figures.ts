@@ -24,7 +24,8 @@ export const loadReaders = {
   failed,
   failedShare: (load: Load) => failed(load) / Math.max(1, (load.figures['requests'] ?? 0) + load.counts.dropped),
   dropped: ({ counts }: Load) => counts.dropped,
-  ratePerSecond: ({ counts, seconds }: Load) => counts.acked / seconds,
+  ratePerSecond: ({ counts, seconds, figures }: Load) =>
+    (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * seconds),
 } satisfies Readonly<Record<string, (load: Load) => number | undefined>>;
 
 export interface ThresholdResult extends Threshold {

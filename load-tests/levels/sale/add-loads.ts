@@ -32,6 +32,7 @@ export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
     ...second,
     beganAt: first.beganAt,
     seconds: first.seconds + second.seconds,
+    sellingMs: first.sellingMs + second.sellingMs,
     counts: addCounts(both.map(({ counts }) => counts)),
     fromSchedule: latency('fromSchedule'),
     fromSend: latency('fromSend'),

@@ -9,6 +9,7 @@ const FULL = 0.85;
 const LATE_GENERATOR_MS = 100;
 /** Fewer failures do not explain a result. */
 const MIN_FAILED_SHARE = 0.005;
+const MIN_QUEUED_SHARE = 0.1;
 
 export interface Usage {
   /** By process, in its busiest seconds. Contains only the generator if the shop runs elsewhere. */
@@ -35,7 +36,11 @@ export function findBottleneck(load: Load, usage: Usage): Bottleneck {
     return { type: 'gate', text: "the booking API's gate, which refuses what it cannot serve in time" };
   if (main !== undefined)
     return { type: 'slow', text: `slow responses, which occupied all ${usage.connections} --connections` };
-  if (queued > 0) return { type: 'gate', text: `the waiting room, which made ${queued} buyers wait` };
+  if (queued > MIN_QUEUED_SHARE * load.counts.offered)
+    return {
+      type: 'gate',
+      text: `the waiting room, in which ${percent(queued / load.counts.offered)} of the buyers waited`,
+    };
   return { type: 'none', text: `none found; ${busiestText(shop)}` };
 }
 

@@ -67,6 +67,8 @@ export interface GeneratorPorts {
 export interface LoadResult extends TallyResult {
   /** As planned. */
   readonly seconds: number;
+  /** Until the last accepted order, without the time to think, and at least as planned. */
+  readonly sellingMs: number;
   /** Milliseconds since the epoch. `endedAt` is the time of the last response. */
   readonly beganAt: number;
   readonly lastStartAt: number;
@@ -89,6 +91,7 @@ export class Generator {
   #reportedSeconds = 0;
   #earlierBuyers = 0;
   #earlierSeconds = 0;
+  #acceptedAt = 0;
   #sampledAt = -Infinity;
 
   /** Creates the sessions of the buyers in advance, like visitors who open the shop before the sale. */
@@ -159,7 +162,8 @@ export class Generator {
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
     const figures = { crowd: crowd?.figures(), shoppers: shoppers?.figures };
-    return { seconds, beganAt, lastStartAt, endedAt: clock.now(), ...figures, ...tally.result() };
+    const sellingMs = Math.max(seconds * 1000, this.#acceptedAt - beganAt - (shops ? 2 * settings.think : 0));
+    return { seconds, sellingMs, beganAt, lastStartAt, endedAt: clock.now(), ...figures, ...tally.result() };
   }
 
   #buyerName(phase: Phase, index: number): string {
@@ -192,7 +196,7 @@ export class Generator {
       journal: this.journal,
       tally: this.#tally,
       isPatient: phase === 'measurement',
-      onAccepted: (order) => this.#job.reportsOrders && this.#accepted(phase, order),
+      onAccepted: (order) => this.#accepted(phase, order),
     });
   }
 
@@ -218,7 +222,8 @@ export class Generator {
     const { clock, emit } = this.#ports;
     const { orderId, statusUrl, request } = order;
     const { userId, idempotencyKey, seatIds } = request;
-    const accepted = { orderId, statusUrl, userId, idempotencyKey, seatIds, acceptedAt: clock.now() };
+    this.#acceptedAt = clock.now();
+    const accepted = { orderId, statusUrl, userId, idempotencyKey, seatIds, acceptedAt: this.#acceptedAt };
     if (this.#job.reportsOrders) this.#orders.push(isCancelled ? { ...accepted, isCancelled } : accepted);
     else if (isCancelled === undefined && order.acceptedAt - this.#sampledAt >= SAMPLE_INTERVAL_MS) {
       this.#sampledAt = order.acceptedAt;

@@ -27,7 +27,7 @@ export interface SaleDetails extends ReturnType<typeof orderDetails> {
   /** Whether all work was done before the audit. */
   readonly isIdle: boolean;
   /** Unlike the verdict, it includes the rules that do not apply to the settings. */
-  readonly audit: AuditReport & { readonly byRule: Readonly<Record<string, number>> };
+  readonly audit: Omit<AuditReport, 'money' | 'warnings'> & { readonly byRule: Readonly<Record<string, number>> };
 }
 
 export function auditDetails(facts: AuditFacts): SaleDetails['audit'] {

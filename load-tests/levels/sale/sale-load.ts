@@ -101,9 +101,10 @@ export class SaleLoad implements AsyncDisposable {
       loads.push(load);
       this.#stepLoads.set(rate, load);
       const missed = judgeThresholds(thresholds, measurementOf(load)).filter(({ held }) => !held);
-      const { p50, p99 } = load.fromSchedule;
-      const ackedPerSecond = load.counts.acked / seconds;
-      return { offeredPerSecond: rate, ackedPerSecond, p50Ms: p50, p99Ms: p99, held: missed.length === 0, missed };
+      const { p50, p95, p99, max } = load.fromSchedule;
+      const ackedPerSecond = (1000 * load.counts.acked) / load.sellingMs;
+      const latencies = { p50Ms: p50, p95Ms: p95, p99Ms: p99, maxMs: max };
+      return { offeredPerSecond: rate, ackedPerSecond, ...latencies, held: missed.length === 0, missed };
     };
     this.#steps = (await findCapacity(offer, firstRate, BISECTIONS)).steps;
     return loads.reduce(addLoads);
@@ -116,7 +117,7 @@ function measurementOf(load: LoadResult): LoadMeasurement {
     seconds,
     counts: { ...counts, delivered: 0 },
     latencyMs: { fromSchedule, fromSend },
-    figures: { ...load.otherRequests, ...load.crowd, ...load.shoppers },
+    figures: { sellingMs: load.sellingMs, ...load.otherRequests, ...load.crowd, ...load.shoppers },
     failures,
     generatorDelayP99Ms,
   };
