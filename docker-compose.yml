@@ -99,6 +99,7 @@ services:
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
     environment:
       <<: [*environment, *payments]
+      STRIPE_PUBLISHABLE_KEY:
       REDIS_URL: redis://redis:6379
       # Taken from the environment of Docker Compose. If it is not set there, token.env contains a generated secret.
       TOKEN_SECRET:

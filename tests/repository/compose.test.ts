@@ -46,6 +46,7 @@ const isOneShot = (candidate: Service): boolean => candidate.restart === 'no';
 
 const OUTSIDE: Readonly<Record<string, string>> = {
   STRIPE_SECRET_KEY: 'sk_test_x',
+  STRIPE_PUBLISHABLE_KEY: 'pk_test_x',
   SMTP_URL: 'smtp://127.0.0.1:2525',
   MAIL_FROM: 'tickets@example.org',
 };

@@ -54,6 +54,11 @@ export const configurationSchema = z
     CLIENT_ADDRESS_HEADER: field.headerName
       .optional()
       .describe('Header in which a reverse proxy sends the address of the client, such as x-forwarded-for.'),
+    STRIPE_PUBLISHABLE_KEY: field
+      .key()
+      .pipe(z.string().regex(/^pk_\w+$/, 'must be a publishable key, which begins with pk_, because browsers get it'))
+      .optional()
+      .describe('Publishable key of the Stripe account, with which the shop shows the Payment Element.'),
     PAYMENT_TIMEOUT_MS: field.delay().default(3000).describe('How long an order waits for the payment provider.'),
     PUBLISH_TIMEOUT_MS: field
       .delay()
@@ -132,6 +137,10 @@ export const configurationSchema = z
     if (REQUEST_LEASE_MS < maxRequestMs) {
       const message = `must be at least ${maxRequestMs} (PAYMENT_TIMEOUT_MS + PUBLISH_TIMEOUT_MS + ${REQUEST_MARGIN_MS})`;
       context.addIssue({ code: 'custom', path: ['REQUEST_LEASE_MS'], message });
+    }
+    if (value.STRIPE_SECRET_KEY !== undefined && value.STRIPE_PUBLISHABLE_KEY === undefined) {
+      const message = 'is required with STRIPE_SECRET_KEY, otherwise buyers cannot enter a card';
+      context.addIssue({ code: 'custom', path: ['STRIPE_PUBLISHABLE_KEY'], message });
     }
     if (value.BOOKING_MODE !== 'async' && !value.SEATLOG_LAB) {
       context.addIssue({

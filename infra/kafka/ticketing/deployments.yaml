@@ -22,6 +22,8 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: PAYMENT_SIMULATOR_SECRET, optional: true } }
             - name: STRIPE_SECRET_KEY
               valueFrom: { secretKeyRef: { name: ticketing, key: STRIPE_SECRET_KEY, optional: true } }
+            - name: STRIPE_PUBLISHABLE_KEY
+              valueFrom: { secretKeyRef: { name: ticketing, key: STRIPE_PUBLISHABLE_KEY, optional: true } }
             - name: STRIPE_WEBHOOK_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: STRIPE_WEBHOOK_SECRET, optional: true } }
             - name: REDIS_URL

@@ -7,6 +7,16 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Configuration } from '../configuration.ts';
 import { SessionService } from '../session/session.service.ts';
 
+/** What Stripe.js needs, according to Stripe's integration security guide. Banks are reached by a redirect. */
+const STRIPE = {
+  scriptUrl: 'https://js.stripe.com/v3/',
+  origin: 'https://api.stripe.com',
+  directives: [
+    "script-src 'self' https://js.stripe.com https://*.js.stripe.com",
+    'frame-src https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com',
+  ],
+};
+
 @ApiExcludeController()
 @Controller()
 export class PagesController {
@@ -16,17 +26,27 @@ export class PagesController {
   constructor(
     private readonly sessions: SessionService,
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<Configuration, 'CONSOLE_URL' | 'MAP_URL' | 'PAGES_FOLDER' | 'WAITING_ROOM'>,
+    private readonly configuration: Configuration,
   ) {
-    const { MAP_URL: mapUrl, CONSOLE_URL: consoleUrl = null } = configuration;
-    this.#settings = { mapUrl, consoleUrl, baskets: true, waitingRoom: configuration.WAITING_ROOM === 'auto' };
-    this.#origins = [mapUrl, consoleUrl].flatMap((url) => (url === null ? [] : [new URL(url).origin]));
+    const { MAP_URL: mapUrl, CONSOLE_URL: consoleUrl = null, STRIPE_PUBLISHABLE_KEY: publishableKey } = configuration;
+    const hasStripe = configuration.STRIPE_SECRET_KEY !== undefined && publishableKey !== undefined;
+    this.#settings = {
+      mapUrl,
+      consoleUrl,
+      baskets: true,
+      waitingRoom: configuration.WAITING_ROOM === 'auto',
+      ...(configuration.PAYMENT_SIMULATOR_URL === undefined ? {} : { challenges: true }),
+      ...(hasStripe ? { stripe: { publishableKey, scriptUrl: STRIPE.scriptUrl } } : {}),
+    };
+    this.#origins = [mapUrl, consoleUrl, hasStripe ? STRIPE.origin : null].flatMap((url) =>
+      url === null ? [] : [new URL(url).origin],
+    );
   }
 
-  @Get(['/', 'hall/:eventId', 'hall/:eventId/queue', 'tickets', 'tickets/:token'])
+  @Get(['/', 'hall/:eventId', 'hall/:eventId/queue', 'hall/:eventId/payment/:orderId', 'tickets', 'tickets/:token'])
   page(@Req() { headers }: FastifyRequest, @Res() reply: FastifyReply): void {
     void reply.header('set-cookie', this.sessions.renewCookie(headers));
-    sendPage(reply, this.configuration.PAGES_FOLDER, this.#origins);
+    sendPage(reply, this.configuration.PAGES_FOLDER, this.#origins, this.#settings.stripe && STRIPE.directives);
   }
 
   @Get('shop.json')

@@ -27,19 +27,33 @@ describe('pages of the shop', () => {
     expect((await get('/')).statusCode).toBe(200);
   });
 
-  it.each(['/', '/hall/gala', '/tickets', '/tickets/1.abc.def'])('%s is the page, with a session', async (url) => {
-    const first = await get(url);
-    expect(first.body).toBe(PAGE);
-    expect(first.headers).toMatchObject({
-      'content-type': 'text/html; charset=utf-8',
-      'cache-control': 'private, no-cache',
-      'content-security-policy':
-        "default-src 'self'; connect-src 'self' http://localhost:8082 http://localhost:8081; frame-ancestors 'none'",
-    });
-    const [cookie] = first.cookies;
-    const second = await get(url, { cookie: `${cookie?.name}=${cookie?.value}` });
-    expect(second.cookies).toEqual([cookie]);
+  it('may load the Payment Element if Stripe is configured, and get only its publishable key', async () => {
+    const configuration = { STRIPE_SECRET_KEY: 'sk_test_1', STRIPE_PUBLISHABLE_KEY: 'pk_test_1' };
+    await using stripe = await apiFixture({ pagesFolder: folder, configuration });
+    const policy = (await stripe.app.inject('/')).headers['content-security-policy'];
+    expect(policy).toMatch(
+      /api\.stripe\.com; script-src 'self' https:\/\/js\.stripe\.com .*; frame-src .*hooks\.stripe/,
+    );
+    const { body } = await stripe.app.inject('/shop.json');
+    expect([body.includes('pk_test_1'), body.includes('sk_test_1')]).toEqual([true, false]);
   });
+
+  it.each(['/', '/hall/gala', '/hall/gala/payment/1', '/tickets', '/tickets/1.abc.def'])(
+    '%s is the page, with a session',
+    async (url) => {
+      const first = await get(url);
+      expect(first.body).toBe(PAGE);
+      expect(first.headers).toMatchObject({
+        'content-type': 'text/html; charset=utf-8',
+        'cache-control': 'private, no-cache',
+        'content-security-policy':
+          "default-src 'self'; connect-src 'self' http://localhost:8082 http://localhost:8081; frame-ancestors 'none'",
+      });
+      const [cookie] = first.cookies;
+      const second = await get(url, { cookie: `${cookie?.name}=${cookie?.value}` });
+      expect(second.cookies).toEqual([cookie]);
+    },
+  );
 
   it('have compressed files that browsers keep', async () => {
     const url = '/assets/index-0as_ZLRz.js';

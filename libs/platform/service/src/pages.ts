@@ -25,8 +25,16 @@ export function serveAssets(server: FastifyInstance, folder: string): void {
   });
 }
 
-/** The page may connect to its own origin and to `otherOrigins`. Requires `serveAssets`. */
-export function sendPage(reply: FastifyReply, folder: string, otherOrigins: readonly string[] = []): void {
+/**
+ * The page may connect to its own origin and to `otherOrigins`. `directives` are added to its content security policy.
+ * Requires `serveAssets`.
+ */
+export function sendPage(
+  reply: FastifyReply,
+  folder: string,
+  otherOrigins: readonly string[] = [],
+  directives: readonly string[] = [],
+): void {
   if (!existsSync(path.join(folder, 'index.html'))) {
     void reply.status(503).type('text/plain; charset=utf-8').send(NOT_BUILT);
     return;
@@ -34,6 +42,9 @@ export function sendPage(reply: FastifyReply, folder: string, otherOrigins: read
   const origins = ["'self'", ...otherOrigins].join(' ');
   void reply
     .header('cache-control', 'private, no-cache')
-    .header('content-security-policy', `default-src 'self'; connect-src ${origins}; frame-ancestors 'none'`)
+    .header(
+      'content-security-policy',
+      ["default-src 'self'", `connect-src ${origins}`, ...directives, "frame-ancestors 'none'"].join('; '),
+    )
     .sendFile('index.html', folder, { cacheControl: false });
 }

@@ -10,6 +10,10 @@ export const shopSettingsSchema = z.object({
   baskets: z.boolean(),
   /** False if buyers never need a place. */
   waitingRoom: z.boolean(),
+  /** True if a test card can ask for 3-D Secure. */
+  challenges: z.boolean().optional(),
+  /** Set if Stripe takes the payments of all events except test events. */
+  stripe: z.object({ publishableKey: z.string(), scriptUrl: z.string() }).optional(),
 });
 
 /** `GET /api/audit/:eventId` of the console. `GET /api/audit` and the subject `audit` cover all events. */
