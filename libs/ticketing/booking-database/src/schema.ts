@@ -55,6 +55,7 @@ export interface OrdersTable {
   status: OrderStatus;
   reason: EndReason | null;
   payment_reference: string | null;
+  session_id: string | null;
   created_at: CreatedAt;
   settled_at: Date | null;
 }

@@ -112,16 +112,17 @@ async function insertMissingOrders(
   if (firstEvents.size === 0) return;
   const orders = [...firstEvents.values()];
   await sql`
-    INSERT INTO orders (id, event_id, user_id, seats, currency, status, payment_reference)
-    SELECT id, event_id, user_id, seats::jsonb, currency, 'PENDING', payment_reference
+    INSERT INTO orders (id, event_id, user_id, seats, currency, status, payment_reference, session_id)
+    SELECT id, event_id, user_id, seats::jsonb, currency, 'PENDING', payment_reference, session_id
     FROM unnest(
       ${orders.map((event) => event.orderId)}::uuid[],
       ${orders.map((event) => event.eventId)}::text[],
       ${orders.map((event) => event.userId)}::text[],
       ${orders.map((event) => JSON.stringify(event.orderSeats))}::text[],
       ${orders.map((event) => event.price.currency)}::text[],
-      ${orders.map((event) => ('paymentReference' in event ? event.paymentReference : null))}::text[]
-    ) AS new_order (id, event_id, user_id, seats, currency, payment_reference)
+      ${orders.map((event) => ('paymentReference' in event ? event.paymentReference : null))}::text[],
+      ${orders.map((event) => ('sessionId' in event ? (event.sessionId ?? null) : null))}::text[]
+    ) AS new_order (id, event_id, user_id, seats, currency, payment_reference, session_id)
     ORDER BY id
     ON CONFLICT (id) DO NOTHING`.execute(transaction);
 }

@@ -6,7 +6,7 @@ it('P16: stores the session of an order, and returns the orders of one session, 
   await using fixture = await databaseFixture();
   await fixture.reset();
   const [first, second, other, old] = [
-    orderOf('a', 1, 1),
+    orderOf('a', 1, 1, 2),
     orderOf('b', 1, 3),
     orderOf('c', 1, 4),
     orderOf('d', 1, 5),
