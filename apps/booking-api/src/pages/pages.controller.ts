@@ -43,7 +43,15 @@ export class PagesController {
     );
   }
 
-  @Get(['/', 'hall/:eventId', 'hall/:eventId/queue', 'hall/:eventId/payment/:orderId', 'tickets', 'tickets/:token'])
+  @Get([
+    '/',
+    'hall/:eventId',
+    'hall/:eventId/queue',
+    'hall/:eventId/payment/:orderId',
+    'tickets',
+    'tickets/:token',
+    'door',
+  ])
   page(@Req() { headers }: FastifyRequest, @Res() reply: FastifyReply): void {
     void reply.header('set-cookie', this.sessions.renewCookie(headers));
     sendPage(reply, this.configuration.PAGES_FOLDER, this.#origins, this.#settings.stripe && STRIPE.directives);

@@ -12,6 +12,7 @@ import { loadSettings } from './settings.ts';
 
 const TicketsPage = lazy(() => import('../tickets/tickets-page.tsx').then((module) => module.TicketsPage));
 const TicketPage = lazy(() => import('../tickets/ticket-page.tsx').then((module) => module.TicketPage));
+const DoorPage = lazy(() => import('../door/door-page.tsx'));
 
 void loadSettings();
 render(
@@ -23,6 +24,7 @@ render(
         <Route path="/hall/:eventId/queue" component={WaitingPage} />
         <Route path="/tickets" component={TicketsPage} />
         <Route path="/tickets/:token" component={TicketPage} />
+        <Route path="/door" component={DoorPage} />
         <Route default component={NotFound} />
       </Router>
     </ErrorBoundary>
