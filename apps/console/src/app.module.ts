@@ -13,6 +13,7 @@ import { ReservationLog } from './reservation-log.service.ts';
 import { AuditController } from './sale/audit.controller.ts';
 import { DeadLetterService } from './sale/dead-letter.service.ts';
 import { LagService } from './sale/lag.service.ts';
+import { MoneyController } from './sale/money.controller.ts';
 import { SaleController } from './sale/sale.controller.ts';
 import { SaleService } from './sale/sale.service.ts';
 import { StageController } from './stage/stage.controller.ts';
@@ -26,6 +27,7 @@ import { StageController } from './stage/stage.controller.ts';
     LabController,
     MailboxController,
     OrdersController,
+    MoneyController,
     SaleController,
     StageController,
   ],

@@ -79,13 +79,13 @@ async function openFixture() {
   await putOnSale(services.databaseUrl, {
     eventId: 'gala',
     name: 'Gala',
-    startsAt: new Date(0),
+    startsAt: new Date('2999-01-01T00:00:00Z'),
     currency: 'EUR',
     sections: [{ name: 'A', rows: 1, seatsPerRow: 2, price: 100 }],
   });
   const database = openDatabase({ url: services.databaseUrl, applicationName: 'test' });
   const cluster = await createTestCluster({
-    topics: [{ name: reservationEvents.name }, { name: refundEvents.name }],
+    topics: [{ name: reservationEvents.name }, { name: refundEvents.name }, { name: 'payment-events' }],
     listen: true,
   });
   const client = createClient(cluster.clientOptions);
@@ -148,6 +148,11 @@ it('measures the journey of an order and of its cancellation', async () => {
   await record(...created(order));
   seatMap.change('s');
   const journeyUrl = `/api/journeys/${order.orderId}`;
+  await query(
+    fixture.services.databaseUrl,
+    `INSERT INTO payments (order_id, reference, event_id, amount, currency, status, settled_at, due_at)
+     SELECT id, payment_reference, event_id, 1, currency, 'CAPTURED', now(), NULL FROM orders`,
+  );
   await vi.waitFor(async () => {
     expect(await get(`${journeyUrl}?timing=${timing}`)).toMatchObject({ complete: true });
   }, WAIT);
@@ -160,6 +165,7 @@ it('measures the journey of an order and of its cancellation', async () => {
       { what: 'response', to: 7.5 },
       { what: 'row' },
       { what: 'seat-map' },
+      { what: 'capture' },
     ],
   });
 

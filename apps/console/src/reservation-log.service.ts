@@ -137,6 +137,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
       this.#unrecorded.set(reservationId, { reservationId, eventId, seatId, partition, offset });
       return;
     }
+    if (event.type === 'SeatReturned') return;
     const ofOrder = this.cancellationOf(orderId);
     // Cancelling again has no effect.
     if (ofOrder.some((record) => record.seatId === seatId)) return;

@@ -1,5 +1,6 @@
 /** Combines the times from the shop, the log, the database and the seat map into the journey of an order. Pure. */
-import type { ReservationTimes } from '@seatlog/booking-database';
+import { refundStateOf } from '@seatlog/booking';
+import type { ReservationTimes, StoredPayment } from '@seatlog/booking-database';
 import type { Hop, Journey, RecordTimes } from '@seatlog/view-contracts';
 
 /** Maximum time to wait for missing hops. */
@@ -9,6 +10,7 @@ export interface JourneyTimes {
   /** The header `Server-Timing` of the response to the buyer. Empty if unknown. */
   readonly timing: string;
   readonly reservations: readonly ReservationTimes[];
+  readonly payment: StoredPayment | null;
   /** When the seat map showed the change; null if it has not yet. */
   readonly seatMapAt: number | null;
   readonly now: number;
@@ -34,7 +36,7 @@ export interface CancellationRecord extends SeatRecord {
   readonly occurredAt: number;
 }
 
-export function orderJourney({ timing, reservations, replicas = [], seatMapAt, now }: OrderTimes): Journey {
+export function orderJourney({ timing, reservations, payment, replicas = [], seatMapAt, now }: OrderTimes): Journey {
   const { hops, untilPublish } = hopsOfRequest(timing);
   const [first] = reservations;
   if (first === undefined || first.orderStatus === 'PENDING') return toJourney([], hops, false);
@@ -43,11 +45,19 @@ export function orderJourney({ timing, reservations, replicas = [], seatMapAt, n
   hops.splice(hops.findIndex(({ what }) => what === 'publish') + 1, 0, ...hopsOfReplicas(replicas, start));
   hops.push({ what: 'row', at: recordedAt - start, by: 'reservation-worker' });
   if (seatMapAt !== null) hops.push({ what: 'seat-map', at: seatMapAt - start, by: 'seat-projector' });
-  return toJourney(recordsOf(reservations), hops, seatMapAt !== null || now - recordedAt > MAX_AGE_MS);
+  const capturedAt = payment?.status === 'CAPTURED' ? payment.settledAt : null;
+  if (capturedAt !== null && payment?.amount !== 0) {
+    hops.push({ what: 'capture', from: recordedAt - start, to: capturedAt.getTime() - start, by: 'refund-notifier' });
+  }
+  return toJourney(
+    recordsOf(reservations),
+    hops,
+    (seatMapAt !== null && capturedAt !== null) || now - recordedAt > MAX_AGE_MS,
+  );
 }
 
 /** Times are relative to the cancellation. If the database has rejected the order, they are relative to the order. */
-export function refundJourney({ timing, reservations, cancellation, seatMapAt, now }: RefundTimes): Journey {
+export function refundJourney({ timing, reservations, payment, cancellation, seatMapAt, now }: RefundTimes): Journey {
   const { hops, untilPublish } = hopsOfRequest(timing);
   const ended = reservations.flatMap(({ endedAt }) => endedAt ?? []);
   const occurredAt = cancellation[0]?.occurredAt ?? reservations[0]?.occurredAt.getTime();
@@ -65,9 +75,24 @@ export function refundJourney({ timing, reservations, cancellation, seatMapAt, n
   if (seatMapAt !== null && !isRejected) {
     hops.push({ what: 'seat-free', at: seatMapAt - start, by: 'seat-projector' });
   }
-  const isComplete = isRefunded && (isRejected || seatMapAt !== null);
+  const returned = returnOf(payment, reservations);
+  if (returned !== null) {
+    hops.push({ what: returned.what, from: endedAt - start, to: returned.at - start, by: 'refund-notifier' });
+  }
+  const isComplete = isRefunded && returned !== null && (isRejected || seatMapAt !== null);
   const records = isRejected ? recordsOf(reservations) : cancellation;
   return toJourney(records, hops, isComplete || now - endedAt > MAX_AGE_MS);
+}
+
+/** Returns null until the provider has confirmed that the buyer has the money of all these seats (P6). */
+function returnOf(
+  payment: StoredPayment | null,
+  reservations: readonly ReservationTimes[],
+): { readonly what: 'refund' | 'release'; readonly at: number } | null {
+  if (payment === null || payment.settledAt === null) return null;
+  if (payment.status === 'CANCELLED') return { what: 'release', at: payment.settledAt.getTime() };
+  if (reservations.some(({ seatId }) => refundStateOf(payment, seatId) !== 'refunded')) return null;
+  return { what: 'refund', at: Math.max(...payment.refunds.map(({ since }) => since)) };
 }
 
 /** The steps follow each other, and `total` ends with the response. */

@@ -33,7 +33,8 @@ export class JourneysController {
     const { partition = null, offset = null } = first ?? {};
     const isInLog = partition !== null && offset !== null;
     const replicas = isInLog ? await this.replicas.timesOf({ topic: reservationEvents.name, partition }, offset) : [];
-    return orderJourney({ timing, reservations, replicas, seatMapAt, now: Date.now() });
+    const payment = await this.bookings.readPayment(orderId);
+    return orderJourney({ timing, reservations, payment, replicas, seatMapAt, now: Date.now() });
   }
 
   @Get('refund')
@@ -42,11 +43,13 @@ export class JourneysController {
     @Param('orderId', { schema: orderIdSchema }) orderId: string,
     @Query('timing', { schema: timingSchema }) timing: string,
   ): Promise<Journey> {
-    const reservations = await this.bookings.readOrderTimes(orderId);
     const cancellation = this.log.cancellationOf(orderId);
+    // Seats that were returned before are not part of the cancellation.
+    const reservations = (await this.bookings.readOrderTimes(orderId)).filter(({ reason }) => reason !== 'RETURNED');
+    const payment = await this.bookings.readPayment(orderId);
     const seatIds = reservations.map(({ seatId }) => seatId);
     const [record] = cancellation;
     const seatMapAt = record === undefined ? null : this.seatMap.changedAt(seatIds, false, record.occurredAt);
-    return refundJourney({ timing, reservations, cancellation, seatMapAt, now: Date.now() });
+    return refundJourney({ timing, reservations, payment, cancellation, seatMapAt, now: Date.now() });
   }
 }

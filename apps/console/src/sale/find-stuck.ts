@@ -46,7 +46,7 @@ function oldOutbox({ messages, oldestMs }: SaleStatistics['outbox']): StuckItem 
     type: 'outbox-old',
     id: 'outbox',
     sinceMs: oldestMs,
-    cause: `${messages} ${messages === 1 ? 'message has' : 'messages have'} not been published, so refunds are delayed.`,
+    cause: `${messages} ${messages === 1 ? 'message has' : 'messages have'} not been published, so captures and refunds are delayed.`,
     remedy: 'Check that outbox-relay is running and can reach the brokers.',
   };
 }

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { refundEvents, reservationEvents } from '@seatlog/booking';
+import { paymentEvents, refundEvents, reservationEvents } from '@seatlog/booking';
 import type { KafkaClient, TopicPartitionOffset } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { CONFIGURATION } from '@seatlog/service/nest';
@@ -13,6 +13,7 @@ const MAX_USUAL_LAG = 500;
 const MAX_READING_AGE_MS = 5000;
 const RESERVATIONS = reservationEvents.name;
 const REFUNDS = refundEvents.name;
+const PAYMENTS = paymentEvents.name;
 
 interface Reader extends Pick<ServiceLag, 'service' | 'group' | 'topic'> {
   /** The seat projector assigns partitions to itself, so its group is always empty. */
@@ -69,6 +70,7 @@ export class LagService {
       { service: 'reservation-worker', group: CONSUMER_GROUP, topic: RESERVATIONS },
       { ...map, topic: RESERVATIONS },
       { service: 'refund-notifier', group: REFUND_GROUP, topic: REFUNDS },
+      { service: 'refund-notifier', group: 'payments', topic: PAYMENTS, isOptional: true },
       { service: 'event-statistics', group: 'event-statistics', topic: RESERVATIONS, isOptional: true },
       { ...map, topic: REFUNDS },
       ...(PARTITION_KEY === 'user' ? [] : [RESERVATIONS, REFUNDS].map((topic) => ({ ...states, topic }))),
@@ -79,7 +81,7 @@ export class LagService {
   async #ranges(signal: AbortSignal): Promise<ReadonlyMap<string, readonly PartitionRange[]>> {
     const admin = this.kafka.admin();
     const ranges = new Map<string, readonly PartitionRange[]>();
-    for (const { name: topic, partitions: described } of await admin.describeTopics([RESERVATIONS, REFUNDS], {
+    for (const { name: topic, partitions: described } of await admin.describeTopics([RESERVATIONS, REFUNDS, PAYMENTS], {
       signal,
     })) {
       const partitions = described.map((_, partition) => ({ topic, partition }));

@@ -8,7 +8,7 @@ import {
 } from '@seatlog/booking-database';
 import { abortable, errorMessage } from '@seatlog/runtime';
 import { SeatLock, type SeatState } from '@seatlog/seat-lock';
-import type { Sale, SaleSource, SaleStatistics, SeatComparison } from '@seatlog/view-contracts';
+import type { Sale, SaleMoney, SaleSource, SaleStatistics, SeatComparison } from '@seatlog/view-contracts';
 import { SeatMapService } from '../journeys/seat-map.service.ts';
 import { compareSeats } from './compare-seats.ts';
 import { DeadLetterService } from './dead-letter.service.ts';
@@ -28,6 +28,7 @@ const LOCKS = { SOLD: { state: 'SOLD' }, HELD: { state: 'HELD' }, FREE: { state:
 interface HallReading {
   readonly comparison: SeatComparison;
   readonly statistics: Omit<SaleStatistics, 'outbox'> | null;
+  readonly money: SaleMoney | null;
   readonly pendingOrders: readonly PendingOrder[];
   readonly prices: readonly number[];
 }
@@ -63,15 +64,27 @@ export class SaleService {
     const stored = await this.#from('database', async () => {
       await this.#loadCatalogue(requestedId);
       const { messages, oldestAgeMs: oldestMs } = await this.bookings.outboxBacklog();
-      return { outbox: { messages, oldestMs }, parked: await this.deadLetters.parkedKeys() };
+      const cancelledAt = event.cancelledAt?.toISOString();
+      return {
+        outbox: { messages, oldestMs },
+        parked: await this.deadLetters.parkedKeys(),
+        cancellation:
+          cancelledAt === undefined ? null : { cancelledAt, ...(await this.bookings.readCancellation(eventId)) },
+      };
     });
-    const { comparison, statistics, pendingOrders, prices } = await this.#recentHall(eventId, seats, stored !== null);
+    const { comparison, statistics, money, pendingOrders, prices } = await this.#recentHall(
+      eventId,
+      seats,
+      stored !== null,
+    );
     return {
       at: Date.now(),
       event: { eventId, name, currency, prices, startsAt: event.startsAt.toISOString() },
       events: events.map((other) => ({ eventId: other.eventId, name: other.name })),
       ...comparison,
       statistics: stored === null || statistics === null ? null : { ...statistics, outbox: stored.outbox },
+      money,
+      cancellation: stored?.cancellation ?? null,
       lag,
       attention: findStuck(lag ?? [], stored?.outbox, pendingOrders),
       parked: stored?.parked.slice(0, MAX_PARKED_KEYS) ?? [],
@@ -100,6 +113,7 @@ export class SaleService {
     return {
       comparison: compareSeats(seats, { log, database, lock }),
       statistics: rows === null ? null : statisticsOf(rows, seats),
+      money: rows === null ? null : await this.#from('database', () => this.bookings.readEventMoney(eventId)),
       pendingOrders: rows?.pendingOrders ?? [],
       prices: [...new Set(seats.map(({ price }) => price))].sort((one, other) => other - one),
     };

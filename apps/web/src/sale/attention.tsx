@@ -17,12 +17,13 @@ export function Attention({ sale }: { readonly sale: Sale }) {
   useLayoutEffect(() => message.current?.focus(), [resolution]);
   const { attention, parked, parkedCount, stuck } = sale;
   const sources = unavailableSources(sale);
+  const hasStuckMoney = (sale.money?.stuck ?? 0) > 0;
   const selected = parked.find(({ key }) => key === query['key']) ?? parked[0];
   return (
     <div class={styles['attention']}>
       <section aria-labelledby="attention">
         <h2 id="attention">Needs attention</h2>
-        {sources.length + attention.length + parkedCount + stuck === 0 && (
+        {sources.length + attention.length + parkedCount + stuck === 0 && !hasStuckMoney && (
           <p class="quiet">Nothing is stuck, and there are no dead letters.</p>
         )}
         <ul class={styles['items']}>
@@ -40,6 +41,12 @@ export function Attention({ sale }: { readonly sale: Sale }) {
               </p>
             </li>
           ))}
+          {hasStuckMoney && (
+            <li>
+              <b>Money is stuck</b>
+              <p>The payments are listed above, each with its cause.</p>
+            </li>
+          )}
           {stuck > 0 && (
             <li>
               <b>{countOf(stuck, 'seat differs', 'seats differ')} between the copies</b>

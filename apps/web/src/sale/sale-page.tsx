@@ -7,6 +7,8 @@ import { useAction } from '../console/use-action.ts';
 import { countOf, formatDuration, formatStart, formatTime } from '../page/formats.ts';
 import { useSubject } from '../stream/use-subject.ts';
 import { Attention } from './attention.tsx';
+import { CancelEventDialog, CancellationProgress } from './cancel-event.tsx';
+import { Money } from './money.tsx';
 import { SaleFigures } from './sale-figures.tsx';
 import { headingOf, leadOf } from './sale-texts.ts';
 import { ThreeCounts } from './three-counts.tsx';
@@ -15,12 +17,13 @@ export function SalePage() {
   const { query, route } = useLocation();
   const { value, error } = useSubject<Sale>(query['event'] === undefined ? 'sale' : `sale/${query['event']}`);
   const [paused, setPaused] = useState<Sale | null>(null);
+  const [isCancelling, setCancelling] = useState(false);
   const rebuild = useAction();
   const sale = paused ?? value;
   if (sale === null)
     return error === null ? <Loading /> : <Page title="Sale" heading="The sale can't be shown" lead={error} />;
 
-  const { event, events, rebuilt } = sale;
+  const { event, events, rebuilt, money, cancellation } = sale;
   const showEvent = (eventId: string) => {
     setPaused(null);
     route(`/sale?event=${eventId}`);
@@ -57,14 +60,22 @@ export function SalePage() {
           Rebuild the seat map
         </button>
       )}
+      {cancellation === null && (
+        <button type="button" class="button small" onClick={() => setCancelling(true)}>
+          Cancel the event…
+        </button>
+      )}
     </>
   );
   return (
     <Page title={`Sale of ${event.name}`} where={where} actions={actions} heading={headingOf(sale)} lead={leadOf(sale)}>
       <FailureMessage failure={rebuild.failure} />
-      <ThreeCounts sale={sale} />
+      {cancellation !== null && <CancellationProgress cancellation={cancellation} currency={event.currency} />}
+      {cancellation === null && <ThreeCounts sale={sale} />}
+      {money !== null && <Money sale={sale} money={money} />}
       <SaleFigures sale={sale} />
       <Attention sale={sale} />
+      {isCancelling && <CancelEventDialog event={event} onClose={() => setCancelling(false)} />}
     </Page>
   );
 }

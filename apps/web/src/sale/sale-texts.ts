@@ -17,13 +17,15 @@ export const unavailableSources = ({ unavailable }: Sale) => Object.keys(unavail
 export const unavailableSince = (sale: Sale, source: SaleSource): string =>
   `Unavailable since ${formatTime(sale.unavailable[source]?.since ?? sale.at)}`;
 
-export function headingOf({ sold, stuck, inFlight, differences, latest }: Sale): string {
+export function headingOf({ sold, stuck, inFlight, differences, latest, event, cancellation }: Sale): string {
+  if (cancellation) return `${event.name} is cancelled`;
   const count = sold.log ?? sold.database ?? sold.lock;
   if (count === null) return 'The number of sold seats is not available';
   const seats = `${countOf(count, 'seat is', 'seats are')} sold`;
   const isDelayed = latest.some((seat) => isWaitingForRow(seat) && seat.ageMs > USUAL_DELAY_MS);
   if (stuck === 0 && isDelayed)
     return `${seats}, and ${countOf(inFlight, 'of them is', 'of them are')} on the way to the database`;
+  if (stuck === 0 && inFlight > 0) return `${seats}, and ${countOf(inFlight, 'change is', 'changes are')} in flight`;
   if (stuck === 0) return Object.values(sold).includes(null) ? seats : `${seats}, and log, database and lock agree`;
   if (differences.every(isWaitingForRow))
     return `${seats}, and ${countOf(stuck, 'of them is', 'of them are')} stuck on the way to the database`;
@@ -37,8 +39,11 @@ export function leadOf(sale: Sale): string {
   if (source !== undefined)
     return `${SOURCE_NAMES[source]} does not respond. The figures that depend on it will return when it does.`;
   if (item !== undefined) return `${titleOf(item)}. ${item.remedy}`;
+  if ((sale.money?.stuck ?? 0) > 0) return 'Money is stuck at the payment provider. The payments are listed below.';
   if (sale.parkedCount > 0)
     return `${countOf(sale.parkedCount, 'key has', 'keys have')} records that the workers could not process.`;
+  if (sale.cancellation !== null)
+    return 'The sale has stopped, and every order is refunded once. This continues without this page.';
   return 'Every sale is written to the log first. A worker then inserts its row, and marks the seat as sold in the lock.';
 }
 

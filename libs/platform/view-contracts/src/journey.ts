@@ -17,6 +17,9 @@ export const hopNames = [
   'relay',
   'refund-notice',
   'seat-free',
+  'capture',
+  'refund',
+  'release',
 ] as const;
 
 /** A hop has a start and an end, or one time. Times are in milliseconds since the request arrived. */

@@ -40,6 +40,42 @@ export interface SaleStatistics {
   readonly outbox: { readonly messages: number; readonly oldestMs: number };
 }
 
+export interface StuckPayment {
+  readonly orderId: string;
+  readonly reference: string;
+  readonly problem: 'refund-failed' | 'no-response' | 'capture-failed';
+  /** The provider's reason, or the latest error. */
+  readonly reason: string;
+  readonly amount: number;
+}
+
+/** The money of an event by Seatlog's record. `POST /api/payments/:orderId/retry` with `{ reference }` retries a payment. */
+export interface SaleMoney {
+  /** Reserved at the provider, and neither captured nor cancelled yet. */
+  readonly authorized: number;
+  readonly captured: number;
+  readonly refunded: number;
+  /** Refunds that the provider has neither confirmed nor refused yet. */
+  readonly refunding: number;
+  /** Failed refunds, and payments about which the provider does not respond. */
+  readonly stuck: number;
+  readonly failedCaptures: number;
+  readonly stuckPayments: readonly StuckPayment[];
+}
+
+/** `GET /api/sale/:eventId/cancellation` is the dry run, and later the progress. `POST` cancels the event. */
+export interface EventCancellation {
+  /** Null in a dry run. */
+  readonly cancelledAt: string | null;
+  readonly orders: number;
+  readonly seats: number;
+  readonly amount: number;
+  /** Orders whose money the provider has refunded or released. */
+  readonly doneOrders: number;
+  readonly failedOrders: number;
+  readonly doneAmount: number;
+}
+
 export interface ServiceLag {
   readonly group: string;
   /** The app that consumes in this group. */
@@ -105,6 +141,9 @@ export interface Sale extends SeatComparison {
   };
   readonly events: readonly { readonly eventId: string; readonly name: string }[];
   readonly statistics: SaleStatistics | null;
+  readonly money: SaleMoney | null;
+  /** Null unless the event is cancelled. */
+  readonly cancellation: EventCancellation | null;
   readonly lag: readonly ServiceLag[] | null;
   readonly attention: readonly StuckItem[];
   /** The first parked keys of all events. */
