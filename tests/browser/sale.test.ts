@@ -273,13 +273,36 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     const [, payment = 0, , , inDatabase = 0, onMap = 0] = times;
     expect(Math.min(inDatabase, onMap)).toBeGreaterThanOrEqual(payment);
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, sold' }).waitFor();
+    await page.getByRole('listitem').getByText('Capture', { exact: true }).waitFor();
     await page.getByRole('button', { name: 'Cancel and get a refund' }).click();
     await page.getByRole('button', { name: 'Cancel and refund €95' }).click();
-    await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
-    for (const step of ['Row', 'Refund notice', 'Seats free']) {
+    await page.getByText('Refunded: €95').waitFor();
+    for (const step of ['Row in PostgreSQL', 'Refund', 'Seats free']) {
       await page.getByRole('listitem').getByText(step, { exact: true }).waitFor();
     }
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, available' }).waitFor();
+  });
+
+  it('P14, P15: a buyer returns one seat, and an operator cancels the event', async () => {
+    const { shop, page } = await openHall();
+    await chooseSeats(page, 'A-4-10', 'A-4-11');
+    await pay(page);
+    await page.getByRole('button', { name: 'Return single seats' }).click();
+    await page.getByRole('checkbox', { name: 'row 4, seat 11' }).check();
+    await page.getByRole('button', { name: 'Return and refund €95' }).click();
+    await page.getByText('Refunded: €95').waitFor();
+    const { apps, operatorSecret } = stack.endpoints;
+    const url = `${apps['console']}/api/sale/${shop.eventId}/cancellation`;
+    expect((await fetch(url, { method: 'POST' })).status).toBe(401);
+    const office = await openPage(`${apps['console']}/sale?event=${shop.eventId}#secret=${operatorSecret}`);
+    await office.getByRole('button', { name: 'Cancel the event' }).click();
+    await office.getByText('invalidates 1 ticket, and returns €95 to the buyers of 1 order').waitFor();
+    await office.getByLabel('To confirm').fill(shop.eventId);
+    await office.getByRole('button', { name: 'Cancel and refund' }).click();
+    await office.getByRole('heading', { name: '1 of 1 order refunded' }).waitFor();
+    await page.reload();
+    await page.getByRole('heading', { name: 'Sorry, this event has been cancelled' }).waitFor();
+    await page.getByText('Refunded: €190').waitFor();
   });
 
   it('W11: continues after a cut connection with changes only', async () => {

@@ -31,10 +31,11 @@ describe.runIf(hasBrowser)('a ticket that is not confirmed', () => {
       ['UNPROCESSABLE', 'a fault on our side kept us from booking one of these seats'],
       ['A_LATER_REASON', "we couldn't complete your order"],
     ] as const) {
-      expect(await show('REJECTED', reason)).toBe(`Sorry, ${text}. We're refunding €190.`);
+      expect(await show('REJECTED', reason)).toBe(`Sorry, ${text}.`);
     }
+    await page.getByText('Not charged: €190').waitFor();
     await page.getByRole('link', { name: 'My tickets' }).click();
-    await page.getByText('Not booked, refunded').waitFor();
+    await page.getByText('Not booked').waitFor();
   });
 
   it('W26: explains a long wait, and can be cancelled during it', async () => {

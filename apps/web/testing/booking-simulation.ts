@@ -142,6 +142,7 @@ export class BookingSimulation {
         ...seat,
         status,
         reason,
+        refund: ({ PENDING: null, CONFIRMED: null, CANCELLED: 'refunded', REJECTED: 'released' } as const)[status],
         source: status === 'PENDING' ? null : { partition: 3, offset: 1841 + index },
       })),
       nextPollMs: status === 'PENDING' ? 40 : null,

@@ -28,14 +28,14 @@ export function JourneyChart({ diagram }: { readonly diagram: JourneyDiagram }) 
       {steps.map(({ name, from, to, marks, notes, isBackground }) => (
         <li key={name}>
           <b>{name}</b>
-          <div data-background={isBackground}>
+          <div data-background={isBackground} data-cut={to > span}>
             {respondedAt !== null && <i class={styles['response']} style={`left:${at(respondedAt)}`} />}
-            <i class={styles['bar']} style={`left:${at(from)};width:max(3px,${at(to - from)})`} />
+            <i class={styles['bar']} style={`left:${at(from)};width:max(3px,${at(Math.min(to, span) - from)})`} />
             {marks.map((mark) => (
               <i key={mark} class={styles['mark']} style={`left:${at(mark)}`} />
             ))}
-            <span class={styles['ms']} style={`left:${at(to)}`} aria-hidden="true">
-              {texts.ms(to)}
+            <span class={styles['ms']} style={`left:${at(Math.min(to, span))}`} aria-hidden="true">
+              {texts.took(to - from)}
             </span>
             <span class="sr-only">{texts.duration(from, to)}</span>
           </div>

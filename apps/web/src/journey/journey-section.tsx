@@ -36,7 +36,7 @@ export function JourneySection({ reservationId, isRefund, timing = '', children 
       {diagram !== null && diagram.steps.length > 0 && (
         <>
           <header>
-            <h2>{texts.headline(diagram.shownAt, diagram.end, isRefund)}</h2>
+            <h2>{texts.headline(diagram, isRefund)}</h2>
             {diagram.respondedAt !== null && <small>{texts.waited(diagram.respondedAt)}</small>}
           </header>
           <JourneyChart diagram={diagram} />

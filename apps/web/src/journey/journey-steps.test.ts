@@ -8,35 +8,44 @@ describe('the diagram of a journey', () => {
   it('W9: shows each step of an order with its times', () => {
     const diagram = toDiagram(orderJourney(seats), false);
     expect(diagram.steps.map(({ name, to, isBackground }) => [name, to, isBackground])).toEqual([
-      ['Seat lock', 1.9, false],
-      ['Payment', 2.1, false],
-      ['Log', 6.4, false],
+      ['Lock in Redis', 1.9, false],
+      ['Authorization', 2.1, false],
+      ['Log in the broker', 6.4, false],
       ['Response', 9.1, false],
       ['Worker', 8, true],
-      ['Row', 16.9, true],
+      ['Row in PostgreSQL', 16.9, true],
       ['Seat map', 18.4, true],
+      ['Capture', 312, true],
     ]);
-    expect(diagram).toMatchObject({ respondedAt: 9.1, end: 18.4, ticks: [0, 5, 10, 15, 20] });
+    expect(diagram).toMatchObject({ respondedAt: 9.1, end: 312, ticks: [0, 5, 10, 15, 20] });
   });
 
   it('W9: explains the steps', () => {
     const notes = toDiagram(orderJourney(seats), false).steps.map((step) => step.notes);
     expect(notes).toEqual([
-      'A-4-18 and A-4-19, epochs 7 and 3',
-      'Card accepted',
+      'Your seats are locked together, epochs 7 and 3',
+      'The provider reserves the money',
       'Partition 3 at 1841: broker 2 at 3.0, 1 at 6.1, 3 at 6.4',
       'Order accepted',
       'Read together with 3 other records',
       'Written, then offset 1843 committed',
       'Shown as sold to everyone',
+      'Through the outbox: the provider takes the money',
     ]);
   });
 
   it('W10: shows the steps of a refund', () => {
     const names = (isRejected: boolean) =>
       toDiagram(refundJourney(seats, isRejected), true).steps.map(({ name }) => name);
-    expect(names(false)).toEqual(['Log', 'Response', 'Row', 'Outbox', 'Refund notice', 'Seats free']);
-    expect(names(true)).toEqual(['Row', 'Outbox', 'Refund notice']);
+    expect(names(false)).toEqual([
+      'Log in the broker',
+      'Response',
+      'Row in PostgreSQL',
+      'Outbox',
+      'Seats free',
+      'Refund',
+    ]);
+    expect(names(true)).toEqual(['Row in PostgreSQL', 'Outbox', 'Refund']);
   });
 
   it('omits unknown hops', () => {
@@ -44,7 +53,7 @@ describe('the diagram of a journey', () => {
     const known = hops.filter(({ what }) => what === 'lock' || what === 'publish');
     const diagram = toDiagram({ ...journey, hops: known }, false);
     expect(diagram.steps.map(({ notes }) => notes)).toEqual([
-      'A-4-18 and A-4-19, epochs 7 and 3',
+      'Your seats are locked together, epochs 7 and 3',
       'Partition 3 at 1841',
     ]);
     expect(diagram.respondedAt).toBeNull();
@@ -54,8 +63,8 @@ describe('the diagram of a journey', () => {
     const { hops, ...journey } = orderJourney(seats);
     const late = hops.map((hop) => (hop.what === 'row' ? { ...hop, to: 145.8 } : hop));
     const diagram = toDiagram({ ...journey, hops: late }, false);
-    expect(diagram.steps.slice(-2).map(({ name }) => name)).toEqual(['Seat map', 'Row']);
-    expect(diagram).toMatchObject({ shownAt: 18.4, end: 145.8 });
+    expect(diagram.steps.slice(-3).map(({ name }) => name)).toEqual(['Seat map', 'Row in PostgreSQL', 'Capture']);
+    expect(diagram).toMatchObject({ shownAt: 18.4, end: 312 });
   });
 
   it('has a scale with few round numbers, whatever the duration is', () => {

@@ -12,6 +12,8 @@ export interface JourneyStep {
   readonly notes: string;
   /** True if the buyer did not wait for this step. */
   readonly isBackground: boolean;
+  /** A capture or a refund, which is always the last line. */
+  readonly isAtProvider: boolean;
 }
 
 export interface JourneyDiagram {
@@ -20,9 +22,11 @@ export interface JourneyDiagram {
   readonly respondedAt: number | null;
   /** When everybody could see the result on the seat map, or null if that is unknown. */
   readonly shownAt: number | null;
+  /** Whether the provider has refunded or released the money; null until it has. */
+  readonly returned: 'refund' | 'release' | null;
   /** End of the last step. */
   readonly end: number;
-  /** Times of the scale. The last one is the end of the diagram. */
+  /** Times of the scale. The last one is the end of the diagram, which a step at the provider can exceed. */
   readonly ticks: readonly number[];
 }
 
@@ -36,27 +40,45 @@ const steps = [
   'row',
   'outbox',
   'relay',
-  'refund-notice',
   'seat-map',
   'seat-free',
+  'capture',
+  'refund',
+  'release',
 ] as const;
+/** These take so much longer that the scale would leave no room for the others. */
+const atProvider: ReadonlySet<string> = new Set(steps.slice(-3));
 const background: ReadonlySet<string> = new Set(steps.slice(4));
 
 export function toDiagram(journey: Journey, isRefund: boolean): JourneyDiagram {
   const { hops } = journey;
   const find = (what: Hop['what']) => hops.find((hop) => hop.what === what);
   const copies = hops.filter(({ what }) => what === 'append' || what === 'replica');
+  // The background reacts to the record in the log, so a step with only one time has lasted since then.
+  const published = find('committed') ?? find('publish');
+  const publishedAt = published === undefined ? 0 : endOf(published);
   const lines = steps.flatMap((what): JourneyStep[] => {
     const hop = find(what);
     if (hop === undefined) return [];
-    const to = endOf(hop);
-    const from = hop.from ?? to;
+    const to = Math.max(0, endOf(hop));
+    const from = Math.min(hop.from ?? publishedAt, to);
     const marks = what === 'publish' ? copies.map(endOf).filter((at) => at > from && at < to) : [];
     const notes = texts.notes(what, { journey, hop, copies, committed: find('offset-commit'), isRefund });
-    return [{ name: texts.steps[what], from, to, marks, notes, isBackground: background.has(what) }];
+    return [
+      {
+        name: texts.steps[what],
+        from,
+        to,
+        marks,
+        notes,
+        isBackground: background.has(what),
+        isAtProvider: atProvider.has(what),
+      },
+    ];
   });
   // Database and seat map are updated independently of each other.
-  lines.sort((a, b) => Number(a.isBackground) - Number(b.isBackground) || (a.isBackground ? a.to - b.to : 0));
+  const phaseOf = ({ isBackground, isAtProvider }: JourneyStep): number => Number(isBackground) + Number(isAtProvider);
+  lines.sort((a, b) => phaseOf(a) - phaseOf(b) || (a.isBackground ? a.to - b.to : 0));
   const response = find('response');
   const shown = find(isRefund ? 'seat-free' : 'seat-map');
   const end = Math.max(0, ...lines.map(({ to }) => to));
@@ -64,8 +86,11 @@ export function toDiagram(journey: Journey, isRefund: boolean): JourneyDiagram {
     steps: lines,
     respondedAt: response === undefined ? null : endOf(response),
     shownAt: shown === undefined ? null : endOf(shown),
+    returned: (['refund', 'release'] as const).find((what) => find(what) !== undefined) ?? null,
     end,
-    ticks: ticksUpTo(end),
+    ticks: ticksUpTo(
+      Math.max(0, ...hops.filter(({ what }) => !atProvider.has(what) && what !== 'refund-notice').map(endOf)),
+    ),
   };
 }
 

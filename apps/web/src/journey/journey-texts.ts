@@ -9,12 +9,16 @@ interface StepContext {
   readonly isRefund: boolean;
 }
 
+interface Outcome {
+  readonly shownAt: number | null;
+  readonly end: number;
+  readonly returned: 'refund' | 'release' | null;
+}
+
 const list = (items: readonly (string | number)[]): string =>
   new Intl.ListFormat('en-GB', { type: 'conjunction' }).format(items.map(String));
 
 const ms = (value: number): string => value.toFixed(1);
-
-const labelOf = (seatId: string): string => seatId.slice(seatId.indexOf(':') + 1);
 
 function describeRecord({ journey, copies }: StepContext): string {
   const [record] = journey.seats;
@@ -27,10 +31,10 @@ function describeRecord({ journey, copies }: StepContext): string {
 const notes: Partial<Record<Hop['what'], (context: StepContext) => string>> = {
   lock: ({ journey }) => {
     const epochs = journey.seats.flatMap(({ epoch }) => epoch ?? []);
-    const seats = list(journey.seats.map(({ seatId }) => labelOf(seatId)));
+    const seats = journey.seats.length === 1 ? 'Your seat is locked' : 'Your seats are locked together';
     return epochs.length === 0 ? seats : `${seats}, ${epochs.length === 1 ? 'epoch' : 'epochs'} ${list(epochs)}`;
   },
-  payment: () => 'Card accepted',
+  payment: () => 'The provider reserves the money',
   publish: describeRecord,
   response: ({ isRefund }) => (isRefund ? 'Cancellation accepted' : 'Order accepted'),
   read: ({ hop: { records = 1 } }) =>
@@ -43,35 +47,39 @@ const notes: Partial<Record<Hop['what'], (context: StepContext) => string>> = {
   },
   outbox: () => 'Refund notice picked up by the relay',
   relay: () => 'Refund notice published',
-  'refund-notice': ({ hop: { partition, offset } }) =>
-    partition === undefined ? 'Sent' : `Sent, partition ${partition} at ${offset}`,
   'seat-map': () => 'Shown as sold to everyone',
   'seat-free': () => 'Shown as available to everyone',
+  capture: () => 'Through the outbox: the provider takes the money',
+  refund: () => 'Through the outbox: the provider confirms the refund',
+  release: () => 'Through the outbox: the provider releases the money',
 };
 
 export const journeyTexts = {
   steps: {
-    lock: 'Seat lock',
-    payment: 'Payment',
-    publish: 'Log',
+    lock: 'Lock in Redis',
+    payment: 'Authorization',
+    publish: 'Log in the broker',
     response: 'Response',
     read: 'Worker',
-    row: 'Row',
+    row: 'Row in PostgreSQL',
     outbox: 'Outbox',
     relay: 'Relay',
-    'refund-notice': 'Refund notice',
     'seat-map': 'Seat map',
     'seat-free': 'Seats free',
+    capture: 'Capture',
+    refund: 'Refund',
+    release: 'Release',
   },
   notes: (what: Hop['what'], context: StepContext) => notes[what]?.(context) ?? '',
   response: 'response',
   ms,
   unit: (value: number) => `${value} ms`,
-  headline: (shownAt: number | null, end: number, isRefund: boolean) => {
+  took: (value: number) =>
+    value < 1000 ? `${value < 100 ? ms(value) : value.toFixed(0)} ms` : `${(value / 1000).toFixed(1)} s`,
+  headline: ({ shownAt, end, returned }: Outcome, isRefund: boolean) => {
     if (!isRefund) return shownAt === null ? `${ms(end)} ms so far` : `${ms(shownAt)} ms from click to seat map`;
-    return shownAt !== null
-      ? `Refunded, and the seats are free again after ${ms(end)} ms`
-      : `Refunded after ${ms(end)} ms`;
+    const money = { refund: 'Refunded', release: 'Not charged', none: 'The refund is on its way' }[returned ?? 'none'];
+    return shownAt === null ? money : `${money}, and the seats are free again after ${ms(shownAt)} ms`;
   },
   waited: (respondedAt: number) => `You waited ${ms(respondedAt)} ms. The rest ran in the background.`,
   /** For screen readers: the bar of a step. */

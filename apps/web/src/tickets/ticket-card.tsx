@@ -19,7 +19,9 @@ interface TicketCardProps {
 /** Looks like a printed ticket, with a stub that shows where the seats are. */
 export function TicketCard({ plan, status, amount, stored }: TicketCardProps) {
   const layout = useMemo(() => new HallLayout(plan), [plan]);
-  const seats = status.seats.flatMap(({ seatId }) => layout.seatOf(seatId) ?? []);
+  // Returned seats are left out while the order has others.
+  const shown = status.seats.filter((seat) => status.status !== 'CONFIRMED' || seat.status === 'CONFIRMED');
+  const seats = shown.flatMap(({ seatId }) => layout.seatOf(seatId) ?? []);
   const rows = [...new Set(seats.map((seat) => layout.rowOf(seat)))];
   const hasEnded = status.status === 'CANCELLED' || status.status === 'REJECTED';
   const card = stored?.card ?? '';
@@ -29,14 +31,8 @@ export function TicketCard({ plan, status, amount, stored }: TicketCardProps) {
         <h2>{plan.name}</h2>
         <p>{formatStart(plan.startsAt)}</p>
         <dl class={styles['facts']}>
-          <dt>{hasEnded ? texts.refunded : texts.paid}</dt>
-          <dd>{hasEnded ? texts.refundedTo(amount, card) : texts.paidWith(amount, card)}</dd>
-          {stored !== undefined && (
-            <>
-              <dt>{texts.name}</dt>
-              <dd>{stored.buyer}</dd>
-            </>
-          )}
+          <dt>{hasEnded ? texts.total : texts.paid}</dt>
+          <dd>{hasEnded ? amount : texts.paidWith(amount, card)}</dd>
           <dt>{texts.order}</dt>
           <dd>
             <code>{status.reservationId.slice(0, 8)}</code>

@@ -1,10 +1,10 @@
 /** A ticket, the journey of its order, and its cancellation. */
-import { useSignal } from '@preact/signals';
 import type { ReservationStatus, SeatingPlan } from '@seatlog/view-contracts';
 import { useEffect, useMemo } from 'preact/hooks';
 import { JourneySection } from '../journey/journey-section.tsx';
 import { announce } from '../page/announcer.tsx';
 import { formatMoney } from '../page/formats.ts';
+import { HallLayout } from '@seatlog/seating-plans';
 import { GhostBar } from '../shop/ghost-bar.tsx';
 import { NotFound } from '../shop/not-found.tsx';
 import { settings } from '../shop/settings.ts';
@@ -12,9 +12,11 @@ import { TopBar } from '../shop/top-bar.tsx';
 import { useLoaded } from '../page/use-loaded.ts';
 import { useTitle } from '../page/use-title.ts';
 import { Icon } from '../theme/icon.tsx';
-import { CancelDialog } from './cancel-dialog.tsx';
+import { GiveBack } from './give-back.tsx';
 import { Order } from './order.ts';
+import { Refunds } from './refunds.tsx';
 import { TicketCard } from './ticket-card.tsx';
+import { TicketCodes } from './ticket-codes.tsx';
 import { tickets, updateTicket } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
@@ -63,28 +65,30 @@ interface TicketViewProps {
 }
 
 function TicketView({ token, order, status: current, plan }: TicketViewProps) {
-  const isAsking = useSignal(false);
+  const layout = useMemo(() => new HallLayout(plan), [plan]);
+  const placeOf = (seatId: string): string => texts.seat(layout, seatId);
   const { status, seats, reservationId } = current;
   const stored = tickets.value.find((ticket) => ticket.token === token);
   const amount = formatMoney({
     amount: seats.reduce((sum, { price }) => sum + price.amount, 0),
     currency: plan.currency,
   });
-  const title = texts.status(current, amount);
+  const title = texts.status(current);
   const hasEnded = status === 'CANCELLED' || status === 'REJECTED';
+  // The tick is for what the buyer has asked for.
+  const isBadNews = hasEnded && current.reason !== 'BUYER';
   const isFinal = plan.refundableUntil !== undefined && Date.parse(plan.refundableUntil) < Date.now();
 
   const cancellation = isFinal ? (
     <small>{texts.refundableUntil(plan.refundableUntil ?? '')}</small>
   ) : (
-    <button
-      type="button"
-      class="button"
-      aria-disabled={order.isCancelling.value}
-      onClick={() => (isAsking.value = !order.isCancelling.value)}
-    >
-      {order.isCancelling.value ? texts.cancelling : texts.cancel}
-    </button>
+    <GiveBack
+      order={order}
+      status={current}
+      placeOf={placeOf}
+      card={stored?.card ?? ''}
+      onAccepted={(refundTiming) => updateTicket(token, { refundTiming })}
+    />
   );
 
   useTitle(title);
@@ -95,11 +99,13 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
 
   return (
     <>
-      <h1 data-status={status}>
-        {status !== 'PENDING' && <Icon name={status === 'REJECTED' ? 'close' : 'tick'} size={26} />}
+      <h1 data-status={status} data-bad={isBadNews}>
+        {status !== 'PENDING' && <Icon name={isBadNews ? 'close' : 'tick'} size={26} />}
         {title}
       </h1>
       <TicketCard plan={plan} status={current} amount={amount} stored={stored} />
+      <Refunds status={current} placeOf={placeOf} card={stored?.card ?? ''} />
+      {!hasEnded && <TicketCodes token={token} status={current} />}
       {order.refusal.value !== null && (
         <p class="message alarm" role="alert">
           {texts.notCancelled(order.refusal.value)}
@@ -116,30 +122,18 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
       )}
       {status !== 'PENDING' && (
         <JourneySection
-          key={hasEnded}
+          key={`${hasEnded} ${hasEnded && seats.every(({ refund }) => refund === 'refunded')}`}
           reservationId={reservationId}
           isRefund={hasEnded}
           timing={hasEnded ? stored?.refundTiming : stored?.timing}
         >
-          {hasEnded && (
+          {hasEnded && current.reason !== 'EVENT_CANCELLED' && (
             <a class="button" href={`/hall/${plan.eventId}`}>
               {texts.chooseOthers}
             </a>
           )}
           {!hasEnded && cancellation}
         </JourneySection>
-      )}
-      {isAsking.value && (
-        <CancelDialog
-          seats={seats.length}
-          amount={amount}
-          card={stored?.card ?? ''}
-          onConfirm={() => {
-            isAsking.value = false;
-            void order.cancel((refundTiming) => updateTicket(token, { refundTiming }));
-          }}
-          onClose={() => (isAsking.value = false)}
-        />
       )}
     </>
   );

@@ -23,28 +23,50 @@ function rejectionOf(reason: string | null, seats: number): string {
   }
 }
 
+const CANCELLATIONS: Readonly<Record<string, string>> = {
+  EVENT_CANCELLED: 'Sorry, this event has been cancelled',
+  OPERATOR: 'The organiser has cancelled your reservation',
+  PAYMENT_FAILED: 'Sorry, your card could not be charged, so your reservation is cancelled',
+};
+
+const cardOf = (card: string): string => (card === '' ? 'your card' : `the card ending in ${card}`);
+
 export const ticketTexts = {
   title: 'My tickets',
   none: "You don't have any tickets yet. Tickets that you buy in this browser appear here.",
   choose: 'Choose seats',
   stored: 'Tickets are kept in this browser. Save the link of a ticket to open it on another device.',
   cancelled: 'Cancelled',
-  rejected: 'Not booked, refunded',
+  rejected: 'Not booked',
 
   ticket: 'Ticket',
-  status: ({ status, reason, seats }: ReservationStatus, amount: string) =>
+  status: ({ status, reason, seats }: ReservationStatus) =>
     ({
       PENDING: 'Your order is being recorded …',
       CONFIRMED: 'Your reservation is confirmed',
-      CANCELLED: 'Your reservation is cancelled',
-      REJECTED: `Sorry, ${rejectionOf(reason, seats.length)}. We're refunding ${amount}.`,
+      CANCELLED: CANCELLATIONS[reason ?? ''] ?? 'Your reservation is cancelled',
+      REJECTED: `Sorry, ${rejectionOf(reason, seats.length)}.`,
     })[status],
   delayed: "This is taking longer than usual. Please don't order again: this page shows the result when there is one.",
   paid: 'Paid',
-  refunded: 'Refunded',
+  total: 'Total',
+  refund: {
+    'on-its-way': { title: 'Refund on its way', note: () => 'We are waiting for the payment provider to confirm it.' },
+    refunded: {
+      title: 'Refunded',
+      note: (card: string) => `Your bank may take a few days to show it on ${cardOf(card)}.`,
+    },
+    released: {
+      title: 'Not charged',
+      note: (card: string) => `The amount was only reserved on ${cardOf(card)}, and has been released.`,
+    },
+    failed: {
+      title: 'Refund delayed',
+      note: () =>
+        'The payment provider could not make the refund. The organiser can see this, and still owes you the money.',
+    },
+  },
   paidWith: (amount: string, card: string) => (card === '' ? amount : `${amount}, card ending in ${card}`),
-  refundedTo: (amount: string, card: string) => (card === '' ? amount : `${amount} to the card ending in ${card}`),
-  name: 'Name',
   order: 'Order',
   section: 'Section',
   row: 'Row',
@@ -60,7 +82,19 @@ export const ticketTexts = {
       }),
     )}`;
   },
+  seat: (layout: HallLayout, seatId: string) => {
+    const seat = layout.seatOf(seatId);
+    if (seat === null) return 'A seat that is no longer in the plan';
+    const { label, section } = layout.rowOf(seat);
+    const name = section.label.length > 1 ? section.label : `Section ${section.label}`;
+    if (section.isStanding) return `${name}, standing`;
+    return `${name}, ${label === '' ? '' : `row ${label}, `}seat ${layout.labelOf(seat)}`;
+  },
   cancel: 'Cancel and get a refund …',
+  returnSome: 'Return single seats …',
+  whichSeats: 'Which seats do you want to return?',
+  othersStay: 'You get their price back. Your other seats stay valid.',
+  returnChosen: (seats: number, amount: string) => (seats === 0 ? 'Return' : `Return and refund ${amount}`),
   cancelling: 'Cancelling …',
   notCancelled: ({ detail }: Problem) => `Your order has not been cancelled. ${detail}. Your ticket is still valid.`,
   chooseOthers: 'Choose other seats',

@@ -1,0 +1,48 @@
+import type { ReservationStatus } from '@seatlog/view-contracts';
+import { useState } from 'preact/hooks';
+import { CancelDialog } from './cancel-dialog.tsx';
+import { hasEnded, type Order } from './order.ts';
+import styles from './refunds.module.css';
+import { ticketTexts as texts } from './tickets-texts.ts';
+
+interface GiveBackProps {
+  readonly order: Order;
+  readonly status: ReservationStatus;
+  readonly placeOf: (seatId: string) => string;
+  readonly card: string;
+  readonly onAccepted: (timing: string) => void;
+}
+
+/** The buttons that cancel an order and that return single seats (P14). A used ticket cannot be given back. */
+export function GiveBack({ order, status, placeOf, card, onAccepted }: GiveBackProps) {
+  const [asking, setAsking] = useState<'all' | 'some' | null>(null);
+  const remaining = status.seats.filter((seat) => !hasEnded(seat));
+  const seats = remaining
+    .filter(({ admitted }) => admitted !== true)
+    .map(({ seatId, price }) => ({ seatId, place: placeOf(seatId), amount: price.amount }));
+  const isBusy = order.isCancelling.value;
+  const button = (kind: 'all' | 'some', text: string) => (
+    <button type="button" class="button" aria-disabled={isBusy} onClick={() => setAsking(isBusy ? null : kind)}>
+      {text}
+    </button>
+  );
+  return (
+    <div class={styles['buttons']}>
+      {status.status === 'CONFIRMED' && remaining.length > 1 && seats.length > 0 && button('some', texts.returnSome)}
+      {seats.length === remaining.length && button('all', isBusy ? texts.cancelling : texts.cancel)}
+      {asking !== null && (
+        <CancelDialog
+          seats={seats}
+          isChoice={asking === 'some'}
+          currency={status.seats[0]?.price.currency ?? ''}
+          card={card}
+          onConfirm={(seatIds) => {
+            setAsking(null);
+            void order.giveBack(seatIds, onAccepted);
+          }}
+          onClose={() => setAsking(null)}
+        />
+      )}
+    </div>
+  );
+}
