@@ -20,6 +20,7 @@ const OUTPUTS = {
   'demo --smoke': 'smokeOutput',
   'seatlog consume --json': 'recordDocument',
   'seatlog events apply --json': 'EventsApplyOutput',
+  'seatlog events cancel --json': 'EventsCancelOutput',
   'seatlog events list --json': 'EventsListOutput',
   'seatlog events show --json': 'EventsShowOutput',
   'seatlog lab drill': 'drillOutput',

@@ -36,6 +36,16 @@ export function addEventsCommand(program: CommandUnknownOpts, context: Context):
     .argument('<id>')
     .option('--json', 'print the result as one line of JSON')
     .action((id, options) => run(({ showEvent }) => showEvent(context, id, options)));
+  withDatabase('cancel', 'stop the sale of an event and refund all its orders; repeat it to see the progress')
+    .argument('<id>')
+    .option('--dry-run', 'only print how many orders and how much money it concerns')
+    .option('--yes', 'do not ask for confirmation')
+    .option('--no-wait', 'do not wait for the refunds')
+    .option('--json', 'print the result as one line of JSON')
+    .action(async (id, options) => {
+      const { cancelEvent } = await import('./cancel-event.ts');
+      await abortable(cancelEvent(context, id, options), context.terminal.signal);
+    });
   withDatabase('export', 'write an event as an event file with a seat list')
     .argument('<id>')
     .argument('[folder]', 'existing files are not replaced', '.')

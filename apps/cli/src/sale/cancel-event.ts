@@ -1,0 +1,107 @@
+/** `seatlog events cancel` (P15). The notifier does the work, so the command can be interrupted and repeated. */
+import { createInterface } from 'node:readline/promises';
+import { formatMoney } from '@seatlog/booking';
+import { BookingRepository, type CancellationProgress } from '@seatlog/booking-database';
+import { quoted, systemSleep, terminalText } from '@seatlog/runtime';
+import type { Context } from '../context.ts';
+import { OperationError, UsageError } from '../failures.ts';
+import { findShop, withDatabase } from './shop-database.ts';
+
+const POLL_MS = 500;
+const STALLED_AFTER_MS = 30_000;
+const BAR_CELLS = 30;
+
+interface CancelOptions {
+  readonly data?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+  readonly wait: boolean;
+  readonly json?: true;
+}
+
+interface EventsCancelOutput extends CancellationProgress {
+  readonly eventId: string;
+  readonly currency: string;
+  readonly cancelled: boolean;
+}
+
+export function cancelEvent(context: Context, eventId: string, options: CancelOptions): Promise<void> {
+  return withDatabase(findShop(options.data), async (database) => {
+    const bookings = new BookingRepository(database);
+    const event = await bookings.readEvent(eventId);
+    if (event === null) {
+      throw new OperationError(
+        `the event ${quoted(eventId)} does not exist`,
+        '`seatlog events list --all` shows the ids',
+      );
+    }
+    const { currency } = event;
+    const money = (amount: number): string => formatMoney({ amount, currency });
+    let progress = await bookings.readCancellation(eventId);
+    let cancelled = (event.cancelledAt ?? null) !== null;
+    const plan = `Cancelling ${terminalText(event.name)} stops its sale, invalidates ${count(progress.seats, 'ticket')}, and returns ${money(progress.amount)} to the buyers of ${count(progress.orders, 'order')}.`;
+    if (options.dryRun !== true) {
+      if (!cancelled) {
+        context.note(plan);
+        if (options.yes !== true) await confirm(context, eventId);
+        await bookings.cancelEvent(eventId);
+      }
+      cancelled = true;
+      if (options.wait) progress = await follow(context, () => bookings.readCancellation(eventId));
+    }
+    const { orders, doneOrders, failedOrders, doneAmount, amount } = progress;
+    const output: EventsCancelOutput = { eventId, currency, cancelled, ...progress };
+    const lines = cancelled
+      ? [
+          `${eventId} is cancelled: ${doneOrders} of ${count(orders, 'order')} refunded, ${money(doneAmount)} of ${money(amount)}`,
+        ]
+      : [plan, 'Dry run: nothing has changed.'];
+    if (failedOrders > 0) {
+      const { stuckPayments } = await bookings.readEventMoney(eventId);
+      for (const { orderId, reference, reason } of stuckPayments.filter(({ problem }) => problem === 'refund-failed')) {
+        lines.push(terminalText(`✗ order ${orderId}, payment ${reference}: ${reason}`));
+      }
+      lines.push(`${count(failedOrders, 'refund')} failed. Retry in the console, at /sale?event=${eventId}`);
+      context.exitCode = 1;
+    }
+    await context.write(`${options.json ? JSON.stringify(output) : lines.join('\n')}\n`);
+  });
+}
+
+async function confirm({ terminal: { stdin, stderr } }: Context, eventId: string): Promise<void> {
+  if (stdin.isTTY !== true) throw new UsageError('nothing was cancelled, because this cannot be undone', 'add --yes');
+  const terminal = createInterface({ input: stdin, output: stderr });
+  const answer = await terminal.question(`This cannot be undone. To confirm, type ${eventId}: `).catch(() => '');
+  terminal.close();
+  if (answer.trim() !== eventId) throw new OperationError('nothing was cancelled', `type ${eventId} to confirm`);
+}
+
+/** Shows a bar on a terminal, and else a line for every tenth of the orders. */
+async function follow(context: Context, read: () => Promise<CancellationProgress>): Promise<CancellationProgress> {
+  const { stdout, stderr, signal } = context.terminal;
+  let shown = { finished: -1, tenths: -1, at: 0 };
+  for (;;) {
+    const progress = await read();
+    const { orders, doneOrders, failedOrders } = progress;
+    const finished = doneOrders + failedOrders;
+    const share = orders === 0 ? 1 : finished / orders;
+    const bar = '█'.repeat(Math.floor(share * BAR_CELLS)).padEnd(BAR_CELLS, '░');
+    const line = `${bar} ${doneOrders} of ${orders}${failedOrders === 0 ? '' : `, ${failedOrders} failed`}`;
+    const tenths = Math.floor(share * 10);
+    if (stdout.isTTY === true) stderr.write(`\r\u001b[K${line}${share === 1 ? '\n' : ''}`);
+    else if (tenths !== shown.tenths) context.note(line);
+    if (share === 1) return progress;
+    if (finished !== shown.finished) shown = { finished, tenths, at: performance.now() };
+    if (performance.now() - shown.at > STALLED_AFTER_MS) {
+      shown.at = Infinity;
+      context.note(
+        '\nNo progress. Refunds can be pending for days; otherwise check refund-notifier, outbox-relay and the provider. Ctrl-C does not stop the refunds.',
+      );
+    }
+    await systemSleep(POLL_MS, signal);
+  }
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}
