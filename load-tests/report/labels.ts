@@ -141,6 +141,8 @@ const faultLabels: Readonly<Record<string, string>> = {
   'kill-api': 'booking API killed',
   'kill-relay': 'outbox relay killed',
   'kill-redis': 'Redis killed',
+  'kill-provider': 'payment provider killed',
+  'provider-outage': 'payment provider unavailable',
   'flush-redis': 'Redis emptied',
   'stop-postgres': 'PostgreSQL shut down',
   kill: 'process killed',

@@ -190,6 +190,19 @@ export const settingDefinitions = {
   'keep-alive': setting(TICKETING, 'whether buyers reuse connections', onOrOff('on')),
   web: setting(TICKETING, 'whether the seat projector and the console run', onOrOff('off')),
   guards: setting(TICKETING, 'what prevents a second sale of a seat', oneOf('all', 'index', 'none')),
+  provider: setting(
+    TICKETING,
+    'payment provider: instant and inside the apps, or the simulated service, which its settings and faults select',
+    oneOf('in-process', 'simulated'),
+  ),
+  'provider-latency': setting(TICKETING, 'median latency of the payment provider in ms', time('ms', 0, 0, 60_000)),
+  'provider-p99': setting(TICKETING, 'its p99 in ms; with 0, the latency is constant', time('ms', 0, 0, 60_000)),
+  'provider-limit': setting(TICKETING, 'requests per second that it allows; 0 is unlimited', integer(0, 0, 1_000_000)),
+  'provider-faults': setting(
+    TICKETING,
+    'its shares of declined, challenged, lost, errors, late-webhooks, doubled-webhooks and missing-webhooks, as in lost=0.05+challenged=0.1',
+    text('none', 'shares joined by +'),
+  ),
 
   script: setting(['bench'], 'benchmark and its options', text('codec', 'the arguments of npm run bench')),
 } as const;

@@ -3,7 +3,13 @@ import type { ApiResponse, NoResponse } from '@seatlog/shop-client';
 import type { Failure } from '../../engine/run-folder/attempt.ts';
 
 /** A shop that works gives these responses too. */
-const ORDINARY = new Set(['SEAT_TAKEN', 'NO_SEATS_AVAILABLE', 'PAYMENT_DECLINED', 'IDEMPOTENCY_IN_FLIGHT']);
+const ORDINARY = new Set([
+  'SEAT_TAKEN',
+  'NO_SEATS_AVAILABLE',
+  'PAYMENT_DECLINED',
+  'PAYMENT_ACTION_REQUIRED',
+  'IDEMPOTENCY_IN_FLIGHT',
+]);
 const MAX_DETAIL_LENGTH = 200;
 
 export const NOT_SENT = 'NOT_SENT';

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { reservationEvents } from '@seatlog/booking';
 import { FaultTarget, NamedFaults } from '../faults/index.ts';
 import { type Stack, supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
+import { configureSimulator } from '@seatlog/payments';
 import { Redis } from 'ioredis';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { FaultRecord } from '../../engine/run-folder/attempt.ts';
@@ -65,7 +66,9 @@ export class FaultInjector implements Disposable {
             await this.#sleep(durationMs - elapsedMs());
         } else {
           await beforeFault();
-          await (fault.type === 'flush' ? this.#flushRedis() : this.#restart(fault.process, fault.type));
+          if (fault.type === 'flush') await this.#flushRedis();
+          else if (fault.type === 'outage') await this.#interruptProvider();
+          else await this.#restart(fault.process, fault.type);
           killed.push(fault.process);
         }
       }
@@ -110,6 +113,14 @@ export class FaultInjector implements Disposable {
     this.onMessage('FLUSHALL in Redis');
     const redis = new Redis(this.#stack.endpoints.redisUrl).on('error', () => undefined);
     await redis.flushall().finally(() => redis.disconnect());
+  }
+
+  async #interruptProvider(): Promise<void> {
+    this.onMessage('the payment provider responds with 503');
+    const url = this.#stack.endpoints.paymentSimulatorUrl ?? '';
+    await configureSimulator(url, { outage: true });
+    await this.#sleep(STOPPED_MS);
+    await configureSimulator(url, { outage: false });
   }
 
   #sleep(ms: number): Promise<void> {

@@ -15,25 +15,29 @@ export interface Mix {
 
 export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0, leaving: 0.1 };
 
-/** Shares can be joined by `+`, because a comma separates the values of a matrix. */
 export function parseMix(text: string): Mix {
-  const mix: Record<keyof Mix, number> = { ...defaultMix };
+  return { ...defaultMix, ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]) };
+}
+
+/** Shares can be joined by `+`, because a comma separates the values of a matrix. */
+export function parseShares<Name extends string>(
+  flag: string,
+  text: string,
+  names: readonly Name[],
+): Partial<Record<Name, number>> {
+  const shares: Partial<Record<Name, number>> = {};
   for (const part of text.split(/[,+]/)) {
-    const [name = '', value = ''] = part.split('=').map(trimSpaces);
-    if (!isShareName(name)) {
-      throw new CommandError(`--mix ${part}: unknown share. Available shares: ${Object.keys(defaultMix).join(', ')}`);
-    }
+    const [typed, value = ''] = part.split('=').map(trimSpaces);
+    const name = names.find((each) => each === typed);
+    if (name === undefined)
+      throw new CommandError(`${flag} ${part}: unknown share. Available shares: ${names.join(', ')}`);
     try {
-      mix[name] = parseNumber(value, { min: 0, max: 1 });
+      shares[name] = parseNumber(value, { min: 0, max: 1 });
     } catch (error) {
       throw error instanceof InputError
-        ? new CommandError(`--mix ${part}: a share must be a number from 0 to 1`)
+        ? new CommandError(`${flag} ${part}: a share must be a number from 0 to 1`)
         : error;
     }
   }
-  return mix;
-}
-
-function isShareName(name: string): name is keyof Mix {
-  return Object.hasOwn(defaultMix, name);
+  return shares;
 }

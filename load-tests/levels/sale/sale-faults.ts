@@ -8,7 +8,7 @@ import type { Settings } from '../../engine/plan/settings.ts';
 
 type Action =
   | { readonly type: 'broker'; readonly fault: NamedFault }
-  | { readonly type: 'kill' | 'stop' | 'flush'; readonly process: string };
+  | { readonly type: 'kill' | 'stop' | 'flush' | 'outage'; readonly process: string };
 
 /** `atMs` is the earliest start, since the start of the measurement. */
 export type SaleFault = Action & { readonly atMs: number };
@@ -18,6 +18,8 @@ const processFaults = new Map<string, Action>([
   ['kill-api', { type: 'kill', process: 'booking-api' }],
   ['kill-relay', { type: 'kill', process: 'outbox-relay' }],
   ['kill-redis', { type: 'kill', process: 'redis' }],
+  ['kill-provider', { type: 'kill', process: 'payment-simulator' }],
+  ['provider-outage', { type: 'outage', process: 'payment-simulator' }],
   ['flush-redis', { type: 'flush', process: 'redis' }],
   ['stop-postgres', { type: 'stop', process: 'postgres' }],
 ]);
@@ -60,11 +62,12 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
   });
 }
 
-function processNames({ brokers, workers, web }: Settings): readonly string[] {
+function processNames({ brokers, workers, web, provider }: Settings): readonly string[] {
   return [
     ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
     ...Array.from({ length: workers }, (_, index) => `reservation-worker${index === 0 ? '' : `-${index + 1}`}`),
     ...['booking-api', 'outbox-relay', 'refund-notifier', 'postgres', 'redis'],
+    ...(provider === 'simulated' ? ['payment-simulator'] : []),
     ...(web === 'on' ? ['seat-projector', 'console'] : []),
   ];
 }

@@ -9,6 +9,7 @@ import type { Phase } from './generator.ts';
 import { parseMix } from './mix.ts';
 import { profiles } from './profiles.ts';
 import { needsProxies, saleFaults, victimOf } from './sale-faults.ts';
+import { simulatorSettingsOf } from './sale-provider.ts';
 import { BASKET_HOLD_MS } from './seat-requests.ts';
 import { createVenue, type Venue } from './venue.ts';
 
@@ -84,6 +85,7 @@ export function startSaleStack(context: SubjectContext, settings: Settings, venu
     workers,
     proxied: needsProxies(plan.cells.map((cell) => cell.settings)),
     ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
+    ...(settings.provider === 'simulated' ? { paymentSimulator: simulatorSettingsOf(settings) } : {}),
     appEnvironment: {
       SEATLOG_LAB: '1',
       WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',

@@ -14,6 +14,8 @@ it.each([
   [{ fault: 'kill-worker:0' }, 'from 1 to 999'],
   [{ fault: 'kill-api@10s' }, 'would start after the measurement'],
   [{ fault: 'kill:broker-4' }, 'Available processes: broker-1, broker-2, broker-3, reservation-worker,'],
+  [{ 'provider-faults': 'lots=0.1' }, 'Available shares: declined, challenged, lost'],
+  [{ 'provider-latency': 800, 'provider-p99': 500 }, 'below the median'],
   [{ fault: 'lose-leader' }, 'Use it with --level broker'],
 ])('the ticketing level rejects %j', (change, message) => {
   expect(() => level.normalize(settingsWith(change), {})).toThrow(message);
@@ -26,6 +28,12 @@ it.each([
 ])('%j never damages an external server', (change, external, message) => {
   expect(() => level.normalize(settingsWith(change), external)).toThrow(message);
   expect(() => level.normalize(settingsWith({ fault: 'kill-worker' }), external)).not.toThrow();
+});
+
+it('any setting or fault of the payment provider selects the simulated one', () => {
+  const changes = [{}, { 'provider-limit': 25 }, { 'provider-faults': 'lost=0.1' }, { fault: 'provider-outage' }];
+  const providers = changes.map((change) => level.normalize(settingsWith(change), {}).provider);
+  expect(providers).toEqual(['in-process', 'simulated', 'simulated', 'simulated']);
 });
 
 it('repeated faults are spread over the measurement', () => {

@@ -5,6 +5,7 @@ import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { parseMix } from './mix.ts';
 import { needsProxies, saleFaults, victimOf } from './sale-faults.ts';
+import { providerOf } from './sale-provider.ts';
 import { failsBroker, MAX_BUYERS, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
 import type { ShopAccess } from './target-trial.ts';
 
@@ -51,6 +52,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   const { brokers, guards, profile, rate, seconds, key } = requested;
   const settings: Settings = {
     ...requested,
+    provider: providerOf(requested),
     replicas: brokers,
     'min-isr': Math.max(1, brokers - 1),
     mode: guards === 'all' ? requested.mode : 'sync',
@@ -98,9 +100,12 @@ function checkExternal(settings: Settings, external: ExternalServices): void {
     BROKERS:
       external.brokers &&
       (fault('broker') || configs[0] || (settings.durability === 'synced' && '--durability synced')),
-    // Rows without events would fail every later audit of that database.
+    // Rows without events, or with payments at a provider that is gone, would fail every later audit of that database.
     DATABASE_URL:
-      external.databaseUrl && (fault('postgres') || (settings.mode === 'sync' && '--mode sync or --guards')),
+      external.databaseUrl &&
+      (fault('postgres') ||
+        (settings.provider === 'simulated' && 'A simulated --provider') ||
+        (settings.mode === 'sync' && '--mode sync or --guards')),
     REDIS_URL: external.redisUrl && fault('redis'),
   };
   for (const [variable, flag] of Object.entries(conflicts)) {
@@ -115,6 +120,8 @@ function notes(cells: readonly Settings[]): readonly string[] {
       `The session timeout of ${settings['session-timeout'] / 1000} s determines most of the failover time.`,
     settings.mode === 'sync' &&
       'With mode=sync, the booking API writes the rows itself. Only refunds and the ledger of the simulated payments use the brokers.',
+    settings.provider === 'simulated' &&
+      'The simulated payment provider runs on the same machine, and its CPU time counts.',
     settings.guards !== 'all' &&
       'With guards=index or none, neither the seat lock nor the booking rules reject a sold seat.',
   ]);

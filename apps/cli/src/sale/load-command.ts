@@ -74,6 +74,13 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--acks <acks>', 'acks of the producer in the booking API: all (default), 1 or 0')
     .option('--brokers <n>', 'number of brokers: 1 (default), or 3 that replicate all topics')
     .option('--workers <n>', 'number of reservation worker processes (default: 1)')
+    .option(
+      '--provider-latency <ms>',
+      'median latency of the payment provider (default: an instant one inside the apps)',
+    )
+    .option('--provider-p99 <ms>', 'p99 of that latency (default: it is constant)')
+    .option('--provider-limit <n>', 'requests per second that the provider allows')
+    .option('--provider-faults <shares>', 'as in lost=0.05,challenged=0.1; see seatlog lab run --help')
     .option('--web', 'also run the seat projector and the console')
     .option('--warm-up <n>', 'minimum seconds at half the rate before the measurement (default: 5)')
     .option('--fsync', 'make the brokers flush records to disk before they acknowledge them')

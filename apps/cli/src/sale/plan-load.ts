@@ -33,6 +33,10 @@ const OWN_SHOP = [
   'acks',
   'brokers',
   'workers',
+  'providerLatency',
+  'providerP99',
+  'providerLimit',
+  'providerFaults',
   'web',
   'warmUp',
   'fsync',
@@ -63,6 +67,10 @@ export function planLoad(options: LoadOptions, args: readonly string[], note: (l
     fault: [...fault, ...kill].join('+') || 'none',
     durability: options.fsync ? 'synced' : 'page-cache',
     'keep-alive': options.keepAlive ? 'on' : 'off',
+    'provider-latency': options.providerLatency,
+    'provider-p99': options.providerP99,
+    'provider-limit': options.providerLimit,
+    'provider-faults': options.providerFaults?.replaceAll(',', '+'),
     web: options.web ? 'on' : 'off',
   };
   const matrix = parseMatrix(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)));

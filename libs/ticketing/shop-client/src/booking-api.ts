@@ -1,5 +1,6 @@
 /** Client of the booking API. Returns network errors as `NoResponse` instead of throwing, and never retries. */
 import { crc32 } from 'node:zlib';
+import { passChallenge } from './pass-challenge.ts';
 import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse } from './http-client.ts';
 
 export type { ApiResponse, NoResponse };
@@ -50,7 +51,14 @@ export class BookingApi {
     return this.send({ method: 'POST', path: '/session' });
   }
 
-  reserve(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
+  /** Passes a challenge of the simulated payment provider, and then repeats the request to get its outcome. */
+  async reserve(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
+    const response = await this.#order(request);
+    const isPassed = response.status === 402 && (await passChallenge(response.body['challengeUrl']));
+    return isPassed ? this.#order(request) : response;
+  }
+
+  #order(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
     const { userId, session, seatIds, card, eventId, idempotencyKey, basketToken, expectedTotal } = request;
     const headers = this.#headersOf(session);
     headers['idempotency-key'] = idempotencyKey;

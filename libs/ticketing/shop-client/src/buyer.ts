@@ -29,7 +29,7 @@ const RETRIABLE_CODES = new Set([
   'SHUTTING_DOWN',
 ]);
 /** Retriable codes after which the seats may have been sold. */
-const AMBIGUOUS_CODES = new Set(['RESERVATION_UNKNOWN', 'IDEMPOTENCY_IN_FLIGHT']);
+const AMBIGUOUS_CODES = new Set(['RESERVATION_UNKNOWN', 'IDEMPOTENCY_IN_FLIGHT', 'PAYMENT_ACTION_REQUIRED']);
 
 export interface Order {
   readonly orderId: string;
