@@ -11,6 +11,7 @@ import {
   reservationDeadLetters,
   reservationEvents,
   seatStates,
+  SoldSeats,
 } from '@seatlog/booking';
 import { applyReservationEvents, type EventToSeed, migrate, openDatabase, putOnSale } from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
@@ -232,6 +233,27 @@ it('adds events that are put on sale while it runs', async () => {
   await putOnSale(services.databaseUrl, eventOf('recital'));
   const halls = () => fetch(`${url}/halls`).then((response) => response.json());
   await expect.poll(halls).toMatchObject([{ eventId: 'gala' }, { eventId: 'recital', counts: { free: 4 } }]);
+});
+
+it('E13: drops an event that is over, still serves its plan, and shows its sales again if it gets a new date', async () => {
+  const database = openDatabase({ url: services.databaseUrl, applicationName: 'test' });
+  const moveTo = (date: Date, revision: number) =>
+    database
+      .updateTable('events')
+      .set({ starts_at: date, sale_ends_at: date, refundable_until: date, revision })
+      .where('id', '=', 'gala')
+      .execute();
+  const load = (path: string) => fetch(`${url}/halls${path}`).then((response) => response.json());
+  const dropEvents = vi.spyOn(SoldSeats.prototype, 'dropEvents');
+  await moveTo(new Date(0), 2);
+  await expect.poll(() => dropEvents.mock.calls).toEqual([[new Set(['gala'])]]);
+  expect((dropEvents.mock.contexts[0] as SoldSeats).has('gala:A-1-1')).toBe(false);
+  expect(await load('')).toMatchObject([{ eventId: 'recital' }]);
+  expect(await load('/gala')).toMatchObject({ revision: 2, seats: 4 });
+  expect(await load('/gala/snapshot')).toMatchObject({ code: 'NOT_FOUND' });
+  await moveTo(new Date(), 3);
+  await expect.poll(() => load('/gala/snapshot')).toMatchObject({ revision: 3, states: 's...' });
+  await database.destroy();
 });
 
 it('T11: publishes the decisions of the database to seat-states, and starts from them', async () => {

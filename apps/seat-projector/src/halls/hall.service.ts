@@ -9,6 +9,7 @@ import type { HallProgress, HallSummary, SeatState } from '@seatlog/view-contrac
 import type { Configuration } from '../configuration.ts';
 import { ProjectedHall } from './hall.ts';
 import { Holds } from './holds.ts';
+import { type EncodedPlan, PastPlans } from './past-plans.ts';
 
 /** Changes are collected for this long. */
 const COLLECT_MS = 100;
@@ -30,10 +31,11 @@ interface SeatSet {
   has(seatId: string): boolean;
 }
 
-/** The halls of all events in the database, and their event streams. */
+/** The halls of all events that are not over, and their event streams. */
 @Injectable()
 export class HallService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #halls = new Map<string, LiveHall>();
+  readonly #pastPlans: PastPlans;
   #isLoaded = false;
   #soldSeats: SeatSet = new Set<string>();
   /** null if the sold seats are complete. */
@@ -49,6 +51,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CATALOGUE_REFRESH_MS'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
+    this.#pastPlans = new PastPlans(bookings);
     health.register('catalogue', () => {
       if (!this.#isLoaded) throw new Error('the events have not been loaded yet');
     });
@@ -86,17 +89,18 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   }
 
   /** Throws `NOT_FOUND` for an unknown event, and `SEAT_MAP_WARMING` until the events are loaded. */
-  plan(eventId: string): { readonly revision: number; readonly text: JsonText } {
+  async plan(eventId: string): Promise<EncodedPlan> {
+    if (this.#isLoaded && !this.#halls.has(eventId)) return this.#pastPlans.find(eventId);
     const { hall, plan } = this.#find(eventId);
     return { revision: hall.plan.revision, text: plan };
   }
 
-  /** Throws like `plan`. */
+  /** Throws like `plan`, and `NOT_FOUND` for an event that is over. */
   stream(eventId: string): EventStream {
     return this.#find(eventId).stream;
   }
 
-  /** Throws like `plan`, and `SEAT_MAP_WARMING` while the seat states are incomplete. */
+  /** Throws like `stream`, and `SEAT_MAP_WARMING` while the seat states are incomplete. */
   snapshot(eventId: string): Promise<JsonText> {
     const live = this.#find(eventId);
     const at = performance.now();
@@ -153,7 +157,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   #find(eventId: string): LiveHall {
     if (!this.#isLoaded) throw new BookingProblem('SEAT_MAP_WARMING');
     const live = this.#halls.get(eventId);
-    if (live === undefined) throw new BookingProblem('NOT_FOUND', `Event ${eventId} does not exist`);
+    if (live === undefined) throw new BookingProblem('NOT_FOUND', `Event ${eventId} does not exist, or is over`);
     return live;
   }
 
@@ -182,8 +186,9 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   async #loadEvents(): Promise<void> {
     const events = await this.bookings.readEvents();
     for (const event of events) await this.#loadIfChanged(event);
+    const current = new Set(events.map(({ eventId }) => eventId));
     for (const [eventId, { stream }] of this.#halls) {
-      if (events.some((event) => event.eventId === eventId)) continue;
+      if (current.has(eventId)) continue;
       this.#halls.delete(eventId);
       stream.close();
     }

@@ -29,13 +29,13 @@ export class HallsController {
 
   /** A revision never changes, so browsers and proxies can store it forever. */
   @Get(':eventId')
-  plan(
+  async plan(
     @Param('eventId') eventId: string,
     @Query('revision') revision: string | undefined,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): string | Buffer {
-    const plan = this.halls.plan(eventId);
+  ): Promise<string | Buffer> {
+    const plan = await this.halls.plan(eventId);
     if (revision !== undefined && revision !== String(plan.revision)) {
       throw new BookingProblem('NOT_FOUND', `The current revision of ${eventId} is ${plan.revision}`);
     }

@@ -34,6 +34,9 @@ interface Reading {
   /** Whether the topics had all their records when reading began. */
   readonly isComplete: boolean;
   workers: readonly WorkerPosition[];
+  /** The events of the halls when past events were last dropped, and those that were dropped. */
+  checkedEvents: string | null;
+  readonly droppedEvents: Set<string>;
 }
 
 /**
@@ -116,7 +119,16 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     consumer.assign(ranges.map(({ topic, partition, start }) => ({ topic, partition, offset: start })));
     this.#consumer = consumer;
     const unverified = new UnverifiedReservations(this.bookings, soldSeats, (seatId) => this.halls.update(seatId));
-    const reading: Reading = { consumer, positions, soldSeats, unverified, isComplete, workers };
+    const reading: Reading = {
+      consumer,
+      positions,
+      soldSeats,
+      unverified,
+      isComplete,
+      workers,
+      checkedEvents: null,
+      droppedEvents: new Set(),
+    };
     const ended = new AbortController();
     const repeat = async (what: string, intervalMs: number, action: () => unknown): Promise<void> => {
       while (!ended.signal.aborted) {
@@ -133,6 +145,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     void repeat('check the partitions', PARTITION_CHECK_INTERVAL_MS, () =>
       this.#checkPartitions(reading, ended.signal),
     );
+    void repeat('drop past events', PARTITION_CHECK_INTERVAL_MS, () => this.#dropPastEvents(reading));
     void repeat('verify reservations', VERIFY_INTERVAL_MS, () => unverified.verify());
     try {
       await this.#consume(reading, signal);
@@ -219,6 +232,24 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       }
     }
     return committed;
+  }
+
+  /** E13. Rebuilds if a dropped event has got a new date. */
+  async #dropPastEvents(reading: Reading): Promise<void> {
+    const { soldSeats, positions, droppedEvents } = reading;
+    const shown = [...this.halls.seatIds.keys()];
+    if (shown.some((eventId) => droppedEvents.has(eventId))) return this.rebuild();
+    if (shown.join() === reading.checkedEvents || positions.progress.read < positions.progress.of) return;
+    const unknown = soldSeats.eventIds.difference(new Set(shown));
+    // The halls may not have a new event yet.
+    const current = unknown.size === 0 ? [] : await this.bookings.readEvents();
+    const past = unknown.difference(new Set(current.map(({ eventId }) => eventId)));
+    if (past.size > 0) {
+      soldSeats.dropEvents(past);
+      this.logger.info({ events: [...past] }, 'past events dropped');
+    }
+    for (const eventId of past) droppedEvents.add(eventId);
+    reading.checkedEvents = shown.join();
   }
 
   /** Follows new partitions, and rebuilds if the seat map may have records that the workers will never get. */

@@ -13,6 +13,7 @@
  * so the caller must ask the database about new reservations, and `end` those that have ended.
  */
 import type { RefundRequested, ReservationCreated } from './reservation-events.ts';
+import { eventIdOf } from './seat-id.ts';
 
 interface Reservation {
   readonly seatId: string;
@@ -39,6 +40,16 @@ export class SoldSeats {
 
   has(seatId: string): boolean {
     return this.#soldCounts.has(seatId);
+  }
+
+  /** The events that have sold seats. */
+  get eventIds(): ReadonlySet<string> {
+    return new Set(this.#soldCounts.keys().map(eventIdOf));
+  }
+
+  /** Drops the reservations of events that are over. */
+  dropEvents(eventIds: ReadonlySet<string>): void {
+    for (const [id, { seatId }] of this.#reservations) if (eventIds.has(eventIdOf(seatId))) this.#remove(id);
   }
 
   /** `record` is the position of the event, or another unique name of its source. */
