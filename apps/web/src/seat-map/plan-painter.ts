@@ -16,6 +16,8 @@ import { type MapView, visibleBounds } from './map-view.ts';
 
 /** Names of rows are omitted if rows are closer together than this, in pixels. */
 const MIN_PITCH_OF_NAMES = 13;
+/** Smaller sections are boxes or tables, where names of rows would only be in the way. */
+const MIN_SEATS_OF_NAMES = 9;
 /** Width of the column at the left edge that names the rows of a hall that is wider than the view. */
 const EDGE = 28;
 /** Sizes of the plan's texts in pixels. Smaller ones are omitted. */
@@ -125,6 +127,7 @@ function paintRowNames(
   });
   const taken: Bounds[] = headings.flatMap(({ bounds, isHidden }) => (isHidden ? [] : [bounds]));
   for (const row of rows) {
+    if (row.section.heading === null && row.section.seatCount < MIN_SEATS_OF_NAMES) continue;
     const [halfWidth, halfHeight] = [textWidth(row.label, 11) / 2 / view.scale, 5 / view.scale];
     for (const at of endsOf(layout, row, halfWidth)) {
       // Arcs leave room for the names.
