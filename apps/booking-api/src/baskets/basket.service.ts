@@ -17,6 +17,8 @@ export interface BasketCommand {
   /** All seats that the basket should contain. */
   readonly seats: readonly string[];
   readonly token?: string | undefined;
+  /** If a seat is refused, the basket stays as it is, and only `refused` of the result counts. */
+  readonly isAllOrNone?: boolean;
 }
 
 /** Holds seats for a buyer who has not paid yet. Throws a `BookingProblem`, or a `SeatLockError` if Redis is unavailable. */
@@ -49,21 +51,25 @@ export class BasketService {
     };
   }
 
-  async put({ sessionId, address, eventId, seats, token }: BasketCommand): Promise<Basket> {
+  async put({ sessionId, address, eventId, seats, token, isAllOrNone }: BasketCommand): Promise<Basket> {
     const entry = this.catalogue.find(eventId);
     if (new Set(seats).size < seats.length) {
       throw new BookingProblem('VALIDATION', 'seats: each seat may appear only once');
     }
     assertKnown(seats, entry);
-    if (seats.length > 0) {
-      assertOnSale(entry);
-      const access = this.waitingRoom.accessOf({ eventId, sessionId });
-      if (!mayHoldSeats(access, token)) throw new BookingProblem('PLACE_REQUIRED');
-    }
+    if (seats.length > 0) this.assertMayHold(entry, { sessionId, token });
     const parked = seats.filter((seatId) => entry.parkedSeats.has(seatId));
     const seatIds = seats.filter((seatId) => !entry.parkedSeats.has(seatId));
     const holders = this.holdLimits.holders(sessionId, address);
-    const result = await this.seatLock.putBasket({ eventId, sessionId, seatIds, token, holders, prices: entry.prices });
+    const result = await this.seatLock.putBasket({
+      eventId,
+      sessionId,
+      seatIds,
+      token,
+      holders,
+      isAllOrNone,
+      prices: entry.prices,
+    });
     if (result.type === 'over-limit') throw holdLimitProblem(result);
     if (result.type === 'gone') throw new BookingProblem('BASKET_GONE');
     if (result.type === 'not-loaded') {
@@ -77,6 +83,13 @@ export class BasketService {
     const refusedIds = new Set(refused.map(({ seatId }) => seatId));
     const held = seats.filter((seatId) => !refusedIds.has(seatId));
     return { token: result.token, ...priced(held, result.keptPrices, entry), refused, ...result.hold };
+  }
+
+  /** Throws unless the event is on sale and it is the buyer's turn. */
+  assertMayHold(entry: CatalogueEntry, { sessionId, token }: Pick<BasketCommand, 'sessionId' | 'token'>): void {
+    assertOnSale(entry);
+    const access = this.waitingRoom.accessOf({ eventId: entry.event.eventId, sessionId });
+    if (!mayHoldSeats(access, token)) throw new BookingProblem('PLACE_REQUIRED');
   }
 
   async extend(sessionId: string, eventId: string, token: string): Promise<Extension> {

@@ -5,10 +5,12 @@ import { SessionModule } from '../session/session.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { BasketService } from './basket.service.ts';
 import { BasketsController } from './baskets.controller.ts';
+import { BestSeatsController } from './best-seats.controller.ts';
+import { BestSeatsService } from './best-seats.service.ts';
 
 @Module({
   imports: [CatalogueModule, ReservationsModule, SessionModule, WaitingRoomModule],
-  controllers: [BasketsController],
-  providers: [BasketService],
+  controllers: [BasketsController, BestSeatsController],
+  providers: [BasketService, BestSeatsService],
 })
 export class BasketsModule {}

@@ -46,6 +46,7 @@ describe('OpenAPI documentation', () => {
       'get /reservations/{token}/tickets',
       'get /waiting-room/{id}',
       'post /door/events/{id}/scans',
+      'post /events/{id}/basket/best',
       'post /events/{id}/basket/extension',
       'post /events/{id}/challenges/{orderId}',
       'post /events/{id}/reservations',
@@ -79,6 +80,7 @@ describe('OpenAPI documentation', () => {
         .toSorted(),
     ).toEqual([
       'post /door/events/{id}/scans',
+      'post /events/{id}/basket/best',
       'post /events/{id}/basket/extension',
       'post /events/{id}/reservations',
       'put /events/{id}/basket',

@@ -67,6 +67,11 @@ export const problems = {
     title: 'Total differs from the expected one',
     hint: 'Nothing was charged. Show `total` to the buyer, and order again with it as `expectedTotal`.',
   },
+  NO_SEATS_AVAILABLE: {
+    status: 409,
+    title: 'Not enough seats available',
+    hint: 'The basket is unchanged. Ask for fewer seats or another price, or try again when holds have ended.',
+  },
   SALE_NOT_STARTED: {
     status: 409,
     title: 'Sale has not started yet',

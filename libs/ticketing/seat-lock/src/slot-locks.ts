@@ -150,6 +150,7 @@ export class SlotLocks {
         limitsOf(holders),
         seatIds.length,
         pricesOf(request),
+        request.isAllOrNone === true ? 1 : 0,
         ...(scope === undefined ? [] : [scope.hold.heldUntil, `|${scope.added.map(seatLabelOf).join('|')}|`]),
       ],
     );

@@ -93,6 +93,8 @@ export interface BasketRequest {
   /** Without a token, the buyer's current basket is changed, or a new one is created. */
   readonly token?: string | undefined;
   readonly holders?: readonly LimitedHolder[];
+  /** If a seat is refused, the basket stays as it is. */
+  readonly isAllOrNone?: boolean | undefined;
   /** The current prices, which the added seats keep as long as they are in the basket. */
   readonly prices?: Prices;
 }

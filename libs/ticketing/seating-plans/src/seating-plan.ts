@@ -19,10 +19,7 @@ const ELLIPSE_STEPS = 48;
 /** The distance between neighbours is measured at this many seats. */
 const PITCH_SAMPLES = 100;
 
-export function createSeatingPlan(
-  event: StoredEvent & { readonly cancelledAt?: Date | null },
-  hall: Hall,
-): SeatingPlan {
+export function createSeatingPlan(event: StoredEvent, hall: Hall): SeatingPlan {
   const { eventId, revision, name, currency, saleStartsAt, cancelledAt = null, venue } = event;
   const categories = new Map<string, Category & { readonly index: number }>();
   const categoryOf = ({ category, price }: HallSeat): number => {
@@ -32,11 +29,9 @@ export function createSeatingPlan(
     return known.index;
   };
   const scale = SEAT_PITCH / pitchOf(hall.seats.flatMap(({ position }) => position ?? []));
-  const details = new Map<string, Hall['sections'][number] & { readonly hasGaps?: boolean | undefined }>(
-    hall.sections.map((section) => [section.name, section]),
-  );
+  const details = new Map(hall.sections.map((section) => [section.name, section]));
   const sections = [...Map.groupBy(hall.seats, ({ section }) => section)].map(([section, seats]): Section => {
-    const { title, aisles, standing, box, hasGaps = false } = details.get(section) ?? {};
+    const { title, aisles, box, hasGaps = false } = details.get(section) ?? {};
     const forSale = seats.filter(({ blocked }) => !blocked);
     const category = seats[0] === undefined ? 0 : categoryOf(seats[0]);
     return {
@@ -44,7 +39,7 @@ export function createSeatingPlan(
       category,
       ...(title === undefined ? {} : { title }),
       ...(aisles === undefined ? {} : { aisles: [...aisles] }),
-      ...(standing === true ? { standing } : {}),
+      ...(seats[0]?.standing === true ? { standing: true } : {}),
       ...(box === undefined
         ? {}
         : { box: { ...scaled(box, scale), width: box.width * scale, height: box.height * scale } }),

@@ -23,16 +23,25 @@ export class SectionBaskets {
     if (current === undefined && request.token !== undefined) return { type: 'gone' };
     const token = current?.token ?? this.#settings.randomId();
     const hold = current?.hold ?? this.#holdFrom(parts[0]?.hold.now ?? Date.now(), MAX_EXTENSIONS);
-    const put = (seats: readonly string[], added: readonly string[]) =>
-      parts.map(({ tag }) => {
+    const put = (seats: readonly string[], added: readonly string[], into = parts, isAllOrNone = false) =>
+      into.map(({ tag }) => {
         const seatIds = seats.filter((seatId) => sectionOf(seatId) === tag);
-        return this.#slots.putBasket({ ...request, seatIds }, { tag, token, hold, added });
+        return this.#slots.putBasket({ ...request, seatIds, isAllOrNone }, { tag, token, hold, added });
       });
 
     const held = parts.flatMap((part) => (part.token === token ? part.seatIds : []));
     const kept = request.seatIds.filter((seatId) => held.includes(seatId));
     const added = request.seatIds.filter((seatId) => !held.includes(seatId));
-    const results = await Promise.all(put(request.seatIds, added));
+    // With all or none, the other sections release their seats only when the new ones are held.
+    const first = request.isAllOrNone === true ? parts.filter(({ tag }) => added.map(sectionOf).includes(tag)) : [];
+    const results = await Promise.all(put(request.seatIds, added, first, true));
+    const failed = results.find((result) => result.type !== 'held' || result.refused.length > 0);
+    if (failed !== undefined) {
+      await Promise.all(put(held, held, first));
+      return failed;
+    }
+    const others = parts.filter((part) => !first.includes(part));
+    results.push(...(await Promise.all(put(request.seatIds, added, others))));
     const refusal =
       results.find(({ type }) => type !== 'held') ??
       (added.length === 0 ? null : await findOverLimit(this.#redis, request, added.map(sectionOf)));

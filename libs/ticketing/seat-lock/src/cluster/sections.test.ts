@@ -126,6 +126,21 @@ describe('sections on a Redis Cluster', () => {
     expect(await fixture.lock.extendBasket(EVENT, 'ann', first.token)).toEqual({ type: 'none-left' });
   });
 
+  it('E6: a basket that asks for all seats or none keeps what it has if one section refuses', async () => {
+    const put = (sessionId: string, seats: readonly string[]) =>
+      fixture.lock.putBasket({ eventId: EVENT, sessionId, seatIds: seats, isAllOrNone: true });
+    const holders = async () =>
+      (await fixture.lock.readSeats([SEAT, OTHER_SEAT, LAST_SEAT])).map(
+        (seat) => 'sessionId' in seat && seat.sessionId,
+      );
+    await put('ann', [LAST_SEAT]);
+    await put('bob', [SEAT]);
+    expect(await put('ann', [SEAT, OTHER_SEAT])).toMatchObject({ refused: [{ seatId: SEAT }] });
+    expect(await holders()).toEqual(['bob', false, 'ann']);
+    expect(await put('ann', [OTHER_SEAT])).toMatchObject({ refused: [] });
+    expect(await holders()).toEqual(['bob', 'ann', false]);
+  });
+
   it('follows the holds of all sections', async () => {
     const events = () => new Map([[EVENT, seatIds]]);
     const held = new Set<string>();

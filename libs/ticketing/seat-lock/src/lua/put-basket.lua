@@ -3,16 +3,16 @@
 --
 -- KEYS  changes, epochs, basket, then one for each requested seat, then the holders whose locks are limited
 -- ARGV  sessionId, token of the basket or '', token for a new basket, holdMs, extensions, limits of the holders, number of
---       requested seats, their current prices separated by "|" or ''. For one section of a basket on a cluster also:
---       lockedUntil, and "|label|...|" of the seats that may be added. The "token for a new basket" and the extensions are
---       then those of the whole basket.
+--       requested seats, their current prices separated by "|" or '', '1' if a refused seat must leave the basket unchanged.
+--       For one section of a basket on a cluster also: lockedUntil, and "|label|...|" of the seats that may be added. The
+--       "token for a new basket" and the extensions are then those of the whole basket.
 -- Returns one of
 --   { 'held', token, lockedUntil, now, extensionsLeft, "label|price|..." of the seats that were in the basket before,
 --     label of each refused seat, 'H' | 'S' | 'B', ... }
 --   { 'over-limit', index }  this holder would have too many seats
 --   { 'gone' }        the basket has expired, or its seats have been paid for
 --   { 'not-loaded' }  the seats of the event are not loaded
-local session, token, shared_until, added = ARGV[1], ARGV[2], ARGV[9], ARGV[10]
+local session, token, shared_until, added = ARGV[1], ARGV[2], ARGV[10], ARGV[11]
 local prices = fields(ARGV[8])
 if not redis.call('HGET', KEYS[2], '#ready') then
   return { 'not-loaded' }
@@ -54,6 +54,9 @@ for i = 4, 3 + ARGV[7] do
     end
     owned[label] = nil
   end
+end
+if ARGV[9] == '1' and #result > 6 then
+  return result
 end
 local over_limit = #free > 0 and add_locks(4 + ARGV[7], ARGV[6], labels, basket.token, basket.token, owned)
 if over_limit then

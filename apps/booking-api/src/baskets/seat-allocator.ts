@@ -1,0 +1,135 @@
+/**
+ * Picks seats of one hall for the buyers of this instance. It remembers which seats are taken, and which it is just trying
+ * to hold, so that its own buyers never compete. Redis decides between instances: the loser looks again and picks others.
+ */
+import { BookingProblem } from '@seatlog/booking';
+import type { SeatLock } from '@seatlog/seat-lock';
+import { type HallLayout, type PickedSeats, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
+
+export interface Allocation<T> {
+  readonly wish: SeatWish;
+  /** Seats of the buyer that may be picked again. */
+  readonly own: ReadonlySet<string>;
+  /** Seats that must not be picked. */
+  readonly excluded: ReadonlySet<string>;
+  /** Holds all seats or none. */
+  hold(seatIds: readonly string[]): Promise<T>;
+}
+
+interface Held {
+  readonly refused: readonly { readonly seatId: string }[];
+}
+
+/** After a lost race, this many of the next best seats are read again. */
+const LOOKAHEAD = 500;
+const MAX_SKIPPED_BLOCKS = 64;
+const MAX_WAIT_MS = 10_000;
+/** Reading all seats takes time in proportion to their number, so large halls are read less often. */
+const SEATS_PER_MS_OF_AGE = 100;
+const MIN_AGE_MS = 250;
+/** Up to this size, a hall is read again before every refusal. */
+const SMALL_HALL = 5000;
+
+export class SeatAllocator {
+  readonly #layout: HallLayout;
+  readonly #picker: SeatPicker;
+  readonly #locks: Pick<SeatLock, 'readSeats'>;
+  readonly #seatIds: readonly string[];
+  readonly #taken: Uint8Array;
+  /** Seats whose hold is in flight. The promises never reject. */
+  readonly #pending = new Map<number, Promise<unknown>>();
+  readonly #lookaheads = new Map<string, Promise<void>>();
+  #reading: Promise<void> | null = null;
+  /** When the last complete read began. */
+  #readAt = -Infinity;
+
+  constructor(layout: HallLayout, locks: Pick<SeatLock, 'readSeats'>) {
+    this.#layout = layout;
+    this.#picker = new SeatPicker(layout);
+    this.#locks = locks;
+    this.#seatIds = Array.from({ length: layout.plan.seats }, (_, seat) => layout.seatIdOf(seat));
+    this.#taken = new Uint8Array(layout.plan.seats);
+  }
+
+  /** Throws `NO_SEATS_AVAILABLE` if too few seats are free. */
+  async allocate<T extends Held>(allocation: Allocation<T>): Promise<T & { readonly together: boolean }> {
+    const { wish } = allocation;
+    const start = performance.now();
+    const ageMs = this.#taken.length / SEATS_PER_MS_OF_AGE;
+    const certainFrom = this.#taken.length <= SMALL_HALL ? start : start - ageMs;
+    const [own, excluded] = [this.#toSeats(allocation.own), this.#toSeats(allocation.excluded)];
+    const isUnsold = (seat: number) => (this.#taken[seat] === 0 || own.has(seat)) && !excluded.has(seat);
+    const isFree = (seat: number) => isUnsold(seat) && !this.#pending.has(seat);
+    await this.#readAll(start - Math.max(MIN_AGE_MS, 2 * ageMs));
+    for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
+      const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
+      const picked = this.#picker.pick(wish, isFree, skip);
+      if (picked?.isTogether !== true && this.#readAt < certainFrom) await this.#readAll(certainFrom);
+      else if (picked === null) await this.#waitForPending(wish, isUnsold);
+      else {
+        const held = await this.#hold(picked, allocation, own);
+        if (held.refused.length === 0) return { ...held, together: picked.isTogether };
+        losses += 1;
+        await this.#lookAhead(wish);
+      }
+    }
+    throw new BookingProblem('OVERLOADED');
+  }
+
+  async #hold<T extends Held>({ seats }: PickedSeats, allocation: Allocation<T>, own: Set<number>): Promise<T> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    for (const seat of seats) this.#pending.set(seat, promise);
+    try {
+      const held = await allocation.hold(seats.map((seat) => this.#seatIds[seat] ?? ''));
+      const refused = this.#toSeats(held.refused.map(({ seatId }) => seatId));
+      if (refused.size === 0) for (const seat of own) this.#taken[seat] = 0;
+      for (const seat of refused.size === 0 ? seats : refused) {
+        this.#taken[seat] = 1;
+        own.delete(seat);
+      }
+      return held;
+    } finally {
+      for (const seat of seats) this.#pending.delete(seat);
+      resolve();
+    }
+  }
+
+  /** The holds of other buyers can fail, for example at their limits. */
+  async #waitForPending(wish: SeatWish, isUnsold: (seat: number) => boolean): Promise<void> {
+    if (this.#pending.size === 0 || this.#picker.candidates(wish, isUnsold, wish.count).length < wish.count) {
+      throw new BookingProblem('NO_SEATS_AVAILABLE');
+    }
+    await Promise.all(this.#pending.values());
+  }
+
+  /** Resolves when all seats have been read at `from` or later. Concurrent calls share their reads. */
+  async #readAll(from: number): Promise<void> {
+    while (this.#readAt < from) {
+      const at = performance.now();
+      this.#reading ??= this.#read([...this.#taken.keys()])
+        .then(() => void (this.#readAt = at))
+        .finally(() => (this.#reading = null));
+      await this.#reading;
+    }
+  }
+
+  #lookAhead(wish: SeatWish): Promise<void> {
+    const key = `${wish.section} ${wish.price} ${wish.maxPrice}`;
+    const reading =
+      this.#lookaheads.get(key) ??
+      this.#read(this.#picker.candidates(wish, (seat) => this.#taken[seat] === 0, LOOKAHEAD)).finally(() =>
+        this.#lookaheads.delete(key),
+      );
+    this.#lookaheads.set(key, reading);
+    return reading;
+  }
+
+  async #read(seats: readonly number[]): Promise<void> {
+    const states = await this.#locks.readSeats(seats.map((seat) => this.#seatIds[seat] ?? ''));
+    seats.forEach((seat, index) => (this.#taken[seat] = states[index]?.state === 'FREE' ? 0 : 1));
+  }
+
+  #toSeats(seatIds: Iterable<string>): Set<number> {
+    return new Set([...seatIds].flatMap((seatId) => this.#layout.seatOf(seatId) ?? []));
+  }
+}
