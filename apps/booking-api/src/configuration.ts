@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { MAX_SEATS_PER_ORDER, MIN_TOKEN_SECRET_LENGTH, partitionKeyTypes } from '@seatlog/booking';
+import { DEFAULT_SEATS_PER_ORDER, MIN_TOKEN_SECRET_LENGTH, partitionKeyTypes } from '@seatlog/booking';
 import { paymentFields } from '@seatlog/payments';
 import { bearerSecretField, field, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
@@ -33,7 +33,7 @@ export const configurationSchema = z
       .duration()
       .default(240_000)
       .describe('How long a basket holds its seats, and how much time an extension adds.'),
-    MAX_HELD_SEATS_PER_SESSION: limit(2 * MAX_SEATS_PER_ORDER).describe(
+    MAX_HELD_SEATS_PER_SESSION: limit(2 * DEFAULT_SEATS_PER_ORDER).describe(
       'Maximum number of unpaid seats of an event per session, or 0 for no limit.',
     ),
     MAX_HELD_SEATS_PER_CARD: limit(0).describe(

@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import { BookingProblem, saleProblem } from '@seatlog/booking';
 import { type Prices, SeatLock } from '@seatlog/seat-lock';
 import type { Basket, CurrentBasket, Extension } from '@seatlog/view-contracts';
-import { assertKnown, type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
+import { assertKnown, type CatalogueEntry, CatalogueService, sizeProblem } from '../catalogue/catalogue.service.ts';
 import { ChallengeStore } from '../challenges/challenge-store.ts';
-import { HoldLimits, holdLimitProblem } from '../reservations/hold-limits.ts';
+import { HoldLimits, holdLimitProblem, withRoomForOrder } from '../reservations/hold-limits.ts';
 import { mayHoldSeats, WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 
 const bySeatNumber = new Intl.Collator('en', { numeric: true }).compare;
@@ -57,10 +57,12 @@ export class BasketService {
       throw new BookingProblem('VALIDATION', 'seats: each seat may appear only once');
     }
     assertKnown(seats, entry);
+    const tooMany = sizeProblem(seats.length, entry);
+    if (tooMany !== null) throw tooMany;
     if (seats.length > 0) this.assertMayHold(entry, { sessionId, token });
     const parked = seats.filter((seatId) => entry.parkedSeats.has(seatId));
     const seatIds = seats.filter((seatId) => !entry.parkedSeats.has(seatId));
-    const holders = this.holdLimits.holders(sessionId, address);
+    const holders = withRoomForOrder(this.holdLimits.holders(sessionId, address), entry.event);
     const result = await this.seatLock.putBasket({
       eventId,
       sessionId,

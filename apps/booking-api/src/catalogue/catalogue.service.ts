@@ -26,6 +26,13 @@ export function assertKnown(seatIds: readonly string[], entry: CatalogueEntry): 
   if (unknown.length > 0) throw new BookingProblem('NOT_FOUND', 'Unknown seats', { members: { seats: unknown } });
 }
 
+/** Returns why an order or a basket cannot have this many seats, or null. */
+export function sizeProblem(count: number, { event: { maxSeatsPerOrder } }: CatalogueEntry): BookingProblem | null {
+  if (count <= maxSeatsPerOrder) return null;
+  const message = `this event allows at most ${maxSeatsPerOrder} per order`;
+  return new BookingProblem('VALIDATION', `seats: ${message}`, { members: { issues: [{ field: 'seats', message }] } });
+}
+
 /**
  * Events, seats and prices in memory, so that reservations never query the database. They are refreshed in the
  * background, and the seat states in Redis are kept consistent with the database: if Redis has no data about an event,
@@ -38,6 +45,9 @@ export function assertKnown(seatIds: readonly string[], entry: CatalogueEntry): 
 export class CatalogueService implements OnApplicationBootstrap, OnApplicationShutdown {
   /** Sorted by start time. null until the database has been read for the first time. */
   #entries: ReadonlyMap<string, CatalogueEntry> | null = null;
+  /** All that is kept of events that are over: the end of their sale. */
+  #ended: ReadonlyMap<string, Date> = new Map();
+  #endedReadAt = -Infinity;
   readonly #reconciledAt = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> | null = null;
@@ -79,11 +89,13 @@ export class CatalogueService implements OnApplicationBootstrap, OnApplicationSh
     return [...this.#requireEntries().values()];
   }
 
-  /** Throws `NOT_FOUND` for an unknown event, and `SEAT_MAP_WARMING` until the catalogue is loaded. */
+  /** Throws `NOT_FOUND` for an unknown event, `SALE_ENDED` for one that is over, and `SEAT_MAP_WARMING` until the catalogue is loaded. */
   find(eventId: string): CatalogueEntry {
     const entry = this.#requireEntries().get(eventId);
-    if (entry === undefined) throw new BookingProblem('NOT_FOUND', `Event ${eventId} does not exist`);
-    return entry;
+    if (entry !== undefined) return entry;
+    const endedAt = this.#ended.get(eventId);
+    if (endedAt !== undefined) throw new BookingProblem('SALE_ENDED', `The sale ended at ${endedAt.toISOString()}`);
+    throw new BookingProblem('NOT_FOUND', `Event ${eventId} does not exist`);
   }
 
   /** Refreshes the catalogue now, unless a refresh is in progress. Resolves when it is finished. */
@@ -135,6 +147,17 @@ export class CatalogueService implements OnApplicationBootstrap, OnApplicationSh
       }
       entries.set(eventId, { ...entry, parkedSeats: this.#parkedSeats(entry.seats, parkedKeys) });
     }
+    const gone = [...(this.#entries?.keys() ?? [])].filter((eventId) => !entries.has(eventId));
+    if (gone.length > 0 || performance.now() - this.#endedReadAt >= this.configuration.RECONCILE_INTERVAL_MS) {
+      const all = await this.bookings.readEvents({ includeOver: true });
+      // An event that was created since the first query is not over.
+      const ended = all.filter(
+        ({ eventId, saleEndsAt }) => !entries.has(eventId) && saleEndsAt.getTime() <= Date.now(),
+      );
+      this.#ended = new Map(ended.map(({ eventId, saleEndsAt }) => [eventId, saleEndsAt]));
+      this.#endedReadAt = performance.now();
+    }
+    for (const eventId of gone) this.#reconciledAt.delete(eventId);
     this.#entries = entries;
   }
 

@@ -13,7 +13,6 @@ const symbols = { FREE: '.', HELD: 'h', SOLD: 's' } as const;
 const SEATS_PER_CACHE_PERIOD = 5000;
 
 interface CachedSeatList {
-  readonly revision: number;
   /** Infinity while the list is built. */
   expiresAt: number;
   readonly states: Promise<SeatStates>;
@@ -34,7 +33,8 @@ interface SeatStates {
  */
 @Injectable()
 export class SeatListService {
-  readonly #cache = new Map<string, CachedSeatList>();
+  /** Keyed by the hall, so that a list is dropped when its event changes or is over. */
+  readonly #cache = new WeakMap<CatalogueEntry['seats'], CachedSeatList>();
 
   constructor(
     private readonly bookings: BookingRepository,
@@ -48,16 +48,15 @@ export class SeatListService {
   }
 
   #cached(entry: CatalogueEntry): CachedSeatList {
-    const { eventId, revision } = entry.event;
-    const cached = this.#cache.get(eventId);
-    if (cached?.revision === revision && performance.now() < cached.expiresAt) return cached;
+    const cached = this.#cache.get(entry.seats);
+    if (cached !== undefined && performance.now() < cached.expiresAt) return cached;
     const states = this.#readStates(entry);
-    const list: CachedSeatList = { revision, expiresAt: Infinity, states, texts: {} };
-    this.#cache.set(eventId, list);
+    const list: CachedSeatList = { expiresAt: Infinity, states, texts: {} };
+    this.#cache.set(entry.seats, list);
     const cacheMs = this.configuration.SEAT_LIST_CACHE_MS * Math.max(1, entry.seats.length / SEATS_PER_CACHE_PERIOD);
     states.then(
       () => (list.expiresAt = performance.now() + cacheMs),
-      () => this.#cache.delete(eventId),
+      () => this.#cache.delete(entry.seats),
     );
     return list;
   }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { contactOf, requestFingerprint } from '@seatlog/booking';
 import { type AcquireRequest, type AcquireResult, type Attempt, SeatLock } from '@seatlog/seat-lock';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
-import { HoldLimits } from '../reservations/hold-limits.ts';
+import { HoldLimits, withRoomForOrder } from '../reservations/hold-limits.ts';
 import { CardCheck } from './card-check.ts';
 import { CheckoutFailures } from './failures.ts';
 import { lockProblem, refusalOf } from './lock-problems.ts';
@@ -50,7 +50,7 @@ export class LockStep {
       seatIds,
       fingerprint: requestFingerprint([payment?.method ?? '', payment?.cardToken ?? '', ...seatIds]),
       basketToken: request.mayStart ? command.basketToken : RETRY_ONLY,
-      holders: this.holdLimits.holders(sessionId, command.address, payment?.cardToken),
+      holders: withRoomForOrder(this.holdLimits.holders(sessionId, command.address, payment?.cardToken), entry.event),
       prices: entry.prices,
     };
     const result = await command.timer.measure('lock', this.seatLock.acquire(lock));

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { SeatLock } from '@seatlog/seat-lock';
 import { ChallengeStore } from '../challenges/challenge-store.ts';
-import { HoldLimits, holdLimitProblem } from '../reservations/hold-limits.ts';
+import { HoldLimits, holdLimitProblem, withRoomForOrder } from '../reservations/hold-limits.ts';
 import { StepFailure } from './failures.ts';
 import { type LockedOrder, totalOf } from './order.ts';
 import { type Authorization, paymentRequestOf, ProviderCalls } from './provider-calls.ts';
@@ -52,7 +52,7 @@ export class PayStep {
     { cardFingerprint }: { readonly cardFingerprint: string | null },
   ): Promise<void> {
     if (cardFingerprint === null || order.type !== 'acquired') return;
-    const holders = this.holdLimits.cardHolders(cardFingerprint);
+    const holders = withRoomForOrder(this.holdLimits.cardHolders(cardFingerprint), order.request.entry.event);
     const overLimit = holders.length === 0 ? null : await this.seatLock.addHolders(order.attempt, holders);
     if (overLimit !== null) throw new StepFailure({ type: 'refused', problem: holdLimitProblem(overLimit) });
   }

@@ -19,6 +19,7 @@ export function lockProblem(refusal: Refusal, request: AdmittedRequest): Booking
     case 'over-limit':
       return holdLimitProblem(refusal);
     case 'basket-gone':
+      if (request.refusal?.code === 'VALIDATION') return request.refusal;
       return new BookingProblem(request.mayStart || request.command.resumption ? 'BASKET_GONE' : 'PLACE_REQUIRED');
     case 'taken':
       return takenProblem(refusal.seats, request);

@@ -18,7 +18,7 @@ import { rejectConnection, rejectMethod, rejectUrl } from './rejected-requests.t
 
 export const LISTENING_SOCKET_COUNT = 16;
 
-/** An order of six seats with ids of maximum length takes less than 1 KiB. */
+/** The largest order takes less than 3 KiB. */
 const MAX_BODY_BYTES = 8 * 1024;
 /** How long a request may take to arrive, from its first byte to its last. */
 const REQUEST_TIMEOUT_MS = 10_000;

@@ -10,6 +10,7 @@ import {
   readEvent,
   readEvents,
   readHall,
+  summarizeEvent,
 } from '@seatlog/booking-database';
 import {
   eventJsonSchema,
@@ -24,7 +25,7 @@ import {
 import { CommandError } from '@seatlog/local-stack';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
 import { formatVenueTime } from '@seatlog/seating-plans';
-import { endOf, labelOf, summarizeEvent } from '@seatlog/seating-plans/definitions';
+import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';

@@ -2,7 +2,7 @@
  * Plans the smoke test: which buyers request which seats, and in which special cases. Pure: the same seed and the same
  * free seats produce the same plan.
  */
-import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
+import { DEFAULT_SEATS_PER_ORDER } from '@seatlog/booking';
 import { SeededRandom } from '@seatlog/runtime/testing';
 
 export type Task =
@@ -82,7 +82,7 @@ export function planSmoke(freeSeatIds: readonly string[], size: SmokeSize, seed:
     tasks.push({ type: 'cancel', buyer: anyBuyer(), seatIds: takeSeats(1 + random.below(3)), nextBuyer });
   }
   for (let buyer = 0; seats.length > 0; buyer = (buyer + 1) % size.buyers) {
-    tasks.push({ type: 'buy', buyer, seatIds: takeSeats(1 + random.below(MAX_SEATS_PER_ORDER)) });
+    tasks.push({ type: 'buy', buyer, seatIds: takeSeats(1 + random.below(DEFAULT_SEATS_PER_ORDER)) });
   }
   return { tasksByBuyer: distribute(random.shuffled(tasks), size.buyers) };
 }

@@ -37,19 +37,16 @@ export const spellMoney = (money: Money): string => formatAs('name', money);
 const numberFormat = new Intl.NumberFormat(locale);
 export const formatNumber = (value: number): string => numberFormat.format(value);
 
-const dayFormat = new Intl.DateTimeFormat(locale, {
-  weekday: 'long',
-  day: 'numeric',
-  month: 'long',
-  year: 'numeric',
-  timeZone: 'UTC',
-});
-const hourFormat = new Intl.DateTimeFormat(locale, { timeStyle: 'short', timeZone: 'UTC' });
+const startFormats = new Map<string, readonly [day: Intl.DateTimeFormat, hour: Intl.DateTimeFormat]>();
 
-/** `Saturday 18 May 2030, 19:30`. Events have no time zone: their times are those of the venue. */
-export function formatStart(startsAt: string): string {
-  const date = new Date(startsAt);
-  return `${dayFormat.format(date)}, ${hourFormat.format(date)}`;
+/** `Saturday 18 May 2030, 19:30 CEST`: the venue's time, wherever the visitor is. */
+export function formatStart(startsAt: string, timeZone = 'UTC'): string {
+  const formats = startFormats.get(timeZone) ?? [
+    new Intl.DateTimeFormat(locale, { timeZone, weekday: 'long', day: 'numeric', month: 'long', year: 'numeric' }),
+    new Intl.DateTimeFormat(locale, { timeZone, hour: 'numeric', minute: '2-digit', timeZoneName: 'short' }),
+  ];
+  startFormats.set(timeZone, formats);
+  return formats.map((format) => format.format(new Date(startsAt))).join(', ');
 }
 
 const clockFormat = new Intl.DateTimeFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit' });

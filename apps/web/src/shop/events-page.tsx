@@ -41,11 +41,11 @@ function EventList({ events }: { readonly events: readonly EventSummary[] }) {
   if (events.length === 0) return <p>{texts.noEvents}</p>;
   return (
     <ul>
-      {events.map(({ eventId, name, startsAt, priceFrom, currency }) => (
+      {events.map(({ eventId, name, startsAt, timeZone, priceFrom, currency }) => (
         <li key={eventId}>
           <a href={`/hall/${eventId}`}>
             <h2>{name}</h2>
-            <p>{formatStart(startsAt)}</p>
+            <p>{formatStart(startsAt, timeZone)}</p>
             <small>{free.has(eventId) && texts.available(free.get(eventId) ?? 0)}</small>
             {priceFrom !== null && (
               <p class={styles['price']}>

@@ -134,7 +134,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
           </a>
           <h1 data-long={isLong(plan.name)}>{plan.name}</h1>
           <p>
-            {formatStart(plan.startsAt)}
+            {formatStart(plan.startsAt, plan.timeZone)}
             {plan.venue !== undefined && <span>{plan.venue.name}</span>}
           </p>
         </div>

@@ -86,7 +86,7 @@ function EventName({ eventId }: { readonly eventId: string }) {
   return (
     <p class={styles['event']}>
       <b>{event?.name}</b>
-      <small>{event !== undefined && formatStart(event.startsAt)}</small>
+      <small>{event !== undefined && formatStart(event.startsAt, event.timeZone)}</small>
     </p>
   );
 }

@@ -9,6 +9,7 @@ export const eventSummarySchema = z.object({
   eventId: z.string(),
   name: z.string(),
   startsAt: z.iso.datetime(),
+  timeZone: z.string().optional(),
   currency: z.string(),
   seats: z.int(),
   priceFrom: z.int().nullable(),
@@ -18,7 +19,7 @@ export const eventSummarySchema = z.object({
 export const basketRequestSchema = z.object({
   userId: z.string(),
   /** All seats that the basket should contain. An empty list releases the basket. */
-  seats: z.array(z.string()).max(6),
+  seats: z.array(z.string()).max(20),
   /** Returns 409 `BASKET_GONE` if this basket has expired. */
   token: z.string().optional(),
 });
@@ -55,7 +56,7 @@ export const reservationRequestSchema = z.object({
   userId: z.string(),
   name: z.string().optional(),
   email: z.string().optional(),
-  seats: z.array(z.string()).min(1).max(6),
+  seats: z.array(z.string()).min(1).max(20),
   basketToken: z.string().optional(),
   /** The total that the page shows. */
   expectedTotal: moneySchema.optional(),

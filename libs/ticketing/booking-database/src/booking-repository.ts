@@ -1,7 +1,9 @@
 import type { PartitionKeyType, RefundRequested, SeatState, ShopCancellationReason } from '@seatlog/booking';
 import type { Hall } from '@seatlog/seating-plans';
+import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
 import type { BookingDatabase } from './database.ts';
+import { type AppliedEvent, applyEvents, type ApplyEventsOptions } from './statements/apply-events.ts';
 import {
   type AppliedEvents,
   type ApplyOptions,
@@ -118,8 +120,12 @@ export class BookingRepository {
     return readOrderTimes(this.#database, orderId);
   }
 
-  readEvents(): Promise<CatalogueEvent[]> {
-    return readEvents(this.#database);
+  applyEvents(events: readonly EventDefinition[], options?: ApplyEventsOptions): Promise<AppliedEvent[]> {
+    return applyEvents(this.#database, events, options);
+  }
+
+  readEvents(options?: { readonly includeOver?: boolean }): Promise<CatalogueEvent[]> {
+    return readEvents(this.#database, options);
   }
 
   readEvent(eventId: string): Promise<CatalogueEvent | null> {

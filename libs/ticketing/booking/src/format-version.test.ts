@@ -19,9 +19,9 @@ describe('versions of records', () => {
     'are refused in $name if they are newer, even if the fields are known',
     ({ value }) => {
       for (const fields of [voided, closed, { type: 'Unknown' }]) {
-        const decode = () => value.decode(bytesOf({ ...fields, version: 2 }));
+        const decode = () => value.decode(bytesOf({ ...fields, version: 3 }));
         expect(decode).toThrow(NewerRecordError);
-        expect(decode).toThrow('has format version 2, but this release of Seatlog reads only up to version 1');
+        expect(decode).toThrow('has format version 3, but this release of Seatlog reads only up to version');
       }
     },
   );

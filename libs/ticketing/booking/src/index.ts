@@ -24,6 +24,7 @@ export {
   currencySchema,
   decimalsOf,
   formatMoney,
+  formatPrice,
   MAX_AMOUNT,
   moneySchema,
   totalSchema,

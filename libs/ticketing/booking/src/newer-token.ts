@@ -11,8 +11,9 @@ export function refuseNewerToken(
   subject: string,
   token: string,
   isSigned: (body: string, signature: string) => boolean,
+  latest = 1,
 ): void {
   const [, body = '', version = '1', signature = ''] = VERSIONED.exec(token) ?? [];
-  const problem = versionProblem(subject, Number(version), 1);
+  const problem = versionProblem(subject, Number(version), latest);
   if (problem !== null && isSigned(body, signature)) throw new BookingProblem('NEWER_VERSION', problem);
 }

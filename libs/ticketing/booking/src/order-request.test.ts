@@ -35,7 +35,7 @@ describe('events of an order', () => {
 
   it('are rejected by the decoder if they are invalid', () => {
     const [event] = reservationCreatedEvents(order, payment);
-    for (const damage of [{ version: 2 }, { type: 'Other' }, { seatId: 'x' }, { epoch: 0 }, { userId: 'a|b' }]) {
+    for (const damage of [{ version: 3 }, { type: 'Other' }, { seatId: 'x' }, { epoch: 0 }, { userId: 'a|b' }]) {
       const bytes = Buffer.from(JSON.stringify({ ...event, ...damage }));
       expect(() => reservationEvents.value.decode(bytes)).toThrow(expect.objectContaining({ code: 'DECODE_FAILED' }));
     }

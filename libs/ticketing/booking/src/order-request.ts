@@ -1,5 +1,5 @@
 import { reservationIdOf } from './identifiers.ts';
-import { MAX_SEATS_PER_ORDER } from './limits.ts';
+import { MAX_SEATS_PER_ORDER, orderVersionOf } from './limits.ts';
 import type { OrderSeat, ReservationCancelled, ReservationCreated, SeatReturned } from './reservation-events.ts';
 
 /** An order that the API has accepted. The status token contains all of it. */
@@ -8,7 +8,7 @@ export interface PlacedOrder {
   readonly eventId: string;
   readonly userId: string;
   readonly currency: string;
-  /** 1 to 6 different seats, sorted by seat id. */
+  /** Different seats, sorted by seat id. */
   readonly seats: readonly OrderSeat[];
 }
 
@@ -43,7 +43,7 @@ export function normalizeSeatIds(seatIds: readonly string[]): readonly string[] 
 
 function toSeatEvent(order: PlacedOrder, seat: OrderSeat) {
   return {
-    version: 1 as const,
+    version: orderVersionOf(order.seats),
     reservationId: reservationIdOf(order.orderId, seat.seatId),
     orderId: order.orderId,
     eventId: order.eventId,

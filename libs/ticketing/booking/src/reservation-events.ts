@@ -3,7 +3,7 @@
  * acquisition of the seat, so that a late event of an earlier holder can be distinguished from the current one.
  */
 import { z } from 'zod';
-import { MAX_SEATS_PER_ORDER, MAX_USER_ID_LENGTH } from './limits.ts';
+import { MAX_SEATS_PER_ORDER, MAX_USER_ID_LENGTH, ORDER_VERSION } from './limits.ts';
 import { amountSchema, moneySchema } from './money.ts';
 import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
@@ -24,7 +24,7 @@ export const userIdSchema = z
 export const orderSeatSchema = z.object({ seatId: seatIdSchema, epoch: epochSchema, amount: amountSchema });
 
 const seatEventFields = {
-  version: z.literal(1),
+  version: z.literal([1, ORDER_VERSION]),
   reservationId: z.uuid(),
   orderId: z.uuid(),
   eventId: eventIdSchema,
@@ -69,6 +69,7 @@ export const seatReturnedSchema = reservationCancelledSchema.extend({ type: z.li
 export const refundRequestedSchema = z.object({
   type: z.literal('RefundRequested'),
   ...seatEventFields,
+  version: z.literal(1),
   /** Derived from the reservation id, so that each reservation is refunded only once. */
   refundId: z.uuid(),
   reason: z.string().min(1).max(64),

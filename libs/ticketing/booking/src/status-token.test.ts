@@ -3,9 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { orderIdOf } from './identifiers.ts';
 import { MAX_SEATS_PER_ORDER } from './limits.ts';
 import { MAX_AMOUNT } from './money.ts';
-import type { PlacedOrder } from './order-request.ts';
+import { type PlacedOrder, reservationCancelledEvents } from './order-request.ts';
 import { createSignature } from './signature.ts';
 import { signStatusToken, MAX_TOKEN_LENGTH, verifyStatusToken } from './status-token.ts';
+import { reservationEvents } from './topics.ts';
 
 const SECRET = 'a secret of thirty-two characters';
 
@@ -13,7 +14,7 @@ function orderOf(seatCount: number, length: number): PlacedOrder {
   const eventId = 'e'.repeat(length);
   const userId = 'u'.repeat(length);
   const seats = Array.from({ length: seatCount }, (_, index) => ({
-    seatId: `${eventId}:SECTIONNAMES-ROWROW-${99_990 + index}`,
+    seatId: `${eventId}:SECTIONNAMES-ROWROW-${99_900 + index}`,
     epoch: 9_000_000_000_000_000 + index,
     amount: MAX_AMOUNT,
   }));
@@ -35,11 +36,27 @@ describe('status tokens', () => {
     expect(token.length).toBeLessThanOrEqual(MAX_TOKEN_LENGTH);
   });
 
+  it('have version 2, like their records, only for orders that earlier releases cannot read', () => {
+    for (const [seats, version] of [
+      [6, 1],
+      [7, 2],
+      [MAX_SEATS_PER_ORDER, 2],
+    ] as const) {
+      const order = orderOf(seats, 48);
+      const token = signStatusToken(order, SECRET);
+      expect([token[0], verifyStatusToken(token, SECRET)]).toEqual([String(version), order]);
+      const { value } = reservationEvents;
+      for (const event of reservationCancelledEvents(order, 0)) {
+        expect(value.decode(Buffer.from(String(value.encode(event))))).toMatchObject({ version, orderSeats: order.seats });
+      }
+    }
+  });
+
   it('are refused with the reason if a newer release has signed them', () => {
     const [, payload] = signStatusToken(orderOf(1, 5), SECRET).split('.');
-    const body = `2.${payload}`;
+    const body = `3.${payload}`;
     const token = `${body}.${createSignature(body, SECRET)}`;
-    expect(() => verifyStatusToken(token, SECRET)).toThrow('The token has format version 2');
+    expect(() => verifyStatusToken(token, SECRET)).toThrow('The token has format version 3');
     expect(verifyStatusToken(token, SECRET.toUpperCase())).toBeNull();
   });
 

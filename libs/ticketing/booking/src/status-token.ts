@@ -7,7 +7,7 @@
  * the last part.
  */
 import { z } from 'zod';
-import { MAX_SEATS_PER_ORDER } from './limits.ts';
+import { MAX_SEATS_PER_ORDER, ORDER_VERSION, orderVersionOf } from './limits.ts';
 import { amountSchema, currencySchema } from './money.ts';
 import { refuseNewerToken } from './newer-token.ts';
 import type { PlacedOrder } from './order-request.ts';
@@ -15,10 +15,8 @@ import { userIdSchema } from './reservation-events.ts';
 import { eventIdSchema, seatIdSchema, seatLabelOf } from './seat-id.ts';
 import { createSignature, isSignatureValid } from './signature.ts';
 
-/** Longer tokens are rejected. Six seats with ids of maximum length need about 800 characters. */
-export const MAX_TOKEN_LENGTH = 1024;
-
-const VERSION = '1';
+/** Longer tokens are rejected. The largest order needs about 1,800 characters. */
+export const MAX_TOKEN_LENGTH = 2048;
 
 const payloadSchema = z.tuple([
   z.uuid(),
@@ -34,16 +32,17 @@ const payloadSchema = z.tuple([
 export function signStatusToken(order: PlacedOrder, secret: string): string {
   const seats = order.seats.map((seat) => [seatLabelOf(seat.seatId), seat.epoch, seat.amount]);
   const payload = JSON.stringify([order.orderId, order.eventId, order.userId, order.currency, seats]);
-  const body = `${VERSION}.${Buffer.from(payload, 'utf8').toString('base64url')}`;
+  const body = `${orderVersionOf(seats)}.${Buffer.from(payload, 'utf8').toString('base64url')}`;
   return `${body}.${createSignature(body, secret)}`;
 }
 
 /** Returns the order, or null if the token is invalid or was signed with another secret. Throws `NEWER_VERSION`. */
 export function verifyStatusToken(token: string, secret: string): PlacedOrder | null {
   if (token.length > MAX_TOKEN_LENGTH) return null;
-  refuseNewerToken('The token', token, (body, signature) => isSignatureValid(body, signature, secret));
+  refuseNewerToken('The token', token, (body, signature) => isSignatureValid(body, signature, secret), ORDER_VERSION);
   const [version, payload, mac, ...rest] = token.split('.');
-  if (version !== VERSION || payload === undefined || mac === undefined || rest.length > 0) return null;
+  if ((version !== '1' && version !== '2') || payload === undefined || mac === undefined || rest.length > 0)
+    return null;
   return isSignatureValid(`${version}.${payload}`, mac, secret) ? decodePayload(payload) : null;
 }
 

@@ -1,5 +1,6 @@
 import { bytes, defineTopic, nullable, string } from '@seatlog/kafka-client/topics';
 import { versionedJson } from './format-version.ts';
+import { ORDER_VERSION } from './limits.ts';
 import { STATISTICS_VERSION, statisticsRecordSchema } from './minute-totals.ts';
 import { paymentEntrySchema } from './payment-entry.ts';
 import { paymentEventSchema } from './payment-events.ts';
@@ -10,7 +11,7 @@ import { queueRecordSchema } from './waiting-room/queue-record.ts';
 export const reservationEvents = defineTopic({
   name: 'reservation-events',
   key: string,
-  value: versionedJson(reservationEventSchema),
+  value: versionedJson(reservationEventSchema, 'version', ORDER_VERSION),
 });
 
 export const refundEvents = defineTopic({

@@ -1,4 +1,5 @@
-import { type EventDefinition, formatPrice } from '@seatlog/seating-plans/definitions';
+import { formatPrice } from '@seatlog/booking';
+import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { stringify } from 'yaml';
 import { EVENT_FILE_VERSION } from './event-schema.ts';
 import { writePretixDrawing } from './pretix-plan.ts';

@@ -1,7 +1,6 @@
 /** Prices and coordinates, with a decimal point or a decimal comma. */
-import { decimalsOf, MAX_AMOUNT } from '@seatlog/booking';
+import { decimalsOf, formatPrice, MAX_AMOUNT } from '@seatlog/booking';
 import { bareValue, InputError, quoted } from '@seatlog/runtime';
-import { formatPrice } from '@seatlog/seating-plans/definitions';
 import { MAX_COORDINATE } from './limits.ts';
 import { invalid } from './problems.ts';
 

@@ -1,7 +1,7 @@
 /** Seat lists: CSV with one line per seat. */
+import { formatPrice } from '@seatlog/booking';
 import { parseBoolean, quoted } from '@seatlog/runtime';
 import { type HallSeat, seatFlags } from '@seatlog/seating-plans';
-import { formatPrice } from '@seatlog/seating-plans/definitions';
 import { stringify } from 'csv-stringify/sync';
 import { type CsvRow, readCsvTable } from './csv-table.ts';
 import type { DraftSeat } from './draft.ts';

@@ -1,6 +1,4 @@
-/** Turns the definition of an event into seat ids and changes. A separate entry, because browsers cannot load it. */
-export { compareEvents, type EventChanges, type Sales, summarizeEvent } from './event-changes.ts';
+/** Gives the definition of an event its seat ids. Pages do not need this. */
 export { DEFAULT_DURATION_MS, endOf, type EventDefinition } from './hall.ts';
 export { labelOf, mergeHall, type StoredHall } from './merge-hall.ts';
-export { formatPrice } from './prices.ts';
 export { assignSeatIds, type LabelledSeat, sectionIdsOf } from './seat-ids.ts';

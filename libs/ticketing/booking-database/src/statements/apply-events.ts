@@ -5,19 +5,16 @@
  * either recorded first, and protects its seats, or finds them withdrawn, and is rejected.
  */
 import {
-  compareEvents,
   endOf,
-  type EventChanges,
   type EventDefinition,
   labelOf,
   mergeHall,
-  type Sales,
   sectionIdsOf,
   type StoredHall,
-  summarizeEvent,
 } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { compareEvents, type EventChanges, type Sales, summarizeEvent } from '../event-changes.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { countCurrentEvents, readEvent, readStoredHall } from './read-catalogue.ts';
 

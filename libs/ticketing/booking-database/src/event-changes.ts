@@ -1,8 +1,7 @@
 /** Compares an event file with the stored event. The texts are for the person who applies the file. */
-import { describeSeat, type EventDefinition, type EventDetails, type Hall, type HallSeat } from './hall.ts';
-import { labelOf } from './merge-hall.ts';
-import { formatPrice } from './prices.ts';
-import { formatVenueTime } from './venue-time.ts';
+import { formatPrice } from '@seatlog/booking';
+import { describeSeat, type EventDetails, formatVenueTime, type Hall, type HallSeat } from '@seatlog/seating-plans';
+import { type EventDefinition, labelOf } from '@seatlog/seating-plans/definitions';
 
 export interface Sales {
   /** Ids of the seats that belong to a buyer. */

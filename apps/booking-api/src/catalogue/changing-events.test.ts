@@ -1,0 +1,63 @@
+import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
+import type { CatalogueEvent } from '@seatlog/booking-database';
+import { plainSeat } from '@seatlog/seating-plans';
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { type ApiFixture, apiFixture, EVENT, get, PRICE, reserve, seat } from '../testing/api-fixture.ts';
+
+const hall = Array.from({ length: 30 }, (_, index) =>
+  plainSeat(EVENT, { section: 'A', row: '1', number: index + 1, price: PRICE }),
+);
+const firstSeats = (count: number) => hall.slice(0, count).map(({ seatId }) => seatId);
+
+let fixture: ApiFixture;
+beforeAll(async () => {
+  fixture = await apiFixture({ holdLimits: { MAX_SEATS_PER_SESSION: 12 } });
+});
+afterAll(() => fixture[Symbol.asyncDispose]());
+beforeEach(() => fixture.reset());
+
+async function change(changes: Partial<CatalogueEvent>, seats = hall): Promise<void> {
+  const { repository, catalogue } = fixture;
+  // A refresh that is in progress would not see the change.
+  await catalogue.refresh();
+  repository.seats = seats;
+  repository.events = repository.events.map((event) => ({ ...event, ...changes, revision: event.revision + 1 }));
+  await catalogue.refresh();
+}
+
+it('E1: sells added seats at their price, and no blocked ones, without a restart', async () => {
+  await change(
+    {},
+    hall.map((each) => ({ ...each, price: 100, blocked: each.number === 1 })),
+  );
+  expect(await reserve(fixture.app, { seats: [seat(1)] })).toMatchObject({ status: 404 });
+  expect(await reserve(fixture.app, { seats: [seat(30)] })).toMatchObject({ status: 202 });
+  expect(fixture.publisher.written).toMatchObject([{ seatId: seat(30), price: { amount: 100 } }]);
+});
+
+it('accepts as many seats as the event allows, and a retry after the limit was lowered', async () => {
+  await change({ maxSeatsPerOrder: MAX_SEATS_PER_ORDER });
+  const order = { seats: firstSeats(MAX_SEATS_PER_ORDER) };
+  const accepted = await reserve(fixture.app, order);
+  expect(accepted.status).toBe(202);
+  expect((await get(fixture.app, String(accepted.body['statusUrl']))).body['seats']).toHaveLength(MAX_SEATS_PER_ORDER);
+  await change({ maxSeatsPerOrder: 2 });
+  expect(await reserve(fixture.app, order)).toMatchObject({ status: 202 });
+  const refused = await reserve(fixture.app, { userId: 'bob', seats: [21, 22, 23].map(seat) });
+  expect(refused.body).toMatchObject({ code: 'VALIDATION', detail: 'seats: this event allows at most 2 per order' });
+});
+
+it('E13: drops an event that is over, whose tickets still open and cannot be refunded', async () => {
+  const { app, repository, seatLock } = fixture;
+  await change({});
+  const statusUrl = String((await reserve(app)).body['statusUrl']);
+  vi.spyOn(repository, 'readEvents').mockImplementation(async (options?: object) => (options ? repository.events : []));
+  await change({ startsAt: new Date(0), saleEndsAt: new Date(0), refundableUntil: new Date(0) });
+  const checks = [vi.spyOn(seatLock, 'isLoaded'), vi.spyOn(seatLock, 'reconcile')];
+  await change({});
+  expect(checks.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
+  expect((await get(app, '/events')).body).toEqual([]);
+  expect((await reserve(app, { userId: 'bob' })).body['code']).toBe('SALE_ENDED');
+  expect((await get(app, statusUrl)).status).toBe(200);
+  expect((await app.inject({ method: 'DELETE', url: statusUrl })).json()).toMatchObject({ code: 'NOT_REFUNDABLE' });
+});
