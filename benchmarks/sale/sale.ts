@@ -15,6 +15,8 @@ import type { TicketingOptions } from '@seatlog/ticketing-stack';
 import type { ShopMethods } from './shop-main.ts';
 
 const SESSIONS = 2000;
+/** Further seats belong to further events, which are sold one after another. */
+const MAX_SEATS_PER_EVENT = 100_000;
 
 export interface SaleOptions extends Pick<TicketingOptions, 'appEnvironment' | 'paymentSimulator'> {
   /** Default: this one. It must be installed and built. */
@@ -39,26 +41,42 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   const dataDirectory = resources.adopt(fs.mkdtempSync(path.join(os.tmpdir(), 'seatlog-sale-')), wipeDataDirectory);
   // As root, PostgreSQL runs as another user.
   fs.chmodSync(dataDirectory, 0o755);
-  const venue = createVenue('benchmark', seats + spareSeats);
+  const seatsPerEvent = Math.min(seats, MAX_SEATS_PER_EVENT);
+  const first = createVenue('benchmark', seatsPerEvent + spareSeats);
+  const venues = [
+    { ...first, seatIds: first.seatIds.slice(0, seatsPerEvent) },
+    ...Array.from({ length: Math.ceil(seats / seatsPerEvent) - 1 }, (_, index) => createVenue(`benchmark-${index + 2}`, seatsPerEvent)),
+  ];
   const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
   resources.defer(() => shop.call('stop'));
-  const stack = { dataDirectory, events: [venue.event], brokers: 3, ...shopOptions };
+  const stack = { dataDirectory, events: venues.map(({ event }) => event), brokers: 3, ...shopOptions };
   const { endpoints, pids } = await shop.call('start', checkout, stack);
   const { bookingApiUrl } = endpoints;
-  await placeOpeningOrder({ bookingApiUrl, eventId: venue.event.eventId, seatId: venue.openingSeatId }, new Journal());
+  // Release c6ecf27 has no sessions.
+  const hasSessions = (await fetch(`${bookingApiUrl}/session`, { method: 'POST' })).status !== 404;
 
   const generator = resources.use(new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers')));
   const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
-  const onSale = { ...venue, seatIds: venue.seatIds.slice(0, seats) };
-  const venues = { 'warm-up': onSale, measurement: onSale };
-  await generator.call('prepare', { settings, bookingApiUrl, venues, sessions: SESSIONS, seed: 1 });
+  let seatsLeft = 0;
+  const openNextEvent = async (): Promise<void> => {
+    const venue = venues.shift();
+    if (venue === undefined) return;
+    const opening = { bookingApiUrl, eventId: venue.event.eventId, seatId: venue.openingSeatId };
+    if (hasSessions) await placeOpeningOrder(opening, new Journal());
+    const job = { settings, bookingApiUrl, venues: { 'warm-up': venue, measurement: venue }, seed: 1 };
+    await generator.call('prepare', { ...job, sessions: hasSessions ? SESSIONS : 0 });
+    seatsLeft = venue.seatIds.length;
+  };
+  await openNextEvent();
   const owned = resources.move();
   return {
     endpoints,
-    eventId: venue.event.eventId,
-    spareSeatIds: venue.seatIds.slice(seats),
+    eventId: first.event.eventId,
+    spareSeatIds: first.seatIds.slice(seatsPerEvent),
     pids,
     async offer(rate, seconds) {
+      if (rate * seconds > seatsLeft) await openNextEvent();
+      seatsLeft -= rate * seconds;
       const series: TallySecond[] = [];
       generator.onEvent = (event) => event.type === 'second' && series.push(event.point);
       return { ...(await generator.call('offer', 'measurement', rate, seconds)), series };

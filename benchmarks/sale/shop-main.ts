@@ -1,4 +1,5 @@
 /** Runs the shop of a checkout with that checkout's own code, which may be a release. */
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { serveObject } from '@seatlog/load-tests/engine/generator/remote-object';
@@ -9,9 +10,13 @@ let stack: Stack | undefined;
 
 const methods = {
   async start(checkout: string, options: TicketingOptions) {
-    const entry = createRequire(path.join(checkout, 'package.json')).resolve('@seatlog/ticketing-stack');
+    // Release c6ecf27 has this function in another place, and it takes one event.
+    const former = path.join(checkout, 'load-tests/ticketing-stack.ts');
+    const entry = existsSync(former)
+      ? former
+      : createRequire(path.join(checkout, 'package.json')).resolve('@seatlog/ticketing-stack');
     const module = (await import(entry)) as { startTicketing: typeof startTicketing };
-    stack = await module.startTicketing(options);
+    stack = await module.startTicketing({ ...options, ...(entry === former && { event: options.events?.[0] }) });
     return { endpoints: stack.endpoints, pids: new Map([...stack.processes].map(([name, { pid }]) => [name, pid])) };
   },
   stop: () => stack?.stop(),
