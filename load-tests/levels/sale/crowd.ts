@@ -94,8 +94,10 @@ export class Crowd {
     const session = String(body['session']);
     const userId = `${this.#options.buyerPrefix}-${number}`;
     const entry = { request: 'place', userId, eventId, sessionId: sessionIdOf(session), arrivedAt } as const;
+    let visitedAt: number | undefined;
     const onPlace = ({ number, state, queue: { queueId } }: Place): void => {
-      if (queueId !== null) journal.push({ ...entry, at: clock.now(), queueId, number, state });
+      if (queueId === null) visitedAt ??= clock.now();
+      else journal.push({ ...entry, at: clock.now(), visitedAt, queueId, number, state });
     };
     return { api, eventId, session, userId, pause, onPlace };
   }
