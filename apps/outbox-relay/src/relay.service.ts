@@ -6,6 +6,9 @@ import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { OutboxService } from './outbox.service.ts';
 
+/** Each confirmed order has a message, so this pause lets one claim serve many transactions of the workers. */
+const MIN_PAUSE_MS = 100;
+
 /**
  * Relays batches in a loop. The next batch starts immediately if the last one was full, otherwise after a notification
  * or the poll interval, whichever comes first. Notifications only reduce the latency; polling alone finds every
@@ -61,7 +64,10 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
           sleep: systemSleep,
           random: () => Math.random(),
         });
-        if (handled < BATCH_MAX_MESSAGES) await systemSleep(POLL_INTERVAL_MS, wake);
+        if (handled >= BATCH_MAX_MESSAGES) continue;
+        const pauseMs = handled === 0 ? 0 : Math.min(MIN_PAUSE_MS, POLL_INTERVAL_MS);
+        if (pauseMs > 0) await systemSleep(pauseMs, signal);
+        await systemSleep(POLL_INTERVAL_MS - pauseMs, wake);
       } catch (error) {
         // `systemSleep` rejects when it is aborted. All other errors are retried above.
         if (!wake.aborted) throw error;

@@ -10,6 +10,10 @@ export const configurationSchema = z.object({
     .integer({ min: 1, max: 1000 })
     .default(500)
     .describe('Maximum number of events per transaction.'),
+  BATCH_INTERVAL_MS: field
+    .delay({ min: 0 })
+    .default(25)
+    .describe('Minimum time between small transactions, which saves CPU time and delays confirmations by about as long.'),
   SEAT_LOCK_TTL_MS: field
     .duration()
     .default(120_000)

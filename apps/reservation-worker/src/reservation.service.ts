@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { type Decision, type EventSource, type ReservationEvent, reservationEvents } from '@seatlog/booking';
 import { BookingRepository, isTransientDatabaseError, parkedKeyOf } from '@seatlog/booking-database';
@@ -13,6 +14,9 @@ import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 type ReservationRecord = ConsumedRecord<typeof reservationEvents>;
 
+/** A poll of this many records suggests a backlog. */
+const LARGE_BATCH = 100;
+
 @Injectable()
 export class ReservationService {
   /** Loaded before the first records of an assignment, then updated with the keys that this process parks. */
@@ -23,7 +27,7 @@ export class ReservationService {
     private readonly seatLockSync: SeatLockSyncService,
     private readonly progress: GroupProgressService,
     private readonly metrics: ReservationMetrics,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PARTITION_KEY'>,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'BATCH_INTERVAL_MS' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
@@ -40,6 +44,7 @@ export class ReservationService {
     onFailure: 'dead-letter',
   })
   async apply(records: readonly ReservationRecord[]): Promise<void> {
+    const nextAt = performance.now() + this.configuration.BATCH_INTERVAL_MS;
     this.#parkedKeys ??= new Set(await this.bookings.parkedKeys(reservationEvents.name));
     if (records.some((record) => this.#isParked(record))) {
       // An operator may have replayed or discarded the dead letters.
@@ -66,6 +71,9 @@ export class ReservationService {
       () => this.seatLockSync.updateSeats(seatUpdates),
     );
     for (const [index, { event, source }] of events.entries()) this.#report(event, source, decisions[index]);
+    // A transaction and a commit of offsets cost as much as many events, so the next events are left to accumulate.
+    const pauseMs = nextAt - performance.now();
+    if (pauseMs > 0 && records.length < LARGE_BATCH) await sleep(pauseMs);
   }
 
   /** Other processes may have parked or replayed keys of the new partitions. */
