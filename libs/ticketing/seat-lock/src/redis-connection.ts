@@ -55,6 +55,7 @@ export async function connectRedis(options: RedisConnectionOptions): Promise<Red
   const prepare = (node: Redis): void => {
     sendServerName(node);
     limitCommands(node, commandTimeout);
+    combineWrites(node);
   };
   prepare(server);
   let redis: RedisClient = server;
@@ -124,6 +125,19 @@ function limitCommands(redis: Redis, timeoutMs: number): void {
       closeIfSilent();
     });
     void command.promise.then(cancel, cancel);
+    return send(command, stream);
+  };
+}
+
+/** Writes the commands of one turn of the event loop together, which saves system calls here and in Redis. */
+function combineWrites(redis: Redis): void {
+  const send = redis.sendCommand.bind(redis);
+  redis.sendCommand = (command, stream) => {
+    const socket = redis.status === 'ready' ? redis.stream : null;
+    if (socket?.writableCorked === 0) {
+      socket.cork();
+      setImmediate(() => socket.uncork());
+    }
     return send(command, stream);
   };
 }
