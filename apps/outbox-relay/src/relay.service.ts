@@ -7,11 +7,11 @@ import type { Configuration } from './configuration.ts';
 import { OutboxService } from './outbox.service.ts';
 
 /** Each confirmed order has a message, so this pause lets one claim serve many transactions of the workers. */
-const MIN_PAUSE_MS = 100;
+const MIN_PAUSE_MS = 200;
 
 /**
  * Relays batches in a loop. The next batch starts immediately if the last one was full, otherwise after a notification
- * or the poll interval, whichever comes first. Notifications only reduce the latency; polling alone finds every
+ * or the poll interval, whichever comes first, and after a minimum pause if the last one had messages. Notifications only reduce the latency; polling alone finds every
  * message.
  */
 @Injectable()
