@@ -1,10 +1,11 @@
 /**
  * CPU time of the whole system per confirmed order, beside that of other checkouts:
  *
- *     npm run bench -- order-cost [other checkouts] [--rate 400] [--seconds 3] [--rounds 3]
+ *     npm run bench -- order-cost [other checkouts] [--rate 400] [--seconds 3] [--rounds 3] [--profile FOLDER]
  *
  * The shops run side by side, with three brokers, acks=all and the instant provider inside their processes, and get the
  * same orders in turns. A turn ends when its orders are confirmed and captured. The generator is not counted.
+ * `--profile` has the services of all shops write CPU profiles.
  */
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -21,6 +22,7 @@ const { values, positionals } = parseArgs({
   options: {
     rate: { type: 'string', default: '400' },
     seconds: { type: 'string', default: '3' },
+    profile: { type: 'string' },
     rounds: { type: 'string', default: '3' },
   },
   allowPositionals: true,
@@ -48,11 +50,13 @@ async function measure(sale: Sale): Promise<ReadonlyMap<string, number>> {
   return new Map([...meter.sample()].map(([name, ms]) => [name, (1000 * ms) / acked]));
 }
 
+const profiles = values.profile && path.resolve(process.env['INIT_CWD'] ?? '.', values.profile);
+const appEnvironment = profiles ? { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir="${profiles}"` } : {};
 await using resources = new AsyncDisposableStack();
 const subjects = [];
 for (const other of [undefined, ...positionals]) {
   const checkout = other && path.resolve(process.env['INIT_CWD'] ?? '.', other);
-  const sale = resources.use(await startSale({ checkout, seats: (WARM_UP_ROUNDS + rounds) * rate * seconds }));
+  const sale = resources.use(await startSale({ checkout, appEnvironment, seats: (WARM_UP_ROUNDS + rounds) * rate * seconds }));
   subjects.push({
     name: other === undefined ? 'this one' : path.basename(other),
     sale,
