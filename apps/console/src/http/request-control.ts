@@ -1,5 +1,5 @@
 import { BadRequestException, HttpException, ServiceUnavailableException } from '@nestjs/common';
-import { errorMessage } from '@seatlog/runtime';
+import { errorMessage, peerTimeout } from '@seatlog/runtime';
 
 const TIMEOUT_MS = 15_000;
 /** `JSON.stringify` is recursive, and overflows the stack at a few thousand levels. */
@@ -16,7 +16,7 @@ export interface ControlRequest {
 
 /** Sends a request to the stage or the lab. Their errors are passed on to the client of the console. */
 export async function requestControl(name: string, url: URL, key: string, request: ControlRequest): Promise<Response> {
-  const { method = 'GET', body = {}, headers, signal = AbortSignal.timeout(TIMEOUT_MS) } = request;
+  const { method = 'GET', body = {}, headers, signal = peerTimeout(TIMEOUT_MS) } = request;
   if (isDeeperThan(body, MAX_DEPTH))
     throw new BadRequestException(`The body is nested more than ${MAX_DEPTH} levels deep.`);
   const response = await fetch(url, {

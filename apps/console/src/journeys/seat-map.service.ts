@@ -5,7 +5,7 @@ import {
   type OnApplicationBootstrap,
   ServiceUnavailableException,
 } from '@nestjs/common';
-import { systemSleep } from '@seatlog/runtime';
+import { peerTimeout, systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import {
@@ -94,7 +94,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   async rebuild(): Promise<void> {
     const request = { method: 'POST', headers: { authorization: `Bearer ${this.configuration.CONSOLE_KEY}` } };
     this.#rebuildRequestedAt = Date.now();
-    await this.#fetch('/halls/rebuild', AbortSignal.timeout(TIMEOUT_MS), request).catch((cause: unknown) => {
+    await this.#fetch('/halls/rebuild', peerTimeout(TIMEOUT_MS), request).catch((cause: unknown) => {
       this.#rebuildRequestedAt = null;
       const hint = 'Check that seat-projector is running, with the same CONSOLE_KEY as the console.';
       throw new ServiceUnavailableException(`The seat map was not rebuilt. ${hint}`, { cause });
@@ -166,7 +166,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   }
 
   async #get<T>(path: string): Promise<T> {
-    const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    const signal = AbortSignal.any([this.#stopping.signal, peerTimeout(TIMEOUT_MS)]);
     return (await this.#fetch(path, signal)).json() as Promise<T>;
   }
 

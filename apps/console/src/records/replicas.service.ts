@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { HttpException, Injectable, NotFoundException, ServiceUnavailableException } from '@nestjs/common';
-import { errorMessage } from '@seatlog/runtime';
+import { errorMessage, peerTimeout } from '@seatlog/runtime';
 import type { BatchCopy, PartitionName, PartitionSummary, RecordTimes } from '@seatlog/view-contracts';
 import { ClusterService } from '../cluster/cluster.service.ts';
 import { describeBatch } from './batch-anatomy.ts';
@@ -68,7 +68,7 @@ export class ReplicasService {
       throw new ServiceUnavailableException(`Broker ${brokerId} does not respond.`);
     }
     const response = await fetch(new URL(`/partitions/${topic}/${partition}/${resource}`, url), {
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      signal: peerTimeout(TIMEOUT_MS),
     });
     if (response.ok) return response;
     if (response.status >= 500)

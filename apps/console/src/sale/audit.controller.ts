@@ -1,6 +1,7 @@
 import { Controller, Get, Param } from '@nestjs/common';
 import { eventIdSchema } from '@seatlog/booking';
 import { BookingRepository } from '@seatlog/booking-database';
+import { peerTimeout } from '@seatlog/runtime';
 import type { Audit } from '@seatlog/view-contracts';
 import { ReservationLog } from '../reservation-log.service.ts';
 import { StreamService } from '../stream/stream.service.ts';
@@ -66,7 +67,7 @@ export class AuditController {
   /** A refund that has left the outbox is only missing once the notifier has read the log. */
   async #withoutRefundsInLog(eventId: string | null, seatIds: readonly string[]): Promise<readonly string[]> {
     if (seatIds.length === 0) return [];
-    const lags = await this.lags.read(AbortSignal.timeout(LAG_TIMEOUT_MS));
+    const lags = await this.lags.read(peerTimeout(LAG_TIMEOUT_MS));
     if (lags.some(({ service, records }) => service === 'refund-notifier' && records.some((lag) => lag > 0))) return [];
     // The notifier may have caught up since the first query.
     const candidates = new Set(seatIds);
