@@ -27,6 +27,8 @@ const benchmarks = [
   'database',
   'route',
   'overload',
+  'order-cost',
+  'soak',
   'provider',
   'generator',
   'web',

@@ -56,7 +56,9 @@ await using resources = new AsyncDisposableStack();
 const subjects = [];
 for (const other of [undefined, ...positionals]) {
   const checkout = other && path.resolve(process.env['INIT_CWD'] ?? '.', other);
-  const sale = resources.use(await startSale({ checkout, appEnvironment, seats: (WARM_UP_ROUNDS + rounds) * rate * seconds }));
+  const sale = resources.use(
+    await startSale({ checkout, appEnvironment, seats: (WARM_UP_ROUNDS + rounds) * rate * seconds }),
+  );
   subjects.push({
     name: other === undefined ? 'this one' : path.basename(other),
     sale,

@@ -45,7 +45,9 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   const first = createVenue('benchmark', seatsPerEvent + spareSeats);
   const venues = [
     { ...first, seatIds: first.seatIds.slice(0, seatsPerEvent) },
-    ...Array.from({ length: Math.ceil(seats / seatsPerEvent) - 1 }, (_, index) => createVenue(`benchmark-${index + 2}`, seatsPerEvent)),
+    ...Array.from({ length: Math.ceil(seats / seatsPerEvent) - 1 }, (_, index) =>
+      createVenue(`benchmark-${index + 2}`, seatsPerEvent),
+    ),
   ];
   const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
   resources.defer(() => shop.call('stop'));

@@ -13,7 +13,9 @@ export const configurationSchema = z.object({
   BATCH_INTERVAL_MS: field
     .delay({ min: 0 })
     .default(50)
-    .describe('Minimum time between small transactions, which saves CPU time and delays confirmations by about as long.'),
+    .describe(
+      'Minimum time between small transactions, which saves CPU time and delays confirmations by about as long.',
+    ),
   SEAT_LOCK_TTL_MS: field
     .duration()
     .default(120_000)
