@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingProblem, DEFAULT_SEATS_PER_ORDER, DEFAULT_SEATS_PER_ORDER, requestFingerprint } from '@seatlog/booking';
+import { BookingProblem, DEFAULT_SEATS_PER_ORDER, requestFingerprint } from '@seatlog/booking';
 import type { LimitedHolder, OverLimit } from '@seatlog/seat-lock';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -48,12 +48,6 @@ export function withRoomForOrder(
   holders: readonly LimitedHolder[],
   { maxSeatsPerOrder }: { readonly maxSeatsPerOrder: number },
 ): readonly LimitedHolder[] {
-  if (maxSeatsPerOrder <= DEFAULT_SEATS_PER_ORDER) return holders;
-  return holders.map((holder) => ({ ...holder, maxSeats: Math.max(holder.maxSeats, maxSeatsPerOrder) }));
-}
-
-/** An event that allows larger orders than usual raises the limits, so that one such order fits. */
-export function withRoomForOrder(holders: readonly LimitedHolder[], { maxSeatsPerOrder }: { readonly maxSeatsPerOrder: number }): readonly LimitedHolder[] {
   if (maxSeatsPerOrder <= DEFAULT_SEATS_PER_ORDER) return holders;
   return holders.map((holder) => ({ ...holder, maxSeats: Math.max(holder.maxSeats, maxSeatsPerOrder) }));
 }
