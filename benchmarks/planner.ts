@@ -9,7 +9,7 @@
 import {
   calibrate,
   type Check,
-  checkForecasts,
+  checkForecast,
   fingerprint,
   formatPercent,
   labSale,
@@ -31,14 +31,13 @@ function comparisonText({ forecast, measured, error }: Check['p99Ms']): string {
 
 const interrupted = new AbortController();
 process.once('SIGINT', () => interrupted.abort());
-const { calibration, results } = await checkForecasts(
-  SALES.map((sale) => labSale({ ...sale, seed: 1 })),
-  repeats,
-  labSales(interrupted.signal, ({ profile, rate, seconds }) =>
-    console.error(`${rate} buyers per second for ${seconds} s (${profile})`),
-  ),
-  (measure) => calibrate(measure, fingerprint(), repeats),
+const measure = labSales(interrupted.signal, ({ profile, rate, seconds }) =>
+  console.error(`${rate} buyers per second for ${seconds} s (${profile})`),
 );
+const calibration = await calibrate(measure, fingerprint(), repeats);
+const results = [];
+for (const sale of SALES)
+  results.push(await checkForecast(labSale({ ...sale, seed: 1 }), repeats, measure, calibration));
 printReport(
   table([
     ['buyers', 'seats', 'orders/s: forecast / median', 'p99 in ms: forecast / median', 'p99 of the attempts'],

@@ -5,7 +5,7 @@ export { ProduceWorkload } from './levels/broker/produce-workload.ts';
 export { calibrate } from './planner/calibrate.ts';
 export { type Calibration, capacityOf, type Role, roles } from './planner/calibration.ts';
 export { readCalibration, writeCalibration } from './planner/calibration-file.ts';
-export { type Check, checkForecasts, labSale, TOLERANCE } from './planner/check-forecast.ts';
+export { type Check, checkForecast, labSale, TOLERANCE } from './planner/check-forecast.ts';
 export type { Forecast } from './planner/forecast.ts';
 export { labSales, type MeasureSale, planSale } from './planner/measure-sale.ts';
 export { type CapacityPlan, planCapacity } from './planner/plan-capacity.ts';
@@ -53,7 +53,7 @@ export {
   parseStages,
   parseThreshold,
 } from './engine/plan/load-options.ts';
-export type { LoadPlan, Threshold } from './engine/plan/load-plan.ts';
+export { type LoadPlan, SEARCH_THRESHOLDS, type Threshold } from './engine/plan/load-plan.ts';
 export { thresholdNames } from './engine/runner/plan-run.ts';
 export { judgeThresholds, limitOf, loadReaders } from './engine/statistics/load-figures.ts';
 export type { ShopAccess } from './levels/sale/target-trial.ts';

@@ -1,4 +1,5 @@
 import type { Attempt } from '../engine/run-folder/attempt.ts';
+import { limitOf } from '../engine/statistics/load-figures.ts';
 import {
   type Calibration,
   calibrationSchema,
@@ -7,6 +8,7 @@ import {
   toCost,
   toPollCost,
   toStep,
+  toSteps,
 } from './calibration.ts';
 import { labSale } from './check-forecast.ts';
 import { meanUtilization } from './latency.ts';
@@ -14,10 +16,8 @@ import type { MeasureSale, SaleSettings } from './measure-sale.ts';
 import { simulateSale } from './simulate-sale.ts';
 import { labSystem } from './system.ts';
 
-const FIRST_RATE = 100;
-/** The audit of a faster sale would not fit into memory. */
-const MAX_RATE = 12_800;
-const STEP_SECONDS = 10;
+const SEARCH = { profile: 'constant', rate: 100, seconds: 5, seats: 200_000, findsLimit: true } as const;
+const LIMIT_SECONDS = 10;
 /** A buyer in a queue sends several requests, so crowds arrive at these shares of the capacity. */
 const CROWD_SHARES = [0.1, 0.2, 0.4, 0.6];
 const CROWD_SECONDS = 15;
@@ -32,7 +32,8 @@ interface MeasuredSale {
 }
 
 /**
- * Doubles the rate of orders until the machine is saturated, and then measures queues, polls and rejected requests.
+ * Finds the limit like `seatlog load --find-limit`, and then measures the cost of orders at that rate, and of queues,
+ * polls and rejected requests.
  * The whole series runs `repeats` times, so that a slow minute of the machine affects only one attempt of each sale.
  */
 export async function calibrate(
@@ -46,18 +47,20 @@ export async function calibrate(
     series.push(measured);
     return measured;
   };
-  const steps = await measureSteps(add);
-  const fastest = steps.reduce((a, b) => (throughputOf(b) > throughputOf(a) ? b : a));
+  const search = await add(SEARCH);
+  const { held, broken } = limitOf(search.attempts[0] ?? {});
+  const rate = held?.offeredPerSecond ?? 1;
+  const fastest = await add({ profile: 'constant', rate, seconds: LIMIT_SECONDS });
   const crowds = [];
   for (const share of CROWD_SHARES) {
-    const buyers = CROWD_SECONDS * Math.max(MIN_CROWD_RATE, Math.round(share * throughputOf(fastest)));
+    const buyers = CROWD_SECONDS * Math.max(MIN_CROWD_RATE, Math.round(share * rate));
     const { sale, settings } = labSale({ buyers, seats: buyers, seconds: CROWD_SECONDS, waitingRoom: true, seed: 1 });
     crowds.push({ sale, ...(await add(settings)) });
   }
-  const burst = { rate: Number(fastest.settings.rate), seconds: STEP_SECONDS / 2 };
+  const burst = { rate, seconds: SEARCH.seconds };
   const arrivals = await add({ ...burst, profile: 'crowd', seats: 1 });
   const contest = await add({ ...burst, profile: 'hot-seat' });
-  const polling = await add({ ...burst, profile: 'queue-polls', rate: Math.round(POLLING_SHARE * burst.rate) });
+  const polling = await add({ ...burst, profile: 'queue-polls', rate: Math.round(POLLING_SHARE * rate) });
   for (let repeat = 1; repeat < repeats; repeat += 1) {
     for (const { settings, attempts } of series) attempts.push(await measure(settings));
   }
@@ -68,7 +71,7 @@ export async function calibrate(
     measuredAt: all.at(-1)?.startedAt,
     machine,
     probeMs: probeMsOf(all),
-    steps: steps.map(({ attempts }) => toStep(attempts)).toSorted((a, b) => a.offeredPerSecond - b.offeredPerSecond),
+    steps: toSteps(search.attempts, toStep(fastest.attempts).acceptedPerSecond),
     orderCpuMs: toCost(fastest.attempts, 'acked'),
     lockCpuMs,
     arrivalCpuMs: toCost(arrivals.attempts, 'started'),
@@ -76,7 +79,7 @@ export async function calibrate(
     queueLatencies: [],
     warnings: [
       ...noiseWarnings(all),
-      ...(steps.some(isSaturated) ? [] : ['The machine is faster than the highest rate that was tried.']),
+      ...(broken ? [] : ['The machine is faster than the highest rate that was tried.']),
     ],
   });
   const queueLatencies = crowds.map(({ sale, attempts }) => ({
@@ -85,16 +88,3 @@ export async function calibrate(
   }));
   return { ...calibration, queueLatencies: queueLatencies.toSorted((a, b) => a.utilization - b.utilization) };
 }
-
-async function measureSteps(add: (settings: SaleSettings) => Promise<MeasuredSale>): Promise<MeasuredSale[]> {
-  const steps: MeasuredSale[] = [];
-  for (let rate = FIRST_RATE; rate <= MAX_RATE && !steps.some(isSaturated); rate *= 2) {
-    steps.push(await add({ profile: 'constant', rate, seconds: STEP_SECONDS }));
-  }
-  // Halfway between the last two rates, where latencies change the most.
-  const rate = 0.75 * Number(steps.at(-1)?.settings.rate);
-  return [...steps, await add({ profile: 'constant', rate, seconds: STEP_SECONDS })];
-}
-
-const isSaturated = ({ attempts }: MeasuredSale): boolean => attempts.some(({ saturated }) => saturated);
-const throughputOf = ({ attempts }: MeasuredSale): number => toStep(attempts).acceptedPerSecond;

@@ -69,6 +69,18 @@ export function toStep(attempts: readonly Attempt[]): Step {
   };
 }
 
+/** Returns the medians of the steps of searches. `capacity` is lower than their rates if the workers are the limit. */
+export function toSteps(searches: readonly Attempt[], capacity: number): Step[] {
+  const steps = searches.flatMap((search) => search.steps ?? []).filter(({ ackedPerSecond }) => ackedPerSecond > 0);
+  return [...Map.groupBy(steps, (step) => step.offeredPerSecond)]
+    .sort(([a], [b]) => a - b)
+    .map(([offeredPerSecond, same]) => ({
+      offeredPerSecond,
+      acceptedPerSecond: Math.min(capacity, median(same.map((step) => step.ackedPerSecond))),
+      latencyMs: byQuantile((name) => median(same.map((step) => step[`${name}Ms`]))),
+    }));
+}
+
 /** Returns the median cost of an accepted order or of a buyer who has started. */
 export function toCost(attempts: readonly Attempt[], per: 'acked' | 'started'): Cost {
   const costIn = ({ cpuMsPerThousand, counts }: Attempt, prefix: string): number => {
@@ -93,6 +105,6 @@ export function probeMsOf(attempts: readonly Attempt[]): number {
 
 /** Other signs of noise, such as a late generator, are normal on a machine that is nearly saturated. */
 export function noiseWarnings(attempts: readonly Attempt[]): string[] {
-  const isBusy = attempts.some(({ signs }) => signs.includes('others') || signs.includes('swap'));
-  return isBusy ? ['Other processes were using the machine, so it appears slower than it is.'] : [];
+  const isBusy = attempts.some(({ signs }) => signs.some((sign) => ['others', 'steal', 'swap'].includes(sign)));
+  return isBusy ? ['Other processes or virtual machines were using the machine, so it appears slower than it is.'] : [];
 }

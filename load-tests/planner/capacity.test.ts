@@ -4,7 +4,7 @@ import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
 import { calibrate } from './calibrate.ts';
 import { capacityOf, roles } from './calibration.ts';
-import { checkForecasts, compareWithAttempts, labSale } from './check-forecast.ts';
+import { checkForecast, compareWithAttempts, labSale } from './check-forecast.ts';
 import { forecastSale } from './forecast.ts';
 import { latencyQuantileMs } from './latency.ts';
 import type { SaleSettings } from './measure-sale.ts';
@@ -13,6 +13,11 @@ import type { Sale } from './sale.ts';
 import { dedicatedSystem } from './system.ts';
 
 const template = syntheticRun({ acks: ['all'] }).attempts[0]!;
+
+function step(rate: number) {
+  const latencies = { p50Ms: rate / 10, p95Ms: rate / 5, p99Ms: rate * 0.4, maxMs: rate * 0.9 };
+  return { offeredPerSecond: rate, ackedPerSecond: Math.min(rate, 1000), ...latencies, held: rate <= 1000, missed: [] };
+}
 
 /** A machine that accepts 1,000 orders per second. */
 async function measure({ profile, seconds, ...settings }: SaleSettings): Promise<Attempt> {
@@ -27,7 +32,7 @@ async function measure({ profile, seconds, ...settings }: SaleSettings): Promise
     rate,
     seconds,
     machine: { ...template.machine!, probeBefore: 40, probeAfter: 40 },
-    saturated: rate > 1000,
+    steps: settings.findsLimit && [100, 200, 400, 800, 1000, 1600].map(step),
     counts: { ...template.counts, started, acked },
     figures: { queuePolls: profile === 'queue-polls' ? 10 * started : 0 },
     cpuMsPerThousand: hasOneSeat
@@ -80,7 +85,7 @@ describe('the calibration', () => {
     let count = 0;
     const slowAtFirst = async (settings: SaleSettings) => ({
       ...(await measure(settings)),
-      ...((count += 1) <= 10 ? { ...withLatency(900), cpuMsPerThousand: { 'booking-api': 1e9 } } : {}),
+      ...((count += 1) <= 9 ? { ...withLatency(900), cpuMsPerThousand: { 'booking-api': 1e9 } } : {}),
     });
     expect(await calibrate(slowAtFirst, machine, 3)).toEqual(calibration);
   });
@@ -155,19 +160,7 @@ describe('a forecast', () => {
 });
 
 describe('the check of a forecast', () => {
-  const sales = [labSale({ ...stadium, buyers: 2800, seconds: 10, waitingRoom: false })];
-
-  it('runs the sale between similar ones of the calibration, which does not learn from it', async () => {
-    const rates: unknown[] = [];
-    const recording = async (settings: SaleSettings) => {
-      rates.push(settings.rate);
-      return { ...(await measure(settings)), ...(settings.rate === 280 ? withLatency(900) : {}) };
-    };
-    const result = await checkForecasts(sales, 3, recording, (inTurns) => calibrate(inTurns, machine, 3));
-    expect(rates.join().match(/200,280,400/g)).toHaveLength(3);
-    expect(result.calibration).toEqual(calibration);
-    expect(result.results[0]?.check.ok).toBe(false);
-  });
+  const sale = labSale({ ...stadium, buyers: 2800, seconds: 10, waitingRoom: false });
 
   it('compares the median of the attempts, and reports all of them', async () => {
     const latencies = [100, 20, 25];
@@ -175,8 +168,8 @@ describe('the check of a forecast', () => {
       ...(await measure(settings)),
       ...withLatency(latencies.shift()!),
     });
-    const { results } = await checkForecasts(sales, 3, varying, async () => calibration);
-    expect(results[0]?.check.p99Ms).toMatchObject({ attempts: [400, 80, 100], measured: 100, ok: true });
+    const { check } = await checkForecast(sale, 3, varying, calibration);
+    expect(check.p99Ms).toMatchObject({ attempts: [400, 80, 100], measured: 100, ok: true });
   });
 
   it('warns if the speed of the CPU has changed', async () => {

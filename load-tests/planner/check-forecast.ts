@@ -35,38 +35,17 @@ export function labSale(sale: Pick<Sale, 'buyers' | 'seats' | 'seconds' | 'waiti
   };
 }
 
-/**
- * Runs each sale `repeats` times, and compares the medians with its forecast. If `getCalibration` measures the machine, a
- * sale runs between those with the next lower and higher rates, so that all three meet the same conditions. The
- * calibration never receives its results.
- */
-export async function checkForecasts(
-  sales: readonly LabSale[],
+/** Runs the sale `repeats` times, and compares the medians with its forecast. */
+export async function checkForecast(
+  { sale, settings }: LabSale,
   repeats: number,
   measure: MeasureSale,
-  getCalibration: (measure: MeasureSale) => Promise<Calibration>,
+  calibration: Calibration,
 ) {
-  const checked = sales.map((sale) => ({ ...sale, attempts: [] as Attempt[] }));
-  let previous: SaleSettings | undefined;
-  const calibration = await getCalibration(async (next) => {
-    for (const { settings, attempts } of checked) {
-      const isDue = isAtLeast(next, settings) && !isAtLeast(previous, settings);
-      if (isDue && attempts.length < repeats) attempts.push(await measure(settings));
-    }
-    previous = next;
-    return measure(next);
-  });
-  const results = [];
-  for (const { sale, settings, attempts } of checked) {
-    while (attempts.length < repeats) attempts.push(await measure(settings));
-    const forecast = forecastSale(sale, calibration);
-    results.push({ sale, forecast, check: compareWithAttempts(forecast, attempts, calibration) });
-  }
-  return { calibration, results };
-}
-
-function isAtLeast(sale: SaleSettings | undefined, other: SaleSettings): boolean {
-  return sale?.profile === other.profile && Number(sale.rate) >= Number(other.rate);
+  const attempts: Attempt[] = [];
+  while (attempts.length < repeats) attempts.push(await measure(settings));
+  const forecast = forecastSale(sale, calibration);
+  return { sale, forecast, check: compareWithAttempts(forecast, attempts, calibration) };
 }
 
 export type Check = ReturnType<typeof compareWithAttempts>;

@@ -1,5 +1,6 @@
 import { CommandError } from '@seatlog/local-stack';
 import { commandLine } from '../engine/plan/command-line.ts';
+import { SEARCH_THRESHOLDS } from '../engine/plan/load-plan.ts';
 import { parseMatrix } from '../engine/plan/matrix.ts';
 import type { Plan } from '../engine/plan/plan.ts';
 import type { Settings } from '../engine/plan/settings.ts';
@@ -12,14 +13,16 @@ import { isAsExpected } from '../engine/verdict.ts';
 
 const WARM_UP_SECONDS = 10;
 
-export type SaleSettings = Pick<Settings, 'profile' | 'rate' | 'seconds'> & Partial<Pick<Settings, 'seats'>>;
+export type SaleSettings = Pick<Settings, 'profile' | 'rate' | 'seconds'> &
+  Partial<Pick<Settings, 'seats'> & { findsLimit: true }>;
 export type MeasureSale = (settings: SaleSettings) => Promise<Attempt>;
 
 /** Throws a `CommandError` if the lab cannot run the sale. */
-export function planSale(settings: SaleSettings): Plan {
+export function planSale({ findsLimit, ...settings }: SaleSettings): Plan {
   const matrix = { level: 'ticketing', repeats: 1, 'warm-up': WARM_UP_SECONDS, ...settings };
   const args = Object.entries(matrix).flatMap(([name, value]) => [`--${name}`, String(value)]);
-  return planRun(parseMatrix(matrix), { name: 'plan', command: commandLine('lab run', args) });
+  const plan = planRun(parseMatrix(matrix), { name: 'plan', command: commandLine('lab run', args) });
+  return findsLimit ? { ...plan, load: { findsLimit, thresholds: SEARCH_THRESHOLDS, settleMs: 0 } } : plan;
 }
 
 /** Each sale is a run of the lab with one attempt. A failed sale or audit rejects with a `CommandError`. */

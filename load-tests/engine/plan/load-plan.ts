@@ -7,6 +7,12 @@ export interface Threshold {
   readonly limit: number;
 }
 
+/** The defaults of a search for the limit. */
+export const SEARCH_THRESHOLDS: readonly Threshold[] = [
+  { name: 'p99Ms', operator: '<', limit: 500 },
+  { name: 'failedShare', operator: '<', limit: 0.01 },
+];
+
 /** One of several generators that share the arrivals. `index` counts from 1. */
 export interface Shard {
   readonly index: number;

@@ -56,7 +56,8 @@ export function planLines(sale: Sale, plan: CapacityPlan, calibration: Calibrati
       `${formatPercent(sale.abandoned)} of the baskets expire, and ${formatPercent(sale.declined)} of the cards are declined. See --help to change this.`,
       ...calibrationLines(calibration),
       'Latencies show only the order of magnitude.',
-      'Figures for several machines are extrapolated from CPU times. Run a load test before a real sale.',
+      'Figures for several machines are extrapolated from CPU times. To measure your own shop, run:',
+      '  seatlog load --target URL --event ID --find-limit',
     ]),
   ];
 }

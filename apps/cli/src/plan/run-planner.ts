@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   calibrate,
   type Calibration,
-  checkForecasts,
+  checkForecast,
   fingerprint,
   formatPercent,
   labDirectory,
@@ -34,16 +34,20 @@ interface PlannerOptions {
 }
 
 export async function runPlanner(context: Context, sale: Sale, options: PlannerOptions): Promise<void> {
-  const measure = labSales(context.terminal.signal, ({ profile, rate, seconds }) =>
-    context.note(`  running a sale: ${rate} buyers per second for ${seconds} s (${profile})`),
+  const measure = labSales(context.terminal.signal, ({ profile, rate, seconds, findsLimit }) =>
+    context.note(
+      findsLimit
+        ? '  searching for the highest rate'
+        : `  running a sale: ${rate} buyers per second for ${seconds} s (${profile})`,
+    ),
   );
-  if (options.check) return checkForecast(context, sale, measure, options);
+  if (options.check) return runCheck(context, sale, measure, options);
   const calibration = await loadCalibration(context, measure, options);
   const plan = planCapacity(sale, calibration, options.cores ?? calibration.machine.cores);
   await context.result('plan', { sale, ...plan, calibration }, planLines(sale, plan, calibration));
 }
 
-async function checkForecast(
+async function runCheck(
   context: Context,
   requested: Sale,
   measure: MeasureSale,
@@ -60,13 +64,10 @@ async function checkForecast(
     );
   }
   context.note("The lab's buyers arrive evenly, and order one or two seats as soon as they can.");
-  const { calibration, results } = await checkForecasts([sale], options.repeats, measure, (measureInTurns) =>
-    loadCalibration(context, measureInTurns, options),
-  );
-  for (const result of results) {
-    await context.result('plan', { ...result, calibration }, checkLines(result.check, calibration));
-  }
-  if (results.every(({ check }) => check.ok)) return;
+  const calibration = await loadCalibration(context, measure, options);
+  const result = await checkForecast(sale, options.repeats, measure, calibration);
+  await context.result('plan', { ...result, calibration }, checkLines(result.check, calibration));
+  if (result.check.ok) return;
   throw new OperationError(
     `the forecast is off by more than ${formatPercent(TOLERANCE)}`,
     'single attempts vary, so stop other programs and compare medians with --calibrate --repeats 5',

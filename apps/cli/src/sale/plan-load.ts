@@ -14,6 +14,7 @@ import {
   parseThreshold,
   type Plan,
   planRun,
+  SEARCH_THRESHOLDS,
   type Threshold,
   thresholdNames,
   ticketingLevel,
@@ -25,7 +26,7 @@ import { parseArrivalsCsv } from './arrivals-csv.ts';
 import type { LoadOptions } from './load-command.ts';
 
 const DEFAULT_SETTLE_SECONDS = 30;
-const SEARCH = { rate: '100', seconds: '10', thresholds: ['p99Ms<500', 'failedShare<1%'] };
+const SEARCH = { rate: '100', seconds: '10' };
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
@@ -144,7 +145,7 @@ function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPla
   }
   const thresholds = parseThresholds(threshold, findLimit);
   // A step in which all requests fail quickly must not count as held.
-  const defaults = findLimit ? parseThresholds(SEARCH.thresholds) : [];
+  const defaults = findLimit ? SEARCH_THRESHOLDS : [];
   const isMissing = ({ name }: Threshold): boolean =>
     name === 'failedShare' ? !thresholds.some((one) => one.name.startsWith('failed')) : thresholds.length === 0;
   return {
