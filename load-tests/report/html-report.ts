@@ -81,7 +81,7 @@ function loadReport(summary: RunSummary, load: LoadPlan): string {
     introduction,
     attempt && [
       loadSections(attempt),
-      cpuTimes(summary),
+      Object.keys(attempt.cpuMsPerThousand).length > 1 && cpuTimes(summary),
       partitionShares(summary),
       section(
         { title: 'Machine and all figures', guide: `${machine} The seed was ${plan.seed}.` },

@@ -54,7 +54,7 @@ function seconds({ series, fault }: Attempt): Markup {
         return values.length === 0 ? [] : [[(group[0]?.second ?? 0) - 0.5, Math.max(...values)]];
       }),
     );
-    if (points.flat().length === 0) return null;
+    if (points.flat().every(([, value]) => value === 0)) return null;
     const x = { domain: [0, end], ticks: Math.min(end, 6), tickFormat: (second: number) => `${second} s`, label: null };
     const marks = [fault && Plot.ruleX([fault.atMs / 1000], { stroke: 'var(--bad)' }), ...lines(points)];
     return [legend(Object.keys(readers)), plot(label, { x, y: { zero: true, label }, marks, marginBottom: 24 })];
@@ -80,7 +80,7 @@ function seconds({ series, fault }: Attempt): Markup {
   const guide = `p99 is the time within which 99 of 100 orders were accepted, and p50 the time for half of them.${fault ? ' The red line is the fault.' : ''}`;
   return section(
     { title: 'Second by second', guide, isWide: true },
-    panels(charts.flatMap(([title, content]) => (content === null ? [] : [[html`<b>${title}</b>`, content] as const]))),
+    html`<div class="seconds">${panels(charts.flatMap(([title, content]) => (content === null ? [] : [[html`<b>${title}</b>`, content] as const])))}</div>`,
     foldedTable('Table of the seconds', [
       ['second', 'buyers', 'accepted', 'failed', 'p50 in ms', 'p99 in ms', 'lag'],
       ...rows,

@@ -35,6 +35,7 @@ it.each([
   ['time\n01/02/2027 23:59:59\n02/02/2027 00:00:00\n', 'the day or the month may be first'],
   ['time\n1.79958E+09\n', 'rounded by a spreadsheet'],
   ['time\n0\n1799575200\n', 'the limit is 24'],
+  ['time,count\n46400.4166666667,5\n', 'saved as a number of days'],
   ['count\n', 'has no arrivals'],
 ])('L4 refuses %j', (text, message) => {
   expect(() => parse(text)).toThrow(message);

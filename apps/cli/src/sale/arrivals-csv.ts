@@ -7,9 +7,10 @@ const HINT = 'write a column "time" with one row per arrival, or a column "count
 const FORMAT = { delimiters: ['\t', ';', '|', ','], minCells: 2, hint: HINT };
 const TIME =
   /^(time|timestamp|datetime|date|ts|t|at|createdat|arrival|arrivedat|s|sec|seconds?|elapsed|offset)(ins|s|seconds|utc)?$/;
-const COUNT = /^(count|n|value|arrivals|buyers|visitors|requests|orders|hits)$/;
+const COUNT = /^(count|n|value|arrivals|buyers|visitors|visits|users|sessions|requests|orders|hits)$/;
 const RATE = /^(rate|rps|qps)$|pers(ec|econd)?$/;
 const CLOCK = /^(.*?)[T\s,]*(\d\d?):(\d\d):(\d\d(?:[.,]\d+)?)\s*([ap]m)?$/i;
+const SERIAL_DATE = /^[3-6]\d{4}[.,]\d{5,}$/;
 /** Smaller numbers count from the start of the recording, and larger ones from 1970. */
 const MIN_EPOCH_SECONDS = 1e9;
 /** Arrivals are spread evenly within such an interval. */
@@ -33,6 +34,8 @@ export function parseArrivalsCsv(text: string, file: string, speed: number, note
   const rows = all.slice(start).filter(({ cells }) => cells.join() !== header?.cells.join());
   if (rows.length === 0) throw new InputError('INVALID_LINE', `${file} has no arrivals`, HINT);
   const columns = (header && columnsOf(header)) ?? guessColumns(rows, file);
+  if (columns.count < 0 && (header?.cells.length ?? 0) > 1)
+    note(`warning: ${file} has no column "count", so each row is one arrival`);
   const width = header?.cells.length ?? (columns.time < 0 || columns.count < 0 ? 1 : 2);
   const readTime = timeReader(
     rows.map(({ cells }) => cells[columns.time] ?? ''),
@@ -87,11 +90,17 @@ function timeReader(texts: readonly string[], hasFractions: boolean): (text: str
       const hour = half === undefined ? Number(hours) : (Number(hours) % 12) + (/p/i.test(half) ? 12 : 0);
       return 1000 * ((hour * 60 + Number(minutes)) * 60 + Number(seconds.replace(',', '.')));
     }
-    if (/\de\+?\d/i.test(text))
+    if (/\de\+?(0?9|1\d)$/i.test(text))
       throw new InputError(
         'INVALID_VALUE',
         `${quoted(text)} was rounded by a spreadsheet`,
         'format the column as text',
+      );
+    if (SERIAL_DATE.test(text))
+      throw new InputError(
+        'AMBIGUOUS_VALUE',
+        `${quoted(text)} looks like a date that a spreadsheet saved as a number of days`,
+        'format the column as a date with seconds',
       );
     if (/\d[:/-]\d|\d\.\d+\.\d|^\d{10}/.test(text)) return parseInstant(text);
     return (
