@@ -178,6 +178,17 @@ it('P4: looks up an unknown outcome, so a provider that has forgotten the key re
   expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE]);
 });
 
+it('P4: repeats a capture with a new key after a server error, which the provider would replay', async () => {
+  const paid = await buy();
+  const capture = provider.gateway.capture.bind(provider.gateway);
+  provider.configure({ serverErrorShare: 1 });
+  const spy = vi
+    .spyOn(provider.gateway, 'capture')
+    .mockImplementation((request) => capture(request).finally(() => provider.configure({ serverErrorShare: 0 })));
+  await settle();
+  expect([await atProvider(paid), spy.mock.calls.length]).toEqual([['captured', PRICE], 2]);
+});
+
 it('P2: refunds an order that is cancelled while the outcome of its capture is unknown', async () => {
   const paid = await buy();
   const capture = provider.gateway.capture.bind(provider.gateway);

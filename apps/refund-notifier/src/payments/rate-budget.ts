@@ -23,11 +23,11 @@ export class RateBudget {
   }
 
   /** Rejects with a `RateLimitedError` if the call was not made. */
-  async spend<T>(call: () => Promise<T>): Promise<T> {
+  async spend<T>(call: () => Promise<T>, requests = 1): Promise<T> {
     const now = performance.now();
     const waitMs = Math.max(0, this.#nextAt - now);
-    if (waitMs > MAX_WAIT_MS + this.#intervalMs) throw new RateLimitedError(waitMs);
-    this.#nextAt = now + waitMs + this.#intervalMs;
+    if (waitMs > this.maxWaitMs) throw new RateLimitedError(waitMs);
+    this.#nextAt = now + waitMs + requests * this.#intervalMs;
     if (waitMs > 0) await sleep(waitMs);
     try {
       return await call();
@@ -40,6 +40,6 @@ export class RateBudget {
 
   /** The longest that `spend` waits. */
   get maxWaitMs(): number {
-    return MAX_WAIT_MS + this.#intervalMs;
+    return MAX_WAIT_MS + 2 * this.#intervalMs;
   }
 }

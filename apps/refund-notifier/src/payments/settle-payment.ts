@@ -3,6 +3,7 @@ import {
   nextStep,
   type Payment,
   planSettlement,
+  refundedAmount,
   returnsBetween,
   type SettlementStep,
   withProviderState,
@@ -16,10 +17,7 @@ const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 60_000;
 const MIN_POLL_MS = 1000;
 const MAX_POLL_MS = 3_600_000;
-/**
- * A repeated call has the same key, because the lookup can overtake the first call. A provider also replays a stored
- * server error, so the key changes after this many attempts. By then, the latest call is a minute old.
- */
+/** After this many attempts, the pause is a minute, so no earlier call is still on its way. */
 const ATTEMPTS_PER_KEY = 8;
 const MAX_ERROR_LENGTH = 200;
 
@@ -39,7 +37,7 @@ export async function settlePayment(claimed: ClaimedPayment, provider: Provider)
       if (found !== null) payment = withProviderState(payment, found, Date.now());
     }
     const step = nextStep(payment, order);
-    if (step !== null) payment = await execute(step, payment, Math.floor(attempts / ATTEMPTS_PER_KEY), provider);
+    if (step !== null) payment = await execute(step, payment, keyRoundOf(step, payment, attempts), provider);
     // A refused refund may exist at the provider as a failed one, which a retry must not take for its own.
     const isRefused = step?.type === 'refund' && statusOf(payment, step.refund.refundId) === 'FAILED';
     if (isRefused) return outcome({ attempts: 1, dueInMs: 0, error: null });
@@ -49,6 +47,15 @@ export async function settlePayment(claimed: ClaimedPayment, provider: Provider)
     const dueInMs = Math.min(FIRST_PAUSE_MS * 2 ** attempts, MAX_PAUSE_MS);
     return outcome({ attempts: attempts + 1, dueInMs, error: errorMessage(error).slice(0, MAX_ERROR_LENGTH) });
   }
+}
+
+/**
+ * A provider replays a stored server error, so a repetition needs a new idempotency key. That is safe if the provider
+ * cannot execute the step twice. It can with a partial refund, whose first call may arrive after the lookup.
+ */
+function keyRoundOf(step: SettlementStep, payment: Payment, attempts: number): number {
+  const fitsTwice = step.type === 'refund' && 2 * step.refund.amount <= payment.amount - refundedAmount(payment);
+  return fitsTwice ? Math.floor(attempts / ATTEMPTS_PER_KEY) : attempts;
 }
 
 /** Nothing about an amount of 0 goes to the provider (P10). */

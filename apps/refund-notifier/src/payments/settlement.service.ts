@@ -58,7 +58,8 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
       capture: (request) => budget.spend(() => gateway.capture(request)),
       cancel: (request) => budget.spend(() => gateway.cancel(request)),
       refund: (request) => budget.spend(() => gateway.refund(request)),
-      find: (lookup) => budget.spend(() => gateway.find(lookup)),
+      // One request for the payment, and one for its refunds.
+      find: (lookup) => budget.spend(() => gateway.find(lookup), 2),
     };
   }
 
@@ -122,8 +123,8 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
   async #startSteps(): Promise<void> {
     const { PAYMENT_CONCURRENCY, PAYMENT_TIMEOUT_MS } = this.configuration;
     const limit = Math.min(MAX_CLAIM, PAYMENT_CONCURRENCY - this.#steps.size, this.#budget.available);
-    // A step has at most two calls.
-    const leaseMs = 2 * (this.#budget.maxWaitMs + PAYMENT_TIMEOUT_MS);
+    // A step has at most two calls, with three requests.
+    const leaseMs = 2 * this.#budget.maxWaitMs + 3 * PAYMENT_TIMEOUT_MS;
     const claimed = limit > 0 ? await this.bookings.claimPayments({ limit, leaseMs }) : [];
     for (const each of claimed) {
       const step: Promise<void> = this.#settle(each)
