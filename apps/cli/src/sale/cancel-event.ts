@@ -1,8 +1,8 @@
 /** `seatlog events cancel` (P15). The notifier does the work, so the command can be interrupted and repeated. */
 import { createInterface } from 'node:readline/promises';
 import { formatMoney } from '@seatlog/booking';
-import { BookingRepository, type CancellationProgress } from '@seatlog/booking-database';
-import { quoted, systemSleep, terminalText } from '@seatlog/runtime';
+import { BookingRepository, type CancellationProgress, isTransientDatabaseError } from '@seatlog/booking-database';
+import { errorMessage, quoted, retry, systemSleep, terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { findShop, withDatabase } from './shop-database.ts';
@@ -81,7 +81,13 @@ async function follow(context: Context, read: () => Promise<CancellationProgress
   const { stdout, stderr, signal } = context.terminal;
   let shown = { finished: -1, tenths: -1, at: 0 };
   for (;;) {
-    const progress = await read();
+    const progress = await retry(read, {
+      isTransient: isTransientDatabaseError,
+      onRetry: (error) => context.note(`Waiting for the database: ${errorMessage(error)}`),
+      signal,
+      sleep: systemSleep,
+      random: () => Math.random(),
+    });
     const { orders, doneOrders, failedOrders } = progress;
     const finished = doneOrders + failedOrders;
     const share = orders === 0 ? 1 : finished / orders;
