@@ -17,6 +17,8 @@ export interface Usage {
   /** Of this machine. */
   readonly cores: number;
   readonly connections: number;
+  /** Requests per second that the payment provider allows, if the lab has set that. */
+  readonly providerLimit?: number;
 }
 
 type Load = Pick<Measurement, 'counts' | 'latencyMs' | 'failures' | 'figures' | 'seconds' | 'generatorDelayP99Ms'>;
@@ -30,7 +32,8 @@ export function findBottleneck(load: Load, usage: Usage): Bottleneck {
   const shop = [...usage.peakCores].filter(([name]) => name !== 'generator').sort(([, a], [, b]) => b - a);
   const main = loadReaders.failedShare(load) >= MIN_FAILED_SHARE ? load.failures?.[0] : undefined;
   const queued = load.figures['queuedBuyers'] ?? 0;
-  const found = lateGenerator(load, usage, shop) ?? failingService(main) ?? fullCpu(usage, shop);
+  const found =
+    lateGenerator(load, usage, shop) ?? failingService(main) ?? fullProvider(load, usage) ?? fullCpu(usage, shop);
   if (found !== null) return found;
   if (main?.reason === 'OVERLOADED')
     return { type: 'gate', text: "the booking API's gate, which refuses what it cannot serve in time" };
@@ -65,6 +68,12 @@ function failingService(main: Failure | undefined): Bottleneck | null {
   if (main === undefined || ['OVERLOADED', 'TIMEOUT', NOT_SENT].includes(main.reason)) return null;
   if (main.reason.startsWith('PAYMENT_')) return { type: 'provider', text: 'the payment provider' };
   return { type: 'failure', text: `not the load, but a failure: ${main.explanation}` };
+}
+
+/** Nothing fails while the waiting room admits at the provider's pace. An order takes an authorization and a capture. */
+function fullProvider(load: Load, { providerLimit = 0 }: Usage): Bottleneck | null {
+  if (providerLimit === 0 || 2 * loadReaders.ratePerSecond(load) < FULL * providerLimit) return null;
+  return { type: 'provider', text: `the payment provider, at its limit of ${providerLimit} requests per second` };
 }
 
 function fullCpu({ peakCores, cores }: Usage, shop: Processes): Bottleneck | null {

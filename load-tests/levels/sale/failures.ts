@@ -24,7 +24,7 @@ const explanations: Readonly<Record<string, string>> = {
   SEAT_MAP_WARMING: 'the shop is still loading its seats into Redis',
   STATUS_UNAVAILABLE: 'the shop cannot reach PostgreSQL',
   RESERVATION_NOT_WRITTEN: 'the brokers did not accept the order',
-  RESERVATION_UNKNOWN: 'the brokers did not acknowledge the order in time',
+  RESERVATION_UNKNOWN: 'the brokers or the payment provider did not respond in time',
   WAITING_ROOM_UNAVAILABLE: 'the waiting room cannot reach the brokers',
   PAYMENT_UNAVAILABLE: 'the payment provider did not respond',
   PAYMENT_RATE_LIMITED: 'the payment provider is at its rate limit',

@@ -13,7 +13,7 @@ export interface Mix {
   readonly leaving: number;
 }
 
-export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0, leaving: 0.1 };
+export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1 };
 
 export function parseMix(text: string): Mix {
   return { ...defaultMix, ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]) };

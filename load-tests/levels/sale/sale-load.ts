@@ -74,7 +74,12 @@ export class SaleLoad implements AsyncDisposable {
   summarize(load: LoadResult, peakCores: ReadonlyMap<string, number>): LoadMeasurement {
     const steps = this.#steps;
     const limiting = this.#stepLoads.get(limitOf({ steps }).broken?.offeredPerSecond ?? 0) ?? load;
-    const usage = { peakCores, cores: availableParallelism(), connections: this.#settings.connections };
+    const usage = {
+      peakCores,
+      cores: availableParallelism(),
+      connections: this.#settings.connections,
+      providerLimit: this.#settings['provider-limit'],
+    };
     return { ...measurementOf(load), bottleneck: findBottleneck(measurementOf(limiting), usage), steps };
   }
 

@@ -57,7 +57,7 @@ export function plannedBuyers({ rate }: Settings, seconds: number): number {
 
 export type Venues = Readonly<Record<Phase, Venue>>;
 
-export function createVenues(eventId: string, settings: Settings, load?: LoadPlan): Venues {
+export function createVenues(eventId: string, settings: Settings, load?: LoadPlan, ownHall?: Venue): Venues {
   const seatsFor = (seconds: number): number =>
     Math.min(MAX_SEATS, Math.ceil(plannedBuyers(settings, seconds) * (1 + parseMix(settings.mix).pairs) * SPARE_SEATS));
   const warmUpSeconds = settings['warm-up'] + (settings.rate === 'auto' ? AUTO.warmUpSeconds : EXTRA_WARM_UP_SECONDS);
@@ -67,7 +67,7 @@ export function createVenues(eventId: string, settings: Settings, load?: LoadPla
       Math.max(load?.findsLimit ? SEARCH_SEATS : MIN_SEATS, seatsFor(settings.seconds)));
   return {
     'warm-up': createVenue(`${eventId}-warm-up`, seatsFor(warmUpSeconds * WARM_UP_SHARE)),
-    measurement: createVenue(eventId, seats),
+    measurement: ownHall ?? createVenue(eventId, seats),
   };
 }
 
@@ -79,7 +79,8 @@ export function startSaleStack(context: SubjectContext, settings: Settings, venu
     fresh: true,
     external,
     signal,
-    events: Object.values(venues).map(({ event }) => event),
+    events: Object.values(venues).flatMap(({ event, definition }) => (definition ? [] : event)),
+    ownEvents: Object.values(venues).flatMap(({ definition }) => definition ?? []),
     partitions,
     brokers,
     workers,

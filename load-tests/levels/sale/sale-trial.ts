@@ -11,6 +11,7 @@ import type { MeasurementListener, SubjectContext, Trial } from '../../engine/ru
 import { quantileOf } from '../../engine/statistics/attempt-figures.ts';
 import { confirmationTimes, readSettledTimes } from './confirmation-times.ts';
 import { FaultInjector } from './fault-injector.ts';
+import { readVenue } from './file-venue.ts';
 import { afterReconciliation } from './full-audit.ts';
 import type { LoadResult } from './generator.ts';
 import { placeOpeningOrder } from './opening-order.ts';
@@ -44,7 +45,13 @@ export class SaleTrial implements Trial {
   static async start(context: SubjectContext, settings: Settings, seed: number): Promise<SaleTrial> {
     // Unique, because external servers keep the events of earlier sales.
     const eventId = `sale-${Date.now().toString(36)}`;
-    const venues = createVenues(eventId, settings, context.plan.load);
+    const { load } = context.plan;
+    const venues = createVenues(
+      eventId,
+      settings,
+      load,
+      load?.event === undefined ? undefined : readVenue(load.event, eventId),
+    );
     const trial = new SaleTrial(
       context,
       settings,

@@ -1,5 +1,6 @@
 import { formatSeatId } from '@seatlog/booking';
 import type { EventToSeed, SectionToSeed } from '@seatlog/booking-database';
+import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 
 export interface SeatsOnSale {
   readonly event: { readonly eventId: string };
@@ -8,6 +9,8 @@ export interface SeatsOnSale {
 
 export interface Venue {
   readonly event: EventToSeed;
+  /** Replaces `event` if the hall is from a file. */
+  readonly definition?: EventDefinition;
   /** Seat of the opening order, which checks that the system works before the load starts. Not part of `seatIds`. */
   readonly openingSeatId: string;
   readonly seatIds: readonly string[];

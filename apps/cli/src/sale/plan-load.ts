@@ -1,4 +1,5 @@
 /** A load test is a run of the lab at the ticketing level with one cell and one attempt. */
+import { readEventFile } from '@seatlog/event-files';
 import {
   callerPath,
   commandLine,
@@ -115,6 +116,7 @@ function checkCombination(options: LoadOptions): void {
     'both determine the arrivals, so choose one',
   );
   exclude(given('findLimit'), given('shard', 'fault', 'kill'), 'find the limit first, and then use --rate');
+  if (options.target === undefined) exclude(given('seats'), given('event'), 'the event file has the seats');
   need(given('speed'), 'arrivals', 'it changes the speed of a recording');
   need(
     given('shard', 'check', 'settle'),
@@ -143,6 +145,8 @@ function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPla
     const hint = `it is ${new Date().toISOString().slice(0, 19)}Z, and a time without a zone is in UTC`;
     throw new UsageError(`--start-at ${startAt} is not within the next 24 hours`, hint);
   }
+  // Its problems have lines and hints, which a report would not show.
+  if (event !== undefined && target === undefined) readEventFile(callerPath(event));
   const thresholds = parseThresholds(threshold, findLimit);
   // A step in which all requests fail quickly must not count as held.
   const defaults = findLimit ? SEARCH_THRESHOLDS : [];

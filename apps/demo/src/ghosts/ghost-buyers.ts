@@ -12,7 +12,7 @@ import { BookingApi, Buyer, SeatMap, Visit, wishOf } from '@seatlog/shop-client'
 
 const TARGET_SHARE = 0.5;
 const DECLINED_CARDS = 0.05;
-const BEST_AVAILABLE = 0;
+const BEST_AVAILABLE = 0.2;
 const MEAN_DECISION_MS = 5000;
 /** In a rush, people decide faster. Otherwise, most of the hall would be in baskets. */
 const AVERAGE_VISITORS = 150;

@@ -225,9 +225,9 @@ export function outcomeOf(result: PurchaseResult): ReservationOutcome {
 function reservationIdsOf({ body }: ApiResponse): readonly string[] {
   const { seats } = body;
   if (!Array.isArray(seats)) return [];
-  return seats.flatMap((seat: unknown) =>
-    typeof seat === 'object' && seat !== null && 'reservationId' in seat ? [String(seat.reservationId)] : [],
-  );
+  return seats
+    .map((seat: { readonly reservationId?: unknown } | null) => seat?.reservationId)
+    .filter((id) => typeof id === 'string');
 }
 
 function textOf(response: ApiResponse, field: string): string | undefined {
