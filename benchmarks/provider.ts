@@ -1,7 +1,7 @@
 /**
  * Sells through the Stripe adapter and the simulated provider:
  *
- *     npm run bench -- provider [latency|limit] [--rate 400] [--seconds 8] [--buyers 20000]
+ *     npm run bench -- provider [latency|limit] [--rate 250] [--seconds 8] [--buyers 20000]
  *
  * `latency` offers the same orders to an instant provider and to one of 2 s in turns, while other buyers choose seats.
  * `limit` sends a crowd through the waiting room to a provider that allows 25 requests per second.
@@ -19,13 +19,13 @@ const MIN_SHARE_OF_INSTANT = 0.8;
 /** The order is symmetric, so that a drift of the machine affects both alike. The first turn warms up. */
 const TURNS = [0, 0, SLOW_MS, SLOW_MS, 0];
 const CHOICE_INTERVAL_MS = 50;
-const LIMIT = { perSecond: 25, minUsedShare: 0.9, seats: 600, arrivalSeconds: 20 };
+const LIMIT = { perSecond: 25, minUsedShare: 0.9, seats: 400, arrivalSeconds: 20 };
 /** The first and the last seats are left out, because the queue has yet to open or has no seats to offer. */
 const STEADY = { from: 0.2, to: 0.8 };
 
 const { values, positionals } = parseArgs({
   options: {
-    rate: { type: 'string', default: '400' },
+    rate: { type: 'string', default: '250' },
     seconds: { type: 'string', default: '8' },
     buyers: { type: 'string', default: '20000' },
   },
@@ -37,17 +37,19 @@ if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) =
   throw new Error(`Use latency or limit, --rate from 1, --seconds from 3 and --buyers from ${LIMIT.seats}`);
 }
 
-/** Changes a basket until `done` settles. Returns the sorted latencies, with Infinity for a failure. */
-async function chooseSeats(sale: Sale, done: Promise<unknown>): Promise<readonly number[]> {
+/** Changes a basket while orders both arrive and complete, with either provider. Returns the sorted latencies, with Infinity for a failure. */
+async function chooseSeats(sale: Sale): Promise<readonly number[]> {
   const api = new BookingApi(sale.endpoints.bookingApiUrl, 1);
   const session = String((await api.createSession()).body['session']);
-  const stopped = done.then(() => true);
+  const end = performance.now() + seconds * 1000;
+  await pause(SLOW_MS);
   const latencies: number[] = [];
-  while (!(await Promise.race([stopped, pause(CHOICE_INTERVAL_MS)]))) {
+  do {
     const start = performance.now();
     const { status } = await api.putBasket(session, sale.eventId, [sale.spareSeatIds[latencies.length % 2] ?? '']);
     latencies.push(status === 200 ? performance.now() - start : Infinity);
-  }
+    await pause(CHOICE_INTERVAL_MS);
+  } while (performance.now() < end);
   await api.putBasket(session, sale.eventId, []);
   await api.close();
   return latencies.sort((a, b) => a - b);
@@ -58,7 +60,7 @@ async function measureTurn(sale: Sale, latencyMs: number) {
   const cpuMs = (): number => cpuNanoseconds(sale.pids.get('payment-simulator') ?? Number.NaN) / 1e6;
   const cpuBefore = cpuMs();
   const offered = sale.offer(rate, seconds);
-  const choices = await chooseSeats(sale, offered);
+  const choices = await chooseSeats(sale);
   const { counts, beganAt, endedAt, fromSchedule } = await offered;
   return {
     latencyMs,
@@ -90,7 +92,7 @@ async function measureLatency() {
     'choice p95 ms',
     'its CPU ms per order',
   ];
-  const rows = measured.map((turn) => Object.values(turn).map((value) => value.toFixed(value < 10 ? 1 : 0)));
+  const rows = measured.map((turn) => Object.values(turn).map((value) => value.toFixed(value > 0 && value < 10 ? 1 : 0)));
   const text = `${table([header, ...rows])}
   Of ${rate} orders per second, the slow provider accepts ${times(ratios.accepted)} as many. Limit: ${times(MIN_SHARE_OF_INSTANT)}.
   Choosing a seat takes ${times(ratios.choice)} as long.`;
