@@ -92,7 +92,9 @@ async function measureLatency() {
     'choice p95 ms',
     'its CPU ms per order',
   ];
-  const rows = measured.map((turn) => Object.values(turn).map((value) => value.toFixed(value > 0 && value < 10 ? 1 : 0)));
+  const rows = measured.map((turn) =>
+    Object.values(turn).map((value) => value.toFixed(value > 0 && value < 10 ? 1 : 0)),
+  );
   const text = `${table([header, ...rows])}
   Of ${rate} orders per second, the slow provider accepts ${times(ratios.accepted)} as many. Limit: ${times(MIN_SHARE_OF_INSTANT)}.
   Choosing a seat takes ${times(ratios.choice)} as long.`;

@@ -54,7 +54,7 @@ export class SaleLoad implements AsyncDisposable {
   async rehearse(offeredPerSecond: number, seconds: number): Promise<CapacityStep> {
     const load = await this.generator.call('offer', 'warm-up', offeredPerSecond, seconds);
     const ackedPerSecond = (1000 * load.counts.acked) / Math.max(seconds * 1000, load.endedAt - load.beganAt);
-    return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: hasKeptUp(load) };
+    return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: hasKeptUp(load, this.#settings) };
   }
 
   async measure(rate: number): Promise<LoadResult> {
@@ -129,12 +129,14 @@ function measurementOf(load: LoadResult): LoadMeasurement {
 }
 
 /** A buyer who learns that the seat is taken has been served. */
-export function hasKeptUp(load: LoadResult): boolean {
+export function hasKeptUp(load: LoadResult, settings?: Settings): boolean {
   const { counts, beganAt, endedAt, crowd, seconds } = load;
   if (crowd !== undefined) return counts.dropped === 0 && crowd.placeP99Ms <= PLACE_TARGET_MS;
   if (load.shoppers !== undefined) return loadReaders.failedShare(measurementOf(load)) <= 1 - MIN_SERVED_SHARE;
   const served = counts.started - counts.undecided - (counts.refused['OVERLOADED'] ?? 0);
-  return served >= counts.offered * MIN_SERVED_SHARE && endedAt - beganAt <= seconds * 1000 + MAX_OVERRUN_MS;
+  const providerMs = Math.max(settings?.['provider-latency'] ?? 0, settings?.['provider-p99'] ?? 0);
+  const maxMs = seconds * 1000 + providerMs + MAX_OVERRUN_MS;
+  return served >= counts.offered * MIN_SERVED_SHARE && endedAt - beganAt <= maxMs;
 }
 
 /** Names the reason if no order was accepted. */

@@ -157,7 +157,7 @@ export class SaleTrial implements Trial {
         ...checkHotSeat(load.counts.acked, this.#settings),
         ...checkCrowd(load, this.#venue.seatIds.length - figures.seatsSold),
       ],
-      saturated: fault === null && !hasKeptUp(load),
+      saturated: fault === null && !hasKeptUp(load, this.#settings),
       recordsByPartition,
       details: {
         ...orderDetails(journal, this.#venue.event.eventId),
