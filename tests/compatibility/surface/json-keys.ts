@@ -17,6 +17,7 @@ const OUTPUTS = {
   'bench log': 'logOutput',
   'bench route': 'RouteReport',
   'bench sdk': 'SdkReport',
+  'bench generator': 'GeneratorReport',
   'demo --smoke': 'smokeOutput',
   'seatlog consume --json': 'recordDocument',
   'seatlog events apply --json': 'EventsApplyOutput',
@@ -33,6 +34,7 @@ const OUTPUTS = {
   'seatlog lab run --dry-run --json': 'Plan',
   'seatlog lab run --json': 'LabEvent',
   'seatlog lab spike': 'spikeOutput',
+  'seatlog load --target': 'loadOutput',
 };
 
 /** All other commands print their results with `context.result(name, data, …)`. */
