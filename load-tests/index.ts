@@ -53,7 +53,7 @@ export {
   parseStages,
   parseThreshold,
 } from './engine/plan/load-options.ts';
-export { type LoadPlan, SEARCH_THRESHOLDS, type Threshold } from './engine/plan/load-plan.ts';
+export { type LoadPlan, MAX_LATE_START_MS, SEARCH_THRESHOLDS, type Threshold } from './engine/plan/load-plan.ts';
 export { thresholdNames } from './engine/runner/plan-run.ts';
 export { judgeThresholds, limitOf, loadReaders } from './engine/statistics/load-figures.ts';
 export type { ShopAccess } from './levels/sale/target-trial.ts';

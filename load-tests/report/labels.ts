@@ -10,6 +10,7 @@ const figureLabels: Readonly<Record<string, string>> = {
   acked: 'acknowledged',
   failed: 'failed requests',
   failedShare: 'failed requests',
+  queuedShare: 'share of buyers who had to queue',
   maxMs: 'highest latency',
   p50Ms: 'p50 latency',
   p90Ms: 'p90 latency',

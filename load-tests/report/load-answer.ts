@@ -9,6 +9,7 @@ import type { Headline } from './sentences.ts';
 
 /** Below this share, failed requests are not the headline. */
 const NOTABLE_FAILED_SHARE = 0.01;
+const MAX_PUNCTUAL_MS = 500;
 const MIN_P99_SAMPLES = 1000;
 
 export interface Fact {
@@ -210,10 +211,12 @@ export function stepTable({ steps = [] }: Attempt): string[][] {
 }
 
 /** A test with a fault asks about loss, and says nothing about the quality of its speeds. */
-export function loadNotes({ plan }: RunSummary, { status, why, latencyMs }: Attempt): string[] {
+export function loadNotes({ plan }: RunSummary, { status, why, latencyMs, figures }: Attempt): string[] {
   const count = latencyMs.fromSchedule?.count ?? 0;
   const isRough = count > 0 && count < MIN_P99_SAMPLES;
+  const lateMs = figures['lateStartMs'] ?? 0;
   const aboutSpeed = [
+    lateMs > MAX_PUNCTUAL_MS && `A generator began ${ms(lateMs)} after --start-at, so the shop may not have had the full rate.`,
     status === 'noisy' && `The speeds are too noisy to compare with other runs: ${why}.`,
     isRough && `p99 is rough, because it rests on fewer than ${formatNumber(MIN_P99_SAMPLES)} orders.`,
   ].filter((note) => note !== false);

@@ -19,7 +19,7 @@ it('L1 L2 L6 two shards from one address buy in a running shop, and their merge 
   });
   const { bookingApiUrl, operatorSecret, databaseUrl, redisUrl, brokers } = stack.endpoints;
   vi.stubEnv('OPERATOR_SECRET', operatorSecret);
-  const line = `--target ${bookingApiUrl} --event gala --stages 1s:20 --think 200 --start-at ${Date.now() + 3000}`;
+  const line = `--target ${bookingApiUrl} --event gala --stages 1s:20 --think 200 --start-at ${Date.now() + 1000}`;
   const shards = await Promise.all(['1/2', '2/2'].map((shard) => load(`${line} --shard ${shard}`)));
   vi.stubEnv('DATABASE_URL', databaseUrl).stubEnv('REDIS_URL', redisUrl).stubEnv('BROKERS', brokers);
   const acked = shards.reduce((sum, { counts }) => sum + counts.acked, 0);

@@ -11,7 +11,12 @@ export interface Threshold {
 export const SEARCH_THRESHOLDS: readonly Threshold[] = [
   { name: 'p99Ms', operator: '<', limit: 500 },
   { name: 'failedShare', operator: '<', limit: 0.01 },
+  // Behind a queue, orders are fast however many buyers come.
+  { name: 'queuedShare', operator: '<', limit: 0.1 },
 ];
+
+/** A test that is ready later than this after its `startAt` does not start. */
+export const MAX_LATE_START_MS = 60_000;
 
 /** One of several generators that share the arrivals. `index` counts from 1. */
 export interface Shard {

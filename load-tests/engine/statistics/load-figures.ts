@@ -23,6 +23,7 @@ export const loadReaders = {
   maxMs: latency('max'),
   failed,
   failedShare: (load: Load) => failed(load) / Math.max(1, (load.figures['requests'] ?? 0) + load.counts.dropped),
+  queuedShare: ({ counts, figures }: Load) => (figures['queuedBuyers'] ?? 0) / Math.max(1, counts.offered),
   dropped: ({ counts }: Load) => counts.dropped,
   ratePerSecond: ({ counts, seconds, figures }: Load) =>
     (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * seconds),

@@ -121,7 +121,12 @@ function addFigures(attempts: readonly Attempt[]): Record<string, number> {
 }
 
 function addSeries(shards: readonly ShardRun[]): SeriesPoint[] {
-  const points = shards.flatMap(({ attempt }) => attempt.series);
+  const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
+  const points = shards
+    .flatMap(({ attempt, details }) =>
+      attempt.series.map((point) => ({ ...point, second: point.second + Math.round((details.beganAt - beganAt) / 1000) })),
+    )
+    .sort((a, b) => a.second - b.second);
   return [...Map.groupBy(points, ({ second }) => second)].map(([second, same]) => {
     const max = (name: 'lag' | 'p50Ms' | 'p99Ms'): number | null => {
       const values = same.flatMap((point) => point[name] ?? []);

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { programFile } from '@seatlog/local-stack';
 import { systemSleep } from '@seatlog/runtime';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
+import { MAX_LATE_START_MS } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../engine/run-folder/attempt.ts';
 import { findCapacity } from '../../engine/runner/load-steps.ts';
@@ -25,7 +26,6 @@ export const GENERATOR_OPTIONS = ['--max-semi-space-size=4'];
 const MIN_SERVED_SHARE = 0.97;
 /** If the last response comes later than this after the last arrival, requests have queued up. */
 const MAX_OVERRUN_MS = 500;
-const MAX_LATE_START_MS = 1000;
 /** Two bisections bring a search within 12 % of the limit. */
 const BISECTIONS = 2;
 
@@ -80,7 +80,10 @@ export class SaleLoad implements AsyncDisposable {
       connections: this.#settings.connections,
       providerLimit: this.#settings['provider-limit'],
     };
-    return { ...measurementOf(load), bottleneck: findBottleneck(measurementOf(limiting), usage), steps };
+    const measurement = measurementOf(load);
+    const startAt = this.#context.plan.load?.startAt;
+    const figures = { ...measurement.figures, ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }) };
+    return { ...measurement, figures, bottleneck: findBottleneck(measurementOf(limiting), usage), steps };
   }
 
   [Symbol.asyncDispose](): Promise<void> {

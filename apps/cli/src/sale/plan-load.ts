@@ -8,6 +8,7 @@ import {
   curveSeconds,
   type LoadPlan,
   loadReaders,
+  MAX_LATE_START_MS,
   parseInstant,
   parseMatrix,
   parseShard,
@@ -141,17 +142,17 @@ function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPla
       "remove it; the header Authorization carries the buyer's session",
     );
   const start = startAt === undefined ? undefined : inputAt('--start-at', () => parseInstant(startAt));
-  if (start !== undefined && (start < Date.now() || start > Date.now() + MAX_START_DELAY_MS)) {
+  if (start !== undefined && (start < Date.now() - MAX_LATE_START_MS || start > Date.now() + MAX_START_DELAY_MS)) {
     const hint = `it is ${new Date().toISOString().slice(0, 19)}Z, and a time without a zone is in UTC`;
     throw new UsageError(`--start-at ${startAt} is not within the next 24 hours`, hint);
   }
   // Its problems have lines and hints, which a report would not show.
   if (event !== undefined && target === undefined) readEventFile(callerPath(event));
   const thresholds = parseThresholds(threshold, findLimit);
-  // A step in which all requests fail quickly must not count as held.
+  // A step in which all requests fail quickly, or buyers queue, must not count as held.
   const defaults = findLimit ? SEARCH_THRESHOLDS : [];
   const isMissing = ({ name }: Threshold): boolean =>
-    name === 'failedShare' ? !thresholds.some((one) => one.name.startsWith('failed')) : thresholds.length === 0;
+    name === 'p99Ms' ? thresholds.length === 0 : !thresholds.some((one) => name.startsWith(one.name));
   return {
     target,
     event: event === undefined ? undefined : target === undefined ? callerPath(event) : bareValue(event),
