@@ -1,12 +1,14 @@
 /**
  * Offers 2 and 10 times the orders that a booking API can handle:
  *
- *     npm run bench -- overload [other checkout] [--cpu 0.15] [--seconds 15]
+ *     npm run bench -- overload [other checkout] [--cpu 0.2] [--seconds 15] [--connections 512]
  *
  * The API is limited to a share of one CPU, so that it is the bottleneck, and the generator can exceed it tenfold.
+ * Orders that find no free connection within a second are not sent, as behind a proxy with a limit of connections.
  */
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { parseInteger } from '@seatlog/runtime';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { percent, printReport, table } from './report.ts';
 import { limitCpu } from './sale/cpu-limit.ts';
@@ -21,14 +23,15 @@ const RECOVERY_SECONDS = 5;
 const CALM_SHARE = 0.4;
 
 const { values, positionals } = parseArgs({
-  options: { cpu: { type: 'string', default: '0.15' }, seconds: { type: 'string', default: '15' } },
+  options: { cpu: { type: 'string', default: '0.2' }, connections: { type: 'string', default: '512' }, seconds: { type: 'string', default: '15' } },
   allowPositionals: true,
 });
 const [share, seconds] = [Number(values.cpu), Number(values.seconds)];
 if (!(share > 0 && share <= 1 && seconds >= 1)) throw new Error('--cpu must be in (0, 1], and --seconds at least 1');
+const connections = parseInteger(values.connections, { min: 1, max: 20_000 });
 const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
 
-await using sale = await startSale({ checkout, seats: Math.ceil(20_000 + 30_000 * share * seconds) });
+await using sale = await startSale({ checkout, settings: { connections }, seats: Math.ceil(20_000 + 30_000 * share * seconds) });
 const api = sale.pids.get('booking-api') ?? Number.NaN;
 
 async function measure(name: string, rate: number, duration: number) {
