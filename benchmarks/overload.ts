@@ -23,7 +23,11 @@ const RECOVERY_SECONDS = 5;
 const CALM_SHARE = 0.4;
 
 const { values, positionals } = parseArgs({
-  options: { cpu: { type: 'string', default: '0.2' }, connections: { type: 'string', default: '512' }, seconds: { type: 'string', default: '15' } },
+  options: {
+    cpu: { type: 'string', default: '0.2' },
+    connections: { type: 'string', default: '512' },
+    seconds: { type: 'string', default: '15' },
+  },
   allowPositionals: true,
 });
 const [share, seconds] = [Number(values.cpu), Number(values.seconds)];
@@ -31,7 +35,11 @@ if (!(share > 0 && share <= 1 && seconds >= 1)) throw new Error('--cpu must be i
 const connections = parseInteger(values.connections, { min: 1, max: 20_000 });
 const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
 
-await using sale = await startSale({ checkout, settings: { connections }, seats: Math.ceil(20_000 + 30_000 * share * seconds) });
+await using sale = await startSale({
+  checkout,
+  settings: { connections },
+  seats: Math.ceil(20_000 + 30_000 * share * seconds),
+});
 const api = sale.pids.get('booking-api') ?? Number.NaN;
 
 async function measure(name: string, rate: number, duration: number) {
