@@ -7,6 +7,7 @@ import { type BrokerServer, createClusterSecurity, repositoryRoot, startBroker }
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { install, runIn } from './install.ts';
+import { MINIMAL_SALE, sellMinimalSale } from './minimal-sale.ts';
 
 const OLDER_RELEASES = process.platform === 'linux' ? ['20.20.2', '22.24.0'] : [];
 const COMPILER_OPTIONS = {
@@ -35,7 +36,8 @@ const writeJson = (file: string, data: object): void => writeFileSync(join(proje
 
 async function installTarballs(): Promise<void> {
   const { stdout: tarballs } = await run(process.execPath, [join(repositoryRoot, 'scripts/pack.ts'), project]);
-  await install(project, tarballs.trim().split('\n'), { '@types/node': '*', zod: '*' });
+  const { dependencies } = JSON.parse(read(MINIMAL_SALE, 'package.json'));
+  await install(project, tarballs.trim().split('\n'), { '@types/node': '*', ...dependencies });
 }
 
 async function downloadNode(release: string): Promise<void> {
@@ -66,7 +68,7 @@ beforeAll(async () => {
 });
 
 beforeAll(async () => {
-  const properties = { 'offsets.topic.num.partitions': '1' };
+  const properties = { 'offsets.topic.num.partitions': '1', 'group.initial.rebalance.delay.ms': '0' };
   const security = await createClusterSecurity(data);
   securityVariables = security.environment;
   broker = await startBroker({ dataDirectory: data, properties });
@@ -105,6 +107,9 @@ it('runs the examples of release c6ecf27 unchanged', async () => {
   expect(RELEASED_EXAMPLES).toHaveLength(10);
   expect(output).toMatch(/1000 written\nMETADATA_TIMEOUT not-written.*consumed 1100\d\n.*\n25\n/s);
 });
+
+it('examples/minimal-sale sells a seat once and charges once, also after a retry and the loss of the lock', () =>
+  sellMinimalSale(project, broker.address));
 
 describe.each([...OLDER_RELEASES, 'of this repository'])('Node.js %s', (release) => {
   const node = OLDER_RELEASES.includes(release) ? join(project, `node-${release}`) : process.execPath;
