@@ -59,7 +59,7 @@ describe.runIf(hasBrowser)('accessibility', () => {
     const page = await openPage(shop.url);
     await chooseSeatAndLeave(page, 'A-4-18');
     await pay(page, 'tok_declined');
-    await page.getByText('PAYMENT_DECLINED').waitFor();
+    await page.getByText('Your card was declined.').waitFor();
     await expectAccessible(page);
     const effect = new BookingError(503, 'RESERVATION_UNKNOWN');
     for (let times = 0; times < 20; times += 1) shop.addFault({ method: 'POST', path: '/events', effect });
@@ -111,7 +111,7 @@ describe.runIf(hasBrowser)('accessibility', () => {
     await page.getByText('Refunded, and the seats are free again').waitFor();
     await expectAccessible(page);
     await page.getByRole('link', { name: 'My tickets' }).click();
-    await page.getByText('Tickets are kept in this browser.').waitFor();
+    await page.getByText('These are the tickets of this browser.').waitFor();
     await expectAccessible(page);
   });
 });

@@ -7,7 +7,9 @@ import type {
   BasketRequest,
   BestSeats,
   BestSeatsRequest,
+  CurrentBasket,
   Extension,
+  ListedOrder,
   Problem,
   ReservationRequest,
   ReservationStatus,
@@ -34,6 +36,7 @@ interface HeldBasket {
 }
 
 interface Order {
+  readonly session: string;
   readonly reservation: AcceptedReservation;
   status: ReservationStatus['status'];
   reason: string | null;
@@ -67,9 +70,43 @@ export class BookingSimulation {
     return this.#orders;
   }
 
+  readBasket(session: string): CurrentBasket {
+    const basket = this.#basketOf(session);
+    const { token = null, seats = [], heldUntil = 0, extensionsLeft = 0 } = basket ?? {};
+    const priced = seats.map((seatId) => ({ seatId, price: this.#priceOf(seatId) }));
+    return {
+      token,
+      seats: priced,
+      total: this.#totalOf(seats),
+      heldUntil,
+      now: Date.now(),
+      extensionsLeft,
+      challenges: [],
+    };
+  }
+
+  listOrders(session: string): ListedOrder[] {
+    const { layout, plan } = this.#options.hall;
+    const { eventId, name: eventName, startsAt, timeZone = 'UTC' } = plan;
+    const describe = (seat: number) =>
+      `${layout.rowOf(seat).section.label}, row ${layout.rowOf(seat).label}, seat ${layout.labelOf(seat)}`;
+    const own = [...this.#orders.values()].filter((order) => order.session === session).reverse();
+    return own.map(({ reservation: { reservationId: orderId, token, seats }, status }) => {
+      const described = seats.map((seat) => ({ ...seat, description: describe(layout.seatOf(seat.seatId) ?? 0) }));
+      return { orderId, token, status, eventId, eventName, startsAt, timeZone, seats: described };
+    });
+  }
+
+  #basketOf(session: string): HeldBasket | undefined {
+    return [...this.#baskets.values()].find((basket) => basket.session === session);
+  }
+
   putBasket(session: string, { seats, token }: Omit<BasketRequest, 'userId'>): Basket {
     const { hall } = this.#options;
-    const basket = token === undefined ? this.#createBasket(session) : this.#requireBasket(session, token);
+    const basket =
+      token === undefined
+        ? (this.#basketOf(session) ?? this.#createBasket(session))
+        : this.#requireBasket(session, token);
     const isAvailable = (seatId: string) => basket.seats.includes(seatId) || hall.stateOf(seatId) === '.';
     const granted = seats.filter(isAvailable);
     const refused = seats.filter((seatId) => !isAvailable(seatId));
@@ -119,14 +156,16 @@ export class BookingSimulation {
 
   async #sell(session: string, request: ReservationRequest): Promise<AcceptedReservation> {
     const { hall } = this.#options;
-    const { seats, basketToken, payment } = request;
+    const { seats, basketToken, expectedTotal, payment } = request;
     const basket = basketToken === undefined ? null : this.#requireBasket(session, basketToken);
     const taken = seats.filter((seatId) => hall.stateOf(seatId) !== '.' && basket?.seats.includes(seatId) !== true);
     if (taken.length > 0) throw new BookingError(409, 'SEAT_TAKEN', { seats: taken });
-    await authorize(payment.cardToken);
+    const total = this.#totalOf(seats);
+    if (expectedTotal?.amount !== total.amount) throw new BookingError(409, 'TOTAL_CHANGED', { total });
+    if (total.amount > 0) await authorize(payment?.cardToken ?? 'tok_declined');
     if (basket !== null) this.#remove(basket);
     hall.set('s', ...seats);
-    const reservation = this.#accept(seats);
+    const reservation = this.#accept(session, seats);
     this.#settleLater(reservation.token, 'CONFIRMED', null);
     return reservation;
   }
@@ -170,7 +209,7 @@ export class BookingSimulation {
     }, WORKER_MS).unref();
   }
 
-  #accept(seats: readonly string[]): AcceptedReservation {
+  #accept(session: string, seats: readonly string[]): AcceptedReservation {
     const token = randomUUID();
     const reservation: AcceptedReservation = {
       reservationId: randomUUID(),
@@ -181,7 +220,7 @@ export class BookingSimulation {
       lockedUntil: new Date(Date.now() + this.#options.holdMs).toISOString(),
       records: seats.map((seatId, index) => ({ seatId, partition: 3, offset: 1841 + index })),
     };
-    this.#orders.set(token, { reservation, status: 'PENDING', reason: null });
+    this.#orders.set(token, { session, reservation, status: 'PENDING', reason: null });
     return reservation;
   }
 

@@ -18,6 +18,7 @@ import { BookingError, BookingSimulation } from './booking-simulation.ts';
 import { HallSimulation } from './hall-simulation.ts';
 import { orderJourney, refundJourney } from './journeys.ts';
 import { serveBuiltPages } from './built-pages.ts';
+import { STRIPE_STAND_IN } from './stripe-stand-in.ts';
 import { galaPlan } from './plans.ts';
 
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -28,6 +29,8 @@ export interface ShopServerOptions {
   readonly holdMs?: number;
   readonly hasBaskets?: boolean;
   readonly hasConsole?: boolean;
+  /** Offers Stripe's Payment Element, with a stand-in for its script. */
+  readonly hasStripe?: boolean;
   /** Port of the shop. The other servers use free ports. */
   readonly port?: number;
   /** Handles requests for pages and their files. By default, the built pages are served. */
@@ -108,12 +111,14 @@ export class ShopServer {
   }
 
   #shopRoutes(): readonly Route[] {
-    const { hasBaskets = true, hasConsole = true } = this.#options;
+    const { hasBaskets = true, hasConsole = true, hasStripe = false } = this.#options;
     const settings = (): ShopSettings => ({
       mapUrl: this.#urls.map,
       consoleUrl: hasConsole ? this.#urls.console : null,
       baskets: hasBaskets,
       waitingRoom: false,
+      challenges: true,
+      ...(hasStripe ? { stripe: { publishableKey: 'pk_test_1', scriptUrl: '/stripe.js' } } : {}),
     });
     const events = () =>
       this.halls.map(({ plan: { eventId, name, startsAt, currency, seats, sections } }) => {
@@ -122,6 +127,17 @@ export class ShopServer {
     return [
       ['GET', /^\/shop\.json$/, settings],
       ['GET', /^\/events$/, events],
+      [
+        'GET',
+        /^\/stripe\.js$/,
+        ({ response }) => void response.setHeader('content-type', 'text/javascript').end(STRIPE_STAND_IN),
+      ],
+      ['GET', /^\/events\/([^/]+)\/basket$/, ({ request }, id) => this.#bookingOf(id).readBasket(sessionOf(request))],
+      [
+        'GET',
+        /^\/reservations$/,
+        ({ request }) => this.bookings.flatMap((booking) => booking.listOrders(sessionOf(request))),
+      ],
       [
         'PUT',
         /^\/events\/([^/]+)\/basket$/,

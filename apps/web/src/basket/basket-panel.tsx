@@ -12,6 +12,7 @@ import styles from './basket-panel.module.css';
 import type { Basket, BasketNotice } from './basket.ts';
 import { formatCountdown, HOLD_SECONDS } from './countdown.ts';
 import { PaymentForm } from './payment-form.tsx';
+import { paymentTexts } from './payment-texts.ts';
 import type { Payment } from './payment.ts';
 
 interface BasketPanelProps {
@@ -30,7 +31,8 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   const seats = basket.seats.value;
   const notice = basket.notice.value;
   const secondsLeft = basket.timer.secondsLeft.value;
-  const isEmpty = seats.length === 0 && notice === null;
+  const [challenge] = basket.challenges.value;
+  const isEmpty = seats.length === 0 && notice === null && challenge === undefined;
   const isOnSale = sale.value.type === 'open';
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
@@ -64,7 +66,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           </button>
           {!isOpen.value && (
             <button type="button" class="button main" data-leaves onClick={() => (isOpen.value = true)}>
-              {texts.payShort}
+              {basket.total.value === 0 ? texts.continue : texts.payShort}
             </button>
           )}
         </div>
@@ -91,7 +93,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
                 {texts.place(layout, seat)}
                 {layout.flagsOf(seat).length > 0 && <small> ({texts.flagsOf(layout, seat).join(', ')})</small>}
               </span>
-              <span>{formatMoney({ amount: layout.priceOf(seat), currency: layout.plan.currency })}</span>
+              <span>{formatMoney({ amount: basket.priceOf(seat), currency: layout.plan.currency })}</span>
               <button
                 type="button"
                 class="button plain small icon"
@@ -106,8 +108,16 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           ))}
         </ul>
         {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
+        {challenge !== undefined && (
+          <p class="message">
+            {paymentTexts.openChallenge}{' '}
+            <a href={`/hall/${hall.plan.eventId}/payment/${challenge}`}>{paymentTexts.continueChallenge}</a>
+          </p>
+        )}
       </section>
-      {seats.length > 0 && <PaymentForm basket={basket} payment={payment} amount={amount} />}
+      {seats.length > 0 && (
+        <PaymentForm basket={basket} payment={payment} amount={amount} isTestEvent={hall.plan.test === true} />
+      )}
     </div>
   );
 }
@@ -156,6 +166,10 @@ function Notice({ hall, basket, notice }: NoticeProps) {
       return <p class={styles['notice']}>{texts.limit(notice.problem)}</p>;
     case 'unheld':
       return <p class={styles['notice']}>{texts.unheld(layout, notice.seats)}</p>;
+    case 'refused':
+      return <p class="message alarm">{paymentTexts.refusal(notice.problem)}</p>;
+    case 'busy':
+      return <p class="message">{paymentTexts.busy}</p>;
     case 'unreachable':
       return <p class="message">{texts.unreachable}</p>;
   }

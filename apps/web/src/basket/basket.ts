@@ -1,17 +1,20 @@
 /**
  * The visitor's seats. A chosen seat is shown as theirs immediately, while the request that holds it is in flight. Only
- * one request is in flight at a time, and each lists all seats.
+ * one request is in flight at a time, and each lists all seats. The server owns the basket (P16): it is read when the page
+ * opens, and whenever another tab may have changed it.
  */
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import { type LayoutSection, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
-import type { Basket as BasketContents, Problem } from '@seatlog/view-contracts';
+import type { Basket as BasketContents, CurrentBasket, Problem } from '@seatlog/view-contracts';
 import type { Hall } from '../seat-map/hall.ts';
 import { findNearestSeat } from '../seat-map/nearest-seat.ts';
 import { announce } from '../page/announcer.tsx';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
-import { pause, type Failure } from '../page/http.ts';
+import { isRefusal, pause, type Failure } from '../page/http.ts';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
+import { paymentTexts } from './payment-texts.ts';
+import { watchTabs } from './tabs.ts';
 
 const DEFAULT_MAX_SEATS = 6;
 
@@ -26,7 +29,9 @@ export type BasketNotice =
   | { readonly type: 'limit'; readonly problem: Problem }
   /** These seats can be bought, but are not held. */
   | { readonly type: 'unheld'; readonly seats: readonly number[] }
-  | { readonly type: 'unreachable' };
+  | { readonly type: 'refused'; readonly problem: Problem }
+  /** The request is repeated. `busy`: the server has asked for that. */
+  | { readonly type: 'unreachable' | 'busy' };
 
 export interface BasketOptions {
   readonly hall: Hall;
@@ -42,13 +47,22 @@ export class Basket {
   readonly total: ReadonlySignal<number>;
   readonly timer = new HoldTimer(() => this.expire());
   readonly isLocked = signal(false);
+  /** Ids of the session's orders that wait for 3-D Secure. */
+  readonly challenges: Signal<readonly string[]> = signal([]);
   readonly maxSeats: number;
+  readonly currency: string;
   #isClosed = false;
   readonly #options: BasketOptions;
   readonly #storageKey: string;
   #token: string | undefined;
   /** The seats that the server knows. */
   #sent: readonly number[] = this.seats.peek();
+  /** The seats that the server held in its last response. */
+  #held: readonly number[] = [];
+  /** Prices that the server has named, which may differ from those of the map. */
+  readonly #prices: Signal<ReadonlyMap<number, number>> = signal(new Map());
+  #isStale = false;
+  #stopWatching = () => {};
   #sending: Promise<void> | null = null;
   /** Seats that the server has yet to pick. A wish for a section adds to the basket; any other replaces its seats. */
   readonly #wishes: Signal<readonly SeatWish[]> = signal([]);
@@ -57,8 +71,9 @@ export class Basket {
     const { layout } = options.hall;
     this.#options = options;
     this.maxSeats = layout.plan.maxSeatsPerOrder ?? DEFAULT_MAX_SEATS;
+    this.currency = layout.plan.currency;
     this.#storageKey = `seatlog.basket.${layout.plan.eventId}`;
-    this.total = computed(() => this.seats.value.reduce((sum, seat) => sum + layout.priceOf(seat), 0));
+    this.total = computed(() => this.seats.value.reduce((sum, seat) => sum + this.priceOf(seat), 0));
     effect(() => options.hall.setYours(this.seats.value));
   }
 
@@ -70,17 +85,40 @@ export class Basket {
     return this.seats.peek().map((seat) => this.#options.hall.layout.seatIdOf(seat));
   }
 
-  /** Continues with the seats from before a reload. */
+  priceOf(seat: number): number {
+    return this.#prices.value.get(seat) ?? this.#options.hall.layout.priceOf(seat);
+  }
+
+  setPrices(named: BasketContents['seats']): void {
+    const { layout } = this.#options.hall;
+    const kept = [...this.#prices.peek()].filter(([seat]) => this.seats.peek().includes(seat));
+    this.#prices.value = new Map([
+      ...kept,
+      ...named.map(({ seatId, price }) => [layout.seatOf(seatId) ?? -1, price.amount] as const),
+    ]);
+  }
+
+  /** Continues with the basket of the session. The tab's own copy has the seats that are not held, or no longer. */
   restore(): void {
     const saved = JSON.parse(sessionStorage.getItem(this.#storageKey) ?? 'null') as SavedBasket | null;
-    if (saved === null) return;
-    this.#token = saved.token;
-    this.#change(this.#toSeats(saved.seatIds));
+    if (saved !== null) {
+      this.#token = saved.token;
+      this.#held = this.#toSeats(saved.heldIds ?? (saved.token === undefined ? [] : saved.seatIds));
+      this.#sent = this.#held;
+      this.seats.value = this.#toSeats(saved.seatIds);
+    }
+    const refresh = () => {
+      this.#isStale = true;
+      this.#sending ??= this.#send().finally(() => (this.#sending = null));
+    };
+    this.#stopWatching = watchTabs(this.#options.hall.plan.eventId, refresh);
+    refresh();
   }
 
   /** Stops because the visitor has left the page. The seats stay held, and another instance can restore them. */
   close(): void {
     this.#isClosed = true;
+    this.#stopWatching();
     this.timer.stop();
   }
 
@@ -173,6 +211,8 @@ export class Basket {
     this.timer.stop();
     this.#token = undefined;
     this.#sent = [];
+    this.#held = [];
+    this.#prices.value = new Map();
     this.seats.value = this.#sent;
     sessionStorage.removeItem(this.#storageKey);
   }
@@ -213,6 +253,10 @@ export class Basket {
   async #send(): Promise<void> {
     const { holds, userId } = this.#options;
     while (!this.#isClosed && !this.isLocked.peek()) {
+      if (this.#isStale) {
+        await this.#read();
+        continue;
+      }
       const requested = this.seats.peek();
       if (isSame(this.#sent, requested)) {
         const [wish] = this.#wishes.peek();
@@ -227,6 +271,47 @@ export class Basket {
       if (reply.ok) this.#accept(requested, reply.value);
       else if (!this.#handleFailure(reply)) await pause(reply.retryAfterMs);
     }
+  }
+
+  async #read(): Promise<void> {
+    this.#isStale = false;
+    const reply = await this.#options.holds.read();
+    if (this.#isClosed || reply === null) return;
+    if (reply.ok) return this.#adopt(reply.value);
+    if (isRefusal(reply)) return;
+    this.#isStale = true;
+    if (this.seats.peek().length > 0) this.#handleFailure(reply);
+    await pause(reply.retryAfterMs);
+  }
+
+  /** Applies what has changed on the server, and keeps the visitor's changes that it does not know yet. */
+  #adopt({ token, seats, challenges, ...hold }: CurrentBasket): void {
+    const held = this.#toSeats(seats.map(({ seatId }) => seatId));
+    const before = this.#held;
+    this.challenges.value = challenges;
+    // If time was left, another tab has paid for the seats or released them.
+    const hasTimeLeft = (this.timer.secondsLeft.peek() ?? 0) > 1;
+    if (token === null && before.length > 0 && !hasTimeLeft && challenges.length === 0) return this.expire();
+    const merge = (own: readonly number[]) => [
+      ...new Set([
+        ...own.filter((seat) => held.includes(seat) || !before.includes(seat)),
+        ...held.filter((seat) => !before.includes(seat)),
+      ]),
+    ];
+    this.#sent = merge(this.#sent);
+    this.seats.value = merge(this.seats.peek()).slice(0, Math.max(this.maxSeats, held.length));
+    this.#remember(token ?? undefined, seats, token === null ? null : hold);
+  }
+
+  #remember(token: string | undefined, seats: BasketContents['seats'], hold: HeldSeats['hold']): void {
+    this.#token = token;
+    this.#held = this.#toSeats(seats.map(({ seatId }) => seatId));
+    this.setPrices(seats);
+    this.#save();
+    if (hold === null) this.timer.stop();
+    else this.timer.start(hold);
+    const shown = this.notice.peek()?.type;
+    if (shown === 'unreachable' || shown === 'busy') this.notice.value = null;
   }
 
   async #pick(wish: SeatWish): Promise<void> {
@@ -256,15 +341,11 @@ export class Basket {
     });
   }
 
-  #accept(requested: readonly number[], { token, refused, hold, unheld = [] }: HeldSeats): void {
+  #accept(requested: readonly number[], { token, seats: held, refused, hold, unheld = [] }: HeldSeats): void {
     const refusedIds = new Set(refused.map(({ seatId }) => seatId));
     this.#sent = requested.filter((seat) => !refusedIds.has(this.#options.hall.layout.seatIdOf(seat)));
-    this.#token = this.#sent.length === 0 ? undefined : token;
-    this.#save();
-    if (hold === null || this.#sent.length === 0) this.timer.stop();
-    else this.timer.start(hold);
-    const shown = this.notice.peek()?.type;
-    if (shown === 'unreachable' || shown === 'unheld') this.notice.value = null;
+    this.#remember(token, held, hold);
+    if (this.notice.peek()?.type === 'unheld') this.notice.value = null;
     if (unheld.length > 0) {
       const seats = this.#toSeats(unheld);
       this.#notify({ type: 'unheld', seats }, texts.unheld(this.#options.hall.layout, seats));
@@ -272,16 +353,19 @@ export class Basket {
     if (refused.length > 0) this.refuse(refused);
   }
 
-  /** Returns false if the request should be repeated. */
-  #handleFailure({ problem }: Failure): boolean {
+  /** Returns false if the request should be repeated. Only a missing response is shown as a network failure. */
+  #handleFailure(failure: Failure): boolean {
+    const { problem } = failure;
     if (problem?.code === 'BASKET_GONE') this.expire();
     else if (problem?.code === 'PLACE_REQUIRED') this.#leaveForQueue();
     else if (problem?.code === 'NO_EXTENSION_LEFT') this.timer.extensionsLeft.value = 0;
-    else if (problem?.code === 'VALIDATION' || problem?.code === 'NOT_FOUND') this.seats.value = this.#sent;
     else if (problem?.holder !== undefined) this.#undoAdditions(problem);
-    else if (problem?.code === 'SALE_ENDED' || problem?.code === 'SALE_NOT_STARTED') this.seats.value = this.#sent;
-    else {
-      this.notice.value = { type: 'unreachable' };
+    else if (problem !== null && isRefusal(failure)) {
+      this.seats.value = this.#sent;
+      this.#save();
+      this.#notify({ type: 'refused', problem }, paymentTexts.refusal(problem));
+    } else {
+      this.notice.value = { type: problem === null ? 'unreachable' : 'busy' };
       return false;
     }
     return true;
@@ -315,7 +399,11 @@ export class Basket {
   }
 
   #save(): void {
-    const saved: SavedBasket = { seatIds: this.seatIds, token: this.#token };
+    const saved: SavedBasket = {
+      seatIds: this.seatIds,
+      heldIds: this.#held.map((seat) => this.#options.hall.layout.seatIdOf(seat)),
+      token: this.#token,
+    };
     sessionStorage.setItem(this.#storageKey, JSON.stringify(saved));
   }
 
@@ -326,6 +414,7 @@ export class Basket {
 
 interface SavedBasket {
   readonly seatIds: readonly string[];
+  readonly heldIds?: readonly string[];
   readonly token: string | undefined;
 }
 

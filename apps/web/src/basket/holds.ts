@@ -2,11 +2,21 @@
  * Holds seats for the visitor. If the server has no baskets, seats are only locked at payment: every request is granted,
  * and nothing expires. The rest of the page does not distinguish the two.
  */
-import type { Basket, BasketRequest, BestSeats, BestSeatsRequest, Extension } from '@seatlog/view-contracts';
+import type {
+  Basket,
+  BasketRequest,
+  BestSeats,
+  BestSeatsRequest,
+  CurrentBasket,
+  Extension,
+} from '@seatlog/view-contracts';
 import { sendRequest, type Reply } from '../page/http.ts';
+import { notifyTabs } from './tabs.ts';
 
 export interface HeldSeats {
   readonly token: string | undefined;
+  /** The held seats, with the prices that they keep. */
+  readonly seats: Basket['seats'];
   readonly refused: Basket['refused'];
   /** Null if seats are not held. */
   readonly hold: Extension | null;
@@ -21,6 +31,8 @@ export interface PickedSeats extends HeldSeats {
 }
 
 export interface SeatHolds {
+  /** Returns the basket of the session, or null if the server has no baskets. */
+  read(): Promise<Reply<CurrentBasket> | null>;
   /** Replaces the contents of the basket. */
   put(request: BasketRequest): Promise<Reply<HeldSeats>>;
   /** Lets the server pick seats and hold them. Null if it holds no seats for this visitor. */
@@ -29,21 +41,32 @@ export interface SeatHolds {
 }
 
 export function createHolds(eventId: string, hasBaskets: boolean): SeatHolds {
-  return hasBaskets ? serverHolds(`/events/${eventId}/basket`) : noHolds;
+  return hasBaskets ? serverHolds(eventId) : noHolds;
 }
 
-function serverHolds(url: string): SeatHolds {
+function serverHolds(eventId: string): SeatHolds {
+  const url = `/events/${eventId}/basket`;
   let held: readonly string[] = [];
+  const change = async <T>(path: string, method: 'PUT' | 'POST', body: object): Promise<Reply<T>> => {
+    const reply = await sendRequest<T>(`${url}${path}`, { method, body });
+    notifyTabs(eventId);
+    return reply;
+  };
   const put = async (body: BasketRequest, unheld: readonly string[]): Promise<Reply<HeldSeats>> => {
     const seatIds = body.seats.filter((seatId) => !unheld.includes(seatId));
-    const reply = await sendRequest<Basket>(url, { method: 'PUT', body: { ...body, seats: seatIds } });
+    const reply = await change<Basket>('', 'PUT', { ...body, seats: seatIds });
     if (!reply.ok) return reply;
     const { token, refused, seats, ...hold } = reply.value;
     held = seats.map(({ seatId }) => seatId);
     const basket = held.length === 0 ? { token: undefined, hold: null } : { token, hold };
-    return { ...reply, value: { ...basket, refused, unheld } };
+    return { ...reply, value: { ...basket, seats, refused, unheld } };
   };
   return {
+    async read() {
+      const reply = await sendRequest<CurrentBasket>(url);
+      if (reply.ok) held = reply.value.seats.map(({ seatId }) => seatId);
+      return reply;
+    },
     async put(body) {
       const reply = await put(body, []);
       if (reply.ok || reply.problem?.holder !== 'address') return reply;
@@ -53,18 +76,19 @@ function serverHolds(url: string): SeatHolds {
       );
     },
     async pick(body) {
-      const reply = await sendRequest<BestSeats>(`${url}/best`, { method: 'POST', body });
+      const reply = await change<BestSeats>('/best', 'POST', body);
       if (!reply.ok) return reply.problem?.holder === 'address' ? null : reply;
       const { token, refused, seats, together, ...hold } = reply.value;
       held = seats.map(({ seatId }) => seatId);
-      return { ...reply, value: { token, refused, hold, seatIds: held, isTogether: together } };
+      return { ...reply, value: { token, seats, refused, hold, seatIds: held, isTogether: together } };
     },
-    extend: (token) => sendRequest<Extension>(`${url}/extension`, { method: 'POST', body: { token } }),
+    extend: (token) => change<Extension>('/extension', 'POST', { token }),
   };
 }
 
 const noHolds: SeatHolds = {
-  put: () => Promise.resolve({ ok: true, value: { token: undefined, refused: [], hold: null }, timing: '' }),
+  read: () => Promise.resolve(null),
+  put: () => Promise.resolve({ ok: true, value: { token: undefined, seats: [], refused: [], hold: null }, timing: '' }),
   pick: () => Promise.resolve(null),
   extend: () => Promise.resolve({ ok: false, status: 404, problem: null, retryAfterMs: 0 }),
 };

@@ -1,10 +1,12 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import { cards } from '../shop/cards.ts';
-import { hallTexts as texts } from '../shop/hall-texts.ts';
+import { settings } from '../shop/settings.ts';
+import { hallTexts } from '../shop/hall-texts.ts';
 import type { Basket } from './basket.ts';
+import { type CardField, StripeCard, TestCards } from './card-fields.tsx';
 import { ContactFields } from './contact-fields.tsx';
 import styles from './payment-form.module.css';
+import { paymentTexts as texts } from './payment-texts.ts';
 import type { Payment, PaymentState } from './payment.ts';
 
 interface PaymentFormProps {
@@ -12,11 +14,15 @@ interface PaymentFormProps {
   readonly payment: Payment;
   /** Formatted total. */
   readonly amount: string;
+  /** A test event is never paid with a real card. */
+  readonly isTestEvent: boolean;
 }
 
-export function PaymentForm({ basket, payment, amount }: PaymentFormProps) {
-  const card = useRef<HTMLSelectElement>(null);
-  const token = useSignal(cards[0]?.token ?? '');
+export function PaymentForm({ basket, payment, amount, isTestEvent }: PaymentFormProps) {
+  const card = useRef<CardField>(null);
+  const { stripe, challenges = false } = settings.value ?? {};
+  const total = { amount: basket.total.value, currency: basket.currency };
+  const isFree = total.amount === 0;
   const state = payment.state.value;
   const problem = state.type === 'ready' ? state.problem : null;
   const isHeld = basket.timer.secondsLeft.value !== null;
@@ -35,7 +41,7 @@ export function PaymentForm({ basket, payment, amount }: PaymentFormProps) {
       aria-label={texts.payment}
       onSubmit={(event) => {
         event.preventDefault();
-        void payment.pay(token.value);
+        void payment.pay(async () => (await card.current?.readToken()) ?? null);
       }}
     >
       <p class={styles['total']}>
@@ -43,27 +49,21 @@ export function PaymentForm({ basket, payment, amount }: PaymentFormProps) {
         <b>{amount}</b>
       </p>
       <ContactFields isDisabled={state.type !== 'ready'} />
-      <label class={styles['card']}>
-        {texts.card}
-        <select
-          ref={card}
-          class="field"
-          value={token}
-          disabled={state.type !== 'ready'}
-          aria-describedby={problem === null ? undefined : 'problem'}
-          onChange={({ currentTarget }) => (token.value = currentTarget.value)}
-        >
-          {cards.map((option) => (
-            <option key={option.token} value={option.token}>
-              {option.number}, {option.outcome}
-            </option>
-          ))}
-        </select>
-      </label>
+
+      {!isFree &&
+        (stripe === undefined || isTestEvent ? (
+          <TestCards
+            field={card}
+            hasChallenges={challenges}
+            isDisabled={state.type !== 'ready'}
+            describedBy={problem === null ? undefined : 'problem'}
+          />
+        ) : (
+          <StripeCard field={card} settings={stripe} total={total} />
+        ))}
       {problem !== null && (
         <p class="message alarm" id="problem" role="alert">
           {texts.problem(problem, isHeld)}
-          <code>{problem.code}</code>
         </p>
       )}
       {state.type === 'waiting' ? (
@@ -72,11 +72,11 @@ export function PaymentForm({ basket, payment, amount }: PaymentFormProps) {
         <div class={styles['actions']}>
           {/* Not disabled while sending, because the button has the focus. */}
           <button type="submit" class="button main large" aria-disabled={isSending}>
-            {isSending ? texts.paying : texts.pay(amount)}
+            {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
           </button>
           {isHeld && basket.timer.extensionsLeft.value > 0 && (
             <button type="button" class="button large" aria-disabled={isSending} onClick={() => void basket.extend()}>
-              {texts.extend}
+              {hallTexts.extend}
             </button>
           )}
         </div>
@@ -111,5 +111,5 @@ function Countdown({ seconds }: { readonly seconds: number }) {
     const timer = setInterval(() => (left.value = Math.max(0, left.value - 1)), 1000);
     return () => clearInterval(timer);
   }, [left]);
-  return <span aria-hidden="true"> {texts.nextTry(left.value)}</span>;
+  return <span aria-hidden="true"> {hallTexts.nextTry(left.value)}</span>;
 }

@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { classifyFailure } from './payment-outcome.ts';
 
+const refusals = ['PAYMENT_DECLINED', 'SEAT_TAKEN', 'BASKET_GONE', 'IDEMPOTENCY_IN_FLIGHT', 'A_REFUSAL_OF_THE_FUTURE'];
 const failure = (code: string | null) => ({
   ok: false as const,
-  status: 503,
+  status: code !== null && refusals.includes(code) ? 409 : 503,
   problem: code === null ? null : { code, detail: '', hint: '' },
   retryAfterMs: 1000,
 });
@@ -12,6 +13,8 @@ it.each([
   ['PAYMENT_DECLINED', 'final'],
   ['SEAT_TAKEN', 'final'],
   ['BASKET_GONE', 'final'],
+  ['A_REFUSAL_OF_THE_FUTURE', 'final'],
+  ['PAYMENT_RATE_LIMITED', 'busy'],
   ['PAYMENT_UNAVAILABLE', 'retry'],
   ['SHUTTING_DOWN', 'retry'],
   ['OVERLOADED', 'busy'],

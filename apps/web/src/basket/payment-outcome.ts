@@ -8,23 +8,16 @@ import type { Failure } from '../page/http.ts';
  */
 export type FailureType = 'final' | 'retry' | 'busy' | 'unknown';
 
+/** Any other refusal with a status of 4xx is final, and the rest is unknown. */
 const types: Readonly<Record<string, FailureType>> = {
-  PAYMENT_DECLINED: 'final',
-  SEAT_TAKEN: 'final',
-  SALE_NOT_STARTED: 'final',
-  SALE_ENDED: 'final',
-  BASKET_GONE: 'final',
-  PLACE_REQUIRED: 'final',
-  HOLD_LIMIT_REACHED: 'final',
-  PURCHASE_LIMIT_REACHED: 'final',
-  VALIDATION: 'final',
-  NOT_FOUND: 'final',
-  IDEMPOTENCY_MISMATCH: 'final',
+  IDEMPOTENCY_IN_FLIGHT: 'unknown',
+  REQUEST_TIMEOUT: 'retry',
   PAYMENT_UNAVAILABLE: 'retry',
   SEAT_LOCK_UNAVAILABLE: 'retry',
   RESERVATION_NOT_WRITTEN: 'retry',
   SHUTTING_DOWN: 'retry',
   WAITING_ROOM_UNAVAILABLE: 'busy',
+  PAYMENT_RATE_LIMITED: 'busy',
   OVERLOADED: 'busy',
   SEAT_MAP_WARMING: 'busy',
 };
@@ -32,8 +25,8 @@ const types: Readonly<Record<string, FailureType>> = {
 const MAX_RETRIES = 3;
 
 /** `wasUnknown` and `retries` describe the attempt before this failure. */
-export function classifyFailure({ problem }: Failure, wasUnknown: boolean, retries: number): FailureType {
-  const type = types[problem?.code ?? ''] ?? 'unknown';
+export function classifyFailure({ problem, status }: Failure, wasUnknown: boolean, retries: number): FailureType {
+  const type = types[problem?.code ?? ''] ?? (problem !== null && status < 500 ? 'final' : 'unknown');
   if (type === 'final') return 'final';
   // An earlier request of this attempt may still have succeeded.
   if (wasUnknown) return 'unknown';

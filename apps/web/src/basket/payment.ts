@@ -9,6 +9,7 @@ import { randomHex } from '../shop/random.ts';
 import type { Basket } from './basket.ts';
 import { contact } from './contact-fields.tsx';
 import { classifyFailure, type FailureType } from './payment-outcome.ts';
+import { notifyTabs } from './tabs.ts';
 
 export type PaymentState =
   /** The visitor can pay. `problem` ended the previous attempt. */
@@ -38,6 +39,8 @@ export interface PaymentOptions {
   /** Marks the request for tracing, so that its journey can be shown. */
   readonly isTraced: boolean;
   readonly onAccepted: (order: AcceptedOrder) => void;
+  /** The buyer must authenticate at the bank. The server completes the order from then on. */
+  readonly onChallenge: (orderId: string, challengeUrl: string) => void;
 }
 
 export class Payment {
@@ -65,13 +68,17 @@ export class Payment {
     this.#isClosed = true;
   }
 
-  async pay(cardToken: string): Promise<void> {
+  /** `readToken` returns null if the card is incomplete. It is not called for a total of 0. */
+  async pay(readToken: () => Promise<string | null>): Promise<void> {
     const { basket, userId } = this.#options;
     if (this.state.peek().type !== 'ready') return;
     this.state.value = { type: 'sending' };
+    // P9: the total that the buyer saw, even if a response changes it from now on.
+    const expectedTotal = { amount: basket.total.peek(), currency: basket.currency };
+    const cardToken = expectedTotal.amount === 0 ? undefined : await readToken();
     await basket.settle();
     const seats = [...basket.seatIds];
-    if (seats.length === 0) {
+    if (seats.length === 0 || cardToken === null) {
       this.state.value = { type: 'ready', problem: null };
       return;
     }
@@ -79,14 +86,15 @@ export class Payment {
       userId: userId(),
       ...contact.peek(),
       seats,
-      payment: { method: 'card', cardToken },
+      expectedTotal,
+      ...(cardToken === undefined ? {} : { payment: { method: 'card', cardToken } }),
       ...(basket.token === undefined ? {} : { basketToken: basket.token }),
     };
     await this.#send({ key: randomHex(16), request, isUnknown: false });
   }
 
   async #send(first: Attempt): Promise<void> {
-    const { eventId, basket, isTraced, onAccepted } = this.#options;
+    const { eventId, basket, isTraced, onAccepted, onChallenge } = this.#options;
     let attempt = first;
     let retries = 0;
     basket.lock();
@@ -97,12 +105,17 @@ export class Payment {
         body: attempt.request,
         headers: { 'idempotency-key': attempt.key, ...(isTraced ? { traceparent: createTraceparent() } : {}) },
       });
+      notifyTabs(eventId);
       if (reply.ok) {
-        sessionStorage.removeItem(this.#storageKey);
-        basket.clear();
+        this.#forget();
         return onAccepted({ reservation: reply.value, request: attempt.request, timing: reply.timing });
       }
       if (this.#isClosed) return;
+      const { orderId, challengeUrl } = reply.problem ?? {};
+      if (orderId !== undefined && challengeUrl !== undefined) {
+        this.#forget();
+        return onChallenge(orderId, challengeUrl);
+      }
       const failure = classifyFailure(reply, attempt.isUnknown, retries);
       if (failure === 'final') return this.#end(reply);
       if (failure === 'retry') retries += 1;
@@ -112,10 +125,16 @@ export class Payment {
     }
   }
 
+  #forget(): void {
+    sessionStorage.removeItem(this.#storageKey);
+    this.#options.basket.clear();
+  }
+
   #end({ problem }: Failure): void {
     const { basket } = this.#options;
     sessionStorage.removeItem(this.#storageKey);
     this.state.value = { type: 'ready', problem: problem?.code === 'SEAT_TAKEN' ? null : problem };
+    basket.setPrices(problem?.prices ?? []);
     basket.unlock();
     if (problem?.code === 'SEAT_TAKEN') {
       basket.refuse((problem.seats ?? []).map((seatId) => ({ seatId, state: 'HELD' })));

@@ -14,7 +14,7 @@ import { SeatList } from '../seat-map/seat-list.tsx';
 import { SeatMap } from '../seat-map/seat-map.tsx';
 import { Icon } from '../theme/icon.tsx';
 import { isNarrow } from '../theme/theme.ts';
-import { storeTicket } from '../tickets/ticket-store.ts';
+import { refreshTickets, storeTicket } from '../tickets/ticket-store.ts';
 import { useTurn } from '../waiting-room/use-turn.ts';
 import { buyer } from './buyer.ts';
 import { lastDigitsOf } from './cards.ts';
@@ -83,17 +83,23 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
         eventId: plan.eventId,
         eventName: plan.name,
         startsAt: plan.startsAt,
+        timeZone: plan.timeZone,
         seats: texts.places(hall.layout, request.seats),
         buyer: request.userId,
-        card: lastDigitsOf(request.payment.cardToken),
+        card: lastDigitsOf(request.payment?.cardToken),
         isCancelled: false,
         timing,
         refundTiming: '',
       });
       if (isOpen.current) navigation.current.route(`/tickets/${token}`);
     };
+    // Back from the bank leads to the page of the payment.
+    const onChallenge = (orderId: string, challengeUrl: string) => {
+      navigation.current.route(`/hall/${plan.eventId}/payment/${orderId}`);
+      location.assign(challengeUrl);
+    };
     const isTraced = shop.consoleUrl !== null;
-    const payment = new Payment({ eventId: plan.eventId, basket, userId, isTraced, onAccepted });
+    const payment = new Payment({ eventId: plan.eventId, basket, userId, isTraced, onAccepted, onChallenge });
     return { hall, basket, payment };
   }, [plan, shop, onNewRevision]);
 
@@ -103,6 +109,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     hall.open();
     payment.resume();
     basket.restore();
+    void refreshTickets();
     return () => {
       isOpen.current = false;
       hall.close();

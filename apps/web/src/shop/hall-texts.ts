@@ -57,20 +57,6 @@ const isReadable = (name: string): boolean => !/^[\da-f]{8}-[\da-f]{4}-/i.test(n
 
 const lower = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-const declined: Readonly<Record<string, string>> = {
-  declined: 'Your card was declined.',
-  insufficient_funds: 'There is not enough money on this card.',
-  invalid_card: 'This card is not valid.',
-};
-
-const causes: Readonly<Record<string, string>> = {
-  PAYMENT_UNAVAILABLE: 'The payment provider does not respond.',
-  SEAT_LOCK_UNAVAILABLE: 'The shop cannot sell seats at the moment.',
-  RESERVATION_NOT_WRITTEN: 'Your order could not be recorded.',
-  PLACE_REQUIRED: 'Your place in the queue has been used for another order.',
-  SHUTTING_DOWN: 'The shop is restarting.',
-};
-
 function limit({ code, holder, maxSeats = 0 }: Problem): string {
   const max = `${plural(maxSeats, 'seat')} per ${holder === 'card' ? 'card' : 'buyer'}`;
   return code === 'PURCHASE_LIMIT_REACHED'
@@ -204,7 +190,7 @@ export const hallTexts = {
   stillFree: 'still available',
   gone: 'taken',
   holdAgain: 'Hold them again',
-  extend: 'Keep my seats',
+  extend: 'Keep my seats longer',
 
   // Announcements
   chosen: (layout: HallLayout, seats: readonly number[], amount: number) => {
@@ -224,33 +210,6 @@ export const hallTexts = {
   continue: 'Continue',
 
   // Payment
-  payment: 'Payment',
-  total: 'Total',
-  card: 'Card',
-  pay: (amount: string) => `Pay ${amount}`,
   payShort: 'Pay',
-  paying: 'Paying …',
-  buyingAs: (name: string) => `Buying as ${name}.`,
-  changeName: 'Change name',
-  name: 'Name',
-  saveName: 'Save',
-  nameRule: 'Up to 64 of A–Z, a–z, 0–9 and . _ @ + - (no spaces or accents), starting with a letter or digit',
-  problem: (problem: Problem, isHeld: boolean) => {
-    const { code, reason, holder } = problem;
-    if (holder !== undefined) return `${limit(problem)} You haven't been charged.`;
-    const cause = code === 'PAYMENT_DECLINED' ? (declined[reason ?? ''] ?? declined['declined']) : causes[code];
-    const seats = isHeld ? ' Your seats are still held.' : '';
-    const next = code === 'PAYMENT_DECLINED' ? 'Please try another card.' : 'Please try again.';
-    return `${cause ?? 'Your order could not be placed.'} You haven't been charged.${seats} ${next}`;
-  },
-  waiting: (failure: 'retry' | 'busy' | 'unknown', isHeld: boolean) =>
-    ({
-      retry: { title: "You haven't been charged.", hint: 'The payment did not go through. We are trying again.' },
-      busy: { title: "It's very busy right now.", hint: isHeld ? 'Your seats are still held.' : 'You are in line.' },
-      unknown: {
-        title: "We're checking whether your order went through.",
-        hint: "Please don't pay again. This page continues on its own.",
-      },
-    })[failure],
   nextTry: (seconds: number) => `Next try in ${plural(seconds, 'second')}.`,
 };

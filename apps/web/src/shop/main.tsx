@@ -10,6 +10,7 @@ import { HallPage } from './hall-page.tsx';
 import { NotFound } from './not-found.tsx';
 import { loadSettings } from './settings.ts';
 
+const ChallengePage = lazy(() => import('../basket/challenge-page.tsx').then((module) => module.ChallengePage));
 const TicketsPage = lazy(() => import('../tickets/tickets-page.tsx').then((module) => module.TicketsPage));
 const TicketPage = lazy(() => import('../tickets/ticket-page.tsx').then((module) => module.TicketPage));
 const DoorPage = lazy(() => import('../door/door-page.tsx'));
@@ -22,6 +23,7 @@ render(
         <Route path="/" component={EventsPage} />
         <Route path="/hall/:eventId" component={HallPage} />
         <Route path="/hall/:eventId/queue" component={WaitingPage} />
+        <Route path="/hall/:eventId/payment/:orderId" component={ChallengePage} />
         <Route path="/tickets" component={TicketsPage} />
         <Route path="/tickets/:token" component={TicketPage} />
         <Route path="/door" component={DoorPage} />

@@ -17,7 +17,7 @@ export function TopBar({ isTickets = false }: { readonly isTickets?: boolean }) 
         <span>Seatlog</span>
       </a>
       <a href="/tickets" aria-current={isTickets ? 'page' : undefined}>
-        {texts.tickets(tickets.value.length)}
+        {texts.tickets(tickets.value.filter(({ isCancelled }) => !isCancelled).length)}
       </a>
       {consoleUrl !== null && (
         <a class={styles['console']} href={consoleUrl}>

@@ -35,7 +35,8 @@ export const ticketTexts = {
   title: 'My tickets',
   none: "You don't have any tickets yet. Tickets that you buy in this browser appear here.",
   choose: 'Choose seats',
-  stored: 'Tickets are kept in this browser. Save the link of a ticket to open it on another device.',
+  stored: 'These are the tickets of this browser. Save the link of a ticket to open it on another device.',
+  incomplete: "Your latest orders can't be loaded at the moment. They are safe, and we keep trying.",
   cancelled: 'Cancelled',
   rejected: 'Not booked',
 

@@ -60,7 +60,8 @@ export const reservationRequestSchema = z.object({
   basketToken: z.string().optional(),
   /** The total that the page shows. */
   expectedTotal: moneySchema.optional(),
-  payment: z.object({ method: z.literal('card'), cardToken: z.string() }),
+  /** Missing if the total is 0. */
+  payment: z.object({ method: z.literal('card'), cardToken: z.string() }).optional(),
 });
 
 export const acceptedReservationSchema = z.object({

@@ -1,0 +1,93 @@
+/** Texts of the payment, and of its confirmation by the bank. */
+import type { Problem } from '@seatlog/view-contracts';
+import { formatMinute, formatMoney } from '../page/formats.ts';
+import { hallTexts } from '../shop/hall-texts.ts';
+
+const OTHER_CARD = 'Please try another card.';
+const AGAIN = 'Please try again.';
+const ASK = 'Please contact the organiser.';
+
+/** Cause and next step, by the reason of the provider. Banks do not say more about the other reasons. */
+const declines: Readonly<Record<string, readonly [string, string]>> = {
+  insufficient_funds: ['There is not enough money on this card.', OTHER_CARD],
+  invalid_card: ['This card is not valid.', OTHER_CARD],
+  expired_card: ['This card has expired.', OTHER_CARD],
+  incorrect_cvc: ["The card's security code is wrong.", AGAIN],
+  authentication_failed: ['Your bank could not confirm that it was you.', 'Please try again, or use another card.'],
+  authentication_expired: ['The payment was not confirmed in time.', AGAIN],
+  authentication_abandoned: ['You have cancelled the payment.', 'You can pay with another card.'],
+  expired: ['The payment was not completed in time.', AGAIN],
+  cancelled: ['The payment was cancelled.', AGAIN],
+  amount_too_small: ['This total is too small to be paid by card.', 'Please add a seat, or contact the organiser.'],
+  amount_too_large: ['This total is too large for one payment.', 'Please order fewer seats at a time.'],
+  invalid_amount: ['This total cannot be paid by card.', ASK],
+};
+
+const causes: Readonly<Record<string, readonly [string, string]>> = {
+  PAYMENT_UNAVAILABLE: ['The payment provider does not respond.', AGAIN],
+  SEAT_LOCK_UNAVAILABLE: ['The shop cannot sell seats at the moment.', AGAIN],
+  RESERVATION_NOT_WRITTEN: ['Your order could not be recorded.', AGAIN],
+  PLACE_REQUIRED: ['Your place in the queue has been used for another order.', 'Please queue again.'],
+  SHUTTING_DOWN: ['The shop is restarting.', AGAIN],
+  SALE_NOT_STARTED: ['The sale has not started yet.', ''],
+  SALE_ENDED: ['The sale has ended.', ''],
+  BASKET_GONE: ['Your seats are no longer held.', 'Please choose them again.'],
+  NOT_FOUND: ['These seats are no longer for sale.', 'Please choose others.'],
+};
+
+function explain(problem: Problem): readonly [cause: string, next: string] {
+  const { code, reason = '', total, detail } = problem;
+  if (problem.holder !== undefined) return [hallTexts.limit(problem), ''];
+  if (code === 'PAYMENT_DECLINED') return declines[reason] ?? ['Your card was declined.', OTHER_CARD];
+  if (total !== undefined) return [`The total has changed to ${formatMoney(total)}.`, 'Please check it and pay again.'];
+  return causes[code] ?? [`Your order could not be placed: ${detail}.`, ''];
+}
+
+const NO_SESSION = 'The shop no longer recognises this browser. Please allow cookies and reload the page.';
+
+export const paymentTexts = {
+  payment: 'Payment',
+  total: 'Total',
+  card: 'Card',
+  pay: (amount: string) => `Pay ${amount}`,
+  paying: 'Paying …',
+  book: 'Book for free',
+  booking: 'Booking …',
+  stripeUnavailable:
+    "The card form can't be loaded. Please check your connection and any blocker, and reload the page.",
+  problem: (problem: Problem, isHeld: boolean): string => {
+    // Without its session, the page cannot find out what became of an earlier request.
+    if (problem.code === 'SESSION_REQUIRED') return NO_SESSION;
+    const [cause, next] = explain(problem);
+    const areKept = isHeld && !problem.code.startsWith('SALE_');
+    return `${cause} You haven't been charged.${areKept ? ' Your seats are still held.' : ''} ${next}`.trimEnd();
+  },
+  /** Why seats were not added to the basket. */
+  refusal: (problem: Problem): string => {
+    if (problem.code === 'SESSION_REQUIRED') return NO_SESSION;
+    return causes[problem.code]?.join(' ').trimEnd() ?? `These seats cannot be held: ${problem.detail}.`;
+  },
+  busy: 'The shop is very busy. Your seats stay selected, and we keep trying to hold them.',
+  waiting: (failure: 'retry' | 'busy' | 'unknown', isHeld: boolean) =>
+    ({
+      retry: { title: "You haven't been charged.", hint: 'The payment did not go through. We are trying again.' },
+      busy: { title: "It's very busy right now.", hint: isHeld ? 'Your seats are still held.' : 'You are in line.' },
+      unknown: {
+        title: "We're checking whether your order went through.",
+        hint: "Please don't pay again. This page continues on its own.",
+      },
+    })[failure],
+
+  openChallenge: 'A payment is waiting for your confirmation.',
+  continueChallenge: 'Continue the payment',
+  checking: 'Checking your payment …',
+  confirm: 'Confirm the payment with your bank',
+  confirmHint: (expiresAt: string) =>
+    `Your bank wants to make sure that it is you. Your seats are held until ${formatMinute(Date.parse(expiresAt))}, and you are charged only after you confirm.`,
+  toBank: 'Continue to your bank',
+  otherCard: 'Use another card',
+  notPaid: 'The payment did not go through',
+  backToSeats: 'Back to your seats',
+  unknownChallenge:
+    'This payment was started in another browser, or more than a day ago. If it went through, its ticket is under My tickets in that browser.',
+};

@@ -1,0 +1,16 @@
+/** The tabs of a browser share a session, and with it the basket. They tell each other when to read it again. */
+const channel = new BroadcastChannel('seatlog.basket');
+
+export function notifyTabs(eventId: string): void {
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no target
+  channel.postMessage(eventId);
+}
+
+/** Also calls `onChange` when this tab becomes visible, because a frozen tab misses messages. Returns a function that stops. */
+export function watchTabs(eventId: string, onChange: () => void): () => void {
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  channel.addEventListener('message', ({ data }) => data === eventId && onChange(), { signal });
+  document.addEventListener('visibilitychange', () => !document.hidden && onChange(), { signal });
+  return () => stopped.abort();
+}

@@ -1,0 +1,83 @@
+import { BookingError, galaPlan } from '@seatlog/web/testing';
+import { describe, expect, it } from 'vitest';
+import { hasBrowser, openPage, startShop, useBrowser } from './browser.ts';
+import { basketSeats, chooseSeats, confirmation, heldFor, pay, seatCell } from './shop-page.ts';
+
+const poll = { timeout: 60_000 };
+const reservations = { method: 'POST', path: '/events/spring-gala/reservations' };
+
+describe.runIf(hasBrowser)('the checkout', () => {
+  useBrowser();
+
+  it('P16: tabs share a basket, and a tab that is closed during the payment loses no ticket', async () => {
+    const shop = await startShop();
+    const first = await openPage(shop.url, {}, () => {
+      const old = { token: 'old', eventId: 'gala', eventName: 'Old Gala', startsAt: '2020-01-01T00:00:00Z', seats: '' };
+      const stored = [old, { ...old, token: 'cancelled', isCancelled: true }];
+      if (localStorage.getItem('seatlog.tickets') === null)
+        localStorage.setItem('seatlog.tickets', JSON.stringify(stored));
+    });
+    await chooseSeats(first, 'A-4-18');
+    const second = await first.context().newPage();
+    await second.goto(shop.url);
+    await heldFor(second).waitFor();
+    await chooseSeats(second, 'A-4-19');
+    await expect.poll(() => basketSeats(first), poll).toEqual(['A · row 4 · seat 18', 'A · row 4 · seat 19']);
+
+    await Promise.all([second.waitForRequest(/reservations$/), pay(second, 'tok_slow_2000')]);
+    await second.close();
+    await expect.poll(() => shop.booking.orders.size, poll).toBe(1);
+    await first.goto(`${shop.url}/tickets`);
+    await first.getByText('A · row 4 · seats 18, 19').waitFor();
+    await first.getByRole('link', { name: 'My tickets (2)' }).waitFor();
+    expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
+  });
+
+  it('P9, P16: shows a new total and a refusal in words, and neither as a network failure', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    shop.addFault({ method: 'PUT', path: '/events', effect: new BookingError(409, 'SALE_ENDED') });
+    await seatCell(page, 'A-4-19').click();
+    await page.getByRole('region', { name: 'Your basket' }).getByText('The sale has ended.').waitFor();
+    expect(await basketSeats(page)).toEqual(['A · row 4 · seat 18']);
+
+    const total = { amount: 12_000, currency: 'EUR' };
+    const prices = [{ seatId: 'spring-gala:A-4-18', price: total }];
+    shop.addFault({ ...reservations, effect: new BookingError(409, 'TOTAL_CHANGED', { total, prices }) });
+    const expectedTotal = async () =>
+      (await Promise.all([page.waitForRequest(/reservations$/), pay(page)]))[0].postDataJSON().expectedTotal;
+    expect(await expectedTotal()).toEqual({ amount: 9500, currency: 'EUR' });
+    await page.getByText("The total has changed to €120. You haven't been charged.").waitFor();
+    expect(await expectedTotal()).toEqual(total);
+  });
+
+  it('P7: goes to the bank and back, and pays through the Payment Element', async () => {
+    const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18', 'A-4-19');
+    const options = { key: 'pk_test_1', captureMethod: 'manual', amount: 19_000, currency: 'eur' };
+    await expect.poll(() => page.evaluate(() => Reflect.get(window, 'stripeOptions')), poll).toMatchObject(options);
+    await pay(page);
+    await page.getByText('Your card number is incomplete.').waitFor();
+
+    const challenge = { orderId: 'o', challengeUrl: `${shop.url}/shop.json`, expiresAt: '2100-01-01T00:00:00Z' };
+    const action = new BookingError(402, 'PAYMENT_ACTION_REQUIRED', challenge);
+    let outcome = action.problem;
+    await page.route('**/challenges/o', (route) => route.fulfill({ status: 402, json: outcome }));
+    shop.addFault({ ...reservations, effect: action });
+    await page.getByLabel('Card number').fill('ctoken_1');
+    await pay(page);
+    await page.waitForURL(challenge.challengeUrl);
+    await page.goBack();
+    await page.getByRole('link', { name: 'Continue to your bank' }).waitFor();
+    outcome = new BookingError(402, 'PAYMENT_DECLINED', { reason: 'authentication_failed' }).problem;
+    await page.reload();
+    await page.getByText("Your bank could not confirm that it was you. You haven't been charged.").waitFor();
+    await page.getByRole('link', { name: 'Back to your seats' }).click();
+    await page.getByLabel('Card number').fill('ctoken_2');
+    const [order] = await Promise.all([page.waitForRequest(/reservations$/), pay(page)]);
+    expect(order.postDataJSON().payment.cardToken).toBe('ctoken_2');
+    await confirmation(page).waitFor();
+  });
+});
