@@ -8,7 +8,7 @@ import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { MailModule } from './mail/mail.module.ts';
-import { PaymentsModule } from './payments/payments.module.ts';
+import { SettlementModule } from './payments/payments.module.ts';
 import { RefundsModule } from './refunds.module.ts';
 
 @Module({
@@ -28,7 +28,7 @@ import { RefundsModule } from './refunds.module.ts';
       }),
     }),
     RefundsModule,
-    PaymentsModule,
+    SettlementModule,
     MailModule.fromEnvironment(),
   ],
 })

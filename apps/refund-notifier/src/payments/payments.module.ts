@@ -24,4 +24,4 @@ import { SettlementService } from './settlement.service.ts';
     PaymentMetrics,
   ],
 })
-export class PaymentsModule {}
+export class SettlementModule {}

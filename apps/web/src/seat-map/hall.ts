@@ -13,7 +13,7 @@ import type {
   SeatState,
 } from '@seatlog/view-contracts';
 import type { StreamEvent } from '../stream/event-parser.ts';
-import { EventStream } from '../stream/event-stream.ts';
+import { EventSubscription } from '../stream/event-stream.ts';
 import { ServerClock } from '../stream/server-clock.ts';
 import type { SeatLook } from './seat-shapes.ts';
 import { applyChange, replaceStates } from './seat-states.ts';
@@ -49,7 +49,7 @@ export class Hall {
   readonly #states: SeatState[];
   readonly #rowVersions: readonly Signal<number>[];
   readonly #listeners = new Set<SeatListener>();
-  readonly #stream: EventStream;
+  readonly #stream: EventSubscription;
   readonly #onNewRevision: (revision: number) => void;
   readonly #changedSections = new Set<number>();
   #latestCounts: SeatCounts | null = null;
@@ -64,7 +64,7 @@ export class Hall {
     this.#states = Array.from({ length: plan.seats }, () => '-');
     this.#rowVersions = this.layout.rows.map(() => signal(0));
     this.freeSeats = signal(this.layout.sections.map(() => 0));
-    this.#stream = new EventStream({
+    this.#stream = new EventSubscription({
       url: `${mapUrl}/halls/${plan.eventId}/stream`,
       onEvent: (event) => this.#receive(event),
       onConnection: (isConnected) => this.#followConnection(isConnected),

@@ -17,7 +17,7 @@ export interface EventStreamOptions {
   readonly onConnection: (isConnected: boolean) => void;
 }
 
-export class EventStream {
+export class EventSubscription {
   readonly #options: EventStreamOptions;
   #connection: AbortController | null = null;
   #lastId = '';

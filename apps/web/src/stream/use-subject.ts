@@ -3,14 +3,14 @@ import { signal } from '@preact/signals';
 import type { SubjectEvent } from '@seatlog/view-contracts';
 import { useEffect, useState } from 'preact/hooks';
 import type { StreamEvent } from './event-parser.ts';
-import { EventStream } from './event-stream.ts';
+import { EventSubscription } from './event-stream.ts';
 import { ServerClock } from './server-clock.ts';
 
 export const isStreamConnected = signal(true);
 export const consoleClock = new ServerClock(() => performance.now());
 
 const listeners = new Map<(event: SubjectEvent) => void, string>();
-let stream: EventStream | null = null;
+let stream: EventSubscription | null = null;
 let reconnectTimer: ReturnType<typeof setTimeout> | undefined;
 
 /** Calls `listener` with the current state of a subject and with every change. Returns a function that stops it. */
@@ -38,7 +38,7 @@ function scheduleReconnect(): void {
     stream?.close();
     if (listeners.size === 0) return;
     const query = new URLSearchParams(Array.from(new Set(listeners.values()), (subject) => ['watch', subject]));
-    stream = new EventStream({
+    stream = new EventSubscription({
       url: `/api/stream?${query}`,
       onEvent: dispatch,
       onConnection: (isConnected) => {

@@ -2,7 +2,7 @@
 import { SIMULATOR_PREFIX } from '../references.ts';
 import { testCardOf } from '../test-cards.ts';
 import {
-  ApiError,
+  StripeApiError,
   AUTHENTICATION_FAILED,
   cardErrorOf,
   EXPIRED,
@@ -61,13 +61,13 @@ export class Account {
 
   authorize(request: NewPayment): Payment {
     if (request.amount < (MIN_AMOUNTS[request.currency] ?? 1)) {
-      throw new ApiError(400, 'The amount is below the smallest charge.', { code: 'amount_too_small' });
+      throw new StripeApiError(400, 'The amount is below the smallest charge.', { code: 'amount_too_small' });
     }
     const state = this.#decide(request.cardToken);
     const payment = { id: newId(SIMULATOR_PREFIX), createdAt: Date.now(), captured: 0, ...state, ...request };
     this.#store.insert<Payment>('payments', payment);
     if (this.#context.settings().webhooksForRequests) this.#notify(payment);
-    if (payment.reason !== null) throw new ApiError(402, 'The card was declined.', cardErrorOf(payment.reason));
+    if (payment.reason !== null) throw new StripeApiError(402, 'The card was declined.', cardErrorOf(payment.reason));
     return payment;
   }
 
@@ -83,7 +83,7 @@ export class Account {
     const payment = this.#inState(id, ['requires_capture']);
     if (testCardOf(payment.cardToken).kind === 'capture_fails') {
       this.#update({ ...payment, status: 'canceled', reason: 'card_closed' });
-      throw new ApiError(402, 'The card is closed.', cardErrorOf('card_closed'));
+      throw new StripeApiError(402, 'The card is closed.', cardErrorOf('card_closed'));
     }
     const captured = amount ?? payment.amount;
     if (captured > payment.amount) throw tooLarge('authorized', payment.amount);
@@ -99,7 +99,8 @@ export class Account {
     const { captured, currency, cardToken } = this.#inState(paymentId, ['succeeded']);
     const earlier = this.#store.all<Refund>('SELECT * FROM refunds WHERE paymentId = ?', paymentId);
     const left = earlier.reduce((rest, { status, amount }) => (status === 'failed' ? rest : rest - amount), captured);
-    if (left === 0) throw new ApiError(400, 'The payment is already refunded.', { code: 'charge_already_refunded' });
+    if (left === 0)
+      throw new StripeApiError(400, 'The payment is already refunded.', { code: 'charge_already_refunded' });
     const amount = requested ?? left;
     if (amount > left) throw tooLarge('refundable', left);
     const { kind } = testCardOf(cardToken);
@@ -114,7 +115,7 @@ export class Account {
 
   payment(id: string): Payment {
     const [payment] = this.#store.all<Payment>('SELECT * FROM payments WHERE id = ?', id);
-    if (payment === undefined) throw new ApiError(404, 'No such payment_intent.', { code: 'resource_missing' });
+    if (payment === undefined) throw new StripeApiError(404, 'No such payment_intent.', { code: 'resource_missing' });
     return payment;
   }
 
@@ -149,7 +150,10 @@ export class Account {
   #decide(cardToken: string): Pick<Payment, 'status' | 'reason'> {
     const { kind, declineReason } = testCardOf(cardToken);
     if (kind === 'invalid_card') {
-      throw new ApiError(400, 'No such confirmation_token.', { code: 'resource_missing', param: 'confirmation_token' });
+      throw new StripeApiError(400, 'No such confirmation_token.', {
+        code: 'resource_missing',
+        param: 'confirmation_token',
+      });
     }
     const { declineShare, challengeShare } = this.#context.settings();
     if (declineReason !== null || this.#context.chance(declineShare)) {
@@ -163,7 +167,7 @@ export class Account {
     const payment = this.payment(id);
     if (statuses.includes(payment.status)) return payment;
     const fields = { code: 'payment_intent_unexpected_state', payment_intent: toIntentObject(payment, '') };
-    throw new ApiError(400, `The status of the payment is ${payment.status}.`, fields);
+    throw new StripeApiError(400, `The status of the payment is ${payment.status}.`, fields);
   }
 
   #update(payment: Payment, notifies = this.#context.settings().webhooksForRequests): Payment {
@@ -203,6 +207,6 @@ export class Account {
   }
 }
 
-function tooLarge(what: string, max: number): ApiError {
-  return new ApiError(400, `The amount is above the ${what} ${max}.`, { code: 'amount_too_large' });
+function tooLarge(what: string, max: number): StripeApiError {
+  return new StripeApiError(400, `The amount is above the ${what} ${max}.`, { code: 'amount_too_large' });
 }

@@ -1,6 +1,6 @@
 /** The subset of Stripe's API that the adapter uses. */
 import type { Account, Page } from './account.ts';
-import { ApiError, toIntentObject, toRefundObject } from './objects.ts';
+import { StripeApiError, toIntentObject, toRefundObject } from './objects.ts';
 
 export interface Call {
   /** The form or the query. */
@@ -80,6 +80,6 @@ function metadataOf(parameters: URLSearchParams): string {
   return JSON.stringify(Object.fromEntries(entries.map(([name, value]) => [name.slice(9, -1), value])));
 }
 
-function invalid(param: string): ApiError {
-  return new ApiError(400, `The parameter ${param} is missing or not supported with this value.`, { param });
+function invalid(param: string): StripeApiError {
+  return new StripeApiError(400, `The parameter ${param} is missing or not supported with this value.`, { param });
 }

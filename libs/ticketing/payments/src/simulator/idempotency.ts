@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { ApiError } from './objects.ts';
+import { StripeApiError } from './objects.ts';
 import type { Store } from './store.ts';
 
 export interface ApiResponse {
@@ -22,7 +22,7 @@ export function responseOf(action: () => object): ApiResponse {
   try {
     return { status: 200, body: JSON.stringify(action()) };
   } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
+    if (!(error instanceof StripeApiError)) throw error;
     return { status: error.status, body: JSON.stringify(error.body) };
   }
 }
@@ -35,14 +35,14 @@ export function executeOnce(
 ): ApiResponse {
   const { key, lifetimeMs } = call;
   if (key.length > MAX_KEY_LENGTH)
-    throw new ApiError(400, `An idempotency key has at most ${MAX_KEY_LENGTH} characters.`);
+    throw new StripeApiError(400, `An idempotency key has at most ${MAX_KEY_LENGTH} characters.`);
   const request = hash('sha256', call.request, 'base64');
   const now = Date.now();
   const sql = 'SELECT * FROM responses WHERE key = ? AND createdAt > ?';
   const [stored] = store.all<StoredResponse>(sql, key, now - lifetimeMs);
   if (stored?.request === request) return stored;
   if (stored !== undefined) {
-    throw new ApiError(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
+    throw new StripeApiError(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
   }
   const response = responseOf(action);
   store.insert<StoredResponse>('responses', { key, createdAt: now, request, ...response });

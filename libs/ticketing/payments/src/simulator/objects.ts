@@ -78,7 +78,7 @@ export function toRefundObject(refund: Refund): object {
 }
 
 /** A response with an error. What the request has stored until then stays. */
-export class ApiError extends Error {
+export class StripeApiError extends Error {
   readonly status: number;
   readonly body: object;
 

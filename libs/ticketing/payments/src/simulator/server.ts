@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { CHALLENGE_HEADERS, challengePage, returnUrlOf } from './challenge-page.ts';
 import type { SimulatorState } from './control.ts';
 import { endpoints } from './endpoints.ts';
-import { ApiError } from './objects.ts';
+import { StripeApiError } from './objects.ts';
 import { simulatorSettingsSchema } from './settings.ts';
 import { Simulator, type SimulatorOptions } from './simulator.ts';
 
@@ -41,7 +41,7 @@ export async function serveSimulator(options: SimulatorServerOptions): Promise<S
   server.removeAllContentTypeParsers();
   server.addContentTypeParser('*', { parseAs: 'string' }, (_request, text, done) => done(null, text));
   server.setErrorHandler((cause: FastifyError, _request, reply) => {
-    const error = cause instanceof ApiError ? cause : new ApiError(cause.statusCode ?? 500, cause.message);
+    const error = cause instanceof StripeApiError ? cause : new StripeApiError(cause.statusCode ?? 500, cause.message);
     return reply.code(error.status).send(error.body);
   });
   for (const path of ['/health/live', '/health/ready']) server.get(path, () => ({ status: 'ok' }));
@@ -65,7 +65,7 @@ function requireKey(server: FastifyInstance, secret: string): void {
   const expected = hash('sha256', `Bearer ${secret}`, 'buffer');
   server.addHook('onRequest', ({ headers }, _reply, done) => {
     if (timingSafeEqual(hash('sha256', headers.authorization ?? '', 'buffer'), expected)) return done();
-    done(new ApiError(401, 'Send PAYMENT_SIMULATOR_SECRET in the header Authorization: Bearer.'));
+    done(new StripeApiError(401, 'Send PAYMENT_SIMULATOR_SECRET in the header Authorization: Bearer.'));
   });
 }
 
@@ -107,7 +107,7 @@ function addSettings(server: FastifyInstance, simulator: Simulator): void {
     try {
       simulator.configure(simulatorSettingsSchema.parse(parseJson(body, 'The body is not valid JSON')));
     } catch (error) {
-      throw new ApiError(400, error instanceof z.ZodError ? z.prettifyError(error) : errorMessage(error));
+      throw new StripeApiError(400, error instanceof z.ZodError ? z.prettifyError(error) : errorMessage(error));
     }
     return simulator.state;
   });

@@ -5,7 +5,7 @@ import { Account } from './account.ts';
 import type { RequestOutcome, SimulatorState } from './control.ts';
 import type { Call, Endpoint } from './endpoints.ts';
 import { type ApiResponse, executeOnce, forgetOldKeys, responseOf } from './idempotency.ts';
-import { ApiError, type Payment } from './objects.ts';
+import { StripeApiError, type Payment } from './objects.ts';
 import { DEFAULT_SETTINGS, type SimulatorSettings } from './settings.ts';
 import { Store } from './store.ts';
 import { drawLatencyMs, TokenBucket } from './traffic.ts';
@@ -71,7 +71,7 @@ export class Simulator {
     this.#settings = { ...this.#settings, ...settings };
   }
 
-  /** Returns null if the connection is to be reset. Throws an `ApiError` for a misused idempotency key. */
+  /** Returns null if the connection is to be reset. Throws an `StripeApiError` for a misused idempotency key. */
   async handle(endpoint: Endpoint, request: ApiRequest): Promise<ApiResponse | null> {
     const settings = this.#settings;
     const card = testCardOf(request.parameters.get('confirmation_token') ?? '');
@@ -96,7 +96,7 @@ export class Simulator {
       if (outcome === null) return this.#account.payment(id);
       return this.#store.transaction(() => this.#account.endChallenge(id, outcome === 'pass'));
     } catch (error) {
-      if (error instanceof ApiError) return null;
+      if (error instanceof StripeApiError) return null;
       throw error;
     }
   }
@@ -111,7 +111,7 @@ export class Simulator {
   #change({ key, text }: NonNullable<ApiRequest['change']>, execute: () => object): ApiResponse {
     const { serverErrorShare, keyLifetimeMs: lifetimeMs } = this.#settings;
     const action = (): object => {
-      if (this.#random() < serverErrorShare) throw new ApiError(500, 'The request failed.');
+      if (this.#random() < serverErrorShare) throw new StripeApiError(500, 'The request failed.');
       return execute();
     };
     return this.#store.transaction(() =>
@@ -141,5 +141,5 @@ export class Simulator {
 }
 
 function errorResponse(status: number, message: string, fields?: object): ApiResponse {
-  return { status, body: JSON.stringify(new ApiError(status, message, fields).body) };
+  return { status, body: JSON.stringify(new StripeApiError(status, message, fields).body) };
 }
