@@ -22,13 +22,13 @@ describe.runIf(hasBrowser)('the checkout', () => {
     await second.goto(shop.url);
     await heldFor(second).waitFor();
     await chooseSeats(second, 'A-4-19');
-    await expect.poll(() => basketSeats(first), poll).toEqual(['A · row 4 · seat 18', 'A · row 4 · seat 19']);
+    await expect.poll(() => basketSeats(first), poll).toEqual(['Stalls · row 4 · seat 18', 'Stalls · row 4 · seat 19']);
 
     await Promise.all([second.waitForRequest(/reservations$/), pay(second, 'tok_slow_2000')]);
     await second.close();
     await expect.poll(() => shop.booking.orders.size, poll).toBe(1);
     await first.goto(`${shop.url}/tickets`);
-    await first.getByText('A · row 4 · seats 18, 19').waitFor();
+    await first.getByText('Stalls · row 4 · seats 18, 19').waitFor();
     await first.getByRole('link', { name: 'My tickets (2)' }).waitFor();
     expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
   });
@@ -40,7 +40,7 @@ describe.runIf(hasBrowser)('the checkout', () => {
     shop.addFault({ method: 'PUT', path: '/events', effect: new BookingError(409, 'SALE_ENDED') });
     await seatCell(page, 'A-4-19').click();
     await page.getByRole('region', { name: 'Your basket' }).getByText('The sale has ended.').waitFor();
-    expect(await basketSeats(page)).toEqual(['A · row 4 · seat 18']);
+    expect(await basketSeats(page)).toEqual(['Stalls · row 4 · seat 18']);
 
     const total = { amount: 12_000, currency: 'EUR' };
     const prices = [{ seatId: 'spring-gala:A-4-18', price: total }];

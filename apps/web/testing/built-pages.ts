@@ -6,7 +6,7 @@ import path from 'node:path';
 
 const APP = path.resolve(import.meta.dirname, '..');
 const FOLDER = path.join(APP, 'dist/shop');
-const PAGES = /^\/($|hall\/[^/]+$|tickets($|\/[^/]+$))/;
+const PAGES = /^\/($|hall\/[^/]+(\/payment\/[^/]+)?$|tickets($|\/[^/]+$))/;
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript',

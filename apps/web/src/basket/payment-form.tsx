@@ -76,7 +76,7 @@ export function PaymentForm({ basket, payment, amount, isTestEvent }: PaymentFor
           </button>
           {isHeld && basket.timer.extensionsLeft.value > 0 && (
             <button type="button" class="button large" aria-disabled={isSending} onClick={() => void basket.extend()}>
-              {hallTexts.extend}
+              {texts.extend}
             </button>
           )}
         </div>

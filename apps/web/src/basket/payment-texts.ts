@@ -51,6 +51,7 @@ export const paymentTexts = {
   card: 'Card',
   pay: (amount: string) => `Pay ${amount}`,
   paying: 'Paying …',
+  extend: 'Extend hold',
   book: 'Book for free',
   booking: 'Booking …',
   stripeUnavailable:

@@ -71,7 +71,7 @@ export class Simulator {
     this.#settings = { ...this.#settings, ...settings };
   }
 
-  /** Returns null if the connection is to be reset. Throws an `StripeApiError` for a misused idempotency key. */
+  /** Returns null if the connection is to be reset. Throws a `StripeApiError` for a misused idempotency key. */
   async handle(endpoint: Endpoint, request: ApiRequest): Promise<ApiResponse | null> {
     const settings = this.#settings;
     const card = testCardOf(request.parameters.get('confirmation_token') ?? '');
