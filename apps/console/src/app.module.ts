@@ -4,6 +4,7 @@ import { DatabaseModule } from '@seatlog/booking-database/nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry } from '@seatlog/service';
 import { clusterApp } from './cluster-app.module.ts';
+import { EventsController } from './events/events.controller.ts';
 import { JourneysController } from './journeys/journeys.controller.ts';
 import { SeatMapService } from './journeys/seat-map.service.ts';
 import { LabController } from './lab/lab.controller.ts';
@@ -23,6 +24,7 @@ import { StageController } from './stage/stage.controller.ts';
   controllers: [
     ...clusterApp.controllers,
     AuditController,
+    EventsController,
     JourneysController,
     LabController,
     MailboxController,

@@ -4,6 +4,7 @@ import { serveAssets } from '@seatlog/service/pages';
 import { AppModule } from './app.module.ts';
 import { ClusterAppModule } from './cluster-app.module.ts';
 import { clusterSchema, type Configuration, configurationSchema } from './configuration.ts';
+import { allowUploads } from './events/allow-uploads.ts';
 import { restrictAccess } from './http/restrict-access.ts';
 
 const [appModule, schema] =
@@ -13,6 +14,7 @@ await bootstrapService('console', appModule, schema, {
   createAdapter: () => new FastifyAdapter({ forceCloseConnections: true }),
   configure: (app) => {
     restrictAccess(app);
+    allowUploads(app);
     serveAssets(app.getHttpAdapter().getInstance(), app.get<Configuration>(CONFIGURATION).PAGES_FOLDER);
   },
 });

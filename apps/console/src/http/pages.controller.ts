@@ -1,4 +1,5 @@
-import { Controller, Get, Inject, Redirect, Res } from '@nestjs/common';
+import { Controller, Get, Inject, Query, Redirect, Res } from '@nestjs/common';
+import { eventIdSchema } from '@seatlog/booking';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { sendPage } from '@seatlog/service/pages';
 import type { FastifyReply } from 'fastify';
@@ -25,7 +26,8 @@ export class PagesController {
 
   @Get('shop')
   @Redirect(undefined, 302)
-  shop(): { readonly url: string } {
-    return { url: this.configuration.SHOP_URL ?? '/' };
+  shop(@Query('event', { schema: eventIdSchema.optional() }) eventId?: string): { readonly url: string } {
+    const { SHOP_URL = '/' } = this.configuration;
+    return { url: eventId === undefined ? SHOP_URL : `${SHOP_URL.replace(/\/$/, '')}/hall/${eventId}` };
   }
 }

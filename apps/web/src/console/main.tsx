@@ -16,6 +16,7 @@ import { NotFound } from './page.tsx';
 const OrdersPage = lazy(() => import('../orders/orders-page.tsx'));
 const OrderPage = lazy(() => import('../orders/order-page.tsx'));
 const MailboxPage = lazy(() => import('../orders/mailbox-page.tsx'));
+const NewEventPage = lazy(() => import('../events/new-event-page.tsx'));
 const ClusterPage = lazy(() => import('../cluster/cluster-page.tsx'));
 const TopicsPage = lazy(() => import('../topics/topics-page.tsx'));
 const TopicPage = lazy(() => import('../topics/topic-page.tsx'));
@@ -40,6 +41,7 @@ render(
           <Route path="/orders" component={OrdersPage} />
           <Route path="/orders/:id" component={OrderPage} />
           <Route path="/mailbox" component={MailboxPage} />
+          <Route path="/sale/new" component={NewEventPage} />
           <Route path="/cluster" component={ClusterPage} />
           <Route path="/topics" component={TopicsPage} />
           <Route path="/topics/:topic" component={TopicPage} />

@@ -1,0 +1,47 @@
+import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Test } from '@nestjs/testing';
+import { BookingRepository, migrate, openDatabase, readEvent } from '@seatlog/booking-database';
+import { CONFIGURATION } from '@seatlog/service/nest';
+import { testServices } from '@seatlog/test-services';
+import { expect, it } from 'vitest';
+import { allowUploads } from './allow-uploads.ts';
+import { EventsController } from './events.controller.ts';
+
+const OPERATOR_SECRET = 'a secret of thirty-two characters';
+const fileOf = (name: string, text: string) => ({ name, base64: Buffer.from(text, 'latin1').toString('base64') });
+
+it('E1: previews an upload, and stores it only for an operator and without problems', async () => {
+  await using resources = new AsyncDisposableStack();
+  const template = { name: 'booking-database', prepare: async (url: string) => void (await migrate(url)) };
+  const { databaseUrl } = resources.use(await testServices({ template }));
+  const database = resources.adopt(openDatabase({ url: databaseUrl, applicationName: 'test' }), (open) =>
+    open.destroy(),
+  );
+  const providers = [
+    { provide: BookingRepository, useValue: new BookingRepository(database) },
+    { provide: CONFIGURATION, useValue: { OPERATOR_SECRET } },
+  ];
+  const module = await Test.createTestingModule({ controllers: [EventsController], providers }).compile();
+  const app = module.createNestApplication<NestFastifyApplication>(new FastifyAdapter());
+  resources.defer(() => app.close());
+  allowUploads(app);
+  await app.init();
+  const post = (path: string, body: object, secret = OPERATOR_SECRET) =>
+    app.inject({ method: 'POST', url: `/api/events${path}`, body, headers: { authorization: `Bearer ${secret}` } });
+
+  // The empty lines exceed the size limit of other routes.
+  const files = [fileOf('Großer Saal.csv', `Bereich;Reihe;Platz\nLoge Süd;A;1${'\n'.repeat(2 ** 20)}`)];
+  const preview = (await post('/preview', { files })).json();
+  expect(preview).toMatchObject({ dryRun: { outcome: 'created' }, plan: { sections: [{ title: 'Loge Süd' }] } });
+  const { text } = preview.eventFile;
+  const withOwnFile = text.replace('Großer Saal.csv', import.meta.filename);
+  expect((await post('/preview', { files, text: withOwnFile })).json().problems).toMatchObject([
+    { line: expect.any(Number), message: expect.stringContaining('was not uploaded') },
+  ]);
+  expect((await post('', { files, text: withOwnFile })).statusCode).toBe(422);
+  expect((await post('', { files })).statusCode).toBe(422);
+  expect((await post('', { files, text }, 'wrong')).statusCode).toBe(401);
+  expect(await readEvent(database, preview.dryRun.eventId)).toBeNull();
+  expect((await post('', { files, text })).json()).toMatchObject({ outcome: 'created', seats: 1 });
+  expect(await readEvent(database, preview.dryRun.eventId)).not.toBeNull();
+});

@@ -1,0 +1,51 @@
+import { Body, Controller, HttpCode, Post, UseGuards } from '@nestjs/common';
+import { BookingRepository } from '@seatlog/booking-database';
+import { formatProblem } from '@seatlog/event-files';
+import { createSeatingPlan } from '@seatlog/seating-plans';
+import type { EventOutcome, EventPreview, EventUpload } from '@seatlog/view-contracts';
+import { z } from 'zod';
+import { OperatorGuard } from '../http/operator.guard.ts';
+import { ProblemException } from '../http/problem.filter.ts';
+import { readUpload } from './read-upload.ts';
+
+const MAX_FILES = 10;
+const UNCHANGED = 'Nothing was changed.';
+
+const uploadSchema = z.object({
+  files: z.array(z.object({ name: z.string().min(1).max(255), base64: z.string() })).max(MAX_FILES),
+  text: z.string().optional(),
+  timeZone: z
+    .string()
+    .regex(/^[\w+/-]{1,64}$/)
+    .optional(),
+});
+
+@Controller('api/events')
+@UseGuards(OperatorGuard)
+export class EventsController {
+  constructor(private readonly bookings: BookingRepository) {}
+
+  @Post('preview')
+  @HttpCode(200)
+  async preview(@Body({ schema: uploadSchema }) upload: EventUpload): Promise<EventPreview> {
+    const { event, ...read } = readUpload(upload);
+    if (event === null) return { ...read, dryRun: null, plan: null };
+    const [dryRun = null] = await this.bookings.applyEvents([event], { dryRun: true });
+    const { details, hall } = event;
+    return { ...read, dryRun, plan: createSeatingPlan({ ...details, sections: hall.sections, revision: 0 }, hall) };
+  }
+
+  @Post()
+  @HttpCode(200)
+  async apply(@Body({ schema: uploadSchema }) upload: EventUpload): Promise<EventOutcome> {
+    const { event, eventFile, problems } = readUpload(upload);
+    const invalid = (detail: string) => new ProblemException(422, { code: 'INVALID_EVENT', detail, hint: UNCHANGED });
+    // Otherwise the prices of the proposal would go on sale unseen.
+    if (eventFile.isProposed && upload.text === undefined) throw invalid('The upload has no event file.');
+    if (event === null) throw invalid(`${problems.map(formatProblem).join('.\n')}.`);
+    const [result] = await this.bookings.applyEvents([event]);
+    if (result !== undefined && result.outcome !== 'refused') return result;
+    const detail = `The file is refused: ${result?.refusals.join('; ')}.`;
+    throw new ProblemException(409, { code: 'EVENT_REFUSED', detail, hint: UNCHANGED });
+  }
+}

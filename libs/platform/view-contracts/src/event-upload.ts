@@ -1,0 +1,44 @@
+/** Creating and changing events in the console. Both routes need the operator secret. */
+import type { SeatingPlan } from './halls.ts';
+
+export interface UploadedFile {
+  readonly name: string;
+  readonly base64: string;
+}
+
+/** Body of `POST /api/events/preview` and `POST /api/events`. */
+export interface EventUpload {
+  /** An event file and the files that it names. For a plan alone, the preview proposes an event file. */
+  readonly files: readonly UploadedFile[];
+  /** Replaces the text of the event file. */
+  readonly text?: string | undefined;
+  /** For the proposed event file. Default: UTC. */
+  readonly timeZone?: string | undefined;
+}
+
+export interface UploadProblem {
+  readonly file: string;
+  /** From 1. Null if the problem concerns the whole file. */
+  readonly line: number | null;
+  readonly message: string;
+}
+
+/** Response of `POST /api/events`, which fails with `INVALID_EVENT` or `EVENT_REFUSED` and then changes nothing. */
+export interface EventOutcome {
+  readonly eventId: string;
+  readonly outcome: 'created' | 'changed' | 'unchanged' | 'refused';
+  readonly seats: number;
+  readonly changes: readonly string[];
+  readonly refusals: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** Response of `POST /api/events/preview`. */
+export interface EventPreview {
+  readonly eventFile: { readonly name: string; readonly text: string; readonly isProposed: boolean };
+  readonly problems: readonly UploadProblem[];
+  readonly warnings: readonly UploadProblem[];
+  /** Null if there are problems. */
+  readonly dryRun: EventOutcome | null;
+  readonly plan: SeatingPlan | null;
+}
