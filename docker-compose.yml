@@ -224,7 +224,8 @@ services:
     environment:
       <<: *stores
       REPLICATION_FACTOR: '3'
-      SEED_DEMO_EVENT: 'true'
+      SEED_DEMO_EVENT: ${SEED_DEMO_EVENT:-true}
+      EVENTS_FOLDER: /var/lib/seatlog/events
       TOKEN_SECRET_FILE: /var/lib/seatlog/secrets/token.env
       OPERATOR_SECRET_FILE: /var/lib/seatlog/secrets/operator.env
       DOOR_SECRET_FILE: /var/lib/seatlog/secrets/door.env
@@ -232,7 +233,7 @@ services:
       DOOR_SECRET:
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
-    volumes: ['secrets:/var/lib/seatlog/secrets']
+    volumes: ['secrets:/var/lib/seatlog/secrets', './events:/var/lib/seatlog/events:ro']
     depends_on:
       broker-1: { condition: service_healthy }
       broker-2: { condition: service_healthy }

@@ -49,7 +49,7 @@ RUN npm ci --omit=dev \
 # A new volume gets the owner of the folder that it is mounted on.
 FROM base AS runtime
 ENV NODE_ENV=production
-RUN install --directory --owner=node --group=node /var/lib/seatlog/broker /var/lib/seatlog/payments /var/lib/seatlog/secrets
+RUN install --directory --owner=node --group=node /var/lib/seatlog/events /var/lib/seatlog/broker /var/lib/seatlog/payments /var/lib/seatlog/secrets
 COPY infra/docker/health-check.mjs ./
 USER node
 

@@ -76,6 +76,7 @@ function environmentOf(workload: Workload): Record<string, string> {
   const local = {
     BROKERS: broker.address,
     REPLICATION_FACTOR: '1',
+    EVENTS_FOLDER: `${repositoryRoot}/examples/events`,
     PAYMENT_SIMULATOR_URL: apps.get('payment-simulator')?.url ?? '',
     PAYMENT_SIMULATOR_FOLDER: `${dataDirectory}/payments`,
     PAYMENT_WEBHOOK_URL: '',
