@@ -32,6 +32,7 @@ const benchmarks = [
   'provider',
   'generator',
   'web',
+  'halls',
   'planner',
   'start',
 ] as const;

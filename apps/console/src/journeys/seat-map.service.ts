@@ -5,6 +5,7 @@ import {
   type OnApplicationBootstrap,
   ServiceUnavailableException,
 } from '@nestjs/common';
+import { eventIdOf } from '@seatlog/booking';
 import { peerTimeout, systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
@@ -34,7 +35,8 @@ interface SeatChange {
 @Injectable()
 export class SeatMapService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #stopping = new AbortController();
-  readonly #followed = new Set<string>();
+  /** Each ends the stream of its event. */
+  readonly #followed = new Map<string, AbortController>();
   /** The latest changes by seat id, oldest first. */
   readonly #changes = new Map<string, SeatChange[]>();
   /** The current state by event id and seat id. Only contains halls whose stream is connected. */
@@ -104,25 +106,37 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   async #followEvents(): Promise<void> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
-      const halls = await this.#get<readonly HallSummary[]>('/halls').catch(() => []);
-      for (const { eventId } of halls) {
+      const halls = await this.#get<readonly HallSummary[]>('/halls').catch(() => null);
+      if (halls !== null) this.#dropOthers(new Set(halls.map(({ eventId }) => eventId)));
+      for (const { eventId } of halls ?? []) {
         if (this.#followed.has(eventId)) continue;
-        this.#followed.add(eventId);
-        void this.#follow(eventId).catch((error: unknown) => {
+        const following = new AbortController();
+        this.#followed.set(eventId, following);
+        const ended = AbortSignal.any([signal, following.signal]);
+        void this.#follow(eventId, ended).catch((error: unknown) => {
           this.#followed.delete(eventId);
           this.#halls.delete(eventId);
           this.#building = null;
-          if (!signal.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
+          if (!ended.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
         });
       }
       await systemSleep(RETRY_MS, signal).catch(() => undefined);
     }
   }
 
+  /** Forgets the events that are over. */
+  #dropOthers(eventIds: ReadonlySet<string>): void {
+    for (const [eventId, following] of this.#followed) {
+      if (eventIds.has(eventId)) continue;
+      following.abort();
+      for (const seatId of this.#changes.keys()) if (eventIdOf(seatId) === eventId) this.#changes.delete(seatId);
+    }
+  }
+
   /** Reads until the connection is lost, and then rejects. */
-  async #follow(eventId: string): Promise<never> {
+  async #follow(eventId: string, signal: AbortSignal): Promise<never> {
     const path = `/halls/${encodeURIComponent(eventId)}`;
-    const { body } = await this.#fetch(`${path}/stream`, this.#stopping.signal);
+    const { body } = await this.#fetch(`${path}/stream`, signal);
     if (body === null) throw new Error('the seat map has no content');
     const events = body.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream());
     let seatIds: readonly string[] = [];

@@ -1,7 +1,11 @@
+import { plainSeat } from '@seatlog/seating-plans';
 import { expect, it } from 'vitest';
 import { compareSeats } from './compare-seats.ts';
 
-const seats = [1, 2].map((number) => ({ seatId: `gala:A-1-${number}`, price: 100 }));
+const seats = [1, 2].map((number) => ({
+  ...plainSeat('gala', { section: 'A', row: '1', number, price: 100 }),
+  sectionLabel: 'Stalls',
+}));
 const copy = (...states: readonly [isSold: boolean, ageMs: number][]) =>
   new Map(states.map(([isSold, ageMs], index) => [`gala:A-1-${index + 1}`, { isSold, ageMs }]));
 
@@ -10,7 +14,7 @@ it('counts a seat without a row as in flight for ten seconds, and then as stuck'
   expect(compareSeats(seats, { log: copy([true, 9999], [true, 10_000]), database: copy(), lock })).toMatchObject({
     sold: { log: 2, database: 0, lock: 0 },
     inFlight: 1,
-    differences: [{ label: 'A-1-2', log: 'sold', database: 'free', lock: 'held' }],
+    differences: [{ label: 'A-1-2', place: 'Stalls 1-2', log: 'sold', database: 'free', lock: 'held' }],
     latest: [{ label: 'A-1-2' }, { label: 'A-1-1' }],
   });
 });

@@ -21,13 +21,15 @@ export interface SeatCopies {
   readonly lock: readonly Pick<SeatState, 'state'>[] | null;
 }
 
-export function compareSeats(
-  seats: readonly Pick<CatalogueSeat, 'seatId' | 'price'>[],
-  copies: SeatCopies,
-): SeatComparison {
+interface SoldSeat extends Pick<ComparedSeat, SeatCopy | 'ageMs'> {
+  readonly seat: CatalogueSeat;
+}
+
+export function compareSeats(seats: readonly CatalogueSeat[], copies: SeatCopies): SeatComparison {
   const { log, database, lock } = copies;
-  const soldAnywhere: ComparedSeat[] = [];
-  for (const [index, { seatId, price }] of seats.entries()) {
+  const soldAnywhere: SoldSeat[] = [];
+  for (const [index, seat] of seats.entries()) {
+    const { seatId } = seat;
     const [inLog, inDatabase, inLock] = [log?.get(seatId), database?.get(seatId), lock?.[index]?.state ?? 'FREE'];
     if (inLog?.isSold !== true && inDatabase?.isSold !== true && inLock !== 'SOLD') continue;
     const states = {
@@ -39,7 +41,7 @@ export function compareSeats(
     const isSettled = states.log === 'sold' && states.database === 'sold' && states.lock === 'sold';
     // A sale dates from its first copy, and a difference from the latest change.
     const ageMs = ages.length === 0 ? STUCK_AFTER_MS : isSettled ? Math.max(...ages) : Math.min(...ages);
-    soldAnywhere.push({ label: seatLabelOf(seatId), price, ageMs, ...states });
+    soldAnywhere.push({ seat, ageMs, log: states.log, database: states.database, lock: states.lock });
   }
   soldAnywhere.sort((one, other) => other.ageMs - one.ageMs);
   const differing = soldAnywhere.filter((seat) => statesOf(seat).some((state) => state !== 'sold' && state !== null));
@@ -50,12 +52,18 @@ export function compareSeats(
     sold: { log: count('log'), database: count('database'), lock: count('lock') },
     inFlight: differing.length - stuck.length,
     stuck: stuck.length,
-    differences: stuck.slice(0, MAX_DIFFERENCES),
-    latest: soldAnywhere.slice(-LATEST_SEATS),
+    differences: stuck.slice(0, MAX_DIFFERENCES).map(toComparedSeat),
+    latest: soldAnywhere.slice(-LATEST_SEATS).map(toComparedSeat),
   };
 }
 
-const statesOf = ({ log, database, lock }: ComparedSeat) => [log, database, lock];
+function toComparedSeat({ seat, ...states }: SoldSeat): ComparedSeat {
+  const { seatId, sectionLabel, rowLabel, seatLabel, price } = seat;
+  const place = `${sectionLabel} ${[rowLabel, seatLabel].filter(Boolean).join('-')}`.trimEnd();
+  return { label: seatLabelOf(seatId), place, price, ...states };
+}
+
+const statesOf = ({ log, database, lock }: SoldSeat) => [log, database, lock];
 
 function stateIn(copy: KnownSeats | null, seatId: string): 'sold' | 'free' | null {
   if (copy === null) return null;

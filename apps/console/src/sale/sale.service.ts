@@ -17,6 +17,8 @@ import { LagService } from './lag.service.ts';
 
 const TIMEOUT_MS = 3000;
 const MAX_PARKED_KEYS = 10;
+/** The seats of the events that were viewed last stay in memory. */
+const MAX_CACHED_EVENTS = 3;
 /** Limits the load: a hall of 100,000 seats is compared every 10 s. */
 const COMPARED_SEATS_PER_MS = 10;
 /** Smaller halls are compared for every request. */
@@ -59,7 +61,7 @@ export class SaleService {
   /** An empty id selects the earliest event. */
   async read(requestedId: string): Promise<Sale> {
     const { events, event, seats } = this.#catalogues.get(requestedId) ?? (await this.#loadCatalogue(requestedId));
-    const { eventId, name, currency } = event;
+    const { eventId, name, currency, timeZone } = event;
     const lag = await this.#from('brokers', (signal) => this.lags.read(signal));
     const stored = await this.#from('database', async () => {
       await this.#loadCatalogue(requestedId);
@@ -79,7 +81,7 @@ export class SaleService {
     );
     return {
       at: Date.now(),
-      event: { eventId, name, currency, prices, startsAt: event.startsAt.toISOString() },
+      event: { eventId, name, currency, prices, startsAt: event.startsAt.toISOString(), timeZone },
       events: events.map((other) => ({ eventId: other.eventId, name: other.name })),
       ...comparison,
       statistics: stored === null || statistics === null ? null : { ...statistics, outbox: stored.outbox },
@@ -96,8 +98,9 @@ export class SaleService {
   }
 
   #recentHall(eventId: string, seats: readonly CatalogueSeat[], hasDatabase: boolean): Promise<HallReading> {
+    for (const [id, { expiresAt }] of this.#halls) if (expiresAt <= performance.now()) this.#halls.delete(id);
     const recent = this.#halls.get(eventId);
-    if (recent !== undefined && performance.now() < recent.expiresAt) return recent.reading;
+    if (recent !== undefined) return recent.reading;
     const reading = this.#readHall(eventId, seats, hasDatabase);
     const expiresAt = performance.now() + seats.length / COMPARED_SEATS_PER_MS;
     if (seats.length >= MIN_SEATS_TO_REUSE) this.#halls.set(eventId, { reading, expiresAt });
@@ -130,14 +133,22 @@ export class SaleService {
   }
 
   async #loadCatalogue(requestedId: string): Promise<Catalogue> {
-    const events = await this.bookings.readEvents();
-    const event = events.find(({ eventId }) => requestedId === '' || eventId === requestedId);
-    if (event === undefined)
+    const current = await this.bookings.readEvents();
+    const event =
+      current.find(({ eventId }) => requestedId === '' || eventId === requestedId) ??
+      (await this.bookings.readEvent(requestedId));
+    if (event === null)
       throw new NotFoundException(requestedId === '' ? 'No event is on sale.' : `There is no event ${requestedId}.`);
+    const events = current.includes(event) ? current : [event, ...current];
     const known = this.#catalogues.get(requestedId);
     const isCurrent = known?.event.eventId === event.eventId && known.event.revision === event.revision;
-    const catalogue = { events, event, seats: isCurrent ? known.seats : await this.bookings.readSeats(event.eventId) };
+    const seats = isCurrent
+      ? known.seats
+      : (await this.bookings.readSeats(event.eventId)).filter(({ blocked }) => !blocked);
+    const catalogue = { events, event, seats };
+    this.#catalogues.delete(requestedId);
     this.#catalogues.set(requestedId, catalogue);
+    for (const id of [...this.#catalogues.keys()].slice(0, -MAX_CACHED_EVENTS)) this.#catalogues.delete(id);
     return catalogue;
   }
 
@@ -173,7 +184,9 @@ function statisticsOf(
       Map.groupBy(hall, ({ section }) => section),
       ([name, ofSection]) => ({
         name,
-        price: ofSection[0]?.price ?? 0,
+        title: ofSection[0]?.sectionLabel ?? name,
+        price: ofSection.reduce((min, { price }) => Math.min(min, price), Infinity),
+        maxPrice: ofSection.reduce((max, { price }) => Math.max(max, price), 0),
         sold: ofSection.filter(({ seatId }) => sold.has(seatId)).length,
         seats: ofSection.length,
       }),

@@ -97,7 +97,7 @@ function Differences({ sale: { differences, stuck } }: { readonly sale: Sale }) 
             {differences.map((seat) => (
               <tr key={seat.label}>
                 <th scope="row">
-                  <b>{seat.label}</b>
+                  <b>{seat.place}</b>
                 </th>
                 <td>{seat.log ?? '?'}</td>
                 <td>{seat.database ?? '?'}</td>

@@ -64,10 +64,14 @@ function Revenue({ sale, statistics }: { readonly sale: Sale; readonly statistic
       <Scrolls label="Sold seats by section">
         <table class="rows">
           <tbody>
-            {sections.map(({ name, price, sold, seats }) => (
+            {sections.map(({ name, title, price, maxPrice, sold, seats }) => (
               <tr key={name}>
                 <th scope="row">
-                  {name} <span class="quiet">{money(price)}</span>
+                  {title}{' '}
+                  <span class="quiet">
+                    {money(price)}
+                    {maxPrice > price && ` to ${money(maxPrice)}`}
+                  </span>
                 </th>
                 <td class={styles['share']} data-price={colourOf(sale, price)}>
                   <svg viewBox={`0 0 ${maxSeats} 1`} preserveAspectRatio="none" aria-hidden="true">

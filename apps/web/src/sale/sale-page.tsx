@@ -13,6 +13,12 @@ import { SaleFigures } from './sale-figures.tsx';
 import { headingOf, leadOf } from './sale-texts.ts';
 import { ThreeCounts } from './three-counts.tsx';
 
+const addEvent = (
+  <a class="button small" href="/sale/new">
+    Add an event
+  </a>
+);
+
 export function SalePage() {
   const { query, route } = useLocation();
   const { value, error } = useSubject<Sale>(query['event'] === undefined ? 'sale' : `sale/${query['event']}`);
@@ -21,7 +27,11 @@ export function SalePage() {
   const rebuild = useAction();
   const sale = paused ?? value;
   if (sale === null)
-    return error === null ? <Loading /> : <Page title="Sale" heading="The sale can't be shown" lead={error} />;
+    return error === null ? (
+      <Loading />
+    ) : (
+      <Page title="Sale" actions={addEvent} heading="The sale can't be shown" lead={error} />
+    );
 
   const { event, events, rebuilt, money, cancellation } = sale;
   const showEvent = (eventId: string) => {
@@ -42,7 +52,7 @@ export function SalePage() {
           </option>
         ))}
       </select>
-      <span>{formatStart(event.startsAt)}</span>
+      <span>{formatStart(event.startsAt, event.timeZone)}</span>
       {paused !== null && <b>Paused at {formatTime(paused.at)}</b>}
       <span role="status">
         {rebuilt !== null &&
@@ -52,6 +62,7 @@ export function SalePage() {
   );
   const actions = (
     <>
+      {addEvent}
       <button type="button" class="button small" onClick={() => setPaused(paused === null ? sale : null)}>
         {paused === null ? 'Pause view' : 'Resume view'}
       </button>

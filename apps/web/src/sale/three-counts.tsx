@@ -12,7 +12,7 @@ const COPIES = [
   { copy: 'lock', name: 'Lock', role: 'keeps others from the seat' },
 ] as const;
 /** The label of a seat is as wide as this many cells. */
-const LABEL_CELLS = 4;
+const LABEL_CELLS = 6;
 
 export const colourOf = ({ event }: Sale, price: number): number => priceColourNumber(event.prices.indexOf(price) + 1);
 
@@ -45,7 +45,7 @@ export function ThreeCounts({ sale }: { readonly sale: Sale }) {
               {slots.map((seat, index) => (
                 <i
                   key={index}
-                  title={seat?.label}
+                  title={seat?.place}
                   data-state={seat?.[copy]}
                   data-price={seat && colourOf(sale, seat.price)}
                 />
@@ -64,7 +64,7 @@ export function ThreeCounts({ sale }: { readonly sale: Sale }) {
             <div key={index}>
               {seat && (
                 <span>
-                  <b>{seat.label}</b>
+                  <b>{seat.place}</b>
                   {formatDuration(Math.max(0, seat.ageMs))}
                 </span>
               )}

@@ -9,6 +9,8 @@ export type SaleSource = SeatCopy | 'brokers';
 export interface ComparedSeat extends Readonly<Record<SeatCopy, 'sold' | 'held' | 'free' | null>> {
   /** Such as `A-4-12`. */
   readonly label: string;
+  /** As people read it, such as `Stalls 4-12`. */
+  readonly place: string;
   readonly price: number;
   /** Time since its latest sale or cancellation. */
   readonly ageMs: number;
@@ -31,7 +33,10 @@ export interface SaleStatistics {
   readonly orders: Readonly<Record<'pending' | 'confirmed' | 'rejected' | 'cancelled', number>>;
   readonly sections: readonly {
     readonly name: string;
+    readonly title: string;
+    /** The lowest and the highest price. */
     readonly price: number;
+    readonly maxPrice: number;
     readonly sold: number;
     readonly seats: number;
   }[];
@@ -135,6 +140,7 @@ export interface Sale extends SeatComparison {
     readonly eventId: string;
     readonly name: string;
     readonly startsAt: string;
+    readonly timeZone: string;
     readonly currency: string;
     /** From the highest. */
     readonly prices: readonly number[];

@@ -1,0 +1,144 @@
+/**
+ * How the cost of an event grows with its hall: `npm run bench -- halls [--seats 10000,100000] [--seconds 30]`.
+ *
+ * Imports a seat list with positions, restarts the services that load it, sells all seats over HTTP, and then watches
+ * the back office as its page does.
+ */
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { waitUntilIdle } from '@seatlog/audit';
+import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
+import { putEventsOnSale } from '@seatlog/booking-database';
+import { MAX_SEATS_PER_EVENT, parseEvent } from '@seatlog/event-files';
+import { type Stack, wipeDataDirectory } from '@seatlog/local-stack';
+import { parseInteger } from '@seatlog/runtime';
+import { BookingApi, Buyer } from '@seatlog/shop-client';
+import { startTicketing } from '@seatlog/ticketing-stack';
+import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { peakResidentBytes, residentBytes } from './footprint/resident-memory.ts';
+import { printReport, table, thousands, times } from './report.ts';
+
+const EVENT = 'stadium';
+const [SEATS_PER_ROW, ROWS_PER_SECTION, SECTIONS_PER_TIER] = [40, 25, 10];
+const BUYERS = 8;
+const SERVICES = ['booking-api', 'seat-projector', 'console'] as const;
+const MAX_BACK_OFFICE_PERCENT = 10;
+/** That of a service in docker-compose.yml. */
+const MAX_MIB = 512;
+const MIB = 2 ** 20;
+const TIMEOUT_MS = 600_000;
+
+const { values } = parseArgs({
+  options: { seats: { type: 'string', default: '10000,100000' }, seconds: { type: 'string', default: '30' } },
+});
+const sizes = values.seats.split(',').map((seats) => parseInteger(seats, { min: 1000, max: MAX_SEATS_PER_EVENT }));
+const seconds = parseInteger(values.seconds, { min: 1, max: 3600 });
+
+function readStadium(seats: number) {
+  const lines = Array.from({ length: seats }, (_, index) => {
+    const [seat, rows] = [index % SEATS_PER_ROW, Math.floor(index / SEATS_PER_ROW)];
+    const [row, section] = [rows % ROWS_PER_SECTION, Math.floor(rows / ROWS_PER_SECTION)];
+    const tier = Math.floor(section / SECTIONS_PER_TIER);
+    const [x, y] = [(section % SECTIONS_PER_TIER) * (SEATS_PER_ROW + 3) + seat, tier * (ROWS_PER_SECTION + 3) + row];
+    return `Block ${section + 1},${row + 1},${seat + 1},Tier ${tier + 1},${120 - 5 * tier},${x},${y}`;
+  });
+  const settings = { id: EVENT, name: 'Stadium', timeZone: 'UTC', startsAt: '2999-01-01 20:00', currency: 'EUR' };
+  const text = JSON.stringify({ ...settings, plan: 'seats.csv', test: true, maxSeatsPerOrder: MAX_SEATS_PER_ORDER });
+  const bytes = Buffer.from(['section,row,seat,category,price,x,y', ...lines].join('\n'));
+  return parseEvent({ name: 'stadium.yaml', bytes: Buffer.from(text) }, (name) => ({ name, bytes }));
+}
+
+async function until(url: string, holds: (body: string) => boolean = () => true): Promise<void> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  for (;;) {
+    const response = await fetch(url, { signal });
+    if (holds(await response.text()) && response.ok) return;
+    await pause(250);
+  }
+}
+
+async function sellAll({ endpoints }: Stack, seatIds: readonly string[]): Promise<void> {
+  const api = new BookingApi(endpoints.bookingApiUrl, BUYERS);
+  const buyer = new Buyer(api, null);
+  let next = 0;
+  const buy = async (_: unknown, index: number): Promise<void> => {
+    while (next < seatIds.length) {
+      const order = { eventId: EVENT, idempotencyKey: `key-${next}`, userId: `buyer-${index}`, card: 'good' } as const;
+      const result = await buyer.reserve({ ...order, seatIds: seatIds.slice(next, (next += MAX_SEATS_PER_ORDER)) });
+      if (result.type !== 'accepted') throw new Error(`An order failed: ${JSON.stringify(result)}`);
+    }
+  };
+  await Promise.all(Array.from({ length: BUYERS }, buy));
+  await api.close();
+  await waitUntilIdle(endpoints, TIMEOUT_MS);
+}
+
+async function measure(seats: number) {
+  await using resources = new AsyncDisposableStack();
+  const dataDirectory = resources.adopt(fs.mkdtempSync(path.join(os.tmpdir(), 'seatlog-halls-')), wipeDataDirectory);
+  // As root, PostgreSQL runs as another user.
+  fs.chmodSync(dataDirectory, 0o755);
+  const stack = resources.use(await startTicketing({ dataDirectory, events: [], seatMap: true, console: {} }));
+  const { apps, bookingApiUrl, databaseUrl } = stack.endpoints;
+  const pidOf = (name: string): number => stack.processes.get(name)?.pid ?? Number.NaN;
+
+  const begin = performance.now();
+  const event = readStadium(seats);
+  await putEventsOnSale(databaseUrl, [event]);
+  const importSeconds = (performance.now() - begin) / 1000;
+
+  await Promise.all(SERVICES.map(async (name) => stack.processes.get(name)?.restart()));
+  await until(`${bookingApiUrl}/events/${EVENT}/seats?form=rows`);
+  await until(`${apps['seat-projector']}/halls/${EVENT}/snapshot`);
+  await until(`${apps['console']}/api/sale/${EVENT}`);
+  const startCpuSeconds = SERVICES.reduce((sum, name) => sum + cpuNanoseconds(pidOf(name)), 0) / 1e9;
+
+  await sellAll(
+    stack,
+    event.hall.seats.map(({ seatId }) => seatId),
+  );
+  const sold = JSON.stringify({ log: seats, database: seats, lock: seats });
+  await until(`${apps['console']}/api/sale/${EVENT}`, (body) => body.includes(sold));
+  const cpuBefore = cpuNanoseconds(pidOf('console'));
+  const consoleBytes = await peakResidentBytes(pidOf('console'), async () => {
+    const signal = AbortSignal.timeout(seconds * 1000);
+    const { body, ok } = await fetch(`${apps['console']}/api/stream?watch=sale/${EVENT}&watch=audit`, { signal });
+    if (!ok) throw new Error('The console refused the stream');
+    await body
+      ?.pipeTo(new WritableStream())
+      .catch(() => signal.aborted || Promise.reject(new Error('The stream failed')));
+  });
+  return {
+    seats,
+    importSeconds,
+    startCpuSeconds,
+    apiMib: residentBytes(pidOf('booking-api')) / MIB,
+    projectorMib: residentBytes(pidOf('seat-projector')) / MIB,
+    consoleMib: consoleBytes / MIB,
+    backOfficePercent: (cpuNanoseconds(pidOf('console')) - cpuBefore) / 1e7 / seconds,
+  };
+}
+
+const halls: Awaited<ReturnType<typeof measure>>[] = [];
+for (const seats of sizes) halls.push(await measure(seats));
+const names = {
+  seats: 'seats',
+  importSeconds: 'import, s',
+  startCpuSeconds: 'start of API, projector and console, CPU s',
+  apiMib: 'API after the sale, MiB',
+  projectorMib: 'projector after the sale, MiB',
+  consoleMib: 'console at its peak, MiB',
+  backOfficePercent: 'console with the back office open, % of a core',
+} as const;
+const rows = Object.entries(names).map(([key, name]) => {
+  const figures = halls.map((hall) => hall[key as keyof typeof names]);
+  const growth = times((figures.at(-1) ?? Number.NaN) / (figures[0] ?? Number.NaN));
+  return [name, ...figures.map((figure) => (figure < 100 ? figure.toFixed(1) : thousands(figure))), growth];
+});
+printReport(
+  `${table(rows)}\n  Limits: growth like that of the seats, ${MAX_BACK_OFFICE_PERCENT} % of a core, ${MAX_MIB} MiB.`,
+  { halls },
+);
