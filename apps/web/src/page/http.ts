@@ -15,6 +15,8 @@ export interface Success<T> {
   readonly value: T;
   /** The header `Server-Timing`: how long the server needed for each step. */
   readonly timing: string;
+  /** The header `Date`: the server's time in milliseconds, rounded down to a second. */
+  readonly serverTime?: number;
 }
 
 export type Reply<T> = Success<T> | Failure;
@@ -40,7 +42,10 @@ export async function sendRequest<T>(url: string, options: RequestOptions = {}):
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     const content = (await response.json()) as T;
-    if (response.ok) return { ok: true, value: content, timing: response.headers.get('server-timing') ?? '' };
+    if (response.ok) {
+      const serverTime = Date.parse(response.headers.get('date') ?? '');
+      return { ok: true, value: content, timing: response.headers.get('server-timing') ?? '', serverTime };
+    }
     const retryAfterMs = Number(response.headers.get('retry-after')) * 1000 || DEFAULT_RETRY_MS;
     return { ok: false, status: response.status, problem: hasCode(content) ? content : null, retryAfterMs };
   } catch {

@@ -2,6 +2,7 @@
 import { signal, type Signal } from '@preact/signals';
 import type { Problem, ReservationStatus } from '@seatlog/view-contracts';
 import { isRefusal, pause, sendRequest, type Reply } from '../page/http.ts';
+import { ServerClock } from '../stream/server-clock.ts';
 
 export class Order {
   readonly status: Signal<ReservationStatus | null> = signal(null);
@@ -13,6 +14,7 @@ export class Order {
   readonly isCancelling = signal(false);
   /** Why the order was not cancelled. */
   readonly refusal: Signal<Problem | null> = signal(null);
+  readonly clock = new ServerClock(() => performance.now());
   readonly #url: string;
   readonly #openedAt = performance.now();
   #isOpen = true;
@@ -35,6 +37,7 @@ export class Order {
         return;
       }
       this.hasFailed.value = !reply.ok;
+      if (reply.ok) this.clock.update(reply.serverTime ?? Number.NaN);
       if (reply.ok) this.#show(reply.value);
       if (!reply.ok) await pause(reply.retryAfterMs);
       else if (reply.value.status === 'PENDING' || this.#givenBack.length > 0) {

@@ -29,7 +29,7 @@ export function TicketCard({ plan, status, amount, stored }: TicketCardProps) {
     <section class={styles['ticket']} aria-label={texts.ticket} data-ended={hasEnded}>
       <div>
         <h2>{plan.name}</h2>
-        <p>{formatStart(plan.startsAt)}</p>
+        <p>{formatStart(plan.startsAt, plan.timeZone)}</p>
         <dl class={styles['facts']}>
           <dt>{hasEnded ? texts.total : texts.paid}</dt>
           <dd>{hasEnded ? amount : texts.paidWith(amount, card)}</dd>

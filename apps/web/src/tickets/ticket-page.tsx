@@ -20,6 +20,7 @@ import { TicketCodes } from './ticket-codes.tsx';
 import { tickets, updateTicket } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
+import { useHasPassed } from './use-has-passed.ts';
 
 export function TicketPage({ params }: { readonly params?: Readonly<Record<string, string>> }) {
   const token = params?.['token'] ?? '';
@@ -77,18 +78,23 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
   const hasEnded = status === 'CANCELLED' || status === 'REJECTED';
   // The tick is for what the buyer has asked for.
   const isBadNews = hasEnded && current.reason !== 'BUYER';
-  const isFinal = plan.refundableUntil !== undefined && Date.parse(plan.refundableUntil) < Date.now();
+  const isFinal = useHasPassed(plan.refundableUntil, order.clock);
 
-  const cancellation = isFinal ? (
-    <small>{texts.refundableUntil(plan.refundableUntil ?? '')}</small>
-  ) : (
-    <GiveBack
-      order={order}
-      status={current}
-      placeOf={placeOf}
-      card={stored?.card ?? ''}
-      onAccepted={(refundTiming) => updateTicket(token, { refundTiming })}
-    />
+  const cancellation = (
+    <>
+      {!isFinal && (
+        <GiveBack
+          order={order}
+          status={current}
+          placeOf={placeOf}
+          card={stored?.card ?? ''}
+          onAccepted={(refundTiming) => updateTicket(token, { refundTiming })}
+        />
+      )}
+      {plan.refundableUntil !== undefined && (
+        <small>{texts.refundableUntil(plan.refundableUntil, plan.timeZone, isFinal)}</small>
+      )}
+    </>
   );
 
   useTitle(title);
