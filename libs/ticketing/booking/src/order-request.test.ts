@@ -53,6 +53,6 @@ describe('seats of a request', () => {
     expect(normalizeSeatIds([])).toBeNull();
     expect(normalizeSeatIds(['a', 'a'])).toBeNull();
     expect(normalizeSeatIds(['a', 'b', 'c', 'd', 'e', 'f'])).toHaveLength(6);
-    expect(normalizeSeatIds(['a', 'b', 'c', 'd', 'e', 'f', 'g'])).toBeNull();
+    expect(normalizeSeatIds(Array.from({ length: 21 }, (_, index) => `seat-${index}`))).toBeNull();
   });
 });

@@ -22,7 +22,9 @@ export function parsePrice(text: string, currency: string): number {
   if (/^free$/i.test(value)) return 0;
   if (/^\D*[-−–(]/.test(value)) throw invalid(text, 'is negative or empty', 'write 0 for a free seat');
   const [, before = '', digits, after = ''] =
-    (value.length <= MAX_LENGTH && /^([^\d.,]*|\p{L}+\.\s?)([.,]?\d(?:[\d.,\s'’_]*\d)?)(\D*)$/u.exec(value)) || [];
+    (value.length <= MAX_LENGTH &&
+      /^([^\d.,]*|\p{L}+\.\s?)([.,]?\d(?:[\d.,\s'’_]*\d)?(?:[eE][+-]?\d+)?)(\D*)$/u.exec(value)) ||
+    [];
   const decimals = decimalsOf(currency);
   const number =
     digits === undefined

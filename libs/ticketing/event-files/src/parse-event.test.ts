@@ -86,6 +86,7 @@ describe('an event file', () => {
     ['EUR', '1.200,50 EUR', 120_050],
     ['EUR', '22,-', 2200],
     ['EUR', '19.99', 1999],
+    ['EUR', '1.2805E+03', 128_050],
   ])('has prices in major units: %s %s', (currency, price, amount) => {
     const yaml = `${HEAD.replace('EUR', currency)}${STALLS}prices: { Stalls: "${price}" }`;
     expect(parseTexts(yaml).hall.seats[0]?.price).toBe(amount);
