@@ -140,7 +140,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
 
   /** Deletes the states of past events, and publishes the changes whose records retention has deleted. */
   async #maintain(signal: AbortSignal): Promise<void> {
-    const events = await this.bookings.readEvents();
+    const events = await this.bookings.readEvents({ includeOver: true });
     const over = new Set(
       events
         .filter(({ startsAt }) => Date.now() - startsAt.getTime() > STATE_RETENTION_MS)
