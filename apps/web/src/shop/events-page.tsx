@@ -1,11 +1,13 @@
 /** All events that are on sale. If there is only one, its seat map opens directly. */
 import { useSignal } from '@preact/signals';
-import type { EventSummary, HallSummary } from '@seatlog/view-contracts';
+import type { HallSummary } from '@seatlog/view-contracts';
 import { useLocation } from 'preact-iso/router';
 import { useEffect } from 'preact/hooks';
+import { DemoIntro } from './demo-intro.tsx';
 import styles from './events-page.module.css';
 import { formatMoney, formatStart } from '../page/formats.ts';
 import { sendRequest } from '../page/http.ts';
+import type { ListedEvent } from './listed-event.ts';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 import { TopBar } from './top-bar.tsx';
@@ -16,9 +18,12 @@ const REFRESH_MS = 2000;
 
 export function EventsPage() {
   const { route } = useLocation();
-  const events = useLoaded<readonly EventSummary[]>('/events');
+  const events = useLoaded<readonly ListedEvent[]>('/events');
   const [first, ...others] = events.type === 'loaded' ? events.value : [];
   const isOnlyOne = first !== undefined && others.length === 0;
+  // A shop that sells anything real is no demo.
+  const isDemo = first !== undefined && [first, ...others].every(({ test }) => test === true);
+  const { consoleUrl = null } = settings.value ?? {};
   useTitle('');
   useEffect(() => {
     if (isOnlyOne) route(`/hall/${first.eventId}`, true);
@@ -28,6 +33,7 @@ export function EventsPage() {
     <>
       <TopBar />
       <main class={styles['events']}>
+        {isDemo && consoleUrl !== null && <DemoIntro event={first} consoleUrl={consoleUrl} />}
         <h1>{texts.events}</h1>
         {events.type === 'loading' && events.hasFailed && <p role="status">{texts.eventsUnavailable}</p>}
         {events.type === 'loaded' && <EventList events={events.value} />}
@@ -36,16 +42,19 @@ export function EventsPage() {
   );
 }
 
-function EventList({ events }: { readonly events: readonly EventSummary[] }) {
+function EventList({ events }: { readonly events: readonly ListedEvent[] }) {
   const free = useFreeSeats();
   if (events.length === 0) return <p>{texts.noEvents}</p>;
   return (
     <ul>
-      {events.map(({ eventId, name, startsAt, timeZone, priceFrom, currency }) => (
+      {events.map(({ eventId, name, venue, startsAt, timeZone, priceFrom, currency }) => (
         <li key={eventId}>
           <a href={`/hall/${eventId}`}>
             <h2>{name}</h2>
-            <p>{formatStart(startsAt, timeZone)}</p>
+            <p>
+              {formatStart(startsAt, timeZone)}
+              {venue && ` · ${venue.name}`}
+            </p>
             <small>{free.has(eventId) && texts.available(free.get(eventId) ?? 0)}</small>
             {priceFrom !== null && (
               <p class={styles['price']}>
