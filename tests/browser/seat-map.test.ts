@@ -1,5 +1,8 @@
+import { DEMO_EVENTS_FOLDER, readEventFile } from '@seatlog/event-files';
+import { createSeatingPlan } from '@seatlog/seating-plans';
 import { createPlan } from '@seatlog/web/testing';
 import { describe, expect, it } from 'vitest';
+import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage, startShop, useBrowser } from './browser.ts';
 import { basketSeats, chooseSeats, openSection, seatCell, shownStates } from './shop-page.ts';
 
@@ -85,6 +88,27 @@ describe.runIf(hasBrowser)('the seat map', () => {
       await expect.poll(() => basketSeats(page)).toContain(`${section} · row ${row} · seat ${number}`);
     }
     expect(await basketSeats(page)).toHaveLength(3);
+  });
+
+  it('E4: shows a theatre with its labels, flags and prices, and sells its best seats and standing places', async () => {
+    const { details, hall } = readEventFile(`${DEMO_EVENTS_FOLDER}/the-magic-flute.yaml`);
+    const plan = createSeatingPlan({ ...details, sections: hall.sections, revision: 1 }, hall);
+    const page = await openPage((await startShop({ plans: [plan] })).url);
+    await page.getByRole('list', { name: 'Legend' }).getByText('Wheelchair place').waitFor();
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    await page.getByRole('button', { name: 'One place more in Promenade' }).dblclick();
+    await page.getByRole('button', { name: 'Pay £202' }).waitFor();
+    await page.getByRole('button', { name: 'One place fewer in Promenade' }).click();
+    await openSection(page, 'Stalls');
+    await page
+      .getByRole('gridcell', { name: /^Row M, seat 1, wheelchair place, 68 British pounds, available/ })
+      .click();
+    await page.getByRole('button', { name: 'Pay £258' }).waitFor();
+    await page.getByText('Promenade · standing').waitFor();
+    const focused = () => page.evaluate(() => document.activeElement?.ariaLabel);
+    await page.keyboard.press('ArrowLeft');
+    await expect.poll(focused).toMatch(/^Row M, seat 3, companion seat/);
+    await expectAccessible(page);
   });
 
   it('keeps the open section when the window becomes narrow', async () => {

@@ -105,8 +105,8 @@ export function coversPlan(layout: HallLayout, bounds: Bounds): boolean {
 }
 
 /** Shapes around seats are walls, which have only an outline. */
-export function isFilled(layout: HallLayout, { outline = [], role }: Area): boolean {
-  return role !== undefined || layout.seatsWithin(boundsOf(outline)).next().done === true;
+export function isFilled(layout: HallLayout, { outline = [], role, fill }: Area): boolean {
+  return role !== undefined || (fill !== 'blank' && layout.seatsWithin(boundsOf(outline)).next().done === true);
 }
 
 const obstacles = new WeakMap<HallLayout, readonly Bounds[]>();
@@ -153,7 +153,7 @@ function widthOf({ name, title, price }: Wording, size: number): number {
 function placesAround(layout: HallLayout, section: LayoutSection, halfWidth: number, halfHeight: number): Place[] {
   const { bounds } = section;
   const centre = centreOf(bounds);
-  const gap = SEAT_RADIUS + 1.3 * halfHeight;
+  const gap = SEAT_RADIUS + 1.6 * halfHeight;
   // In a curved section, the seats in the middle are not the outermost ones.
   const column = [
     ...layout.seatsWithin({ ...bounds, left: centre.x - halfWidth - gap, right: centre.x + halfWidth + gap }),

@@ -57,13 +57,24 @@ function trace(context: CanvasRenderingContext2D, points: readonly Position[]): 
 }
 
 /** The colours are those of the theme, because those of a plan would not suit both light and dark pages. */
-function paintShape(context: CanvasRenderingContext2D, area: Area, { layout, theme, view }: PlanPicture): void {
+export function paintShape(
+  context: CanvasRenderingContext2D,
+  area: Area,
+  { layout, theme, view }: Pick<PlanPicture, 'layout' | 'theme' | 'view'>,
+): void {
   if (area.outline === undefined) return;
   context.beginPath();
   trace(context, area.outline);
   context.closePath();
   context.fillStyle = theme.colours.tint;
   context.strokeStyle = theme.colours['line-strong'];
+  if (area.fill !== undefined) {
+    // Paint would hide the seats, which are on the canvas below.
+    context.globalCompositeOperation = 'destination-out';
+    context.fill();
+    context.globalCompositeOperation = 'source-over';
+  }
+  if (area.fill === 'blank') return;
   if (area.role === 'standing') context.setLineDash([4 / view.scale, 3 / view.scale]);
   else if (isFilled(layout, area)) context.fill();
   context.stroke();
@@ -153,7 +164,7 @@ function endsOf(layout: HallLayout, { seats }: LayoutRow, halfWidth: number): re
     const inner = previous === undefined ? { x: end.x + 1, y: end.y } : layout.positionOf(previous);
     const length = distance(end, inner) || 1;
     const [x, y] = [(end.x - inner.x) / length, (end.y - inner.y) / length];
-    const reach = Math.max(0.95 * SEAT_PITCH, 0.55 * SEAT_PITCH + halfWidth * Math.abs(x));
+    const reach = Math.max(0.95 * SEAT_PITCH, 0.65 * SEAT_PITCH + halfWidth * Math.abs(x));
     return { x: end.x + x * reach, y: end.y + y * reach };
   };
   const start = beyond(seats[0], seats[1]);

@@ -74,7 +74,9 @@ function Row({ hall, row, onToggle }: RowProps) {
     return shown.current.has(seat);
   });
   const count = free.reduce((sum, group) => sum + group.length, 0);
-  const prices = [...new Set(groups.flat().flatMap((seat) => hall.layout.priceClassOf(seat) ?? []))];
+  const prices = row.section.prices.filter((each) =>
+    groups.flat().some((seat) => hall.layout.priceClassOf(seat) === each),
+  );
   return (
     <li>
       <b>{texts.row(row.label)}</b>

@@ -24,7 +24,7 @@ export function SectionNames({ headings, view, freeSeats, onOpen }: SectionNames
           key={section.index}
           type="button"
           data-section={section.index}
-          data-kind={isHidden ? 'hidden' : section.heading === null ? 'free' : 'fixed'}
+          data-kind={isHidden ? 'hidden' : section.heading === null || section.isStanding ? 'free' : 'fixed'}
           style={`transform:translate(${at.x * scale + x}px,${at.y * scale + y}px) rotate(${turn}rad) translate(-50%,-50%)`}
           onClick={() => onOpen(section)}
         >

@@ -9,8 +9,8 @@ import { useWidth } from '../page/use-width.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { settings } from '../shop/settings.ts';
 import { appearance } from '../theme/theme.ts';
-import { isFilled } from './headings.ts';
 import { contextOf, readMapTheme } from './map-theme.ts';
+import { paintShape } from './plan-painter.ts';
 import styles from './spectator-map.module.css';
 
 const REFRESH_MS = 5000;
@@ -56,25 +56,18 @@ function paint(canvas: HTMLCanvasElement, layout: HallLayout, states: string, wi
   const scale = width / (right - left + SEAT_PITCH);
   canvas.width = width;
   canvas.height = (bottom - top + SEAT_PITCH) * scale;
-  const { colours } = readMapTheme(canvas);
+  const theme = readMapTheme(canvas);
   const context = contextOf(canvas);
   context.scale(scale, scale);
   context.translate(SEAT_PITCH / 2 - left, SEAT_PITCH / 2 - top);
-  context.fillStyle = colours.tint;
-  context.strokeStyle = colours['line-strong'];
-  context.lineWidth = devicePixelRatio / scale;
-  for (const area of layout.areas) {
-    context.beginPath();
-    for (const { x, y } of area.outline ?? []) context.lineTo(x, y);
-    context.closePath();
-    if (isFilled(layout, area)) context.fill();
-    context.stroke();
-  }
+  const view = { scale: scale / devicePixelRatio, x: 0, y: 0 };
+  context.lineWidth = 1 / view.scale;
+  for (const area of layout.areas) paintShape(context, area, { layout, theme, view });
   // Tiny seats overlap, because gaps of less than a pixel would cause moiré.
   const unit = scale * SEAT_PITCH < 4 ? 1.8 * SEAT_PITCH : SEAT_PITCH;
   for (const { state, colour, size } of marks) {
     const side = size * unit;
-    context.fillStyle = colours[colour];
+    context.fillStyle = theme.colours[colour];
     for (let seat = states.indexOf(state); seat >= 0; seat = states.indexOf(state, seat + 1)) {
       const { x = NaN, y = NaN } = layout.positions[seat] ?? {};
       context.fillRect(x - side / 2, y - side / 2, side, side);

@@ -93,7 +93,7 @@ function SeatFinder({ hall, basket, onFind }: Pick<ToolbarProps, 'hall' | 'baske
         onFind({ count: count.value, price: price.value });
       }}
     >
-      <Stepper labels={texts.stepper} value={count.value} onStep={step} />
+      <Stepper labels={texts.stepper} value={count.value} unit={count.value === 1 ? 'seat' : 'seats'} onStep={step} />
       <span>{texts.together(count.value)}</span>
       <select
         class="field small"

@@ -36,6 +36,8 @@ const positionSchema = z.object({ x: z.number(), y: z.number() });
 /** A stage, a wall or a label. */
 const areaSchema = z.object({
   outline: z.array(positionSchema).optional(),
+  /** An opaque shape hides the shapes before it. A blank one does nothing else. */
+  fill: z.enum(['opaque', 'blank']).optional(),
   /** Centred on its position, and turned clockwise in radians. */
   text: positionSchema.extend({ text: z.string(), size: z.number(), turn: z.number() }).optional(),
 });

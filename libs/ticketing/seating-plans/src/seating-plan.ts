@@ -15,6 +15,7 @@ type Row = Section['rows'][number];
 type Area = NonNullable<SeatingPlan['areas']>[number];
 type Category = NonNullable<SeatingPlan['categories']>[number];
 
+const WHITE = '#ffffff';
 const ELLIPSE_STEPS = 48;
 /** The distance between neighbours is measured at this many seats. */
 const PITCH_SAMPLES = 100;
@@ -28,7 +29,9 @@ export function createSeatingPlan(event: StoredEvent, hall: Hall): SeatingPlan {
     categories.set(key, known);
     return known.index;
   };
-  const scale = SEAT_PITCH / pitchOf(hall.seats.flatMap(({ position }) => position ?? []));
+  const positions = hall.seats.flatMap(({ position }) => position ?? []);
+  const scale = SEAT_PITCH / pitchOf(positions);
+  const background = backgroundOf(hall.areas[0], positions);
   const details = new Map(hall.sections.map((section) => [section.name, section]));
   const sections = [...Map.groupBy(hall.seats, ({ section }) => section)].map(([section, seats]): Section => {
     const { title, aisles, box, hasGaps = false } = details.get(section) ?? {};
@@ -65,7 +68,7 @@ export function createSeatingPlan(event: StoredEvent, hall: Hall): SeatingPlan {
     test: event.test,
     maxSeatsPerOrder: event.maxSeatsPerOrder,
     categories: [...categories.values()].map(({ name, price }) => ({ name, price })),
-    ...(hall.areas.length === 0 ? {} : { areas: hall.areas.map((area) => toArea(area, scale)) }),
+    ...(hall.areas.length === 0 ? {} : { areas: hall.areas.map((area) => toArea(area, scale, background)) }),
     ...(hall.stage === null ? {} : { stage: scaled(hall.stage, scale) }),
     sections: sections.toSorted((a, b) => Number(a.standing ?? false) - Number(b.standing ?? false)),
   };
@@ -138,15 +141,25 @@ function stepsOf(seats: readonly HallSeat[], scale: number): number[] {
   return tenths.map((value, index) => value - (tenths[index - 2] ?? 0));
 }
 
-function toArea(area: HallArea, scale: number): Area {
+/** Authors cut shapes by covering them in this colour: white, or that of a rectangle behind all seats. */
+function backgroundOf(first: HallArea | undefined, seats: readonly Position[]): string {
+  if (first?.shape !== 'rectangle' || first.color === undefined) return WHITE;
+  const { x, y } = first.position;
+  const isBehind = seats.every((at) => at.x > x && at.x < x + first.width && at.y > y && at.y < y + first.height);
+  return isBehind ? first.color.toLowerCase() : WHITE;
+}
+
+function toArea(area: HallArea, scale: number, background: string): Area {
   const turn = (area.rotation * Math.PI) / 180;
   const [cos, sin] = [Math.cos(turn), Math.sin(turn)];
   const place = ({ x, y }: Position): Position =>
     scaled({ x: area.position.x + x * cos - y * sin, y: area.position.y + x * sin + y * cos }, scale);
   const outline = outlineOf(area).map(place);
-  const { text } = area;
+  const { text, color, borderColor = color } = area;
+  const isBlank = [color, borderColor].every((each) => each?.toLowerCase() === background);
   return {
     ...(outline.length === 0 ? {} : { outline }),
+    ...(outline.length === 0 || color === undefined ? {} : { fill: isBlank ? 'blank' : 'opaque' }),
     ...(text === undefined
       ? {}
       : { text: { ...place(text.position), text: text.text, size: text.size * scale, turn } }),
