@@ -32,13 +32,14 @@ export function ContactFields({ isDisabled }: { readonly isDisabled: boolean }) 
         />
       </label>
       <label>
-        Email for tickets
+        Email
         {/* Not `type="email"`: browsers reject accents before the @, and accept a domain without a dot. */}
         <input
           class="field"
           name="email"
           autocomplete="email"
           inputMode="email"
+          placeholder="receives the tickets"
           autocapitalize="none"
           spellcheck={false}
           pattern="\s*[^\s@,;]+@[^\s@,;]+\.[^\s@,;.]+\s*"
