@@ -51,7 +51,9 @@ it('E13: drops an event that is over, whose tickets still open and cannot be ref
   const { app, repository, seatLock } = fixture;
   await change({});
   const statusUrl = String((await reserve(app)).body['statusUrl']);
-  vi.spyOn(repository, 'readEvents').mockImplementation(async (options?: object) => (options ? repository.events : []));
+  vi.spyOn(repository, 'readEvents').mockImplementation(async (options?: object) =>
+    repository.events.filter(({ saleEndsAt }) => options !== undefined || saleEndsAt > new Date()),
+  );
   await change({ startsAt: new Date(0), saleEndsAt: new Date(0), refundableUntil: new Date(0) });
   const checks = [vi.spyOn(seatLock, 'isLoaded'), vi.spyOn(seatLock, 'reconcile')];
   await change({});
