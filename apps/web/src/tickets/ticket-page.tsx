@@ -3,7 +3,7 @@ import type { ReservationStatus, SeatingPlan } from '@seatlog/view-contracts';
 import { useEffect, useMemo } from 'preact/hooks';
 import { JourneySection } from '../journey/journey-section.tsx';
 import { announce } from '../page/announcer.tsx';
-import { formatMoney, formatStart } from '../page/formats.ts';
+import { formatMoney } from '../page/formats.ts';
 import { HallLayout } from '@seatlog/seating-plans';
 import { GhostBar } from '../shop/ghost-bar.tsx';
 import { NotFound } from '../shop/not-found.tsx';
@@ -92,9 +92,7 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
         />
       )}
       {plan.refundableUntil !== undefined && (
-        <small>
-          This ticket {isFinal ? 'could' : 'can'} be cancelled until {formatStart(plan.refundableUntil, plan.timeZone)}.
-        </small>
+        <small>{texts.refundableUntil(plan.refundableUntil, plan.timeZone, isFinal)}</small>
       )}
     </>
   );

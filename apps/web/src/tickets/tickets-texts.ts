@@ -99,7 +99,8 @@ export const ticketTexts = {
   cancelling: 'Cancelling …',
   notCancelled: ({ detail }: Problem) => `Your order has not been cancelled. ${detail}. Your ticket is still valid.`,
   chooseOthers: 'Choose other seats',
-  refundableUntil: (time: string) => `This ticket could be cancelled until ${formatStart(time)}.`,
+  refundableUntil: (time: string, timeZone: string | undefined, isPast: boolean) =>
+    `This ticket ${isPast ? 'could' : 'can'} be cancelled until ${formatStart(time, timeZone)}.`,
   notFound: 'There is no ticket at this address. Please check the link.',
   unavailable: "The ticket can't be loaded at the moment. It is safe, and we keep trying.",
 
