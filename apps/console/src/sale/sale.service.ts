@@ -19,8 +19,8 @@ const TIMEOUT_MS = 3000;
 const MAX_PARKED_KEYS = 10;
 /** The seats of the events that were viewed last stay in memory. */
 const MAX_CACHED_EVENTS = 3;
-/** Limits the load: a hall of 100,000 seats is compared every 10 s. */
-const COMPARED_SEATS_PER_MS = 10;
+/** Limits the load: a hall of 100,000 seats is compared every 20 s. */
+const COMPARED_SEATS_PER_MS = 5;
 /** Smaller halls are compared for every request. */
 const MIN_SEATS_TO_REUSE = 10_000;
 const SEATS_PER_LOCK_READ = 5000;
