@@ -4,6 +4,7 @@ import type { ClientOptions } from './client-options.ts';
 import { parseBrokerAddresses } from './cluster/broker-addresses.ts';
 import { Cluster, type ClusterSettings } from './cluster/cluster.ts';
 import { consumerSettings } from './consumer/consumer-options.ts';
+import { activeHandlerOf } from './consumer/handler-context.ts';
 import { KafkaConsumer } from './consumer/kafka-consumer.ts';
 import type { Consumer, ConsumerOptions } from './consumer/types.ts';
 import { nodePorts, tlsConnector } from './node-ports.ts';
@@ -44,8 +45,12 @@ export function createClient(options: ClientOptions): KafkaClient {
   let createdCount = 0;
   const close = async (closeOptions: { readonly timeoutMs?: number } = {}): Promise<void> => {
     rejectUnknownOptions('close', closeOptions, ['timeoutMs']);
+    const caller = [...closeables].find((each) => each instanceof KafkaConsumer && activeHandlerOf(each) !== null);
     await Promise.allSettled(Array.from(closeables, (closeable) => closeable.close(closeOptions)));
-    cluster.close();
+    // A consumer whose handler closes the client needs the connections for its last commit, which follows the handler.
+    if (caller instanceof KafkaConsumer)
+      void caller.closeAfterBatches(closeOptions.timeoutMs).then(() => cluster.close());
+    else cluster.close();
   };
   return {
     producer(producerOptions = {}) {

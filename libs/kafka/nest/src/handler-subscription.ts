@@ -9,7 +9,7 @@ import { Logger } from '@nestjs/common';
 import {
   type AnyTopic,
   type Consumer,
-  KafkaClientError,
+  isTransientCommitError,
   type KafkaClient,
   type PartitionLag,
   type PolledBatches,
@@ -27,6 +27,9 @@ const RESTART_PAUSE_MS = 1000;
 /** Consecutive failures that a retry does not fix, such as a missing permission. */
 const MAX_FAILURES = 3;
 const LEAVE_TIMEOUT_MS = 1000;
+
+/** Replaces the consumer, and does not count as one of its failures. */
+class PartitionsLostError extends Error {}
 
 export class HandlerSubscription {
   readonly #logger = new Logger('KafkaConsumer');
@@ -107,7 +110,7 @@ export class HandlerSubscription {
         await this.#consume();
       } catch (error) {
         if (signal.aborted) return;
-        if (!(error instanceof KafkaClientError && error.retriable)) this.#failures += 1;
+        if (!(error instanceof PartitionsLostError || isTransientCommitError(error))) this.#failures += 1;
         if (error instanceof HandlerCrashError || this.#failures === MAX_FAILURES) throw error;
         this.#logger.error('consumer failed, restarting', { error, handler: this.#handler.name });
         await systemSleep(RESTART_PAUSE_MS, signal).catch(() => {});
@@ -160,7 +163,9 @@ export class HandlerSubscription {
       transactions?.signal.throwIfAborted();
       // If all partitions were lost, their new owners consume the records again. If only some were lost, the consumer
       // must be replaced, because it has to consume the others again.
-      if (!signals.every(({ aborted }) => aborted)) throw error;
+      const lost = signals.filter(({ aborted }) => aborted).length;
+      if (lost === 0 || (lost < signals.length && error instanceof HandlerCrashError)) throw error;
+      if (lost < signals.length) throw new PartitionsLostError('some partitions were lost', { cause: error });
       const partitions = poll.batches.map(({ topic, partition, firstOffset, nextOffset }) => ({
         topic,
         partition,

@@ -228,6 +228,19 @@ describe('the application', () => {
     expect(await committedOffsets()).toEqual([null, null]);
   });
 
+  it('continues however often the group has gone on without it', async () => {
+    class Service {
+      @KafkaHandler({ topic: jobs, onFailure: 'crash' })
+      process() {}
+    }
+    await write('a');
+    cluster.onRequest('offsetCommit', { fail: 'GROUP_ID_NOT_FOUND', times: 3 });
+    const fatal: unknown[] = [];
+    await startApp(Service, { onFatalError: (error) => void fatal.push(error) });
+    await expect.poll(async () => fatal[0] ?? (await committedOffsets())[0]).toBeTruthy();
+    expect(fatal).toEqual([]);
+  });
+
   it('ends if its consumer fails repeatedly', async () => {
     class Service {
       @KafkaHandler({ topic: jobs, onFailure: 'crash' })

@@ -55,6 +55,10 @@ export class BatchLoop {
     return this.#isActive;
   }
 
+  get isEnded(): boolean {
+    return this.#isEnded;
+  }
+
   get inProgress(): readonly PartitionReader[] {
     return this.#inProgress.map(({ reader }) => reader);
   }

@@ -9,6 +9,32 @@ export function notAssigned(partition: TopicPartition): KafkaClientError {
   });
 }
 
+export function topicRecreated(partition: TopicPartition): KafkaClientError {
+  return new KafkaClientError('NOT_ASSIGNED', `the topic of ${partitionKey(partition)} was deleted and created again`, {
+    retriable: false,
+    hint: 'stop processing its records; the consumer continues with the new topic',
+  });
+}
+
+/** The partition has moved, or the group has gone on without this member, which then rejoins. */
+const MEMBERSHIP_CHANGED: ReadonlySet<string> = new Set([
+  'NOT_ASSIGNED',
+  'REBALANCE_IN_PROGRESS',
+  'ILLEGAL_GENERATION',
+  'UNKNOWN_MEMBER_ID',
+  'GROUP_ID_NOT_FOUND',
+  'FENCED_MEMBER_EPOCH',
+  'STALE_MEMBER_EPOCH',
+]);
+
+/**
+ * Returns whether the commit of a group member has failed for a passing reason, such as a rebalance or an unreachable
+ * coordinator. The loop can continue then; the records may be consumed again.
+ */
+export function isTransientCommitError(error: unknown): boolean {
+  return error instanceof KafkaClientError && (error.retriable || MEMBERSHIP_CHANGED.has(error.code));
+}
+
 export function missingGroupId(): KafkaClientError {
   return new KafkaClientError('INVALID_ARGUMENT', 'committing offsets requires a consumer group', {
     retriable: false,

@@ -73,6 +73,11 @@ export function needsValidation(reader: PartitionReader, metadata: MetadataCache
   return epoch > reader.fetchedEpoch && epoch > reader.validatedEpoch;
 }
 
+/** Returns whether the topic was deleted and created again since the reader's first fetch. */
+export function isTopicRecreated({ topic, topicId }: PartitionReader, metadata: MetadataCache): boolean {
+  return topicId !== null && topicId !== (metadata.topic(topic)?.topicId ?? topicId);
+}
+
 export function fetchRequest(
   readers: readonly PartitionReader[],
   metadata: MetadataCache,

@@ -17,7 +17,7 @@ import { asClientError, KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
-import { fetchRequest, needsValidation, planFetches } from './fetch-plan.ts';
+import { fetchRequest, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
 import { partitionKey } from './partition-sets.ts';
 import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from './types.ts';
@@ -31,6 +31,8 @@ export interface FetcherListener {
   onRecords(): void;
   /** Some positions must be looked up or validated. */
   onPositionsNeeded(): void;
+  /** The position of this reader belongs to a deleted topic, and a new one has its name. */
+  onTopicRecreated(reader: PartitionReader): void;
   onError(error: KafkaClientError): void;
 }
 
@@ -55,13 +57,18 @@ export class Fetcher {
   #isPumpScheduled = false;
   #cancelBackoff: Cancel | null = null;
   #isClosed = false;
+  /** A partition has returned an error since the last metadata response, so its topic may have been deleted. */
+  isMetadataInDoubt = false;
 
   constructor(cluster: Cluster, settings: ConsumerSettings, purpose: string, listener: FetcherListener) {
     this.#cluster = cluster;
     this.#settings = settings;
     this.#purpose = purpose;
     this.#listener = listener;
-    this.#stopListening = cluster.onMetadata(() => this.pump());
+    this.#stopListening = cluster.onMetadata(() => {
+      this.isMetadataInDoubt = false;
+      this.pump();
+    });
   }
 
   get readers(): readonly PartitionReader[] {
@@ -94,8 +101,11 @@ export class Fetcher {
 
   pump(): void {
     if (this.#isClosed || this.#readers.size === 0) return;
-    const readers = this.readers;
     const { metadata } = this.#cluster;
+    for (const reader of this.#readers.values()) {
+      if (!reader.isClosing && isTopicRecreated(reader, metadata)) this.#listener.onTopicRecreated(reader);
+    }
+    const readers = this.readers;
     if (readers.some((reader) => !reader.hasPosition || needsValidation(reader, metadata)))
       this.#listener.onPositionsNeeded();
     const freeBytes =
@@ -160,7 +170,10 @@ export class Fetcher {
       const version = connection.versions.require(apis.fetch, allHaveIds ? undefined : TOPIC_ID_VERSION - 1);
       const maxBytes = Math.min(this.#settings.fetchMaxBytes, freeBytes);
       const body = fetchRequest(readers, metadata, this.#settings, maxBytes, version >= TOPIC_ID_VERSION);
-      for (const reader of readers) reader.fetchId = fetch;
+      for (const reader of readers) {
+        reader.fetchId = fetch;
+        reader.topicId ??= metadata.topic(reader.topic)?.topicId ?? null;
+      }
       connection.call(
         apis.fetch,
         version,
@@ -248,6 +261,7 @@ export class Fetcher {
     }
     if (errorByCode(errorCode).retriable || errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) {
       const { metadata } = this.#cluster;
+      this.isMetadataInDoubt = true;
       metadata.updateLeader(reader.topic, reader.partition, currentLeader.leaderId, currentLeader.leaderEpoch);
       this.#backOff(reader, errorByCode(errorCode).name);
       this.#cluster.requestRefresh();

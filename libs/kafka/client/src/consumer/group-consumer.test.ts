@@ -202,3 +202,80 @@ describe('run', () => {
     expect(cluster.group.offsets.get('t-0')).toBe(6);
   });
 });
+
+describe('run, when a request fails', () => {
+  const options = { groupId: 'g', topics: ['t'], autoOffsetReset: 'earliest', maxPollRecords: 1 } as const;
+  const partitions = (errorCode: number) => [{ partitionIndex: 0, errorCode }];
+  const responses = {
+    OffsetCommit: (errorCode: number) => ({ topics: [{ name: 't', partitions: partitions(errorCode) }] }),
+    Heartbeat: (errorCode: number) => ({ errorCode }),
+    Fetch: (errorCode: number) => ({ errorCode }),
+  };
+
+  /** The API fails for longer than a request is retried. Returns the committed offset, or the code that ended the run. */
+  async function outcomeOf(name: keyof typeof responses, code: keyof typeof ErrorCode) {
+    const harness = createHarness();
+    const { mockTime, cluster, client } = harness;
+    cluster.createTopic('t', 1);
+    await write(harness, 2);
+    cluster.onRequest = ({ api }) => (api.name === name ? { response: responses[name](ErrorCode[code]) } : 'handle');
+    let ended: string | null = null;
+    const handler = () => new Promise<void>((resolve) => void mockTime.schedule(500, resolve));
+    client
+      .consumer(options)
+      .run({ handler })
+      .catch((error: { code: string }) => (ended = error.code));
+    await mockTime.advance(40_000);
+    cluster.onRequest = () => 'handle';
+    await write(harness, 1);
+    await mockTime.advance(40_000);
+    return ended ?? cluster.group.offsets.get('t-0');
+  }
+
+  const coordinator = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS'] as const;
+  const membership = ['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID'] as const;
+  const commit = ['GROUP_ID_NOT_FOUND', 'REQUEST_TIMED_OUT', 'UNKNOWN_TOPIC_OR_PARTITION'] as const;
+
+  it.each([
+    ...[...coordinator, ...membership, ...commit].map((code) => ['OffsetCommit', code] as const),
+    ...[...coordinator, ...membership].map((code) => ['Heartbeat', code] as const),
+    ['Fetch', 'FETCH_SESSION_ID_NOT_FOUND'] as const,
+  ])('continues after %s returns %s', async (api, code) => {
+    expect(await outcomeOf(api, code)).toBe(3);
+  });
+
+  it.each([
+    ['OffsetCommit', 'GROUP_AUTHORIZATION_FAILED'],
+    ['OffsetCommit', 'TOPIC_AUTHORIZATION_FAILED'],
+    ['OffsetCommit', 'FENCED_INSTANCE_ID'],
+    ['OffsetCommit', 'INVALID_COMMIT_OFFSET_SIZE'],
+    ['Heartbeat', 'GROUP_AUTHORIZATION_FAILED'],
+    ['Heartbeat', 'FENCED_INSTANCE_ID'],
+  ] as const)('ends if %s returns %s', async (api, code) => {
+    expect(await outcomeOf(api, code)).toBe(code);
+  });
+});
+
+describe('close in a handler', () => {
+  it.each(['consumer', 'client'] as const)('of the %s commits the record, and no later one', async (closed) => {
+    const harness = createHarness();
+    const { mockTime, cluster, client } = harness;
+    cluster.createTopic('t', 1);
+    await write(harness, 5);
+    const consumer = client.consumer({
+      groupId: 'g',
+      topics: ['t'],
+      autoOffsetReset: 'earliest',
+      autoCommitIntervalMs: 0,
+    });
+    const begin = mockTime.monotonic();
+    const handled: number[] = [];
+    const handler = async ({ offset }: { offset: number }) => {
+      handled.push(offset);
+      if (offset === 1) await { consumer, client }[closed].close();
+    };
+    await mockTime.until(consumer.run({ handler }));
+    expect([handled, cluster.group.offsets.get('t-0'), cluster.countOf('LeaveGroup')]).toEqual([[0, 1], 2, 1]);
+    expect(mockTime.monotonic() - begin).toBeLessThan(5000);
+  });
+});

@@ -6,9 +6,15 @@ import { concurrencyOf } from '../deprecated.ts';
 import { murmur2 } from '../producer/murmur2.ts';
 import { rejectUnknownOptions } from '../options.ts';
 import { invalidArgument } from './consumer-errors.ts';
-import type { ConsumedBatch, ConsumedRecord, Consumer, RunOptions } from './types.ts';
+import { type HandlerContext, handlerContext } from './handler-context.ts';
+import type { ConsumedBatch, ConsumedRecord, Consumer, RunOptions, TopicPartitionOffset } from './types.ts';
 
-export async function runHandler(consumer: Consumer, options: RunOptions): Promise<void> {
+/** `commit` rejects only for errors that end the run. */
+export async function runHandler(
+  consumer: Consumer,
+  options: RunOptions,
+  commit: (offset: TopicPartitionOffset) => Promise<void>,
+): Promise<void> {
   rejectUnknownOptions('run', options, ['handler', 'concurrency', 'signal']);
   const { signal } = options;
   const concurrency = concurrencyOf(options);
@@ -16,12 +22,19 @@ export async function runHandler(consumer: Consumer, options: RunOptions): Promi
     throw invalidArgument(`concurrency is ${JSON.stringify(options.concurrency)}`, 'use an integer of at least 1');
   }
   for await (const batch of consumer.batches(signal === undefined ? {} : { signal })) {
-    const outcome = await handleBatch(batch, options);
+    const context: HandlerContext = { consumer, isActive: true, isClosed: false };
+    const outcome = await handlerContext.run(context, () => handleBatch(batch, options, context));
+    context.isActive = false;
     if (outcome.finishedUpTo > batch.firstOffset && !batch.signal.aborted) {
       const { topic, partition } = batch;
-      await consumer.commit([{ topic, partition, offset: outcome.finishedUpTo }]);
+      await commit({ topic, partition, offset: outcome.finishedUpTo }).catch((error: unknown) => {
+        // The error of the handler comes first.
+        if (outcome.failure === null) throw error;
+      });
     }
     if (outcome.failure !== null) throw outcome.failure.cause;
+    // Another poll would mark the whole batch as processed.
+    if (context.isClosed) return;
   }
 }
 
@@ -31,14 +44,14 @@ interface BatchOutcome {
   readonly failure: { readonly cause: unknown } | null;
 }
 
-async function handleBatch(batch: ConsumedBatch, options: RunOptions): Promise<BatchOutcome> {
+async function handleBatch(batch: ConsumedBatch, options: RunOptions, context: HandlerContext): Promise<BatchOutcome> {
   const concurrency = concurrencyOf(options);
   const sequences = concurrency > 1 ? sequencesByKey(batch.records, concurrency) : [batch.records];
   const finished = new Set<number>();
   let failure: { readonly cause: unknown } | null = null;
   const processSequence = async (sequence: readonly ConsumedRecord[]): Promise<void> => {
     for (const record of sequence) {
-      if (failure !== null || batch.signal.aborted) return;
+      if (failure !== null || context.isClosed || batch.signal.aborted) return;
       try {
         await options.handler(record, { signal: batch.signal });
         finished.add(record.offset);

@@ -7,12 +7,21 @@ import { rejectUnknownOptions } from '../options.ts';
 import { within } from '../time-limit.ts';
 import { BatchLoop, type TakenBatch } from './batch-loop.ts';
 import { Committer } from './committer.ts';
-import { consumerClosed, invalidArgument, missingGroupId, notAssigned } from './consumer-errors.ts';
+import {
+  consumerClosed,
+  invalidArgument,
+  isTransientCommitError,
+  missingGroupId,
+  notAssigned,
+  topicRecreated,
+} from './consumer-errors.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
 import { ConsumerProtocolSession } from './consumer-protocol-session.ts';
 import { Coordinator } from './coordinator.ts';
+import { isTopicRecreated } from './fetch-plan.ts';
 import { Fetcher } from './fetcher.ts';
 import { GroupSession } from './group-session.ts';
+import { activeHandlerOf } from './handler-context.ts';
 import { runHandler } from './handler-run.ts';
 import { GroupOffsets, type OffsetsTransaction, type OffsetToCommit } from './group-offsets.ts';
 import type { MemberSession } from './member-session.ts';
@@ -47,7 +56,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   readonly #offsetFetcher: OffsetFetcher;
   readonly #committer: Committer | null;
   readonly #session: MemberSession | null;
-  /** Offsets of processed batches that are not committed yet, by partition. Used only for automatic commits. */
+  /** Offsets of processed batches that are not committed yet, by partition. Used for automatic commits and by `run()`. */
   readonly #uncommitted = new Map<string, OffsetToCommit>();
   readonly #polled = new PolledOffsets();
   #state: 'idle' | 'running' | 'closing' | 'closed' | 'failed' = 'idle';
@@ -82,6 +91,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     this.#fetcher = new Fetcher(cluster, settings, `${purpose}-fetch`, {
       onRecords: () => this.#loop.wake(),
       onPositionsNeeded: () => this.#offsetFetcher.wake(),
+      onTopicRecreated: (reader) => this.#restart(reader),
       onError: (error) => this.#fail(error),
     });
     const { groupId } = settings;
@@ -129,7 +139,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   }
 
   async run(options: RunOptions): Promise<void> {
-    await runHandler(this, options);
+    await runHandler(this, options, (offset) => this.#commitHandled({ ...offset, leaderEpoch: -1 }));
   }
 
   async commit(offsets: readonly TopicPartitionOffset[]): Promise<void> {
@@ -235,7 +245,14 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
 
   async close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     rejectUnknownOptions('consumer', options, ['timeoutMs']);
-    const timeoutMs = options.timeoutMs ?? DEFAULT_CLOSE_TIMEOUT_MS;
+    const handler = activeHandlerOf(this);
+    if (handler === null) return this.closeAfterBatches(options.timeoutMs);
+    handler.isClosed = true;
+    this.#loop.end();
+  }
+
+  /** Like `close()` outside of a handler. */
+  async closeAfterBatches(timeoutMs: number = DEFAULT_CLOSE_TIMEOUT_MS): Promise<void> {
     this.#loop.end();
     const { inProgress } = this.#loop;
     const { clock } = this.#cluster.settings.ports;
@@ -389,6 +406,19 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     this.#fetcher.remove(reader);
   }
 
+  /** Starts over in the new topic. With `autoOffsetReset: 'none'`, the user decides where to continue. */
+  #restart(old: PartitionReader): void {
+    if (this.#settings.autoOffsetReset === 'none') {
+      old.topicId = null;
+      return;
+    }
+    this.#drop(old);
+    this.#uncommitted.delete(partitionKey(old));
+    const reader = this.#newReader(old, this.#startingPoint(undefined));
+    reader.isPaused = old.isPaused;
+    this.#fetcher.add(reader);
+  }
+
   #newReader({ topic, partition }: TopicPartition, start: StartPosition): PartitionReader {
     const source = { topic, partition, declaration: this.#declarations.get(topic) ?? null };
     return new PartitionReader(source, start, this.#settings.maxPartitionFetchBytes, this.#settings);
@@ -407,7 +437,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   }
 
   #onProcessed({ reader, nextOffset, leaderEpoch }: TakenBatch): void {
-    if (this.#settings.autoCommitIntervalMs === null) return;
+    if (this.#settings.autoCommitIntervalMs === null || reader.abort.signal.aborted) return;
     const { topic, partition } = reader;
     this.#uncommitted.set(partitionKey(reader), { topic, partition, offset: nextOffset, leaderEpoch });
   }
@@ -420,12 +450,46 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
         offset,
         leaderEpoch,
       })),
+      taken.map(({ reader }) => reader),
     );
   }
 
-  async #commit(offsets: readonly OffsetToCommit[]): Promise<void> {
+  /**
+   * Commits for `run()`, which outlasts passing failures. An unreachable coordinator is awaited while the partition is
+   * assigned. After other failures, the offset is committed with the next one or when the partition is revoked.
+   */
+  async #commitHandled(offset: OffsetToCommit): Promise<void> {
+    const reader = this.#reader(offset);
+    this.#uncommitted.set(partitionKey(offset), offset);
+    for (;;) {
+      try {
+        return await this.#commit([offset], [reader]);
+      } catch (error) {
+        if (!(error instanceof KafkaClientError) || !isTransientCommitError(error)) throw error;
+        // Without a subscription there is no group to rejoin: the error says that the group has other members.
+        if (this.#session === null && !error.retriable && !reader.abort.signal.aborted) throw error;
+        this.#lastError = error;
+        const isGone = reader.isClosing || error.code === 'UNKNOWN_TOPIC_OR_PARTITION';
+        if (!error.retriable || isGone || this.#loop.isEnded) return;
+      }
+    }
+  }
+
+  /** `readers` have read the records before the offsets. */
+  async #commit(
+    offsets: readonly OffsetToCommit[],
+    readers: readonly PartitionReader[] = offsets.flatMap((offset) => this.#fetcher.reader(offset) ?? []),
+  ): Promise<void> {
     if (this.#committer === null) throw missingGroupId();
-    await this.#committer.commit(offsets);
+    if (this.#fetcher.isMetadataInDoubt) {
+      const { ports, requestTimeoutMs } = this.#cluster.settings;
+      await this.#cluster.refresh({ deadline: ports.clock.monotonic() + requestTimeoutMs });
+    }
+    await this.#committer.commit(offsets, undefined, () => {
+      // The offset would skip the first records of the new topic.
+      const stale = readers.find((reader) => isTopicRecreated(reader, this.#cluster.metadata));
+      if (stale !== undefined) throw topicRecreated(stale);
+    });
     this.#polled.onCommitted(offsets);
     for (const committed of offsets) {
       const key = partitionKey(committed);

@@ -90,8 +90,17 @@ export class OffsetFetcher {
   async #updatePositions(): Promise<void> {
     const pending = this.#pending();
     await this.#seekToCommitted(pending.filter(({ start }) => start?.type === 'committed'));
-    await this.#resetPositions(pending.filter(({ start }) => start?.type === 'reset'));
+    const toReset = pending.filter(({ start }) => start?.type === 'reset');
+    // The lookup for a partition that does not exist would delay the others until its time limit.
+    const missing = toReset.filter((reader) => this.#isMissing(reader));
+    await this.#resetPositions(toReset.filter((reader) => !missing.includes(reader)));
     await Promise.all(pending.filter(({ hasPosition }) => hasPosition).map((reader) => this.#validate(reader)));
+    if (missing[0] !== undefined) throw leaderUnknown(missing[0].topic, missing[0].partition);
+  }
+
+  #isMissing({ topic, partition }: PartitionReader): boolean {
+    const known = this.#cluster.metadata.topic(topic);
+    return known?.errorCode === ErrorCode.NONE && known.partitions.length > 0 && partition >= known.partitions.length;
   }
 
   async #seekToCommitted(readers: readonly PartitionReader[]): Promise<void> {

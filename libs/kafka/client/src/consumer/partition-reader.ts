@@ -54,6 +54,8 @@ export class PartitionReader {
   #seekCount = 0;
   /** Offset of the first record that the loop has received. */
   firstTakenOffset: number | null = null;
+  /** Id of the topic at the first fetch. The offsets of this reader mean nothing in another topic of the same name. */
+  topicId: string | null = null;
   isPaused = false;
   /** The partition is being revoked: the loop gets no further records. */
   isClosing = false;

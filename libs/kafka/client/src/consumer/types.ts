@@ -235,7 +235,8 @@ export interface Consumer<T extends string | AnyTopic = string> extends AsyncDis
 
   /**
    * Calls the handler for each record. After each batch it commits the lowest offset below which all records are
-   * processed, so it requires a `groupId`. Rejects if the handler throws or rejects.
+   * processed, so it requires a `groupId`. Rejects if the handler throws or rejects. It continues after a commit
+   * that fails for a passing reason, such as a rebalance; `health()` has the error.
    */
   run(options: RunOptions<T>): Promise<void>;
 
@@ -272,6 +273,9 @@ export interface Consumer<T extends string | AnyTopic = string> extends AsyncDis
   /**
    * Ends the loop, waits for the batches in progress, commits the processed offsets if `autoCommitIntervalMs` is set,
    * and leaves the group. `timeoutMs` limits the wait in milliseconds. Default 30000.
+   *
+   * In a handler of `run()` it resolves at once: the handler gets no further records, and `run()` commits and closes.
+   * In a `for await` loop, use `break`.
    */
   close(options?: { readonly timeoutMs?: number }): Promise<void>;
 }
