@@ -5,6 +5,7 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { TlsSettings } from '@seatlog/runtime';
+import { subjectOf } from '../security/distinguished-name.ts';
 
 const HANDSHAKE_RECORD = 0x16;
 /** A fatal `protocol_version` alert. Kafka clients recognize it, and report that the listener requires TLS. */
@@ -54,9 +55,12 @@ export class TlsAcceptor {
     const certificate = socket.getPeerX509Certificate();
     const isAccepted = certificate === undefined ? !this.#isCertificateRequired : socket.authorized;
     if (!isAccepted) this.#report(socket, socket.authorizationError ?? 'no client certificate');
-    if (!isAccepted || secured === undefined) return void socket.destroy();
+    const subject = certificate === undefined ? null : subjectOf(certificate.raw);
+    const isUnreadable = certificate !== undefined && subject === null;
+    if (isAccepted && isUnreadable) this.#report(socket, 'the subject of the certificate is not in DER');
+    if (!isAccepted || isUnreadable || secured === undefined) return void socket.destroy();
     socket.disableRenegotiation();
-    secured(socket, certificate === undefined ? null : distinguishedName(certificate.subject));
+    secured(socket, subject);
   }
 
   #report({ remoteAddress = 'a client' }: Socket, reason: Error | string): void {
@@ -66,9 +70,4 @@ export class TlsAcceptor {
 
 function connectionKey({ localAddress, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${remoteAddress} ${remotePort}`;
-}
-
-/** Node returns one escaped component per line, in the reverse order of RFC 2253, and undefined for an empty subject. */
-function distinguishedName(subject: string | undefined): string {
-  return (subject ?? '').replaceAll(' + ', '+').split('\n').reverse().join(',');
 }
