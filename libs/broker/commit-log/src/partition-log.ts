@@ -180,6 +180,8 @@ export interface ReadOptions {
   readonly upperBound: number;
   /** Returns the first batch even if it is larger than `maxBytes`. Default true. */
   readonly minOneBatch?: boolean;
+  /** Leaves out the batches without records that compaction keeps, as consumers need it (C18). Default false. */
+  readonly hidesEmptyBatches?: boolean | undefined;
   /**
    * Enables zero-copy reads. Large parts of inactive segments that an earlier read with this option has verified are not
    * read. `records` contains what this function returns for them instead, and `release` must be called.

@@ -5,6 +5,7 @@ import { catchLogError } from './log-error-conversion.ts';
 import type { LogConfig } from './log-config.ts';
 import { LogError } from './log-error.ts';
 import type { LogComponents } from './log-components.ts';
+import { readWithoutEmptyBatches } from './read/empty-batches.ts';
 import { LogReader } from './read/log-reader.ts';
 import type { LogSegment } from './segments/log-segment.ts';
 import type {
@@ -168,6 +169,9 @@ export class UnifiedLog implements CleanableLog {
     }
     const bound = Math.min(options.upperBound, this.logEndOffset);
     const { maxBytes, minOneBatch = true, regionAsChunk } = options;
+    if (options.hidesEmptyBatches === true && this.#components.local.allowsGaps) {
+      return readWithoutEmptyBatches(offset, (from) => this.read(from, { upperBound: bound, maxBytes, minOneBatch }));
+    }
     return this.#readGuard.read(offset, () =>
       this.#reader.read({ offset, bound, maxBytes, minOneBatch, regionAsChunk }),
     );

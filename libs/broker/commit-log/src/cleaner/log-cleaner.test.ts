@@ -1,4 +1,5 @@
 import { batchDeleteHorizon, Compression, decodeRecords, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
+import { batchBaseOffset } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
 import type { PartitionLog } from '../partition-log.ts';
 import { CompactionHarness } from '../testing/compaction-harness.ts';
@@ -249,6 +250,18 @@ describe('a cleaned batch', () => {
     harness.log.updateHighWatermark(7);
     harness.rollAndClean();
     expect(harness.dump()).toBe('0[x=1] 1[] 3[marker] 4[] 6[] 7[y=1]');
+  });
+
+  it('C18: is hidden from consumers if it is empty, unless they could not pass it otherwise', () => {
+    const harness = new CompactionHarness();
+    for (let update = 0; update < 10; update++) harness.write(`seat=${update}`, { producerId: 5 });
+    harness.rollAndClean();
+    expect(harness.dump()).toBe('0[] 5[] 6[] 7[] 8[] 9[seat=9]');
+    for (const { log } of [harness, harness.replicate()]) {
+      const offsetsOf = (maxBytes: number, upperBound: number) =>
+        log.read(0, { maxBytes, upperBound, hidesEmptyBatches: true }).records.map((batch) => batchBaseOffset(batch));
+      expect([offsetsOf(1000, 10), offsetsOf(1, 10), offsetsOf(1000, 9)]).toEqual([[9], [9], [8]]);
+    }
   });
 });
 

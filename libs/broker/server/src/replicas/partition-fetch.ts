@@ -53,7 +53,12 @@ export function fetchPartition(
   if (preferredReplica !== null) return { ...withoutRecords(partition), preferredReplica };
   try {
     const bound = validation.isolation;
-    const read = partition.read(fetchOffset, { ...limits, bound, regionAsChunk: params.regionAsChunk });
+    const read = partition.read(fetchOffset, {
+      ...limits,
+      bound,
+      regionAsChunk: params.regionAsChunk,
+      hidesEmptyBatches: params.replicaId === CONSUMER,
+    });
     const needsAborted = bound === 'last-stable' && read.sizeBytes > 0;
     const aborted = needsAborted ? partition.log.abortedTransactions(fetchOffset, read.nextOffset) : null;
     return { errorCode: ErrorCode.NONE, partition, read, aborted, bound, diverging: null, preferredReplica };

@@ -144,6 +144,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
       maxBytes: options.maxBytes,
       upperBound: this.boundOf(options.bound),
       regionAsChunk: options.regionAsChunk,
+      hidesEmptyBatches: options.hidesEmptyBatches,
       ...(options.minOneBatch === undefined ? {} : { minOneBatch: options.minOneBatch }),
     });
   }
