@@ -40,6 +40,13 @@ describe('checkBatch', () => {
     expect(validateBatch(batch({ compression }), { ...rules, requireKeys: true })).toBeNull();
   });
 
+  it.each([
+    ['more headers than bytes', 2],
+    ['a negative number of headers', 1],
+  ])('rejects a record with %s', (_name, count) => {
+    expect(codeOf(changed((bytes) => void (bytes[bytes.length - 1] = count)))).toBe(ErrorCode.INVALID_RECORD);
+  });
+
   it('accepts the producer fields of idempotent and plain producers', () => {
     expect(codeOf(batch({ producerId: 5, producerEpoch: 0, baseSequence: 0 }))).toBeNull();
     expect(codeOf(batch({ producerId: 5, producerEpoch: 0, baseSequence: 9, isTransactional: true }))).toBeNull();

@@ -3,7 +3,7 @@
  * the framing of each record. Compressed batches are decompressed, because consumers could never get past a batch that
  * they cannot read.
  */
-import { isKnownCompression } from '../compression/codec.ts';
+import { isKnownCompression, validateCompressed } from '../compression/codec.ts';
 import { ErrorCode } from '../error-table.ts';
 import { ProtocolError } from '../protocol-error.ts';
 import {
@@ -213,8 +213,11 @@ function isTimestampInRange(timestamp: number, rules: BatchRules): boolean {
 function validateRecords(bytes: Uint8Array, rules: BatchRules): BatchProblem | null {
   try {
     const cursor = new RecordCursor(bytes, 0, rules.maxBatchBytes * MAX_EXPANSION);
+    const compression = batchCompression(bytes);
+    if (compression !== 0) validateCompressed(compression, bytes.subarray(RECORD_BATCH_OVERHEAD), cursor.bytes);
     let recordErrors: RecordError[] | null = null;
     for (let expected = 0; cursor.next(); expected++) {
+      cursor.validateHeaders();
       let message: string;
       if (cursor.offsetDelta !== expected) {
         message = `Record ${expected} of the batch has offset delta ${cursor.offsetDelta}.`;

@@ -128,6 +128,22 @@ export class RecordCursor {
     return decodeHeaders(this.bytes, this.headersStart, this.recordEnd);
   }
 
+  /** Throws RECORD_CORRUPT unless the headers fill the rest of the record. Unlike `headers()`, it allocates nothing. */
+  validateHeaders(): void {
+    const end = this.recordEnd;
+    this.#at = this.headersStart;
+    let remaining = this.#varint();
+    for (; remaining > 0 && this.#at < end; remaining--) {
+      const keyLength = this.#varint();
+      if (keyLength < 0) throw corrupt('header key must not be null');
+      this.#at += keyLength;
+      const valueLength = this.#varint();
+      if (valueLength < -1) throw corrupt(`invalid length ${valueLength} of a header`);
+      if (valueLength > 0) this.#at += valueLength;
+    }
+    if (remaining !== 0 || this.#at !== end) throw corrupt('the headers do not fill their record');
+  }
+
   #varint(): number {
     const byte = this.bytes[this.#at] as number;
     if (byte < 0x80 && this.#at < this.#end) {

@@ -12,6 +12,7 @@ import {
   compressionName,
   decompress,
   isKnownCompression,
+  validateCompressed,
 } from './codec.ts';
 
 const MEGABYTE = 1024 * 1024;
@@ -175,5 +176,35 @@ describe('lz4', () => {
     expect(protocolErrorCodeOf(() => decompress(Compression.lz4, hex(bytes), MEGABYTE))).toBe(
       'COMPRESSED_DATA_CORRUPT',
     );
+  });
+});
+
+describe('K14: a new batch', () => {
+  const stored = '0f000080 73656174732061726520686572650a';
+  const joined = (...parts: Uint8Array[]) => toHex(Buffer.concat(parts));
+  const [zstd, gzip] = [zstdCompressSync('seats'), gzipSync('seats')];
+  const validate = (name: CompressionName, text: string) => () =>
+    validateCompressed(Compression[name], hex(text), decompress(Compression[name], hex(text), MEGABYTE));
+
+  it.each([
+    ['lz4', 'linked blocks', `04224d18 40 40 c0 ${stored} 00000000`],
+    ['lz4', 'reserved bits', `04224d18 60 41 82 ${stored} 00000000`],
+    ['lz4', 'checksum of the frame header', `04224d18 60 40 83 ${stored} 00000000`],
+    ['lz4', 'checksum of the content', `04224d18 64 40 a7 ${stored} 00000000 01020304`],
+    ['lz4', 'checksum of a block', `04224d18 70 40 ad ${stored} 01020304 00000000`],
+    ['lz4', 'after the end mark', `04224d18 60 40 82 ${stored} 00000000 00`],
+    ['lz4', 'end of a block', '04224d18 60 40 82 06000000 1f61 0100 00 00 00000000'],
+    ['zstd', 'after the last frame', joined(zstd, Buffer.of(0))],
+    ['gzip', 'more than one member', joined(gzip, gzip)],
+  ] as const)('of %s is rejected for "%s", although it can be read', (name, reason, text) => {
+    expect(validate(name, text)).toThrow(reason);
+  });
+
+  it('may have checksums, several zstd frames, and the bytes of a gzip header in its data', () => {
+    const checked = compressFrameSync(repetitive.subarray(7), { contentChecksum: true, blockChecksums: true });
+    expect(validate('lz4', toHex(checked))).not.toThrow();
+    expect(validate('gzip', toHex(gzipSync(gzip, { level: 0 })))).not.toThrow();
+    expect(validate('zstd', joined(zstd, zstd))).not.toThrow();
+    expect(decompress(Compression.zstd, Buffer.concat([zstd, zstd]), 10)).toHaveLength(10);
   });
 });

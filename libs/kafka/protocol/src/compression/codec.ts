@@ -4,10 +4,10 @@
  * data throws COMPRESSED_DATA_CORRUPT.
  */
 import { ProtocolError } from '../protocol-error.ts';
-import { compressGzip, decompressGzip } from './gzip.ts';
-import { compressLz4, decompressLz4 } from './lz4.ts';
+import { compressGzip, decompressGzip, validateGzip } from './gzip.ts';
+import { compressLz4, decompressLz4, validateLz4 } from './lz4.ts';
 import { compressSnappy, decompressSnappy } from './snappy.ts';
-import { compressZstd, decompressZstd } from './zstd.ts';
+import { compressZstd, decompressZstd, validateZstd } from './zstd.ts';
 
 export const Compression = Object.freeze({ none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const);
 
@@ -16,14 +16,15 @@ export type CompressionName = keyof typeof Compression;
 interface Codec {
   compress(bytes: Uint8Array): Uint8Array;
   decompress(bytes: Uint8Array, maxBytes: number): Uint8Array;
+  validate?(bytes: Uint8Array, decompressed: Uint8Array): void;
 }
 
 const CODECS: readonly (Codec | null)[] = [
   null,
-  { compress: compressGzip, decompress: decompressGzip },
+  { compress: compressGzip, decompress: decompressGzip, validate: validateGzip },
   { compress: compressSnappy, decompress: decompressSnappy },
-  { compress: compressLz4, decompress: decompressLz4 },
-  { compress: compressZstd, decompress: decompressZstd },
+  { compress: compressLz4, decompress: decompressLz4, validate: validateLz4 },
+  { compress: compressZstd, decompress: decompressZstd, validate: validateZstd },
 ];
 
 const NAMES: readonly CompressionName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -44,6 +45,14 @@ export function compress(compression: number, bytes: Uint8Array): Uint8Array {
 
 export function decompress(compression: number, bytes: Uint8Array, maxBytes: number): Uint8Array {
   return codecOf(compression)?.decompress(bytes, maxBytes) ?? bytes;
+}
+
+/**
+ * Throws COMPRESSED_DATA_CORRUPT for data that `decompress` has read, but that Kafka's Java client or librdkafka cannot.
+ * It is for new batches only, because stored ones must stay readable.
+ */
+export function validateCompressed(compression: number, bytes: Uint8Array, decompressed: Uint8Array): void {
+  codecOf(compression)?.validate?.(bytes, decompressed);
 }
 
 function codecOf(compression: number): Codec | null {

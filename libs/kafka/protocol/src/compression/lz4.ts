@@ -4,11 +4,12 @@
  * otherwise the size of a block could not be limited before memory is allocated.
  *
  * Reads all frames that clients write: with or without content size, with independent or linked blocks, and with
- * uncompressed blocks. Skips block and content checksums, because the checksum of the batch already covers these
- * bytes.
+ * uncompressed blocks. Reading skips the checksums of a frame, because that of the batch already covers these bytes.
+ * Other clients verify them, so `validateLz4` does.
  */
 import { compressFrameSync, uncompressSync } from 'lz4-napi';
 import { corrupt, tooLarge } from './decompression-error.ts';
+import { xxhash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d_2204;
 const VERSION = 1;
@@ -17,6 +18,11 @@ const WINDOW_BYTES = 64 * 1024;
 /** Maximum number of bytes that one compressed byte can expand to. */
 const MAX_RATIO = 255;
 const CHECKSUM_BYTES = 4;
+const MIN_MATCH_BYTES = 4;
+/** The reference decoder copies whole words, so it needs this many literals at the end of a block. */
+const LAST_LITERALS = 5;
+/** For the same reason, the last match starts at least this far before the end of its output buffer. */
+const LAST_MATCH_DISTANCE = 12;
 
 export function compressLz4(bytes: Uint8Array): Uint8Array {
   return compressFrameSync(asBuffer(bytes), {});
@@ -57,6 +63,65 @@ export function decompressLz4(bytes: Uint8Array, maxBytes: number): Uint8Array {
     at += size + (descriptor.hasBlockChecksums ? CHECKSUM_BYTES : 0);
   }
   return Buffer.concat(parts, total);
+}
+
+/** Requires a frame that `decompressLz4` has read. */
+export function validateLz4(bytes: Uint8Array, decompressed: Uint8Array): void {
+  const frame = asBuffer(bytes);
+  const descriptor = readDescriptor(frame);
+  const flags = frame.readUInt8(4);
+  const headerChecksumAt = descriptor.end - 1;
+  if (descriptor.hasLinkedBlocks) throw corrupt('lz4', 'linked blocks are not supported');
+  if ((flags & 0x02) !== 0 || (frame.readUInt8(5) & 0x8f) !== 0) throw corrupt('lz4', 'reserved bits must be 0');
+  if (frame[headerChecksumAt] !== ((xxhash32(frame.subarray(4, headerChecksumAt)) >>> 8) & 0xff)) {
+    throw corrupt('lz4', 'wrong checksum of the frame header');
+  }
+  // A size of 0 means that it is unknown.
+  if (descriptor.contentSize && descriptor.contentSize !== decompressed.length)
+    throw corrupt('lz4', 'wrong content size');
+  const end = validateBlocks(frame, descriptor);
+  const hasContentChecksum = (flags & 0x04) !== 0;
+  if (frame.length - end !== (hasContentChecksum ? CHECKSUM_BYTES : 0)) {
+    throw corrupt('lz4', `${frame.length - end} bytes after the end mark`);
+  }
+  if (hasContentChecksum && frame.readUInt32LE(end) !== xxhash32(decompressed)) {
+    throw corrupt('lz4', 'wrong checksum of the content');
+  }
+}
+
+/** Returns the position after the end mark. */
+function validateBlocks(frame: Buffer, { end, hasBlockChecksums, maxBlockBytes }: FrameDescriptor): number {
+  let at = end;
+  for (let word = frame.readUInt32LE(at); word !== 0; word = frame.readUInt32LE(at)) {
+    const block = frame.subarray(at + 4, at + 4 + (word & ~STORED_BIT));
+    at += 4 + block.length;
+    // Java takes an empty block for the end mark.
+    if (block.length === 0) throw corrupt('lz4', 'empty block');
+    if (word < STORED_BIT && !endsInLiterals(block, maxBlockBytes)) throw corrupt('lz4', 'invalid end of a block');
+    if (!hasBlockChecksums) continue;
+    if (frame.readUInt32LE(at) !== xxhash32(block)) throw corrupt('lz4', 'wrong checksum of a block');
+    at += CHECKSUM_BYTES;
+  }
+  return at + 4;
+}
+
+/** Checks the rules for the end of a compressed block, which the package does not need, but the reference decoder does. */
+function endsInLiterals(block: Uint8Array, maxBlockBytes: number): boolean {
+  let at = 0;
+  let output = 0;
+  while (at < block.length) {
+    const token = block[at++] as number;
+    let literals = token >>> 4;
+    for (let more = literals === 15; more; more = block[at++] === 255) literals += block[at] as number;
+    at += literals;
+    if (at >= block.length) return literals >= (output === 0 ? 1 : LAST_LITERALS);
+    output += literals;
+    if (output > maxBlockBytes - LAST_MATCH_DISTANCE) return false;
+    at += 2;
+    output += MIN_MATCH_BYTES + (token & 15);
+    for (let more = (token & 15) === 15; more; more = block[at++] === 255) output += block[at] as number;
+  }
+  return false;
 }
 
 function readDescriptor(frame: Buffer): FrameDescriptor {

@@ -1,0 +1,40 @@
+/** XXH32 with seed 0, the checksum of LZ4 frames. */
+
+const PRIME_1 = 0x9e37_79b1 | 0;
+const PRIME_2 = 0x85eb_ca77 | 0;
+const PRIME_3 = 0xc2b2_ae3d | 0;
+const PRIME_4 = 0x27d4_eb2f;
+const PRIME_5 = 0x1656_67b1;
+const STRIPE_BYTES = 16;
+
+export function xxhash32(bytes: Uint8Array): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let at = 0;
+  let hash = PRIME_5;
+  if (bytes.length >= STRIPE_BYTES) {
+    let [a, b, c, d] = [(PRIME_1 + PRIME_2) | 0, PRIME_2, 0, -PRIME_1];
+    for (; at + STRIPE_BYTES <= bytes.length; at += STRIPE_BYTES) {
+      a = round(a, view.getInt32(at, true));
+      b = round(b, view.getInt32(at + 4, true));
+      c = round(c, view.getInt32(at + 8, true));
+      d = round(d, view.getInt32(at + 12, true));
+    }
+    hash = rotate(a, 1) + rotate(b, 7) + rotate(c, 12) + rotate(d, 18);
+  }
+  hash += bytes.length;
+  for (; at + 4 <= bytes.length; at += 4) {
+    hash = Math.imul(rotate(hash + Math.imul(view.getInt32(at, true), PRIME_3), 17), PRIME_4);
+  }
+  for (; at < bytes.length; at++) hash = Math.imul(rotate(hash + Math.imul(view.getUint8(at), PRIME_5), 11), PRIME_1);
+  hash = Math.imul(hash ^ (hash >>> 15), PRIME_2);
+  hash = Math.imul(hash ^ (hash >>> 13), PRIME_3);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}
+
+function round(lane: number, input: number): number {
+  return Math.imul(rotate(lane + Math.imul(input, PRIME_2), 13), PRIME_1);
+}
+
+function rotate(value: number, bits: number): number {
+  return (value << bits) | (value >>> (32 - bits));
+}
