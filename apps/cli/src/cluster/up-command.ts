@@ -11,7 +11,12 @@ export function addUpCommand(program: CommandUnknownOpts, context: Context): voi
   program
     .command('up')
     .description('run a cluster on this machine until Ctrl-C')
-    .option('-n, --brokers <n>', 'number of nodes, each a broker and a controller', integer(1, MAX_BROKERS), 1)
+    .option(
+      '-n, --brokers <n>',
+      'number of brokers; the first one or three are also controllers',
+      integer(1, MAX_BROKERS),
+      1,
+    )
     .option(
       '--port <port>',
       'port of the first broker; 0 selects free ports',

@@ -7,11 +7,12 @@ export interface NodePlan {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-/** Returns nodes 1 to `count`, each of them broker and controller. */
+/** Returns brokers 1 to `count`. The first three are also controllers, or only the first, because a quorum has one or three. */
 export function combinedNodes(count: number): readonly NodePlan[] {
+  const controllers = count < 3 ? 1 : 3;
   return Array.from({ length: count }, (_, index) => ({
     nodeId: index + 1,
-    roles: ['broker', 'controller'],
+    roles: index < controllers ? ['broker', 'controller'] : ['broker'],
   }));
 }
 
