@@ -42,6 +42,7 @@ import { incrementalAlterConfigs } from './44-incremental-alter-configs.ts';
 import { alterPartitionReassignments } from './45-alter-partition-reassignments.ts';
 import { listPartitionReassignments } from './46-list-partition-reassignments.ts';
 import { offsetDelete } from './47-offset-delete.ts';
+import { describeClientQuotas } from './48-describe-client-quotas.ts';
 import { describeUserScramCredentials } from './50-describe-user-scram-credentials.ts';
 import { alterUserScramCredentials } from './51-alter-user-scram-credentials.ts';
 import { describeQuorum } from './55-describe-quorum.ts';
@@ -97,6 +98,7 @@ export const handlerTable: readonly HandlerDefinition[] = [
   forwardToController(alterPartitionReassignments),
   forwardToController(listPartitionReassignments),
   offsetDelete,
+  describeClientQuotas,
   describeUserScramCredentials,
   forwardToController(alterUserScramCredentials),
   describeQuorum,

@@ -17,6 +17,7 @@ export const clusterRules = {
   describeLogDirs: requiring('DESCRIBE', () => ({ throttleTimeMs: 0, ...error, results: [] })),
   describeQuorum: requiring('DESCRIBE', () => ({ ...error, topics: [] })),
   describeAcls: requiring('DESCRIBE', () => ({ throttleTimeMs: 0, ...error, resources: [] })),
+  describeClientQuotas: requiring('DESCRIBE_CONFIGS', () => ({ throttleTimeMs: 0, ...error, entries: null })),
   describeUserScramCredentials: requiring('DESCRIBE', () => ({ throttleTimeMs: 0, ...error, results: [] })),
   listPartitionReassignments: requiring('DESCRIBE', () => ({ throttleTimeMs: 0, ...error, topics: [] })),
 

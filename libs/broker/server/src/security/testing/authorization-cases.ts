@@ -124,6 +124,7 @@ export const authorizationCases: readonly AuthorizationCase[] = [
   needs(apis.describeQuorum, ['DESCRIBE CLUSTER'], () => ({})),
   needs(apis.listPartitionReassignments, ['DESCRIBE CLUSTER'], () => ({})),
   needs(apis.describeAcls, ['DESCRIBE CLUSTER'], () => aclFilter),
+  needs(apis.describeClientQuotas, ['DESCRIBE_CONFIGS CLUSTER'], () => ({ components: [], strict: false })),
   needs(apis.describeUserScramCredentials, ['DESCRIBE CLUSTER'], () => ({})),
   needs(apis.alterPartitionReassignments, ['ALTER CLUSTER'], () => ({})),
   needs(apis.electLeaders, ['ALTER CLUSTER'], () => ({ topicPartitions: [{ topic: NAME, partitions: [0] }] })),
