@@ -28,6 +28,8 @@ export interface GroupConfig {
   readonly consumerMaxSize: number;
   /** `group.consumer.assignors`: at least one; the first is the default. */
   readonly consumerAssignors: readonly AssignorName[];
+  /** `group.consumer.migration.policy`: in which directions a group with members can change its protocol. */
+  readonly consumerMigrationPolicy: 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled';
 }
 
 const MINUTE_MS = 60_000;
@@ -47,4 +49,5 @@ export const defaultGroupConfig: GroupConfig = {
   consumerHeartbeatIntervalMs: 5000,
   consumerMaxSize: 2_147_483_647,
   consumerAssignors: ['uniform', 'range'],
+  consumerMigrationPolicy: 'bidirectional',
 };

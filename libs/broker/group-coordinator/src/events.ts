@@ -37,6 +37,8 @@ export interface JoinEvent {
   readonly requiresKnownMemberId: boolean;
   /** JoinGroup 9 and later: a returning static leader can skip the assignment. */
   readonly supportsSkippingAssignment: boolean;
+  /** Needed if the group has the consumer protocol. */
+  readonly clusterTopics: ClusterTopics;
 }
 
 export interface SyncEvent {
@@ -59,6 +61,8 @@ export interface HeartbeatEvent {
   readonly memberId: string;
   readonly generationId: number;
   readonly groupInstanceId: string | null;
+  /** Needed if the group has the consumer protocol. */
+  readonly clusterTopics: ClusterTopics;
 }
 
 /** ConsumerGroupHeartbeat. Fields that have not changed since the member's last heartbeat may be null or -1. */

@@ -25,9 +25,9 @@ import {
 } from './consumer-group/consumer-group-description.ts';
 import { validateHeartbeat } from './consumer-group/heartbeat-validation.ts';
 import { type MemberEpoch, validateFetchEpoch } from './consumer-group/member-epochs.ts';
-import { joinConsumerGroup, validateProtocol } from './consumer-group/protocol-change.ts';
+import { toConsumerGroup } from './consumer-group/protocol-change.ts';
 import type { GroupEffect } from './effects.ts';
-import type { GroupEvent, GroupRequest, JoinEvent, RegexSubscriber } from './events.ts';
+import type { ConsumerHeartbeatEvent, GroupEvent, GroupRequest, JoinEvent, RegexSubscriber } from './events.ts';
 import { failDelayedRequests, joinErrorResponse } from './group/member-responses.ts';
 import {
   type ClassicGroupDescription,
@@ -146,22 +146,16 @@ export class GroupCoordinatorShard {
       case 'join':
         this.#join(step, request);
         return;
+      case 'consumer-heartbeat':
+        this.#consumerHeartbeat(step, request);
+        return;
       case 'sync':
-        sync(step, state.groups.get(request.groupId), request);
-        return;
       case 'heartbeat':
-        heartbeat(step, state.groups.get(request.groupId), request);
-        return;
-      case 'consumer-heartbeat': {
-        const rejection = validateHeartbeat(request, this.#config) ?? validateProtocol(state, request);
-        if (rejection === null)
-          state.updateConsumerGroup(request.groupId, (group) => group.handleRequest(step, request));
-        else step.respond(request.token, rejection);
-        return;
-      }
       case 'leave': {
         const group = state.findGroup(request.groupId);
         if (group instanceof ConsumerGroup) group.handleRequest(step, request);
+        else if (request.type === 'sync') sync(step, group, request);
+        else if (request.type === 'heartbeat') heartbeat(step, group, request);
         else leave(step, group, request);
         return;
       }
@@ -176,10 +170,34 @@ export class GroupCoordinatorShard {
     }
   }
 
+  #consumerHeartbeat(step: StepContext, event: ConsumerHeartbeatEvent): void {
+    const existing = this.#state.findGroup(event.groupId);
+    const mustConvert = existing !== undefined && !(existing instanceof ConsumerGroup) && !existing.isEmpty;
+    const result =
+      validateHeartbeat(event, this.#config) ?? (mustConvert ? toConsumerGroup(existing, event, this.#config) : null);
+    if (result !== null && 'errorCode' in result) {
+      step.respond(event.token, result);
+      return;
+    }
+    this.#state.updateConsumerGroup(event.groupId, (group) => {
+      if (result !== null) group.adopt(step, result);
+      group.handleRequest(step, event);
+    });
+  }
+
+  /** An empty group is deleted, so that the retry of the JoinGroup creates a classic one. */
+  #joinConsumerGroup(step: StepContext, group: ConsumerGroup, request: JoinEvent): void {
+    const retry = joinErrorResponse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, request.memberId);
+    if (group.isEmpty) group.delete(step, [{ request, response: retry }]);
+    else if (group.latest.members.size === 0) step.respond(request.token, retry);
+    else if (this.#config.consumerMigrationPolicy !== 'disabled') group.handleRequest(step, request);
+    else step.respond(request.token, joinErrorResponse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, request.memberId));
+  }
+
   #join(step: StepContext, event: JoinEvent): void {
     const existing = this.#state.findGroup(event.groupId);
     if (existing instanceof ConsumerGroup) {
-      joinConsumerGroup(step, existing, event);
+      this.#joinConsumerGroup(step, existing, event);
       return;
     }
     // A member with an id must have a group. If the group is unknown, the id is outdated.
@@ -200,6 +218,11 @@ export class GroupCoordinatorShard {
     if (timer.type === 'session') this.#state.consumerGroups.get(timer.groupId)?.onSessionTimer(step, timer.memberId);
     const group = this.#state.groups.get(timer.groupId);
     if (group === undefined) return;
+    // The group is being converted, and must not change. It needs its timers again if that fails.
+    if (!group.isEmpty && this.#state.consumerGroups.has(timer.groupId)) {
+      step.arm(timer, this.#config.commitTimeoutMs);
+      return;
+    }
     switch (timer.type) {
       case 'rebalance':
         onRebalanceTimer(step, group);

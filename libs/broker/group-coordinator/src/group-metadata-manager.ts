@@ -11,7 +11,7 @@ export type Group = ClassicGroup | ConsumerGroup;
 
 export class GroupMetadataManager {
   readonly groups = new Map<string, ClassicGroup>();
-  /** Until its first write is replicated, a consumer group hides the empty classic group that it replaces. */
+  /** Until its first write is replicated, a consumer group hides the classic group that it replaces. */
   readonly consumerGroups = new Map<string, ConsumerGroup>();
   /** Contains only replicated commits. */
   readonly offsets: CommittedOffsets;

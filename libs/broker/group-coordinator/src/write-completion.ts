@@ -1,6 +1,8 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { completeStaticReplacement, revertStaticReplacement } from './group/static-member-replacement.ts';
-import { failAssignment, becomeStable } from './group/rebalance.ts';
+import { ClassicGroup } from './group/classic-group.ts';
+import { failAssignment, becomeStable, rebalance } from './group/rebalance.ts';
+import { extendSession } from './group/sessions.ts';
 import { revertGroupDeletion, completeGroupDeletion } from './offsets/removal.ts';
 import type { PendingWrites, PendingWrite } from './pending-writes.ts';
 import type { GroupMetadataManager } from './group-metadata-manager.ts';
@@ -21,7 +23,10 @@ export function completeWrite(
   if (trackedWrite === undefined) return;
   const { write, hasResponded } = trackedWrite;
   if (write.type === 'consumer-group') {
-    state.updateConsumerGroup(write.groupId, (group) => group.onWriteCompleted(step, errorCode, isInLog(errorCode)));
+    state.updateConsumerGroup(write.groupId, (group) => {
+      const successor = group.onWriteCompleted(step, errorCode, isInLog(errorCode));
+      if (successor !== null) startClassicGroup(step, state, ClassicGroup.fromSnapshot(write.groupId, successor));
+    });
     return;
   }
   if (isInLog(errorCode)) apply(state, write);
@@ -29,6 +34,13 @@ export function completeWrite(
   if (hasResponded) return;
   if (errorCode === ErrorCode.NONE) onWriteSucceeded(step, state, write);
   else onWriteFailed(step, state, write, errorCode);
+}
+
+/** The rebalance lets the members elect a leader, which assigns the partitions from then on. */
+function startClassicGroup(step: StepContext, state: GroupMetadataManager, group: ClassicGroup): void {
+  state.groups.set(group.groupId, group);
+  for (const member of group.members.values()) extendSession(step, group, member);
+  rebalance(step, group, 'only members with the classic protocol remain');
 }
 
 /** A write with too few replicas is still in the log, and the next coordinator will load it. */

@@ -63,10 +63,11 @@ export {
   updateBatchCrc,
 } from './batch/batch-header.ts';
 export { batchDeleteHorizon, filterBatch } from './batch/batch-filter.ts';
+export { recompressBatch } from './batch/recompress-batch.ts';
 export { BatchHeaderView } from './batch/batch-header-view.ts';
 export { FrameSplitter } from './frame-splitter.ts';
 export { isBatchCrcValid, batchesIn, batchStateAt, scanBatches } from './batch/batch-scan.ts';
-export { type BatchRules, type RecordError, validateBatch } from './batch/batch-validation.ts';
+export { type BatchRules, MAX_EXPANSION, type RecordError, validateBatch } from './batch/batch-validation.ts';
 export { MemoryRecordsBuilder, type BuildOptions } from './batch/memory-records-builder.ts';
 export type { RecordHeaderInput } from './batch/record-input.ts';
 export { decodeHeaders, RecordCursor } from './batch/record-cursor.ts';
@@ -86,6 +87,7 @@ export { isZstdAvailable } from './compression/zstd.ts';
 export {
   CONSUMER_PROTOCOL_TYPE,
   type ConsumerSubscription,
+  consumerAssignment,
   decodeAssignment,
   decodeSubscription,
   encodeAssignment,

@@ -13,6 +13,11 @@ export interface SubscribedTopic {
   readonly numPartitions: number;
 }
 
+export interface ClassicMemberMetadata {
+  readonly sessionTimeoutMs: number;
+  readonly supportedProtocols: readonly { readonly name: string; readonly metadata: Uint8Array }[];
+}
+
 export interface MemberMetadata {
   readonly instanceId: string | null;
   readonly rackId: string | null;
@@ -24,6 +29,8 @@ export interface MemberMetadata {
   readonly subscribedTopicRegex: string;
   readonly rebalanceTimeoutMs: number;
   readonly serverAssignor: string | null;
+  /** Null unless the member uses the classic protocol. */
+  readonly classicMemberMetadata: ClassicMemberMetadata | null;
 }
 
 /** Partitions, each with the member epoch in which it was assigned (KIP-1251). */
@@ -83,6 +90,7 @@ export const NEW_MEMBER: ConsumerGroupMember = {
     subscribedTopicRegex: '',
     rebalanceTimeoutMs: -1,
     serverAssignor: null,
+    classicMemberMetadata: null,
   },
   target: new Set(),
   current: { memberEpoch: 0, previousMemberEpoch: -1, assigned: new Map(), revoking: new Map(), hasUnreleased: false },

@@ -1,7 +1,7 @@
 import { type CoordinatorRecord, ErrorCode } from '@seatlog/kafka-protocol';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { CommitOffsetsEvent, ConsumerHeartbeatEvent } from '../events.ts';
-import { commitTo, stabilize } from '../testing/group-actor.ts';
+import { assignmentOf, commitTo, stabilize } from '../testing/group-actor.ts';
 import { GroupHarness } from '../testing/group-harness.ts';
 import type { ClusterTopics } from './consumer-group-snapshot.ts';
 
@@ -222,7 +222,8 @@ describe('offsets', () => {
     expect([tool.committed(0), harness.shard.list()]).toEqual([-1, []]);
   });
 
-  it('M7: survive changes of the protocol, which require an empty group', () => {
+  it('M7: survive changes of the protocol, which require an empty group if migration is disabled', () => {
+    harness = new GroupHarness({ consumerMigrationPolicy: 'disabled' });
     join('a');
     commit('a', 1, 0);
     expect(harness.member('early').join().response?.errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
@@ -237,6 +238,51 @@ describe('offsets', () => {
     harness.failOver();
     expect(harness.shard.list()).toMatchObject([{ groupType: 'consumer' }]);
     expect(classic.committed(0)).toBe(7);
+  });
+});
+
+describe('M7: a classic group that a member with the consumer protocol joins', () => {
+  function startClassic() {
+    harness.clusterTopics = clusterTopics;
+    const classic = harness.member('classic');
+    classic.join();
+    harness.advance(3000);
+    classic.acceptGeneration();
+    classic.sync({ [classic.memberId]: assignmentOf(0, 1) });
+    return classic;
+  }
+
+  it('hands over a partition only when its owner has joined again, also after a failover', () => {
+    const classic = startClassic();
+    expect(join('b')).toMatchObject({ memberEpoch: 2, assignment: owning() });
+    harness.failOver();
+    expect(classic.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
+    expect(classic.commit(1, 7).errorCode).toBe(ErrorCode.NONE);
+    expect(heartbeat('b', 2)?.assignment).toBeNull();
+    classic.join();
+    expect(classic.acceptGeneration()).toMatchObject({ generationId: 2, leader: '' });
+    expect([...(classic.sync().response?.assignment ?? [])]).toEqual([...assignmentOf(0)]);
+    expect(heartbeat('b', 2)?.assignment).toEqual(owning(1));
+    expect(classic.heartbeat()).toBe(ErrorCode.NONE);
+  });
+
+  it('stays as it is if the conversion cannot be stored, and its sessions still expire', () => {
+    const classic = startClassic();
+    harness.holdAppends();
+    const joined = send('b', 0, JOIN);
+    harness.advance(11_000);
+    harness.releaseAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
+    expect(joined.response?.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    expect(harness.shard.list()).toMatchObject([{ groupType: 'classic', groupState: 'Stable' }]);
+    harness.advance(5000);
+    expect(classic.heartbeat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  });
+
+  it('removes a classic member after its own session timeout', () => {
+    startClassic();
+    join('b');
+    harness.advance(10_000);
+    expect(memberIds()).toEqual(['b']);
   });
 });
 

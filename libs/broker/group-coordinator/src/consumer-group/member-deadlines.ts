@@ -2,6 +2,7 @@ import type { StepContext } from '../step-context.ts';
 import type { ConsumerGroupSnapshot } from './consumer-group-snapshot.ts';
 
 interface Deadlines {
+  readonly sessionMs: number;
   session: number;
   /** Infinity unless the member must revoke partitions. */
   readonly revocation: number;
@@ -25,9 +26,10 @@ export class MemberDeadlines {
     }
     for (const [memberId, { current, metadata }] of after.members) {
       if (current === before.members.get(memberId)?.current) continue;
-      const sessionMs = step.config.consumerSessionTimeoutMs;
+      const sessionMs = metadata.classicMemberMetadata?.sessionTimeoutMs ?? step.config.consumerSessionTimeoutMs;
       const revocationMs = current.revoking.size > 0 ? metadata.rebalanceTimeoutMs : Infinity;
       this.#members.set(memberId, {
+        sessionMs,
         session: step.monotonicMs + sessionMs,
         revocation: step.monotonicMs + revocationMs,
       });
@@ -37,7 +39,7 @@ export class MemberDeadlines {
 
   extendSession(step: StepContext, memberId: string): void {
     const deadlines = this.#members.get(memberId);
-    if (deadlines !== undefined) deadlines.session = step.monotonicMs + step.config.consumerSessionTimeoutMs;
+    if (deadlines !== undefined) deadlines.session = step.monotonicMs + deadlines.sessionMs;
   }
 
   /** Returns whether the member has expired. Arms the timer in either case, because the removal may fail. */

@@ -37,15 +37,17 @@ export function validateCommitEpoch(group: ConsumerGroupSnapshot, event: CommitO
   if (group.groupEpoch === 0) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
   // Producers before KIP-447 do not send the membership of their consumer.
   if (epoch < 0 && (group.members.size === 0 || (isTransactional && memberId === ''))) return ErrorCode.NONE;
-  const current = group.members.get(memberId)?.current;
-  if (current === undefined || epoch < 0) return ErrorCode.UNKNOWN_MEMBER_ID;
-  if (!isTransactional && !event.supportsGroupIdNotFound) return ErrorCode.UNSUPPORTED_VERSION;
+  const member = group.members.get(memberId);
+  if (member === undefined || epoch < 0) return ErrorCode.UNKNOWN_MEMBER_ID;
+  const { current } = member;
+  const knowsEpochs = !isTransactional && member.metadata.classicMemberMetadata === null;
+  if (knowsEpochs && !event.supportsGroupIdNotFound) return ErrorCode.UNSUPPORTED_VERSION;
   if (epoch === current.memberEpoch) return ErrorCode.NONE;
   const hasOwnedAll = event.topics
     .flatMap(({ topicId, partitions }) => partitions.map(({ partitionIndex }) => partitionId(topicId, partitionIndex)))
     .every((id) => (current.assigned.get(id) ?? current.revoking.get(id) ?? Infinity) <= epoch);
   if (epoch < current.memberEpoch && hasOwnedAll) return ErrorCode.NONE;
-  return isTransactional ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
+  return knowsEpochs ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.ILLEGAL_GENERATION;
 }
 
 export function validateFetchEpoch(group: ConsumerGroupSnapshot, { memberId, memberEpoch }: MemberEpoch): number {

@@ -4,6 +4,7 @@ import type { GroupConfig } from '../config.ts';
 import type { ConsumerHeartbeatEvent, LeaveEvent } from '../events.ts';
 import type { ConsumerHeartbeatResponse, GroupResponse } from '../responses.ts';
 import {
+  type ClassicMemberMetadata,
   type ConsumerGroupSnapshot,
   type MemberMetadata,
   NEW_MEMBER,
@@ -18,16 +19,18 @@ import { byTopic, haveSameKeys, type PartitionId, partitionIds } from './partiti
 import { reconcile } from './reconciliation.ts';
 import { updateTargetAssignment } from './target-assignment.ts';
 
-interface Outcome {
+export interface Outcome<Response extends GroupResponse = GroupResponse> {
   readonly group: ConsumerGroupSnapshot;
-  readonly response: GroupResponse;
+  readonly response: Response;
 }
 
+/** `classic` is set if the heartbeat stands for a JoinGroup. */
 export function applyHeartbeat(
   before: ConsumerGroupSnapshot,
   event: ConsumerHeartbeatEvent,
   config: GroupConfig,
-): Outcome {
+  classic: ClassicMemberMetadata | null = null,
+): Outcome<ConsumerHeartbeatResponse> {
   const { memberId, memberEpoch } = event;
   const owned = event.topicPartitions && new Set(partitionIds(event.topicPartitions));
   const errorCode = validateMember(before, event, owned, config);
@@ -36,7 +39,7 @@ export function applyHeartbeat(
   if (memberEpoch === LEAVE_EPOCH) return { group: removeMember(before, memberId), response };
   if (memberEpoch === STATIC_LEAVE_EPOCH) return { group: leaveTemporarily(before, memberId), response };
 
-  const subscribed = updateRegex(updateMetadata(replaceStaticMember(before, event), event), event);
+  const subscribed = updateRegex(updateMetadata(replaceStaticMember(before, event), event, classic), event);
   const group = updateTargetAssignment(subscribed, event.clusterTopics, config.consumerAssignors);
   const member = group.members.get(memberId) ?? NEW_MEMBER;
   const current = reconcile(group, member, owned);
@@ -86,7 +89,11 @@ function validateMember(
   const predecessor = instanceId === null ? undefined : group.members.get(staticMemberId(group, instanceId) ?? '');
   if (predecessor !== undefined) {
     if (memberEpoch !== JOIN_EPOCH) return ErrorCode.FENCED_INSTANCE_ID;
-    return predecessor.current.memberEpoch === STATIC_LEAVE_EPOCH ? ErrorCode.NONE : ErrorCode.UNRELEASED_INSTANCE_ID;
+    // A static member with the classic protocol does not leave.
+    const { current, metadata } = predecessor;
+    return current.memberEpoch === STATIC_LEAVE_EPOCH || metadata.classicMemberMetadata !== null
+      ? ErrorCode.NONE
+      : ErrorCode.UNRELEASED_INSTANCE_ID;
   }
   if (memberEpoch !== JOIN_EPOCH) return ErrorCode.UNKNOWN_MEMBER_ID;
   return group.members.size < config.consumerMaxSize ? ErrorCode.NONE : ErrorCode.GROUP_MAX_SIZE_REACHED;
@@ -109,7 +116,11 @@ function replaceStaticMember(
   return member === undefined ? group : withMember(withoutMember(group, formerId), memberId, member);
 }
 
-function updateMetadata(group: ConsumerGroupSnapshot, event: ConsumerHeartbeatEvent): ConsumerGroupSnapshot {
+function updateMetadata(
+  group: ConsumerGroupSnapshot,
+  event: ConsumerHeartbeatEvent,
+  classicMemberMetadata: ClassicMemberMetadata | null,
+): ConsumerGroupSnapshot {
   const member = group.members.get(event.memberId) ?? NEW_MEMBER;
   const known = event.memberEpoch === JOIN_EPOCH ? NEW_MEMBER.metadata : member.metadata;
   const metadata: MemberMetadata = {
@@ -121,10 +132,11 @@ function updateMetadata(group: ConsumerGroupSnapshot, event: ConsumerHeartbeatEv
     subscribedTopicRegex: event.subscribedTopicRegex ?? known.subscribedTopicRegex,
     rebalanceTimeoutMs: event.rebalanceTimeoutMs < 0 ? known.rebalanceTimeoutMs : event.rebalanceTimeoutMs,
     serverAssignor: event.serverAssignor ?? known.serverAssignor,
+    classicMemberMetadata,
   };
   const differs = (fields: string[]): boolean =>
     JSON.stringify(metadata, fields) !== JSON.stringify(member.metadata, fields);
-  if (!differs(Object.keys(metadata))) return group;
+  if (classicMemberMetadata === null && !differs(Object.keys(metadata))) return group;
   const updated = withMember(group, event.memberId, { ...member, metadata });
   const affectsTargets =
     member === NEW_MEMBER || differs(['subscribedTopicNames', 'subscribedTopicRegex', 'serverAssignor']);

@@ -5,6 +5,7 @@ import { uniformAssignor } from './assignors/uniform.ts';
 import {
   type ClusterTopics,
   type ConsumerGroupSnapshot,
+  type SubscribedTopic,
   subscribedTopicNames,
   topicNamesOf,
   withNextEpoch,
@@ -21,14 +22,21 @@ export function updateTargetAssignment(
 ): ConsumerGroupSnapshot {
   const isAssigned = group.assignmentEpoch === group.groupEpoch;
   if (isAssigned && group.clusterTopics === clusterTopics) return group;
-  const topics = [...subscribedTopicNames(group)].sort().flatMap((topicName) => {
-    const topic = clusterTopics.get(topicName);
-    return topic === undefined ? [] : [{ topicId: topic.id, topicName, numPartitions: topic.partitions.length }];
-  });
+  const topics = subscribedTopics(group, clusterTopics);
   const hasSameTopics = JSON.stringify(topics) === JSON.stringify(group.topics);
   const updated = { ...group, clusterTopics, topics: hasSameTopics ? group.topics : topics };
   if (isAssigned && hasSameTopics) return updated;
   return assign(isAssigned ? withNextEpoch(updated) : updated, ASSIGNORS[electAssignor(group, assignors)]);
+}
+
+export function subscribedTopics(
+  group: ConsumerGroupSnapshot,
+  clusterTopics: ClusterTopics,
+): readonly SubscribedTopic[] {
+  return [...subscribedTopicNames(group)].sort().flatMap((topicName) => {
+    const topic = clusterTopics.get(topicName);
+    return topic === undefined ? [] : [{ topicId: topic.id, topicName, numPartitions: topic.partitions.length }];
+  });
 }
 
 /** Returns the assignor that the largest number of members prefer. The order of the config breaks ties. */

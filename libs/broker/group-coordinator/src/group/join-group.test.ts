@@ -184,6 +184,7 @@ describe('joining a group', () => {
     const metadata = Buffer.from('000000000000ffffffff', 'hex');
     const sentRequest = harness.sendRequest({
       type: 'join',
+      clusterTopics: new Map(),
       groupId: 'db-writer',
       memberId: '',
       groupInstanceId: null,

@@ -3,6 +3,7 @@
  * neither on the order of different keys nor on the records that compaction has removed (M6).
  */
 import { type RecordOf, type RecordSchema, splitPrefix } from '@seatlog/kafka-protocol';
+import { copyBytes } from '../byte-copy.ts';
 import {
   type ConsumerGroupMember,
   type ConsumerGroupSnapshot,
@@ -35,7 +36,8 @@ class LastValues<Value> {
     const { groupId, memberId, regularExpression } = this.format.key.decode(key, 0);
     const name = memberId ?? regularExpression ?? '';
     const values = this.of(groupId);
-    const content = value && splitPrefix(value);
+    // Decoded bytes are views, and the caller reuses its memory.
+    const content = value && splitPrefix(copyBytes(value));
     if (content === null) values.delete(name);
     else values.set(name, this.format.value.decode(content.body, content.prefix));
     if (values.size === 0) this.groups.delete(groupId);

@@ -52,6 +52,11 @@ export const consumerGroupFormats = {
     subscribedTopicRegex: nullableString,
     rebalanceTimeoutMs: int32,
     serverAssignor: nullableString,
+    classicMemberMetadata: field.struct(
+      '0+',
+      { sessionTimeoutMs: int32, supportedProtocols: field.array('0+', { name: string, metadata: field.bytes('0+') }) },
+      { nullable: '0+', default: null, tag: 0 },
+    ),
   }),
   assignmentEpoch: format(6, 'TargetAssignmentMetadata', groupKey, { assignmentEpoch: int32 }),
   target: format(7, 'TargetAssignmentMember', memberKey, { topicPartitions: field.array('0+', topicPartitions) }),

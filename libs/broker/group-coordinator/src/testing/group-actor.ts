@@ -65,6 +65,7 @@ export class GroupActor {
       protocolType: this.#options.protocolType ?? 'consumer',
       protocols: this.protocols.map((name) => ({ name, metadata })),
       reason: null,
+      clusterTopics: this.#harness.clusterTopics,
       uuid: this.#uuid(),
       requiresKnownMemberId: this.version >= 4,
       supportsSkippingAssignment: this.version >= 9,
@@ -109,6 +110,7 @@ export class GroupActor {
   heartbeat(): number | undefined {
     return this.#harness.sendRequest({
       type: 'heartbeat',
+      clusterTopics: this.#harness.clusterTopics,
       groupId: this.groupId,
       memberId: this.memberId,
       generationId: this.generationId,

@@ -2,6 +2,7 @@
 import type { CoordinatorRecord } from '@seatlog/kafka-protocol';
 import { ManualClock, SeededRandom } from '@seatlog/runtime/testing';
 import { defaultGroupConfig, type GroupConfig } from '../config.ts';
+import type { ClusterTopics } from '../consumer-group/consumer-group-snapshot.ts';
 import type { GroupEffect } from '../effects.ts';
 import type { GroupEvent, GroupRequest, GroupRequestBody, GroupRequestType, RequestToken } from '../events.ts';
 import { GroupCoordinatorShard } from '../group-coordinator-shard.ts';
@@ -28,6 +29,7 @@ export class GroupHarness {
   readonly log: CoordinatorRecord[] = [];
   readonly logLines: string[] = [];
   shard: GroupCoordinatorShard;
+  clusterTopics: ClusterTopics = new Map();
   #nextToken = 1;
   #responses = new Map<RequestToken, GroupResponse>();
   #timers = new Map<string, () => void>();

@@ -40,9 +40,9 @@ export const groupDefinitions = {
     ['uniform', 'range'],
   ),
   'group.consumer.migration.policy': oneOf(
-    ['disabled'],
-    'disabled',
-    'A group can change its protocol only while it has no members.',
+    ['bidirectional', 'upgrade', 'downgrade', 'disabled'],
+    'bidirectional',
+    'Directions in which a group with members can change its protocol. An upgrade is from classic to consumer.',
   ),
   'offset.metadata.max.bytes': int(4096, { min: 0 }, 'Maximum size of the metadata of a committed offset.'),
   'offsets.topic.num.partitions': int(50, { min: 1 }, 'Number of partitions of __consumer_offsets.'),

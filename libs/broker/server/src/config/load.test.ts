@@ -96,7 +96,7 @@ describe('loadConfig', () => {
     ['group.consumer.heartbeat.interval.ms', '100'],
     ['group.consumer.session.timeout.ms', '60001'],
     ['group.consumer.assignors', ','],
-    ['group.consumer.migration.policy', 'bidirectional'],
+    ['group.consumer.migration.policy', 'sideways'],
     ['group.coordinator.rebalance.protocols', 'consumer'],
   ])('rejects %s=%s and names the key', (name, text) => {
     expect(rejection({ [name]: text }).key).toBe(name);

@@ -100,6 +100,30 @@ describe('consumers with the consumer protocol', () => {
     expect(await cluster.wait(admin.listGroups())).toEqual([]);
   });
 
+  it.each(['range', 'cooperative-sticky'] as const)(
+    'M7: replace consumers with the assignor %s one by one, and are replaced by them',
+    async (assignor) => {
+      const admin = spawn().client.admin();
+      const classic = { groupProtocol: 'classic', assignors: [assignor], heartbeatIntervalMs: 200 } as const;
+      const members = [await join(classic), await join(classic)];
+      for (const options of [{}, {}, classic, classic]) {
+        const stopped = members.shift() as SimulatedMember;
+        await cluster.wait(stopped.consumer.close());
+        members.push(new SimulatedMember(spawn(), options));
+        await cluster.until(() => {
+          const owned = members.flatMap((member) => [...member.owned]);
+          expect(new Set(owned).size).toBe(owned.length);
+          return members.every((member) => member.owned.size === 1);
+        }, 'each member has a partition');
+        expect([stopped.error, stopped.events.filter((event) => event.startsWith('lost'))]).toEqual([null, []]);
+      }
+      await cluster.advance(2000);
+      await cluster.failOver(COORDINATOR);
+      expect(await cluster.wait(admin.listGroups())).toMatchObject([{ type: 'classic', state: 'Stable' }]);
+      expect(members.flatMap(({ events }) => events).join()).not.toContain('lost');
+    },
+  );
+
   it('fail with wrong options or a failing callback, and free their partitions', async () => {
     await expect(join({ sessionTimeoutMs: 9000 })).rejects.toThrow('sessionTimeoutMs does not apply');
     expect((await join({ remoteAssignor: 'other' })).error).toMatchObject({ code: 'UNSUPPORTED_ASSIGNOR' });

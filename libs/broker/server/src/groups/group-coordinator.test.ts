@@ -63,6 +63,7 @@ function setUp(overrides: Readonly<Record<string, string>> = {}) {
       protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
       reason: null,
       uuid: 'u',
+      clusterTopics: new Map(),
       requiresKnownMemberId: false,
       supportsSkippingAssignment: false,
     };
@@ -71,7 +72,7 @@ function setUp(overrides: Readonly<Record<string, string>> = {}) {
   };
   const heartbeat = () => {
     const responses: number[] = [];
-    const request = { groupId: GROUP, memberId: 'm', generationId: 1, groupInstanceId: null };
+    const request = { groupId: GROUP, memberId: 'm', generationId: 1, groupInstanceId: null, clusterTopics: new Map() };
     broker.groups.handleRequest('heartbeat', request, ({ errorCode }) => responses.push(errorCode));
     return responses;
   };
@@ -258,6 +259,7 @@ describe('coordinating the groups of a partition', () => {
       protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
       reason: null,
       uuid: 'u',
+      clusterTopics: new Map(),
       requiresKnownMemberId: false,
       supportsSkippingAssignment: false,
     };

@@ -21,6 +21,7 @@ export function groupSettings({ values }: BrokerConfig): GroupConfig {
     consumerHeartbeatIntervalMs: values['group.consumer.heartbeat.interval.ms'],
     consumerMaxSize: values['group.consumer.max.size'],
     consumerAssignors: values['group.consumer.assignors'],
+    consumerMigrationPolicy: values['group.consumer.migration.policy'],
   };
 }
 

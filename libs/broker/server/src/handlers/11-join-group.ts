@@ -11,22 +11,27 @@ const KNOWN_MEMBER_ID_FROM = 4;
 const NULLABLE_PROTOCOL_FROM = 7;
 const SKIPPED_ASSIGNMENT_FROM = 9;
 
-export const joinGroup = defineHandler(apis.joinGroup, ({ groups, random }) => (request, context, respond) => {
-  const { apiVersion } = context;
-  groups.handleRequest(
-    'join',
-    {
-      ...request,
-      clientId: context.clientId ?? '',
-      clientHost: `/${context.clientHost}`,
-      uuid: randomUuidText(random),
-      requiresKnownMemberId: apiVersion >= KNOWN_MEMBER_ID_FROM,
-      supportsSkippingAssignment: apiVersion >= SKIPPED_ASSIGNMENT_FROM,
+export const joinGroup = defineHandler(
+  apis.joinGroup,
+  ({ groups, metadata, random }) =>
+    (request, context, respond) => {
+      const { apiVersion } = context;
+      groups.handleRequest(
+        'join',
+        {
+          ...request,
+          clientId: context.clientId ?? '',
+          clientHost: `/${context.clientHost}`,
+          clusterTopics: metadata.image.topics,
+          uuid: randomUuidText(random),
+          requiresKnownMemberId: apiVersion >= KNOWN_MEMBER_ID_FROM,
+          supportsSkippingAssignment: apiVersion >= SKIPPED_ASSIGNMENT_FROM,
+        },
+        ({ type: _type, ...response }) =>
+          respond({
+            ...response,
+            protocolName: apiVersion >= NULLABLE_PROTOCOL_FROM ? response.protocolName : (response.protocolName ?? ''),
+          }),
+      );
     },
-    ({ type: _type, ...response }) =>
-      respond({
-        ...response,
-        protocolName: apiVersion >= NULLABLE_PROTOCOL_FROM ? response.protocolName : (response.protocolName ?? ''),
-      }),
-  );
-});
+);

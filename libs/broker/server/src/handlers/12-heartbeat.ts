@@ -2,6 +2,8 @@
 import { apis } from '@seatlog/kafka-protocol';
 import { defineHandler } from '../requests/handler.ts';
 
-export const heartbeat = defineHandler(apis.heartbeat, ({ groups }) => (request, _context, respond) => {
-  groups.handleRequest('heartbeat', request, ({ errorCode }) => respond({ errorCode }));
+export const heartbeat = defineHandler(apis.heartbeat, ({ groups, metadata }) => (request, _context, respond) => {
+  groups.handleRequest('heartbeat', { ...request, clusterTopics: metadata.image.topics }, ({ errorCode }) =>
+    respond({ errorCode }),
+  );
 });

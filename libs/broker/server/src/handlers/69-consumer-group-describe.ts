@@ -8,7 +8,7 @@ import { defineHandler } from '../requests/handler.ts';
 
 export type DescribedGroup = ResponseInput<typeof apis.consumerGroupDescribe>['groups'][number];
 
-const CONSUMER_MEMBER_TYPE = 1;
+const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const;
 
 export const consumerGroupDescribe = defineHandler(
   apis.consumerGroupDescribe,
@@ -19,7 +19,10 @@ export const consumerGroupDescribe = defineHandler(
         const { errorCode, group } = groups.describeConsumerGroup(groupId);
         if (errorCode !== ErrorCode.NONE) return failedDescription(groupId, errorCode);
         if (group === null) return failedDescription(groupId, ErrorCode.GROUP_ID_NOT_FOUND);
-        const members = group.members.map((member) => ({ ...member, memberType: CONSUMER_MEMBER_TYPE }));
+        const members = group.members.map((member) => ({
+          ...member,
+          memberType: member.classicMemberMetadata === null ? MemberType.CONSUMER : MemberType.CLASSIC,
+        }));
         return { ...group, ...operations, errorCode, groupId, members };
       };
       respond({ throttleTimeMs: 0, groups: request.groupIds.map(describe) });
