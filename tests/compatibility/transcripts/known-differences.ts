@@ -45,7 +45,7 @@ export const knownDifferences: Readonly<Record<string, ReasonsByStep>> = {
     'an unknown isolation level': 'treated as read_uncommitted; Kafka returns UNKNOWN_SERVER_ERROR',
   },
   'describing-configs': {
-    'the broker': 'broker configs are read-only',
+    'the broker': 'most broker configs are read-only',
   },
   'changing-configs': {
     'an unknown operation': 'the request is rejected with INVALID_REQUEST; Kafka returns UNKNOWN_SERVER_ERROR',

@@ -1,6 +1,6 @@
 /**
  * The broker's configuration: one frozen object, parsed at startup. Values have Kafka's config names and the types of
- * `definitions.ts`: `config.values['num.partitions']` is a number.
+ * `definitions.ts`: `config.values['num.partitions']` is a number. Changes at runtime are in `dynamic-config.ts`.
  */
 import type { BrokerConfigValues } from './definitions.ts';
 

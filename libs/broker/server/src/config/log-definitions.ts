@@ -19,9 +19,9 @@ export const logDefinitions = {
   'log.dirs': optionalString('Log directory. Only one directory is supported.'),
   'message.max.bytes': int(1_048_588, { min: 0 }, 'Maximum size of a record batch, after compression.'),
   'compression.type': oneOf(
-    ['producer'],
+    ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     'producer',
-    'Batches keep the compression of the producer. No other value is supported.',
+    'Codec of the stored batches. With producer, each batch keeps the one that it was sent with.',
   ),
   'log.segment.bytes': int(1_073_741_824, { min: 14 }, 'Maximum size of a segment.'),
   'log.roll.ms': optionalLong({ min: 1 }, 'Maximum age of the active segment before a new one is rolled.', [

@@ -11,6 +11,7 @@ import {
   listedSynonyms,
 } from './broker-config.ts';
 import { type BrokerConfigName, type BrokerConfigValues, brokerDefinitions } from './definitions.ts';
+import type { DynamicConfigs } from './dynamic-config.ts';
 import type { ConfigDefinition } from './value-types.ts';
 
 /** Broker config that provides the default, the type and the bounds of each topic config. */
@@ -49,6 +50,8 @@ export type TopicConfig = {
 export type TopicConfigOverrides = ReadonlyMap<string, string>;
 
 const topicConfigNames = Object.keys(brokerConfigNames) as readonly TopicConfigName[];
+
+const NO_THROTTLES = 'Replication cannot be throttled; reassign the partitions without --throttle.';
 
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
@@ -102,32 +105,64 @@ export interface TopicConfigProblem {
 
 export function checkTopicConfig(overrides: TopicConfigOverrides): TopicConfigProblem | null {
   for (const [name, text] of overrides) {
-    if (!isTopicConfigName(name)) return { name, message: `Unknown topic config name: ${name}` };
-    // The text is stored as it is, and other readers trim only ASCII spaces.
-    const parsed = /[^\t\n\r -~]/.test(text)
-      ? { problem: 'it has an invisible or non-ASCII character' }
-      : definitionOf(name).parse(text);
-    if ('problem' in parsed) {
-      return { name, message: `Invalid value ${text} for configuration ${name}: ${parsed.problem}` };
-    }
+    const message = isTopicConfigName(name) ? checkValue(name, definitionOf(name), text) : unknownName(name);
+    if (message !== null) return { name, message };
   }
   return null;
 }
 
+function unknownName(name: string): string {
+  return isThrottle(name) ? NO_THROTTLES : `Unknown topic config name: ${name}`;
+}
+
+function isThrottle(name: string): boolean {
+  return /^(leader|follower)\.replication\.throttled\.|^replica\.alter\.log\.dirs\.io\.max\./.test(name);
+}
+
+function checkValue(name: string, definition: ConfigDefinition<unknown>, text: string): string | null {
+  // The text is stored as it is, and other readers trim only ASCII spaces.
+  const parsed = /[^\t\n\r -~]/.test(text)
+    ? { problem: 'it has an invisible or non-ASCII character' }
+    : definition.parse(text);
+  return 'problem' in parsed ? `Invalid value ${text} for configuration ${name}: ${parsed.problem}` : null;
+}
+
+/** Returns the topic config whose default this broker config is. Only such broker configs can be altered. */
+export function topicConfigNameOf(brokerName: string): TopicConfigName | undefined {
+  return topicConfigNames.find((name) => brokerConfigNames[name] === brokerName);
+}
+
+/** Returns why a broker config cannot be set to this value while the broker runs, or null. */
+export function checkDynamicConfig(name: string, text: string): string | null {
+  const topicName = topicConfigNameOf(name);
+  if (topicName !== undefined) return checkValue(name, definitionOf(topicName), text);
+  if (isThrottle(name)) return NO_THROTTLES;
+  const instead = topicConfigNames.map(brokerChain).find((chain) => chain.some((each) => each === name))?.[0];
+  return `${name} cannot be changed at runtime; ${instead === undefined ? 'set it in server.properties and restart' : `set ${instead}`}.`;
+}
+
 /**
- * Returns the effective configs of a topic. Overrides that fail `checkTopicConfig` are replaced by the default of the
- * broker, because they can only come from a metadata log that another version wrote.
+ * Returns the effective configs of a topic. Invalid overrides and dynamic configs are replaced by the default of
+ * the broker, because they can only come from a metadata log that another version wrote.
  */
-export function topicConfigOf(broker: BrokerConfig, overrides: TopicConfigOverrides): TopicConfig {
+export function topicConfigOf(
+  broker: BrokerConfig,
+  overrides: TopicConfigOverrides,
+  dynamic: DynamicConfigs = [],
+): TopicConfig {
   const values: Record<string, unknown> = {};
   for (const name of topicConfigNames) {
-    const text = overrides.get(name);
+    const text = overrides.get(name) ?? dynamicDefaults(dynamic, name)[0]?.value ?? undefined;
     const parsed = text === undefined ? undefined : definitionOf(name).parse(text);
     values[name] = parsed && 'value' in parsed ? parsed.value : inheritedValue(broker, name);
   }
   // The cast is safe: each value was parsed by the definition of its own key, and each unset config has a synonym with
   // a default.
   return Object.freeze(values) as TopicConfig;
+}
+
+function dynamicDefaults(dynamic: DynamicConfigs, name: TopicConfigName): readonly ConfigSynonym[] {
+  return dynamic.filter((each) => each.name === brokerConfigNames[name]);
 }
 
 function inheritedSynonyms(broker: BrokerConfig, chain: readonly BrokerConfigName[]): readonly ConfigSynonym[] {
@@ -147,10 +182,14 @@ function inheritedText(broker: BrokerConfig, name: TopicConfigName, effective: C
   return String(inheritedValue(broker, name));
 }
 
-export function describeTopicConfig(broker: BrokerConfig, overrides: TopicConfigOverrides): readonly ConfigEntry[] {
+export function describeTopicConfig(
+  broker: BrokerConfig,
+  overrides: TopicConfigOverrides,
+  dynamic: DynamicConfigs = [],
+): readonly ConfigEntry[] {
   return topicConfigNames.map((name) => {
     const override = overrides.get(name);
-    const brokerSynonyms = inheritedSynonyms(broker, brokerChain(name));
+    const brokerSynonyms = [...dynamicDefaults(dynamic, name), ...inheritedSynonyms(broker, brokerChain(name))];
     const synonyms = [
       ...(override === undefined ? [] : [{ name, value: override, source: ConfigSource.DYNAMIC_TOPIC }]),
       ...listedSynonyms(brokerConfigNames[name], brokerSynonyms),

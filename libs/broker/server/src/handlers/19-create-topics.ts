@@ -6,6 +6,7 @@
 import { apis, ErrorCode, type ResponseInput } from '@seatlog/kafka-protocol';
 import { type CreatableTopicResult, createTopics as decideTopics } from '@seatlog/metadata-quorum';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import { type DynamicConfigs, dynamicConfigsOf } from '../config/dynamic-config.ts';
 import { describeTopicConfig } from '../config/topic-config.ts';
 import { defineAdministration } from '../controller/administration.ts';
 
@@ -16,7 +17,8 @@ export const createTopics = defineAdministration(apis.createTopics, (services) =
     (image) => decideTopics(image, request, services.topicCreation),
     (outcome) => {
       if (outcome.type === 'committed') {
-        respond({ topics: outcome.response.map((topic) => topicResult(services.config, topic)) });
+        const dynamic = dynamicConfigsOf(services.metadata.image, null);
+        respond({ topics: outcome.response.map((topic) => topicResult(services.config, dynamic, topic)) });
         return;
       }
       const { errorCode, message } = outcome;
@@ -27,12 +29,12 @@ export const createTopics = defineAdministration(apis.createTopics, (services) =
   );
 });
 
-function topicResult(config: BrokerConfig, topic: CreatableTopicResult): CreateTopicsResult {
+function topicResult(config: BrokerConfig, dynamic: DynamicConfigs, topic: CreatableTopicResult): CreateTopicsResult {
   const { configs, ...result } = topic;
   if (topic.errorCode !== ErrorCode.NONE) return { ...result, configs: [] };
   return {
     ...result,
-    configs: describeTopicConfig(config, configs).map(({ name, value, readOnly, source, isSensitive }) => ({
+    configs: describeTopicConfig(config, configs, dynamic).map(({ name, value, readOnly, source, isSensitive }) => ({
       name,
       value,
       readOnly,

@@ -7,8 +7,9 @@
  */
 import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
 import { configsOf, ResourceType, validateTopicName } from '@seatlog/metadata-quorum';
-import type { ConfigEntry } from '../config/broker-config.ts';
-import { describeTopicConfig } from '../config/topic-config.ts';
+import { type ConfigEntry, ConfigSource } from '../config/broker-config.ts';
+import { describeBrokerConfig, dynamicConfigsOf } from '../config/dynamic-config.ts';
+import { describeTopicConfig, topicConfigNameOf } from '../config/topic-config.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler } from '../requests/handler.ts';
 
@@ -38,18 +39,23 @@ function describeResource(services: BrokerServices, { resourceType, resourceName
   }
 }
 
-function describeTopic({ config, metadata: { image } }: BrokerServices, name: string): Lookup {
+function describeTopic({ config, metadata: { image, nodeId } }: BrokerServices, name: string): Lookup {
   const problem = validateTopicName(name);
   if (problem !== null) return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
   if (!image.topics.has(name)) return failed(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name} does not exist.`);
-  return found(describeTopicConfig(config, configsOf(image, ResourceType.TOPIC, name)));
+  return found(
+    describeTopicConfig(config, configsOf(image, ResourceType.TOPIC, name), dynamicConfigsOf(image, nodeId)),
+  );
 }
 
-function describeBroker({ config, metadata: { nodeId } }: BrokerServices, name: string): Lookup {
-  // Brokers are configured only by their own files, so there are no cluster-wide defaults.
-  if (name === '') return found([]);
-  if (name === String(nodeId)) return found(config.describe());
-  return failed(ErrorCode.INVALID_REQUEST, `Broker ${nodeId} can describe only its own configs.`);
+function describeBroker({ config, metadata: { image, nodeId } }: BrokerServices, name: string): Lookup {
+  const isCluster = name === '';
+  if (!isCluster && name !== String(nodeId)) {
+    return failed(ErrorCode.INVALID_REQUEST, `Broker ${nodeId} can describe only its own configs.`);
+  }
+  const dynamic = dynamicConfigsOf(image, isCluster ? null : nodeId);
+  const entries = describeBrokerConfig(config, dynamic, (each) => topicConfigNameOf(each) !== undefined);
+  return found(isCluster ? entries.filter(({ source }) => source === ConfigSource.DYNAMIC_DEFAULT_BROKER) : entries);
 }
 
 function found(entries: readonly ConfigEntry[]): Lookup {

@@ -1,6 +1,6 @@
 /**
- * AlterConfigs 0-2: replaces all configs of a topic; configs that are not listed return to their defaults. Superseded
- * by IncrementalAlterConfigs, but some clients still use it.
+ * AlterConfigs 0-2: replaces all configs of a topic or broker; configs that are not listed return to their defaults.
+ * Superseded by IncrementalAlterConfigs, but some clients still use it.
  */
 import { apis } from '@seatlog/kafka-protocol';
 import { legacyAlterConfigs } from '@seatlog/metadata-quorum';

@@ -1,7 +1,6 @@
 /**
- * IncrementalAlterConfigs 0-1: sets, deletes, appends to and subtracts from topic configs. They take effect before the
- * response is sent. Broker configs get INVALID_REQUEST, because they can be changed only in the brokers' configuration
- * files.
+ * IncrementalAlterConfigs 0-1: sets, deletes, appends to and subtracts from the configs of topics and brokers. They take
+ * effect before the response is sent.
  */
 import { apis } from '@seatlog/kafka-protocol';
 import { incrementalAlterConfigs as decideConfigs } from '@seatlog/metadata-quorum';

@@ -189,6 +189,35 @@ describe('IncrementalAlterConfigs', () => {
     });
   });
 
+  it('changes the defaults of topics, for one broker or for all', () => {
+    const { broker, describeOne } = setUp();
+    const sources = () =>
+      describeOne(ResourceType.TOPIC, 'a', ['segment.ms']).configs.map(({ value, configSource }) => [
+        value,
+        configSource,
+      ]);
+    expect(alter(broker, ResourceType.BROKER, '', 'log.roll.ms', 0, '9000')?.errorCode).toBe(ErrorCode.NONE);
+    expect(sources()).toEqual([['9000', 3]]);
+    alter(broker, ResourceType.BROKER, '1', 'log.roll.ms', 0, '5000');
+    expect(sources()).toEqual([['5000', 2]]);
+    expect(describeOne(ResourceType.BROKER, '').configs).toMatchObject([{ name: 'log.roll.ms', value: '9000' }]);
+    expect(describeOne(ResourceType.BROKER, '1', ['log.roll.ms']).configs).toMatchObject([
+      { value: '5000', readOnly: false },
+    ]);
+    for (const name of ['', '1']) alter(broker, ResourceType.BROKER, name, 'log.roll.ms', 1, null);
+    expect(sources()).toEqual([['604800000', 5]]);
+  });
+
+  it.each([
+    [ResourceType.BROKER, '1', 'min.insync.replicas', '2', '--entity-default'],
+    [ResourceType.BROKER, '', 'log.retention.hours', '1', 'set log.retention.ms'],
+    [ResourceType.BROKER, '', 'min.insync.replicas', '0', 'Invalid value'],
+    [ResourceType.BROKER, '1', 'leader.replication.throttled.rate', '1', '--throttle'],
+    [ResourceType.TOPIC, 'a', 'follower.replication.throttled.replicas', '0:1', '--throttle'],
+  ])('refuses resource %i "%s" with %s=%s, and says "%s"', (type, resource, name, value, advice) => {
+    expect(alter(setUp().broker, type, resource, name, 0, value)?.errorMessage).toContain(advice);
+  });
+
   it('returns an error for each resource when the metadata log cannot be written', () => {
     const { broker } = setUp();
     broker.metadata.failWith = { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: 'disk full' };

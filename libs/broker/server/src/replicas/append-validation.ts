@@ -1,4 +1,13 @@
-import { type BatchRules, errorByCode, ErrorCode, type RecordError, validateBatch } from '@seatlog/kafka-protocol';
+import {
+  type BatchRules,
+  Compression,
+  errorByCode,
+  ErrorCode,
+  MAX_EXPANSION,
+  type RecordError,
+  recompressBatch,
+  validateBatch,
+} from '@seatlog/kafka-protocol';
 import { isInternalTopic } from '@seatlog/metadata-quorum';
 import type { TopicConfig } from '../config/topic-config.ts';
 import type { Partition } from './partition.ts';
@@ -63,4 +72,19 @@ export function validateClientBatch(
   rules.allowZstd = allowZstd;
   rules.now = now;
   return validateBatch(batch, rules);
+}
+
+/** Returns a valid batch of a client in the codec of the topic. By default, that is the batch itself. */
+export function inTopicCodec({ config }: Partition, batch: Uint8Array): Uint8Array | AppendRejection {
+  const codec = config['compression.type'];
+  if (codec === 'producer') return batch;
+  const maxBytes = config['max.message.bytes'];
+  const stored = recompressBatch(
+    batch,
+    Compression[codec === 'uncompressed' ? 'none' : codec],
+    maxBytes * MAX_EXPANSION,
+  );
+  if (stored.length <= maxBytes) return stored;
+  const reason = `With compression.type=${codec} the batch has ${stored.length} bytes; the maximum is ${maxBytes}.`;
+  return { errorCode: ErrorCode.MESSAGE_TOO_LARGE, reason };
 }

@@ -15,6 +15,7 @@ import {
 } from '@seatlog/metadata-quorum';
 import type { Clock, Turns } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import { dynamicConfigsOf } from '../config/dynamic-config.ts';
 import { logConfigOf } from '../config/log-config.ts';
 import { type TopicConfig, topicConfigOf } from '../config/topic-config.ts';
 import type { Logger } from '../logger.ts';
@@ -153,11 +154,15 @@ export class BrokerMetadataPublisher {
       else if (partition === undefined) this.#scheduleLogChange(topic.name, after.index, false);
       else partition.applyMetadata(after, this.#topicConfig(image, topic.name));
     }
-    for (const { resourceType, resourceName } of changes.configs) {
-      if (resourceType !== ResourceType.TOPIC) continue;
-      const topic = image.topics.get(resourceName);
-      for (const { index } of topic?.partitions ?? []) {
-        replicas.partition(resourceName, index)?.updateConfig(this.#topicConfig(image, resourceName));
+    const haveDefaultsChanged = changes.configs.some(({ resourceType }) => resourceType === ResourceType.BROKER);
+    const reconfigured = haveDefaultsChanged
+      ? image.topics.keys()
+      : changes.configs.flatMap(({ resourceType, resourceName }) =>
+          resourceType === ResourceType.TOPIC ? [resourceName] : [],
+        );
+    for (const name of reconfigured) {
+      for (const { index } of image.topics.get(name)?.partitions ?? []) {
+        replicas.partition(name, index)?.updateConfig(this.#topicConfig(image, name));
       }
     }
     this.#changeLogs();
@@ -241,7 +246,11 @@ export class BrokerMetadataPublisher {
   #topicConfig(image: MetadataImage, topic: string): TopicConfig {
     let config = this.#topicConfigs.get(topic);
     if (config === undefined) {
-      config = topicConfigOf(this.#options.config, configsOf(image, ResourceType.TOPIC, topic));
+      config = topicConfigOf(
+        this.#options.config,
+        configsOf(image, ResourceType.TOPIC, topic),
+        dynamicConfigsOf(image, this.#options.nodeId),
+      );
       this.#topicConfigs.set(topic, config);
     }
     return config;

@@ -18,7 +18,7 @@ import { DelayedProduce, type ProduceOutcome } from '@seatlog/replication';
 import type { Cancel } from '@seatlog/runtime';
 import type { TopicConfig } from '../config/topic-config.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
-import { validateClientBatch, validateLeader } from './append-validation.ts';
+import { inTopicCodec, validateClientBatch, validateLeader } from './append-validation.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
 import { Partition } from './partition.ts';
 import type { PartitionContext } from './partition-context.ts';
@@ -272,19 +272,21 @@ export class ReplicaManager implements ReplicaService {
 
   #append(request: ProduceRequest, batchIndex: number, produce: DelayedProduce): void {
     const { acks, origin, allowZstd, batches, appendOptions } = request;
-    const { topic, partition: index, batch } = batches[batchIndex] ?? NO_BATCH;
+    const { topic, partition: index, batch: sent } = batches[batchIndex] ?? NO_BATCH;
     const partition = this.partition(topic, index);
     if (partition === undefined) {
       produce.rejected(batchIndex, this.#missingPartitionError(topic, index), null);
       return;
     }
-    const rejection =
+    const batch =
       (partition.isLeader && origin === 'client'
-        ? validateClientBatch(partition, batch, allowZstd, this.#options.clock.now())
-        : null) ?? validateLeader(partition, acks);
-    if (rejection !== null) {
-      this.#partitionContext.observer?.onRefused(partition, rejection.errorCode, acks);
-      produce.rejected(batchIndex, rejection.errorCode, rejection.reason, rejection.recordErrors);
+        ? validateClientBatch(partition, sent, allowZstd, this.#options.clock.now())
+        : null) ??
+      validateLeader(partition, acks) ??
+      (origin === 'client' ? inTopicCodec(partition, sent) : sent);
+    if (!(batch instanceof Uint8Array)) {
+      this.#partitionContext.observer?.onRefused(partition, batch.errorCode, acks);
+      produce.rejected(batchIndex, batch.errorCode, batch.reason, batch.recordErrors);
       return;
     }
     if (origin !== 'client') this.#write(partition, batch, { ...appendOptions, origin: 'broker' }, batchIndex, produce);

@@ -37,7 +37,7 @@ const MAX_SAFE_HIGH = 0x1f_ffff;
  * Maximum size of the decompressed records, as a multiple of `maxBatchBytes`. Without it, a batch of some kilobytes
  * could block the event loop for a tenth of a second.
  */
-const MAX_EXPANSION = 16;
+export const MAX_EXPANSION = 16;
 
 /** Maximum number of records that a response names. A compressed batch can contain a million invalid ones. */
 const MAX_RECORD_ERRORS = 10_000;
