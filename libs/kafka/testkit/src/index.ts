@@ -1,5 +1,5 @@
 /**
- * A real broker in memory, within the test process: no files, no sockets, no container.
+ * Real brokers in memory, within the test process: no files, no sockets, no container.
  *
  * ```ts
  * await using cluster = await createTestCluster({ topics: [{ name: 'orders', partitions: 3 }] });

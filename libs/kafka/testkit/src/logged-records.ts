@@ -32,10 +32,19 @@ type Partition = NonNullable<ReturnType<Replicas['partition']>>;
 const READ_BYTES = 1_048_576;
 const utf8 = new TextDecoder();
 
-export function loggedRecords(replicas: Replicas, topic: string, options: RecordsOptions = {}): LoggedRecord[] {
-  const partitions = [...replicas.partitions()].filter((partition) => partition.topic === topic);
-  if (partitions.length === 0) throw new Error(`topic ${topic} does not exist`);
-  return partitions
+/** Reads each partition from its leader. */
+export function loggedRecords(
+  brokers: readonly Replicas[],
+  topic: string,
+  options: RecordsOptions = {},
+): LoggedRecord[] {
+  const replicas = brokers.flatMap((broker) => [...broker.partitions()]).filter((replica) => replica.topic === topic);
+  if (replicas.length === 0) throw new Error(`topic ${topic} does not exist`);
+  return Array.from(Map.groupBy(replicas, ({ index }) => index).values(), (copies) => {
+    const leader = copies.length === 1 ? copies[0] : copies.find(({ isLeader }) => isLeader);
+    if (leader === undefined) throw new Error(`${topic}-${copies[0]?.index} has no leader`);
+    return leader;
+  })
     .sort((one, other) => one.index - other.index)
     .flatMap(options.isolationLevel === 'read_committed' ? readCommitted : readPartition);
 }

@@ -19,7 +19,7 @@ function examples(): [string, string][] {
 
 describe('the README examples', () => {
   it('are complete', () => {
-    expect(examples().map(([title]) => title)).toEqual(['Start', 'Inject faults', 'Control the time']);
+    expect(examples().map(([title]) => title)).toEqual(['Start', 'Inject faults', 'Control the time', 'Kill a leader']);
   });
 
   it.each(examples())('%s', async (_title, code) => {

@@ -7,11 +7,15 @@ export interface TestTopic {
   readonly name: string;
   /** Default 1. */
   readonly partitions?: number;
+  /** Default: the number of brokers. */
+  readonly replicationFactor?: number;
   /** Kafka's topic configs. */
   readonly configs?: Readonly<Record<string, string>>;
 }
 
 export interface TestClusterOptions {
+  /** With 3, topics are replicated, `min.insync.replicas` is 2, and a leader can fail over. Default 1. */
+  readonly brokers?: 1 | 3;
   /** Topics to create at startup. */
   readonly topics?: readonly TestTopic[];
   /** Broker configs, as in `server.properties`. Unknown names are rejected. */
@@ -72,10 +76,24 @@ export interface TestCluster extends AsyncDisposable, DeprecatedClusterMethods {
   records(topic: string, options?: RecordsOptions): LoggedRecord[];
   /**
    * Adds a hook for the requests of one API. Returns a function that removes it. If several hooks match, the first
-   * result other than `pass` applies. The cluster's own requests (`createTopic`) bypass all hooks.
+   * result other than `pass` applies. The cluster's own requests (`createTopic`, replication) bypass all hooks.
    */
   onRequest<Name extends ApiName>(api: Name, hook: RequestHook<Name> | HookResult): () => void;
-  /** Stops the broker and starts it again with the same disk and address. Hooks remain. */
+  /** Returns the node id of a partition's leader; null during an election. `partition` defaults to 0. */
+  leaderOf(topic: string, partition?: number): number | null;
+  /**
+   * Keeps the followers of all partitions from receiving records, until the returned function is called or a broker is
+   * killed or started. They stay in the ISR for `replica.lag.time.max.ms`.
+   */
+  holdReplication(): () => void;
+  /**
+   * Kills the broker that leads a partition, and resolves with its node id when the others have taken over. Requires
+   * `brokers: 3`, all of them running. `partition` defaults to 0.
+   */
+  killLeader(topic: string, partition?: number): Promise<number>;
+  /** Starts the killed broker, and resolves when it is in sync again. */
+  restartKilled(): Promise<void>;
+  /** Stops all brokers and starts them again with the same disks and addresses. Hooks remain. */
   restart(options?: RestartOptions): Promise<void>;
   close(): Promise<void>;
 }
