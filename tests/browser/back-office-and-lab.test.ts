@@ -17,6 +17,7 @@ import { Shop } from '../sale/faults/shop.ts';
 import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage } from './browser.ts';
 import { useConsoleStack } from './console-stack.ts';
+import { chooseSeats, pay, showToCamera } from './shop-page.ts';
 
 const orderOf = (shop: Shop, userId: string, seat: number, epoch: number): PlacedOrder => ({
   orderId: orderIdOf({ sessionId: userId, eventId: shop.eventId, idempotencyKey: 'key' }),
@@ -49,6 +50,47 @@ describe.runIf(hasBrowser)('the console', () => {
     for (const value of values)
       await producer.send({ topic: reservationEvents.name, key, value: JSON.stringify(value) });
   }
+
+  it('E9, E10, E11, E12: a ticket goes from the shop through the mailbox to the door, and an operator cancels it', async () => {
+    const { bookingApiUrl, operatorSecret, doorSecret } = system.stack.endpoints;
+    const name = '<u>Anna</u> Müller';
+    const shop = await openPage(`${bookingApiUrl}/hall/spring-gala`);
+    await chooseSeats(shop, 'D-5-1');
+    await shop.getByLabel('Name', { exact: true }).fill(name);
+    await shop.getByLabel('Email').fill('anna@example.org');
+    await pay(shop);
+    await shop.getByText(name).waitFor();
+    const picture = await shop.getByRole('img', { name: /^QR code/ }).screenshot();
+
+    const office = await system.open(`/mailbox#secret=${doorSecret}`);
+    await office.getByLabel('Operator secret').fill(operatorSecret);
+    await click(office, 'Continue');
+    await office.frameLocator('iframe').getByText(`Hello ${name},`).waitFor();
+
+    const door = await openPage(`${bookingApiUrl}/door#secret=${doorSecret}`, {
+      viewport: { width: 390, height: 780 },
+    });
+    await door.getByRole('button', { name: /^Spring Gala/ }).click();
+    expect(door.url()).not.toContain(doorSecret);
+    await showToCamera(door, picture);
+    const request = door.waitForRequest(/scans$/);
+    await click(door, 'Scan with the camera');
+    const { code } = (await request).postDataJSON();
+    await door.getByRole('heading', { name: 'Admitted' }).waitFor();
+    await click(door, 'Stop the camera');
+    await door.keyboard.type(`${code}\n`);
+    await door.getByRole('heading', { name: 'Already used' }).waitFor();
+    await expectAccessible(door);
+
+    await office.goto(`${system.url}/orders?search=muller`);
+    await office.getByRole('row', { name }).getByRole('link').click();
+    await click(office, 'Cancel and refund …');
+    await click(office, 'Cancel and refund €25');
+    await office.getByText(/Refund notice.*mailbox/).waitFor();
+    await shop.reload();
+    await shop.getByRole('heading', { name: /cancelled/ }).waitFor();
+    expect(await shop.getByRole('img', { name: /^QR code/ }).count()).toBe(0);
+  });
 
   it('shows the database behind the log while the worker is paused, and rebuilds the seat map', async () => {
     const { shop, page } = await openSale();

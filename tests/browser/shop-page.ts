@@ -78,3 +78,16 @@ export function recordPayButton(): void {
     if (buttons.some(({ textContent }) => textContent.startsWith('Pay'))) Reflect.set(window, 'hadPayButton', true);
   }).observe(document, { childList: true, subtree: true, characterData: true });
 }
+
+/** Replaces the camera of a page by a video of this picture. */
+export async function showToCamera(page: Page, picture: Buffer): Promise<void> {
+  await page.evaluate(
+    async (bytes) => {
+      const image = await createImageBitmap(new Blob([new Uint8Array(bytes)]));
+      const canvas = Object.assign(document.createElement('canvas'), { width: 640, height: 480 });
+      setInterval(() => canvas.getContext('2d')?.drawImage(image, 100, 100), 50);
+      navigator.mediaDevices.getUserMedia = async () => canvas.captureStream();
+    },
+    [...picture],
+  );
+}
