@@ -45,7 +45,11 @@ export function HallPage({ params }: { readonly params?: Readonly<Record<string,
   const shown = useRef<SeatingPlan | null>(null);
   if (plan.type === 'loaded') shown.current = plan.value;
   if (shown.current?.eventId !== eventId) shown.current = null;
-  if (plan.type === 'missing' && shown.current === null) return <NotFound text={shopTexts.eventNotFound} />;
+  // An event that is over still has a plan, for its tickets, but no states.
+  const mayBeOver = Date.parse(shown.current?.saleEndsAt ?? '') < Date.now();
+  const states = useLoaded(mayBeOver ? `${shop?.mapUrl}/halls/${eventId}/snapshot` : null);
+  const isOver = mayBeOver && states.type === 'missing';
+  if (isOver || (plan.type === 'missing' && shown.current === null)) return <NotFound text={shopTexts.eventNotFound} />;
   if (shop === null || shown.current === null || turn.type === 'asking') return <Skeleton />;
   return (
     <HallView
@@ -217,5 +221,5 @@ function Skeleton() {
 
 /** Names with long or many words need smaller letters next to the seat map. */
 function isLong(name: string): boolean {
-  return name.length > 20 || name.split(' ').some((word) => word.length > 7);
+  return name.length > 14 || name.split(' ').some((word) => word.length > 7);
 }
