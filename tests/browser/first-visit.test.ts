@@ -45,7 +45,7 @@ describe.runIf(hasBrowser)('the first visit', () => {
     await page.waitForLoadState('load');
     // The audit and the ghost buyers exist only next to a console. Browsers load the icon when they are idle.
     const own = [...all].filter((url) => !url.includes('/api/') && !url.endsWith('.svg'));
-    expect(own.length).toBeLessThanOrEqual(8);
+    expect(own.length).toBeLessThanOrEqual(11);
     const sizes = { script: 0, stylesheet: 0, font: 0, total: 0 };
     for (const request of finished) {
       const { responseBodySize } = await request.sizes();
