@@ -33,6 +33,17 @@ describe('outbox', () => {
   const remove = (claimant: string, messages: readonly OutboxMessage[]) =>
     deleteFromOutbox(fixture.database, claimant, ids(messages));
 
+  it('P3: claims from a large backlog, although the outbox was empty when it was analyzed', async () => {
+    const { database } = fixture;
+    const fill = sql`
+      INSERT INTO outbox (message_id, topic, record_key, payload)
+      SELECT gen_random_uuid(), 'payment-events', key::text, '{}' FROM generate_series(1, 20000) AS key`;
+    for (const statement of [fill, sql`DELETE FROM outbox`, sql`VACUUM (ANALYZE, TRUNCATE false) outbox`, fill]) {
+      await statement.execute(database);
+    }
+    expect(await claimOutbox(database, { claimant: 'relay', limit: 500, leaseMs: 1000 })).toHaveLength(500);
+  });
+
   it('returns messages in order, including all messages of a key, and deletes published ones', async () => {
     await put(fixture.database, 'a', 'b', 'a', 'c');
     const claimed = await claim('one');

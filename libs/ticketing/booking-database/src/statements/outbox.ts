@@ -79,6 +79,8 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
   const { claimant, limit, leaseMs } = options;
   const claimed = await inTransaction(database, async (transaction) => {
     await sql`SELECT pg_advisory_xact_lock(${CLAIM_LOCK})`.execute(transaction);
+    // No joins, only index probes. The outbox is usually empty when it is analyzed, so the planner would join a backlog
+    // with itself row by row.
     return sql<OutboxRow>`
       WITH heads AS (
         SELECT topic, record_key FROM outbox AS head
@@ -86,17 +88,20 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
           SELECT FROM outbox AS other
           WHERE other.topic = head.topic AND other.record_key = head.record_key
             AND (other.id < head.id OR other.claimed_until >= now())
+          OFFSET 0
         )
         ORDER BY head.id LIMIT ${limit}
       ), runs AS (
-        SELECT message.id FROM heads JOIN outbox AS message USING (topic, record_key)
+        SELECT message.id FROM heads CROSS JOIN LATERAL (
+          SELECT id FROM outbox WHERE topic = heads.topic AND record_key = heads.record_key OFFSET 0
+        ) AS message
         ORDER BY message.id LIMIT ${limit}
       )
       UPDATE outbox SET
         claimed_by = ${claimant},
         claimed_until = now() + ${leaseMs} * interval '1 millisecond',
         attempts = attempts + 1
-      WHERE id IN (SELECT id FROM runs)
+      WHERE id = ANY(ARRAY(SELECT id FROM runs))
       RETURNING id, message_id, topic, record_key, payload, attempts - 1 AS attempts, created_at,
                 trace_context`.execute(transaction);
   });

@@ -82,9 +82,10 @@ export async function readEventMoney(database: BookingDatabase, eventId: string)
     )
     SELECT
       (coalesce(sum(amount) FILTER (WHERE status = 'AUTHORIZED'), 0) + (
-        SELECT coalesce(sum(${orderTotal}), 0) FROM orders WHERE event_id = ${eventId} AND id IN (
+        SELECT coalesce(sum(${orderTotal}), 0) FROM (
           SELECT id FROM orders WHERE event_id = ${eventId} AND status IN ('PENDING', 'CONFIRMED')
-          EXCEPT SELECT order_id FROM of_event)
+          EXCEPT SELECT order_id FROM of_event
+        ) AS unrecorded CROSS JOIN LATERAL (SELECT seats FROM orders WHERE id = unrecorded.id OFFSET 0) AS orders
       ))::bigint AS authorized,
       coalesce(sum(amount) FILTER (WHERE status = 'CAPTURED'), 0)::bigint AS captured,
       coalesce(sum(refunded), 0)::bigint AS refunded,
