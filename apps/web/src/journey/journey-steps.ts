@@ -61,7 +61,7 @@ export function toDiagram(journey: Journey, isRefund: boolean): JourneyDiagram {
     const hop = find(what);
     if (hop === undefined) return [];
     const to = Math.max(0, endOf(hop));
-    const from = Math.min(hop.from ?? publishedAt, to);
+    const from = Math.max(0, Math.min(hop.from ?? publishedAt, to));
     const marks = what === 'publish' ? copies.map(endOf).filter((at) => at > from && at < to) : [];
     const notes = texts.notes(what, { journey, hop, copies, committed: find('offset-commit'), isRefund });
     return [
