@@ -20,6 +20,8 @@ const selected = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT
 const rounds = selected === fixedRounds && !isLongRun ? sampleOfRounds : selected;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
+/** The buyers may have finished by then. */
+const LATE_POINT = /draining|refund/;
 const TEST_OPTIONS = { timeout: 480_000 };
 
 /**
@@ -29,16 +31,34 @@ const TEST_OPTIONS = { timeout: 480_000 };
 const ALLOWED_FAILURES =
   / accepted, \d+ rejected as taken$| is REJECTED, expected CONFIRMED$|returned different reservations$|with other seats returned .*"accepted"/;
 
-describe('a running sale', () => {
+/** Every audit reads all earlier sales of its stack. */
+const ROUNDS_PER_STACK = 25;
+const stacks = [...Map.groupBy(rounds.entries(), ([index]) => Math.floor(index / ROUNDS_PER_STACK)).values()];
+
+const UNRELIABLE_PROVIDER = {
+  lostResponseShare: 0.03,
+  doubledWebhookShare: 0.3,
+  lateWebhookShare: 0.3,
+  missingWebhookShare: 0.3,
+  webhookDelayMs: 2000,
+  webhooksForRequests: true,
+  refundDelayMs: 200,
+};
+
+describe.each(stacks.map((ofStack) => ({ ofStack })))('a running sale', ({ ofStack }) => {
   let stack: SaleStack;
 
   beforeAll(async () => {
-    stack = await SaleStack.start();
+    stack = await SaleStack.start({
+      paymentSimulator: UNRELIABLE_PROVIDER,
+      // A static member gets its partitions back without waiting for the session of the killed process to end.
+      appEnvironment: { GROUP_INSTANCE_ID: 'only' },
+    });
   });
   afterAll(() => stack?.[Symbol.asyncDispose]());
   beforeEach(() => reportLogTails(() => stack.processes.values()));
 
-  for (const [index, round] of rounds.entries()) {
+  for (const [index, round] of ofStack) {
     const { victim, point } = round;
     const { label, rule, signal, locksMayBeLost } = victimPlan(victim);
     it(`${rule}: continues when ${label} is killed ${point} (round ${index + 1})`, TEST_OPTIONS, async () => {
@@ -57,10 +77,17 @@ describe('a running sale', () => {
       expect(report.refunded).toBe(report.cancelled + report.rejected + report.paidTwice);
       expect(report.cancelled).toBeGreaterThanOrEqual(saleSize.cancellations);
       expect(report.accepted).toBeGreaterThan(saleSize.buyers);
-      if (point !== 'while draining') expect(report.accepted).toBeGreaterThan(report.acceptedBefore);
+      if (!LATE_POINT.test(point)) expect(report.accepted).toBeGreaterThan(report.acceptedBefore);
       expect(report.lateRejections).toBe(report.rejected);
       expect(failures.filter((one) => !(locksMayBeLost && ALLOWED_FAILURES.test(one)))).toEqual([]);
       if (!locksMayBeLost) expect(report).toMatchObject({ rejected: 0, paidTwice: 0 });
     });
   }
+
+  it('P13: ends with money that adds up at the provider, and no open authorization', TEST_OPTIONS, async () => {
+    const { violations, money } = await stack.auditAfterReconciliation();
+    expect(violations).toEqual([]);
+    expect(money).toHaveLength(ofStack.length);
+    for (const { captured, refunded, sold } of money) expect([captured - refunded, refunded > 0]).toEqual([sold, true]);
+  });
 });

@@ -3,6 +3,7 @@
  * and the offsets of a group. If a point would pass too quickly, the processes that it depends on are paused (SIGSTOP)
  * until it is reached. They resume after the victim was killed.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@seatlog/local-stack';
 import type { ProcessName, SaleStack } from './sale-stack.ts';
 import { LOSERS, type RunningSale, saleSize } from './running-sale.ts';
@@ -19,6 +20,11 @@ const ROW_CHECKS = 10;
 const COUNT_ALL = 'SELECT count(*) FROM outbox';
 const COUNT_UNCLAIMED = 'SELECT count(*) FROM outbox WHERE claimed_by IS NULL';
 const COUNT_CLAIMED = 'SELECT count(*) FROM outbox WHERE claimed_until > now()';
+const CLAIMED_PAYMENTS = 'SELECT count(*) FROM payments WHERE claim IS NOT NULL';
+const COUNT_CAPTURING = `${CLAIMED_PAYMENTS} AND status = 'AUTHORIZED'`;
+const COUNT_REFUNDING = `${CLAIMED_PAYMENTS} AND refunds @> '[{"status": "REQUESTED"}]'`;
+/** Long enough to see a step in progress, and shorter than the timeout of a request. */
+const PROVIDER_LATENCY_MS = 300;
 
 const arrivals = {
   'after the first 202': (context) => untilReached(context, () => context.sale.accepted > 0),
@@ -52,6 +58,11 @@ const arrivals = {
     context.resume('outbox-relay');
     await untilReached(context, async () => (await context.stack.queryNumber(COUNT_CLAIMED)) > 0);
   },
+  'during 3-D Secure': (context) => untilReached(context, () => context.sale.cardBuyers.challenged > 0),
+  'while captures wait for the provider': (context) => holdAtProvider(context, COUNT_CAPTURING),
+  'between a capture and its record': (context) => holdAfterProvider(context, COUNT_CAPTURING),
+  'while refunds wait for the provider': (context) => holdAtProvider(context, COUNT_REFUNDING),
+  'between a refund and its record': (context) => holdAfterProvider(context, COUNT_REFUNDING),
   'while draining': async (context) => {
     await untilReached(context, () => context.sale.cancelled > 0);
     context.pause('outbox-relay');
@@ -82,6 +93,25 @@ export async function waitForCrashPoint(point: CrashPoint, stack: SaleStack, sal
     throw new Error(`crash point "${point}" was not reached`, { cause: error });
   }
   return resumeAll;
+}
+
+/** Slows the provider down until a step is in progress, and then pauses it. */
+async function holdAtProvider({ stack, pause }: CrashPointContext, countSteps: string): Promise<void> {
+  await untilStepInProgress(stack, countSteps);
+  pause('payment-simulator');
+}
+
+/** The provider executes the step, but the notifier does not get the response. */
+async function holdAfterProvider({ stack, pause }: CrashPointContext, countSteps: string): Promise<void> {
+  await untilStepInProgress(stack, countSteps);
+  pause('refund-notifier');
+  await sleep(PROVIDER_LATENCY_MS);
+}
+
+async function untilStepInProgress(stack: SaleStack, countSteps: string): Promise<void> {
+  await stack.configureProvider({ latencyMs: PROVIDER_LATENCY_MS });
+  await until('a step of a payment', async () => (await stack.queryNumber(countSteps)) > 0, { intervalMs: 5 });
+  await stack.configureProvider({ latencyMs: 0 });
 }
 
 function untilReached({ sale }: CrashPointContext, condition: () => boolean | Promise<boolean>): Promise<true> {

@@ -18,16 +18,21 @@ export const fixedRounds: readonly CrashRound[] = [
   { seed: 2, victim: 'reservation-worker', point: 'while the worker is behind' },
   { seed: 3, victim: 'booking-api', point: 'after the first 202' },
   { seed: 4, victim: 'outbox-relay', point: 'right after an outbox claim' },
-  { seed: 5, victim: 'refund-notifier', point: 'while draining' },
+  { seed: 5, victim: 'refund-notifier', point: 'between a refund and its record' },
   { seed: 6, victim: 'redis', point: 'while buyers compete for seats' },
   { seed: 7, victim: 'redis-emptied', point: 'while cancellations are in flight' },
   { seed: 8, victim: 'postgres', point: 'while the worker is behind' },
   { seed: 9, victim: 'broker', point: 'while cancellations are in flight' },
   { seed: 10, victim: 'reservation-worker', point: 'between rows and offset commit' },
   { seed: 11, victim: 'redis-failover', point: 'while cancellations are in flight' },
+  { seed: 12, victim: 'payment-simulator', point: 'while captures wait for the provider' },
+  { seed: 13, victim: 'payment-simulator', point: 'while refunds wait for the provider' },
+  { seed: 14, victim: 'refund-notifier', point: 'between a capture and its record' },
+  { seed: 15, victim: 'booking-api', point: 'during 3-D Secure' },
+  { seed: 16, victim: 'refund-notifier', point: 'while draining' },
 ];
 
-/** The rounds of `npm test`: one for each victim that ticketing-faults.test.ts does not kill. */
+/** The rounds of `npm test`: one for each victim that ticketing-faults.test.ts and money.test.ts do not kill. */
 export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) =>
   [1, 3, 5, 6, 8, 11].includes(seed),
 );

@@ -7,6 +7,8 @@ import { eventIdOf, seatLabelOf } from '@seatlog/booking';
 import { type JournalEntry, Journal } from '@seatlog/audit';
 import { Buyer, createSession, sessionIdOf } from '@seatlog/shop-client';
 import { planSmoke, type SmokeSize, TaskRunner } from '@seatlog/demo';
+import { until } from '@seatlog/local-stack';
+import { CardBuyers } from './card-buyers.ts';
 import { ImpatientApi } from './impatient-api.ts';
 import type { SaleStack } from './sale-stack.ts';
 
@@ -24,15 +26,27 @@ export const saleSize: SmokeSize = {
 export const LOSERS = saleSize.contests * (saleSize.buyersPerContest - 1);
 const CONNECTIONS = 64;
 const DISCONNECT_ONE_IN = 4;
+/** Seats of the card buyers: 6 for challenges, and 3 for each of 4 returns. */
+const CHALLENGES = 6;
+const CARD_SEATS = 18;
+const WEBHOOK_PATIENCE_MS = 3000;
 
 export class RunningSale {
   readonly eventId: string;
   readonly finished: Promise<void>;
+  readonly cardBuyers: CardBuyers;
   readonly #journal: SaleJournal;
   readonly #taskRunner: TaskRunner;
   #isFinished = false;
 
-  private constructor(eventId: string, journal: SaleJournal, taskRunner: TaskRunner, run: () => Promise<void>) {
+  private constructor(
+    eventId: string,
+    journal: SaleJournal,
+    taskRunner: TaskRunner,
+    cardBuyers: CardBuyers,
+    run: () => Promise<void>,
+  ) {
+    this.cardBuyers = cardBuyers;
     this.eventId = eventId;
     this.#journal = journal;
     this.#taskRunner = taskRunner;
@@ -50,13 +64,15 @@ export class RunningSale {
     const eventId = shop?.eventId ?? (await stack.putOnSale());
     const rows = await stack.rows('SELECT id FROM seats WHERE event_id = $1 ORDER BY id', [eventId]);
     const seatIds = rows.map(({ id }) => String(id));
+    const cardSeats = stack.endpoints.paymentSimulatorUrl === undefined ? [] : seatIds.splice(-CARD_SEATS);
     const { tasksByBuyer } = planSmoke(seatIds.slice(saleSize.buyers), saleSize, seed);
     const journal = new SaleJournal();
     const url = shop?.url ?? stack.endpoints.bookingApiUrl;
     const api = new ImpatientApi(url, CONNECTIONS, seed, DISCONNECT_ONE_IN);
     const leavingApi = new ImpatientApi(url, CONNECTIONS, seed, 1);
     const taskRunner = new TaskRunner(new Buyer(api, journal), eventId, eventId);
-    return new RunningSale(eventId, journal, taskRunner, async () => {
+    const cardBuyers = new CardBuyers(url, eventId);
+    return new RunningSale(eventId, journal, taskRunner, cardBuyers, async () => {
       const buyers = tasksByBuyer.map(async (tasks, buyer) => {
         const middle = Math.floor(tasks.length / 2);
         for (const task of tasks.slice(0, middle)) await taskRunner.run(task);
@@ -64,8 +80,8 @@ export class RunningSale {
         await orderAndLeave(leavingApi, journal, session, seatIds[buyer] ?? '');
         for (const task of tasks.slice(middle)) await taskRunner.run(task);
       });
-      await Promise.all(buyers);
-      await Promise.all([api.close(), leavingApi.close()]);
+      await Promise.all([...buyers, ...runCardBuyers(stack, cardBuyers, cardSeats)]);
+      await Promise.all([api.close(), leavingApi.close(), cardBuyers.close()]);
     });
   }
 
@@ -97,6 +113,23 @@ export class RunningSale {
   get cancelling(): number {
     return this.#journal.cancelled.size - this.#journal.seenCancelled.size;
   }
+}
+
+function runCardBuyers(stack: SaleStack, buyers: CardBuyers, seatIds: readonly string[]): readonly Promise<void>[] {
+  const settled = `SELECT count(*) FROM payments WHERE order_id = $1 AND status <> 'AUTHORIZED'`;
+  const isCaptured = async (orderId: string) => (await stack.queryNumber(settled, [orderId])) > 0;
+  // The API's timer would complete an order whose webhook is lost only later, possibly during the audit.
+  const waitForWebhook = (orderId: string) =>
+    until('a webhook', () => isCaptured(orderId), { timeoutMs: WEBHOOK_PATIENCE_MS }).catch(() => {});
+  return seatIds.flatMap((seatId, index) => {
+    if (index < CHALLENGES) return buyers.authenticate(seatId, index % 2 === 0 ? async () => {} : waitForWebhook);
+    if (index % 3 !== 0) return [];
+    return buyers.buyAndReturn(
+      seatIds.slice(index, index + 3),
+      index % 2 === 0 ? 'tok_ok' : 'tok_refund_pending',
+      isCaptured,
+    );
+  });
 }
 
 /** Orders one seat, because a crash can leave an order with several seats incomplete. It is then refunded. */

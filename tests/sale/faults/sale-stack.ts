@@ -197,6 +197,24 @@ export class SaleStack implements AsyncDisposable {
     }
   }
 
+  /**
+   * Call this after the last sale. Has the authorizations without an order cancelled now, and returns an audit that
+   * allows none to be open.
+   */
+  async auditAfterReconciliation(): Promise<AuditReport> {
+    const overrides = { PAYMENT_ORPHAN_AGE_MS: '1', PAYMENT_RECONCILE_INTERVAL_MS: '500', GROUP_INSTANCE_ID: 'last' };
+    const auditStrictly = async () => audit(await collectFacts({ ...this.endpoints, orphanGraceMs: 0 }, null));
+    await waitUntilIdle(this.endpoints);
+    const report = await auditStrictly();
+    if (report.ok) return report;
+    await this.startAnother('refund-notifier', 'refund-notifier-2', overrides);
+    return until('a clean audit', async () => {
+      await waitUntilIdle(this.endpoints);
+      const later = await auditStrictly();
+      return later.ok && later;
+    }).catch(auditStrictly);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([this.client.close(), this.#pool.end()]);
     await Promise.all(this.#additionalApps.map((server) => server.stop()));

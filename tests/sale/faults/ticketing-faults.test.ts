@@ -168,7 +168,8 @@ describe('F66: two relays at the same time', () => {
       other.process.kill('SIGSTOP');
       const seats = Array.from({ length: 12 }, (_, index) => index + 1);
       const guests = Promise.all(seats.map((seat) => shop.buyAndCancel(seat, ROUNDS_PER_SEAT)));
-      await until('a full outbox', async () => (await stack.queryNumber('SELECT count(*) FROM outbox')) > seats.length);
+      const refunds = `SELECT count(*) FROM outbox WHERE topic = 'refund-events'`;
+      await until('a full outbox', async () => (await stack.queryNumber(refunds)) > seats.length);
       // The first relay claims messages, but cannot publish them yet.
       pause('broker-1');
       resume('outbox-relay');

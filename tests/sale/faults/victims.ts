@@ -22,6 +22,7 @@ const plans = {
   'booking-api': { ...defaults, label: 'the booking API', rule: 'F64', process: 'booking-api' },
   'outbox-relay': { ...defaults, label: 'the relay', rule: 'F66', process: 'outbox-relay' },
   'refund-notifier': { ...defaults, label: 'the refund notifier', rule: 'T6', process: 'refund-notifier' },
+  'payment-simulator': { ...defaults, label: 'the payment provider', rule: 'P13', process: 'payment-simulator' },
   /** Keeps its append-only file, but may lose the commands that it acknowledged during the last sync. */
   redis: { ...defaults, label: 'Redis', rule: 'F62', process: 'redis', locksMayBeLost: true },
   'redis-emptied': {
