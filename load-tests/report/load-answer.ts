@@ -216,7 +216,8 @@ export function loadNotes({ plan }: RunSummary, { status, why, latencyMs, figure
   const isRough = count > 0 && count < MIN_P99_SAMPLES;
   const lateMs = figures['lateStartMs'] ?? 0;
   const aboutSpeed = [
-    lateMs > MAX_PUNCTUAL_MS && `A generator began ${ms(lateMs)} after --start-at, so the shop may not have had the full rate.`,
+    lateMs > MAX_PUNCTUAL_MS &&
+      `A generator began ${ms(lateMs)} after --start-at, so the shop may not have had the full rate.`,
     status === 'noisy' && `The speeds are too noisy to compare with other runs: ${why}.`,
     isRough && `p99 is rough, because it rests on fewer than ${formatNumber(MIN_P99_SAMPLES)} orders.`,
   ].filter((note) => note !== false);

@@ -124,7 +124,10 @@ function addSeries(shards: readonly ShardRun[]): SeriesPoint[] {
   const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
   const points = shards
     .flatMap(({ attempt, details }) =>
-      attempt.series.map((point) => ({ ...point, second: point.second + Math.round((details.beganAt - beganAt) / 1000) })),
+      attempt.series.map((point) => ({
+        ...point,
+        second: point.second + Math.round((details.beganAt - beganAt) / 1000),
+      })),
     )
     .sort((a, b) => a.second - b.second);
   return [...Map.groupBy(points, ({ second }) => second)].map(([second, same]) => {

@@ -82,7 +82,10 @@ export class SaleLoad implements AsyncDisposable {
     };
     const measurement = measurementOf(load);
     const startAt = this.#context.plan.load?.startAt;
-    const figures = { ...measurement.figures, ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }) };
+    const figures = {
+      ...measurement.figures,
+      ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }),
+    };
     return { ...measurement, figures, bottleneck: findBottleneck(measurementOf(limiting), usage), steps };
   }
 

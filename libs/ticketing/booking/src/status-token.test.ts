@@ -47,7 +47,10 @@ describe('status tokens', () => {
       expect([token[0], verifyStatusToken(token, SECRET)]).toEqual([String(version), order]);
       const { value } = reservationEvents;
       for (const event of reservationCancelledEvents(order, 0)) {
-        expect(value.decode(Buffer.from(String(value.encode(event))))).toMatchObject({ version, orderSeats: order.seats });
+        expect(value.decode(Buffer.from(String(value.encode(event))))).toMatchObject({
+          version,
+          orderSeats: order.seats,
+        });
       }
     }
   });
