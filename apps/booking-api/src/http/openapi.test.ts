@@ -53,6 +53,7 @@ describe('OpenAPI documentation', () => {
       'post /reservations/{token}/returns',
       'post /session',
       'post /waiting-room/{id}/place/renewal',
+      'post /reservations/{token}/returns',
       'put /events/{id}/basket',
       'put /waiting-room/{id}/place',
     ]);
@@ -83,6 +84,7 @@ describe('OpenAPI documentation', () => {
       'post /events/{id}/basket/best',
       'post /events/{id}/basket/extension',
       'post /events/{id}/reservations',
+      'post /reservations/{token}/returns',
       'put /events/{id}/basket',
     ]);
   });
