@@ -249,6 +249,20 @@ describe('a delayed Fetch', () => {
     expect(waiting('woken')).toBe(0);
   });
 
+  it('returns the records of all partitions that one Produce request has written', async () => {
+    await broker.createTopic('together', {}, 2);
+    const [reader, writer] = [await broker.connect(), await broker.connect()];
+    const response = reader.request(apis.fetch, 11, fetchRequest(11, 'together', [{}, {}], { maxWaitMs: 60_000 }));
+    await until(() => waiting('together') === 1, 'the fetch waits');
+    const partitionData = ['a', 'b'].map((value, index) => ({ index, records: batchOf({ values: [value] }) }));
+    await writer.request(apis.produce, 9, {
+      acks: 1,
+      timeoutMs: 5000,
+      topicData: [{ name: 'together', partitionData }],
+    });
+    expect((await response).responses[0]?.partitions.map(({ records }) => valuesIn(records))).toEqual([['a'], ['b']]);
+  });
+
   it('waits until it has minBytes', async () => {
     await broker.createTopic('gathering');
     const client = await broker.connect();

@@ -43,8 +43,7 @@ export const fetch = defineHandler(apis.fetch, (services) => {
     const names = topicNames(request, context.apiVersion, services.metadata.image);
     const params = readParams(request, context, services, sendfile);
     const delayedFetch = new DelayedFetch(
-      services.replicas,
-      services.timers,
+      services,
       requestedPartitions(request, names),
       params,
       {

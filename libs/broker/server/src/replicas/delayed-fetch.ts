@@ -7,7 +7,7 @@
  */
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { CONSUMER } from '@seatlog/replication';
-import type { Cancel, Timers } from '@seatlog/runtime';
+import type { Cancel, Timers, Turns } from '@seatlog/runtime';
 import type { ReadablePartition, FetchIsolation } from './readable-partition.ts';
 import {
   fetchPartition,
@@ -34,6 +34,7 @@ export interface FetchResult {
 export class DelayedFetch implements PartitionWatcher {
   readonly #replicas: ReplicaService;
   readonly #timers: Timers;
+  readonly #turns: Turns;
   readonly #partitions: readonly RequestedPartition[];
   readonly #params: ReadParams;
   readonly #limits: FetchLimits;
@@ -44,10 +45,10 @@ export class DelayedFetch implements PartitionWatcher {
   #readableBytes = 0;
   #initialSizes: number[] = [];
   #isWaiting = false;
+  #isReadScheduled = false;
 
   constructor(
-    replicas: ReplicaService,
-    timers: Timers,
+    { replicas, timers, turns }: { readonly replicas: ReplicaService; readonly timers: Timers; readonly turns: Turns },
     partitions: readonly RequestedPartition[],
     params: ReadParams,
     limits: FetchLimits,
@@ -55,6 +56,7 @@ export class DelayedFetch implements PartitionWatcher {
   ) {
     this.#replicas = replicas;
     this.#timers = timers;
+    this.#turns = turns;
     this.#partitions = partitions;
     this.#params = params;
     this.#limits = limits;
@@ -75,8 +77,14 @@ export class DelayedFetch implements PartitionWatcher {
     this.#stopWaiting();
   }
 
+  /** Reads after the current turn, so that one response has the records of all partitions that the turn changes. */
   dataAvailable(): void {
-    if (this.#isWaiting && this.#mayHaveMinBytes()) this.#readAgain();
+    if (this.#isReadScheduled) return;
+    this.#isReadScheduled = true;
+    this.#turns.defer(() => {
+      this.#isReadScheduled = false;
+      if (this.#isWaiting && this.#mayHaveMinBytes()) this.#readAgain();
+    });
   }
 
   changed(): void {
