@@ -14,6 +14,8 @@ export class ByteReader {
   readonly bytes: Uint8Array;
   #position: number;
   #end: number;
+  /** Shared, because most partitions of a fetch response have no records. */
+  #emptyView: Uint8Array | null = null;
   #elementBudget = MAX_ELEMENTS_PER_MESSAGE;
 
   constructor(bytes: Uint8Array, start = 0, end: number = bytes.length) {
@@ -117,6 +119,7 @@ export class ByteReader {
   view(count: number): Uint8Array {
     if (count < 0) throw negativeCount(count);
     const at = this.advance(count);
+    if (count === 0) return (this.#emptyView ??= this.bytes.subarray(at, at));
     return this.bytes.subarray(at, at + count);
   }
 

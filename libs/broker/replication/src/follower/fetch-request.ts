@@ -43,7 +43,10 @@ export function fetchRequest(
       topicId: group[0]?.identity.topicId,
       partitions: group.map(({ identity, position }) => ({
         partition: identity.partition,
-        ...position,
+        currentLeaderEpoch: position.currentLeaderEpoch,
+        fetchOffset: position.fetchOffset,
+        lastFetchedEpoch: position.lastFetchedEpoch,
+        logStartOffset: position.logStartOffset,
         partitionMaxBytes: settings.maxBytes,
       })),
     })),

@@ -28,7 +28,7 @@ import type { ClockReading } from '@seatlog/runtime';
 import { type TopicIdPartition, partitionName } from '../topic-id-partition.ts';
 import { type ReplicaLog, UNDEFINED_EPOCH } from '../replica-log.ts';
 import type { FetchedRecords, PartitionFetchState } from './fetch-state.ts';
-import { appendableBatches } from './fetched-batches.ts';
+import { appendableBatches, type FetchedBatches } from './fetched-batches.ts';
 import type { FollowerEffect } from './follower-effects.ts';
 import type { FetchedPartition, FetchPosition, FollowerEvent, LogWriteResult } from './follower-events.ts';
 import { truncationOffset } from './truncation.ts';
@@ -52,9 +52,12 @@ const METADATA_LAG_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
 const INITIAL_BACKOFF_MS = 50;
+const NO_BATCHES: FetchedBatches = { records: new Uint8Array(0), stoppedBy: null };
 
 export class PartitionFollower {
   readonly identity: TopicIdPartition;
+  /** Topic id and partition as one string, for maps. */
+  readonly key: string;
   readonly #log: ReplicaLog;
   readonly #fetchBackoffMs: number;
   #state: PartitionFetchState = { type: 'leaderless' };
@@ -67,6 +70,7 @@ export class PartitionFollower {
 
   constructor({ identity, log, fetchBackoffMs }: PartitionFollowerOptions) {
     this.identity = identity;
+    this.key = `${identity.topicId}:${identity.partition}`;
     this.#log = log;
     this.#fetchBackoffMs = fetchBackoffMs;
   }
@@ -231,8 +235,9 @@ export class PartitionFollower {
   }
 
   #handleBatches(response: FetchedPartition, now: ClockReading, effects: FollowerEffect[]): void {
-    const receivedBytes = response.records ?? new Uint8Array(0);
-    const { records, stoppedBy } = appendableBatches(receivedBytes, this.#leaderEpoch);
+    const receivedBytes = response.records ?? NO_BATCHES.records;
+    const { records, stoppedBy } =
+      receivedBytes.length === 0 ? NO_BATCHES : appendableBatches(receivedBytes, this.#leaderEpoch);
     // Ignore the offsets of a response with a later epoch, because this log has not been compared with that epoch.
     const { highWatermark, logStartOffset } = stoppedBy === 'later-epoch' ? this.#log : response;
     this.#leaderHighWatermark = highWatermark;

@@ -15,7 +15,7 @@ import { fetcherIdOf, fetcherName } from './fetcher-assignment.ts';
 import type { FetcherEffect, FetcherIdentity } from './fetcher-effects.ts';
 import type { FetchSettings } from './fetch-request.ts';
 import type { PartitionFollower } from './partition-follower.ts';
-import { type ReplicaFetchResponse, partitionKey, ReplicaFetcher } from './replica-fetcher.ts';
+import { type ReplicaFetchResponse, ReplicaFetcher } from './replica-fetcher.ts';
 
 export type FetcherManagerEvent =
   | { readonly type: 'follow'; readonly follower: PartitionFollower }
@@ -73,7 +73,7 @@ export class ReplicaFetcherManager {
       case 'unfollow':
         return this.#release(event.follower);
       case 'fetch-state-changed': {
-        const fetcher = this.#fetcherByPartition.get(partitionKey(event.follower));
+        const fetcher = this.#fetcherByPartition.get(event.follower.key);
         fetcher?.updateState(event.follower);
         return fetcher === undefined ? [] : [fetcher];
       }
@@ -100,15 +100,15 @@ export class ReplicaFetcherManager {
     if (follower.leaderId === NO_LEADER) return previousFetchers;
     const newFetcher = this.#fetcherFor(follower);
     newFetcher.add(follower);
-    this.#fetcherByPartition.set(partitionKey(follower), newFetcher);
+    this.#fetcherByPartition.set(follower.key, newFetcher);
     return [...new Set([...previousFetchers, newFetcher])];
   }
 
   #release(follower: PartitionFollower): readonly ReplicaFetcher[] {
-    const fetcher = this.#fetcherByPartition.get(partitionKey(follower));
+    const fetcher = this.#fetcherByPartition.get(follower.key);
     if (fetcher === undefined) return [];
     fetcher.remove(follower);
-    this.#fetcherByPartition.delete(partitionKey(follower));
+    this.#fetcherByPartition.delete(follower.key);
     return [fetcher];
   }
 

@@ -24,7 +24,8 @@ export type ReplicaFetchResponse = ResponseOf<typeof apis.fetch>;
 
 interface InFlightFetch {
   readonly requestId: number;
-  readonly pendingFollowers: Map<string, PartitionFollower>;
+  /** In request order. */
+  readonly followers: readonly PartitionFollower[];
 }
 
 export class ReplicaFetcher {
@@ -54,13 +55,13 @@ export class ReplicaFetcher {
   }
 
   add(follower: PartitionFollower): void {
-    this.#followers.set(partitionKey(follower), follower);
+    this.#followers.set(follower.key, follower);
     this.updateState(follower);
   }
 
   remove(follower: PartitionFollower): void {
     this.#writing.delete(follower);
-    if (this.#followers.get(partitionKey(follower)) === follower) this.#followers.delete(partitionKey(follower));
+    if (this.#followers.get(follower.key) === follower) this.#followers.delete(follower.key);
   }
 
   updateState(follower: PartitionFollower): void {
@@ -99,20 +100,18 @@ export class ReplicaFetcher {
     if (response.errorCode !== ErrorCode.NONE) {
       return this.handleFailure(requestId, errorByCode(response.errorCode).name, now, effects);
     }
-    const pendingFollowers = this.#endRequest(requestId);
-    if (pendingFollowers === null) return false;
+    const pendingFollowers = this.#endRequest(requestId)?.toReversed();
+    if (pendingFollowers === undefined) return false;
     for (const { topicId, partitions } of response.responses) {
       for (const response of partitions) {
-        const key = `${topicId}:${response.partitionIndex}`;
-        const follower = pendingFollowers.get(key);
+        const follower = takeFollower(pendingFollowers, topicId, response.partitionIndex);
         if (follower === undefined) continue;
-        pendingFollowers.delete(key);
-        if ((response.records?.length ?? 0) > 0) this.#moveToEnd(key, follower);
-        this.#notifyFollower(key, follower, { type: 'fetched', requestId, response }, now, effects);
+        if ((response.records?.length ?? 0) > 0) this.#moveToEnd(follower);
+        this.#notifyFollower(follower, { type: 'fetched', requestId, response }, now, effects);
       }
     }
-    for (const [key, follower] of pendingFollowers) {
-      this.#notifyFollower(key, follower, { type: 'fetch-failed', requestId }, now, effects);
+    for (const follower of pendingFollowers.toReversed()) {
+      this.#notifyFollower(follower, { type: 'fetch-failed', requestId }, now, effects);
     }
     return true;
   }
@@ -125,8 +124,8 @@ export class ReplicaFetcher {
       fetcher: this.identity,
       line: logLine('warn', `Fetch from broker ${this.identity.leaderId} failed: ${reason}`),
     });
-    for (const [key, follower] of pendingFollowers) {
-      this.#notifyFollower(key, follower, { type: 'fetch-failed', requestId }, now, effects);
+    for (const follower of pendingFollowers) {
+      this.#notifyFollower(follower, { type: 'fetch-failed', requestId }, now, effects);
     }
     return true;
   }
@@ -136,15 +135,15 @@ export class ReplicaFetcher {
     replica: { readonly brokerId: number; readonly brokerEpoch: number },
     now: ClockReading,
   ): ReplicaFetchRequest {
-    const includedFollowers = new Map<string, PartitionFollower>();
+    const followers: PartitionFollower[] = [];
     const fetchPartitions: FetchRequestPartition[] = [];
-    for (const [key, follower] of this.#followers) {
+    for (const follower of this.#followers.values()) {
       if (this.#dueAtMs(follower) > now.monotonicMs) continue;
       const position = follower.startFetch(requestId);
-      includedFollowers.set(key, follower);
+      followers.push(follower);
       fetchPartitions.push({ identity: follower.identity, position });
     }
-    this.#inFlight = { requestId, pendingFollowers: includedFollowers };
+    this.#inFlight = { requestId, followers };
     return fetchRequest(replica, fetchPartitions, this.#settings);
   }
 
@@ -153,28 +152,32 @@ export class ReplicaFetcher {
     return follower.leaderId === this.identity.leaderId ? follower.dueAtMs : Number.POSITIVE_INFINITY;
   }
 
-  #endRequest(requestId: number): Map<string, PartitionFollower> | null {
+  #endRequest(requestId: number): readonly PartitionFollower[] | null {
     const inFlight = this.#inFlight;
     if (inFlight?.requestId !== requestId) return null;
     this.#inFlight = null;
-    return inFlight.pendingFollowers;
+    return inFlight.followers;
   }
 
-  #moveToEnd(key: string, follower: PartitionFollower): void {
+  #moveToEnd(follower: PartitionFollower): void {
+    const { key } = follower;
     if (this.#followers.get(key) !== follower) return;
     this.#followers.delete(key);
     this.#followers.set(key, follower);
   }
 
   #notifyFollower(
-    key: string,
     follower: PartitionFollower,
     event: FollowerEvent,
     now: ClockReading,
     effects: FetcherEffect[],
   ): void {
-    for (const effect of follower.step(event, now)) effects.push({ type: 'follower', follower, effect });
-    if (this.#followers.get(key) === follower) this.updateState(follower);
+    const isOwn = this.#followers.get(follower.key) === follower;
+    for (const effect of follower.step(event, now)) {
+      // This fetcher reads the new state itself, which saves an event for each idle partition.
+      if (!isOwn || effect.type !== 'fetch-state-changed') effects.push({ type: 'follower', follower, effect });
+    }
+    if (isOwn) this.updateState(follower);
   }
 
   #armTimer(dueAtMs: number, now: ClockReading, effects: FetcherEffect[]): void {
@@ -184,6 +187,15 @@ export class ReplicaFetcher {
   }
 }
 
-export function partitionKey({ identity }: PartitionFollower): string {
-  return `${identity.topicId}:${identity.partition}`;
+/** Removes a follower from a list. The search starts at the end, where it is if the response has the request's order. */
+function takeFollower(
+  reversed: PartitionFollower[],
+  topicId: string,
+  partition: number,
+): PartitionFollower | undefined {
+  const index = reversed.findLastIndex(
+    ({ identity }) => identity.partition === partition && identity.topicId === topicId,
+  );
+  if (index < 0) return undefined;
+  return index === reversed.length - 1 ? reversed.pop() : reversed.splice(index, 1)[0];
 }

@@ -162,7 +162,9 @@ export class PartitionLeader {
       return effects;
     }
     this.#handle(event, now, effects);
-    if (!this.#hasResigned) this.#maybeIncrementLeaderHW(now, effects);
+    if (this.#hasResigned) return effects;
+    if (this.#highWatermark < this.#log.logEndOffset) this.#maybeIncrementLeaderHW(now, effects);
+    this.#completeDelayedOperations(effects);
     return effects;
   }
 
@@ -343,7 +345,6 @@ export class PartitionLeader {
       this.#highWatermark = newHighWatermark;
       effects.push({ type: 'update-high-watermark', highWatermark: newHighWatermark }, wakeFetches('high-watermark'));
     }
-    this.#completeDelayedOperations(effects);
   }
 
   /** R17: result of a produce request whose offset is below the high watermark. */

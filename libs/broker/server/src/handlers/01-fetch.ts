@@ -114,10 +114,12 @@ function topicNames(request: FetchRequest, apiVersion: number, image: MetadataIm
 }
 
 function requestedPartitions(request: FetchRequest, names: readonly (string | null)[]): readonly RequestedPartition[] {
-  return request.topics.flatMap(({ partitions }, index) => {
+  const all: RequestedPartition[] = [];
+  request.topics.forEach(({ partitions }, index) => {
     const topic = names[index] ?? null;
-    return topic === null ? [] : partitions.map((requested) => ({ topic, requested }));
+    if (topic !== null) for (const requested of partitions) all.push({ topic, requested });
   });
+  return all;
 }
 
 function responseOf(
@@ -171,7 +173,7 @@ function unknownTopic(apiVersion: number): number {
 function partitionResponse(index: number, fetch: PartitionFetchResult, isCommitted: boolean): PartitionResponse {
   const { partition, read, diverging, preferredReplica, errorCode } = fetch;
   if (errorCode !== ErrorCode.NONE || partition === undefined) return failure(index, errorCode);
-  return {
+  const response = {
     partitionIndex: index,
     errorCode,
     highWatermark: partition.highWatermark,
@@ -179,9 +181,9 @@ function partitionResponse(index: number, fetch: PartitionFetchResult, isCommitt
     logStartOffset: partition.logStartOffset,
     abortedTransactions: isCommitted ? (fetch.aborted ?? []) : null,
     records: read === null || read.sizeBytes === 0 ? EMPTY : read.records,
-    ...(diverging === null ? {} : { divergingEpoch: diverging }),
-    ...(preferredReplica === null ? {} : { preferredReadReplica: preferredReplica }),
+    preferredReadReplica: preferredReplica ?? -1,
   };
+  return diverging === null ? response : { ...response, divergingEpoch: diverging };
 }
 
 /** As in Kafka, an unknown topic has an empty list of aborted transactions, while other errors have null. */

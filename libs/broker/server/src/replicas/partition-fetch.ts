@@ -54,7 +54,8 @@ export function fetchPartition(
   try {
     const bound = validation.isolation;
     const read = partition.read(fetchOffset, {
-      ...limits,
+      maxBytes: limits.maxBytes,
+      minOneBatch: limits.minOneBatch,
       bound,
       regionAsChunk: params.regionAsChunk,
       hidesEmptyBatches: params.replicaId === CONSUMER,

@@ -38,7 +38,7 @@ import { DelayedOperations, type CompletionCallback } from './delayed-operations
 import { DelayedFetches } from './delayed-fetches.ts';
 
 const NOT_LEADER = -1;
-/** A consumer's fetch does not update the state of a replica, so no time is needed. */
+/** Only the first validation of a follower's fetch updates the state of a replica, so no other needs the time. */
 const NO_CLOCK_READING = { wallClockMs: 0, monotonicMs: 0 };
 
 export class Partition implements ReadablePartition, AssignedReplica {
@@ -133,7 +133,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
   }
 
   validateFetch(params: FetchParams, partition: FetchPartition, attempt: 'first' | 'again'): FetchValidation {
-    const now = params.replicaId === CONSUMER ? NO_CLOCK_READING : this.#now();
+    const now = params.replicaId === CONSUMER || attempt === 'again' ? NO_CLOCK_READING : this.#now();
     const { validation, effects } = this.#replica.validateFetch(params, partition, attempt, now);
     if (effects.length > 0) this.#context.effectQueue.run(() => this.#executeAll(effects));
     return validation;
@@ -145,7 +145,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
       upperBound: this.boundOf(options.bound),
       regionAsChunk: options.regionAsChunk,
       hidesEmptyBatches: options.hidesEmptyBatches,
-      ...(options.minOneBatch === undefined ? {} : { minOneBatch: options.minOneBatch }),
+      minOneBatch: options.minOneBatch ?? true,
     });
   }
 

@@ -38,9 +38,15 @@ export function compileReader(
   return evaluate(`${constants.join(' ')} return (reader) => { ${body} };`, given) as ReadStruct;
 }
 
+export function compileDefault(fields: readonly FieldCodec[]): () => StructValue {
+  const absentFields = fields.map((field): FieldCodec => ({ ...field, place: 'absent' }));
+  return compileReader(absentFields, null) as () => StructValue;
+}
+
 export function compileWriter(
   nonIgnorable: readonly FieldCodec[],
   inline: readonly FieldCodec[],
+  tagged: readonly FieldCodec[],
   check: (field: FieldCodec, value: unknown) => void,
   writeTags: ((writer: ByteWriter, value: StructValue) => void) | null,
 ): WriteStruct {
@@ -57,7 +63,10 @@ export function compileWriter(
     constants.push(`const c${place} = given[${place}];`);
     steps.push(`c${place}(writer, value[${JSON.stringify(field.name)}]);`);
   }
-  if (writeTags !== null) steps.push('writeTags(writer, value);');
+  if (writeTags !== null) {
+    const hasTags = tagged.map(({ name }) => `value[${JSON.stringify(name)}] !== undefined`).join(' || ') || 'false';
+    steps.push(`if (${hasTags}) writeTags(writer, value); else writer.unsignedVarint(0);`);
+  }
   return evaluate(`${constants.join(' ')} return (writer, value) => { ${steps.join(' ')} };`, given) as WriteStruct;
 }
 

@@ -9,7 +9,7 @@ import { ProtocolError } from '../protocol-error.ts';
 import type { StructCodec, StructValue } from './codec.ts';
 import { compileField, type FieldCodec } from './field-codec.ts';
 import type { Fields } from './field.ts';
-import { compileWhenHot, compileReader, compileWriter } from './compiled-codec.ts';
+import { compileWhenHot, compileDefault, compileReader, compileWriter } from './compiled-codec.ts';
 
 export function compileStruct(path: string, fields: Fields, version: number, isFlexible: boolean): StructCodec {
   const allFields = Object.entries(fields).map(([name, field]) => {
@@ -47,7 +47,15 @@ export function compileStruct(path: string, fields: Fields, version: number, isF
       for (const field of inline) field.write(writer, source[field.name]);
       if (isFlexible) writeOwnTags(writer, source);
     },
-    () => compileWriter(nonIgnorable, inline, ensureDefault, isFlexible ? writeOwnTags : null),
+    () => compileWriter(nonIgnorable, inline, tagged, ensureDefault, isFlexible ? writeOwnTags : null),
+  );
+  const createDefault = compileWhenHot<void, void, StructValue>(
+    () => {
+      const result: StructValue = { ...template };
+      for (const field of mutableDefaults) result[field.name] = field.createDefault();
+      return result;
+    },
+    () => compileDefault(allFields),
   );
 
   return {
@@ -55,11 +63,7 @@ export function compileStruct(path: string, fields: Fields, version: number, isF
     minEncodedBytes: inline.reduce((sum, field) => sum + field.minEncodedBytes, isFlexible ? 1 : 0),
     read,
     write,
-    createDefault: () => {
-      const result: StructValue = { ...template };
-      for (const field of mutableDefaults) result[field.name] = field.createDefault();
-      return result;
-    },
+    createDefault,
     isDefault: (value) =>
       allFields.every((field) => {
         const member = (value as StructValue)[field.name];
