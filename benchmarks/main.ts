@@ -3,8 +3,8 @@
  *
  *     npm run bench -- [name] [options]
  *
- * Without a name, runs all benchmarks. First prints the commit, the machine and the Node.js version. Each benchmark
- * ends with a JSON line. The exit code is 1 if a benchmark failed.
+ * Without a name, runs all benchmarks except `kafka`, which needs Java. First prints the commit, the machine and the
+ * Node.js version. Each benchmark ends with a JSON line. The exit code is 1 if a benchmark failed.
  */
 import { spawnSync } from 'node:child_process';
 import os from 'node:os';
@@ -22,6 +22,7 @@ const benchmarks = [
   'transactions',
   'rebalance',
   'followers',
+  'kafka',
   'accounting',
   'footprint',
   'database',
@@ -71,5 +72,6 @@ if (first !== undefined && !isKnown(first)) {
   process.exit(2);
 }
 printMachine();
-const outcomes = (first === undefined ? benchmarks : [first]).map((name) => runBenchmark(name, options));
+const selected = first === undefined ? benchmarks.filter((name) => name !== 'kafka') : [first];
+const outcomes = selected.map((name) => runBenchmark(name, options));
 process.exitCode = outcomes.every(Boolean) ? 0 : 1;

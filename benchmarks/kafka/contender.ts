@@ -1,0 +1,102 @@
+import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import { until } from '@seatlog/local-stack';
+import { cpuNanoseconds } from '../broker/process-cpu.ts';
+import { residentBytes } from '../footprint/resident-memory.ts';
+import { type Cluster, NODES } from './clusters.ts';
+import type { KafkaTools } from './kafka-tools.ts';
+import { runWorkload, type ToolResult, type Workload, WORKLOADS } from './workloads.ts';
+
+const PARTITIONS = 6;
+/** A topic is replaced before it exceeds this size, which bounds the disk space to three times as much per system. */
+const MAX_TOPIC_BYTES = 512 * 2 ** 20;
+
+export interface Round extends ToolResult {
+  /** Of all three brokers, per record. */
+  readonly cpuMicros: number;
+  /** Resident memory of all three brokers after the round. */
+  readonly memoryMiB: number;
+}
+
+/** A cluster with the one topic that the rounds use. */
+export class Contender {
+  readonly name: string;
+  readonly #cluster: Cluster;
+  readonly #tools: KafkaTools;
+  readonly #folder: string;
+  #topics = 0;
+  #topicBytes = 0;
+
+  constructor(cluster: Cluster, tools: KafkaTools, folder: string) {
+    this.name = cluster.name;
+    this.#cluster = cluster;
+    this.#tools = tools;
+    this.#folder = folder;
+  }
+
+  get #topic(): string {
+    return `bench-${this.#topics}`;
+  }
+
+  /** Creates the internal topics too, so that the followers fetch the same partitions whichever rows are selected. */
+  async start(): Promise<void> {
+    await this.#replaceTopic();
+    await this.#run({ ...WORKLOADS.transactions, records: 1 });
+    await this.#run({ ...WORKLOADS.consume, records: 1 });
+  }
+
+  /** Writes the records that a consuming row reads. */
+  async prepare({ producer, records, recordBytes }: Workload): Promise<void> {
+    if (producer !== undefined) return;
+    await this.#replaceTopic();
+    await this.#run({ ...WORKLOADS['acks-all'], records, recordBytes });
+  }
+
+  async measure(workload: Workload): Promise<Round> {
+    if (this.#topicBytes + writtenBytes(workload) > MAX_TOPIC_BYTES) await this.#replaceTopic();
+    const before = this.#sum(cpuNanoseconds);
+    const result = await this.#run(workload);
+    // With acks=1, the followers may still have work to do.
+    await this.#withClient((client) => this.#awaitFollowers(client));
+    const cpuMicros = (this.#sum(cpuNanoseconds) - before) / 1000 / workload.records;
+    return { ...result, cpuMicros, memoryMiB: this.#sum(residentBytes) / 2 ** 20 };
+  }
+
+  #run(workload: Workload): Promise<ToolResult> {
+    this.#topicBytes += writtenBytes(workload);
+    const { bootstrap } = this.#cluster;
+    return runWorkload(workload, { tools: this.#tools, bootstrap, topic: this.#topic, folder: this.#folder });
+  }
+
+  #replaceTopic(): Promise<void> {
+    return this.#withClient(async (client) => {
+      const admin = client.admin();
+      if (this.#topics > 0) await admin.deleteTopics([this.#topic]);
+      this.#topics += 1;
+      this.#topicBytes = 0;
+      const topic = { name: this.#topic, partitions: PARTITIONS, replicationFactor: NODES };
+      await until(`${this.name} creates a topic`, () => admin.createTopics([topic]).then(() => true), {
+        intervalMs: 500,
+      });
+      await this.#awaitFollowers(client);
+    });
+  }
+
+  /** Writes one record to each partition with acks=all. */
+  async #awaitFollowers(client: KafkaClient): Promise<void> {
+    const records = Array.from({ length: PARTITIONS }, (_, partition) => ({ partition, value: 'x' }));
+    await client.producer().sendAll(this.#topic, records);
+  }
+
+  async #withClient(action: (client: KafkaClient) => Promise<void>): Promise<void> {
+    await using client = createClient({ brokers: this.#cluster.bootstrap });
+    await action(client);
+  }
+
+  #sum(read: (processId: number) => number): number {
+    return this.#cluster.processIds.reduce((sum, processId) => sum + read(processId), 0);
+  }
+}
+
+function writtenBytes({ producer, records, recordBytes }: Workload): number {
+  return producer === undefined ? 0 : records * recordBytes;
+}

@@ -1,0 +1,60 @@
+/** The jars of Apache Kafka, and its command line tools. */
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, renameSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { repositoryRoot } from '@seatlog/local-stack';
+
+export const KAFKA_VERSION = '4.4.0';
+
+const JARS = path.join(repositoryRoot, '.cache', `kafka-${KAFKA_VERSION}`);
+export const CLASS_PATH = path.join(JARS, '*');
+
+export interface KafkaTools extends Disposable {
+  /** Runs the main method of a class, and returns its output. Throws if it fails. One call at a time. */
+  run(mainClass: string, args: readonly string[]): Promise<string>;
+}
+
+const isInstalled = (program: string): boolean => spawnSync(program, ['-version']).status === 0;
+
+/** Returns what must be installed first, or null. */
+export function missingProgram(): string | null {
+  if (!isInstalled('javac')) return 'a JDK, version 17 or later';
+  return existsSync(JARS) || isInstalled('mvn') ? null : 'Maven';
+}
+
+function downloadJars(): void {
+  console.log(`Downloading Apache Kafka ${KAFKA_VERSION} from Maven Central into ${JARS}`);
+  const partial = `${JARS}.partial`;
+  const pom = path.join(import.meta.dirname, 'pom.xml');
+  const properties = [`-Dkafka.version=${KAFKA_VERSION}`, `-DoutputDirectory=${partial}`];
+  const { status } = spawnSync('mvn', ['-B', '-q', '-f', pom, ...properties, 'dependency:copy-dependencies'], {
+    stdio: 'inherit',
+  });
+  if (status !== 0) throw new Error('Maven could not download Apache Kafka.');
+  renameSync(partial, JARS);
+}
+
+/** Downloads the jars on first use. */
+export function startKafkaTools(): KafkaTools {
+  if (!existsSync(JARS)) downloadJars();
+  // The tools format numbers according to the locale.
+  const options = ['-Xmx512M', '-XX:+UseParallelGC', '-Duser.language=en', '-Duser.country=US', '-cp', CLASS_PATH];
+  const jvm = spawn('java', [...options, path.join(import.meta.dirname, 'ToolRunner.java')], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const lines = createInterface({ input: jvm.stdout })[Symbol.asyncIterator]();
+  return {
+    async run(mainClass, toolArgs) {
+      jvm.stdin.write(`${[mainClass, ...toolArgs].join('\t')}\n`);
+      let output = '';
+      for (;;) {
+        const line = await lines.next();
+        if (line.value === 'exit 0') return output;
+        if (line.done === true || /^exit -?\d+$/u.test(line.value)) throw new Error(`${mainClass} failed:\n${output}`);
+        output += `${line.value}\n`;
+      }
+    },
+    [Symbol.dispose]: () => void jvm.kill('SIGKILL'),
+  };
+}

@@ -1,0 +1,89 @@
+/** The rows of the comparison, as calls of kafka-producer-perf-test and kafka-consumer-perf-test. */
+import { hash, randomUUID } from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { KafkaTools } from './kafka-tools.ts';
+
+export interface Workload {
+  /** Records per round. */
+  readonly records: number;
+  readonly recordBytes: number;
+  /** Options of the producer. Without them, the row consumes. */
+  readonly producer?: readonly string[];
+}
+
+const UNTHROTTLED = ['--throughput', '-1', '--command-property'];
+
+export const WORKLOADS = {
+  'acks-all': { records: 50_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all'] },
+  'acks-1': { records: 400_000, recordBytes: 100, producer: [...UNTHROTTLED, 'acks=1'] },
+  lz4: { records: 50_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all', 'compression.type=lz4'] },
+  transactions: {
+    records: 50_000,
+    recordBytes: 1024,
+    producer: ['--transaction-duration-ms', '100', ...UNTHROTTLED, 'acks=all'],
+  },
+  // The first records wait for the connections, so their latency is left out.
+  'fixed-rate': {
+    records: 3000,
+    recordBytes: 1024,
+    producer: ['--throughput', '1000', '--warmup-records', '500', '--command-property', 'acks=all'],
+  },
+  consume: { records: 300_000, recordBytes: 1024 },
+} as const satisfies Record<string, Workload>;
+
+export interface Target {
+  readonly tools: KafkaTools;
+  readonly bootstrap: string;
+  readonly topic: string;
+  /** For the files of payloads. */
+  readonly folder: string;
+}
+
+export interface ToolResult {
+  readonly recordsPerSecond: number;
+  /** null for a consumer, whose tool measures no latency. */
+  readonly p99Ms: number | null;
+}
+
+export function runWorkload(workload: Workload, target: Target): Promise<ToolResult> {
+  return workload.producer === undefined ? consume(workload, target) : produce(workload, target);
+}
+
+async function produce(workload: Workload, { tools, bootstrap, topic, folder }: Target): Promise<ToolResult> {
+  const { records, recordBytes, producer = [] } = workload;
+  const output = await tools.run('org.apache.kafka.tools.ProducerPerformance', [
+    ...['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', String(records)],
+    ...['--payload-file', payloadFile(folder, recordBytes), ...producer],
+  ]);
+  // With --warmup-records, a second summary covers only the later records.
+  const summaries = [...output.matchAll(/^(\d+)\D* records sent, ([\d.]+) records\/sec.* (\d+) ms 99th/gmu)];
+  if (Number(summaries[0]?.[1]) !== records) throw new Error(`Not all records were acknowledged:\n${output}`);
+  const [, , rate, p99] = summaries.at(-1) ?? [];
+  return { recordsPerSecond: Number(rate), p99Ms: Number(p99) };
+}
+
+/** The rate does not include the time to join the group. */
+async function consume({ records }: Workload, { tools, bootstrap, topic }: Target): Promise<ToolResult> {
+  const output = await tools.run('org.apache.kafka.tools.ConsumerPerformance', [
+    ...['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', String(records)],
+    ...['--group', randomUUID(), '--timeout', '60000', '--hide-header'],
+  ]);
+  const columns = output.trim().split('\n').at(-1)?.split(', ') ?? [];
+  if (!(Number(columns[4]) >= records)) throw new Error(`Not all records were consumed:\n${output}`);
+  return { recordsPerSecond: Number(columns[9]), p99Ms: null };
+}
+
+/** Text with random ids. The tool's own payloads cost more CPU time than sending them, and lz4 cannot compress them. */
+function payloadFile(folder: string, bytes: number): string {
+  const file = path.join(folder, `payloads-${bytes}.txt`);
+  if (existsSync(file)) return file;
+  const item = (seed: string): string => `{"order":"${hash('md5', seed)}","state":"confirmed","currency":"EUR"},`;
+  const payload = (line: number): string => {
+    let text = '';
+    while (text.length < bytes) text += item(`${line}-${text.length}`);
+    return text.slice(0, bytes);
+  };
+  writeFileSync(file, Array.from({ length: 1000 }, (_, line) => payload(line)).join('\n'));
+  return file;
+}
