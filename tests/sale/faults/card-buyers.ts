@@ -18,16 +18,16 @@ export class CardBuyers extends BookingApi {
     this.#eventId = eventId;
   }
 
-  /** Buys the seats, and returns the first one once `isCaptured` says so. */
+  /** Buys the seats, and returns the first one after `waitForCapture`. */
   async buyAndReturn(
     seatIds: readonly string[],
     cardToken: string,
-    isCaptured: (orderId: string) => Promise<boolean>,
+    waitForCapture: (orderId: string) => Promise<unknown>,
   ): Promise<void> {
     const { status, body } = await this.order(seatIds, cardToken);
     if (status !== 202) return;
     const statusUrl = String(body['statusUrl']);
-    await until('a capture', () => isCaptured(String(body['orderId'])), RETRY);
+    await waitForCapture(String(body['orderId']));
     await this.returnSeats(statusUrl, seatIds.slice(0, 1));
   }
 

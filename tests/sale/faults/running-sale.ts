@@ -30,6 +30,7 @@ const DISCONNECT_ONE_IN = 4;
 const CHALLENGES = 6;
 const CARD_SEATS = 18;
 const WEBHOOK_PATIENCE_MS = 3000;
+const CAPTURE_PATIENCE_MS = 10_000;
 
 export class RunningSale {
   readonly eventId: string;
@@ -121,13 +122,16 @@ function runCardBuyers(stack: SaleStack, buyers: CardBuyers, seatIds: readonly s
   // The API's timer would complete an order whose webhook is lost only later, possibly during the audit.
   const waitForWebhook = (orderId: string) =>
     until('a webhook', () => isCaptured(orderId), { timeoutMs: WEBHOOK_PATIENCE_MS }).catch(() => {});
+  // A crash point may pause the relay until the sale is over, and no capture leaves without it.
+  const waitForCapture = (orderId: string) =>
+    until('a capture', () => isCaptured(orderId), { timeoutMs: CAPTURE_PATIENCE_MS }).catch(() => {});
   return seatIds.flatMap((seatId, index) => {
     if (index < CHALLENGES) return buyers.authenticate(seatId, index % 2 === 0 ? async () => {} : waitForWebhook);
     if (index % 3 !== 0) return [];
     return buyers.buyAndReturn(
       seatIds.slice(index, index + 3),
       index % 2 === 0 ? 'tok_ok' : 'tok_refund_pending',
-      isCaptured,
+      waitForCapture,
     );
   });
 }
