@@ -162,8 +162,9 @@ describe('orders with a provider that has state, on two instances of the API', (
     first.publisher.outcomes.push('unknown');
     await reserve(first.app, { key });
     await provider.gateway.cancel({ reference: (await payments())[0]?.reference ?? '', idempotencyKey: key });
-    expect((await reserve(first.app, { key })).body['code']).toBe('PAYMENT_DECLINED');
+    expect((await reserve(first.app, { key })).body['code']).toBe('PAYMENT_UNAVAILABLE');
     expect([written(), await seatState()]).toEqual([[], { state: 'FREE' }]);
+    expect((await reserve(first.app, { key })).status).toBe(202);
   });
 
   it('P2: cancels the money of an attempt that was not written', async () => {

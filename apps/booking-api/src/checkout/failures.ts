@@ -57,6 +57,10 @@ export class CheckoutFailures {
         // The request that started a joined attempt may have paid with another card.
         if (failure.type === 'declined' && order.type === 'joined') return this.#keep(order, 'withdraw');
         await this.#release(order);
+        // We have cancelled the payment, and Redis has lost the release before that. The card is fine, so a retry succeeds.
+        if (failure.reason === 'cancelled' && order.request.command.resumption === undefined) {
+          return new BookingProblem('PAYMENT_UNAVAILABLE');
+        }
         this.logger.info({ orderId: order.orderId, reason: failure.reason }, 'payment declined');
         return paymentProblem(failure);
       case 'action-required':
