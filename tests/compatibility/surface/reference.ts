@@ -17,6 +17,10 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   WAITING_ROOM: 'The demo passes it to the booking API (default `auto`).',
   MAX_HELD_SEATS_PER_ADDRESS: 'The demo passes it to the booking API (default 48).',
   MAX_SEATS_PER_SESSION: 'The demo passes it to the booking API (default 12).',
+  SMTP_URL: 'The demo passes it to the notifier. Without it, mails go to the mailbox of the console.',
+  MAIL_FROM: 'The demo passes it to the notifier.',
+  PROTECT_CONSOLE: 'The demo passes it to the console.',
+  OPERATOR_SECRET: 'With it, `load --target` is exempt from the limits per address.',
   SEATLOG_LAB_DIR: 'Folder of the runs of `lab` and `load` (default `.data/lab`).',
   XDG_CACHE_HOME: 'Parent of the folder `seatlog`, to which an installed package downloads (default `~/.cache`).',
   SEATLOG_CLUSTER_ONLY:
