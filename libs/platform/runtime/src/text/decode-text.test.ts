@@ -90,3 +90,14 @@ it('terminalText escapes all that controls a terminal', () => {
   expect(terminalText('a\x1b[31m\n\x9b\u202eü')).toBe(String.raw`a\x1b[31m\n\x9b\u202e` + 'ü');
   expect(terminalLines('a\tb\r\n')).toBe('a\tb\\r\n');
 });
+
+it.for([
+  ['[\n1,\n2,\n]\n\n', 4],
+  ['{\n"a": “b”,\n"c": 1\n}', 2],
+  ['{\r\n"a": 1,\r\n"b": True\r\n}', 3],
+  ['{\n"a": tru\n}', 2],
+  ['// hall\n{\n}', 1],
+  ['{\n"a": [\n1,\n', 3],
+] as const)('names the line of the error in the JSON %j', ([json, line]) => {
+  expect(() => parseJson(json, 'f')).toThrow(`f, line ${line}: `);
+});

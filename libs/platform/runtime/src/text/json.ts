@@ -11,9 +11,31 @@ export function parseJson(text: string, source: string): unknown {
     return JSON.parse(json);
   } catch (error) {
     const [reason = '', position] = errorMessage(error).split(/ (?:in JSON )?at position (\d+)/);
-    const line = position === undefined ? '' : `, line ${json.slice(0, Number(position)).split('\n').length}`;
+    const end = position === undefined ? endOfValidStart(json.trimEnd()) : Number(position);
+    const line =
+      position === undefined && !json.includes('\n') ? '' : `, line ${json.slice(0, end).split('\n').length}`;
     const hint = 'JSON needs straight double quotes and decimal points, and has no comments or trailing commas';
     throw new InputError('INVALID_LINE', `${source}${line}: ${terminalText(reason)}`, hint);
+  }
+}
+
+/** `JSON.parse` has no position for an unexpected token or end. This bisection finds a position in the faulty line. */
+function endOfValidStart(json: string): number {
+  let [valid, faulty] = [0, json.length];
+  while (json.slice(valid, faulty - 1).includes('\n')) {
+    const middle = Math.floor((valid + faulty) / 2);
+    if (hasUnexpectedToken(json.slice(0, middle))) faulty = middle;
+    else valid = middle;
+  }
+  return valid;
+}
+
+function hasUnexpectedToken(json: string): boolean {
+  try {
+    JSON.parse(json);
+    return false;
+  } catch (error) {
+    return errorMessage(error).startsWith('Unexpected token');
   }
 }
 
