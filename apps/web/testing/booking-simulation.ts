@@ -123,9 +123,10 @@ export class BookingSimulation {
     };
   }
 
-  pickSeats(session: string, { keep = [], replace = [], token, ...wish }: BestSeatsRequest): BestSeats {
+  pickSeats(session: string, { keep = [], token, ...wish }: BestSeatsRequest): BestSeats {
     const { hall } = this.#options;
-    const isFree = (seat: number) => hall.stateOf(seat) === '.' || replace.includes(hall.layout.seatIdOf(seat));
+    const replaced = this.#basketOf(session)?.seats.filter((seatId) => !keep.includes(seatId)) ?? [];
+    const isFree = (seat: number) => hall.stateOf(seat) === '.' || replaced.includes(hall.layout.seatIdOf(seat));
     const picked = new SeatPicker(hall.layout).pick(wish, isFree);
     if (picked === null) throw new BookingError(409, 'NO_SEATS_AVAILABLE');
     const seats = [...keep, ...picked.seats.map((seat) => hall.layout.seatIdOf(seat))];

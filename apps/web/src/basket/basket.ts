@@ -318,9 +318,8 @@ export class Basket {
     const { hall, holds } = this.#options;
     const before = this.seats.peek();
     const replaced = before.filter((seat) => wish.section === undefined && !this.#isStanding(seat));
-    const toIds = (seats: readonly number[]) => seats.map((seat) => hall.layout.seatIdOf(seat));
-    const keep = toIds(before.filter((seat) => !replaced.includes(seat)));
-    const reply = await holds.pick({ ...wish, keep, replace: toIds(replaced), token: this.#token });
+    const keep = before.filter((seat) => !replaced.includes(seat)).map((seat) => hall.layout.seatIdOf(seat));
+    const reply = await holds.pick({ ...wish, keep, token: this.#token });
     if (this.#isClosed) return;
     const isSoldOut = reply?.ok === false && reply.problem?.code === 'NO_SEATS_AVAILABLE';
     if (reply?.ok === false && !isSoldOut && !this.#handleFailure(reply)) return pause(reply.retryAfterMs);

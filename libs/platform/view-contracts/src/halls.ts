@@ -126,8 +126,6 @@ export interface BestSeatsRequest {
   readonly section?: string | undefined;
   /** Seats of the basket that stay in it. */
   readonly keep?: readonly string[] | undefined;
-  /** Seats of the basket that may be picked again. */
-  readonly replace?: readonly string[] | undefined;
   readonly token?: string | undefined;
 }
 
