@@ -62,8 +62,9 @@ export function refundJourney({ timing, reservations, payment, cancellation, sea
   const ended = reservations.flatMap(({ endedAt }) => endedAt ?? []);
   const occurredAt = cancellation[0]?.occurredAt ?? reservations[0]?.occurredAt.getTime();
   if (occurredAt === undefined || ended.length < reservations.length) return toJourney(cancellation, hops, false);
-  const start = occurredAt - untilPublish;
   const endedAt = latest(ended);
+  // If the shop cancels, the rows change before there is a record.
+  const start = Math.min(occurredAt, endedAt) - untilPublish;
   hops.push({ what: 'row', at: endedAt - start, by: 'reservation-worker' });
   const refunded = reservations.flatMap(({ refundedAt }) => refundedAt ?? []);
   const isRefunded = refunded.length === reservations.length;

@@ -48,6 +48,14 @@ describe('the diagram of a journey', () => {
     expect(names(true)).toEqual(['Row in PostgreSQL', 'Outbox', 'Refund']);
   });
 
+  it('has a scale for the refund if no other step has a duration', () => {
+    const hops = [
+      { what: 'row' as const, at: 0, by: 'x' },
+      { what: 'refund' as const, from: 0, to: 198, by: 'x' },
+    ];
+    expect(toDiagram({ ...refundJourney(seats, false), hops }, true).ticks).toEqual([0, 50, 100, 150, 200, 250]);
+  });
+
   it('omits unknown hops', () => {
     const { hops, ...journey } = orderJourney(seats);
     const known = hops.filter(({ what }) => what === 'lock' || what === 'publish');

@@ -82,15 +82,16 @@ export function toDiagram(journey: Journey, isRefund: boolean): JourneyDiagram {
   const response = find('response');
   const shown = find(isRefund ? 'seat-free' : 'seat-map');
   const end = Math.max(0, ...lines.map(({ to }) => to));
+  const ownHops = hops.filter(({ what }) => !atProvider.has(what) && what !== 'refund-notice');
+  const ownEnd = Math.max(0, ...ownHops.map(endOf));
   return {
     steps: lines,
     respondedAt: response === undefined ? null : endOf(response),
     shownAt: shown === undefined ? null : endOf(shown),
     returned: (['refund', 'release'] as const).find((what) => find(what) !== undefined) ?? null,
     end,
-    ticks: ticksUpTo(
-      Math.max(0, ...hops.filter(({ what }) => !atProvider.has(what) && what !== 'refund-notice').map(endOf)),
-    ),
+    // If an event is cancelled, only the step at the provider has a duration.
+    ticks: ticksUpTo(ownEnd > 0 ? ownEnd : end),
   };
 }
 
