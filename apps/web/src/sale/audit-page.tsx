@@ -46,7 +46,7 @@ export function AuditPage() {
           name="late refusals"
           count={shown.lateRefusals}
           seatIds={[]}
-          meaning="Reservations that the API accepted and the database rejected. They are refunded, and do not fail the audit."
+          meaning="Reservations that the API accepted and the database rejected. They are not charged, and do not fail the audit."
         />
       </ul>
       <p>

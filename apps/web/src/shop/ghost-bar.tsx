@@ -108,7 +108,7 @@ function AuditStrip({ url, evidenceUrl }: AuditStripProps) {
           <a href={`${evidenceUrl}#${name}`}>
             {texts.audit[name]} <b>{formatNumber(audit.value?.[name] ?? 0)}</b>
           </a>
-          {name === 'lateRefusals' && texts.refunded}
+          {name === 'lateRefusals' && texts.notCharged}
         </li>
       ))}
     </ul>

@@ -50,5 +50,5 @@ export const shopTexts = {
   passed: 'Audit passed',
   failed: 'Audit failed',
   audit: { oversold: 'oversold', lost: 'lost', duplicated: 'duplicated', lateRefusals: 'late refusals' },
-  refunded: '(refunded)',
+  notCharged: '(not charged)',
 };
