@@ -66,7 +66,7 @@ function CrowdButton({ url }: { readonly url: string }) {
     while (isArriving.peek()) {
       const reply = await sendRequest<GhostCrowd>(url, { method: 'PUT' });
       isArriving.value = reply.ok && !reply.value.hasArrived;
-      if (reply.ok && reply.value.hasArrived) location.assign(`/hall/${reply.value.eventId}/queue`);
+      if (reply.ok && reply.value.hasArrived) await queueAtTheEnd(reply.value.eventId);
       else await pause(CROWD_INTERVAL_MS);
     }
   };
@@ -75,6 +75,14 @@ function CrowdButton({ url }: { readonly url: string }) {
       {isArriving.value ? texts.crowdArrives : texts.crowd}
     </button>
   );
+}
+
+/** The visitor was there before the crowd, and so has one of the first places (L16). */
+async function queueAtTheEnd(eventId: string): Promise<void> {
+  const place = `/waiting-room/${eventId}/place`;
+  await sendRequest(place, { method: 'DELETE' });
+  await sendRequest(`${place}/renewal`, { method: 'POST' });
+  location.assign(`/hall/${eventId}/queue`);
 }
 
 interface AuditStripProps {
