@@ -10,7 +10,9 @@ import { readDemoEvents } from '@seatlog/event-files';
 import { createClient } from '@seatlog/kafka-client';
 import { readCalibration, RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
 import { query, repositoryRoot, type Stack } from '@seatlog/local-stack';
+import { HallLayout } from '@seatlog/seating-plans';
 import { testServices } from '@seatlog/test-services';
+import { type SeatingPlan, seatIdsOf, seatingPlanSchema } from '@seatlog/view-contracts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { audit, type AuditFacts, checkAcceptance, collectFacts, readJournal, waitUntilIdle } from '@seatlog/audit';
 import { startTicketing } from '@seatlog/ticketing-stack';
@@ -29,6 +31,20 @@ const WITHOUT_RETENTION = {
 const POSTPONE_EVENTS = `
   UPDATE events SET starts_at = '2999-01-01', sale_ends_at = '2999-01-01', refundable_until = '2999-01-01'`;
 
+/** The sections of the seating plan that the releases without event files made of their rows. */
+function sectionsOf({ tables }: DatabaseDump, eventId: string): SeatingPlan['sections'] {
+  const described = (tables['events']?.find(({ id }) => id === eventId)?.['sections'] ?? []) as { name: string }[];
+  const seats = (tables['seats'] ?? []).filter((seat) => seat['event_id'] === eventId);
+  return [...Map.groupBy(seats, (seat) => String(seat['section']))].map(([name, ofSection]) => ({
+    ...described.find((section) => section.name === name),
+    name,
+    price: Number(ofSection[0]?.['price']),
+    rows: [...Map.groupBy(ofSection, (seat) => Number(seat['row_name']))]
+      .sort(([a], [b]) => a - b)
+      .map(([row, { length }]) => ({ name: String(row), from: 1, count: length })),
+  }));
+}
+
 it('has the data of every release in the changelog', () => {
   const changelog = readFileSync(join(repositoryRoot, 'CHANGELOG.md'), 'utf8');
   const releases = [...changelog.matchAll(/^## \[?([\w.-]+)/gm)].map(([, name = '']) => name);
@@ -39,6 +55,7 @@ describe.for(listReleases())('the data of release %s', (release) => {
   const resources = new AsyncDisposableStack();
   let folder: string;
   let expected: Expected;
+  let dump: DatabaseDump;
   let missingRows: readonly string[];
   let stack: Stack;
   let api: string;
@@ -50,7 +67,7 @@ describe.for(listReleases())('the data of release %s', (release) => {
     unpack(release, folder);
     expected = readJson(folder, 'expected.json') as Expected;
     const { databaseUrl, redisUrl } = resources.use(await testServices());
-    const dump = readJson(folder, 'database.json') as DatabaseDump;
+    dump = readJson(folder, 'database.json') as DatabaseDump;
     await restoreDatabase(databaseUrl, dump);
     await restoreRedis(redisUrl, readJson(folder, 'redis.json') as RedisDump);
     // The rows are compared before the services run, because these complete orders and delete old rows.
@@ -89,11 +106,29 @@ describe.for(listReleases())('the data of release %s', (release) => {
     expect([stored.length, waitingRoom.length]).toEqual([recordsOf('simulated-payments'), recordsOf('waiting-room')]);
   });
 
-  it('has the same halls', async () => {
+  it('has the same halls, as test events', async () => {
     const halls = expected.events.map(({ eventId, seats, priceFrom }) =>
-      expect.objectContaining({ eventId, seats, priceFrom }),
+      expect.objectContaining({ eventId, seats, priceFrom, test: true }),
     );
     await expect.poll(async () => (await send(`${api}/events`)).body).toEqual(expect.arrayContaining(halls));
+  });
+
+  it('has every seat at its place on the map, with its price', async () => {
+    const seatsOf = (plan: SeatingPlan) => {
+      const layout = new HallLayout(plan);
+      return seatIdsOf(plan).map((id, seat) => {
+        const { label, section } = layout.rowOf(seat);
+        return [id, section.label, label, layout.labelOf(seat), layout.priceOf(seat), layout.positionOf(seat)];
+      });
+    };
+    for (const { eventId } of expected.events) {
+      const url = `${stack.endpoints.apps['seat-projector']}/halls/${eventId}`;
+      await expect.poll(async () => (await send(url)).status).toBe(200);
+      const plan = seatingPlanSchema.parse((await send(url)).body);
+      const { revision, name, startsAt, currency, seats } = plan;
+      const stored = { eventId, revision, name, startsAt, currency, seats, sections: sectionsOf(dump, eventId) };
+      expect(seatsOf(plan)).toEqual(seatsOf(stored));
+    }
   });
 
   it('has its unfinished orders and cancellations completed', async () => {
@@ -121,6 +156,17 @@ describe.for(listReleases())('the data of release %s', (release) => {
       return ((await response.json()) as { orders: number }[]).reduce((sum, { orders }) => sum + orders, 0);
     };
     await expect.poll(countedOrders).toBe(facts.database.orders.length);
+  });
+
+  it('has tickets that the door admits once', async () => {
+    const [url] = Object.entries(expected.statuses).findLast(([, status]) => status === 'CONFIRMED') ?? [];
+    const [ticket] = (await send(`${api}${url}/tickets`)).body['tickets'] as { code: string }[];
+    const headers = { authorization: `Bearer ${stack.endpoints.doorSecret}`, 'content-type': 'application/json' };
+    const scan = async (scanId: string) => {
+      const body = JSON.stringify({ code: ticket?.code, scanId });
+      return (await send(`${api}/door/events/${EVENT}/scans`, 'POST', { headers, body })).body['result'];
+    };
+    expect([await scan('first-scan'), await scan('second-scan')]).toEqual(['ADMITTED', 'ALREADY_ADMITTED']);
   });
 
   it('has sessions, idempotency keys, seat locks and tokens that still work', async () => {
