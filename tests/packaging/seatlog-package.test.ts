@@ -1,5 +1,5 @@
 /** Installs the `seatlog` package outside of the checkout, and runs the smoke sale from it. Requires built apps. */
-import { cpSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
@@ -47,6 +47,20 @@ it('has no sources, and needs only native packages, in the versions that the wor
 
 it('has the experiments of the lab', async () => {
   expect((await seatlog('lab', 'list')).stdout).toContain('acks-price');
+});
+
+it('writes an event file with its schema', async () => {
+  await seatlog('events', 'init');
+  expect(readdirSync(work)).toEqual(expect.arrayContaining(['event.schema.json', 'my-event.yaml']));
+});
+
+it("can load all that its programs import on demand, such as Stripe's SDK", async () => {
+  const folder = join(installed, 'dist/seatlog');
+  const imports = globSync(join(folder, '*.js')).flatMap(
+    (file) => readFileSync(file, 'utf8').match(/\bimport\("\.\/[^"]+\.js"\)/g) ?? [],
+  );
+  expect(imports.join()).toContain('stripe-gateway');
+  await runIn(folder, process.execPath, ['--eval', [...new Set(imports)].map((call) => `await ${call}`).join(';')]);
 });
 
 describe('the smoke sale on brokers with TLS, SCRAM and ACLs', () => {
