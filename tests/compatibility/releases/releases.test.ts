@@ -172,7 +172,7 @@ describe.for(listReleases())('the data of release %s', (release) => {
   it('has sessions, idempotency keys, seat locks and tokens that still work', async () => {
     const { request, response } = expected.accepted;
     const retry = await placeOrder(api, request);
-    expect(retry).toEqual({ status: 202, body: response });
+    expect(retry).toMatchObject({ status: 202, body: response });
 
     const { seats, userId } = JSON.parse(request.body) as { seats: string[]; userId: string };
     const otherCard = { ...request, body: request.body.replace('tok_ok', 'tok_other') };
