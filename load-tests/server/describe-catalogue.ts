@@ -10,6 +10,9 @@ import {
   type SettingName,
 } from '../engine/plan/settings.ts';
 import { levelOf } from '../levels/levels.ts';
+import { namedFaultTraits } from '../levels/faults/index.ts';
+import { saleFaultSentences } from '../levels/sale/sale-faults.ts';
+import { faultLabel } from '../report/labels.ts';
 
 /** Describes the settings from the definitions that validate them, so that forms need no list of their own. */
 export function describeCatalogue(): Omit<LabCatalogue, 'stopsDemo'> {
@@ -39,6 +42,19 @@ function settingsOf(level: LevelName, experiments: readonly LabExperiment[]): re
         default: initial,
         choices: definition.choices?.map(String) ?? null,
         suggestions: [...new Set([initial, ...examples.flatMap(({ values }) => values[name] ?? [])])],
+        ...(name === 'fault' && { meanings: faultsOf(level) }),
       };
     });
+}
+
+function faultsOf(level: LevelName): NonNullable<LabSetting['meanings']> {
+  const isSale = level === 'ticketing';
+  const ofBrokers = Object.entries(namedFaultTraits)
+    .filter(([, { needs }]) => !isSale || !needs.includes('separate-controller'))
+    .map(([value, { description }]) => [value, description] as const);
+  return [...(isSale ? Object.entries(saleFaultSentences) : []), ...ofBrokers].map(([value, sentence]) => ({
+    value,
+    name: faultLabel(value),
+    sentence,
+  }));
 }

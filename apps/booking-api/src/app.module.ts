@@ -1,7 +1,6 @@
 import { Module } from '@nestjs/common';
 import { APP_FILTER, APP_PIPE } from '@nestjs/core';
 import { DatabaseModule } from '@seatlog/booking-database/nest';
-import type { ProducerOptions } from '@seatlog/kafka-client';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
@@ -13,6 +12,7 @@ import type { Configuration } from './configuration.ts';
 import { ProblemFilter } from './http/problem.filter.ts';
 import { SchemaPipe } from './http/schema.pipe.ts';
 import { PagesModule } from './pages/pages.module.ts';
+import { toProducerOptions } from './reservations/producer-options.ts';
 import { ReservationsModule } from './reservations/reservations.module.ts';
 import { TicketsModule } from './tickets/tickets.module.ts';
 
@@ -46,14 +46,3 @@ import { TicketsModule } from './tickets/tickets.module.ts';
   ],
 })
 export class AppModule {}
-
-function toProducerOptions(configuration: Configuration): ProducerOptions {
-  const { PRODUCER_ACKS: acks, PUBLISH_TIMEOUT_MS: deliveryTimeoutMs } = configuration;
-  return {
-    acks: acks === 'all' ? acks : acks === '1' ? 1 : 0,
-    enableIdempotence: acks === 'all',
-    deliveryTimeoutMs,
-    maxBlockMs: deliveryTimeoutMs,
-    requestTimeoutMs: Math.ceil(deliveryTimeoutMs / 2),
-  };
-}

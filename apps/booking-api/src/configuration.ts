@@ -80,7 +80,11 @@ export const configurationSchema = z
       .describe(
         'How orders are stored: async publishes events, and for experiments sync writes the rows during the request, and unguarded also leaves it to the unique index to reject a second buyer.',
       ),
-    SEATLOG_LAB: field.boolean.default(false).describe('Allows the values of BOOKING_MODE that are for experiments.'),
+    SEATLOG_LAB: field.boolean
+      .default(false)
+      .describe(
+        'Allows the values of BOOKING_MODE that are for experiments, and an operator to change acks and bypass the waiting room at run time.',
+      ),
     METADATA_MAX_AGE_MS: field
       .duration()
       .default(5000)

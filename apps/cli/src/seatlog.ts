@@ -23,6 +23,7 @@ import { addDeadLettersCommand } from './sale/dead-letters-command.ts';
 import { addDemoCommand } from './sale/demo-command.ts';
 import { addEventsCommand } from './sale/events-command.ts';
 import { addLoadCommand } from './sale/load-command.ts';
+import { addLogsCommand } from './sale/logs-command.ts';
 
 const EXAMPLES = `
 Examples:
@@ -111,6 +112,7 @@ export async function addCommands(program: CommandUnknownOpts, context: Context,
     addEventsCommand,
     addLoadCommand,
     addAuditCommand,
+    addLogsCommand,
     addDeadLettersCommand,
     addBuyersCommand,
     addUpCommand,

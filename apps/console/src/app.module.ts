@@ -4,6 +4,8 @@ import { DatabaseModule } from '@seatlog/booking-database/nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry } from '@seatlog/service';
 import { clusterApp } from './cluster-app.module.ts';
+import { ControlController } from './control/control.controller.ts';
+import { ControlService } from './control/control.service.ts';
 import { EventsController } from './events/events.controller.ts';
 import { JourneysController } from './journeys/journeys.controller.ts';
 import { SeatMapService } from './journeys/seat-map.service.ts';
@@ -24,6 +26,7 @@ import { StageController } from './stage/stage.controller.ts';
   controllers: [
     ...clusterApp.controllers,
     AuditController,
+    ControlController,
     EventsController,
     JourneysController,
     LabController,
@@ -33,7 +36,15 @@ import { StageController } from './stage/stage.controller.ts';
     SaleController,
     StageController,
   ],
-  providers: [...clusterApp.providers, DeadLetterService, LagService, ReservationLog, SaleService, SeatMapService],
+  providers: [
+    ...clusterApp.providers,
+    ControlService,
+    DeadLetterService,
+    LagService,
+    ReservationLog,
+    SaleService,
+    SeatMapService,
+  ],
 })
 export class AppModule {
   constructor(health: HealthRegistry, bookings: BookingRepository) {

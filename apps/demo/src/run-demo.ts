@@ -11,16 +11,26 @@ import {
   type SupervisedProcess,
 } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/booking-database';
+import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { errorMessage } from '@seatlog/runtime';
+import type { SaleSettings } from '@seatlog/view-contracts';
+import { ControlRoom } from './control-room/control-room.ts';
+import { changeTopic } from './control-room/sale-controls.ts';
 import { GhostBuyers } from './ghosts/ghost-buyers.ts';
 import { printProgress, startTicketing, type TicketingOptions } from '@seatlog/ticketing-stack';
 import { recordDemo } from './running-demo.ts';
-import { Stage } from './stage.ts';
+import { Stage, type StagedSystem } from './stage.ts';
 
 export interface DemoOptions {
   readonly fresh: boolean;
   readonly brokers: number;
   readonly workers: number;
   readonly console: boolean;
+  /** Default: PRODUCER_ACKS, or all. */
+  readonly acks?: SaleSettings['acks'];
+  /** Settings of reservation-events. Default: as the topic has them. */
+  readonly minIsr?: number | undefined;
+  readonly partitions?: number | undefined;
   readonly ownEvents?: TicketingOptions['ownEvents'];
   readonly data?: string | undefined;
   /** Settings of the simulated payment provider. */
@@ -55,6 +65,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     workers: options.workers,
     ports: await usualPorts(),
     seatMap: true,
+    ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0, rateLimit: options.providerLimit ?? 0 },
     ...stage?.stackOptions,
@@ -66,21 +77,46 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
       MAIL_FROM: process.env['MAIL_FROM'] ?? '',
       PROTECT_CONSOLE: process.env['PROTECT_CONSOLE'] ?? 'false',
       WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto',
-      PRODUCER_ACKS: process.env['PRODUCER_ACKS'] ?? 'all',
+      PRODUCER_ACKS: options.acks ?? process.env['PRODUCER_ACKS'] ?? 'all',
+      SEATLOG_LAB: String(stage !== null),
     },
     external: externalServices(),
     signal,
     onProgress: printProgress,
   });
+  await configureTopic(stack, options);
   recordDemo(stack.dataDirectory);
-  const processes = supervise(stack, signal, print);
-  const ghostBuyers = stage === null ? null : openShop(stack, stage, processes);
+  const processes = [...supervise(stack, signal, print)];
+  const controlRoom = stage === null ? null : openControlRoom(stack, processes, signal);
+  const ghostBuyers = stage && controlRoom && openShop(stack, stage, { processes, controlRoom });
   print(welcome(stack, options.ownEvents ?? []));
   if (!signal.aborted) await once(signal, 'abort');
-  await ghostBuyers?.stop();
+  await Promise.all([ghostBuyers?.stop(), controlRoom?.[Symbol.asyncDispose]()]);
   await stack.stop();
   print('Stopped.');
   return 0;
+}
+
+/** The topic may be that of an earlier run. */
+async function configureTopic(stack: Stack, { minIsr, partitions }: DemoOptions): Promise<void> {
+  if (minIsr === undefined && partitions === undefined) return;
+  await using client = createClient({ brokers: stack.endpoints.brokers, ...securityFromEnvironment() });
+  await changeTopic(client.admin(), { minIsr, partitions }).catch(async (cause: unknown) => {
+    await stack.stop();
+    throw new CommandError(errorMessage(cause));
+  });
+}
+
+/** Adds the workers that it starts to `processes`. */
+function openControlRoom(stack: Stack, processes: SupervisedProcess[], signal: AbortSignal): ControlRoom {
+  const named = (prefix: string): readonly SupervisedProcess[] =>
+    processes.filter(({ status }) => status.name.startsWith(prefix));
+  const add = async (): Promise<void> => {
+    const worker = await stack.addWorker();
+    processes.push(...supervise({ processes: new Map([[worker.name, worker]]) }, signal, print));
+  };
+  const workers = { all: () => named('reservation-worker'), add };
+  return new ControlRoom({ endpoints: stack.endpoints, brokers: named('broker-'), workers });
 }
 
 function stripeVariables(): Readonly<Record<string, string>> {
@@ -115,12 +151,12 @@ async function usualPorts(): Promise<StackPorts> {
 function openShop(
   { endpoints, dataDirectory }: Stack,
   stage: Stage,
-  processes: readonly SupervisedProcess[],
+  system: Pick<StagedSystem, 'processes' | 'controlRoom'>,
 ): GhostBuyers {
   const { bookingApiUrl } = endpoints;
   const ticketFile = join(dataDirectory, 'ghost-tickets.json');
   const ghostBuyers = new GhostBuyers({ bookingApiUrl, eventId: demoEvent.eventId, ticketFile });
-  stage.attach({ dataDirectory, processes, ghostBuyers });
+  stage.attach({ ...system, dataDirectory, ghostBuyers });
   return ghostBuyers;
 }
 
@@ -131,7 +167,13 @@ function welcome({ endpoints, dataDirectory }: Stack, ownEvents: NonNullable<Dem
     ['API', `${bookingApiUrl}/docs`],
     ...(apps['console'] === undefined
       ? []
-      : [['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, mailbox, brokers, lab)`]]),
+      : [
+          [
+            'Control',
+            `${apps['console']}/control#secret=${operatorSecret}  (start a spike, change acks, kill a leader)`,
+          ],
+          ['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, mailbox, brokers, lab)`],
+        ]),
     ['Door', `${bookingApiUrl}/door#secret=${doorSecret}  (scans tickets)`],
     ['Statistics', `${apps['event-statistics']}/statistics/${demoEvent.eventId}`],
     ['Payments', `${endpoints.paymentSimulatorUrl}/metrics  (simulated provider)`],
@@ -150,7 +192,8 @@ Behind it:
 
 ${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join('\n')}
 
-Run \`npx seatlog audit\` in another terminal to audit the sale. Press Ctrl-C to stop.
+In another terminal, \`npx seatlog audit\` audits the sale and \`npx seatlog logs -f\` follows the logs.
+Press Ctrl-C to stop.
 `;
 }
 

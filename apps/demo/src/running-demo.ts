@@ -26,7 +26,7 @@ export function findRunningDemo(folders = demoFolders(), readStack = readRunning
   });
   const [demo, ...others] = demos;
   if (demo === undefined) {
-    throw new CommandError(`No demo is running in ${folders.join(' or ')}. Start one with seatlog demo.`);
+    throw new CommandError(`No demo is running in ${[...new Set(folders)].join(' or ')}. Start one with seatlog demo.`);
   }
   if (others.length === 0) return demo;
   const choices = demos.map(({ dataDirectory }) => `--data ${dataDirectory}`);
@@ -44,7 +44,8 @@ export function findDemoAt(shopUrl: string): RunningDemo | undefined {
     .find(({ endpoints }) => origin(endpoints.bookingApiUrl) === origin(shopUrl));
 }
 
-function demoFolders(): readonly string[] {
+/** The folder of the latest demo is the first. */
+export function demoFolders(): readonly string[] {
   const defaults = ['3-nodes', 'one-node'].map(layoutDirectory);
   return existsSync(latestDemoFile) ? [readFileSync(latestDemoFile, 'utf8'), ...defaults] : defaults;
 }

@@ -77,6 +77,15 @@ describe('the stage', () => {
     expect(await request('POST', '/processes/console', { action: 'kill' })).toMatchObject({ status: 404 });
   });
 
+  it('L14: reports the last error that a process has logged', async () => {
+    const { request, dataDirectory } = await openStage();
+    mkdirSync(join(dataDirectory, 'logs'));
+    const lines = [{ level: 'error', time: 5, msg: 'fetch failed', error: { message: 'reset' } }, { level: 'info' }];
+    writeFileSync(join(dataDirectory, 'logs/broker-1.log'), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    const { content } = await request('GET', '/processes');
+    expect(content).toMatchObject([{ lastError: { at: 5, text: 'fetch failed: reset' } }]);
+  });
+
   it('zeroes indexes only inside the log directory of a stopped broker', async () => {
     const { request, dataDirectory } = await openStage();
     const zero = (partition: string) => request('POST', '/processes/broker-1', { action: 'zero-indexes', partition });

@@ -3,7 +3,9 @@ import { globSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StackOptions, SupervisedProcess } from '@seatlog/local-stack';
 import {
+  controlActionSchema,
   ghostBuyersSchema,
+  saleSettingsSchema,
   type GhostBuyers as Settings,
   type StageAction,
   type StageProcess,
@@ -12,11 +14,15 @@ import {
 } from '@seatlog/view-contracts';
 import { ControlError, ControlServer } from '@seatlog/load-tests/server/control-server';
 import { addLabRoutes } from '@seatlog/load-tests/server/lab-routes';
+import type { ControlRoom } from './control-room/control-room.ts';
 import type { GhostBuyers } from './ghosts/ghost-buyers.ts';
+import { LastErrors } from './logs/last-errors.ts';
 
 export interface StagedSystem {
   readonly dataDirectory: string;
+  /** Can grow, when workers are added. */
   readonly processes: readonly SupervisedProcess[];
+  readonly controlRoom?: ControlRoom;
   readonly ghostBuyers: Pick<GhostBuyers, 'settings' | 'eventId' | 'configure' | 'moveTo' | 'sendCrowd'>;
 }
 
@@ -27,6 +33,7 @@ interface OfEvent {
 export class Stage implements AsyncDisposable {
   readonly #server = new ControlServer();
   #attached: StagedSystem | null = null;
+  #errors: LastErrors | null = null;
   #suspendedGhostBuyers: Settings | null = null;
 
   private constructor() {
@@ -42,7 +49,22 @@ export class Stage implements AsyncDisposable {
       return this.#system.ghostBuyers.settings;
     });
     routes.put<OfEvent>('/crowd', async ({ query }) => (await this.#ghostBuyersAt(query.eventId)).sendCrowd());
-    routes.get('/processes', () => this.#system.processes.map((process) => this.#statusOf(process)));
+    routes.get('/control', () => this.#controlRoom.read());
+    routes.patch('/control/settings', ({ body }) => {
+      this.#requireRunning();
+      return this.#controlRoom.change(saleSettingsSchema.parse(body));
+    });
+    routes.post('/control/actions', async ({ body }) => {
+      this.#requireRunning();
+      await this.#controlRoom.act(controlActionSchema.parse(body));
+      return {};
+    });
+    routes.get('/processes', () =>
+      this.#processes.map((process) => ({
+        ...this.#statusOf(process),
+        lastError: this.#errors?.of(process.status.name),
+      })),
+    );
     routes.post<{ Params: { name: string } }>('/processes/:name', ({ params, body }) =>
       this.#act(params.name, stageRequestSchema.parse(body)),
     );
@@ -68,9 +90,12 @@ export class Stage implements AsyncDisposable {
     } satisfies Partial<StackOptions>;
   }
 
-  /** The console itself is left out, because nobody could start it again. */
   attach(system: StagedSystem): void {
-    this.#attached = { ...system, processes: system.processes.filter(({ status }) => status.name !== 'console') };
+    this.#attached = system;
+    this.#errors = new LastErrors(
+      system.dataDirectory,
+      system.processes.map(({ status }) => status.name),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -80,6 +105,22 @@ export class Stage implements AsyncDisposable {
   get #system(): StagedSystem {
     if (this.#attached === null) throw new ControlError(503, 'The demo is still starting.');
     return this.#attached;
+  }
+
+  /** The console itself is left out, because nobody could start it again. */
+  get #processes(): readonly SupervisedProcess[] {
+    return this.#system.processes.filter(({ status }) => status.name !== 'console');
+  }
+
+  get #controlRoom(): ControlRoom {
+    const { controlRoom } = this.#system;
+    if (controlRoom === undefined) throw new ControlError(404, 'The control room is a part of `seatlog demo`.');
+    return controlRoom;
+  }
+
+  #requireRunning(): void {
+    if (this.#suspendedGhostBuyers !== null)
+      throw new ControlError(409, 'The demo is stopped until the run of the lab has ended.');
   }
 
   /** The ghost buyers visit one event at a time. */
@@ -92,9 +133,11 @@ export class Stage implements AsyncDisposable {
 
   /** Stops each process before those that it depends on. PostgreSQL and Redis are idle without them. */
   async #suspend(): Promise<void> {
-    const { ghostBuyers, processes } = this.#system;
+    const { ghostBuyers, controlRoom } = this.#system;
+    const processes = this.#processes;
     this.#suspendedGhostBuyers = ghostBuyers.settings;
     ghostBuyers.configure({ perMinute: 0 });
+    await controlRoom?.act({ action: 'stop-spike' });
     for (const names of [/^booking-api$/, /^(?!broker-|postgres|redis)/, /^broker-/]) {
       await Promise.all(processes.filter(({ status }) => names.test(status.name)).map((process) => process.stop()));
     }
@@ -102,7 +145,7 @@ export class Stage implements AsyncDisposable {
 
   #resume(): void {
     if (this.#suspendedGhostBuyers === null) return;
-    for (const process of this.#system.processes) process.start();
+    for (const process of this.#processes) process.start();
     this.#system.ghostBuyers.configure(this.#suspendedGhostBuyers);
     this.#suspendedGhostBuyers = null;
   }
@@ -113,9 +156,8 @@ export class Stage implements AsyncDisposable {
   }
 
   async #act(name: string, request: StageRequest): Promise<StageAction> {
-    const process = this.#system.processes.find(({ status }) => status.name === name);
-    if (this.#suspendedGhostBuyers !== null)
-      throw new ControlError(409, 'The demo is stopped until the run of the lab has ended.');
+    const process = this.#processes.find(({ status }) => status.name === name);
+    this.#requireRunning();
     if (process === undefined) throw new ControlError(404, `The demo does not control a process named ${name}.`);
     return { at: Date.now(), name, action: request.action, command: await this.#execute(process, request) };
   }

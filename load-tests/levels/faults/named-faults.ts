@@ -23,37 +23,40 @@ const HOLD = {
 } as const;
 
 const traits = {
-  'kill-leader': { description: 'SIGKILL; it restarts when another broker leads', needs: [] },
-  'stop-leader': { description: 'SIGTERM, a controlled shutdown', needs: [] },
+  'kill-leader': { description: 'The leader crashes, and restarts when another broker leads.', needs: [] },
+  'stop-leader': { description: 'The leader hands its partitions over, and shuts down.', needs: [] },
   'pause-leader': {
-    description: 'SIGSTOP for this time; with 0s, until another broker leads',
+    description: 'The leader freezes for this time; with 0s, until another broker leads.',
     argument: { type: 'duration', default: '0s' },
     needs: [],
   },
-  'cut-leader': { description: 'only clients can reach the leader', needs: ['followers', 'proxies'] },
-  'lose-leader': { description: 'SIGKILL, and its disk is wiped', needs: ['separate-controller'] },
-  'truncate-leader': { description: 'SIGKILL, and its log loses its second half', needs: [] },
-  'kill-controller': { description: 'SIGKILL of the active controller', needs: [] },
-  'kill-two': { description: 'SIGKILL of the leader and a follower', needs: ['followers'] },
-  'lost-responses': { description: 'records are written, but producers get no response', needs: ['proxies'] },
-  'corrupt-requests': { description: 'single batches fail their CRC check and are retried', needs: ['proxies'] },
+  'cut-leader': { description: 'Only clients can reach the leader.', needs: ['followers', 'proxies'] },
+  'lose-leader': { description: 'The leader crashes, and returns with an empty disk.', needs: ['separate-controller'] },
+  'truncate-leader': { description: 'The leader crashes, and its log loses its second half.', needs: [] },
+  'kill-controller': { description: 'The broker that elects the leaders crashes.', needs: [] },
+  'kill-two': { description: 'The leader and a follower crash together.', needs: ['followers'] },
+  'lost-responses': { description: 'Records are written, but producers get no response.', needs: ['proxies'] },
+  'corrupt-requests': { description: 'Single batches arrive damaged, and are sent again.', needs: ['proxies'] },
   'slow-followers': {
-    description: 'data from the leader arrives late',
+    description: 'Data from the leader reaches the followers this much later.',
     argument: { type: 'duration', default: '20ms' },
     needs: ['followers', 'proxies'],
   },
-  'hold-followers': { description: 'they get no data until they are this far behind', ...HOLD },
-  'hold-follower': { description: 'the same, for the follower that would lead next', ...HOLD },
+  'hold-followers': { description: 'The followers get no data until they are this far behind.', ...HOLD },
+  'hold-follower': {
+    description: 'The follower that would lead next gets no data until it is this far behind.',
+    ...HOLD,
+  },
   'pause-followers': {
-    description: 'SIGSTOP until only the leader is in the ISR',
+    description: 'The followers freeze until only the leader is in sync.',
     needs: ['followers', 'separate-controller'],
   },
   'add-partitions': {
-    description: 'the topic grows to this number of partitions',
+    description: 'The topic grows to this number of partitions.',
     argument: { type: 'count', default: '12' },
     needs: [],
   },
-  random: { description: 'a fault of the drill, chosen by the seed', needs: ['followers', 'proxies'] },
+  random: { description: 'The seed chooses one fault of the drill.', needs: ['followers', 'proxies'] },
 } as const;
 
 export type NamedFaultType = keyof typeof traits;

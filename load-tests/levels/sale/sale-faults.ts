@@ -24,6 +24,17 @@ const processFaults = new Map<string, Action>([
   ['stop-postgres', { type: 'stop', process: 'postgres' }],
 ]);
 
+export const saleFaultSentences: Readonly<Record<string, string>> = {
+  'kill-worker': 'The worker that writes orders to the database crashes, and restarts.',
+  'kill-api': 'The booking API crashes with requests in flight, and restarts.',
+  'kill-relay': 'The relay that publishes captures and refunds crashes, and restarts.',
+  'kill-redis': 'Redis, which has the seat locks, crashes and restarts.',
+  'kill-provider': 'The payment provider crashes, and restarts.',
+  'provider-outage': 'The payment provider refuses all requests for a while.',
+  'flush-redis': 'Redis loses all seat locks.',
+  'stop-postgres': 'The database shuts down, and restarts.',
+};
+
 export const saleFaultNames: readonly string[] = [...processFaults.keys()];
 
 /** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */

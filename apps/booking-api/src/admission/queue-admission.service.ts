@@ -94,6 +94,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
 
   async #advance(entry: CatalogueEntry, isSaleStrained: boolean): Promise<void> {
     const { eventId } = entry.event;
+    if (eventId === this.log.eventWithoutQueue) return;
     try {
       const queue = this.log.queueOf(eventId);
       this.#waiting.set({ event: eventId }, queue?.waiting ?? 0);

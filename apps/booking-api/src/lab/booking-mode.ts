@@ -1,14 +1,22 @@
-/** The switch `BOOKING_MODE` of the lab. A shop needs nothing in this folder: it provides `ReservationPublisher` itself. */
+/** The lab's switches: `BOOKING_MODE` and acks. A shop needs nothing in this folder: it provides `ReservationPublisher` itself. */
 import type { Provider } from '@nestjs/common';
-import { CONFIGURATION } from '@seatlog/service/nest';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { ReservationPublisher } from '../reservations/reservation-publisher.ts';
+import { AcksSwitch } from './acks-switch.ts';
 import { DirectReservationWriter } from './direct-reservation-writer.ts';
 
 const LOG_PUBLISHER = Symbol('LOG_PUBLISHER');
 
 export const publisherOfBookingMode: readonly Provider[] = [
-  { provide: LOG_PUBLISHER, useClass: ReservationPublisher },
+  AcksSwitch,
+  {
+    provide: LOG_PUBLISHER,
+    inject: [AcksSwitch, CONFIGURATION, LOGGER],
+    useFactory: (producer: AcksSwitch, configuration: Configuration, logger: Logger) =>
+      new ReservationPublisher(producer, configuration, logger),
+  },
   DirectReservationWriter,
   {
     provide: ReservationPublisher,

@@ -22,7 +22,7 @@ export type PublishOutcome =
   /** Some records may be in the log. */
   | { readonly type: 'unknown'; readonly code: string };
 
-interface ReservationProducer {
+export interface ReservationProducer {
   send(record: ProducerRecord<typeof reservationEvents>): Promise<WrittenRecord>;
 }
 

@@ -16,6 +16,7 @@ import { CheckoutFailures } from '../checkout/failures.ts';
 import { ProviderCalls } from '../checkout/provider-calls.ts';
 import { SessionlessResponses } from '../checkout/sessionless-responses.ts';
 import { publisherOfBookingMode } from '../lab/booking-mode.ts';
+import { SwitchesController } from '../lab/switches.controller.ts';
 import { PaymentsModule } from '../payments/payments.module.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
@@ -25,7 +26,7 @@ import { ReservationsController } from './reservations.controller.ts';
 
 @Module({
   imports: [CatalogueModule, PaymentsModule, SessionModule, WaitingRoomModule],
-  controllers: [CheckoutController, ChallengesController, ReservationsController],
+  controllers: [CheckoutController, ChallengesController, ReservationsController, SwitchesController],
   providers: [
     CheckoutService,
     AdmitStep,

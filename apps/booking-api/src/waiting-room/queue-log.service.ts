@@ -26,6 +26,8 @@ const RETRY_DELAY_MS = 1000;
 @Injectable()
 export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy {
   readonly isEnabled: boolean;
+  /** A switch of the lab: this event is sold as if there were no waiting room. */
+  eventWithoutQueue: string | null = null;
   readonly #producer: Producer;
   /** null until the topic has been read to its end. */
   #queues: Map<string, Queue> | null;
@@ -70,6 +72,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
 
   /** Returns the open queue of the event, if there is one. Throws `WAITING_ROOM_UNAVAILABLE` until that is known. */
   queueOf(eventId: string): Queue | undefined {
+    if (eventId === this.eventWithoutQueue) return undefined;
     if (this.#queues === null) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
     return this.#queues.get(eventId);
   }

@@ -142,7 +142,7 @@ export class WaitingRoomService {
   #visit({ eventId, sessionId, address, isSessionDerived = false }: Visitor, isOrder = false): Queue | undefined {
     const { event } = this.catalogue.find(eventId);
     const queue = this.log.queueOf(eventId);
-    if (queue === undefined && this.log.isEnabled && !isSessionDerived) {
+    if (queue === undefined && this.log.isEnabled && eventId !== this.log.eventWithoutQueue && !isSessionDerived) {
       this.visitors.add(event, { sessionId, address, isOrder, at: Date.now() });
     }
     return queue;

@@ -1,4 +1,4 @@
-import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { acceptOpposites, integer, latency, repeated } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
@@ -17,6 +17,15 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
     .option('--fresh', 'first delete the data of earlier runs (always the case with --smoke)')
     .option('--brokers <n>', 'number of brokers: 1, or 3 that replicate all topics', integer(1, 3), 3)
     .option('--workers <n>', 'number of reservation worker processes', integer(0), 1)
+    .addOption(
+      new Option('--acks <acks>', 'replicas that have an order before the shop accepts it (default: all)').choices([
+        'all',
+        '1',
+        '0',
+      ] as const),
+    )
+    .option('--min-isr <n>', 'in-sync replicas that acks=all needs; stays set (default: 2 of 3 brokers)', integer(1, 3))
+    .option('--partitions <n>', 'partitions of the orders; they can only grow (default: 6)', integer(1, 2000))
     .option('--provider-latency <ms>', 'response time of the simulated payment provider (default: 0)', latency)
     .option('--provider-limit <n>', 'requests per second that it allows (default: no limit)', integer(0, 1_000_000))
     .option('--stripe', 'send the payments of all events except test events to Stripe, with the STRIPE_* variables')
@@ -34,6 +43,10 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
       if (secure && !smoke) throw new UsageError('--secure requires --smoke', 'add --smoke');
       if (flags.stripe && smoke) throw new UsageError('--smoke sells only test events', 'remove --stripe');
       if (flags.event && smoke) throw new UsageError('--smoke sells its own event', 'use seatlog load --event');
+      if ((flags.minIsr ?? 1) > flags.brokers)
+        throw new UsageError('--min-isr is above the number of brokers', 'use 1');
+      if (smoke && (flags.acks ?? flags.minIsr ?? flags.partitions) !== undefined)
+        throw new UsageError('--smoke has fixed acks, min ISR and partitions', 'use seatlog load to try others');
       const ownEvents = flags.event && (await import('./run-events.ts')).readFiles(context, flags.event);
       context.failureCode = 1;
       const { signal } = context.terminal;

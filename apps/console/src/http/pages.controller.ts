@@ -5,17 +5,19 @@ import { sendPage } from '@seatlog/service/pages';
 import type { FastifyReply } from 'fastify';
 import type { ClusterConfiguration } from '../configuration.ts';
 
-const SECTIONS = ['sale', 'orders', 'mailbox', 'cluster', 'topics', 'groups', 'lab', 'walk'];
+const SECTIONS = ['sale', 'control', 'orders', 'mailbox', 'cluster', 'topics', 'groups', 'lab', 'walk'];
 
 @Controller()
 export class PagesController {
   constructor(
-    @Inject(CONFIGURATION) private readonly configuration: Pick<ClusterConfiguration, 'PAGES_FOLDER' | 'SHOP_URL'>,
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<ClusterConfiguration, 'PAGES_FOLDER' | 'SHOP_URL' | 'MAP_URL'>,
   ) {}
 
   @Get(SECTIONS.flatMap((section) => [section, `${section}/*`]))
   page(@Res() reply: FastifyReply): void {
-    sendPage(reply, this.configuration.PAGES_FOLDER);
+    const { PAGES_FOLDER, MAP_URL } = this.configuration;
+    sendPage(reply, PAGES_FOLDER, MAP_URL === undefined ? [] : [new URL(MAP_URL).origin]);
   }
 
   @Get()

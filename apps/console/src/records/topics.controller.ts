@@ -1,12 +1,21 @@
-import { Body, Controller, Get, Param, Patch, UseGuards } from '@nestjs/common';
-import { topicNameSchema, type TopicSetting } from '@seatlog/view-contracts';
+import { Body, Controller, Get, Param, Patch, Query, UseGuards } from '@nestjs/common';
+import { type RecordPage, topicNameSchema, type TopicSetting } from '@seatlog/view-contracts';
 import { z } from 'zod';
 import { ClusterService } from '../cluster/cluster.service.ts';
 import { LabModeGuard } from '../http/lab-mode.guard.ts';
 import { StreamService } from '../stream/stream.service.ts';
+import { readRecordPage } from './record-page.ts';
 import { TopicTail } from './topic-tail.ts';
 
 const changeSchema = z.strictObject({ 'min.insync.replicas': z.string().regex(/^[1-9]\d?$/, 'Use a number from 1') });
+
+const pageSchema = z.object({
+  key: z.string().trim().max(500).default(''),
+  before: z
+    .string()
+    .regex(/^\d{1,15}(?:,\d{1,15})*$/, 'Use the value `older` of the previous page')
+    .optional(),
+});
 
 @Controller('api/topics/:topic')
 export class TopicsController {
@@ -25,6 +34,14 @@ export class TopicsController {
     await this.cluster.partitionsOf(topic);
     const [description] = await this.cluster.admin.describeConfigs([{ type: 'topic', name: topic }]);
     return (description?.entries ?? []).map(({ name, value, source }) => ({ name, value, source }));
+  }
+
+  @Get('records')
+  async records(
+    @Param('topic', { schema: topicNameSchema }) topic: string,
+    @Query({ schema: pageSchema }) query: z.infer<typeof pageSchema>,
+  ): Promise<RecordPage> {
+    return readRecordPage(this.cluster.admin, await this.cluster.partitionsOf(topic), query);
   }
 
   @Patch()

@@ -71,6 +71,7 @@ export class LagService {
       { ...map, topic: RESERVATIONS },
       { service: 'refund-notifier', group: REFUND_GROUP, topic: REFUNDS },
       { service: 'refund-notifier', group: 'payments', topic: PAYMENTS, isOptional: true },
+      { service: 'refund-notifier', group: 'mail', topic: PAYMENTS, isOptional: true },
       { service: 'event-statistics', group: 'event-statistics', topic: RESERVATIONS, isOptional: true },
       { ...map, topic: REFUNDS },
       ...(PARTITION_KEY === 'user' ? [] : [RESERVATIONS, REFUNDS].map((topic) => ({ ...states, topic }))),

@@ -1,7 +1,16 @@
 import { Inject, Injectable, NotFoundException } from '@nestjs/common';
 import { errorMessage } from '@seatlog/runtime';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import type { GhostBuyers, GhostCrowd, StageAction, StageProcess, StageRequest } from '@seatlog/view-contracts';
+import type {
+  ControlAction,
+  SaleSettings,
+  StagedSale,
+  GhostBuyers,
+  GhostCrowd,
+  StageAction,
+  StageProcess,
+  StageRequest,
+} from '@seatlog/view-contracts';
 import type { Configuration } from '../configuration.ts';
 import { requestControl } from '../http/request-control.ts';
 
@@ -29,6 +38,18 @@ export class StageService {
 
   sendCrowd(eventId?: string): Promise<GhostCrowd> {
     return this.#request('PUT', `/crowd${queryOf(eventId)}`, {});
+  }
+
+  sale(): Promise<StagedSale> {
+    return this.#request('GET', '/control');
+  }
+
+  changeSale(settings: SaleSettings): Promise<SaleSettings> {
+    return this.#request('PATCH', '/control/settings', settings);
+  }
+
+  actOnSale(action: ControlAction): Promise<object> {
+    return this.#request('POST', '/control/actions', action);
   }
 
   processes(): Promise<readonly StageProcess[]> {

@@ -5,6 +5,7 @@
  * client that reconnects with `?after=<id>` or `Last-Event-ID` gets the events that it missed, or a snapshot.
  */
 export * from './cluster.ts';
+export * from './control-room.ts';
 export type * from './event-upload.ts';
 export * from './halls.ts';
 export type * from './records.ts';

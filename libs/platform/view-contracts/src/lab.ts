@@ -11,6 +11,8 @@ export interface LabSetting {
   readonly choices: readonly string[] | null;
   /** Values that the predefined experiments use. */
   readonly suggestions: readonly string[];
+  /** Plain names and a sentence for values that do not explain themselves. */
+  readonly meanings?: readonly { readonly value: string; readonly name: string; readonly sentence: string }[];
 }
 
 export interface LabExperiment {

@@ -45,6 +45,24 @@ export type TailRow = { readonly partition: number; readonly offset: number; rea
   | { readonly type: 'skipped'; readonly count: number }
 );
 
+export interface TopicRecord {
+  readonly partition: number;
+  readonly offset: number;
+  readonly at: number;
+  readonly key: string;
+  /** Indented if it is JSON. Long values end with an ellipsis. */
+  readonly value: string;
+}
+
+/** `GET /api/topics/:topic/records?key=&before=`, newest first. */
+export interface RecordPage {
+  readonly records: readonly TopicRecord[];
+  /** Records that were read to find them. */
+  readonly searched: number;
+  /** The value of `before` for the next page. Null at the start of the log. */
+  readonly older: string | null;
+}
+
 /** The subject `groups` is a list of these. */
 export interface GroupView {
   readonly groupId: string;

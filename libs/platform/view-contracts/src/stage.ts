@@ -10,6 +10,8 @@ export interface StageProcess {
   readonly state: 'running' | 'paused' | 'starting' | 'stopping' | 'down';
   /** Only brokers have one. */
   readonly logDirectory?: string;
+  /** The latest warning or error in its log since the demo was ready. */
+  readonly lastError?: { readonly at: number; readonly text: string } | undefined;
 }
 
 /** Body of `POST /api/stage/processes/:name`. After `kill` and `stop`, a process stays down until `start`. */

@@ -40,7 +40,7 @@ import {
   readLiveReservations,
   readSeats,
 } from './statements/read-catalogue.ts';
-import { type OrderState, readOrder } from './statements/read-order.ts';
+import { findRecordedOrders, type OrderState, readOrder } from './statements/read-order.ts';
 import { readOrderTimes, type ReservationTimes } from './statements/read-order-times.ts';
 import { readSale, type SaleRows } from './statements/read-sale.ts';
 import { readSessionOrders, type SessionOrder, type SessionOrdersQuery } from './statements/read-session-orders.ts';
@@ -53,7 +53,7 @@ import {
   type RejectIncompleteOptions,
 } from './statements/reject-incomplete-orders.ts';
 import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
-import { cancelEvent, cancelOrders, findOrdersOfCancelledEvents } from './statements/cancel-orders.ts';
+import { cancelEvent, cancelOrders, findLiveOrders, findOrdersOfCancelledEvents } from './statements/cancel-orders.ts';
 import {
   type ClaimedPayment,
   claimPayments,
@@ -114,6 +114,14 @@ export class BookingRepository {
 
   readOrder(orderId: string): Promise<OrderState | null> {
     return readOrder(this.#database, orderId);
+  }
+
+  findRecordedOrders(orderIds: readonly string[]): Promise<Set<string>> {
+    return findRecordedOrders(this.#database, orderIds);
+  }
+
+  findLiveOrders(eventId: string): Promise<string[]> {
+    return findLiveOrders(this.#database, eventId);
   }
 
   readOrderTimes(orderId: string): Promise<readonly ReservationTimes[]> {

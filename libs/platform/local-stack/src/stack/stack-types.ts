@@ -98,6 +98,8 @@ export interface Stack extends AsyncDisposable {
   readonly processes: ReadonlyMap<string, ManagedProcess>;
   /** null if BROKERS was set. */
   readonly cluster: LocalCluster | null;
+  /** Starts a further reservation worker, which stops with the stack. */
+  addWorker(): Promise<ManagedProcess>;
   /** Stops the booking API, the other apps, the brokers, and finally Redis and PostgreSQL. Idempotent. */
   stop(): Promise<void>;
 }

@@ -16,6 +16,7 @@ import { combinedNodes } from '../cluster/node-plans.ts';
 import { startCluster } from '../cluster/start-cluster.ts';
 import { localUrl, startApp } from '../start-app.ts';
 import { freePort } from '../free-port.ts';
+import type { ManagedProcess } from '../managed-process.ts';
 import { startPostgres } from '../postgres/start-postgres.ts';
 import { startRedis } from '../redis/start-redis.ts';
 import { layoutDirectory } from '../repository.ts';
@@ -40,7 +41,8 @@ export async function startStack(options: StackOptions): Promise<Stack> {
   try {
     signal?.throwIfAborted();
     await folder.prepare(brokers, fresh);
-    const endpoints = await new StackStarter(options, dataDirectory, folder, parts).run();
+    const starter = new StackStarter(options, dataDirectory, folder, parts);
+    const endpoints = await starter.run();
     const pids = [...parts.processes].map(([name, process]) => [name, process.pid] as const);
     writeStackFile(dataDirectory, { endpoints, processes: Object.fromEntries(pids) });
     let stopping: Promise<void> | undefined;
@@ -50,6 +52,7 @@ export async function startStack(options: StackOptions): Promise<Stack> {
       endpoints,
       processes: parts.processes,
       cluster: parts.cluster,
+      addWorker: () => starter.addWorker(),
       stop,
       [Symbol.asyncDispose]: stop,
     };
@@ -67,6 +70,8 @@ class StackStarter {
   readonly #failure = new AbortController();
   /** Aborts when the caller cancels or a part has failed, so that the other parts stop starting. */
   readonly #signal: AbortSignal;
+  #appEnvironment: Readonly<Record<string, string>> = {};
+  #workers: number;
 
   constructor(options: StackOptions, dataDirectory: string, folder: StackFolder, parts: StackProcesses) {
     const { signal } = options;
@@ -74,6 +79,7 @@ class StackStarter {
     this.#dataDirectory = dataDirectory;
     this.#folder = folder;
     this.#parts = parts;
+    this.#workers = options.workers ?? 1;
     this.#signal = AbortSignal.any([this.#failure.signal, ...(signal === undefined ? [] : [signal])]);
   }
 
@@ -95,6 +101,15 @@ class StackStarter {
     const paymentSimulatorUrl = apps['payment-simulator'];
     const urls = { bookingApiUrl, apps, ...(paymentSimulatorUrl === undefined ? {} : { paymentSimulatorUrl }) };
     return { ...services, brokerHttpUrl: brokerHttpUrls[0] ?? null, brokerHttpUrls, ...urls, ...secrets };
+  }
+
+  /** It is no static member, so that it hands its partitions over as soon as it stops. */
+  async addWorker(): Promise<ManagedProcess> {
+    const app = 'reservation-worker';
+    const name = `${app}-${++this.#workers}`;
+    const server = await startApp({ ...this.#child({}), app, name, environment: this.#appEnvironment });
+    this.#parts.add(server.process, STOP_RANK.app);
+    return server.process;
   }
 
   async #migratedDatabase(): Promise<string> {
@@ -167,6 +182,7 @@ class StackStarter {
       ...this.#paymentVariables(ports),
       ...appEnvironment,
     };
+    this.#appEnvironment = environment;
     const start = async (app: string, name = app, variables = {}): Promise<readonly [string, string]> => {
       const options = {
         ...this.#child({ port: ports[app] }),

@@ -58,3 +58,10 @@ export async function findOrdersOfCancelledEvents(
       AND status IN ('PENDING', 'CONFIRMED') LIMIT ${limit}`.execute(database);
   return rows.map(({ id }) => id);
 }
+
+/** Returns the orders of an event that still have seats. */
+export async function findLiveOrders(database: BookingDatabase, eventId: string): Promise<string[]> {
+  const { rows } = await sql<{ id: string }>`
+    SELECT id FROM orders WHERE event_id = ${eventId} AND status IN ('PENDING', 'CONFIRMED')`.execute(database);
+  return rows.map(({ id }) => id);
+}

@@ -1,4 +1,5 @@
 import type { EndReason, OrderStatus, ReservationStatus } from '@seatlog/booking';
+import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 
 export interface OrderState {
@@ -94,4 +95,10 @@ function toOrderedSeats(
   return [
     { seatId, reservationId, epoch, status, reason, price, currency, recordedAt: recorded_at, admittedAt, source },
   ];
+}
+
+/** Returns those of the orders of which the database has a record. */
+export async function findRecordedOrders(database: BookingDatabase, orderIds: readonly string[]): Promise<Set<string>> {
+  const { rows } = await sql<{ id: string }>`SELECT id FROM orders WHERE id = ANY(${orderIds})`.execute(database);
+  return new Set(rows.map(({ id }) => id));
 }

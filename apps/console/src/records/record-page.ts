@@ -1,0 +1,79 @@
+/** Pages through a topic from its end, and finds records by key (L15). */
+import type { Admin } from '@seatlog/kafka-client';
+import type { PartitionSummary, RecordPage, TopicRecord } from '@seatlog/view-contracts';
+import { formatValue, preview } from './preview.ts';
+import { readRange } from './read-range.ts';
+
+const PAGE_SIZE = 20;
+/** For all partitions together. The next page continues the search. */
+const MAX_SEARCHED = 100_000;
+const SEARCH_STEP = 2000;
+
+export interface PageQuery {
+  /** A part of the key; empty for all records. All partitions are searched, because new ones move the keys. */
+  readonly key: string;
+  /** An end offset for each partition, separated by commas. */
+  readonly before?: string | undefined;
+}
+
+interface Found {
+  /** Newest first. */
+  readonly records: TopicRecord[];
+  /** No record from here to the end of the page was left out. */
+  readonly from: number;
+  readonly searched: number;
+}
+
+export async function readRecordPage(
+  admin: Admin,
+  partitions: readonly PartitionSummary[],
+  { key, before }: PageQuery,
+): Promise<RecordPage> {
+  const ends = before?.split(',').map(Number);
+  const limit = Math.max(PAGE_SIZE, Math.ceil(MAX_SEARCHED / partitions.length));
+  const found = await Promise.all(
+    partitions.map((summary, index) => {
+      const end = Math.min(summary.highWatermark, ends === undefined ? Infinity : (ends[index] ?? 0));
+      return readBackwards(admin, summary, key, [Math.max(summary.logStartOffset, end - limit), end]);
+    }),
+  );
+  // Merges by time, but keeps the order of each partition, whatever timestamps its producers chose.
+  const records: TopicRecord[] = [];
+  const newest = ({ records: [first] }: Found): number => first?.at ?? -Infinity;
+  while (records.length < PAGE_SIZE) {
+    const record = found.reduce((one, other) => (newest(other) > newest(one) ? other : one)).records.shift();
+    if (record === undefined) break;
+    records.push(record);
+  }
+  const next = found.map(({ records: [first], from }) => (first === undefined ? from : first.offset + 1));
+  return {
+    records,
+    searched: found.reduce((sum, { searched }) => sum + searched, 0),
+    older: partitions.some(({ logStartOffset }, index) => (next[index] ?? 0) > logStartOffset) ? next.join(',') : null,
+  };
+}
+
+async function readBackwards(
+  admin: Admin,
+  summary: PartitionSummary,
+  wanted: string,
+  [start, end]: readonly [number, number],
+): Promise<Found> {
+  const { partition } = summary;
+  const records: TopicRecord[] = [];
+  let [from, searched] = [end, 0];
+  while (from > start && records.length < PAGE_SIZE) {
+    const to = from;
+    from = Math.max(start, to - (wanted === '' ? PAGE_SIZE : SEARCH_STEP));
+    const step: TopicRecord[] = [];
+    for await (const { offset, timestamp: at, key, value } of readRange(admin, summary, from, to)) {
+      searched += 1;
+      if (wanted !== '' && (key === null || !Buffer.from(key).includes(wanted))) continue;
+      step.unshift({ partition, offset, at, key: preview(key), value: formatValue(value) });
+      // One more than a page, to know where the next one begins.
+      step.splice(PAGE_SIZE + 1);
+    }
+    records.push(...step);
+  }
+  return { records, from, searched };
+}

@@ -1,0 +1,101 @@
+/** Faults of the broker that leads the most partitions of the orders (L12). */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { reservationEvents } from '@seatlog/booking';
+import type { Admin, PartitionDescription } from '@seatlog/kafka-client';
+import { ControlError } from '@seatlog/load-tests/server/control-server';
+import type { SupervisedProcess } from '@seatlog/local-stack';
+import type { ControlMark, StagedSale } from '@seatlog/view-contracts';
+
+/** Both are below the session timeout, after which the followers would leave the ISR and could not take over. */
+const HOLD_MS = 3500;
+/** Longer than `replica.fetch.wait.max.ms`, because the response to a follower's last fetch still reaches its socket. */
+const HOLD_BEFORE_KILL_MS = 2000;
+const ELECTION_TIMEOUT_MS = 20_000;
+const POLL_MS = 250;
+
+type Mark = (type: ControlMark['type'], text: string) => void;
+
+export class LeaderFaults {
+  step: StagedSale['fault'] = null;
+  readonly #admin: Admin;
+  readonly #brokers: readonly SupervisedProcess[];
+  readonly #mark: Mark;
+  #hold: { readonly leader: SupervisedProcess; readonly timer: NodeJS.Timeout } | null = null;
+
+  constructor(admin: Admin, brokers: readonly SupervisedProcess[], mark: Mark) {
+    this.#admin = admin;
+    this.#brokers = brokers;
+    this.#mark = mark;
+  }
+
+  async holdFollowers(): Promise<void> {
+    const leader = await this.#begin('holding');
+    this.#pauseFollowers(leader);
+    this.#mark('hold', `Followers of ${leader.status.name} held for ${HOLD_MS / 1000} s`);
+  }
+
+  /** Ends a hold. The broker returns when others have taken over its partitions. */
+  async killLeader(holdsFirst: boolean): Promise<void> {
+    const leader = this.#hold?.leader ?? (await this.#begin(holdsFirst ? 'holding' : 'recovering'));
+    if (holdsFirst && this.#hold === null) {
+      this.#pauseFollowers(leader);
+      await sleep(HOLD_BEFORE_KILL_MS);
+      // Another request has killed it meanwhile.
+      if (this.step !== 'holding') return;
+    }
+    const wasHeld = this.#hold !== null;
+    const killed = leader.kill();
+    this.#release('recovering');
+    this.#mark('kill', `Leader ${leader.status.name} killed${wasHeld ? ' while its followers were held' : ''}`);
+    await killed;
+    void this.#restart(leader);
+  }
+
+  /** Returns the leader. */
+  async #begin(step: StagedSale['fault']): Promise<SupervisedProcess> {
+    if (this.#brokers.length < 3) throw new ControlError(409, 'This needs the three brokers of `seatlog demo`.');
+    const isRunning = this.#brokers.every(({ status }) => status.state === 'running');
+    const partitions = isRunning && this.step === null ? await this.#partitions() : [];
+    const leads = (broker: SupervisedProcess): number => partitions.filter((one) => isLedBy(one, broker)).length;
+    const [leader] = this.#brokers.toSorted((one, other) => leads(other) - leads(one));
+    if (this.step !== null || leader === undefined || !areInSync(partitions))
+      throw new ControlError(409, 'Wait until all three brokers are running and in sync.');
+    this.step = step;
+    return leader;
+  }
+
+  #pauseFollowers(leader: SupervisedProcess): void {
+    for (const broker of this.#brokers) if (broker !== leader) broker.pause();
+    this.#hold = { leader, timer: setTimeout(() => this.#release(null), HOLD_MS) };
+  }
+
+  #release(next: StagedSale['fault']): void {
+    clearTimeout(this.#hold?.timer);
+    if (this.#hold !== null) for (const broker of this.#brokers) broker.resume();
+    this.#hold = null;
+    this.step = next;
+  }
+
+  async #restart(broker: SupervisedProcess): Promise<void> {
+    await this.#waitFor((partitions) => !partitions.some((one) => isLedBy(one, broker)));
+    broker.start();
+    await this.#waitFor((partitions) => broker.status.state === 'running' && areInSync(partitions));
+    this.step = null;
+  }
+
+  async #waitFor(holds: (partitions: readonly PartitionDescription[]) => boolean): Promise<void> {
+    const deadline = performance.now() + ELECTION_TIMEOUT_MS;
+    do await sleep(POLL_MS, undefined, { ref: false });
+    while (performance.now() < deadline && !(await this.#partitions().then(holds, () => false)));
+  }
+
+  async #partitions(): Promise<readonly PartitionDescription[]> {
+    return (await this.#admin.describeTopics([reservationEvents.name], { timeoutMs: 3000 }))[0]?.partitions ?? [];
+  }
+}
+
+const isLedBy = ({ leader }: PartitionDescription, { status }: SupervisedProcess): boolean =>
+  status.name === `broker-${leader}`;
+
+const areInSync = (partitions: readonly PartitionDescription[]): boolean =>
+  partitions.length > 0 && partitions.every(({ isr, replicas }) => isr.length === replicas.length);

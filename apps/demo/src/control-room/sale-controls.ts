@@ -1,0 +1,114 @@
+/** The settings of a running sale (L12). Each is read from the service that has it, so a restart cannot falsify it. */
+import { reservationEvents } from '@seatlog/booking';
+import type { Admin } from '@seatlog/kafka-client';
+import { ControlError } from '@seatlog/load-tests/server/control-server';
+import type { StackEndpoints, SupervisedProcess } from '@seatlog/local-stack';
+import { configureSimulator, readSimulator } from '@seatlog/payments';
+import type { ApiSwitches, SaleSettings } from '@seatlog/view-contracts';
+
+const TOPIC = { type: 'topic', name: reservationEvents.name } as const;
+const MIN_ISR = 'min.insync.replicas';
+const TIMEOUT_MS = 5000;
+
+export interface Workers {
+  readonly all: () => readonly SupervisedProcess[];
+  readonly add: () => Promise<void>;
+}
+
+export class SaleControls {
+  readonly #endpoints: StackEndpoints;
+  readonly #admin: Admin;
+  readonly #workers: Workers;
+
+  constructor(endpoints: StackEndpoints, admin: Admin, workers: Workers) {
+    this.#endpoints = endpoints;
+    this.#admin = admin;
+    this.#workers = workers;
+  }
+
+  /** Leaves out the settings of services that do not respond. */
+  async read(): Promise<SaleSettings> {
+    const parts = await Promise.allSettled([
+      this.setSwitches({}).then(({ acks }) => ({ acks })),
+      readTopic(this.#admin),
+      this.#readProvider(),
+    ]);
+    const workers = this.#workers.all().filter(({ status }) => !['down', 'stopping'].includes(status.state)).length;
+    return parts.reduce<SaleSettings>((all, part) => ('value' in part ? { ...all, ...part.value } : all), { workers });
+  }
+
+  /** Calls `mark` with a few words after each change. */
+  async change(settings: SaleSettings, mark: (text: string) => void): Promise<void> {
+    const { acks, minIsr, partitions, workers, providerLatencyMs: latencyMs, providerLimit: rateLimit } = settings;
+    const provider = this.#endpoints.paymentSimulatorUrl ?? '';
+    const changes: readonly (readonly [unknown, string, () => Promise<unknown>])[] = [
+      [acks, `acks=${acks}`, () => this.setSwitches({ acks })],
+      [minIsr, `min ISR ${minIsr}`, () => changeTopic(this.#admin, { minIsr })],
+      [partitions, `${partitions} partitions`, () => changeTopic(this.#admin, { partitions })],
+      [workers, workers === 1 ? '1 worker' : `${workers} workers`, () => this.#scale(workers ?? 1)],
+      [
+        latencyMs,
+        `Provider latency ${latencyMs} ms`,
+        () => configureSimulator(provider, { latencyMs: latencyMs ?? 0 }),
+      ],
+      [
+        rateLimit,
+        rateLimit === 0 ? 'No provider limit' : `Provider limit ${rateLimit} per second`,
+        () => configureSimulator(provider, { rateLimit: rateLimit ?? 0 }),
+      ],
+    ];
+    for (const [value, text, apply] of changes) {
+      if (value === undefined) continue;
+      await apply();
+      mark(text);
+    }
+  }
+
+  /** Returns all switches of the booking API. */
+  async setSwitches(switches: ApiSwitches): Promise<ApiSwitches> {
+    const { bookingApiUrl, operatorSecret } = this.#endpoints;
+    const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const request = { method: 'PATCH', body: JSON.stringify(switches), headers, signal };
+    const response = await fetch(`${bookingApiUrl}/lab/switches`, request).catch(() => null);
+    if (response?.ok !== true) throw new ControlError(503, 'The booking API does not respond.');
+    return (await response.json()) as ApiSwitches;
+  }
+
+  async #readProvider(): Promise<SaleSettings> {
+    const { settings } = await readSimulator(this.#endpoints.paymentSimulatorUrl ?? '');
+    return { providerLatencyMs: settings.latencyMs, providerLimit: settings.rateLimit };
+  }
+
+  async #scale(count: number): Promise<void> {
+    const workers = this.#workers.all();
+    for (const worker of workers.slice(0, count)) worker.start();
+    await Promise.all([
+      ...workers.slice(count).map((worker) => worker.stop()),
+      ...Array.from({ length: count - workers.length }, this.#workers.add),
+    ]);
+  }
+}
+
+async function readTopic(admin: Admin): Promise<{ partitions: number; minIsr: number }> {
+  const options = { timeoutMs: TIMEOUT_MS };
+  const [topic] = await admin.describeTopics([TOPIC.name], options);
+  const [configs] = await admin.describeConfigs([{ ...TOPIC, names: [MIN_ISR] }], options);
+  return { partitions: topic?.partitions.length ?? 0, minIsr: Number(configs?.entries[0]?.value) };
+}
+
+/** Both settings are stored with the topic, so they outlast the demo. */
+export async function changeTopic(admin: Admin, { minIsr, partitions }: SaleSettings): Promise<void> {
+  const options = { timeoutMs: TIMEOUT_MS };
+  const existing = (await admin.describeTopics([TOPIC.name], options))[0]?.partitions ?? [];
+  const replicas = existing[0]?.replicas.length ?? 1;
+  if (partitions !== undefined && partitions < existing.length) {
+    const remedy = 'Partitions can only be added; `seatlog demo --fresh` starts again.';
+    throw new ControlError(409, `${TOPIC.name} already has ${existing.length} partitions. ${remedy}`);
+  }
+  if (minIsr !== undefined && minIsr > replicas)
+    throw new ControlError(409, `Min ISR cannot be higher than the number of replicas, which is ${replicas}.`);
+  if (minIsr !== undefined) await admin.alterConfigs([{ resource: TOPIC, set: { [MIN_ISR]: `${minIsr}` } }], options);
+  if (partitions !== undefined && partitions > existing.length)
+    await admin.createPartitions({ [TOPIC.name]: partitions }, options);
+}

@@ -1,0 +1,93 @@
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { commandLine, type LabEvent, labDirectory } from '@seatlog/load-tests';
+import type { AcceptedOrder } from '@seatlog/load-tests/levels/sale/generator';
+import { programFile, type StackEndpoints } from '@seatlog/local-stack';
+import type { SpikeSecond, SpikeStatus } from '@seatlog/view-contracts';
+import { FileTail } from '../logs/file-tail.ts';
+
+/** Each buyer takes one seat at once, so that accepted orders follow the offered ones, and an order is one record. */
+const BUYERS = ['--think', '0', '--mix', 'pairs=0,best=1,leaving=0'];
+/** The full audit would also report what earlier experiments have lost. */
+const CHECK = ['--check', 'outside', '--settle', '10s'];
+const MAX_ERROR_LENGTH = 2000;
+
+export interface SpikeRequest {
+  readonly eventId: string;
+  readonly rate: number;
+  readonly seconds: number;
+}
+
+type Listener = (second: SpikeSecond, accepted: readonly AcceptedOrder[]) => void;
+type OutputLine = LabEvent | { readonly type?: undefined; readonly headline: string };
+
+/** A run of `seatlog load` against the demo itself (L11). */
+export class Spike {
+  status: SpikeStatus;
+  readonly #stopping = new AbortController();
+  readonly #ended = Promise.withResolvers<void>();
+  #orders: FileTail | null = null;
+
+  constructor({ bookingApiUrl, operatorSecret }: StackEndpoints, request: SpikeRequest, onSecond: Listener) {
+    const { eventId, rate, seconds } = request;
+    const load = ['--target', bookingApiUrl, `--event=${eventId}`, '--rate', `${rate}`, '--seconds', `${seconds}`];
+    const args = [...load, ...BUYERS, ...CHECK];
+    this.status = { state: 'starting', eventId, command: commandLine('load', args), run: null, outcome: null };
+    const child = spawn(process.execPath, [programFile('seatlog'), 'load', ...args, '--json'], {
+      env: { ...process.env, OPERATOR_SECRET: operatorSecret },
+      stdio: ['ignore', 'pipe', 'pipe'],
+      signal: this.#stopping.signal,
+    });
+    let errors = '';
+    const noteError = (text: unknown): void => void (errors = `${errors}${String(text)}`.slice(-MAX_ERROR_LENGTH));
+    child.on('error', noteError).stderr.on('data', noteError);
+    createInterface(child.stdout).on('line', (line) => {
+      if (line.startsWith('{') && line.endsWith('}')) this.#handle(JSON.parse(line) as OutputLine, onSecond);
+    });
+    child.once('close', () => {
+      const outcome = /^error: (.*)/m.exec(errors)?.[1] ?? errors.trim().split('\n').at(-1) ?? null;
+      if (this.isRunning)
+        this.#update(this.#stopping.signal.aborted ? { state: 'stopped' } : { state: 'failed', outcome });
+      this.#ended.resolve();
+    });
+  }
+
+  get isRunning(): boolean {
+    return ['starting', 'selling', 'checking'].includes(this.status.state);
+  }
+
+  get ended(): Promise<void> {
+    return this.#ended.promise;
+  }
+
+  /** An interrupted run has no report. */
+  stop(): Promise<void> {
+    this.#stopping.abort();
+    return this.ended;
+  }
+
+  #handle(line: OutputLine, onSecond: Listener): void {
+    if (line.type === undefined) {
+      if (!this.#stopping.signal.aborted) this.#update({ state: 'finished', outcome: line.headline });
+    } else if (line.type === 'planned') {
+      this.#orders = new FileTail(join(labDirectory(), line.run, 'orders.jsonl'));
+      this.#update({ run: line.run });
+    } else if (line.type === 'progress') {
+      if (line.message === 'selling') this.#update({ state: 'selling' });
+      if (line.message.startsWith('checking') && this.status.state === 'selling') this.#update({ state: 'checking' });
+    } else if (line.type === 'second') {
+      const { at, offered, acked: accepted, p50Ms = null, p99Ms, failures = {} } = line;
+      // The check rewrites the file, perhaps before the last second has arrived here.
+      const orders = (this.#orders?.read() ?? []).filter((text) => /^\{"orderId".*\}$/.test(text));
+      onSecond(
+        { at: Date.parse(at), offered, accepted, p50Ms, p99Ms, failures },
+        orders.map((text) => JSON.parse(text) as AcceptedOrder),
+      );
+    }
+  }
+
+  #update(change: Partial<SpikeStatus>): void {
+    this.status = { ...this.status, ...change };
+  }
+}
