@@ -9,6 +9,7 @@ import { Loading } from './page.tsx';
 
 const SECTIONS = [
   { path: '/sale', name: 'Sale' },
+  { path: '/control', name: 'Control room' },
   { path: '/orders', name: 'Orders' },
   { path: '/mailbox', name: 'Mailbox' },
   { path: '/cluster', name: 'Cluster', isOfCluster: true },

@@ -13,6 +13,7 @@ import { watchCapabilities } from './capabilities.ts';
 import { Frame } from './frame.tsx';
 import { NotFound } from './page.tsx';
 
+const ControlPage = lazy(() => import('../control/control-page.tsx'));
 const OrdersPage = lazy(() => import('../orders/orders-page.tsx'));
 const OrderPage = lazy(() => import('../orders/order-page.tsx'));
 const MailboxPage = lazy(() => import('../orders/mailbox-page.tsx'));
@@ -38,6 +39,7 @@ render(
         <Router>
           <Route path="/sale" component={SalePage} />
           <Route path="/sale/audit" component={AuditPage} />
+          <Route path="/control" component={ControlPage} />
           <Route path="/orders" component={OrdersPage} />
           <Route path="/orders/:id" component={OrderPage} />
           <Route path="/mailbox" component={MailboxPage} />

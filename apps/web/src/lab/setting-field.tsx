@@ -15,7 +15,7 @@ const GROUPED_NUMBER =
 
 /** Each value is a chip that can be switched on and off. */
 export function SettingField({ setting, values, onChange }: SettingFieldProps) {
-  const { name, description, choices, suggestions } = setting;
+  const { name, description, choices, suggestions, meanings = [] } = setting;
   // A chip that is switched off keeps its place, and with it the focus.
   const [earlier, setEarlier] = useState<readonly string[]>([]);
   const [ambiguous, setAmbiguous] = useState<string | undefined>();
@@ -69,6 +69,28 @@ export function SettingField({ setting, values, onChange }: SettingFieldProps) {
                 <option key={value} value={value} />
               ))}
           </datalist>
+          {meanings.length > 0 && (
+            <select
+              class="field small"
+              aria-label={`Choose a value of ${name}`}
+              value=""
+              onChange={({ currentTarget }) => onChange([...new Set([...values, currentTarget.value])])}
+            >
+              <option value="">Choose…</option>
+              {meanings.map((meaning) => (
+                <option key={meaning.value} value={meaning.value}>
+                  {meaning.name}
+                </option>
+              ))}
+            </select>
+          )}
+          {meanings
+            .filter(({ value }) => values.some((text) => text.split(/[+:@]/).includes(value)))
+            .map((meaning) => (
+              <span key={meaning.value}>
+                <b>{meaning.name}.</b> {meaning.sentence}
+              </span>
+            ))}
           {ambiguous !== undefined && (
             <p class="message alarm" role="alert">
               {ambiguous} is ambiguous. Write {ambiguous.replaceAll(/\D/g, '')} for one number, or add one value at a

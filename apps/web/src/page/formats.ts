@@ -6,6 +6,9 @@ import type { Money } from '@seatlog/view-contracts';
 
 const locale = globalThis.navigator?.languages?.find((language) => language.startsWith('en')) ?? 'en-GB';
 
+/** All clocks have 24 hours, like those of the logs, the tickets and the mails. */
+const hourCycle = 'h23';
+
 /** Creating a formatter takes longer than using it, and a seat map formats hundreds of prices. */
 const moneyFormats = new Map<string, Intl.NumberFormat>();
 
@@ -43,23 +46,28 @@ const startFormats = new Map<string, readonly [day: Intl.DateTimeFormat, hour: I
 export function formatStart(startsAt: string, timeZone = 'UTC'): string {
   const formats = startFormats.get(timeZone) ?? [
     new Intl.DateTimeFormat(locale, { timeZone, weekday: 'long', day: 'numeric', month: 'long', year: 'numeric' }),
-    new Intl.DateTimeFormat(locale, { timeZone, hour: 'numeric', minute: '2-digit', timeZoneName: 'short' }),
+    new Intl.DateTimeFormat(locale, { timeZone, hourCycle, hour: 'numeric', minute: '2-digit', timeZoneName: 'short' }),
   ];
   startFormats.set(timeZone, formats);
   return formats.map((format) => format.format(new Date(startsAt))).join(', ');
 }
 
-const clockFormat = new Intl.DateTimeFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit' });
+const clockFormat = new Intl.DateTimeFormat(locale, {
+  hourCycle,
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+});
 
 /** `14:02:11`, in the visitor's time zone. */
 export const formatTime = (time: number): string => clockFormat.format(time);
 
-const minuteFormat = new Intl.DateTimeFormat(locale, { timeStyle: 'short' });
+const minuteFormat = new Intl.DateTimeFormat(locale, { hourCycle, timeStyle: 'short' });
 
 /** `14:02`, in the visitor's time zone. Rounds down, so a deadline is never shown later than it is. */
 export const formatMinute = (time: number): string => minuteFormat.format(time);
 
-const dateTimeFormat = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'short' });
+const dateTimeFormat = new Intl.DateTimeFormat(locale, { hourCycle, dateStyle: 'medium', timeStyle: 'short' });
 
 /** `18 May 2030, 14:02`, in the visitor's time zone. */
 export const formatDateTime = (time: string): string => dateTimeFormat.format(new Date(time));

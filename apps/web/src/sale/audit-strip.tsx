@@ -15,6 +15,7 @@ export function AuditStrip() {
         <strong aria-live="polite">
           <Verdict />
         </strong>
+        {shown !== null && <span>In the sale, from the log to the database:</span>}
         {shown !== null &&
           CHECKS.map(({ check, name }) => (
             <a key={check} href={`/sale/audit#${check}`}>

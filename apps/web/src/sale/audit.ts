@@ -9,7 +9,8 @@ export const CHECKS = [
   {
     check: 'lost',
     name: 'lost',
-    meaning: 'Reservations in the log that have no row, although the workers have committed a later offset.',
+    meaning:
+      'Reservations in the log that have no row, although the workers have committed a later offset. Orders that the brokers have lost are in no log; the control room lists those.',
   },
   { check: 'duplicated', name: 'duplicated', meaning: 'Reservations or refunds that were recorded more than once.' },
   {

@@ -3,14 +3,17 @@ import { useState } from 'preact/hooks';
 import { capabilities } from '../console/capabilities.ts';
 import { FailureMessage } from '../console/page.tsx';
 import { useAction } from '../console/use-action.ts';
+import { formatNumber, formatTime } from '../page/formats.ts';
 import { usePolled } from '../page/use-polled.ts';
 import styles from './sale.module.css';
 
 const INTERVAL_MS = 1000;
 const LABELS = { pause: 'Pause', resume: 'Resume', kill: 'Kill', stop: 'Stop', start: 'Start' };
 
-/** The processes of the sale, if the console can control them. The brokers have pages of their own. */
-export function Services({ sale }: { readonly sale: Sale }) {
+type Health = Pick<Sale, 'attention' | 'lag'>;
+
+/** The state, lag and last error of each process (L14), if the console can control them. */
+export function Services({ sale, withBrokers = false }: { readonly sale: Health; readonly withBrokers?: boolean }) {
   const hasStage = capabilities.value?.mode === 'lab' && capabilities.value.stage;
   const { value: processes, refresh } = usePolled<readonly StageProcess[]>(
     hasStage ? '/api/stage/processes' : null,
@@ -24,7 +27,7 @@ export function Services({ sale }: { readonly sale: Sale }) {
     refresh();
   };
   const services = processes
-    .filter(({ name }) => !name.startsWith('broker-'))
+    .filter(({ name }) => withBrokers || !name.startsWith('broker-'))
     .sort((one, other) => one.name.localeCompare(other.name));
   return (
     <section>
@@ -38,6 +41,7 @@ export function Services({ sale }: { readonly sale: Sale }) {
         {services.map((process) => (
           <li key={process.name}>
             <span>{process.name}</span>
+            <span class="quiet">{lagOf(process, sale)}</span>
             <span class={stateOf(process, sale) === 'running' ? 'quiet' : 'bad'}>{stateOf(process, sale)}</span>
             {actionsOf(process).map((action, index) =>
               action === null ? (
@@ -54,6 +58,7 @@ export function Services({ sale }: { readonly sale: Sale }) {
                 </button>
               ),
             )}
+            <LastError error={process.lastError} />
           </li>
         ))}
       </ul>
@@ -62,12 +67,29 @@ export function Services({ sale }: { readonly sale: Sale }) {
   );
 }
 
+function LastError({ error }: { readonly error: StageProcess['lastError'] }) {
+  if (error === undefined) return <p class="quiet">No errors</p>;
+  return (
+    <details>
+      <summary>
+        {formatTime(error.at)} {error.text}
+      </summary>
+    </details>
+  );
+}
+
+/** Workers share the lag of their group. */
+function lagOf({ name }: StageProcess, { lag }: Health): string {
+  const records = (lag ?? []).filter(({ service }) => name.startsWith(service)).flatMap((one) => one.records);
+  return records.length === 0 ? '' : `lag ${formatNumber(records.reduce((sum, count) => sum + count))}`;
+}
+
 /** A process can run although its work has stopped. */
-function stateOf({ name, state }: StageProcess, { attention, lag }: Sale): string {
+function stateOf({ name, state }: StageProcess, { attention, lag }: Health): string {
   const isStalled = attention.some(
     ({ id, type }) =>
       (type === 'outbox-old' && name === 'outbox-relay') ||
-      lag?.some(({ group, service }) => group === id && service === name),
+      lag?.some(({ group, service }) => group === id && name.startsWith(service)),
   );
   return state === 'running' && isStalled ? 'stalled' : state;
 }

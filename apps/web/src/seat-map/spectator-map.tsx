@@ -7,7 +7,6 @@ import { useLoaded } from '../page/use-loaded.ts';
 import { usePolled } from '../page/use-polled.ts';
 import { useWidth } from '../page/use-width.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
-import { settings } from '../shop/settings.ts';
 import { appearance } from '../theme/theme.ts';
 import { contextOf, readMapTheme } from './map-theme.ts';
 import { paintShape } from './plan-painter.ts';
@@ -16,20 +15,37 @@ import styles from './spectator-map.module.css';
 const REFRESH_MS = 5000;
 
 /** Sizes are shares of the distance between seats. They tell the states apart, because colours mean prices. */
-const marks = [
+const FREE_FIRST = [
   { state: '.', count: 'free', colour: 'ink', size: 0.75 },
   { state: 'h', count: 'held', colour: 'held', size: 0.5 },
   { state: 's', count: 'sold', colour: 'line-strong', size: 0.25 },
 ] as const;
+const SOLD_FIRST = [
+  { state: '.', count: 'free', colour: 'line-strong', size: 0.35 },
+  { state: 'h', count: 'held', colour: 'held', size: 0.55 },
+  { state: 's', count: 'sold', colour: 'ink', size: 0.85 },
+] as const;
 
-export function SpectatorMap({ eventId }: { readonly eventId: string }) {
-  const url = settings.value === null ? null : `${settings.value.mapUrl}/halls/${eventId}`;
-  const snapshot = usePolled<HallSnapshot>(url === null ? null : `${url}/snapshot`, REFRESH_MS).value;
+type Marks = typeof FREE_FIRST | typeof SOLD_FIRST;
+
+interface SpectatorMapProps {
+  /** Address of the seat projector. Null until it is known. */
+  readonly mapUrl: string | null;
+  readonly eventId: string;
+  readonly refreshMs?: number;
+  /** Emphasizes the sold seats instead of the free ones. */
+  readonly fills?: boolean;
+}
+
+export function SpectatorMap({ mapUrl, eventId, refreshMs = REFRESH_MS, fills = false }: SpectatorMapProps) {
+  const marks = fills ? SOLD_FIRST : FREE_FIRST;
+  const url = mapUrl === null ? null : `${mapUrl}/halls/${eventId}`;
+  const snapshot = usePolled<HallSnapshot>(url === null ? null : `${url}/snapshot`, refreshMs).value;
   const plan = useLoaded<SeatingPlan>(snapshot === null ? null : `${url}?revision=${snapshot.revision}`);
   if (plan.type !== 'loaded' || plan.value.revision !== snapshot?.revision) return null;
   return (
     <figure class={styles['map']}>
-      <Seats plan={plan.value} states={snapshot.states} />
+      <Seats plan={plan.value} states={snapshot.states} marks={marks} />
       <figcaption>
         {marks.map(({ count, colour, size }) => (
           <span key={count} style={`--mark:var(--${colour});--size:${size}em`}>
@@ -41,17 +57,25 @@ export function SpectatorMap({ eventId }: { readonly eventId: string }) {
   );
 }
 
-function Seats({ plan, states }: { readonly plan: SeatingPlan; readonly states: string }) {
+function Seats({
+  plan,
+  states,
+  marks,
+}: {
+  readonly plan: SeatingPlan;
+  readonly states: string;
+  readonly marks: Marks;
+}) {
   const layout = useMemo(() => new HallLayout(plan), [plan]);
   const [canvas, width] = useWidth<HTMLCanvasElement>();
   const colours = appearance.value;
   useEffect(() => {
-    if (canvas.current !== null && width > 0) paint(canvas.current, layout, states, width * devicePixelRatio);
-  }, [canvas, layout, states, width, colours]);
+    if (canvas.current !== null && width > 0) paint(canvas.current, layout, states, marks, width * devicePixelRatio);
+  }, [canvas, layout, states, marks, width, colours]);
   return <canvas ref={canvas} aria-hidden="true" />;
 }
 
-function paint(canvas: HTMLCanvasElement, layout: HallLayout, states: string, width: number): void {
+function paint(canvas: HTMLCanvasElement, layout: HallLayout, states: string, marks: Marks, width: number): void {
   const { left, right, top, bottom } = layout.bounds;
   const scale = width / (right - left + SEAT_PITCH);
   canvas.width = width;

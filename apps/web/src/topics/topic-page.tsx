@@ -1,5 +1,6 @@
 import type { TailRow, TopicSetting } from '@seatlog/view-contracts';
 import { useRoute } from 'preact-iso/router';
+import { useState } from 'preact/hooks';
 import { preciseTime, sizeText } from '../cluster/cluster-texts.ts';
 import { Figure, StaleNotice, usePause, Waiting } from '../cluster/live.tsx';
 import { bytesPath, groupPath, partitionPath } from '../cluster/paths.ts';
@@ -10,6 +11,7 @@ import { FailureMessage, Page } from '../console/page.tsx';
 import { usePolled } from '../page/use-polled.ts';
 import { countOf } from '../page/formats.ts';
 import { useSubject } from '../stream/use-subject.ts';
+import { RecordBrowser } from './record-browser.tsx';
 
 const SETTINGS_MS = 10_000;
 const MAIN_SETTINGS = ['cleanup.policy', 'min.insync.replicas', 'retention.ms', 'segment.bytes'];
@@ -21,6 +23,7 @@ export default function TopicPage() {
     ...useCluster(),
     tail: useSubject<readonly TailRow[]>(`tail/${topic}`),
   });
+  const [isLive, setLive] = useState(true);
   const partitions = cluster?.partitions.filter((one) => one.topic === topic) ?? [];
   if (partitions.length === 0) return <Waiting error={tail.error ?? error} />;
   const readers = readersOf(groups, topic);
@@ -87,7 +90,23 @@ export default function TopicPage() {
         </div>
       </div>
       <StaleNotice error={tail.error ?? error} />
-      <Section title="Latest records">{tail.value !== null && <Tail topic={topic} rows={tail.value} />}</Section>
+      <Section title="Records">
+        <div>
+          <div class="choice" role="group" aria-label="View of the records">
+            <button type="button" aria-pressed={isLive} onClick={() => setLive(true)}>
+              Live
+            </button>
+            <button type="button" aria-pressed={!isLive} onClick={() => setLive(false)}>
+              Read and search
+            </button>
+          </div>
+        </div>
+        {isLive ? (
+          tail.value !== null && <Tail topic={topic} rows={tail.value} />
+        ) : (
+          <RecordBrowser key={topic} topic={topic} />
+        )}
+      </Section>
     </Page>
   );
 }

@@ -9,6 +9,7 @@ import type { Failure } from '../page/http.ts';
 import { useLoaded } from '../page/use-loaded.ts';
 import { useTitle } from '../page/use-title.ts';
 import { SpectatorMap } from '../seat-map/spectator-map.tsx';
+import { settings } from '../shop/settings.ts';
 import { NotFound } from '../shop/not-found.tsx';
 import { shopTexts } from '../shop/shop-texts.ts';
 import { TopBar } from '../shop/top-bar.tsx';
@@ -60,7 +61,7 @@ export function WaitingPage({ params }: { readonly params?: Readonly<Record<stri
         )}
         <div role="status">{notice !== null && <p class="message">{notice}</p>}</div>
         {isWaiting ? <Advice /> : <Actions view={view} onRenew={() => watcher.renew()} />}
-        {isWaiting && <SpectatorMap eventId={eventId} />}
+        {isWaiting && <SpectatorMap mapUrl={settings.value?.mapUrl ?? null} eventId={eventId} />}
       </main>
     </>
   );
