@@ -61,7 +61,14 @@ describe.runIf(hasBrowser)('the waiting room', () => {
   it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', async () => {
     const first = await openQueue('club');
     await expect.poll(() => api.place('DELETE', first, 'club')).toMatchObject({ status: 204 });
-    const settings = { profile: 'crowd', mix: 'pairs=1', connections: 16, 'keep-alive': 'on', 'warm-up': 0 } as const;
+    const settings = {
+      profile: 'crowd',
+      mix: 'pairs=1',
+      connections: 16,
+      'keep-alive': 'on',
+      'warm-up': 0,
+      think: 0,
+    } as const;
     const venue = { ...club, seatIds: [club.openingSeatId, ...club.seatIds] };
     const venues = { 'warm-up': venue, measurement: venue };
     const job = { settings, venues, bookingApiUrl: stack.endpoints.bookingApiUrl, sessions: 0, seed: 1 };
