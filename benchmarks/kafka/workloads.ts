@@ -16,7 +16,7 @@ const UNTHROTTLED = ['--throughput', '-1', '--command-property'];
 
 export const WORKLOADS = {
   'acks-all': { records: 50_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all'] },
-  'acks-1': { records: 400_000, recordBytes: 100, producer: [...UNTHROTTLED, 'acks=1'] },
+  'acks-1': { records: 300_000, recordBytes: 100, producer: [...UNTHROTTLED, 'acks=1'] },
   lz4: { records: 50_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all', 'compression.type=lz4'] },
   transactions: {
     records: 50_000,
@@ -29,7 +29,7 @@ export const WORKLOADS = {
     recordBytes: 1024,
     producer: ['--throughput', '1000', '--warmup-records', '500', '--command-property', 'acks=all'],
   },
-  consume: { records: 300_000, recordBytes: 1024 },
+  consume: { records: 200_000, recordBytes: 1024 },
 } as const satisfies Record<string, Workload>;
 
 export interface Target {
