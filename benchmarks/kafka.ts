@@ -22,9 +22,12 @@ import { KAFKA_VERSION, missingProgram, startKafkaTools } from './kafka/kafka-to
 import { type Workload, WORKLOADS } from './kafka/workloads.ts';
 import { median, printReport, table, thousands, times } from './report.ts';
 
-/** The warm-up ends when the last rounds have not lowered the minimum of the earlier ones by more than this share. */
-const STEADY_ROUNDS = 3;
-const MIN_FALL = 0.05;
+/**
+ * The warm-up ends when the CPU time of each of the last rounds is in this range, relative to the minimum of the earlier
+ * ones. The upper bound is necessary because the time rises again when the JVM discards compiled code.
+ */
+const STEADY_ROUNDS = 4;
+const STEADY_RANGE = { min: 0.95, max: 1.4 };
 
 type Pair = readonly [own: Round, peer: Round];
 
@@ -61,7 +64,9 @@ function workloadOf(row: string): Workload {
 function isSteady(warmUp: readonly Pair[]): boolean {
   const cpu = warmUp.map(([, { cpuMicros }]) => cpuMicros);
   if (cpu.length <= STEADY_ROUNDS) return false;
-  return Math.min(...cpu.slice(-STEADY_ROUNDS)) >= Math.min(...cpu.slice(0, -STEADY_ROUNDS)) * (1 - MIN_FALL);
+  const earlier = Math.min(...cpu.slice(0, -STEADY_ROUNDS));
+  const ratios = cpu.slice(-STEADY_ROUNDS).map((micros) => micros / earlier);
+  return ratios.every((ratio) => ratio >= STEADY_RANGE.min && ratio <= STEADY_RANGE.max);
 }
 
 function figure(pairs: readonly Pair[], key: keyof Round): Figure {

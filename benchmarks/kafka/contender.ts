@@ -42,6 +42,8 @@ export class Contender {
     await this.#replaceTopic();
     await this.#run({ ...WORKLOADS.transactions, records: 1 });
     await this.#run({ ...WORKLOADS.consume, records: 1 });
+    // The JVM must have seen a deletion before it compiles, or the first one discards compiled code.
+    await this.#replaceTopic();
   }
 
   /** Writes the records that a consuming row reads. */
