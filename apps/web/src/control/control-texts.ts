@@ -4,6 +4,8 @@ import { countOf, formatDuration, formatMoney, formatNumber } from '../page/form
 
 /** Seconds that are compared on each side of a change. */
 const WINDOW_MS = 6000;
+/** After a kill, requests fail until the election has ended. */
+const FAILOVER_MS = 10_000;
 /** The followers may have been held for this long before a kill. */
 const HOLD_MS = 3500;
 /** The heading tells what a kill has lost until it is this old. */
@@ -14,7 +16,7 @@ const NOTABLE_LAG = 100;
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 export const failuresOf = ({ failures }: SpikeSecond): number => sum(Object.values(failures));
 
-type History = Pick<ControlRoom, 'at' | 'seconds' | 'lagSamples'>;
+type History = Pick<ControlRoom, 'at' | 'seconds' | 'lagSamples' | 'marks'>;
 
 function figuresOf({ seconds, lagSamples }: History, from: number, to: number) {
   // A second is known by its end.
@@ -33,13 +35,20 @@ function figuresOf({ seconds, lagSamples }: History, from: number, to: number) {
 const change = (before: string, after: string): string =>
   before === after ? `stayed at ${after}` : `went from ${before} to ${after}`;
 
+const startOf = ({ type, at }: ControlMark): number => (type === 'kill' ? at - HOLD_MS : at);
+
 /** Compares the seconds before and after a change (L12). */
 export function effectOf(mark: ControlMark, history: History): string {
   if (mark.type === 'reset') return 'Their seats are free again, and their money is refunded.';
-  const start = mark.type === 'kill' ? mark.at - HOLD_MS : mark.at;
+  const start = startOf(mark);
+  const isKill = mark.type === 'kill';
+  // The effect of a later fault must not count as that of a setting.
+  const faults = history.marks.filter(({ id, type }) => id > mark.id && mark.type === 'setting' && type !== 'setting');
+  const end = Math.min(mark.at + (isKill ? FAILOVER_MS : WINDOW_MS), ...faults.map(startOf));
   const before = figuresOf(history, start - WINDOW_MS, start) ?? figuresOf(history, start, mark.at);
-  const after = figuresOf(history, mark.at, mark.at + WINDOW_MS);
-  if (before !== null && history.at < mark.at + WINDOW_MS) return 'Measuring the seconds after it…';
+  const after = figuresOf(history, isKill ? mark.at - 1000 : mark.at, end);
+  if (before !== null && history.at < end) return 'Measuring the seconds after it…';
+  if (after === null && end < mark.at + WINDOW_MS) return 'A fault followed too soon for a comparison.';
   if (before === null || after === null) return 'No spike ran on both sides of it, so there is nothing to compare.';
   const clauses = [
     `Accepted orders ${change(before.accepted, after.accepted)} per second`,
