@@ -19,7 +19,7 @@ import {
 } from './shop-page.ts';
 
 const TOKEN_SECRET = 'a secret that two instances of the API share';
-const two = ['Stalls · row 4 · seat 10', 'Stalls · row 4 · seat 11'];
+const two = ['A · row 4 · seat 10', 'A · row 4 · seat 11'];
 
 let stack: SaleStack;
 let relay: SilentRelay;
@@ -147,7 +147,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     expect(await page.evaluate(() => [scrollX, scrollY])).toEqual([0, 0]);
     expect(await page.getByRole('dialog').count()).toBe(0);
     await page.getByRole('button', { name: 'Take seat 9' }).click();
-    await expect.poll(() => basketSeats(page)).toEqual([...two, 'Stalls · row 4 · seat 9']);
+    await expect.poll(() => basketSeats(page)).toEqual([...two, 'A · row 4 · seat 9']);
   });
 
   it('W6: extends a hold a minute before its end', async () => {
@@ -184,7 +184,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, in a basket' }).waitFor();
     await page.getByText('Your seats are no longer held.').first().waitFor();
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, available' }).waitFor();
-    await page.getByText('Stalls · row 4 · seat 10: still available').waitFor();
+    await page.getByText('A · row 4 · seat 10: still available').waitFor();
     await impatient.stop();
   });
 
@@ -224,7 +224,8 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await chooseSeats(page, 'A-4-10');
     const api = stack.process('booking-api');
     const keys = new Set<string | undefined>();
-    await page.route('**/reservations', async (route) => {
+    const orderUrl = `${stack.endpoints.bookingApiUrl}/events/${shop.eventId}/reservations`;
+    await page.route(orderUrl, async (route) => {
       const isFirst = keys.size === 0;
       keys.add(route.request().headers()['idempotency-key']);
       if (isFirst) {
@@ -240,13 +241,13 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await api.restart();
     await page.reload();
     await page.getByText("Please don't pay again.").waitFor();
-    await page.unroute('**/reservations');
+    await page.unroute(orderUrl);
     page.on('request', (request) => {
-      if (request.url().endsWith('/reservations')) keys.add(request.headers()['idempotency-key']);
+      if (request.url() === orderUrl) keys.add(request.headers()['idempotency-key']);
     });
     await confirmation(page).waitFor();
     expect(await page.evaluate(() => Reflect.get(window, 'hadPayButton'))).toBe(false);
-    expect(keys.size).toBe(1);
+    expect([...keys]).toEqual([expect.any(String)]);
     expect(await stack.queryNumber('SELECT count(*) FROM orders WHERE event_id = $1', [shop.eventId])).toBe(1);
   });
 
