@@ -36,7 +36,8 @@ export const isProblem = ({ level }: LogEntry): boolean => ['warn', 'error', 'fa
 export function formatLogEntry({ at, level, text, stack }: LogEntry, service: string): string {
   const time = at === null ? '' : new Date(at).toTimeString().slice(0, 8);
   const head = `${time.padEnd(8)} ${service} ${level.toUpperCase().padEnd(MAX_LEVEL_LENGTH)} ${text}`;
-  const frames = level === 'warn' ? [] : (stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? []);
+  const trace = level === 'error' || level === 'fatal' ? (stack ?? '') : '';
+  const frames = trace.split('\n').filter((line) => /^\s+at /.test(line));
   return [head, ...frames].map((line) => `${terminalText(line)}\n`).join('');
 }
 
