@@ -53,7 +53,6 @@ describe('OpenAPI documentation', () => {
       'post /reservations/{token}/returns',
       'post /session',
       'post /waiting-room/{id}/place/renewal',
-      'post /reservations/{token}/returns',
       'put /events/{id}/basket',
       'put /waiting-room/{id}/place',
     ]);
