@@ -171,10 +171,16 @@ it('P14, P6: refunds a returned seat and then the rest, and says so only after t
 it('P4: looks up an unknown outcome, so a provider that has forgotten the key refunds only once', async () => {
   const paid = await buy(3);
   await settle();
-  provider.configure({ keyLifetimeMs: 0, lostResponseShare: 1 });
+  provider.configure({ keyLifetimeMs: 0 });
+  // Not a reset connection, after which the SDK repeats the request at once, when a real provider still has the key.
+  const refund = provider.gateway.refund.bind(provider.gateway);
+  vi.spyOn(provider.gateway, 'refund').mockImplementation(async (request) => {
+    await refund(request);
+    throw new Error('no response');
+  });
   await fixture.apply(...seatReturnedEvents(paid, [paid.seats[0]!.seatId], 1));
   await settle();
-  provider.configure({ keyLifetimeMs: 86_400_000, lostResponseShare: 0 });
+  provider.configure({ keyLifetimeMs: 86_400_000 });
   expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE]);
 });
 
