@@ -41,6 +41,7 @@ export class BrokerDisk {
   readonly #config: LogConfig;
   #files: MemoryFileSystem;
   #directory: LogDirectory | null = null;
+  #starts = 0;
   #isDelivering = false;
   readonly #removed = new Set<number>();
 
@@ -166,7 +167,8 @@ export class BrokerDisk {
         },
       },
       turns: { defer: (action) => void process.schedule(0, 'log turn', () => this.#runAndDeliver(action)) },
-      random: new SeededRandom(seed),
+      // With the same numbers at each start, a second stray directory would get the name of the first.
+      random: new SeededRandom(seed + this.#starts++),
       // A read from the tail cache would not find corruption on the disk.
       ...(hasCorruption ? { limits: { tailCacheBytes: 0 } } : {}),
       listener: { failed: (log) => this.logs.get(log.partition)?.onFailure() },
