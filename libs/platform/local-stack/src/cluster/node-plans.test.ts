@@ -25,3 +25,14 @@ describe('cluster id', () => {
     expect(readOrCreateClusterId(folderOfTest())).not.toBe(id);
   });
 });
+
+it.each([
+  [1, 1],
+  [2, 1],
+  [3, 3],
+  [4, 3],
+  [9, 3],
+])('a cluster of %i brokers has %i controllers, as a quorum must', (brokers, controllers) => {
+  const nodes = combinedNodes(brokers);
+  expect([nodes.filter(isBroker).length, nodes.filter(isController).length]).toEqual([brokers, controllers]);
+});
