@@ -44,9 +44,6 @@ export const knownDifferences: Readonly<Record<string, ReasonsByStep>> = {
     'one partition twice': 'both occurrences get a response; Kafka responds only to the last one',
     'an unknown isolation level': 'treated as read_uncommitted; Kafka returns UNKNOWN_SERVER_ERROR',
   },
-  'describing-configs': {
-    'the broker': 'most broker configs are read-only',
-  },
   'changing-configs': {
     'an unknown operation': 'the request is rejected with INVALID_REQUEST; Kafka returns UNKNOWN_SERVER_ERROR',
     'a duplicate topic': 'one error per topic, not one per occurrence',
