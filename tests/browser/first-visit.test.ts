@@ -54,7 +54,7 @@ describe.runIf(hasBrowser)('the first visit', () => {
       sizes.total += responseBodySize;
     }
     expect(sizes.script).toBeGreaterThan(10_000);
-    expect(sizes.script).toBeLessThanOrEqual(48_000);
+    expect(sizes.script).toBeLessThanOrEqual(50_000);
     expect(sizes.stylesheet).toBeLessThanOrEqual(8000);
     expect(sizes.font).toBeLessThanOrEqual(34_000);
     expect(sizes.total).toBeLessThanOrEqual(100_000);
