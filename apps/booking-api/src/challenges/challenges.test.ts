@@ -167,6 +167,19 @@ describe('orders with a provider that has state, on two instances of the API', (
     expect((await reserve(first.app, { key })).status).toBe(202);
   });
 
+  it('P4: does not decline a good card for the one before it, whose seats Redis has not released', async () => {
+    await using shortLease = await apiFixture({ gateway: provider.gateway, redisUrl: first.redisUrl, leaseMs: 50 });
+    vi.spyOn(shortLease.seatLock, 'release').mockRejectedValueOnce(new Error('Redis is down'));
+    expect((await reserve(shortLease.app, { key, cardToken: 'tok_declined' })).body['code']).toBe('PAYMENT_DECLINED');
+    const afterLease = await vi.waitUntil(async () => {
+      const { code } = (await reserve(first.app, { key: 'other' })).body;
+      return code !== 'IDEMPOTENCY_IN_FLIGHT' && (code ?? 'accepted');
+    }, 60_000);
+    expect(afterLease).toBe('PAYMENT_UNAVAILABLE');
+    expect((await reserve(first.app, { key: 'other' })).status).toBe(202);
+    expect(await statuses()).toEqual(['authorized', 'declined']);
+  });
+
   it('P2: cancels the money of an attempt that was not written', async () => {
     first.publisher.outcomes.push('not-written');
     expect((await reserve(first.app, { key })).body['code']).toBe('RESERVATION_NOT_WRITTEN');

@@ -57,10 +57,7 @@ export class CheckoutFailures {
         // The request that started a joined attempt may have paid with another card.
         if (failure.type === 'declined' && order.type === 'joined') return this.#keep(order, 'withdraw');
         await this.#release(order);
-        // We have cancelled the payment, and Redis has lost the release before that. The card is fine, so a retry succeeds.
-        if (failure.reason === 'cancelled' && order.request.command.resumption === undefined) {
-          return new BookingProblem('PAYMENT_UNAVAILABLE');
-        }
+        if (isOfEarlierRequest(order, failure.reason)) return new BookingProblem('PAYMENT_UNAVAILABLE');
         this.logger.info({ orderId: order.orderId, reason: failure.reason }, 'payment declined');
         return paymentProblem(failure);
       case 'action-required':
@@ -136,6 +133,14 @@ export function paymentProblem(failure: Exclude<Authorization, { readonly refere
   }
   const retryAfterSeconds = Math.max(1, Math.ceil(failure.retryAfterMs / 1000));
   return new BookingProblem('PAYMENT_RATE_LIMITED', undefined, { retryAfterSeconds });
+}
+
+/**
+ * If Redis loses the release of a failed attempt, the next request finds its payment: cancelled by us, or declined with
+ * another card. That says nothing about this card, so the client retries, which starts a new attempt.
+ */
+function isOfEarlierRequest({ type, request }: LockedOrder, reason: string): boolean {
+  return request.command.resumption === undefined && (type === 'joined' || reason === 'cancelled');
 }
 
 function unknownProblem({ orderId }: LockedOrder): BookingProblem {
