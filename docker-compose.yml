@@ -184,6 +184,8 @@ services:
 
   seat-projector:
     <<: *ticketing
+    # A sold-out hall of 100,000 seats takes a little more than 512 MiB.
+    deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
     command: [node, --enable-source-maps, apps/seat-projector/dist/main.js]
     environment:
       <<: *environment
