@@ -418,10 +418,14 @@ export class UnifiedLog implements CleanableLog {
   #deleteOldSegments(count: number): void {
     if (count === 0) return;
     this.cleaning.isInProgress = false;
-    const { local, config } = this.#components;
+    const { local, config, snapshots } = this.#components;
     const next = local.segments.all[count];
+    if (next === undefined) return;
+    // A failure does not prevent the deletion, which a full disk needs most.
+    const failure = catchLogError(() => snapshots.preserve(next.baseOffset, local.segments.all.slice(0, count)));
+    if (failure !== null) local.report('warn', `Cannot save the producers of deleted segments: ${failure.message}`);
     this.#appender.markClean(local.removeOldest(count, config.fileDeleteDelayMs));
-    if (next !== undefined) this.#maybeIncrementLogStartOffset(next.baseOffset);
+    this.#maybeIncrementLogStartOffset(next.baseOffset);
   }
 
   #countSegmentsBelow(offset: number): number {

@@ -31,6 +31,25 @@ export class ProducerSnapshots {
     }
   }
 
+  /**
+   * Makes the snapshot at `offset` durable before the segments below it are deleted, because it is then the only record
+   * of their producers. Takes it again if a crash has lost it.
+   */
+  preserve(offset: number, segmentsBelow: readonly LogSegment[]): void {
+    if (this.#load(offset) === null) {
+      const producers = new ProducerStateManager(0);
+      runSync(this.#replay(producers, segmentsBelow, offset));
+      this.take(offset, producers);
+    }
+    const file = this.#files.open(segmentFilePath(this.#directory, offset, 'snapshot'), 'write');
+    try {
+      file.syncNow();
+    } finally {
+      file.close();
+    }
+    this.#files.syncDirectory(this.#directory);
+  }
+
   /** Rebuilds the producer state up to the log end, from the latest valid snapshot or from the start of the log. */
   rebuild(producers: ProducerStateManager, segments: readonly LogSegment[], end: number): void {
     runSync(this.rebuildCooperatively(producers, segments, end));
@@ -41,13 +60,8 @@ export class ProducerSnapshots {
     segments: readonly LogSegment[],
     end: number,
   ): CooperativeTask<void> {
-    const start = segments[0]?.baseOffset ?? end;
     this.removeAbove(end);
-    this.#restore(producers, start, end);
-    for (const segment of segments) {
-      if (segment.nextOffset > producers.mapEndOffset) yield* replaySegment(segment, producers);
-    }
-    producers.updateMapEndOffset(end);
+    yield* this.#replay(producers, segments, end);
   }
 
   /**
@@ -82,6 +96,14 @@ export class ProducerSnapshots {
       if (baseOffsets.has(snapshotOffset)) continue;
       this.#files.unlink(segmentFilePath(this.#directory, snapshotOffset, 'snapshot'));
     }
+  }
+
+  *#replay(producers: ProducerStateManager, segments: readonly LogSegment[], end: number): CooperativeTask<void> {
+    this.#restore(producers, segments[0]?.baseOffset ?? end, end);
+    for (const segment of segments) {
+      if (segment.nextOffset > producers.mapEndOffset) yield* replaySegment(segment, producers);
+    }
+    producers.updateMapEndOffset(end);
   }
 
   #restore(producers: ProducerStateManager, start: number, end: number): void {

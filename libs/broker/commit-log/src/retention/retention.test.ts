@@ -27,6 +27,34 @@ function stateOf(test: TestDirectory): { start: number; segments: number[]; end:
   };
 }
 
+describe('the producers of deleted segments', () => {
+  const SNAPSHOT = '/logs/seats-0/00000000000000000002.snapshot';
+  const batchOf = (producerId: number, sequence: number) => testBatch({ producerId, producerEpoch: 0, sequence });
+  const deletions = {
+    retention: (test: TestDirectory) => test.log().applyRetention(START),
+    DeleteRecords: (test: TestDirectory) => test.log().deleteRecordsBefore(2),
+  };
+
+  describe.each(['retention', 'DeleteRecords'] as const)('after %s', (deletion) => {
+    it.each(['unsynced', 'damaged', 'missing'])('K15: survive a power failure if their snapshot was %s', (state) => {
+      let test = openTestDirectory({ config: { segmentBytes: 200, retentionMs: -1, retentionBytes: 100 } });
+      for (const batch of [batchOf(7, 0), batchOf(7, 1), batchOf(8, 0)]) test.append(test.log(), batch);
+      if (state === 'damaged') test.files.editFile(SNAPSHOT, (contents) => contents.slice(0, 5));
+      if (state === 'missing') test.files.unlink(SNAPSHOT);
+      test.log().updateHighWatermark(3);
+      deletions[deletion](test);
+      test.log().flush(() => undefined);
+      test.files.syncDirectory('/logs/seats-0');
+      test.files.crash({ type: 'power', unsynced: 'lost' });
+      test = test.crash('process');
+      expect(stateOf(test)).toEqual({ start: 2, segments: [2], end: 3 });
+      expect(() => test.append(test.log(), batchOf(7, 3))).toThrow(/sequence/);
+      test.append(test.log(), batchOf(7, 1));
+      expect(test.log().logEndOffset).toBe(3);
+    });
+  });
+});
+
 describe('retention', () => {
   it('K9: deletes segments in which all records are too old', () => {
     const test = filled({ retentionMs: HOUR });
