@@ -13,7 +13,7 @@ import { runCrashRound } from './crash-round.ts';
 import { replayVariables, roundsFor, fixedRounds, sampleOfRounds } from './crash-rounds.ts';
 import { saleSize } from './running-sale.ts';
 import { SaleStack } from './sale-stack.ts';
-import { victimPlan } from './victims.ts';
+import { victimPlan, viewers } from './victims.ts';
 
 const { CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT } = process.env;
 const selected = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT }, () => randomInt(1, 2 ** 31));
@@ -46,10 +46,19 @@ const UNRELIABLE_PROVIDER = {
 };
 
 describe.each(stacks.map((ofStack) => ({ ofStack })))('a running sale', ({ ofStack }) => {
+  const hasViewers = ofStack.some(([, { victim }]) => viewers.includes(victim));
   let stack: SaleStack;
+
+  async function shown(eventId: string) {
+    const { apps } = stack.endpoints;
+    const { states } = await (await fetch(`${apps['seat-projector']}/halls/${eventId}/snapshot`)).json();
+    const minutes = await (await fetch(`${apps['event-statistics']}/statistics/${eventId}`)).json();
+    return { sold: states.split('s').length - 1, orders: minutes.reduce((sum, { orders }) => sum + orders, 0) };
+  }
 
   beforeAll(async () => {
     stack = await SaleStack.start({
+      ...(hasViewers && { seatMap: true, console: {}, ports: { eventStatistics: null } }),
       paymentSimulator: UNRELIABLE_PROVIDER,
       // A static member gets its partitions back without waiting for the session of the killed process to end.
       appEnvironment: { GROUP_INSTANCE_ID: 'only' },
@@ -65,7 +74,7 @@ describe.each(stacks.map((ofStack) => ({ ofStack })))('a running sale', ({ ofSta
       print(`round ${index + 1} of ${rounds.length}: ${replayVariables(round)}`);
       const startedAt = performance.now();
       const report = await runCrashRound(stack, round);
-      const { violations, failures, exit, ...figures } = report;
+      const { violations, failures, exit, eventId, ...figures } = report;
       const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
       print(`  ${seconds} s ${JSON.stringify(figures)}`);
       for (const failure of failures) print(`  ${failure}`);
@@ -81,6 +90,11 @@ describe.each(stacks.map((ofStack) => ({ ofStack })))('a running sale', ({ ofSta
       expect(report.lateRejections).toBe(report.rejected);
       expect(failures.filter((one) => !(locksMayBeLost && ALLOWED_FAILURES.test(one)))).toEqual([]);
       if (!locksMayBeLost) expect(report).toMatchObject({ rejected: 0, paidTwice: 0 });
+      if (!hasViewers) return;
+      const orders = await stack.queryNumber('SELECT count(DISTINCT order_id) FROM reservations WHERE event_id = $1', [
+        eventId,
+      ]);
+      await expect.poll(() => shown(eventId), { timeout: 120_000 }).toEqual({ sold: report.confirmed, orders });
     });
   }
 

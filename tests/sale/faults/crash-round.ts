@@ -13,6 +13,7 @@ export interface RoundReport {
   readonly unexpectedExits: readonly string[];
   readonly violations: readonly Violation[];
   readonly failures: readonly string[];
+  readonly eventId: string;
   /** Orders accepted with 202 before the kill, and in total. */
   readonly acceptedBefore: number;
   readonly accepted: number;
@@ -55,6 +56,7 @@ export async function runCrashRound(stack: SaleStack, round: CrashRound): Promis
       unexpectedExits: unexpectedExits(before, pidsOf(stack), victimPlan(victim).process),
       violations,
       failures: sale.failures,
+      eventId: sale.eventId,
       acceptedBefore,
       accepted: sale.accepted,
       ...(await countReservations(stack, sale.eventId)),

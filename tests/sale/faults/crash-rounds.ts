@@ -30,9 +30,12 @@ export const fixedRounds: readonly CrashRound[] = [
   { seed: 14, victim: 'refund-notifier', point: 'between a capture and its record' },
   { seed: 15, victim: 'booking-api', point: 'during 3-D Secure' },
   { seed: 16, victim: 'refund-notifier', point: 'while draining' },
+  { seed: 17, victim: 'seat-projector', point: 'while buyers compete for seats' },
+  { seed: 18, victim: 'event-statistics', point: 'while cancellations are in flight' },
+  { seed: 19, victim: 'console', point: 'during 3-D Secure' },
 ];
 
-/** The rounds of `npm test`: one for each victim that ticketing-faults.test.ts and money.test.ts do not kill. */
+/** The rounds of `npm test`: one for each victim on an order's path that the other tests of faults do not kill. */
 export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) =>
   [1, 3, 5, 6, 8, 11].includes(seed),
 );

@@ -28,6 +28,7 @@ export type AppName = (typeof apps)[number];
 export type ProcessName =
   | AppName
   | 'seat-projector'
+  | 'event-statistics'
   | 'payment-simulator'
   | 'console'
   | 'broker-1'

@@ -23,6 +23,9 @@ const plans = {
   'outbox-relay': { ...defaults, label: 'the relay', rule: 'F66', process: 'outbox-relay' },
   'refund-notifier': { ...defaults, label: 'the refund notifier', rule: 'T6', process: 'refund-notifier' },
   'payment-simulator': { ...defaults, label: 'the payment provider', rule: 'P13', process: 'payment-simulator' },
+  'seat-projector': { ...defaults, label: 'the seat projector', rule: 'W12', process: 'seat-projector' },
+  'event-statistics': { ...defaults, label: 'the statistics service', rule: 'T12', process: 'event-statistics' },
+  console: { ...defaults, label: 'the console', rule: 'P13', process: 'console' },
   /** Keeps its append-only file, but may lose the commands that it acknowledged during the last sync. */
   redis: { ...defaults, label: 'Redis', rule: 'F62', process: 'redis', locksMayBeLost: true },
   'redis-emptied': {
@@ -49,6 +52,9 @@ const plans = {
 
 export type Victim = keyof typeof plans;
 export const victims = Object.keys(plans) as readonly Victim[];
+
+/** Services that only show the sale. A stack runs them only if a round kills one, because they slow it down. */
+export const viewers: readonly Victim[] = ['seat-projector', 'event-statistics', 'console'];
 
 export function victimPlan(victim: Victim): VictimPlan {
   return plans[victim];
