@@ -52,3 +52,14 @@ it('seatlog up runs a cluster until Ctrl-C, and protects its data', async () => 
   expect(processesOf(data)).toEqual([]);
   expect((await seatlog('up', ...options)).output).toContain('belongs to a cluster of 3');
 });
+
+it('seatlog up runs two brokers, although a quorum cannot have two voters', async () => {
+  const options = ['--port', '0', '--data', folderOfTest(), '--format', 'json'];
+  const up = new Command('apps/cli/src/main.ts', ['up', '--brokers', '2', '--seed-topic', 'orders', ...options]);
+  onTestFinished(() => up.kill('SIGTERM'));
+  await up.waitForOutput('}]}', 180_000);
+  const { bootstrap } = up.parseResult() as { bootstrap: string };
+  expect((await seatlog('doctor', '-b', bootstrap, '--wait', '60')).output).toContain('✓ broker 2 is reachable');
+  up.kill('SIGINT');
+  expect((await up.exited).code, up.output).toBe(0);
+});

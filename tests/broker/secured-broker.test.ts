@@ -168,6 +168,19 @@ it('reports a denied topic for each attempt, and uses it as soon as an ACL allow
   await expect(send()).rejects.toMatchObject({ ...denial, outcome: 'not-written' });
 });
 
+it('S8: applies a DENY for the name that Kafka gives a certificate', async () => {
+  await using superUser = connect('SASL_SSL', { ssl, sasl: admin });
+  await using client = connect('SSL', { ssl: { ...ssl, ...(await issueCertificate('a=b', security.authority)) } });
+  const topics = async () => (await client.admin().listTopics()).map(({ name }) => name);
+  const resource = { operation: 'ALL', resourceType: 'TOPIC', resourceName: 'seats' } as const;
+  await superUser.admin().createAcls([{ ...resource, principal: 'User:*' }]);
+  await expect.poll(topics).toEqual(['seats']);
+  const principal = String.raw`User:CN=a\=b,O=Seatlog`;
+  await superUser.admin().createAcls([{ ...resource, principal, permissionType: 'DENY' }]);
+  await expect.poll(topics).toEqual([]);
+  await superUser.admin().deleteAcls([resource]);
+});
+
 it('S6: keeps ACLs, deletions and a changed initial password after a restart', async () => {
   {
     await using client = connect('SASL_SSL', { ssl, sasl: admin });

@@ -6,6 +6,7 @@ import { createTopics } from './19-create-topics.ts';
 import { describeConfigs } from './32-describe-configs.ts';
 import { alterConfigs } from './33-alter-configs.ts';
 import { incrementalAlterConfigs } from './44-incremental-alter-configs.ts';
+import { describeClientQuotas } from './48-describe-client-quotas.ts';
 
 type DescribeRequest = RequestInput<typeof apis.describeConfigs>;
 
@@ -226,4 +227,10 @@ describe('IncrementalAlterConfigs', () => {
       resourceName: 'a',
     });
   });
+});
+
+it.each([0, 1])('DescribeClientQuotas %i finds no quotas, so that kafka-configs goes on to list users', (version) => {
+  const client = new MemoryBroker({}).client(apis.describeClientQuotas, describeClientQuotas);
+  const components = [{ entityType: 'user', matchType: 2, match: null }];
+  expect(client.call(version, { components, strict: true })).toMatchObject({ errorCode: ErrorCode.NONE, entries: [] });
 });
