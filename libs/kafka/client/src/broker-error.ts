@@ -22,7 +22,8 @@ const HINTS: Readonly<Record<string, string>> = {
   UNKNOWN_MEMBER_ID: 'the group has removed this member: stop processing the batch',
   FENCED_INSTANCE_ID: 'another process uses the same groupInstanceId: use a different one for each process',
   PRODUCER_FENCED: 'another producer uses the same transactionalId: close this one',
-  INVALID_PRODUCER_ID_MAPPING: 'the transactional id has expired: create a new producer',
+  INVALID_PRODUCER_ID_MAPPING:
+    'the transactional id has expired, or a former coordinator has responded: create a new producer',
   INVALID_TRANSACTION_TIMEOUT: "choose a transactionTimeoutMs within the broker's transaction.max.timeout.ms",
   INVALID_SESSION_TIMEOUT: "choose a sessionTimeoutMs within the broker's group.min/max.session.timeout.ms",
   SECURITY_DISABLED: 'set authorizer.class.name on all brokers and controllers',

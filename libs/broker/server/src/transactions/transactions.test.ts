@@ -29,7 +29,7 @@ const titles: Record<ScenarioName, string> = {
 describe('transactions on three brokers', () => {
   it.each(Object.entries(titles).map(([name, title]) => [title, name]))('%s', (_, name) => scenarioNamed(name)?.());
 
-  it.each([1, 2, 3, 4])('F30: process each input exactly once under the faults of seed %i', async (seed) => {
+  it.each([1, 2, 3, 4, 911_994])('F30: process each input exactly once under the faults of seed %i', async (seed) => {
     expect(await simulate({ seed })).toMatchObject({ failure: null });
   });
 

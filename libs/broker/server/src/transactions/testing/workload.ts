@@ -86,10 +86,20 @@ export class Workload {
     this.#workers.set(slot, worker);
     this.#work(worker, this.#random.oneIn(3) ? worker.name : `slot-${slot}`).catch((error: unknown) => {
       this.#trace(`${worker.name} ends: ${String(error)}`);
-      // A late InitProducerId of a predecessor also fences a producer.
-      if (!(error instanceof KafkaClientError && error.code === 'PRODUCER_FENCED')) this.errors.push(error);
+      if (!this.#mayEndWorker(error)) this.errors.push(error);
       if (this.#workers.get(slot) === worker) this.replaceWorker(slot);
     });
+  }
+
+  #mayEndWorker(error: unknown): boolean {
+    if (!(error instanceof KafkaClientError)) return false;
+    // A late InitProducerId of a predecessor also fences a producer.
+    if (error.code === 'PRODUCER_FENCED') return true;
+    // As in Kafka, a coordinator that has not heard of its successor does not know the ids that were created since.
+    const replicas = this.#cluster.replicas.filter(({ topic }) => topic === '__transaction_state');
+    const isDeposed = ({ isLeader, index, leaderEpoch }: (typeof replicas)[number]): boolean =>
+      isLeader && replicas.some((other) => other.index === index && other.leaderEpoch > leaderEpoch);
+    return error.code === 'INVALID_PRODUCER_ID_MAPPING' && replicas.some(isDeposed);
   }
 
   async #work(worker: ClientProcess, transactionalId: string): Promise<void> {
