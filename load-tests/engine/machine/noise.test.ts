@@ -60,4 +60,19 @@ describe('CPU time', () => {
       meter.sample();
     expect(meter.sample().get('broker')).toBe(230);
   });
+
+  it('L8 knows the cores of a measurement of one second, and prefers longer windows', () => {
+    let usedMs = 500;
+    const meter = new CpuMeter(
+      () => new Map([['api', 1]]),
+      () => () => usedMs,
+      0,
+    );
+    const peaks = [900, 100, 200].map((ms, second) => {
+      usedMs += ms;
+      meter.endSecond(1000 * (second + 1));
+      return meter.peakCores.get('api');
+    });
+    expect(peaks).toEqual([0.9, 0.5, 0.5]);
+  });
 });

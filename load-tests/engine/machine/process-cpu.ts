@@ -52,15 +52,17 @@ export function parseStat(stat: string): { readonly parent: number; readonly tic
 
 /** Adds up CPU time by process name from its creation on. A killed process counts up to its last sample. */
 export class CpuMeter {
-  /** The cores that each process used in its busiest `PEAK_SECONDS`. */
+  /** The cores that each process used in its busiest `PEAK_SECONDS`, or in all seconds of a shorter measurement. */
   readonly peakCores = new Map<string, number>();
-  readonly #seconds: (readonly [atMs: number, usedMs: ReadonlyMap<string, number>])[] = [];
+  readonly #seconds: (readonly [atMs: number, usedMs: ReadonlyMap<string, number>])[];
+  #hasWindow = false;
   readonly #pids: () => ReadonlyMap<string, number>;
   readonly #read: typeof readCpuTimes;
   readonly #lastMs = new Map<number, number>();
   readonly #usedMs = new Map<string, number>();
 
-  constructor(pids: () => ReadonlyMap<string, number>, read = readCpuTimes) {
+  constructor(pids: () => ReadonlyMap<string, number>, read = readCpuTimes, atMs = performance.now()) {
+    this.#seconds = [[atMs, new Map()]];
     this.#pids = pids;
     this.#read = read;
     this.sample();
@@ -73,7 +75,10 @@ export class CpuMeter {
     const [startMs, startUsedMs] = this.#seconds[0] ?? [atMs];
     if (this.#seconds.push([atMs, usedMs]) > PEAK_SECONDS) this.#seconds.shift();
     // Seconds can be reported in a burst.
-    if (atMs - startMs < MIN_WINDOW_MS) return;
+    const isShort = atMs - startMs < MIN_WINDOW_MS;
+    if (isShort && this.#hasWindow) return;
+    if (!this.#hasWindow) this.peakCores.clear();
+    this.#hasWindow = !isShort;
     for (const [name, ms] of usedMs) {
       const cores = (ms - (startUsedMs?.get(name) ?? 0)) / (atMs - startMs);
       this.peakCores.set(name, Math.max(cores, this.peakCores.get(name) ?? 0));
