@@ -4,7 +4,8 @@
  * Further requests wait for a slot, at most for a second. The newest goes first, so under lasting overload the admitted
  * requests have hardly waited. The wait also absorbs bursts, and slows down clients that would retry at once.
  *
- * A request is rejected immediately above the fixed limit, and while the worker is too far behind.
+ * A request is rejected immediately above the fixed limit, while the worker is too far behind, and if more requests wait than
+ * can be served in half a second.
  */
 import { BookingProblem } from '@seatlog/booking';
 import { systemTimers, systemTurns, type Timers, type Turns } from '@seatlog/runtime';
@@ -28,7 +29,7 @@ export interface AdmissionOptions {
 export type Decide = (rejection: BookingProblem | null) => void;
 
 export const MAX_WAIT_MS = 1000;
-const MAX_WAITING = 10_000;
+const MAX_WAITING = { requests: 10_000, workMs: 500 };
 /** Requests that have waited too long are rejected together, because that is cheaper than a timer for each. */
 const SWEEP_INTERVAL_MS = 100;
 const MAX_RETRY_AFTER_SECONDS = 30;
@@ -42,6 +43,7 @@ export class AdmissionGate {
   /** Oldest first. */
   readonly #waiting: { readonly since: number; readonly decide: Decide }[] = [];
   #inFlight = 0;
+  #finished = 0;
   /** Time since which all slots have been in use; null while there is a free slot. */
   #fullSince: number | null = null;
   #isWakeScheduled = false;
@@ -66,13 +68,43 @@ export class AdmissionGate {
     return this.#waiting.length;
   }
 
+  /** Requests that have left since the start. */
+  get finished(): number {
+    return this.#finished;
+  }
+
+  /** Whether more requests wait than can be served in time. */
+  get isLineFull(): boolean {
+    if (this.#inFlight < this.limit) return false;
+    const servable = Math.max(this.limit, this.servableIn(MAX_WAITING.workMs));
+    return this.#waiting.length >= Math.min(servable, MAX_WAITING.requests);
+  }
+
+  /** How many requests finish in this time if all slots are in use. */
+  servableIn(ms: number): number {
+    return (this.limit * ms) / this.#limit.latencyMs;
+  }
+
   /** Calls `decide` once, synchronously unless the request has to wait. Takes no slot. */
   request(decide: Decide): void {
-    const rejection = this.#rejection();
+    const rejection = this.rejection();
     if (rejection !== null || this.#inFlight < this.limit) return decide(rejection);
-    if (this.#waiting.length >= MAX_WAITING) return decide(OVERLOADED);
     this.#waiting.push({ since: this.#monotonic(), decide });
     this.#scheduleSweep();
+  }
+
+  /** Returns the problem with which a new request is rejected without waiting, if there is one. */
+  rejection(): BookingProblem | null {
+    const { limit, estimatedDrainMs, maxDrainMs = Infinity } = this.#options;
+    if (this.#inFlight >= limit || this.isLineFull) return OVERLOADED;
+    const drainMs = estimatedDrainMs?.() ?? 0;
+    if (drainMs <= maxDrainMs) return null;
+    const retryAfterSeconds = Math.min(Math.ceil((drainMs - maxDrainMs) / 1000), MAX_RETRY_AFTER_SECONDS);
+    if (this.#backlogRejection?.retryAfterSeconds !== retryAfterSeconds) {
+      const detail = 'Too many reservations are waiting to be processed';
+      this.#backlogRejection = new BookingProblem('OVERLOADED', detail, { retryAfterSeconds });
+    }
+    return this.#backlogRejection;
   }
 
   /** Takes a slot. The request must call `leave()` exactly once. */
@@ -81,6 +113,7 @@ export class AdmissionGate {
   }
 
   leave(): void {
+    this.#finished += 1;
     this.#change(-1, true);
   }
 
@@ -113,19 +146,6 @@ export class AdmissionGate {
       this.#fullSince = null;
       this.#scheduleWake();
     }
-  }
-
-  #rejection(): BookingProblem | null {
-    const { limit, estimatedDrainMs, maxDrainMs = Infinity } = this.#options;
-    if (this.#inFlight >= limit) return OVERLOADED;
-    const drainMs = estimatedDrainMs?.() ?? 0;
-    if (drainMs <= maxDrainMs) return null;
-    const retryAfterSeconds = Math.min(Math.ceil((drainMs - maxDrainMs) / 1000), MAX_RETRY_AFTER_SECONDS);
-    if (this.#backlogRejection?.retryAfterSeconds !== retryAfterSeconds) {
-      const detail = 'Too many reservations are waiting to be processed';
-      this.#backlogRejection = new BookingProblem('OVERLOADED', detail, { retryAfterSeconds });
-    }
-    return this.#backlogRejection;
   }
 
   /** Waits for the end of the turn, so that the admitted requests share their batches. */

@@ -108,6 +108,60 @@ describe('admission of requests over sockets', () => {
   });
 
   const body = reservation(1).split('\r\n\r\n')[1] ?? '';
+
+  async function whileFull(work: Parameters<typeof withServer>[1]): Promise<void> {
+    await withServer({ maxReservations: 1 }, async (fixture, connections) => {
+      const publishing = Promise.withResolvers<void>();
+      fixture.publisher.hold = publishing.promise;
+      const first = reserve(fixture.app, { seats: [seat(9)], key: 'k9' });
+      await expect.poll(() => fixture.publisher.calls).toBe(1);
+      await work(fixture, connections).finally(publishing.resolve);
+      await first;
+    });
+  }
+
+  it('F70: rejects orders without parsing them, and serves other requests on the same connection', async () => {
+    await whileFull(async ({ app }, { requests, send }) => {
+      const socket = send(reservation(1));
+      const [head, document = ''] = String((await once(socket, 'data'))[0]).split('\r\n\r\n');
+      expect(head).toMatch(new RegExp(`^HTTP/1.1 503 .*content-length: ${document.length}\r\nretry-after: 1\r`, 's'));
+      expect(JSON.parse(document)).toMatchObject({ code: 'OVERLOADED' });
+      socket.write('GET /health/live HTTP/1.1\r\nhost: x\r\n\r\n');
+      expect(await firstLine(socket)).toBe('HTTP/1.1 200 OK');
+      socket.write(reservation(2));
+      expect(await firstLine(socket)).toBe('HTTP/1.1 503 Service Unavailable');
+      expect(requests.map(({ url }) => url)).toEqual(['/health/live']);
+      expect((await app.inject('/metrics')).body).toMatch(/outcome="OVERLOADED".*} 2$/m);
+    });
+  });
+
+  it('does not take a body that looks like an order for one', async () => {
+    await whileFull(async (_fixture, { requests, send }) => {
+      const head = `GET /health/live HTTP/1.1\r\nhost: x\r\ncontent-length: ${reservation(1).length}\r\n\r\n`;
+      const socket = send(head);
+      let received = '';
+      socket.on('data', (bytes) => (received += String(bytes)));
+      await expect.poll(() => received).toContain('HTTP/1.1 200');
+      socket.end(reservation(1));
+      await once(socket, 'close');
+      expect(received).not.toContain('OVERLOADED');
+      expect(requests).toHaveLength(1);
+    });
+  });
+
+  it.each([
+    ['two lengths', 'content-length: 0', 400],
+    ['a length and chunks', 'transfer-encoding: chunked', 400],
+    ['a space before a colon', 'x-name : value', 400],
+    ['the wish to close', 'connection: close', 503],
+  ])('leaves an order with %s to the parser, which closes the connection', async (_name, header, status) => {
+    await whileFull(async (_fixture, { send }) => {
+      const socket = send(reservation(1).replace('\r\n', `\r\n${header}\r\n`));
+      const [line] = await Promise.all([firstLine(socket), once(socket, 'close')]);
+      expect(line).toContain(`HTTP/1.1 ${status}`);
+    });
+  });
+
   const endings: Readonly<Record<string, string>> = {
     'a request': `GET ${SEATS} HTTP/1.1\r\nhost: x\r\n\r\n`,
     'pipelined requests': `GET ${SEATS} HTTP/1.1\r\nhost: x\r\n\r\n`.repeat(20),

@@ -5,12 +5,17 @@
  * disconnects, or that sends or reads slowly, therefore cannot keep a slot: the handler settles anyway, because
  * everything it awaits has a timeout.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { BookingProblem } from '@seatlog/booking';
+import { systemClock, systemTimers, systemTurns } from '@seatlog/runtime';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, RouteOptions } from 'fastify';
+import type { Refuse } from '../http/connection-screen.ts';
+import { type HttpAdapter, KEEP_ALIVE_MS } from '../http/http-adapter.ts';
 import { sendProblem } from '../http/problem.filter.ts';
 import type { AdmissionGate, Decide } from './admission-gate.ts';
+import { CrowdLane } from './crowd-lane.ts';
+import { RejectionPacer } from './rejection-pacer.ts';
 
 export interface AdmissionHookOptions {
   readonly reservations: AdmissionGate;
@@ -20,9 +25,16 @@ export interface AdmissionHookOptions {
   readonly onRejected: (code: string) => void;
 }
 
+interface RawResponse {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
 /** Must be called before the routes are added, because it wraps each route as it is added. */
-export function addAdmissionHook(server: FastifyInstance, options: AdmissionHookOptions): void {
+export function addAdmissionHook(adapter: HttpAdapter, options: AdmissionHookOptions): void {
   const { health } = options;
+  const server = adapter.getInstance<FastifyInstance>();
+  adapter.refuse = refuseUnparsed(options);
   decideEarly(server, options);
   server.addHook('onRoute', (route) => {
     if (isGuarded(route.url)) guard(route, options);
@@ -40,12 +52,40 @@ function requestSlot({ reservations, reads, health }: AdmissionHookOptions, isRe
   else reservations.request(decide);
 }
 
+/** Most requests end here while the process is overloaded. */
+function refuseUnparsed({ reservations, reads, health, onRejected }: AdmissionHookOptions): Refuse {
+  const responses = new WeakMap<BookingProblem, Buffer>();
+  const paced = (gate: AdmissionGate) => ({ gate, pacer: new RejectionPacer(gate, systemClock, systemTimers) });
+  const [ofReads, ofWrites] = [paced(reads), paced(reservations)];
+  return (method, url) => {
+    if (health.isDraining || !isGuarded(url)) return null;
+    const { gate, pacer } = isReadMethod(method) ? ofReads : ofWrites;
+    const problem = gate.rejection();
+    if (problem === null) return null;
+    onRejected(problem.code);
+    const response = responses.get(problem) ?? responseBytes(problem);
+    responses.set(problem, response);
+    return { response, pacer: gate.isLineFull ? pacer : null };
+  };
+}
+
+function responseBytes(problem: BookingProblem): Buffer {
+  const { headers, body } = rawResponse(problem);
+  const lines = [
+    `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}`,
+    ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
+    'connection: keep-alive',
+    `keep-alive: timeout=${KEEP_ALIVE_MS / 1000}`,
+  ];
+  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n${body}`, 'latin1');
+}
+
 /**
  * Decides before Fastify sees a request, because routing would be a large part of the cost of a rejection. This acquires no
  * slot, because a body may take long to arrive.
  */
 function decideEarly({ server, routing }: FastifyInstance, options: AdmissionHookOptions): void {
-  const responses = new WeakMap<BookingProblem, { readonly headers: string[]; readonly body: string }>();
+  const responses = new WeakMap<BookingProblem, RawResponse>();
   const reject = (response: ServerResponse, problem: BookingProblem): void => {
     options.onRejected(problem.code);
     const { headers, body } = responses.get(problem) ?? rawResponse(problem);
@@ -53,7 +93,9 @@ function decideEarly({ server, routing }: FastifyInstance, options: AdmissionHoo
     if (options.health.isDraining) response.shouldKeepAlive = false;
     response.writeHead(problem.status, headers).end(body, 'latin1');
   };
+  const crowd = new CrowdLane(systemTurns);
   server.off('request', routing).prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
+    if (isOfCrowd(request.url ?? '')) return crowd.add(() => routing(request, response));
     if (!isGuarded(request.url ?? '')) return routing(request, response);
     requestSlot(options, isReadMethod(request.method), (rejection) =>
       rejection === null ? routing(request, response) : reject(response, rejection),
@@ -61,7 +103,7 @@ function decideEarly({ server, routing }: FastifyInstance, options: AdmissionHoo
   });
 }
 
-function rawResponse(problem: BookingProblem): { readonly headers: string[]; readonly body: string } {
+function rawResponse(problem: BookingProblem): RawResponse {
   const bytes = Buffer.from(JSON.stringify(problem.toDocument()));
   const headers = {
     'content-type': 'application/problem+json; charset=utf-8',
@@ -69,7 +111,7 @@ function rawResponse(problem: BookingProblem): { readonly headers: string[]; rea
     'retry-after': String(problem.retryAfterSeconds ?? 1),
   };
   // Node.js writes a string together with the headers.
-  return { headers: Object.entries(headers).flat(), body: bytes.toString('latin1') };
+  return { headers, body: bytes.toString('latin1') };
 }
 
 function guard(route: RouteOptions, options: AdmissionHookOptions): void {
@@ -103,4 +145,8 @@ function isReadMethod(method: string | undefined): boolean {
 /** Health, metrics and documentation are always served. */
 function isGuarded(url: string): boolean {
   return url.startsWith('/events') || url.startsWith('/reservations');
+}
+
+function isOfCrowd(url: string): boolean {
+  return url.startsWith('/waiting-room/') || url === '/session';
 }

@@ -3,6 +3,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { HealthRegistry } from '@seatlog/service';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
+import type { HttpAdapter } from '../http/http-adapter.ts';
 import { ReservationsModule } from '../reservations/reservations.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { addAdmissionHook } from './admission-hook.ts';
@@ -16,7 +17,7 @@ import { QueueAdmissionService } from './queue-admission.service.ts';
 })
 export class AdmissionModule implements NestModule {
   constructor(
-    private readonly adapterHost: HttpAdapterHost,
+    private readonly adapterHost: HttpAdapterHost<HttpAdapter>,
     private readonly admission: AdmissionService,
     private readonly health: HealthRegistry,
     private readonly metrics: CheckoutMetrics,
@@ -24,7 +25,7 @@ export class AdmissionModule implements NestModule {
 
   /** Nest calls this before it adds the routes. */
   configure(): void {
-    addAdmissionHook(this.adapterHost.httpAdapter.getInstance(), {
+    addAdmissionHook(this.adapterHost.httpAdapter, {
       reservations: this.admission.reservations,
       reads: this.admission.reads,
       health: this.health,

@@ -19,6 +19,7 @@ export class LatencyLimit {
   #limit: number;
   /** Latency with few requests in flight. A slow store raises it, so that it does not lower the limit for long. */
   #baseMs = 0;
+  #latencyMs = 0;
   #window = { startedAt: 0, slotMs: 0, finished: 0 };
   #countedAt = 0;
 
@@ -29,6 +30,11 @@ export class LatencyLimit {
 
   get value(): number {
     return this.#limit;
+  }
+
+  /** Of the latest window. */
+  get latencyMs(): number {
+    return this.#latencyMs;
   }
 
   /** Must be called before each change of the requests in flight, with their number since the previous call. */
@@ -49,6 +55,7 @@ export class LatencyLimit {
   }
 
   #adapt(latencyMs: number, concurrency: number): void {
+    this.#latencyMs = latencyMs;
     const isLight = Math.round(concurrency) <= MIN_LIMIT;
     if (latencyMs < this.#baseMs) this.#baseMs = latencyMs;
     else if (isLight) this.#baseMs += SMOOTHING * (latencyMs - this.#baseMs);

@@ -2,7 +2,9 @@ import { RateLimitedError } from '@seatlog/payments';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { AdmissionGate, MAX_WAIT_MS } from './admission-gate.ts';
+import { CrowdLane, MAX_DEFERRED, REQUESTS_PER_TURN } from './crowd-lane.ts';
 import { ProviderPacer } from './provider-pacer.ts';
+import { MAX_DELAY_MS, RejectionPacer } from './rejection-pacer.ts';
 
 function gateOn(clock: ManualClock, limit = 256) {
   const turns = { defer: (action: () => void) => void clock.schedule(1, action) };
@@ -46,6 +48,8 @@ describe('a gate in front of a process that handles 200 orders per second', () =
     // 256 orders in flight would take 1,280 ms.
     expect(overloaded.p99Ms).toBeLessThan(350);
     expect(Math.max(...overloaded.refusals)).toBeLessThanOrEqual(MAX_WAIT_MS + 1);
+    // Each waiting request holds a connection.
+    expect(gate.waiting).toBeLessThan(150);
     offer(80, 3);
     expect(offer(80, 10)).toMatchObject({ refusals: [], p99Ms: expect.closeTo(5) });
     expect(gate.limit).toBe(256);
@@ -73,6 +77,53 @@ describe('a gate in front of a process that handles 200 orders per second', () =
     await Promise.all(orders);
     expect([gate.inFlight, gate.limit]).toEqual([0, 64]);
   });
+});
+
+describe('rejections of an overloaded gate', () => {
+  function delayed(count: number) {
+    const clock = new ManualClock();
+    const gate = { finished: 0, waiting: 50, servableIn: (ms: number) => ms };
+    const pacer = new RejectionPacer(gate, clock, clock);
+    let sent = 0;
+    for (let index = 0; index < count; index += 1) pacer.add(() => (sent += 1));
+    const sentAfter = (ms: number, finishedPerSecond = 0): number => {
+      for (let passed = 0; passed < ms; passed += 100) {
+        gate.finished += finishedPerSecond / 10;
+        clock.advance(100);
+      }
+      return sent;
+    };
+    return { gate, sentAfter };
+  }
+
+  it('F70: are sent no faster than requests finish, and quickly when the overload ends', () => {
+    const { gate, sentAfter } = delayed(4000);
+    expect([sentAfter(900, 300), sentAfter(2000, 300)]).toEqual([0, 600]);
+    gate.waiting = 0;
+    expect(sentAfter(700)).toBe(4000);
+  });
+
+  it('are limited in number and in their delay, even if no request finishes', () => {
+    const { sentAfter } = delayed(4007);
+    expect([sentAfter(0), sentAfter(MAX_DELAY_MS)]).toEqual([7, 4007]);
+  });
+});
+
+it.each([
+  [3, 3],
+  [100, REQUESTS_PER_TURN],
+  [MAX_DEFERRED + 50, 50],
+])('L18: of %i requests of the crowd, %i start at once, and the others in later turns', (count, atOnce) => {
+  const turns: (() => void)[] = [];
+  const lane = new CrowdLane({ defer: (action) => void turns.push(action) });
+  const numbers = Array.from({ length: count }, (_, number) => number);
+  const started: number[] = [];
+  for (const number of numbers) lane.add(() => started.push(number));
+  expect(started).toHaveLength(atOnce);
+  turns.shift()?.();
+  expect(started).toHaveLength(Math.min(count, atOnce + REQUESTS_PER_TURN));
+  while (turns.length > 0) turns.shift()?.();
+  expect(started).toEqual(numbers);
 });
 
 describe('authorizations', () => {

@@ -14,6 +14,7 @@ import { callbackify } from 'node:util';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { MAX_TOKEN_LENGTH } from '@seatlog/booking';
 import type { Shutdown } from '@seatlog/service/nest';
+import { ConnectionScreen, type Refuse } from './connection-screen.ts';
 import { rejectConnection, rejectMethod, rejectUrl } from './rejected-requests.ts';
 
 export const LISTENING_SOCKET_COUNT = 16;
@@ -24,7 +25,7 @@ const MAX_BODY_BYTES = 8 * 1024;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** How often Node.js looks for requests that have exceeded the timeout. */
 const TIMEOUT_CHECK_INTERVAL_MS = 1000;
-const KEEP_ALIVE_MS = 65_000;
+export const KEEP_ALIVE_MS = 65_000;
 const CLOSE_TIMEOUT_MS = 6000;
 /** At shutdown, a client has this long to finish sending its request. */
 const SEND_GRACE_MS = 1000;
@@ -35,13 +36,14 @@ interface ListenAddress {
 }
 
 export class HttpAdapter extends FastifyAdapter {
+  /** Decides on requests before they are parsed. */
+  refuse: Refuse = () => null;
   readonly #shutdown: Shutdown;
   /** Methods of each route, by its path. */
   readonly #methods = new Map<string, readonly string[]>();
   /** Sockets in addition to the one of Fastify. */
   readonly #extraServers: Server[] = [];
-  /** The latest response of each connection. */
-  readonly #connections = new Map<Socket, ServerResponse | null>();
+  readonly #connections = new Map<Socket, ConnectionScreen>();
 
   constructor(shutdown: Shutdown, requestTimeoutMs = REQUEST_TIMEOUT_MS) {
     super({
@@ -64,14 +66,7 @@ export class HttpAdapter extends FastifyAdapter {
       clientErrorHandler: rejectConnection,
     });
     this.#shutdown = shutdown;
-    const { server } = this.getInstance();
-    server.on('connection', (socket: Socket) => {
-      this.#connections.set(socket, null);
-      socket.once('close', () => this.#connections.delete(socket));
-    });
-    server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) =>
-      this.#connections.set(socket, response),
-    );
+    this.#screenConnections(requestTimeoutMs);
     this.getInstance().addHook('onRoute', (route) => {
       const { url, method, config } = route;
       if (config?.rawBodyLimit !== undefined) route.bodyLimit = config.rawBodyLimit;
@@ -105,9 +100,24 @@ export class HttpAdapter extends FastifyAdapter {
     return this.#shutdown.step('HTTP', CLOSE_TIMEOUT_MS, closeAll).finally(() => clearTimeout(timer));
   }
 
+  #screenConnections(requestTimeoutMs: number): void {
+    const { server } = this.getInstance();
+    const [serve] = server.listeners('connection') as [(socket: Socket) => void];
+    const refuse: Refuse = (method, url) => this.refuse(method, url);
+    const options = { serve: serve.bind(server), refuse, requestTimeoutMs, keepAliveMs: KEEP_ALIVE_MS };
+    server.off('connection', serve).on('connection', (socket: Socket) => {
+      this.#connections.set(socket, new ConnectionScreen(socket, options));
+      socket.once('close', () => this.#connections.delete(socket));
+    });
+    server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+      const screen = this.#connections.get(socket);
+      if (screen !== undefined) screen.response = response;
+    });
+  }
+
   /** A closing server no longer checks its request timeout, so it would wait for every client that stops sending. */
   #closeUnservedConnections(): void {
-    for (const [socket, response] of this.#connections) {
+    for (const [socket, { response }] of this.#connections) {
       if (response === null || response.writableFinished || !response.req.complete) socket.destroy();
     }
   }
