@@ -16,6 +16,11 @@ const MAX_GROWTH = 1.5;
 const MIN_GROWTH = 0.5;
 /** For the 95th percentile in the API. Buyers also wait for the network and the event loop, and their p99 is higher. */
 const TARGET_LATENCY_MS = 125;
+/**
+ * Admission slows down while orders wait this long for a known limit of the provider. A sudden stop would leave the provider
+ * idle afterwards, because admitted buyers take seconds to order.
+ */
+const PAYMENT_DELAY = { fullPaceMs: ROUND_MS, stopMs: 2500 };
 const CALM_MS = 60_000;
 /** For this long, returned tickets go to the buyers in the queue. */
 const SOLD_OUT_MS = 15 * 60_000;
@@ -118,12 +123,12 @@ function classify(queue: Queue, facts: RoundFacts): { readonly phase: Round['pha
 
 /** Each admitted buyer gets one payment of the limit. If the buyer does not order, it goes to the next one. */
 function paymentAllowance(queue: Queue, { now, paymentsPerSecond, paymentDelayMs }: RoundFacts): number {
-  // The buyers who are already admitted use all of the next round's limit.
-  if (paymentDelayMs > ROUND_MS) return 0;
-  if (paymentsPerSecond === Infinity) return Infinity;
+  if (paymentsPerSecond === Infinity) return paymentDelayMs > PAYMENT_DELAY.fullPaceMs ? 0 : Infinity;
   // Rounds are not exactly a second apart, and the rate has a fraction.
   const paymentsUntil = (time: number): number => Math.floor((paymentsPerSecond * (time - queue.id)) / 1000);
   const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / paymentsPerSecond);
   const since = Math.max(queue.lastRound?.at ?? now - ROUND_MS, now - maxGapMs);
-  return paymentsUntil(now) - paymentsUntil(since) + queue.lapsedShoppers(now);
+  const { fullPaceMs, stopMs } = PAYMENT_DELAY;
+  const share = Math.min(1, Math.max(0, (stopMs - paymentDelayMs) / (stopMs - fullPaceMs)));
+  return Math.round(share * (paymentsUntil(now) - paymentsUntil(since) + queue.lapsedShoppers(now)));
 }

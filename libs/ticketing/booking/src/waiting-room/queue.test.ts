@@ -261,6 +261,16 @@ describe('the pace of a queue', () => {
     expect(queue.ordersSince(169_000) / 30).toBeCloseTo(10, 0);
   });
 
+  it.each([
+    [1000, 10],
+    [1300, 8],
+    [1750, 5],
+    [2500, 0],
+  ])('P12: with a limit of 10 and orders that wait %i ms for it, is %i', (paymentDelayMs, count) => {
+    const facts = () => ({ paymentsPerSecond: 10, paymentDelayMs });
+    expect(simulate(99, { ...everybody, seconds: 5, facts }).turns).toHaveLength(5 * count);
+  });
+
   it('P12: is 0 while orders wait for a limit that was not configured', () => {
     expect(simulate(99, { ...everybody, seconds: 5, facts: () => ({ paymentDelayMs: 1001 }) }).turns).toEqual([]);
   });
