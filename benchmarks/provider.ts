@@ -1,10 +1,11 @@
 /**
  * Sells through the Stripe adapter and the simulated provider:
  *
- *     npm run bench -- provider [latency|limit] [--rate 250] [--seconds 8] [--buyers 20000]
+ *     npm run bench -- provider [latency|limit|queue] [--rate 250] [--seconds 8] [--buyers 20000]
  *
  * `latency` offers the same orders to an instant provider and to one of 2 s in turns, while other buyers choose seats.
  * `limit` sends a crowd through the waiting room to a provider that allows 25 requests per second.
+ * `queue` sends that crowd to a provider of 800 ms without a limit, and measures the orders behind the queue (L18).
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -12,14 +13,16 @@ import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { BookingApi } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { median, percent, printReport, table, times } from './report.ts';
-import { type Sale, startSale } from './sale/sale.ts';
+import { type Sale, type SaleOptions, startSale } from './sale/sale.ts';
 
 const SLOW_MS = 2000;
 const MIN_SHARE_OF_INSTANT = 0.8;
 /** The order is symmetric, so that a drift of the machine affects both alike. The first turn warms up. */
 const TURNS = [0, 0, SLOW_MS, SLOW_MS, 0];
 const CHOICE_INTERVAL_MS = 50;
-const LIMIT = { perSecond: 25, minUsedShare: 0.9, seats: 400, arrivalSeconds: 20 };
+const LIMIT = { perSecond: 25, minUsedShare: 0.9, seats: 400 };
+const QUEUE = { latencyMs: 800, maxOwnP99Ms: 300, seats: 3000 };
+const ARRIVAL_SECONDS = 20;
 /** The first and the last seats are left out, because the queue has yet to open or has no seats to offer. */
 const STEADY = { from: 0.2, to: 0.8 };
 
@@ -32,9 +35,10 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 const [rate, seconds, buyers] = [Number(values.rate), Number(values.seconds), Number(values.buyers)];
-const parts = positionals.length > 0 ? positionals : ['latency', 'limit'];
-if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) => !/^(latency|limit)$/.test(part))) {
-  throw new Error(`Use latency or limit, --rate from 1, --seconds from 3 and --buyers from ${LIMIT.seats}`);
+const PARTS = ['latency', 'limit', 'queue'];
+const parts = positionals.length > 0 ? positionals : PARTS;
+if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) => !PARTS.includes(part))) {
+  throw new Error(`Use latency, limit or queue, --rate from 1, --seconds from 3 and --buyers from ${LIMIT.seats}`);
 }
 
 /** Changes a basket while orders both arrive and complete, with either provider. Returns the sorted latencies, with Infinity for a failure. */
@@ -101,14 +105,18 @@ async function measureLatency() {
   return { text, result: { rate, turns: measured, ratios } };
 }
 
+function startCrowdSale(options: Pick<SaleOptions, 'seats' | 'paymentSimulator'>): Promise<Sale> {
+  return startSale({ ...options, settings: { profile: 'crowd' }, appEnvironment: { WAITING_ROOM: 'auto' } });
+}
+
+function offerCrowd(sale: Sale): ReturnType<Sale['offer']> {
+  return sale.offer(Math.round(buyers / ARRIVAL_SECONDS), ARRIVAL_SECONDS);
+}
+
 async function measureLimit() {
-  await using sale = await startSale({
-    seats: LIMIT.seats,
-    settings: { profile: 'crowd' },
-    appEnvironment: { WAITING_ROOM: 'auto' },
-    paymentSimulator: { rateLimit: LIMIT.perSecond, latencyMs: 300 },
-  });
-  const offered = sale.offer(Math.round(buyers / LIMIT.arrivalSeconds), LIMIT.arrivalSeconds);
+  const paymentSimulator = { rateLimit: LIMIT.perSecond, latencyMs: 300 };
+  await using sale = await startCrowdSale({ seats: LIMIT.seats, paymentSimulator });
+  const offered = offerCrowd(sale);
   const stopped = offered.then(() => true);
   const samples = [];
   do {
@@ -117,6 +125,9 @@ async function measureLimit() {
   } while (!(await Promise.race([stopped, pause(500)])));
   const { counts, crowd } = await offered;
   const { served: total = 0, rateLimited = 0 } = samples.at(-1) ?? {};
+  console.error(
+    `served per sample: ${samples.map(({ served }, at) => served - (samples[at - 1]?.served ?? 0)).join(' ')}`,
+  );
   const steady = samples.filter(({ served }) => served >= total * STEADY.from && served <= total * STEADY.to);
   const [first, last] = [steady[0], steady.at(-1)];
   const perSecond = first && last ? (1000 * (last.served - first.served)) / (last.at - first.at) : Number.NaN;
@@ -127,10 +138,27 @@ async function measureLimit() {
   return { text, result };
 }
 
+async function measureQueue() {
+  const { seats, latencyMs, maxOwnP99Ms } = QUEUE;
+  await using sale = await startCrowdSale({ seats, paymentSimulator: { latencyMs } });
+  const { counts, crowd, series, generatorDelayP99Ms } = await offerCrowd(sale);
+  console.error(
+    `accepted per second, and p99: ${series.map(({ acked, p99Ms }) => `${acked}/${p99Ms?.toFixed(0) ?? '-'}`).join(' ')}`,
+  );
+  const { queuedOrderP99Ms = Number.NaN, errorPages } = crowd ?? {};
+  const result = { buyers, orders: counts.acked, queuedOrderP99Ms, errorPages, generatorDelayP99Ms };
+  const text = `  ${buyers} buyers for ${seats} seats: ${result.orders} orders, and ${errorPages} buyers saw an error.
+  Behind the queue, the p99 of an order was ${(queuedOrderP99Ms - latencyMs).toFixed(0)} ms plus the provider's ${latencyMs} ms. Limit: ${maxOwnP99Ms} ms.
+  That includes the delay of the generator, whose p99 was ${generatorDelayP99Ms.toFixed(0)} ms.`;
+  return { text, result };
+}
+
 const latency = parts.includes('latency') ? await measureLatency() : null;
 const limit = parts.includes('limit') ? await measureLimit() : null;
-printReport([latency, limit].flatMap((part) => part?.text ?? []).join('\n\n'), {
+const queue = parts.includes('queue') ? await measureQueue() : null;
+printReport([latency, limit, queue].flatMap((part) => part?.text ?? []).join('\n\n'), {
   benchmark: 'provider',
   latency: latency?.result,
   limit: limit?.result,
+  queue: queue?.result,
 });

@@ -8,6 +8,7 @@ import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object
 import type { GeneratorEvent, LoadResult } from '@seatlog/load-tests/levels/sale/generator';
 import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/generator-main';
 import { placeOpeningOrder } from '@seatlog/load-tests/levels/sale/opening-order';
+import { GENERATOR_OPTIONS } from '@seatlog/load-tests/levels/sale/sale-load';
 import type { TallySecond } from '@seatlog/load-tests/levels/sale/tally';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { programFile, repositoryRoot, type StackEndpoints, wipeDataDirectory } from '@seatlog/local-stack';
@@ -57,7 +58,9 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   // Release c6ecf27 has no sessions.
   const hasSessions = (await fetch(`${bookingApiUrl}/session`, { method: 'POST' })).status !== 404;
 
-  const generator = resources.use(new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers')));
+  const generator = resources.use(
+    new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers'), GENERATOR_OPTIONS),
+  );
   const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
   let seatsLeft = 0;
   const openNextEvent = async (): Promise<void> => {

@@ -34,6 +34,7 @@ const figureLabels: Readonly<Record<string, string>> = {
   placeP50Ms: 'p50 until a place',
   placeP99Ms: 'p99 until a place',
   waitP99Ms: 'p99 of the wait in the queue',
+  queuedOrderP99Ms: 'p99 of an order behind the queue',
   takeoverMs: 'time until the successor has caught up',
   lastRowMs: 'time to the last row',
   isrShrinkMs: 'time until the ISR shrinks',

@@ -51,6 +51,9 @@ export class Crowd {
   readonly #options: CrowdOptions;
   readonly #placeMs = LatencyHistogram.empty();
   readonly #waitMs = LatencyHistogram.empty();
+  readonly #orderMs = LatencyHistogram.empty();
+  /** The buyers who have had their turn in the queue. */
+  readonly #admitted = new WeakSet<Buyer>();
   readonly #counts = { latePlaces: 0, queuedBuyers: 0, soldOutBuyers: 0, rejectedCheats: 0, errorPages: 0 };
   #orders = 0;
   /** When the first buyer saw that the event is sold out, and how much later the last of those who were waiting did. */
@@ -68,6 +71,7 @@ export class Crowd {
       placeP50Ms: p50,
       placeP99Ms: p99,
       waitP99Ms: this.#waitMs.percentile(99),
+      queuedOrderP99Ms: this.#orderMs.percentile(99),
       soldOutSpreadMs: this.#soldOutSpreadMs,
     };
   }
@@ -121,6 +125,7 @@ export class Crowd {
     place = await waitForTurn(buyer, place);
     this.#waitMs.record(clock.monotonic() - scheduledAt);
     if (place === null) return 'error';
+    this.#admitted.add(buyer);
     const [end, hasCheated] =
       place.state === 'waiting'
         ? (['sold-out', false] as const)
@@ -154,7 +159,8 @@ export class Crowd {
   }
 
   /** Returns null if no seat is free. */
-  async #order({ userId, session, pause }: Buyer, count: number, card: Card): Promise<ReservationOutcome | null> {
+  async #order(buyer: Buyer, count: number, card: Card): Promise<ReservationOutcome | null> {
+    const { userId, session, pause } = buyer;
     const { api, clock, eventId, seats, journal, tally } = this.#options;
     const seatIds = seats.take(count);
     if (seatIds.length === 0) return null;
@@ -173,6 +179,7 @@ export class Crowd {
     const outcome = outcomeOf(result);
     const tookMs = clock.monotonic() - sentAt;
     tally.responded(outcome, tookMs, tookMs);
+    if (outcome.type === 'accepted' && this.#admitted.has(buyer)) this.#orderMs.record(tookMs);
     if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);
     return outcome;
   }

@@ -16,7 +16,7 @@ const figures = [
   ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions', 'lastRowMs', 'refusalP99Ms', 'seenByBuyerP50Ms'],
   ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid'],
   ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
-  ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'soldOutSpreadMs'],
+  ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'queuedOrderP99Ms', 'soldOutSpreadMs'],
   ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
   ...['faults', 'redeliveredEvents', 'restartsWithRedelivery', 'idleWorkers', 'busiestWorkerShare'],
 ];
