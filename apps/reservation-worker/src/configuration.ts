@@ -12,7 +12,7 @@ export const configurationSchema = z.object({
     .describe('Maximum number of events per transaction.'),
   BATCH_INTERVAL_MS: field
     .delay({ min: 0 })
-    .default(50)
+    .default(100)
     .describe(
       'Minimum time between small transactions, which saves CPU time and delays confirmations by about as long.',
     ),
