@@ -37,8 +37,8 @@ export const formatMoney = (money: Money): string => formatAs('symbol', money);
 /** `95 euros`, for screen readers. */
 export const spellMoney = (money: Money): string => formatAs('name', money);
 
-const numberFormat = new Intl.NumberFormat(locale);
-export const formatNumber = (value: number): string => numberFormat.format(value);
+let numberFormat: Intl.NumberFormat | undefined;
+export const formatNumber = (value: number): string => (numberFormat ??= new Intl.NumberFormat(locale)).format(value);
 
 const startFormats = new Map<string, readonly [day: Intl.DateTimeFormat, hour: Intl.DateTimeFormat]>();
 
@@ -52,25 +52,22 @@ export function formatStart(startsAt: string, timeZone = 'UTC'): string {
   return formats.map((format) => format.format(new Date(startsAt))).join(', ');
 }
 
-const clockFormat = new Intl.DateTimeFormat(locale, {
-  hourCycle,
-  hour: '2-digit',
-  minute: '2-digit',
-  second: '2-digit',
-});
+/** Creates the formatter at its first use, because the first one of a page takes longer than rendering it. */
+function timeFormat(options: Intl.DateTimeFormatOptions): (time: number) => string {
+  let format: Intl.DateTimeFormat | undefined;
+  return (time) => (format ??= new Intl.DateTimeFormat(locale, { hourCycle, ...options })).format(time);
+}
 
 /** `14:02:11`, in the visitor's time zone. */
-export const formatTime = (time: number): string => clockFormat.format(time);
-
-const minuteFormat = new Intl.DateTimeFormat(locale, { hourCycle, timeStyle: 'short' });
+export const formatTime = timeFormat({ hour: '2-digit', minute: '2-digit', second: '2-digit' });
 
 /** `14:02`, in the visitor's time zone. Rounds down, so a deadline is never shown later than it is. */
-export const formatMinute = (time: number): string => minuteFormat.format(time);
+export const formatMinute = timeFormat({ timeStyle: 'short' });
 
-const dateTimeFormat = new Intl.DateTimeFormat(locale, { hourCycle, dateStyle: 'medium', timeStyle: 'short' });
+const dateTimeFormat = timeFormat({ dateStyle: 'medium', timeStyle: 'short' });
 
 /** `18 May 2030, 14:02`, in the visitor's time zone. */
-export const formatDateTime = (time: string): string => dateTimeFormat.format(new Date(time));
+export const formatDateTime = (time: string): string => dateTimeFormat(Date.parse(time));
 
 /** `12 ms`, `3.4 s`, `48 s`, `20 min`, `3 h` */
 export function formatDuration(ms: number): string {
