@@ -16,8 +16,10 @@ interface Picture {
   readonly canvas: HTMLCanvasElement;
   /** Width and height in pixels. Reading them from the canvas for each seat would be slow. */
   readonly size: number;
-  /** One number per pixel. 0 is transparent. */
+  /** The pixels that are not transparent, row by row. */
   readonly pixels: Uint32Array;
+  /** For each of them, its distance from the picture's first pixel on the map's canvas. */
+  readonly offsets: Int32Array;
 }
 
 export class SeatPainter {
@@ -32,6 +34,8 @@ export class SeatPainter {
   readonly #styles: Uint8Array;
   /** Pictures of a seat, keyed by its look, and for free seats by their style. */
   readonly #pictures = new Map<SeatLook | number, Picture>();
+  /** Reused for each zoom level, because creating a canvas takes longer than drawing a seat. */
+  readonly #pictureContexts = new Map<SeatLook | number, CanvasRenderingContext2D>();
   #image = new ImageData(1, 1);
   #view: MapView = { scale: 1, x: 0, y: 0 };
   #pixelRatio = 1;
@@ -60,17 +64,17 @@ export class SeatPainter {
   paint(view: MapView, pixelRatio: number): void {
     this.#view = view;
     this.#pixelRatio = pixelRatio;
-    if (this.#scale !== view.scale * pixelRatio) this.#pictures.clear();
-    this.#scale = view.scale * pixelRatio;
     const { width, height } = this.#canvas;
+    if (this.#scale !== view.scale * pixelRatio || this.#image.width !== width) this.#pictures.clear();
+    this.#scale = view.scale * pixelRatio;
     if (this.#image.width !== width || this.#image.height !== height) this.#image = new ImageData(width, height);
     const pixels = new Uint32Array(this.#image.data.buffer);
     pixels.fill(0);
     const numbered: number[] = [];
     const hasNumbers = this.#hasNumbers;
+    const margin = SEAT_PITCH * this.#scale;
     for (let seat = 0; seat < this.#xs.length; seat += 1) {
       const { x, y } = this.#toPixels(seat);
-      const margin = SEAT_PITCH * this.#scale;
       if (x < -margin || y < -margin || x > width + margin || y > height + margin) continue;
       const look = this.#lookOf(seat);
       const picture = this.#pictureOf(look, seat);
@@ -79,7 +83,9 @@ export class SeatPainter {
     }
     this.#context.putImageData(this.#image, 0, 0);
     if (!hasNumbers) return;
-    this.#context.font = `700 ${8.6 * this.#scale}px ${this.#theme.font}`;
+    // Whole sizes, because the browser shapes all texts again for each new one.
+    this.#context.font = `700 ${Math.round(8.6 * this.#scale)}px ${this.#theme.font}`;
+    this.#context.fillStyle = this.#theme.colours.card;
     this.#context.textAlign = 'center';
     this.#context.textBaseline = 'middle';
     for (const seat of numbered) this.#paintNumber(seat);
@@ -109,7 +115,6 @@ export class SeatPainter {
   #paintNumber(seat: number): void {
     if ((this.#styles[seat] ?? 0) > FLAG) return;
     const { x, y } = this.#toPixels(seat);
-    this.#context.fillStyle = this.#theme.colours.card;
     this.#context.fillText(this.#layout.labelOf(seat), x, y + 0.7 * this.#scale, 15 * this.#scale);
   }
 
@@ -126,29 +131,57 @@ export class SeatPainter {
     const key = look === 'free' ? style : look;
     const known = this.#pictures.get(key);
     if (known !== undefined) return known;
-    const canvas = document.createElement('canvas');
+    const context =
+      this.#pictureContexts.get(key) ?? contextOf(document.createElement('canvas'), { willReadFrequently: true });
+    this.#pictureContexts.set(key, context);
+    const { canvas } = context;
     const size = 2 * Math.ceil((SEAT_PITCH / 2) * this.#scale);
     canvas.width = canvas.height = size;
-    const context = contextOf(canvas, { willReadFrequently: true });
     context.translate(size / 2, size / 2);
     context.scale(this.#scale, this.#scale);
     drawSeat(context, look, style % FLAG, seatFlags[Math.floor(style / FLAG) - 1], this.#theme.colours);
-    const picture = { canvas, size, pixels: new Uint32Array(context.getImageData(0, 0, size, size).data.buffer) };
+    const picture = { canvas, size, ...readPixels(context, size, this.#image.width) };
     this.#pictures.set(key, picture);
     return picture;
   }
 }
 
-/** Leaves the target as it is where the picture is transparent. */
-function copyPicture({ size, pixels }: Picture, target: Uint32Array, width: number, left: number, top: number): void {
-  const end = Math.min(size, width - left);
-  const lastRow = Math.min(size, target.length / width - top);
-  for (let y = Math.max(0, -top); y < lastRow; y += 1) {
-    const offset = (top + y) * width + left;
-    for (let x = Math.max(0, -left); x < end; x += 1) {
-      const pixel = pixels[y * size + x] ?? 0;
-      if (pixel !== 0) target[offset + x] = pixel;
-    }
+/** `width` is that of the map's canvas. */
+function readPixels(
+  context: CanvasRenderingContext2D,
+  size: number,
+  width: number,
+): Pick<Picture, 'pixels' | 'offsets'> {
+  const pixels = new Uint32Array(context.getImageData(0, 0, size, size).data.buffer);
+  const offsets = new Int32Array(pixels.length);
+  let count = 0;
+  for (let index = 0; index < pixels.length; index += 1) {
+    if (pixels[index] === 0) continue;
+    pixels[count] = pixels[index] ?? 0;
+    offsets[count++] = Math.floor(index / size) * width + (index % size);
+  }
+  return { pixels: pixels.subarray(0, count), offsets };
+}
+
+function copyPicture(picture: Picture, target: Uint32Array, width: number, left: number, top: number): void {
+  const { size, pixels, offsets } = picture;
+  const start = top * width + left;
+  const isCut = left < 0 || left + size > width || top < 0 || start + size * width > target.length;
+  if (isCut) return copyCutPicture(picture, target, width, left, start);
+  for (let index = 0; index < pixels.length; index += 1) target[start + (offsets[index] ?? 0)] = pixels[index] ?? 0;
+}
+
+function copyCutPicture(
+  { pixels, offsets }: Picture,
+  target: Uint32Array,
+  width: number,
+  left: number,
+  start: number,
+): void {
+  for (let index = 0; index < pixels.length; index += 1) {
+    const offset = offsets[index] ?? 0;
+    const [x, at] = [left + (offset % width), start + offset];
+    if (x >= 0 && x < width && at >= 0 && at < target.length) target[at] = pixels[index] ?? 0;
   }
 }
 
