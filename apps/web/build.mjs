@@ -4,6 +4,9 @@ import path from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { build } from 'vite';
 
+// Vitest sets `test`, with which Vite adds the file and line of every element to the scripts.
+process.env.NODE_ENV = 'production';
+
 const folder = import.meta.dirname;
 const pages = process.argv.length > 2 ? process.argv.slice(2) : ['console', 'shop'];
 
