@@ -3,6 +3,7 @@ import {
   type Area,
   around,
   type Bounds,
+  boundsOf,
   distance,
   type HallLayout,
   type LayoutRow,
@@ -21,7 +22,7 @@ const MIN_SEATS_OF_NAMES = 9;
 /** Width of the column at the left edge that names the rows of a hall that is wider than the view. */
 const EDGE = 28;
 /** Sizes of the plan's texts in pixels. Smaller ones are omitted. */
-const TEXT = { min: 5, max: 18, stage: 14 };
+const TEXT = { min: 5, legible: 9, max: 18, stage: 14 };
 
 export interface PlanPicture {
   readonly layout: HallLayout;
@@ -81,16 +82,28 @@ export function paintShape(
   context.setLineDash([]);
 }
 
-function paintText(context: CanvasRenderingContext2D, area: Area, { theme, view }: PlanPicture): void {
+function paintText(context: CanvasRenderingContext2D, area: Area, { layout, theme, view }: PlanPicture): void {
   const { text, role, outline } = area;
-  if (text === undefined || text.size * view.scale < TEXT.min) return;
+  if (text === undefined) return;
+  const legible = TEXT.legible / view.scale;
+  const size = text.size < legible ? Math.max(text.size, Math.min(legible, roomForText(layout, area))) : text.size;
+  if (size * view.scale < TEXT.min) return;
   context.save();
   context.translate(text.x, text.y);
   context.rotate(text.turn);
-  context.font = `550 ${Math.min(text.size, TEXT[role === 'stage' ? 'stage' : 'max'] / view.scale)}px ${theme.font}`;
+  context.font = `550 ${Math.min(size, TEXT[role === 'stage' ? 'stage' : 'max'] / view.scale)}px ${theme.font}`;
   context.fillStyle = theme.colours[outline === undefined ? 'quiet' : 'ink'];
   context.fillText(text.text, 0, 0);
   context.restore();
+}
+
+/** Returns the size up to which a text can grow inside its shape, so that a small map still names its stage. */
+function roomForText(layout: HallLayout, area: Area): number {
+  const { text, outline } = area;
+  if (text?.turn !== 0 || outline === undefined || !isFilled(layout, area)) return 0;
+  const { left, top, right, bottom } = boundsOf(outline);
+  const [halfWidth, halfHeight] = [Math.min(text.x - left, right - text.x), Math.min(text.y - top, bottom - text.y)];
+  return 1.5 * Math.min(halfWidth / textWidth(text.text, 1), halfHeight);
 }
 
 function paintSectionLines(context: CanvasRenderingContext2D, { layout, theme }: PlanPicture): void {
