@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { bootstrapService, CONFIGURATION } from '@seatlog/service/nest';
 import { serveAssets } from '@seatlog/service/pages';
@@ -6,6 +7,9 @@ import { ClusterAppModule } from './cluster-app.module.ts';
 import { clusterSchema, type Configuration, configurationSchema } from './configuration.ts';
 import { allowUploads } from './events/allow-uploads.ts';
 import { restrictAccess } from './http/restrict-access.ts';
+
+// Each comparison of a large hall leaves garbage. By default, V8 lets the heap grow to four times its live size first.
+setFlagsFromString('--heap-growing-percent=30');
 
 const [appModule, schema] =
   process.env['SEATLOG_CLUSTER_ONLY'] === 'true' ? [ClusterAppModule, clusterSchema] : [AppModule, configurationSchema];

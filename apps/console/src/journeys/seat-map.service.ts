@@ -25,6 +25,8 @@ import type { KnownSeats } from '../sale/compare-seats.ts';
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 5000;
 const MAX_CHANGES_PER_SEAT = 8;
+/** Changes are remembered for the seats that changed last. The journeys of older orders lack the seat map's time. */
+const MAX_CHANGED_SEATS = 20_000;
 
 interface SeatChange {
   readonly at: number;
@@ -168,9 +170,13 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
       const seatId = seatIds[position];
       if (seatId === undefined) continue;
       const change = { at, isSold: state === 's' };
-      this.#changes.set(seatId, [...(this.#changes.get(seatId) ?? []), change].slice(-MAX_CHANGES_PER_SEAT));
+      const changes = [...(this.#changes.get(seatId) ?? []), change].slice(-MAX_CHANGES_PER_SEAT);
+      this.#changes.delete(seatId);
+      this.#changes.set(seatId, changes);
       this.#update(eventId, seatId, change);
     }
+    const excess = Math.max(0, this.#changes.size - MAX_CHANGED_SEATS);
+    for (const seatId of this.#changes.keys().take(excess)) this.#changes.delete(seatId);
   }
 
   #update(eventId: string, seatId: string, change: SeatChange): void {

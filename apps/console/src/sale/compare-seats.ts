@@ -9,6 +9,12 @@ const LATEST_SEATS = 44;
 const MAX_DIFFERENCES = 10;
 const LOCK_STATES = { SOLD: 'sold', HELD: 'held', FREE: 'free' } as const;
 
+/** What the back office keeps of a seat. */
+export type ListedSeat = Pick<
+  CatalogueSeat,
+  'seatId' | 'section' | 'sectionLabel' | 'rowLabel' | 'seatLabel' | 'price'
+>;
+
 export interface KnownSeats {
   get(seatId: string): Pick<SeatSale, 'isSold' | 'ageMs'> | undefined;
 }
@@ -22,10 +28,10 @@ export interface SeatCopies {
 }
 
 interface SoldSeat extends Pick<ComparedSeat, SeatCopy | 'ageMs'> {
-  readonly seat: CatalogueSeat;
+  readonly seat: ListedSeat;
 }
 
-export function compareSeats(seats: readonly CatalogueSeat[], copies: SeatCopies): SeatComparison {
+export function compareSeats(seats: readonly ListedSeat[], copies: SeatCopies): SeatComparison {
   const { log, database, lock } = copies;
   const soldAnywhere: SoldSeat[] = [];
   for (const [index, seat] of seats.entries()) {

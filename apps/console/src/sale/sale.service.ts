@@ -1,16 +1,10 @@
 import { Injectable, NotFoundException } from '@nestjs/common';
-import {
-  BookingRepository,
-  type CatalogueEvent,
-  type CatalogueSeat,
-  type PendingOrder,
-  type SaleRows,
-} from '@seatlog/booking-database';
+import { BookingRepository, type CatalogueEvent, type PendingOrder, type SaleRows } from '@seatlog/booking-database';
 import { abortable, errorMessage } from '@seatlog/runtime';
 import { SeatLock, type SeatState } from '@seatlog/seat-lock';
 import type { Sale, SaleMoney, SaleSource, SaleStatistics, SeatComparison } from '@seatlog/view-contracts';
 import { SeatMapService } from '../journeys/seat-map.service.ts';
-import { compareSeats } from './compare-seats.ts';
+import { compareSeats, type ListedSeat } from './compare-seats.ts';
 import { DeadLetterService } from './dead-letter.service.ts';
 import { findStuck } from './find-stuck.ts';
 import { LagService } from './lag.service.ts';
@@ -38,7 +32,7 @@ interface HallReading {
 interface Catalogue {
   readonly events: readonly CatalogueEvent[];
   readonly event: CatalogueEvent;
-  readonly seats: readonly CatalogueSeat[];
+  readonly seats: readonly ListedSeat[];
 }
 
 /** Reads a sale from the log, the database and the seat lock. If one of them is down, the others are still reported. */
@@ -97,7 +91,7 @@ export class SaleService {
     };
   }
 
-  #recentHall(eventId: string, seats: readonly CatalogueSeat[], hasDatabase: boolean): Promise<HallReading> {
+  #recentHall(eventId: string, seats: readonly ListedSeat[], hasDatabase: boolean): Promise<HallReading> {
     for (const [id, { expiresAt }] of this.#halls) if (expiresAt <= performance.now()) this.#halls.delete(id);
     const recent = this.#halls.get(eventId);
     if (recent !== undefined) return recent.reading;
@@ -107,7 +101,7 @@ export class SaleService {
     return reading;
   }
 
-  async #readHall(eventId: string, seats: readonly CatalogueSeat[], hasDatabase: boolean): Promise<HallReading> {
+  async #readHall(eventId: string, seats: readonly ListedSeat[], hasDatabase: boolean): Promise<HallReading> {
     // The lock comes first, because it has no times. If a seat changes meanwhile, a later copy shows that it is in flight.
     const lock = await this.#from('lock', () => this.#readLock(seats));
     const rows = hasDatabase ? await this.#from('database', () => this.bookings.readSale(eventId)) : null;
@@ -123,7 +117,7 @@ export class SaleService {
   }
 
   /** Reads in parts and keeps only the states, so that a large hall needs little memory. */
-  async #readLock(seats: readonly CatalogueSeat[]): Promise<readonly Pick<SeatState, 'state'>[]> {
+  async #readLock(seats: readonly ListedSeat[]): Promise<readonly Pick<SeatState, 'state'>[]> {
     const states: Pick<SeatState, 'state'>[] = [];
     while (states.length < seats.length) {
       const seatIds = seats.slice(states.length, states.length + SEATS_PER_LOCK_READ).map(({ seatId }) => seatId);
@@ -142,14 +136,20 @@ export class SaleService {
     const events = current.includes(event) ? current : [event, ...current];
     const known = this.#catalogues.get(requestedId);
     const isCurrent = known?.event.eventId === event.eventId && known.event.revision === event.revision;
-    const seats = isCurrent
-      ? known.seats
-      : (await this.bookings.readSeats(event.eventId)).filter(({ blocked }) => !blocked);
+    const seats = isCurrent ? known.seats : await this.#readSeatsForSale(event.eventId);
     const catalogue = { events, event, seats };
     this.#catalogues.delete(requestedId);
     this.#catalogues.set(requestedId, catalogue);
     for (const id of [...this.#catalogues.keys()].slice(0, -MAX_CACHED_EVENTS)) this.#catalogues.delete(id);
     return catalogue;
+  }
+
+  async #readSeatsForSale(eventId: string): Promise<readonly ListedSeat[]> {
+    return (await this.bookings.readSeats(eventId))
+      .filter(({ blocked }) => !blocked)
+      .map(({ seatId, section, sectionLabel, rowLabel, seatLabel, price }) => {
+        return { seatId, section, sectionLabel, rowLabel, seatLabel, price };
+      });
   }
 
   /** Returns null if the source fails, and records since when it has been failing. */
@@ -169,7 +169,7 @@ export class SaleService {
 
 function statisticsOf(
   { seats, orders, minutes }: SaleRows,
-  hall: readonly CatalogueSeat[],
+  hall: readonly ListedSeat[],
 ): Omit<SaleStatistics, 'outbox'> {
   const sold = new Set(seats.filter(({ isSold }) => isSold).map(({ seatId }) => seatId));
   return {
