@@ -48,7 +48,7 @@ export function LostOrders({ room: { lost, lostCount } }: { readonly room: Contr
       <p class="quiet">
         {lostCount === 0
           ? 'An order of a spike appears here if the shop has accepted it, but the log does not have it.'
-          : 'The shop accepted them, but no surviving broker has them, so these buyers get no ticket. Only confirmed orders are charged, and the reconciliation releases reserved money after 30 minutes.'}
+          : 'The shop accepted them, but no surviving broker has them, so these buyers get no ticket. Only confirmed orders are charged, and the reconciliation releases reserved money after 30 minutes. The audit below does not count them, because it starts from the log.'}
       </p>
       {lostCount > 0 && (
         <Table label="Lost orders" columns={['accepted', 'seat', 'money', 'order']}>

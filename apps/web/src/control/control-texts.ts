@@ -70,12 +70,15 @@ export function lossOf(lost: number): string {
 }
 
 export function headingOf(room: ControlRoom): string {
-  const { spike, seconds, marks, fault } = room;
+  const { spike, seconds, marks, fault, settings } = room;
   const last = seconds.at(-1);
   const latest = marks.at(-1);
   if (fault === 'holding') return 'The followers are held, so only the leader gets new orders';
-  if (latest?.type === 'kill' && latest.lost !== null && room.at < latest.at + VERDICT_MS)
-    return `The killed leader lost ${latest.lost === 0 ? 'no accepted order' : countOf(latest.lost, 'accepted order')}`;
+  if (latest?.type === 'kill' && latest.lost !== null && room.at < latest.at + VERDICT_MS) {
+    const loss = latest.lost === 0 ? 'no accepted order' : countOf(latest.lost, 'accepted order');
+    // A change of acks since the kill would be the latest mark.
+    return `${settings.acks === undefined ? 'The' : `With acks=${settings.acks}, the`} killed leader lost ${loss}`;
+  }
   if (fault === 'recovering') return 'A leader is dead, and its followers are taking over';
   if (spike?.state === 'starting') return 'The buyers are on their way';
   if (spike?.state === 'checking') return 'The spike is over, and its orders are being checked';

@@ -22,7 +22,7 @@ const SETTINGS: readonly Setting[] = [
   {
     key: 'acks',
     name: 'Copies before accepting (acks)',
-    sentence: 'An order is accepted once all in-sync brokers, the leader or none have it.',
+    sentence: 'The shop waits for all brokers in sync (all), the leader (1) or none (0).',
     values: ['all', '1', '0'],
   },
   {
@@ -125,6 +125,7 @@ export function Faults({ room: { fault, brokers } }: { readonly room: ControlRoo
           {fault === 'recovering' && 'The brokers are recovering…'}
         </span>
       </h2>
+      <p>An order goes to one broker, its leader. Two followers copy it.</p>
       {FAULTS.map(([action, name, sentence]) => {
         const isReady =
           brokers >= 3 && !isInFlight && (fault === null || (fault === 'holding' && action === 'kill-leader'));

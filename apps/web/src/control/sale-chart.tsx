@@ -57,7 +57,7 @@ function lanesOf({ seconds, lagSamples, explanations }: ControlRoom): readonly L
       title: 'Orders per second',
       height: 96,
       series: [
-        { name: 'offered', colour: 'line', shape: 'area', points: of(({ offered }) => offered) },
+        { name: 'buyers arriving', colour: 'line', shape: 'area', points: of(({ offered }) => offered) },
         { name: 'accepted', colour: 'ink', shape: 'line', points: of(({ accepted }) => accepted) },
       ],
     },
@@ -66,8 +66,8 @@ function lanesOf({ seconds, lagSamples, explanations }: ControlRoom): readonly L
       height: 84,
       isLatency: true,
       series: [
-        { name: 'p50', colour: 'price-1', shape: 'line', points: of(({ p50Ms }) => p50Ms) },
-        { name: 'p99', colour: 'price-2', shape: 'line', points: of(({ p99Ms }) => p99Ms) },
+        { name: 'median', colour: 'price-1', shape: 'line', points: of(({ p50Ms }) => p50Ms) },
+        { name: 'slowest 1 % (p99)', colour: 'price-2', shape: 'line', points: of(({ p99Ms }) => p99Ms) },
       ],
     },
     {
@@ -82,7 +82,7 @@ function lanesOf({ seconds, lagSamples, explanations }: ControlRoom): readonly L
       })),
     },
     {
-      title: 'Lag in records',
+      title: 'Lag (unread records)',
       height: 64,
       series: Object.keys(lagSamples.at(-1)?.groups ?? {}).map((group, index) => ({
         name: group,
