@@ -8,6 +8,8 @@ export default defineConfig({
     // The content security policy forbids data URLs.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
+    // One script for the first page. By default, what it shares with pages that load later would be a second one.
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] } } },
     emptyOutDir: true,
   },
 });

@@ -33,6 +33,25 @@ describe.runIf(hasBrowser)('the checkout', () => {
     expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
   });
 
+  it('keeps the seats, and offers a reload, if the payment form cannot be loaded', async () => {
+    const shop = await startShop();
+    const page = await openPage('about:blank');
+    let visits = 0;
+    page.on('request', (request) => (visits += Number(request.isNavigationRequest())));
+    await page.route('**/checkout-parts-*.js', (route) => (visits < 2 ? route.abort() : route.continue()));
+    await page.goto(shop.url);
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    await heldFor(page).waitFor();
+    const seats = await basketSeats(page);
+    // Only the server can tell the reloaded page about the basket.
+    await page.evaluate(() => sessionStorage.clear());
+    await page.getByRole('button', { name: 'Load it again' }).click();
+    await page.getByRole('form', { name: 'Payment' }).waitFor();
+    expect(await basketSeats(page)).toEqual(seats);
+    await pay(page);
+    await confirmation(page).waitFor();
+  });
+
   it('P9, P16: shows a new total and a refusal in words, and neither as a network failure', async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);

@@ -45,7 +45,7 @@ describe.runIf(hasBrowser)('the first visit', () => {
     await page.waitForLoadState('load');
     // The audit and the ghost buyers exist only next to a console. Browsers load the icon when they are idle.
     const own = [...all].filter((url) => !url.includes('/api/') && !url.endsWith('.svg'));
-    expect(own.length).toBeLessThanOrEqual(11);
+    expect(own.length).toBeLessThanOrEqual(8);
     const sizes = { script: 0, stylesheet: 0, font: 0, total: 0 };
     for (const request of finished) {
       const { responseBodySize } = await request.sizes();
@@ -54,7 +54,7 @@ describe.runIf(hasBrowser)('the first visit', () => {
       sizes.total += responseBodySize;
     }
     expect(sizes.script).toBeGreaterThan(10_000);
-    expect(sizes.script).toBeLessThanOrEqual(50_000);
+    expect(sizes.script).toBeLessThanOrEqual(40_000);
     expect(sizes.stylesheet).toBeLessThanOrEqual(8000);
     expect(sizes.font).toBeLessThanOrEqual(34_000);
     expect(sizes.total).toBeLessThanOrEqual(100_000);

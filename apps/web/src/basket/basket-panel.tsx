@@ -1,18 +1,16 @@
 /** The basket and the payment: a column next to the map, and a bar at the bottom of phones that opens into a sheet. */
-import { useSignal, type ReadonlySignal } from '@preact/signals';
+import { useComputed, useSignal, type ReadonlySignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Hall } from '../seat-map/hall.ts';
 import type { SaleState } from '../shop/sale-window.ts';
-import { SeatSymbol } from '../seat-map/seat-symbol.tsx';
 import { formatMoney } from '../page/formats.ts';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { focusHeading } from '../page/use-title.ts';
 import { Icon } from '../theme/icon.tsx';
 import styles from './basket-panel.module.css';
-import type { Basket, BasketNotice } from './basket.ts';
+import type { Basket } from './basket.ts';
+import { LoadedNotice, LoadedPaymentForm } from './checkout.tsx';
 import { formatCountdown, HOLD_SECONDS } from './countdown.ts';
-import { PaymentForm } from './payment-form.tsx';
-import { paymentTexts } from './payment-texts.ts';
 import type { Payment } from './payment.ts';
 
 interface BasketPanelProps {
@@ -33,6 +31,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   const secondsLeft = basket.timer.secondsLeft.value;
   const [challenge] = basket.challenges.value;
   const isEmpty = seats.length === 0 && notice === null && challenge === undefined;
+  const shortage = useComputed(() => texts.shortage(hall.counts.value));
   const isOnSale = sale.value.type === 'open';
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
@@ -83,7 +82,9 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
         {secondsLeft !== null && <TimeBar secondsLeft={secondsLeft} />}
         {isEmpty && (
           <p class={styles['hint']}>
-            {isOnSale ? texts.hint(hasHolds, HOLD_SECONDS, basket.maxSeats) : texts.notOnSale(sale.value)}
+            {isOnSale
+              ? (shortage.value ?? texts.hint(hasHolds, HOLD_SECONDS, basket.maxSeats))
+              : texts.notOnSale(sale.value)}
           </p>
         )}
         <ul>
@@ -107,16 +108,16 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
             </li>
           ))}
         </ul>
-        {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
+        {notice !== null && <LoadedNotice hall={hall} basket={basket} notice={notice} />}
         {challenge !== undefined && (
           <p class="message">
-            {paymentTexts.openChallenge}{' '}
-            <a href={`/hall/${hall.plan.eventId}/payment/${challenge}`}>{paymentTexts.continueChallenge}</a>
+            {texts.openChallenge}{' '}
+            <a href={`/hall/${hall.plan.eventId}/payment/${challenge}`}>{texts.continueChallenge}</a>
           </p>
         )}
       </section>
       {seats.length > 0 && (
-        <PaymentForm basket={basket} payment={payment} amount={amount} isTestEvent={hall.plan.test === true} />
+        <LoadedPaymentForm basket={basket} payment={payment} amount={amount} isTestEvent={hall.plan.test === true} />
       )}
     </div>
   );
@@ -125,76 +126,4 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
 function TimeBar({ secondsLeft }: { readonly secondsLeft: number }) {
   const share = Math.min(100, (secondsLeft / HOLD_SECONDS) * 100);
   return <div class={styles['time']} style={`--left:${share}%`} />;
-}
-
-interface NoticeProps {
-  readonly hall: Hall;
-  readonly basket: Basket;
-  readonly notice: BasketNotice;
-}
-
-function Notice({ hall, basket, notice }: NoticeProps) {
-  const { layout } = hall;
-  switch (notice.type) {
-    case 'taken': {
-      const { alternative, seats } = notice;
-      const [others = seats] = [basket.seats.value].filter(({ length }) => length > 0);
-      const isSameRow = alternative !== null && others.some((seat) => layout.rowOf(seat) === layout.rowOf(alternative));
-      return (
-        <p class={styles['notice']}>
-          <SeatSymbol look="held" />
-          <span>
-            {texts.taken(layout, seats)}{' '}
-            {alternative !== null && (
-              <button type="button" class="link" data-leaves onClick={() => basket.toggle(alternative)}>
-                {texts.take(layout, alternative, isSameRow)}
-              </button>
-            )}
-          </span>
-        </p>
-      );
-    }
-    case 'expired':
-      return <Expired hall={hall} basket={basket} seats={notice.seats} />;
-    case 'full':
-      return <p class={styles['notice']}>{texts.full(basket.maxSeats)}</p>;
-    case 'none-found':
-      return <p class={styles['notice']}>{texts.noneFound(notice.wish)}</p>;
-    case 'apart':
-      return <p class={styles['notice']}>{texts.apart}</p>;
-    case 'limit':
-      return <p class={styles['notice']}>{texts.limit(notice.problem)}</p>;
-    case 'unheld':
-      return <p class={styles['notice']}>{texts.unheld(layout, notice.seats)}</p>;
-    case 'refused':
-      return <p class="message alarm">{paymentTexts.refusal(notice.problem)}</p>;
-    case 'busy':
-      return <p class="message">{paymentTexts.busy}</p>;
-    case 'unreachable':
-      return <p class="message">{texts.unreachable}</p>;
-  }
-}
-
-/** Lists the seats of a hold that has ended, and which of them are still available. */
-function Expired({ hall, basket, seats }: Omit<NoticeProps, 'notice'> & { readonly seats: readonly number[] }) {
-  const { layout } = hall;
-  for (const seat of seats) hall.watchRow(layout.rowOf(seat).index);
-  const free = seats.filter((seat) => hall.lookOf(seat) === 'free');
-  return (
-    <div class={`message alarm ${styles['expired']}`}>
-      <b>{texts.expired}</b>
-      <ul>
-        {seats.map((seat) => (
-          <li key={seat}>
-            {texts.place(layout, seat)}: {free.includes(seat) ? texts.stillFree : texts.gone}
-          </li>
-        ))}
-      </ul>
-      {free.length > 0 && (
-        <button type="button" class="button" data-leaves onClick={() => basket.holdAgain(seats)}>
-          {texts.holdAgain}
-        </button>
-      )}
-    </div>
-  );
 }

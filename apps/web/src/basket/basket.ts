@@ -4,16 +4,17 @@
  * opens, and whenever another tab may have changed it.
  */
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import { type LayoutSection, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
+import type { LayoutSection, SeatWish } from '@seatlog/seating-plans';
 import type { Basket as BasketContents, CurrentBasket, Problem } from '@seatlog/view-contracts';
 import type { Hall } from '../seat-map/hall.ts';
 import { findNearestSeat } from '../seat-map/nearest-seat.ts';
 import { announce } from '../page/announcer.tsx';
 import { hallTexts as texts } from '../shop/hall-texts.ts';
 import { isRefusal, pause, type Failure } from '../page/http.ts';
+import { loadCheckout } from './checkout.tsx';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
-import { paymentTexts } from './payment-texts.ts';
+import { describeRefusal } from './refusal-texts.ts';
 import { watchTabs } from './tabs.ts';
 
 const DEFAULT_MAX_SEATS = 6;
@@ -26,6 +27,8 @@ export type BasketNotice =
   /** No neighbours were free. */
   | { readonly type: 'apart' }
   | { readonly type: 'full' }
+  /** The page cannot load the rules that pick seats. */
+  | { readonly type: 'load-failure' }
   | { readonly type: 'limit'; readonly problem: Problem }
   /** These seats can be bought, but are not held. */
   | { readonly type: 'unheld'; readonly seats: readonly number[] }
@@ -98,8 +101,11 @@ export class Basket {
     ]);
   }
 
-  /** Continues with the basket of the session. The tab's own copy has the seats that are not held, or no longer. */
-  restore(): void {
+  /**
+   * Continues with the basket of the session, if it may have one. The tab's own copy has the seats that are not held, or
+   * no longer.
+   */
+  restore(mayHaveBasket: boolean): void {
     const saved = JSON.parse(sessionStorage.getItem(this.#storageKey) ?? 'null') as SavedBasket | null;
     if (saved !== null) {
       this.#token = saved.token;
@@ -112,7 +118,7 @@ export class Basket {
       this.#sending ??= this.#send().finally(() => (this.#sending = null));
     };
     this.#stopWatching = watchTabs(this.#options.hall.plan.eventId, refresh);
-    refresh();
+    if (mayHaveBasket || saved !== null) refresh();
   }
 
   /** Stops because the visitor has left the page. The seats stay held, and another instance can restore them. */
@@ -323,10 +329,16 @@ export class Basket {
     if (this.#isClosed) return;
     const isSoldOut = reply?.ok === false && reply.problem?.code === 'NO_SEATS_AVAILABLE';
     if (reply?.ok === false && !isSoldOut && !this.#handleFailure(reply)) return pause(reply.retryAfterMs);
+    // Without holds, the same rules pick from what the map shows.
+    const Picker = reply === null ? (await loadCheckout())?.SeatPicker : null;
+    if (Picker === undefined) {
+      this.#wishes.value = [];
+      this.notice.value = { type: 'load-failure' };
+      return;
+    }
     const isFree = (seat: number) => hall.lookOf(seat) === 'free' || replaced.includes(seat);
     const held = reply?.ok === true ? this.#toSeats(reply.value.seatIds) : [];
-    // Without holds, the same rules pick from what the map shows.
-    const picked = reply === null ? new SeatPicker(hall.layout).pick(wish, isFree) : null;
+    const picked = Picker === null ? null : new Picker(hall.layout).pick(wish, isFree);
     const seats = picked?.seats ?? held.filter((seat) => !before.includes(seat) || replaced.includes(seat));
     batch(() => {
       this.#wishes.value = this.#wishes.peek().slice(1);
@@ -362,7 +374,7 @@ export class Basket {
     else if (problem !== null && isRefusal(failure)) {
       this.seats.value = this.#sent;
       this.#save();
-      this.#notify({ type: 'refused', problem }, paymentTexts.refusal(problem));
+      this.#notify({ type: 'refused', problem }, describeRefusal(problem));
     } else {
       this.notice.value = { type: problem === null ? 'unreachable' : 'busy' };
       return false;

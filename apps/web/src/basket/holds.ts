@@ -11,6 +11,7 @@ import type {
   Extension,
 } from '@seatlog/view-contracts';
 import { sendRequest, type Reply } from '../page/http.ts';
+import { identifyBuyer } from '../shop/buyer.ts';
 import { notifyTabs } from './tabs.ts';
 
 export interface HeldSeats {
@@ -76,6 +77,8 @@ function serverHolds(eventId: string): SeatHolds {
       );
     },
     async pick(body) {
+      // The request has no `userId`, but other tabs must know that there is a basket to read.
+      identifyBuyer();
       const reply = await change<BestSeats>('/best', 'POST', body);
       if (!reply.ok) return reply.problem?.holder === 'address' ? null : reply;
       const { token, refused, seats, together, ...hold } = reply.value;

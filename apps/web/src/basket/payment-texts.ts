@@ -2,9 +2,9 @@
 import type { Problem } from '@seatlog/view-contracts';
 import { formatMinute, formatMoney } from '../page/formats.ts';
 import { hallTexts } from '../shop/hall-texts.ts';
+import { AGAIN, causes, NO_SESSION } from './refusal-texts.ts';
 
 const OTHER_CARD = 'Please try another card.';
-const AGAIN = 'Please try again.';
 const ASK = 'Please contact the organiser.';
 
 /** Cause and next step, by the reason of the provider. Banks do not say more about the other reasons. */
@@ -23,18 +23,6 @@ const declines: Readonly<Record<string, readonly [string, string]>> = {
   invalid_amount: ['This total cannot be paid by card.', ASK],
 };
 
-const causes: Readonly<Record<string, readonly [string, string]>> = {
-  PAYMENT_UNAVAILABLE: ['The payment provider does not respond.', AGAIN],
-  SEAT_LOCK_UNAVAILABLE: ['The shop cannot sell seats at the moment.', AGAIN],
-  RESERVATION_NOT_WRITTEN: ['Your order could not be recorded.', AGAIN],
-  PLACE_REQUIRED: ['Your place in the queue has been used for another order.', 'Please queue again.'],
-  SHUTTING_DOWN: ['The shop is restarting.', AGAIN],
-  SALE_NOT_STARTED: ['The sale has not started yet.', ''],
-  SALE_ENDED: ['The sale has ended.', ''],
-  BASKET_GONE: ['Your seats are no longer held.', 'Please choose them again.'],
-  NOT_FOUND: ['These seats are no longer for sale.', 'Please choose others.'],
-};
-
 function explain(problem: Problem): readonly [cause: string, next: string] {
   const { code, reason = '', total, detail } = problem;
   if (problem.holder !== undefined) return [hallTexts.limit(problem), ''];
@@ -42,8 +30,6 @@ function explain(problem: Problem): readonly [cause: string, next: string] {
   if (total !== undefined) return [`The total has changed to ${formatMoney(total)}.`, 'Please check it and pay again.'];
   return causes[code] ?? [`Your order could not be placed: ${detail}.`, ''];
 }
-
-const NO_SESSION = 'The shop no longer recognises this browser. Please allow cookies and reload the page.';
 
 export const paymentTexts = {
   payment: 'Payment',
@@ -63,12 +49,6 @@ export const paymentTexts = {
     const areKept = isHeld && !problem.code.startsWith('SALE_');
     return `${cause} You haven't been charged.${areKept ? ' Your seats are still held.' : ''} ${next}`.trimEnd();
   },
-  /** Why seats were not added to the basket. */
-  refusal: (problem: Problem): string => {
-    if (problem.code === 'SESSION_REQUIRED') return NO_SESSION;
-    return causes[problem.code]?.join(' ').trimEnd() ?? `These seats cannot be held: ${problem.detail}.`;
-  },
-  busy: 'The shop is very busy. Your seats stay selected, and we keep trying to hold them.',
   waiting: (failure: 'retry' | 'busy' | 'unknown', isHeld: boolean) =>
     ({
       retry: { title: "You haven't been charged.", hint: 'The payment did not go through. We are trying again.' },
@@ -79,8 +59,6 @@ export const paymentTexts = {
       },
     })[failure],
 
-  openChallenge: 'A payment is waiting for your confirmation.',
-  continueChallenge: 'Continue the payment',
   checking: 'Checking your payment …',
   confirm: 'Confirm the payment with your bank',
   confirmHint: (expiresAt: string) =>

@@ -7,7 +7,6 @@ import type { AcceptedReservation, Problem, ReservationRequest } from '@seatlog/
 import { pause, sendRequest, type Failure } from '../page/http.ts';
 import { randomHex } from '../shop/random.ts';
 import type { Basket } from './basket.ts';
-import { contact } from './contact-fields.tsx';
 import { classifyFailure, type FailureType } from './payment-outcome.ts';
 import { notifyTabs } from './tabs.ts';
 
@@ -69,7 +68,10 @@ export class Payment {
   }
 
   /** `readToken` returns null if the card is incomplete. It is not called for a total of 0. */
-  async pay(readToken: () => Promise<string | null>): Promise<void> {
+  async pay(
+    contact: Pick<ReservationRequest, 'name' | 'email'>,
+    readToken: () => Promise<string | null>,
+  ): Promise<void> {
     const { basket, userId } = this.#options;
     if (this.state.peek().type !== 'ready') return;
     this.state.value = { type: 'sending' };
@@ -84,7 +86,7 @@ export class Payment {
     }
     const request: ReservationRequest = {
       userId: userId(),
-      ...contact.peek(),
+      ...contact,
       seats,
       expectedTotal,
       ...(cardToken === undefined ? {} : { payment: { method: 'card', cardToken } }),

@@ -6,7 +6,7 @@ import { render } from 'preact';
 import lazy, { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
-import { rememberSecret } from '../page/secret.ts';
+import { rememberSecret } from '../page/secret-link.ts';
 import { AuditPage } from '../sale/audit-page.tsx';
 import { SalePage } from '../sale/sale-page.tsx';
 import { watchCapabilities } from './capabilities.ts';

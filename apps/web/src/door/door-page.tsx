@@ -5,7 +5,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { download } from '../page/download.ts';
 import { formatNumber } from '../page/formats.ts';
 import { SecretForm } from '../page/secret-form.tsx';
-import { rememberSecret } from '../page/secret.ts';
+import { rememberSecret } from '../page/secret-link.ts';
 import { usePolled } from '../page/use-polled.ts';
 import { useTitle } from '../page/use-title.ts';
 import { ThemeSwitch } from '../theme/theme-switch.tsx';

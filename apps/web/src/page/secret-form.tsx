@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { secret, secretIn } from './secret.ts';
+import { secretIn } from './secret-link.ts';
+import { secret } from './secret.ts';
 import styles from './secret-form.module.css';
 
 /** Asks for the secret after the server has refused a request. `variable` is its name on the server. */

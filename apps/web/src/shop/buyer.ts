@@ -1,9 +1,15 @@
-/** The `userId` of this browser. It is random, because it stays in the log, which a name must not. */
-import { signal } from '@preact/signals';
 import { randomHex } from './random.ts';
 
 const KEY = 'seatlog.user';
 
-export const buyer = signal(localStorage.getItem(KEY) ?? `guest-${randomHex(3).slice(0, 5)}`);
+/** Returns the `userId` of this browser. It is random, because it stays in the log, which a name must not. */
+export function identifyBuyer(): string {
+  const userId = localStorage.getItem(KEY) ?? `guest-${randomHex(3).slice(0, 5)}`;
+  localStorage.setItem(KEY, userId);
+  return userId;
+}
 
-localStorage.setItem(KEY, buyer.peek());
+/** False until a tab of this browser asks for seats. Until then, the server has no basket and no orders to read. */
+export function isKnownBuyer(): boolean {
+  return localStorage.getItem(KEY) !== null;
+}

@@ -5,7 +5,7 @@ import { useLocation } from 'preact-iso/router';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { BasketPanel } from '../basket/basket-panel.tsx';
 import { Basket } from '../basket/basket.ts';
-import { HoldDialog } from '../basket/hold-dialog.tsx';
+import { loadCheckout, LoadedHoldDialog } from '../basket/checkout.tsx';
 import { createHolds } from '../basket/holds.ts';
 import { Payment, type AcceptedOrder } from '../basket/payment.ts';
 import { Hall } from '../seat-map/hall.ts';
@@ -16,7 +16,7 @@ import { Icon } from '../theme/icon.tsx';
 import { isNarrow } from '../theme/theme.ts';
 import { refreshTickets, storeTicket } from '../tickets/ticket-store.ts';
 import { useTurn } from '../waiting-room/use-turn.ts';
-import { buyer } from './buyer.ts';
+import { identifyBuyer as userId, isKnownBuyer } from './buyer.ts';
 import { lastDigitsOf } from './cards.ts';
 import { formatStart } from '../page/formats.ts';
 import { GhostBar } from './ghost-bar.tsx';
@@ -78,7 +78,6 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const openSection = useSignal<number | null>(view.peek() === 'list' ? 0 : null);
   const { hall, basket, payment } = useMemo(() => {
     const hall = new Hall(plan, shop.mapUrl, onNewRevision);
-    const userId = () => buyer.peek();
     const onPlaceRequired = () => navigation.current.route(`/hall/${plan.eventId}/queue`, true);
     const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), userId, onPlaceRequired });
     const onAccepted = ({ reservation: { token }, request, timing }: AcceptedOrder) => {
@@ -112,8 +111,8 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     isOpen.current = true;
     hall.open();
     payment.resume();
-    basket.restore();
-    void refreshTickets();
+    basket.restore(isKnownBuyer());
+    if (isKnownBuyer()) void refreshTickets();
     return () => {
       isOpen.current = false;
       hall.close();
@@ -136,7 +135,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const isMap = view.value === 'map';
   const hasOverview = isNarrow.value && isMap && openSection.value === null;
   return (
-    <div class={styles['page']}>
+    <div class={styles['page']} onPointerOver={() => void loadCheckout()} onKeyDown={() => void loadCheckout()}>
       <TopBar />
       <main>
         <div class={styles['title']}>
@@ -189,7 +188,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
         <BasketPanel hall={hall} basket={basket} payment={payment} hasHolds={shop.baskets} sale={sale} />
       </aside>
       {!isNarrow.value && <GhostBar eventId={plan.eventId} />}
-      <HoldDialog basket={basket} />
+      <LoadedHoldDialog basket={basket} />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 /** Texts of the page with the seat map, the basket and the payment. */
 import { formatCountdown } from '../basket/countdown.ts';
 import type { SaleState } from './sale-window.ts';
-import type { Problem } from '@seatlog/view-contracts';
+import type { Problem, SeatCounts } from '@seatlog/view-contracts';
 import type { HallLayout, LayoutRow, LayoutSection, PriceClass, SeatFlag, SeatWish } from '@seatlog/seating-plans';
 import type { SeatLook } from '../seat-map/seat-shapes.ts';
 import { formatMinute, formatMoney, formatNumber, formatTime, spellMoney } from '../page/formats.ts';
@@ -154,6 +154,11 @@ export const hallTexts = {
   basket: 'Your basket',
   hint: (isHeld: boolean, holdSeconds: number, max: number) =>
     `Choose up to ${max} seats.${isHeld ? ` They are held for ${duration(holdSeconds)} from the first one.` : ''}`,
+  /** Null while seats are available. */
+  shortage: (counts: SeatCounts | null) => {
+    if (counts?.free !== 0) return null;
+    return counts.held === 0 ? 'This event is sold out.' : 'The last seats are in baskets. Some may come back.';
+  },
   notOnSale: (sale: SaleState) =>
     sale.type === 'not-started'
       ? `The sale starts in ${longDuration(sale.secondsLeft)}.`
@@ -186,6 +191,7 @@ export const hallTexts = {
   },
   apart: 'These seats are not all next to each other. They are the closest that are available.',
   unreachable: "We can't reach the shop. Your seats stay selected, and we keep trying.",
+  busy: 'The shop is very busy. Your seats stay selected, and we keep trying to hold them.',
   expired: 'Your seats are no longer held.',
   stillFree: 'still available',
   gone: 'taken',
@@ -211,5 +217,7 @@ export const hallTexts = {
 
   // Payment
   payShort: 'Pay',
+  openChallenge: 'A payment is waiting for your confirmation.',
+  continueChallenge: 'Continue the payment',
   nextTry: (seconds: number) => `Next try in ${plural(seconds, 'second')}.`,
 };

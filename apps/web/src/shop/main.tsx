@@ -1,19 +1,21 @@
 import '@fontsource-variable/atkinson-hyperlegible-next/wght.css';
 import '../theme/layers.css';
-import { render } from 'preact';
+import { type FunctionComponent, render } from 'preact';
 import lazy, { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
-import { WaitingPage } from '../waiting-room/waiting-page.tsx';
 import { EventsPage } from './events-page.tsx';
 import { HallPage } from './hall-page.tsx';
+import { LoadFailure } from './load-failure.tsx';
 import { NotFound } from './not-found.tsx';
 import { loadSettings } from './settings.ts';
 
-const ChallengePage = lazy(() => import('../basket/challenge-page.tsx').then((module) => module.ChallengePage));
-const TicketsPage = lazy(() => import('../tickets/tickets-page.tsx').then((module) => module.TicketsPage));
-const TicketPage = lazy(() => import('../tickets/ticket-page.tsx').then((module) => module.TicketPage));
-const DoorPage = lazy(() => import('../door/door-page.tsx'));
+const onDemand = <Props,>(load: () => Promise<FunctionComponent<Props>>) => lazy(() => load().catch(() => LoadFailure));
+const WaitingPage = onDemand(async () => (await import('../waiting-room/waiting-page.tsx')).WaitingPage);
+const ChallengePage = onDemand(async () => (await import('../basket/challenge-page.tsx')).ChallengePage);
+const TicketsPage = onDemand(async () => (await import('../tickets/tickets-page.tsx')).TicketsPage);
+const TicketPage = onDemand(async () => (await import('../tickets/ticket-page.tsx')).TicketPage);
+const DoorPage = onDemand(async () => (await import('../door/door-page.tsx')).default);
 
 void loadSettings();
 render(

@@ -41,6 +41,8 @@ export const shopTexts = {
   notFound: "This page doesn't exist",
   notFoundHint: 'The address may be incomplete.',
   eventNotFound: "This event doesn't exist, or it is no longer on sale.",
+  loadFailure: "A part of this page can't be loaded. You keep your seats and your place in the queue.",
+  reload: 'Load it again',
   toEvents: 'See all events',
 
   ghosts: 'Ghost buyers',

@@ -12,6 +12,7 @@
 import { boundsOf, centreOf, distance } from './geometry.ts';
 import type { HallLayout, LayoutSection } from './hall-layout.ts';
 import { SEAT_PITCH } from './hall.ts';
+import { groupSeats } from './neighbours.ts';
 
 export interface SeatWish {
   readonly count: number;
@@ -175,18 +176,4 @@ export class SeatPicker {
       .flatMap((row) => groupSeats(row.blocks, fits))
       .map((seats) => ({ seats, cost: seats.reduce((min, seat) => Math.min(min, this.#costs[seat] ?? 0), Infinity) }));
   }
-}
-
-/** Returns the neighbours that match, split at seats that do not. */
-export function groupSeats(blocks: readonly (readonly number[])[], matches: (seat: number) => boolean): number[][] {
-  const groups: number[][] = [];
-  for (const block of blocks) {
-    let group: number[] | null = null;
-    for (const seat of block) {
-      if (!matches(seat)) group = null;
-      else if (group === null) groups.push((group = [seat]));
-      else group.push(seat);
-    }
-  }
-  return groups;
 }

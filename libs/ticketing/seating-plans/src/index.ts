@@ -19,9 +19,10 @@ export {
   type Venue,
 } from './hall.ts';
 export * from './arcs.ts';
-export { groupSeats, type PickedSeats, SeatPicker, type SeatWish } from './best-seats.ts';
+export { type PickedSeats, SeatPicker, type SeatWish } from './best-seats.ts';
 export { around, type Bounds, boundsOf, centreOf, distance, overlap } from './geometry.ts';
 export { HallLayout, type LayoutRow, type LayoutSection, type PriceClass } from './hall-layout.ts';
+export { groupSeats } from './neighbours.ts';
 export type { Area } from './scenery.ts';
 export { createSeatingPlan } from './seating-plan.ts';
 export { formatVenueTime } from './venue-time.ts';

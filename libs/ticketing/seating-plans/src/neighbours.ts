@@ -29,6 +29,20 @@ export function splitIntoBlocks(seats: readonly number[], positionOf: PositionOf
   return blocks;
 }
 
+/** Returns the neighbours that match, split at seats that do not. */
+export function groupSeats(blocks: readonly (readonly number[])[], matches: (seat: number) => boolean): number[][] {
+  const groups: number[][] = [];
+  for (const block of blocks) {
+    let group: number[] | null = null;
+    for (const seat of block) {
+      if (!matches(seat)) group = null;
+      else if (group === null) groups.push((group = [seat]));
+      else group.push(seat);
+    }
+  }
+  return groups;
+}
+
 /** Returns whether the path through the points never turns back. */
 function runsForwards(points: readonly Position[]): boolean {
   return points.every((c, index) => {
