@@ -11,6 +11,7 @@ import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
 
 const PICTURE = join(import.meta.dirname, '../../docs/images/control-room.png');
+const UPDATES_PICTURE = process.env['UPDATE_PICTURE'] === 'true';
 
 describe.runIf(hasBrowser)('the control room', () => {
   useBrowser();
@@ -31,10 +32,17 @@ describe.runIf(hasBrowser)('the control room', () => {
     const changes = page.getByRole('region', { name: 'Changes' });
     const lost = page.getByRole('region', { name: 'Lost orders' });
     const verdicts = changes.getByText(/accepted orders? (was|were) lost/);
+    // Each change in the picture has its comparison.
+    const awaitComparisons = async () => {
+      if (UPDATES_PICTURE)
+        await expect.poll(() => changes.textContent(), { timeout: 60_000 }).not.toContain('Measuring');
+    };
     const killLeader = async () => {
       const count = await verdicts.count();
+      await awaitComparisons();
       await click('Hold, then kill');
       await verdicts.nth(count).waitFor();
+      await awaitComparisons();
       return verdicts.first().textContent();
     };
 
@@ -57,7 +65,7 @@ describe.runIf(hasBrowser)('the control room', () => {
       .first()
       .waitFor();
     await page.getByText(/[1-9][\d,]* sold/).waitFor();
-    if (process.env['UPDATE_PICTURE'] === 'true') await page.screenshot({ path: PICTURE });
+    if (UPDATES_PICTURE) await page.screenshot({ path: PICTURE });
 
     await choose('Partitions', '12');
     await changes.getByText('12 partitions.').waitFor();
@@ -69,5 +77,14 @@ describe.runIf(hasBrowser)('the control room', () => {
     const running = await (await fetch(`${endpoints.apps['console']}/api/stage/processes`)).json();
     expect(running).toContainEqual(expect.objectContaining({ pid: processes['booking-api'], state: 'running' }));
     expect((await fetch(`${endpoints.bookingApiUrl}/lab/switches`)).status).toBe(404);
-  }, 180_000);
+
+    const stop = page.getByRole('button', { name: 'Stop the spike' });
+    if (await stop.isVisible()) await stop.click();
+    // The ghost buyers are at another event.
+    const visitor = await openPage(`${endpoints.bookingApiUrl}/hall/the-magic-flute`);
+    await visitor.getByRole('button', { name: 'Send a crowd' }).click();
+    await visitor.getByText(/^People ahead of you [1-9]/).waitFor();
+    expect(new URL(visitor.url()).pathname).toBe('/hall/the-magic-flute/queue');
+    await visitor.getByText(/^[1-9][\d,]* sold$/).waitFor();
+  }, 240_000);
 });
