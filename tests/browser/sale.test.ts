@@ -1,10 +1,15 @@
 /** The pages with the real services. All tests share one stack, and each has its own event. */
+import { Journal } from '@seatlog/audit';
+import { putEventsOnSale } from '@seatlog/booking-database';
+import { parseEvent } from '@seatlog/event-files';
 import { freePort, SilentRelay, until } from '@seatlog/local-stack';
+import { BookingApi, Buyer } from '@seatlog/shop-client';
 import type { BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { Shop } from '../sale/faults/shop.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
+import { NOT_AVAILABLE, realPlans } from './real-plans.ts';
 import {
   basketSeats,
   chooseSeats,
@@ -14,6 +19,7 @@ import {
   pay,
   recordPayButton,
   seatCell,
+  seatCentres,
   secondsLeft,
   shownStates,
 } from './shop-page.ts';
@@ -104,6 +110,80 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await expect.poll(() => shownStates(page)).toBe(states);
     await expect.poll(() => paintedStates(page)).toBe(states);
   });
+
+  it.each(realPlans)(
+    'E3, E4: draws the plan $plan.name as its author did, and sells it out',
+    async ({ plan, settings }) => {
+      const eventId = plan.name.toLowerCase();
+      const details = { id: eventId, name: plan.name, timeZone: 'UTC', startsAt: '2999-01-01 20:00', currency: 'EUR' };
+      const toFile = (name: string, content: object) => ({ name, bytes: Buffer.from(JSON.stringify(content)) });
+      const eventFile = toFile('event.yaml', { ...details, ...settings, plan: 'plan.json', test: true });
+      const event = parseEvent(eventFile, (name) => toFile(name, plan));
+      await putEventsOnSale(stack.endpoints.databaseUrl, [event]);
+      await until(
+        `${eventId} on sale`,
+        async () => (await fetch(`${mapUrl}/halls/${eventId}`)).ok && stack.isOnSale(eventId),
+      );
+
+      const seats = plan.zones.flatMap((zone) =>
+        zone.rows.flatMap((row) =>
+          row.seats.map(({ seat_number, category, position }) => ({
+            zone: zone.name,
+            label: `${row.row_number}-${seat_number}`,
+            isForSale: category !== NOT_AVAILABLE,
+            x: zone.position.x + row.position.x + position.x,
+            y: zone.position.y + row.position.y + position.y,
+          })),
+        ),
+      );
+      const forSale = seats.filter(({ isForSale }) => isForSale).length;
+      const page = await openPage(`${stack.endpoints.bookingApiUrl}/hall/${eventId}`);
+      await page.getByText(`${forSale} available`).first().waitFor();
+      const centres = new Map<string, { readonly x: number; readonly y: number }>();
+      for (const { name } of plan.zones) {
+        await openSection(page, name);
+        await page.getByRole('grid', { name }).getByRole('gridcell').first().waitFor();
+        for (const [label, centre] of await seatCentres(page)) centres.set(`${name} ${label}`, centre);
+      }
+      expect(centres.size).toBe(seats.length);
+      const drawn = seats.map(({ zone, label }) => centres.get(`${zone} ${label}`)!);
+      const scale = (drawn[1].x - drawn[0].x) / (seats[1].x - seats[0].x);
+      expect(scale).toBeGreaterThan(0);
+      for (const [index, seat] of seats.entries()) {
+        const errors = (['x', 'y'] as const).map(
+          (axis) => drawn[index][axis] - drawn[0][axis] - scale * (seat[axis] - seats[0][axis]),
+        );
+        expect(Math.hypot(...errors), `${seat.zone} ${seat.label}`).toBeLessThan(3);
+      }
+      // A seat that is not for sale is a dot, which has neither shape.
+      const expectPainted = async (state: string) => {
+        const count = seats.filter(({ zone, isForSale }) => isForSale && zone === plan.zones.at(-1)?.name).length;
+        const painted = async () => {
+          const [shown, shapes] = [await shownStates(page), await paintedStates(page)];
+          return shapes.split('').filter((_, index) => shown[index] !== '?');
+        };
+        await expect.poll(painted).toEqual(Array(count).fill(state));
+      };
+      await expectPainted('.');
+
+      const [api, journal] = [new BookingApi(stack.endpoints.bookingApiUrl, 4), new Journal()];
+      onTestFinished(() => api.close());
+      const seatIds = event.hall.seats.flatMap(({ seatId, blocked }) => (blocked ? [] : [seatId]));
+      while (seatIds.length > 0) {
+        const order = {
+          eventId,
+          userId: `buyer-${seatIds.length}`,
+          idempotencyKey: eventId,
+          seatIds: seatIds.splice(0, 6),
+        };
+        expect(await new Buyer(api, journal).reserve({ ...order, card: 'good' })).toMatchObject({ type: 'accepted' });
+      }
+      await page.getByText(`${forSale} sold`).waitFor();
+      await page.getByText('This event is sold out.').waitFor();
+      await expectPainted('s');
+      expect((await stack.auditWhenIdle(journal.entries)).violations).toEqual([]);
+    },
+  );
 
   it('W3: sells two seats to a visitor who only uses the keyboard', async () => {
     const { shop, page } = await openHall();

@@ -17,6 +17,17 @@ export async function shownStates(page: Page): Promise<string> {
   return names.map((name) => states[name.split(', ').at(-1) ?? ''] ?? '?').join('');
 }
 
+/** Where the seats of the open section are on the page, by row and number, such as `4-18`. */
+export function seatCentres(page: Page): Promise<(readonly [string, { readonly x: number; readonly y: number }])[]> {
+  return page.getByRole('gridcell').evaluateAll((cells) =>
+    cells.map((cell) => {
+      const { x, y, width, height } = cell.getBoundingClientRect();
+      const [, row, number] = /^Row (.+), seat (\w+),/.exec(cell.ariaLabel ?? '') ?? [];
+      return [`${row}-${number}`, { x: x + width / 2, y: y + height / 2 }] as const;
+    }),
+  );
+}
+
 /** The states of the open section as the map paints them. */
 export async function paintedStates(page: Page): Promise<string> {
   const seats = await page.evaluate(() => {
