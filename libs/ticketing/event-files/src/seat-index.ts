@@ -13,7 +13,7 @@ export class SeatIndex {
   readonly sections = new Map<string, Section>();
   readonly categories: ReadonlyMap<string, readonly DraftSeat[]>;
 
-  /** Reports seats that appear twice, and names that differ only in letter case. */
+  /** Reports seats that appear twice, and names that differ only in letter case. Warns of names that look alike. */
   constructor(seats: readonly DraftSeat[], problems: Problems) {
     for (const seat of seats) {
       const section = this.sections.get(seat.sectionLabel) ?? new Map<string, Row>();
@@ -36,6 +36,7 @@ export class SeatIndex {
           problems.add(seat, `${quoted(name)} differs from ${quoted(other)} only in letter case; use one spelling`);
         }
       }
+      warnOfLookalikes(groups, groups === this.categories, problems);
     }
   }
 
@@ -81,4 +82,19 @@ function pick<Item>(list: string, items: ReadonlyMap<string, Item>, kind: string
     if (missing !== undefined) throw invalid(missing, `is not a ${kind}`, `it has ${listNames(items.keys())}`);
     return labels.flatMap((label) => items.get(label) ?? []);
   });
+}
+
+/** `Stalls.` or `Ｓｔａｌｌｓ` beside `Stalls` is probably a typing error, which would split a section or a category. */
+function warnOfLookalikes(
+  groups: ReadonlyMap<string, readonly DraftSeat[]>,
+  areCategories: boolean,
+  problems: Problems,
+): void {
+  for (const [name, [seat]] of groups) {
+    // The default category is the section, which has its own warning.
+    if (areCategories && name === seat?.sectionLabel) continue;
+    const plain = name.normalize('NFKC').replace(/[.,;:]+$/, '');
+    if (seat === undefined || plain === name || !groups.has(plain)) continue;
+    problems.warn(seat, `${quoted(name)} looks like ${quoted(plain)}; use one spelling if they are the same`);
+  }
 }

@@ -43,6 +43,11 @@ describe('a seat list', () => {
     expect(warnings).toEqual([{ file: 'seats.csv', line: 1, message: 'ignoring the columns "Note"' }]);
   });
 
+  it.each(['Pit.', 'Ｐｉｔ'])('warns that the section %s looks like another one', (name) => {
+    const { warnings } = parse(`section,row,seat,price\n${name},1,1,5\nPit,1,2,5`);
+    expect(warnings).toEqual([{ file: 'seats.csv', line: 2, message: expect.stringContaining('looks like "Pit"') }]);
+  });
+
   it('has every faulty line reported with its number', () => {
     const csv = 'Title\n\nsection,row,seat,price\nA,1,1,ten\n,1,2,5\nA,1,3,22,50\nA,1,02-Jan,5\nA,1,4,5\nTotal,,,15';
     expect(problemsOf(EVENT, { 'seats.csv': csv })).toEqual([
