@@ -125,9 +125,6 @@ async function measureLimit() {
   } while (!(await Promise.race([stopped, pause(500)])));
   const { counts, crowd } = await offered;
   const { served: total = 0, rateLimited = 0 } = samples.at(-1) ?? {};
-  console.error(
-    `served per sample: ${samples.map(({ served }, at) => served - (samples[at - 1]?.served ?? 0)).join(' ')}`,
-  );
   const steady = samples.filter(({ served }) => served >= total * STEADY.from && served <= total * STEADY.to);
   const [first, last] = [steady[0], steady.at(-1)];
   const perSecond = first && last ? (1000 * (last.served - first.served)) / (last.at - first.at) : Number.NaN;
