@@ -19,6 +19,7 @@ const { CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT } = process.env;
 const selected = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT }, () => randomInt(1, 2 ** 31));
 const rounds = selected === fixedRounds && !isLongRun ? sampleOfRounds : selected;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
+const read = async <Body>(url: string) => (await (await fetch(url)).json()) as Body;
 
 /** The buyers may have finished by then. */
 const LATE_POINT = /draining|refund/;
@@ -51,8 +52,8 @@ describe.each(stacks.map((ofStack) => ({ ofStack })))('a running sale', ({ ofSta
 
   async function shown(eventId: string) {
     const { apps } = stack.endpoints;
-    const { states } = await (await fetch(`${apps['seat-projector']}/halls/${eventId}/snapshot`)).json();
-    const minutes = await (await fetch(`${apps['event-statistics']}/statistics/${eventId}`)).json();
+    const { states } = await read<{ states: string }>(`${apps['seat-projector']}/halls/${eventId}/snapshot`);
+    const minutes = await read<{ orders: number }[]>(`${apps['event-statistics']}/statistics/${eventId}`);
     return { sold: states.split('s').length - 1, orders: minutes.reduce((sum, { orders }) => sum + orders, 0) };
   }
 
