@@ -9,6 +9,7 @@
 import { parseArgs } from 'node:util';
 import { audit, collectFacts, waitUntilIdle } from '@seatlog/audit';
 import { procNumber } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { configureSimulator } from '@seatlog/payments';
 import { parseDuration, parseInteger } from '@seatlog/runtime';
 import { printReport, table, thousands } from './report.ts';
 import { startSale } from './sale/sale.ts';
@@ -42,6 +43,8 @@ for (let step = 1; step <= steps; step += 1) {
   );
 }
 const isIdle = await waitUntilIdle(sale.endpoints);
+// The audit lists 100 payments per request.
+await configureSimulator(sale.endpoints.paymentSimulatorUrl ?? '', { latencyMs: 0 });
 const { violations } = audit(await collectFacts(sale.endpoints, null));
 
 /** The lowest sample of a quarter of the run, which is the closest to a garbage collection. The first one warms up. */
