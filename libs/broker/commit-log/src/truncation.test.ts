@@ -116,6 +116,16 @@ describe('truncateTo', () => {
     expect([log.logEndOffset, append('after')]).toEqual([20, true]);
   });
 
+  it('does not offer the removed records if the disk fails in the middle of it', () => {
+    const test = filled();
+    const log = test.log();
+    test.files.fault = ({ name, path }) => (name === 'sync' && path.endsWith('.log') ? { code: 'EIO' } : undefined);
+    expect(truncate(log, 8)).toMatchObject({ code: 'LOG_IO_FAILED' });
+    expect(log.failure).not.toBeNull();
+    expect([log.logEndOffset, log.highWatermark]).toEqual([8, 8]);
+    expect(() => log.read(10, { maxBytes: 1000, upperBound: 20 })).toThrow('outside [0, 8]');
+  });
+
   it('leaves no index entries or snapshots of removed batches', () => {
     let test = openTestDirectory({
       config: { segmentBytes: 1000, indexIntervalBytes: 1 },

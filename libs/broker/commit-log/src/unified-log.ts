@@ -362,10 +362,21 @@ export class UnifiedLog implements CleanableLog {
       done(failure);
     };
     return this.#appender.quiesce('LOG_TRUNCATED', truncated, () => {
-      const earlierFailure = this.failure ?? catchLogError(() => this.#lowerCheckpoints(endOffsetAfter()));
+      let end = this.logEndOffset;
+      const earlierFailure = this.failure ?? catchLogError(() => this.#lowerCheckpoints((end = endOffsetAfter())));
       if (earlierFailure !== null) return complete(earlierFailure);
-      return this.#saveRecoveryPoints((error) => complete(error ?? this.failure ?? catchLogError(change)));
+      return this.#saveRecoveryPoints((error) => complete(error ?? this.failure ?? this.#tryChange(change, end)));
     });
+  }
+
+  /** A change that fails may have removed any data from `end` on, so the log no longer offers it. */
+  #tryChange(change: () => void, end: number): LogError | null {
+    const failure = catchLogError(change);
+    if (failure === null) return null;
+    const intactEnd = Math.min(Math.max(end, this.#logStartOffset), this.logEndOffset);
+    this.#appender.truncate(intactEnd, failure);
+    this.#highWatermark = Math.min(this.#highWatermark, intactEnd);
+    return failure;
   }
 
   #lowerCheckpoints(offset: number): void {
