@@ -126,6 +126,20 @@ describe('truncateTo', () => {
     expect(() => log.read(10, { maxBytes: 1000, upperBound: 20 })).toThrow('outside [0, 8]');
   });
 
+  it.each([3, 9])('reads a batch that is appended at %i after the removal of one behind a gap', (baseOffset) => {
+    const test = openTestDirectory();
+    const log = test.log();
+    const follow = (offset: number): void => {
+      log.appendAsFollower(testBatch({ baseOffset: offset, leaderEpoch: 0 }), () => undefined);
+      test.turns.endAll();
+    };
+    for (const offset of [0, 9]) follow(offset);
+    expect(truncate(log, 1)).toBeNull();
+    follow(baseOffset);
+    const sizeFrom = (offset: number): number => log.read(offset, { maxBytes: 1000, upperBound: 10 }).sizeBytes;
+    expect([sizeFrom(0), sizeFrom(1)]).toEqual([200, 100]);
+  });
+
   it('leaves no index entries or snapshots of removed batches', () => {
     let test = openTestDirectory({
       config: { segmentBytes: 1000, indexIntervalBytes: 1 },

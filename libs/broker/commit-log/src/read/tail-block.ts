@@ -109,7 +109,8 @@ export class TailBlock {
   truncate(offset: number): void {
     this.#isTruncated = true;
     const position = this.positionOf(offset);
-    this.nextOffset = Math.min(this.nextOffset, this.offsetAt(position));
+    // After compaction, the first removed batch may begin above the offset. Other batches can then fill that gap.
+    this.nextOffset = Math.min(this.nextOffset, this.offsetAt(position), offset);
     this.#used = position;
     while ((this.#markPositions.at(-1) ?? -1) >= position && this.#markPositions.length > 0) {
       this.#markPositions.pop();
