@@ -147,11 +147,11 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
       }
       expect(centres.size).toBe(seats.length);
       const drawn = seats.map(({ zone, label }) => centres.get(`${zone} ${label}`)!);
-      const scale = (drawn[1]!.x - drawn[0]!.x) / (seats[1]!.x - seats[0]!.x);
+      const scale = (drawn.at(1)!.x - drawn.at(0)!.x) / (seats.at(1)!.x - seats.at(0)!.x);
       expect(scale).toBeGreaterThan(0);
       for (const [index, seat] of seats.entries()) {
         const errors = (['x', 'y'] as const).map(
-          (axis) => drawn[index]![axis] - drawn[0]![axis] - scale * (seat[axis] - seats[0]![axis]),
+          (axis) => drawn.at(index)![axis] - drawn.at(0)![axis] - scale * (seat[axis] - seats.at(0)![axis]),
         );
         expect(Math.hypot(...errors), `${seat.zone} ${seat.label}`).toBeLessThan(3);
       }
