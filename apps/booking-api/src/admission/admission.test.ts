@@ -67,12 +67,32 @@ describe('backlog estimate', () => {
     expect(estimator.drainMs(1000)).toBeCloseTo(4000);
   });
 
+  it.each([
+    ['one order', 1],
+    ['the start of a spike', 200],
+  ])('L16: does not take %s in a quiet shop for a slow worker', (_, records) => {
+    const estimator = new BacklogEstimator();
+    estimator.add({ at: 0, committed: 0, end: 0 });
+    estimator.add({ at: 1000, committed: 1, end: 2 });
+    estimator.add({ at: 2000, committed: 2, end: 2 });
+    estimator.add({ at: 3000, committed: 2, end: 2 + records });
+    expect([estimator.lag, estimator.drainMs(3900)]).toEqual([records, 0]);
+  });
+
+  it('measures the rate of the worker only while it has work', () => {
+    const estimator = new BacklogEstimator();
+    estimator.add({ at: 0, committed: 0, end: 0 });
+    estimator.add({ at: 1000, committed: 1, end: 5001 });
+    estimator.add({ at: 2000, committed: 1001, end: 5001 });
+    expect(estimator.drainMs(2000)).toBeCloseTo(4000);
+  });
+
   it('grows while the worker is stalled, and recovers when it makes progress', () => {
     const estimator = new BacklogEstimator();
     estimator.add({ at: 0, committed: 0, end: 0 });
     estimator.add({ at: 1000, committed: 0, end: 100 });
     estimator.add({ at: 9000, committed: 0, end: 100 });
-    expect(estimator.drainMs(60_000)).toBe(60_000);
+    expect(estimator.drainMs(60_000)).toBe(59_000);
     estimator.add({ at: 61_000, committed: 100, end: 100 });
     expect(estimator.drainMs(61_000)).toBe(0);
   });
