@@ -5,14 +5,15 @@
  * disconnects, or that sends or reads slowly, therefore cannot keep a slot: the handler settles anyway, because
  * everything it awaits has a timeout.
  */
-import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { BookingProblem } from '@seatlog/booking';
 import { systemClock, systemTimers, systemTurns } from '@seatlog/runtime';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, RouteOptions } from 'fastify';
 import type { Refuse } from '../http/connection-screen.ts';
-import { type HttpAdapter, KEEP_ALIVE_MS } from '../http/http-adapter.ts';
+import type { HttpAdapter } from '../http/http-adapter.ts';
 import { sendProblem } from '../http/problem.filter.ts';
+import { rawResponse } from '../http/raw-response.ts';
 import type { AdmissionGate, Decide } from './admission-gate.ts';
 import { CrowdLane } from './crowd-lane.ts';
 import { RejectionPacer } from './rejection-pacer.ts';
@@ -23,11 +24,6 @@ export interface AdmissionHookOptions {
   readonly health: HealthRegistry;
   /** Called with the code of each rejection. */
   readonly onRejected: (code: string) => void;
-}
-
-interface RawResponse {
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
 }
 
 /** Must be called before the routes are added, because it wraps each route as it is added. */
@@ -54,7 +50,6 @@ function requestSlot({ reservations, reads, health }: AdmissionHookOptions, isRe
 
 /** Most requests end here while the process is overloaded. */
 function refuseUnparsed({ reservations, reads, health, onRejected }: AdmissionHookOptions): Refuse {
-  const responses = new WeakMap<BookingProblem, Buffer>();
   const paced = (gate: AdmissionGate) => ({ gate, pacer: new RejectionPacer(gate, systemClock, systemTimers) });
   const [ofReads, ofWrites] = [paced(reads), paced(reservations)];
   return (method, url) => {
@@ -63,21 +58,8 @@ function refuseUnparsed({ reservations, reads, health, onRejected }: AdmissionHo
     const problem = gate.rejection();
     if (problem === null) return null;
     onRejected(problem.code);
-    const response = responses.get(problem) ?? responseBytes(problem);
-    responses.set(problem, response);
-    return { response, pacer: gate.isLineFull ? pacer : null };
+    return { response: rawResponse(problem).bytes, pacer: gate.isLineFull ? pacer : null };
   };
-}
-
-function responseBytes(problem: BookingProblem): Buffer {
-  const { headers, body } = rawResponse(problem);
-  const lines = [
-    `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}`,
-    ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
-    'connection: keep-alive',
-    `keep-alive: timeout=${KEEP_ALIVE_MS / 1000}`,
-  ];
-  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n${body}`, 'latin1');
 }
 
 /**
@@ -85,11 +67,9 @@ function responseBytes(problem: BookingProblem): Buffer {
  * slot, because a body may take long to arrive.
  */
 function decideEarly({ server, routing }: FastifyInstance, options: AdmissionHookOptions): void {
-  const responses = new WeakMap<BookingProblem, RawResponse>();
   const reject = (response: ServerResponse, problem: BookingProblem): void => {
     options.onRejected(problem.code);
-    const { headers, body } = responses.get(problem) ?? rawResponse(problem);
-    responses.set(problem, { headers, body });
+    const { headers, body } = rawResponse(problem);
     if (options.health.isDraining) response.shouldKeepAlive = false;
     response.writeHead(problem.status, headers).end(body, 'latin1');
   };
@@ -101,17 +81,6 @@ function decideEarly({ server, routing }: FastifyInstance, options: AdmissionHoo
       rejection === null ? routing(request, response) : reject(response, rejection),
     );
   });
-}
-
-function rawResponse(problem: BookingProblem): RawResponse {
-  const bytes = Buffer.from(JSON.stringify(problem.toDocument()));
-  const headers = {
-    'content-type': 'application/problem+json; charset=utf-8',
-    'content-length': String(bytes.length),
-    'retry-after': String(problem.retryAfterSeconds ?? 1),
-  };
-  // Node.js writes a string together with the headers.
-  return { headers, body: bytes.toString('latin1') };
 }
 
 function guard(route: RouteOptions, options: AdmissionHookOptions): void {
