@@ -6,6 +6,7 @@ const LINE_FEED = 0x0a;
 const SAMPLE_BYTES = 1024;
 /** The characters 0x80 to 0x9f. The TextDecoder of some versions of Node.js decodes Windows-1252 as Latin-1. */
 const WINDOWS_1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 const SAVE_AS_TEXT = 'save it as plain text in UTF-8';
 const SIGNATURES: readonly (readonly [start: string, format: string])[] = [
   ['PK\x03\x04', 'a ZIP archive, such as an Excel or Word file'],
@@ -17,7 +18,8 @@ const SIGNATURES: readonly (readonly [start: string, format: string])[] = [
 ];
 
 function startsWith(bytes: Uint8Array, start: string): boolean {
-  return Array.from(start).every((character, index) => bytes[index] === character.charCodeAt(0));
+  for (let index = 0; index < start.length; index++) if (bytes[index] !== start.charCodeAt(index)) return false;
+  return true;
 }
 
 /**
@@ -80,7 +82,6 @@ function decodeUtf16(bytes: Uint8Array, encoding: 'utf-16le' | 'utf-16be', sourc
 /** Chooses the encoding per line, because an editor may have added lines in Windows-1252 to a file in UTF-8. */
 function decodeSingleBytes(file: Uint8Array): string {
   const bytes = startsWith(file, '\xef\xbb\xbf') ? file.subarray(3) : file;
-  const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
   const text = utf8.decode(bytes);
   if (!text.includes('\ufffd')) return text;
   const encoder = new TextEncoder();

@@ -40,6 +40,7 @@ function hasUnexpectedToken(json: string): boolean {
 }
 
 function withPlainSpaces(text: string): string {
+  if (!/[^\0-\x7f]/.test(text)) return text;
   let isInString = false;
   return text.replace(/\\.|"|[^\0-\x7f]/gs, (token) => {
     if (token === '"') isInString = !isInString;
