@@ -16,8 +16,10 @@ import { startSale } from './sale/sale.ts';
 
 const FACTORS = [2, 10];
 const MIN_SHARE_OF_PEAK = 0.8;
-const WARM_UP = { rate: 800, seconds: 2, orders: 5000, maxSteps: 8 };
-const STEP = { seconds: 3, growth: 1.25, minServedShare: 0.9 };
+/** V8 optimizes for about this many orders, and its threads would take up to half of the API's share. */
+const WARM_UP = { rate: 1000, seconds: 4, orders: 25_000, maxSteps: 12 };
+/** The search for the peak ends after several missed steps, because one can be an accident. */
+const STEP = { seconds: 3, growth: 1.25, minServedShare: 0.9, misses: 2 };
 const RECOVERY_SECONDS = 5;
 /** The rate of normal operation, as a share of the peak. */
 const CALM_SHARE = 0.4;
@@ -38,16 +40,16 @@ const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', 
 await using sale = await startSale({
   checkout,
   settings: { connections },
-  seats: Math.ceil(20_000 + 30_000 * share * seconds),
+  seats: Math.ceil(WARM_UP.rate * WARM_UP.seconds * WARM_UP.maxSteps + 30_000 * share * seconds),
 });
 const api = sale.pids.get('booking-api') ?? Number.NaN;
 
 async function measure(name: string, rate: number, duration: number) {
   const cpuBefore = cpuNanoseconds(api);
-  const { counts, beganAt, endedAt, fromSchedule, series } = await sale.offer(Math.round(rate), duration);
-  const acceptedPerSecond = counts.acked / Math.max(duration, (endedAt - beganAt) / 1000);
+  const { counts, beganAt, sellingMs, fromSchedule, series } = await sale.offer(Math.round(rate), duration);
+  const acceptedPerSecond = (1000 * counts.acked) / sellingMs;
   const cpuMs = (cpuNanoseconds(api) - cpuBefore) / 1e6;
-  const step = { name, rate, acceptedPerSecond, p99Ms: fromSchedule.p99, cpuMs, counts, series };
+  const step = { name, beganAt, rate, acceptedPerSecond, p99Ms: fromSchedule.p99, cpuMs, counts, series };
   console.error(`${name}: accepted per second ${series.map(({ acked }) => acked).join(' ')}`);
   return step;
 }
@@ -59,17 +61,22 @@ for (let [step, orders] = [1, warmUp.counts.acked]; step < WARM_UP.maxSteps && o
 }
 using _limit = limitCpu(api, share);
 const steps = [];
-for (let rate = (1000 * share * warmUp.counts.acked) / warmUp.cpuMs; ; rate *= STEP.growth) {
+let rate = (1000 * share * warmUp.counts.acked) / warmUp.cpuMs / STEP.growth;
+for (let misses = 0; misses < STEP.misses; rate *= STEP.growth) {
   const step = await measure('rising', rate, STEP.seconds);
   steps.push(step);
-  if (step.acceptedPerSecond < rate * STEP.minServedShare) break;
+  if (step.acceptedPerSecond < rate * STEP.minServedShare) misses += 1;
 }
 const peak = Math.max(...steps.map(({ acceptedPerSecond }) => acceptedPerSecond));
 steps.push(await measure('calm', peak * CALM_SHARE, STEP.seconds));
 for (const factor of FACTORS) {
-  steps.push(await measure(`${factor} times the peak`, peak * factor, seconds));
-  steps.push(await measure(`the next ${RECOVERY_SECONDS - 2} s`, peak * CALM_SHARE, RECOVERY_SECONDS - 2));
-  steps.push(await measure('the 2 s after them', peak * CALM_SHARE, 2));
+  const overload = await measure(`${factor} times the peak`, peak * factor, seconds);
+  steps.push(overload);
+  // A step ends with its last response, so delayed rejections use up a part of the time to recover.
+  const secondsSince = (): number => (Date.now() - overload.beganAt) / 1000 - seconds;
+  const recover = (duration: number) => measure(`${secondsSince().toFixed(1)} s later`, peak * CALM_SHARE, duration);
+  steps.push(await recover(Math.max(1, Math.floor(RECOVERY_SECONDS - secondsSince()))));
+  steps.push(await recover(STEP.seconds));
 }
 
 const rows = steps.map(({ name, rate, acceptedPerSecond, p99Ms, cpuMs, counts }) => [
