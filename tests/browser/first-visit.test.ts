@@ -35,7 +35,10 @@ describe.runIf(hasBrowser)('the first visit', () => {
 
   it('is small', async () => {
     const shop = await startShop();
-    const page = await openPage('about:blank');
+    // A pointer over the page loads the checkout, and the headless shell has one.
+    const page = await openPage('about:blank', {}, () =>
+      addEventListener('pointerover', (event) => event.stopPropagation(), true),
+    );
     const finished: Request[] = [];
     page.on('requestfinished', (request) => finished.push(request));
     const all = new Set<string>();

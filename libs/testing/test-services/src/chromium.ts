@@ -12,13 +12,14 @@ const FLAGS = [
   '--disable-sync',
 ];
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
+/** The headless shell comes first. A whole browser spends a second of CPU time on the window of each profile. */
+const NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
 const MACOS = ['Chromium', 'Google Chrome'].map((name) => `/Applications/${name}.app/Contents/MacOS/${name}`);
 
 /** Returns the browser in CHROMIUM_PATH, the first one on the PATH, or the one that Playwright has installed. */
 export function findChromium(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
-  const onPath = folders.flatMap((folder) => NAMES.map((name) => path.join(folder, name)));
+  const onPath = NAMES.flatMap((name) => folders.map((folder) => path.join(folder, name)));
   const { CHROMIUM_PATH: chosen = '' } = process.env;
   return [chosen, ...onPath, ...MACOS, chromium.executablePath()].find((file) => {
     try {
