@@ -76,13 +76,8 @@ export class AdmissionGate {
   /** Whether more requests wait than can be served in time. */
   get isLineFull(): boolean {
     if (this.#inFlight < this.limit) return false;
-    const servable = Math.max(this.limit, this.servableIn(MAX_WAITING.workMs));
+    const servable = Math.max(this.limit, (this.limit * MAX_WAITING.workMs) / this.#limit.latencyMs);
     return this.#waiting.length >= Math.min(servable, MAX_WAITING.requests);
-  }
-
-  /** How many requests finish in this time if all slots are in use. */
-  servableIn(ms: number): number {
-    return (this.limit * ms) / this.#limit.latencyMs;
   }
 
   /** Calls `decide` once, synchronously unless the request has to wait. Takes no slot. */

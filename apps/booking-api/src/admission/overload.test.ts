@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { AdmissionGate, MAX_WAIT_MS } from './admission-gate.ts';
 import { CrowdLane, MAX_DEFERRED, REQUESTS_PER_TURN } from './crowd-lane.ts';
 import { ProviderPacer } from './provider-pacer.ts';
-import { MAX_DELAY_MS, RejectionPacer } from './rejection-pacer.ts';
+import { MAX_DELAY_MS, MAX_DELAYED, RejectionPacer } from './rejection-pacer.ts';
 
 function gateOn(clock: ManualClock, limit = 256) {
   const turns = { defer: (action: () => void) => void clock.schedule(1, action) };
@@ -82,7 +82,7 @@ describe('a gate in front of a process that handles 200 orders per second', () =
 describe('rejections of an overloaded gate', () => {
   function delayed(count: number) {
     const clock = new ManualClock();
-    const gate = { finished: 0, waiting: 50, servableIn: (ms: number) => ms };
+    const gate = { finished: 0, waiting: 50 };
     const pacer = new RejectionPacer(gate, clock, clock);
     let sent = 0;
     for (let index = 0; index < count; index += 1) pacer.add(() => (sent += 1));
@@ -104,8 +104,8 @@ describe('rejections of an overloaded gate', () => {
   });
 
   it('are limited in number and in their delay, even if no request finishes', () => {
-    const { sentAfter } = delayed(4007);
-    expect([sentAfter(0), sentAfter(MAX_DELAY_MS)]).toEqual([7, 4007]);
+    const { sentAfter } = delayed(MAX_DELAYED + 7);
+    expect([sentAfter(0), sentAfter(MAX_DELAY_MS)]).toEqual([7, MAX_DELAYED + 7]);
   });
 });
 

@@ -9,16 +9,13 @@ import { type AdmissionGate, MAX_WAIT_MS } from './admission-gate.ts';
 
 /** Below the timeouts of the page and of the example for nginx. */
 export const MAX_DELAY_MS = 10_000;
-/**
- * Further rejections are sent at once. Clients without a limit of connections open a new one for each that is delayed, which
- * costs about a fifth of an order, so the limit is also what the gate serves in this time.
- */
-export const MAX_DELAYED = { rejections: 10_000, workMs: 4000 };
+/** Further rejections are sent at once, because each delayed one keeps a connection open. */
+export const MAX_DELAYED = 10_000;
 const ROUND_MS = 100;
 /** How many rejections a round sends: for each request that has finished, at least, and if no request waits for a slot. */
 const PER_ROUND = { perFinished: 1, min: 10, whileCalm: 500 };
 
-type Gate = Pick<AdmissionGate, 'finished' | 'servableIn' | 'waiting'>;
+type Gate = Pick<AdmissionGate, 'finished' | 'waiting'>;
 
 export class RejectionPacer {
   readonly #gate: Gate;
@@ -34,8 +31,7 @@ export class RejectionPacer {
   }
 
   add(send: () => void): void {
-    const limit = Math.min(MAX_DELAYED.rejections, this.#gate.servableIn(MAX_DELAYED.workMs));
-    if (this.#delayed.length >= limit) return send();
+    if (this.#delayed.length >= MAX_DELAYED) return send();
     if (this.#delayed.push({ since: this.#clock.monotonic(), send }) === 1) this.#scheduleRound();
   }
 
