@@ -114,7 +114,9 @@ export const configurationSchema = z
     RECONCILE_INTERVAL_MS: field
       .duration()
       .default(30_000)
-      .describe('Interval at which the sold seats in Redis are compared with the database.'),
+      .describe(
+        'Interval at which the sold seats in Redis are compared with the database, or four times that under overload.',
+      ),
     SEAT_LIST_CACHE_MS: field
       .duration({ min: 0 })
       .default(250)

@@ -1,5 +1,5 @@
 import type { BookingProblem } from '@seatlog/booking';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { EVENT, get, reserve, seat, until, withApi } from '../testing/api-fixture.ts';
 import { AdmissionGate } from './admission-gate.ts';
 import { BacklogEstimator } from './backlog-estimator.ts';
@@ -153,5 +153,26 @@ describe('admission over HTTP', () => {
       proceed();
       expect(await inFlight).toMatchObject({ status: 202, headers: { connection: 'close' } });
     });
+  });
+});
+
+it('F70: compares the seats less often while orders wait for a slot, unless Redis has lost them', async () => {
+  await withApi({}, async ({ admission, catalogue, redis, seatLock }) => {
+    const now = performance.now.bind(performance);
+    let aheadMs = 0;
+    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
+    const waiting = vi.spyOn(admission.reservations, 'waiting', 'get');
+    const reconcile = vi.spyOn(seatLock, 'reconcile');
+    const comparesAfter = async (minutes: number) => {
+      reconcile.mockClear();
+      aheadMs += minutes * 60_000;
+      await catalogue.refresh();
+      return reconcile.mock.calls.length > 0;
+    };
+    expect(await comparesAfter(1)).toBe(true);
+    waiting.mockReturnValue(1);
+    expect([await comparesAfter(2), await comparesAfter(2)]).toEqual([false, true]);
+    await redis.flushdb();
+    expect(await comparesAfter(0)).toBe(true);
   });
 });

@@ -5,9 +5,12 @@ import { SeatLock } from '@seatlog/seat-lock';
 import type { Hall } from '@seatlog/seating-plans';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
+import { AdmissionService } from '../admission/admission.service.ts';
 import type { Configuration } from '../configuration.ts';
 
 const STOP_TIMEOUT_MS = 500;
+/** Comparing a stadium costs as much as hundreds of orders, so it is this much rarer while orders wait for a slot. */
+const INTERVALS_WHILE_OVERLOADED = 4;
 
 export interface CatalogueEntry {
   readonly event: CatalogueEvent;
@@ -56,6 +59,7 @@ export class CatalogueService implements OnApplicationBootstrap, OnApplicationSh
   constructor(
     private readonly bookings: BookingRepository,
     private readonly seatLock: SeatLock,
+    private readonly admission: AdmissionService,
     private readonly shutdown: Shutdown,
     health: HealthRegistry,
     @Inject(CONFIGURATION)
@@ -171,7 +175,8 @@ export class CatalogueService implements OnApplicationBootstrap, OnApplicationSh
 
   async #reconcileIfDue({ event: { eventId }, seats, prices }: CatalogueEntry): Promise<void> {
     const last = this.#reconciledAt.get(eventId) ?? -Infinity;
-    const isDue = performance.now() - last >= this.configuration.RECONCILE_INTERVAL_MS;
+    const intervals = this.admission.reservations.waiting > 0 ? INTERVALS_WHILE_OVERLOADED : 1;
+    const isDue = performance.now() - last >= intervals * this.configuration.RECONCILE_INTERVAL_MS;
     if (!isDue && (await this.seatLock.isLoaded(eventId, prices.keys()))) return;
     const seatIds = seats.map((seat) => seat.seatId);
     const report = await this.seatLock.reconcile(eventId, seatIds, (batch) =>
