@@ -302,9 +302,9 @@ services:
     image: redis:7.4-bookworm
     init: true
     restart: unless-stopped
-    command: [redis-server, --appendonly, 'yes', --appendfsync, everysec, --save, '', --maxmemory, 256mb, --maxmemory-policy, noeviction]
+    command: [redis-server, --appendonly, 'yes', --appendfsync, everysec, --save, '', --maxmemory, 1gb, --maxmemory-policy, noeviction]
     volumes: ['redis-data:/data']
-    deploy: { resources: { limits: { memory: 512m, pids: 128 } } }
+    deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     stop_grace_period: 30s
     logging: *logging
     healthcheck:
