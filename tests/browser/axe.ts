@@ -12,7 +12,9 @@ export async function expectAccessible(page: Page): Promise<void> {
     const { violations } = await page.evaluate<AxeResults, readonly string[] | null>((only) => {
       // Cells have no text of their own, and would take most of the time. Three rows represent the others.
       const exclude = only === null ? '[role=row]:nth-child(n + 4)' : '[role=grid]';
-      return Reflect.get(window, 'axe').run({ include: 'body', exclude }, only === null ? {} : { runOnly: only });
+      // Describing the elements that pass would take much of the rest.
+      const options = { resultTypes: ['violations'], ...(only === null ? {} : { runOnly: only }) };
+      return Reflect.get(window, 'axe').run({ include: 'body', exclude }, options);
     }, rules);
     return violations.flatMap(({ id, nodes }) =>
       nodes.map(({ html, failureSummary }) => ({ id, html, failureSummary })),
