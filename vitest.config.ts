@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { SlowFirstSequencer } from './scripts/slow-first-sequencer.ts';
-import { sweepSizes } from './tests/long-run.ts';
+import { isLongRun, sweepSizes } from './tests/long-run.ts';
 
 const shared = {
   exclude: ['**/node_modules/**', '**/dist/**'],
@@ -15,6 +15,7 @@ const shared = {
    * its watch mode and `--changed` need.
    */
   server: { deps: { external: process.env['TEST_BUNDLES'] === 'true' ? [/\/libs\/.*(?<!\.test)\.ts$/] : [] } },
+  tags: [{ name: 'long', description: 'A slow variation, which only `npm run test:long` runs.', skip: !isLongRun }],
   /** Conditions that hold after milliseconds on an idle machine may need seconds on a busy one. */
   expect: { poll: { timeout: 60_000 } },
   env: {
@@ -55,8 +56,8 @@ export default defineConfig({
           exclude: [...shared.exclude, 'tests/repository/**'],
           testTimeout: 240_000,
           hookTimeout: 240_000,
-          // Most tests wait for timeouts half of the time. Four keep two CPUs busy.
-          maxWorkers: 4,
+          // Three keep two CPUs busy. A fourth adds only idle shops, each of which takes a quarter of a CPU.
+          maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
       },

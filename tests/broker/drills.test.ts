@@ -28,7 +28,7 @@ const MIN_RECORDS = 500;
 /** Shorter pauses between faults than the default. */
 const quick = { sessionTimeoutMs: 2_000, maxCalmMs: 500 } as const;
 
-const KILLS = isLongRun ? { single: 40, cluster: 16 } : { single: 4, cluster: 4 };
+const KILLS = { single: 40, cluster: 16 };
 
 async function runDrill(settings: DrillSettings, context: DrillContext, output: string[]): Promise<DrillReport> {
   await using trial = await Drill.start(settings, context);
@@ -66,7 +66,7 @@ async function drill(
 }
 
 /** In parallel, because one test mostly waits for processes to start, and the other for sessions to expire. */
-describe.concurrent('F20: kill -9', () => {
+describe.concurrent('F20: kill -9', { tags: 'long' }, () => {
   it(
     `a single broker, ${KILLS.single} times: no acknowledged record is lost or duplicated`,
     async () => {

@@ -53,7 +53,7 @@ it('seatlog up runs a cluster until Ctrl-C, and protects its data', async () => 
   expect((await seatlog('up', ...options)).output).toContain('belongs to a cluster of 3');
 });
 
-it('seatlog up runs two brokers, although a quorum cannot have two voters', async () => {
+it('seatlog up runs two brokers, although a quorum cannot have two voters', { tags: 'long' }, async () => {
   const options = ['--port', '0', '--data', folderOfTest(), '--format', 'json'];
   const up = new Command('apps/cli/src/main.ts', ['up', '--brokers', '2', '--seed-topic', 'orders', ...options]);
   onTestFinished(() => up.kill('SIGTERM'));

@@ -54,7 +54,7 @@ describe.runIf(hasBrowser)('accessibility', () => {
     expect(before.equals(await button.screenshot())).toBe(false);
   });
 
-  it('W16: of a payment that is declined, and of one whose outcome is unknown', async () => {
+  it('W16: of a payment that is declined, and of one whose outcome is unknown', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);
     await chooseSeatAndLeave(page, 'A-4-18');
@@ -68,7 +68,7 @@ describe.runIf(hasBrowser)('accessibility', () => {
     await expectAccessible(page);
   });
 
-  it('W16: of a hold that is about to end, and of one that has ended', async () => {
+  it('W16: of a hold that is about to end, and of one that has ended', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage('about:blank');
     await page.clock.install();
@@ -82,7 +82,7 @@ describe.runIf(hasBrowser)('accessibility', () => {
     await expectAccessible(page);
   });
 
-  it('W16: of a map that is incomplete, or not up to date', async () => {
+  it('W16: of a map that is incomplete, or not up to date', { tags: 'long' }, async () => {
     const shop = await startShop();
     shop.hall.startBuilding(400, 1000);
     const page = await openPage(shop.url);

@@ -14,7 +14,6 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { findRun } from '@seatlog/load-tests/engine/run-folder/run-folder';
 import { sum } from '@seatlog/load-tests/engine/statistics/sum';
 import { Command, isolateLab } from '../command.ts';
-import { isLongRun } from '../long-run.ts';
 import { Shop } from '../sale/faults/shop.ts';
 import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage } from './browser.ts';
@@ -101,7 +100,9 @@ describe.runIf(hasBrowser)('the console', () => {
     expect(await shop.getByRole('img', { name: /^QR code/ }).count()).toBe(0);
   });
 
-  it('E21, E22, E23: the box office issues a ticket, the door undoes its admission, and the export has it', async () => {
+  it('E21, E22, E23: the box office issues a ticket, the door undoes its admission, and the export has it', {
+    tags: 'long',
+  }, async () => {
     const { bookingApiUrl, operatorSecret, doorSecret } = system.stack.endpoints;
     const name = '=<u>Søren</u> Prøve';
     const office = await system.open(`/sale?event=spring-gala#secret=${operatorSecret}`);
@@ -153,7 +154,9 @@ describe.runIf(hasBrowser)('the console', () => {
     await page.getByText('€190 sold').waitFor();
   });
 
-  it('W18, W16: lists a record that cannot be decoded with those behind it, and discards them', async () => {
+  it('W18, W16: lists a record that cannot be decoded with those behind it, and discards them', {
+    tags: 'long',
+  }, async () => {
     const { shop, page } = await openSale();
     const [event] = created(orderOf(shop, 'ann', 1, 1));
     await publish(
@@ -250,45 +253,44 @@ describe.runIf(hasBrowser)('the console', () => {
       await page.getByText('interrupted after 0 attempts').waitFor();
     });
 
-    it.runIf(isLongRun)(
-      'W24, W16: a run loses records with acks=1 and none with acks=all, as in its files and its report',
-      async () => {
-        const page = await system.open(
-          '/lab?fault=hold-followers:100kB%2Bkill-leader&partitions=1&rate=200&seconds=2&warm-up=0&repeats=1',
+    it('W24, W16: a run loses records with acks=1 and none with acks=all, as in its files and its report', {
+      tags: 'long',
+    }, async () => {
+      const page = await system.open(
+        '/lab?fault=hold-followers:100kB%2Bkill-leader&partitions=1&rate=200&seconds=2&warm-up=0&repeats=1',
+      );
+      await page.getByRole('group', { name: 'acks' }).getByRole('button', { name: '1' }).click();
+      await page.getByText('= 3 attempts').waitFor();
+      await expectAccessible(page);
+      await click(page, 'Start');
+      await page.getByRole('heading', { name: /^Attempt/ }).waitFor();
+      expect(system.stack.process('broker-1').isRunning).toBe(false);
+      await page.getByText(/finished after/).waitFor({ timeout: 200_000 });
+
+      const { attempts } = findRun().read();
+      const lostWith = (acks: string) =>
+        sum(
+          attempts
+            .filter(({ cell }) => cell === `acks=${acks}`)
+            .map(({ verdict }) => verdict.lost?.found ?? Number.NaN),
         );
-        await page.getByRole('group', { name: 'acks' }).getByRole('button', { name: '1' }).click();
-        await page.getByText('= 3 attempts').waitFor();
-        await expectAccessible(page);
-        await click(page, 'Start');
-        await page.getByRole('heading', { name: /^Attempt/ }).waitFor();
-        expect(system.stack.process('broker-1').isRunning).toBe(false);
-        await page.getByText(/finished after/).waitFor({ timeout: 200_000 });
+      expect(lostWith('1')).toBeGreaterThan(0);
+      expect(lostWith('all')).toBe(0);
+      const lost = lostWith('1').toLocaleString('en');
+      await page.getByRole('row', { name: new RegExp(`^1 expected ✕ ${lost} `) }).waitFor();
+      await page.getByRole('row', { name: /^all 0 / }).waitFor();
+      await expectAccessible(page);
 
-        const { attempts } = findRun().read();
-        const lostWith = (acks: string) =>
-          sum(
-            attempts
-              .filter(({ cell }) => cell === `acks=${acks}`)
-              .map(({ verdict }) => verdict.lost?.found ?? Number.NaN),
-          );
-        expect(lostWith('1')).toBeGreaterThan(0);
-        expect(lostWith('all')).toBe(0);
-        const lost = lostWith('1').toLocaleString('en');
-        await page.getByRole('row', { name: new RegExp(`^1 expected ✕ ${lost} `) }).waitFor();
-        await page.getByRole('row', { name: /^all 0 / }).waitFor();
-        await expectAccessible(page);
-
-        const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save as HTML').click()]);
-        const file = join(system.stack.dataDirectory, download.suggestedFilename());
-        await download.saveAs(file);
-        const report = await openPage(pathToFileURL(file).href, { offline: true });
-        await report
-          .getByRole('heading', { name: new RegExp(`^\\D*${lost} .* with acks=1, and none with acks=all`) })
-          .waitFor();
-        await page.goto(`${page.url()}?compare=${findRun().id}`);
-        await page.getByText('The verdicts are the same.').waitFor();
-        await expect.poll(() => system.stack.isOnSale('spring-gala')).toBe(true);
-      },
-    );
+      const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save as HTML').click()]);
+      const file = join(system.stack.dataDirectory, download.suggestedFilename());
+      await download.saveAs(file);
+      const report = await openPage(pathToFileURL(file).href, { offline: true });
+      await report
+        .getByRole('heading', { name: new RegExp(`^\\D*${lost} .* with acks=1, and none with acks=all`) })
+        .waitFor();
+      await page.goto(`${page.url()}?compare=${findRun().id}`);
+      await page.getByText('The verdicts are the same.').waitFor();
+      await expect.poll(() => system.stack.isOnSale('spring-gala')).toBe(true);
+    });
   });
 });

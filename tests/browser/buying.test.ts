@@ -68,7 +68,7 @@ describe.runIf(hasBrowser)('buying seats', () => {
     await confirmation(page).waitFor();
   });
 
-  it('W5: keeps an extended hold after the page was left in the meantime', async () => {
+  it('W5: keeps an extended hold after the page was left in the meantime', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage('about:blank');
     await page.clock.install();

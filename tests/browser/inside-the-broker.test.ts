@@ -92,12 +92,12 @@ describe.runIf(hasBrowser)('inside the broker', () => {
 
   const sampleOfPages = [
     ['/cluster', 'db-writer'],
-    ['/topics/playground', '"ticket":'],
-    ['/groups/db-writer', /^record \d+$/],
     ['/walk/offset', /^offset 0 at 0$/],
   ] as const;
   const otherPages = [
     ['/topics', 'db-writer'],
+    ['/topics/playground', '"ticket":'],
+    ['/groups/db-writer', /^record \d+$/],
     ['/topics/five-steps/0/segments', 'View the bytes'],
     ['/groups', 'db-writer'],
     ['/walk/zero-copy', 'Measure now'],
@@ -127,7 +127,7 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     }
   });
 
-  it("W25: only watches outside of lab mode, and works with Kafka's protocol alone", async () => {
+  it("W25: only watches outside of lab mode, and works with Kafka's protocol alone", { tags: 'long' }, async () => {
     const { dataDirectory, endpoints } = system.stack;
     const { databaseUrl: DATABASE_URL, redisUrl: REDIS_URL, brokers: BROKERS, bookingApiUrl: SHOP_URL } = endpoints;
     const environment = { DATABASE_URL, REDIS_URL, BROKERS, SHOP_URL, CONSOLE_URL: system.url };

@@ -246,7 +246,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     expect(await secondsLeft(page)).toBeGreaterThan(60);
   });
 
-  it('W6: reports the end of a hold, and the seat becomes available to others', async () => {
+  it('W6: reports the end of a hold, and the seat becomes available to others', { tags: 'long' }, async () => {
     const { shop, page: other } = await openHall();
     const impatient = await stack.startAnother('booking-api', 'booking-api-2', {
       TOKEN_SECRET,
@@ -268,7 +268,9 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await impatient.stop();
   });
 
-  it('T31, T32: explains the limits, and sells a seat that it cannot hold for a crowded address', async () => {
+  it('T31, T32: explains the limits, and sells a seat that it cannot hold for a crowded address', {
+    tags: 'long',
+  }, async () => {
     const { shop, page } = await openHall();
     const limits = { TOKEN_SECRET, MAX_SEATS_PER_SESSION: '2', MAX_HELD_SEATS_PER_ADDRESS: '1' };
     await using strict = await stack.startAnother('booking-api', 'booking-api-3', limits);
@@ -299,7 +301,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     expect(await stack.queryNumber('SELECT count(*) FROM orders WHERE event_id = $1', [shop.eventId])).toBe(1);
   });
 
-  it('W8: resolves a payment on its own after the API was killed, also after a reload', async () => {
+  it('W8: resolves a payment on its own after the API was killed, also after a reload', { tags: 'long' }, async () => {
     const { shop, page } = await openHall({}, recordPayButton);
     await chooseSeats(page, 'A-4-10');
     const api = stack.process('booking-api');
@@ -386,7 +388,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await page.getByText('Refunded: €190').waitFor();
   });
 
-  it('W11: continues after a cut connection with changes only', async () => {
+  it('W11: continues after a cut connection with changes only', { tags: 'long' }, async () => {
     const { shop, page } = await openHall({}, recordSnapshots);
     await openSection(page, 'A');
     await page.getByRole('gridcell').first().waitFor();

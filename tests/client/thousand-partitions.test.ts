@@ -2,7 +2,6 @@ import { createClient, type KafkaClient, type TopicPartition } from '@seatlog/ka
 import { until } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';
 import { skipOnExternalBrokers, IntegrationCluster } from './test-cluster.ts';
-import { isLongRun } from '../long-run.ts';
 
 const TOPICS = 10;
 const PARTITIONS_EACH = 100;
@@ -89,7 +88,7 @@ function lines(offsets: readonly (TopicPartition & { readonly offset: number | n
 
 const isSkipped = skipOnExternalBrokers('1,000 partitions in one node', 'restarts the broker');
 
-describe.skipIf(isSkipped || !isLongRun)('1,000 partitions in one node', () => {
+describe.skipIf(isSkipped)('1,000 partitions in one node', { tags: 'long' }, () => {
   it('K11, K13: can be written and read by a group of two, and keep records and commits after a restart', async () => {
     await using cluster = await IntegrationCluster.start({ 'auto.create.topics.enable': 'false' });
     await using client = createClient({ brokers: cluster.address, clientId: 'thousand' });

@@ -9,7 +9,6 @@ import { ThreeNodeCluster } from '../broker/three-node-cluster.ts';
 import { GroupMemberProcess, writeToTopic } from './group-members.ts';
 import { ScriptProcess } from './script-process.ts';
 import type { WriterLine, WriterOptions } from './writer-script.ts';
-import { isLongRun } from '../long-run.ts';
 
 const PARTITIONS = 3;
 const REPLICAS = 3;
@@ -95,7 +94,7 @@ class WriterAndGroup {
   }
 }
 
-describe.each(isLongRun ? ['kafkajs', 'platformatic'] : ['kafkajs'])('a writer and a group with %s', (client) => {
+describe.each(['kafkajs', 'platformatic'])('a writer and a group with %s', { tags: 'long' }, (client) => {
   it('R16, F20: continue after a leader is killed and restarted, and lose no acknowledged record', {
     timeout: TEST_TIMEOUT_MS,
   }, async () => {

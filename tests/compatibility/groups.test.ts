@@ -183,7 +183,7 @@ describe.each<readonly [string, string]>([
   );
 });
 
-describe('static members with @platformatic/kafka', () => {
+describe('static members with @platformatic/kafka', { tags: 'long' }, () => {
   it(
     'get their partitions back after a crash, without a rebalance of the other members',
     () =>

@@ -67,7 +67,7 @@ describe.each(clients)('$name', ({ script, other, codecs }) => {
     checkOutcome(await runClientScenario(script, scenario('plain')));
   });
 
-  it('K15: produces idempotently', async () => {
+  it('K15: produces idempotently', { tags: 'long' }, async () => {
     checkOutcome(await runClientScenario(script, { ...scenario('idempotent'), idempotent: true }));
   });
 

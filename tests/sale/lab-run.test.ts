@@ -5,12 +5,11 @@ import { until } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { Command, isolateLab, runCommand } from '../command.ts';
 import { processesOf } from '../processes-of.ts';
-import { isLongRun } from '../long-run.ts';
 
 const SEATLOG = 'apps/cli/src/main.ts';
 const SHORT = ['--partitions=1', '--rate=200', '--seconds=1', '--warm-up=1', '--repeats=1'];
 
-it('R16: the lab finds lost and duplicated records, and resumes after SIGKILL', async () => {
+it('R16: the lab finds lost and duplicated records, and resumes after SIGKILL', { tags: 'long' }, async () => {
   const root = isolateLab();
   const file = join(root, 'controls.json');
   const cells = [
@@ -68,7 +67,7 @@ async function runCells(cells: readonly object[]) {
   return plan.cells.map(({ cell }) => attempts.find((attempt) => attempt.cell === cell));
 }
 
-it.runIf(isLongRun)('K15: the lab finds reordered records without idempotence, and none in transactions', async () => {
+it('K15: the lab finds reordered records without idempotence, and none in transactions', { tags: 'long' }, async () => {
   const [plain, transactional] = await runCells([
     { partitions: 1, fault: 'corrupt-requests', idempotence: 'off' },
     { partitions: 1, fault: 'corrupt-requests', transactions: 'on' },

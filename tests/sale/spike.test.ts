@@ -15,7 +15,6 @@ import {
 import { expect, it } from 'vitest';
 import { isolateLab, runCommand } from '../command.ts';
 import { processesOf } from '../processes-of.ts';
-import { isLongRun } from '../long-run.ts';
 
 it('a spike accounts for every arrival, passes the audit, and leaves a report but no process', async () => {
   const folder = isolateLab();
@@ -51,19 +50,18 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   expect(processesOf(folder)).toEqual([]);
 });
 
-it.runIf(isLongRun)(
-  'negative control: without its guards and the unique index, a seat is sold twice',
-  async ({ signal }) => {
-    isolateLab();
-    // With one connection, each buyer arrives after the previous sale, however slow the machine is.
-    const load = { profile: 'hot-seat', connections: 1, rate: 10, seconds: 3, 'warm-up': 0 };
-    const matrix = parseMatrix({ level: 'ticketing', guards: 'none', brokers: 1, repeats: 1, ...load });
-    const folder = RunFolder.create(planRun(matrix, { name: 'control', command: '' }));
-    await runLab(folder, { signal, onEvent: () => undefined, level: ticketingLevel({ build: false }) });
-    const run = folder.read();
-    expect(headline(summarizeRun(run)), run.attempts[0]?.why).toMatchObject({
-      type: 'damage',
-      text: '1 seat was sold twice.',
-    });
-  },
-);
+it('negative control: without its guards and the unique index, a seat is sold twice', { tags: 'long' }, async ({
+  signal,
+}) => {
+  isolateLab();
+  // With one connection, each buyer arrives after the previous sale, however slow the machine is.
+  const load = { profile: 'hot-seat', connections: 1, rate: 10, seconds: 3, 'warm-up': 0 };
+  const matrix = parseMatrix({ level: 'ticketing', guards: 'none', brokers: 1, repeats: 1, ...load });
+  const folder = RunFolder.create(planRun(matrix, { name: 'control', command: '' }));
+  await runLab(folder, { signal, onEvent: () => undefined, level: ticketingLevel({ build: false }) });
+  const run = folder.read();
+  expect(headline(summarizeRun(run)), run.attempts[0]?.why).toMatchObject({
+    type: 'damage',
+    text: '1 seat was sold twice.',
+  });
+});

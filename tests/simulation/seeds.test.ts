@@ -5,7 +5,7 @@ import { runMutants } from './mutants/mutant-run.ts';
 import { mutants } from './mutants/mutants.ts';
 import { runSeeds } from './seed-pool.ts';
 
-const SEEDS = isLongRun ? 5000 : 20;
+const SEEDS = isLongRun ? 5000 : 10;
 const SEEDS_PER_MUTANT = 5000;
 /** A scenario kills the first, and a seed the second. */
 const SAMPLE_OF_MUTANTS = ['truncate-to-high-watermark', 'consumers-read-to-log-end'];
@@ -26,7 +26,7 @@ describe('brokers and controllers under simulated faults', () => {
 
   it('repeat a seed event for event', () => {
     const hashes = (): readonly string[] =>
-      Array.from({ length: isLongRun ? 20 : 5 }, (_, at) => simulate({ seed: 900 + at, events: 1000 }).traceHash);
+      Array.from({ length: isLongRun ? 20 : 2 }, (_, at) => simulate({ seed: 900 + at, events: 1000 }).traceHash);
     const first = hashes();
     expect(hashes()).toEqual(first);
     expect(new Set(first).size).toBe(first.length);

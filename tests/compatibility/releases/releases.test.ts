@@ -161,7 +161,10 @@ describe.for(listReleases())('the data of release %s', (release) => {
     expect(audit(facts).violations).toMatchObject([{ rule: 'parked-record' }, { rule: 'dead-letter' }]);
   });
 
-  it('has the same audit one event at a time, which also finds a lost order of an unknown event', async () => {
+  const tags = release === '3c4a62cb' ? [] : ['long'];
+  it('has the same audit one event at a time, which also finds a lost order of an unknown event', {
+    tags,
+  }, async () => {
     const accepted = facts.journal?.find((entry) => entry.request === 'reserve' && entry.outcome.type === 'accepted');
     const outcome = { type: 'accepted', orderId: 'lost', reservationIds: ['lost'] } as const;
     const journal = (facts.journal ?? []).concat(

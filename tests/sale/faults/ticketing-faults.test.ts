@@ -154,7 +154,7 @@ describe('F65: the worker is killed', () => {
   );
 });
 
-describe('F66: two relays at the same time', () => {
+describe('F66: two relays at the same time', { tags: 'long' }, () => {
   it(
     'one is killed between publishing and deleting: events are duplicated, applied once, and in order per seat',
     TEST_OPTIONS,
@@ -205,7 +205,7 @@ describe('F66: two relays at the same time', () => {
   );
 });
 
-describe('F67: PostgreSQL', () => {
+describe('F67: PostgreSQL', { tags: 'long' }, () => {
   it(
     'closes all sessions during a sale: all processes keep running, and no order is lost or duplicated',
     TEST_OPTIONS,
