@@ -1,7 +1,10 @@
 /**
  * Starts Seatlog's broker on the log directory of an Apache Kafka 4.4.0 node (metadata.version 29, clean shutdown).
- * docs/compatibility.md describes how the directory was created. Records, log start offsets, epochs, producers and
- * committed offsets must be the same as in Kafka.
+ * Records, log start offsets, epochs, producers and committed offsets must be the same as in Kafka.
+ *
+ * The directory has a topic with two partitions (segment.ms=2000, index.interval.bytes=500, unlimited
+ * message.timestamp.after.max.ms). Ten idempotent producers wrote 20 records each: one per codec, five before and five
+ * after a restart. Partition 1 lacks the records before offset 4, and a group has committed the offsets 37 and 9.
  *
  * Kafka preallocates the indexes of its metadata log. The test creates them, because they take 20 MB.
  */

@@ -1,4 +1,5 @@
-# Unit tests for promtool. ../README.md has the command.
+# Unit tests of the rules. In this folder, run:
+#   sed '1,/^spec:/d' alerts.yaml > ../../../.cache/alerts.yaml && promtool test rules alerts.test.yaml
 rule_files: [../../../.cache/alerts.yaml]
 tests:
   - name: a sold-out sale raises no alert until its failures begin after 20 minutes

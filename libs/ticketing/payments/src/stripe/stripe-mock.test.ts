@@ -1,4 +1,5 @@
-// Validates the adapter's requests against Stripe's OpenAPI. Runs only if STRIPE_MOCK is the path of stripe-mock.
+// Validates the adapter's requests against Stripe's OpenAPI. Runs only if STRIPE_MOCK is the path of stripe-mock,
+// which `go install github.com/stripe/stripe-mock@v0.203.0` builds.
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
