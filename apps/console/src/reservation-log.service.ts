@@ -1,5 +1,5 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { authorizedAmount, reservationEvents, type ReservationEvent } from '@seatlog/booking';
+import { authorizedAmount, decodeOrNull, reservationEvents, type ReservationEvent } from '@seatlog/booking';
 import { OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
@@ -133,7 +133,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
   async #consume(consumer: Consumer, signal: AbortSignal): Promise<void> {
     for await (const { partition, records } of consumer.batches({ signal })) {
       for (const { offset, valueBytes } of records) {
-        const event = decode(valueBytes);
+        const event = decodeOrNull(reservationEvents, valueBytes);
         if (event !== null) this.#add(event, partition, offset);
       }
       while (this.#unrecorded.size > MAX_UNRECORDED) {
@@ -164,14 +164,5 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     this.#cancellations.set(orderId, [...ofOrder, { seatId, partition, offset, occurredAt }]);
     const [oldest] = this.#cancellations.keys();
     if (this.#cancellations.size > MAX_CANCELLATIONS && oldest !== undefined) this.#cancellations.delete(oldest);
-  }
-}
-
-/** Returns null for records that the workers cannot decode either. They have stored them as dead letters. */
-function decode(value: Uint8Array | null): ReservationEvent | null {
-  try {
-    return reservationEvents.value.decode(value);
-  } catch {
-    return null;
   }
 }

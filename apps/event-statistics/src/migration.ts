@@ -1,4 +1,4 @@
-import { type ReservationEvent, reservationEvents, totalsOf } from '@seatlog/booking';
+import { decodeOrNull, type ReservationEvent, reservationEvents, totalsOf } from '@seatlog/booking';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import type { StatisticsTable } from './statistics-table.ts';
 
@@ -27,7 +27,8 @@ export async function* countedInVersion1(
     consumer.assign([{ topic, partition }]);
     for await (const { records, nextOffset } of consumer.batches({ signal })) {
       for (const { offset, valueBytes } of records) {
-        const event = offset < end ? decode(valueBytes) : null;
+        // Invalid records were not counted.
+        const event = offset < end ? decodeOrNull(reservationEvents, valueBytes) : null;
         if (event === null) continue;
         const latestMinute = table.version1MinutesOf(event.eventId)?.get(partition) ?? -1;
         if (committed !== null || totalsOf(event, 'ordered').minute <= latestMinute) yield event;
@@ -35,14 +36,5 @@ export async function* countedInVersion1(
       if (nextOffset >= end) break;
     }
     signal.throwIfAborted();
-  }
-}
-
-/** Invalid records were not counted. */
-function decode(value: Uint8Array | null): ReservationEvent | null {
-  try {
-    return reservationEvents.value.decode(value);
-  } catch {
-    return null;
   }
 }

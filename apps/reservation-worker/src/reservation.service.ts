@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import { type Decision, type EventSource, type ReservationEvent, reservationEvents } from '@seatlog/booking';
+import {
+  type Decision,
+  decodeOrNull,
+  type EventSource,
+  type ReservationEvent,
+  reservationEvents,
+} from '@seatlog/booking';
 import {
   DeadLetterRepository,
   OrderRepository,
@@ -127,12 +133,8 @@ export class ReservationService {
 
   /** Otherwise the order would stay PENDING until an operator resolves the dead letter. */
   async #rejectOrder({ record }: FailedRecord): Promise<void> {
-    let event: ReservationEvent;
-    try {
-      event = reservationEvents.value.decode(record.valueBytes);
-    } catch {
-      return;
-    }
+    const event = decodeOrNull(reservationEvents, record.valueBytes);
+    if (event === null) return;
     const { partition, offset } = record;
     const options = { now: Date.now(), keyType: this.configuration.PARTITION_KEY, rejectNew: true };
     try {

@@ -1,5 +1,5 @@
 /** Reads the topic of the orders as the workers' group sees it. */
-import { reservationEvents } from '@seatlog/booking';
+import { decodeOrNull, reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient } from '@seatlog/kafka-client';
 
 export const WORKER_GROUP = 'db-writer';
@@ -46,18 +46,9 @@ export async function readOrderIds(kafka: KafkaClient, ranges: readonly UnreadRa
   for await (const { partition, records, nextOffset } of consumer.batches({
     signal: AbortSignal.timeout(READ_TIMEOUT_MS),
   })) {
-    orderIds.push(...records.flatMap(({ valueBytes }) => orderIdOf(valueBytes)));
+    orderIds.push(...records.flatMap(({ valueBytes }) => decodeOrNull(reservationEvents, valueBytes)?.orderId ?? []));
     if (nextOffset >= (remaining.get(partition)?.to ?? 0)) remaining.delete(partition);
     if (remaining.size === 0) return orderIds;
   }
   throw new Error(`Timed out reading ${topic}`);
-}
-
-function orderIdOf(value: Uint8Array | null): readonly string[] {
-  try {
-    return [reservationEvents.value.decode(value).orderId];
-  } catch {
-    // The shop has not written this record.
-    return [];
-  }
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
+import { decodeOrNull, eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
 import { CatalogueRepository, DatabaseProgress } from '@seatlog/booking-database';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
@@ -196,11 +196,11 @@ function changedStates(states: ReadonlyMap<string, SeatState>, known: ReadonlyMa
   return new Map([...states].filter(([seatId, { version }]) => version !== known.get(seatId)?.version));
 }
 
+/** A record that has become a dead letter has not changed any seat. */
 function seatOf({ topic, valueBytes }: ConsumedRecord): string[] {
-  try {
-    return [(topic === refundEvents.name ? refundEvents : reservationEvents).value.decode(valueBytes).seatId];
-  } catch {
-    // The record has become a dead letter, and has not changed any seat.
-    return [];
-  }
+  const event = decodeOrNull<{ seatId: string }>(
+    topic === refundEvents.name ? refundEvents : reservationEvents,
+    valueBytes,
+  );
+  return event === null ? [] : [event.seatId];
 }

@@ -71,6 +71,7 @@ export {
 export { addTotals, type MinuteTotals, STATISTICS_VERSION, type StatisticsRecord, totalsOf } from './minute-totals.ts';
 export type { SeatState } from './seat-state.ts';
 export {
+  decodeOrNull,
   eventStatistics,
   paymentEvents,
   recordFormats,

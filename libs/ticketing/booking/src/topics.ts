@@ -52,3 +52,15 @@ export const eventStatistics = jsonTopic('event-statistics', statisticsRecordSch
 
 /** The queues of all events, by event id. It has one partition, which every booking API reads. */
 export const waitingRoom = jsonTopic('waiting-room', queueRecordSchema);
+
+/** Returns null for a record that the consumers of the topic cannot decode either, and have stored as a dead letter. */
+export function decodeOrNull<Value>(
+  topic: { readonly value: { decode(bytes: Uint8Array | null): Value } },
+  value: Uint8Array | null,
+): Value | null {
+  try {
+    return topic.value.decode(value);
+  } catch {
+    return null;
+  }
+}

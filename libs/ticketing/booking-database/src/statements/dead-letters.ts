@@ -1,5 +1,11 @@
 /** Dead letters of `reservation-events`. Their key stays parked until they are replayed or discarded. */
-import { type Decision, type PartitionKeyType, type ReservationEvent, reservationEvents } from '@seatlog/booking';
+import {
+  type Decision,
+  decodeOrNull,
+  type PartitionKeyType,
+  type ReservationEvent,
+  reservationEvents,
+} from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
@@ -51,7 +57,7 @@ export async function readDeadLetters(database: BookingDatabase): Promise<DeadLe
     attempts: row.attempts,
     value: row.record_value,
     parkedAt: row.parked_at,
-    event: decode(row.record_value),
+    event: decodeOrNull(reservationEvents, row.record_value),
   }));
 }
 
@@ -94,12 +100,4 @@ function oldestPartitionFirst(letters: readonly DeadLetter[]): DeadLetter[] {
     ofPartition.find(({ event }) => event !== null)?.event?.occurredAt ?? 0;
   const partitions = [...Map.groupBy(letters, ({ partition }) => partition).values()];
   return partitions.toSorted((a, b) => startOf(a) - startOf(b)).flat();
-}
-
-function decode(value: Buffer | null): ReservationEvent | null {
-  try {
-    return reservationEvents.value.decode(value);
-  } catch {
-    return null;
-  }
 }
