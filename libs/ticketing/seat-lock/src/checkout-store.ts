@@ -5,7 +5,7 @@
 import { CHALLENGE_SCHEDULE_KEY, challengeKey, recentKey } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
 import { runScript } from './redis-scripts.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { rethrow } from './seat-lock-error.ts';
 
 const MAX_RECENT = 20;
 const TTL_MS = 24 * 60 * 60 * 1000;
@@ -65,8 +65,4 @@ export class CheckoutStore {
       [now, nextAt, limit],
     )) as string[];
   }
-}
-
-function rethrow(error: unknown): never {
-  throw seatLockError(error);
 }

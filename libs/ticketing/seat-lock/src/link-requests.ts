@@ -1,5 +1,5 @@
 import type { RedisClient } from './redis-connection.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { rethrow } from './seat-lock-error.ts';
 
 const KEY = 'seatlog:link-requests';
 const TTL_SECONDS = 60 * 60;
@@ -42,8 +42,4 @@ export class LinkRequests {
 
 function textOf({ email, address }: LinkRequest): string {
   return JSON.stringify({ email, address });
-}
-
-function rethrow(error: unknown): never {
-  throw seatLockError(error);
 }

@@ -1,7 +1,7 @@
 import { requestFingerprint } from '@seatlog/booking';
 import type { RedisClient } from './redis-connection.ts';
 import { runScript } from './redis-scripts.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { rethrow } from './seat-lock-error.ts';
 
 const WINDOW_MS = 24 * 60 * 60 * 1000;
 const ADDRESS_PREFIX = 'seatlog:client-address:';
@@ -39,8 +39,4 @@ export class MailCounts {
     const reached = await runScript(this.#redis, 'count-mail', keys, [messageId, now, WINDOW_MS, ...values]);
     return limits[Number(reached) - 1] ?? null;
   }
-}
-
-function rethrow(error: unknown): never {
-  throw seatLockError(error);
 }

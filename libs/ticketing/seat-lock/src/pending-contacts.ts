@@ -4,7 +4,7 @@
  */
 import type { Contact } from '@seatlog/booking';
 import { primariesOf, type RedisClient } from './redis-connection.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { rethrow } from './seat-lock-error.ts';
 
 const PREFIX = 'seatlog:contact:';
 /** The default retention of the log, in which the order waits. Contacts of unpaid orders expire too. */
@@ -52,8 +52,4 @@ export class PendingContacts {
     }
     return [...found];
   }
-}
-
-function rethrow(error: unknown): never {
-  throw seatLockError(error);
 }

@@ -17,7 +17,7 @@ import { seatLabelOf } from '@seatlog/booking';
 import { changesKey, epochsKey, LOADED_FIELD, seatKey, tagOf, tagsOf } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
 import { runScript } from './redis-scripts.ts';
-import { seatLockError, versionError } from './seat-lock-error.ts';
+import { rethrow, versionError } from './seat-lock-error.ts';
 import { parseSeatValue, readSeatValues } from './seat-value.ts';
 import type { ReconcileReport, SoldSeat } from './types.ts';
 
@@ -107,12 +107,8 @@ export async function findNotLoaded(
   seatIds: Iterable<string>,
 ): Promise<ReadonlySet<string>> {
   const tags = tagsOf(redis, eventId, seatIds);
-  try {
-    const versions = await Promise.all(tags.map((tag) => redis.hget(epochsKey(tag), LOADED_FIELD)));
-    const newer = versionError(Math.max(1, ...versions.map(Number)));
-    if (newer !== null) throw newer;
-    return new Set(tags.filter((_, index) => versions[index] === null));
-  } catch (error) {
-    throw seatLockError(error);
-  }
+  const versions = await Promise.all(tags.map((tag) => redis.hget(epochsKey(tag), LOADED_FIELD))).catch(rethrow);
+  const newer = versionError(Math.max(1, ...versions.map(Number)));
+  if (newer !== null) throw newer;
+  return new Set(tags.filter((_, index) => versions[index] === null));
 }

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { traceRedisScript } from '@seatlog/service/tracing';
 import { primariesOf, type RedisClient } from './redis-connection.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { rethrow, seatLockError } from './seat-lock-error.ts';
 
 const scriptNames = [
   'acquire',
@@ -77,11 +77,7 @@ async function executeScript(
   } catch (error) {
     if (!(error instanceof Error && error.message.startsWith('NOSCRIPT'))) throw seatLockError(error);
   }
-  try {
-    return await redis.eval(text, keys.length, ...keys, ...values);
-  } catch (error) {
-    throw seatLockError(error);
-  }
+  return redis.eval(text, keys.length, ...keys, ...values).catch(rethrow);
 }
 
 function readScript(name: ScriptName): Script {

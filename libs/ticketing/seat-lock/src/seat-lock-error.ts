@@ -86,3 +86,8 @@ export function seatLockError(cause: unknown): SeatLockError {
   const hint = 'Check that Redis is running and that REDIS_URL is correct, then retry.';
   return new SeatLockError('REDIS_UNAVAILABLE', `Redis is unavailable: ${message}`, hint, cause);
 }
+
+/** For the `catch` of a command. */
+export function rethrow(cause: unknown): never {
+  throw seatLockError(cause);
+}

@@ -42,7 +42,7 @@ import { PendingContacts } from './pending-contacts.ts';
 import { findNotLoaded, type ReadSold, reconcile } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { loadScripts } from './redis-scripts.ts';
-import { SeatLockError, seatLockError } from './seat-lock-error.ts';
+import { rethrow, SeatLockError, seatLockError } from './seat-lock-error.ts';
 import { parseSeatValue, readSeatValues, type SeatState } from './seat-value.ts';
 import { SlotLocks } from './slot-locks.ts';
 import type {
@@ -141,12 +141,8 @@ export class SeatLock {
    */
   async readUserResponse(userId: string, request: AcquireRequest): Promise<string | null> {
     const key = requestKey(request.eventId, userId, request.idempotencyKey);
-    try {
-      const stored = await this.#redis.hgetall(key);
-      return (stored['fingerprint'] === request.fingerprint && responseOf(stored)) || null;
-    } catch (error) {
-      throw seatLockError(error);
-    }
+    const stored = await this.#redis.hgetall(key).catch(rethrow);
+    return (stored['fingerprint'] === request.fingerprint && responseOf(stored)) || null;
   }
 
   /**

@@ -1,7 +1,7 @@
 import { eventIdOf, sectionOf } from '@seatlog/booking';
 import { seatKey } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
-import { newerKeysError, seatLockError } from './seat-lock-error.ts';
+import { newerKeysError, rethrow } from './seat-lock-error.ts';
 
 /** Parsed value of a seat key. lua/prelude.lua defines the format. */
 export type SeatState =
@@ -59,13 +59,9 @@ export async function readSeatValues(redis: RedisClient, seatIds: readonly strin
 
 async function readSlot(redis: RedisClient, tag: string, seatIds: readonly string[]): Promise<(string | null)[]> {
   const values: (string | null)[] = [];
-  try {
-    for (let from = 0; from < seatIds.length; from += SEATS_PER_READ) {
-      const keys = seatIds.slice(from, from + SEATS_PER_READ).map((seatId) => seatKey(tag, seatId));
-      values.push(...(await redis.mget(keys)));
-    }
-  } catch (error) {
-    throw seatLockError(error);
+  for (let from = 0; from < seatIds.length; from += SEATS_PER_READ) {
+    const keys = seatIds.slice(from, from + SEATS_PER_READ).map((seatId) => seatKey(tag, seatId));
+    values.push(...(await redis.mget(keys).catch(rethrow)));
   }
   return values;
 }

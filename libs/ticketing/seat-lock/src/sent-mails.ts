@@ -1,5 +1,5 @@
 import type { RedisClient } from './redis-connection.ts';
-import { seatLockError } from './seat-lock-error.ts';
+import { rethrow } from './seat-lock-error.ts';
 
 const PREFIX = 'seatlog:mail-sent:';
 const SCHEDULE_PREFIX = 'seatlog:mail-schedule:';
@@ -33,8 +33,4 @@ export class SentMails {
   readSchedule(orderId: string): Promise<string | null> {
     return this.#redis.get(SCHEDULE_PREFIX + orderId).catch(rethrow);
   }
-}
-
-function rethrow(error: unknown): never {
-  throw seatLockError(error);
 }

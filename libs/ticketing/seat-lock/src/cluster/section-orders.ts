@@ -12,7 +12,7 @@ import { eventIdOf, requestFingerprint, sectionOf } from '@seatlog/booking';
 import { bindingKey } from '../keys.ts';
 import type { RedisClient } from '../redis-connection.ts';
 import { runScript } from '../redis-scripts.ts';
-import { seatLockError } from '../seat-lock-error.ts';
+import { rethrow } from '../seat-lock-error.ts';
 import { type LockSettings, SlotLocks } from '../slot-locks.ts';
 import type { AcquireRequest, AcquireResult, Attempt, LimitedHolder, OverLimit } from '../types.ts';
 import { findOverLimit } from './section-limits.ts';
@@ -70,11 +70,7 @@ export class SectionOrders {
 
   async release(attempt: Attempt, declineReason?: string): Promise<boolean> {
     if (!(await forEachPart(attempt, (part) => this.#slots.release(part, declineReason)))) return false;
-    try {
-      await this.#redis.hdel(attempt.requestKey, attempt.token);
-    } catch (error) {
-      throw seatLockError(error);
-    }
+    await this.#redis.hdel(attempt.requestKey, attempt.token).catch(rethrow);
     return true;
   }
 
