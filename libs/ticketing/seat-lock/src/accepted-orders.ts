@@ -1,25 +1,17 @@
 /** The stored responses are the only other copy of an order that waits in the log (T17). They expire with their keys. */
 import { decodeAcceptance, type PlacedOrder, readStatusToken } from '@seatlog/booking';
 import { requestKey } from './keys.ts';
-import { primariesOf, type RedisClient } from './redis-connection.ts';
-
-const KEYS_PER_SCAN = 1000;
+import { type RedisClient, scanKeys } from './redis-connection.ts';
 
 export type AcceptedOrder = PlacedOrder & { readonly paymentReference: string | null };
 
 export async function* scanAcceptedOrders(redis: RedisClient): AsyncIterable<readonly AcceptedOrder[]> {
-  for (const node of primariesOf(redis)) {
-    for await (const keys of node.scanStream({
-      match: requestKey('*', '*', '*'),
-      type: 'hash',
-      count: KEYS_PER_SCAN,
-    })) {
-      const requests = await Promise.all((keys as string[]).map((key) => redis.hgetall(key)));
-      yield requests.flatMap((request) => {
-        const order = orderOf(responseOf(request));
-        return order === null ? [] : { ...order, paymentReference: request['payment'] || null };
-      });
-    }
+  for await (const keys of scanKeys(redis, { match: requestKey('*', '*', '*'), type: 'hash' })) {
+    const requests = await Promise.all(keys.map((key) => redis.hgetall(key)));
+    yield requests.flatMap((request) => {
+      const order = orderOf(responseOf(request));
+      return order === null ? [] : { ...order, paymentReference: request['payment'] || null };
+    });
   }
 }
 

@@ -1,6 +1,5 @@
-import { primariesOf, type RedisClient } from './redis-connection.ts';
+import { type RedisClient, scanKeys } from './redis-connection.ts';
 
-const KEYS_PER_SCAN = 1000;
 /** Every hash tag of an event begins with its id; see keys.ts. */
 const EVENT_OF_KEY = /^seatlog:\{([^:}]+)/;
 
@@ -14,13 +13,11 @@ export async function forgetEvents(
   signal: AbortSignal,
 ): Promise<number> {
   let deleted = 0;
-  for (const node of primariesOf(redis)) {
-    for await (const page of node.scanStream({ match: 'seatlog:{*', count: KEYS_PER_SCAN })) {
-      signal.throwIfAborted();
-      const keys = (page as string[]).filter((key) => eventIds.has(EVENT_OF_KEY.exec(key)?.[1] ?? ''));
-      // One command per key, because those of a command must be in the same slot of a cluster.
-      for (const count of await Promise.all(keys.map((key) => redis.unlink(key)))) deleted += count;
-    }
+  for await (const page of scanKeys(redis, { match: 'seatlog:{*' })) {
+    signal.throwIfAborted();
+    const keys = page.filter((key) => eventIds.has(EVENT_OF_KEY.exec(key)?.[1] ?? ''));
+    // One command per key, because those of a command must be in the same slot of a cluster.
+    for (const count of await Promise.all(keys.map((key) => redis.unlink(key)))) deleted += count;
   }
   return deleted;
 }

@@ -3,13 +3,12 @@
  * payment events moves it to the database.
  */
 import type { Contact } from '@seatlog/booking';
-import { primariesOf, type RedisClient } from './redis-connection.ts';
+import { type RedisClient, scanKeys } from './redis-connection.ts';
 import { rethrow } from './seat-lock-error.ts';
 
 const PREFIX = 'seatlog:contact:';
 /** The default retention of the log, in which the order waits. Contacts of unpaid orders expire too. */
 const TTL_SECONDS = 7 * 24 * 60 * 60;
-const KEYS_PER_SCAN = 1000;
 
 /** Contacts are by order id. Every error is a `SeatLockError`. */
 export class PendingContacts {
@@ -43,11 +42,9 @@ export class PendingContacts {
   /** Scans all keys. Returns the order ids. */
   async findByEmail(email: string): Promise<string[]> {
     const found = new Set<string>();
-    for (const node of primariesOf(this.#redis)) {
-      for await (const keys of node.scanStream({ match: `${PREFIX}*`, count: KEYS_PER_SCAN })) {
-        for (const [orderId, contact] of await this.read((keys as string[]).map((key) => key.slice(PREFIX.length)))) {
-          if (contact.email?.toLowerCase() === email.toLowerCase()) found.add(orderId);
-        }
+    for await (const keys of scanKeys(this.#redis, { match: `${PREFIX}*` })) {
+      for (const [orderId, contact] of await this.read(keys.map((key) => key.slice(PREFIX.length)))) {
+        if (contact.email?.toLowerCase() === email.toLowerCase()) found.add(orderId);
       }
     }
     return [...found];

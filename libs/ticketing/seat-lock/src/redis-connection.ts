@@ -21,6 +21,7 @@ const CONNECT_TIMEOUT_MS = 2000;
 const MAX_RECONNECT_PAUSE_MS = 500;
 /** A node that has failed sends no redirection, so the client has to ask the others for its successor. */
 const SLOTS_REFRESH_MS = 2000;
+const KEYS_PER_SCAN = 1000;
 
 export type RedisClient = Redis | Cluster;
 
@@ -144,6 +145,11 @@ function combineWrites(redis: Redis): void {
 
 export function primariesOf(redis: RedisClient): readonly Redis[] {
   return redis instanceof Cluster ? redis.nodes('master') : [redis];
+}
+
+/** Yields the matching keys of all primaries in pages. A key can appear several times. */
+export async function* scanKeys(redis: RedisClient, filter: { match: string; type?: string }): AsyncIterable<string[]> {
+  for (const node of primariesOf(redis)) yield* node.scanStream({ ...filter, count: KEYS_PER_SCAN });
 }
 
 /** Uses the credentials of `seed` for all nodes. */
