@@ -1,6 +1,6 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { authorizedAmount, decodeOrNull, reservationEvents, type ReservationEvent } from '@seatlog/booking';
-import { OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
+import { listPartitions, OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
@@ -109,11 +109,8 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     }
   }
 
-  async #partitions(): Promise<readonly TopicPartition[]> {
-    const [topic] = await this.kafka
-      .admin()
-      .describeTopics([reservationEvents.name], { timeoutMs: REQUEST_TIMEOUT_MS });
-    return (topic?.partitions ?? []).map(({ partition }) => ({ topic: reservationEvents.name, partition }));
+  #partitions(): Promise<readonly TopicPartition[]> {
+    return listPartitions(this.kafka.admin(), [reservationEvents.name], { timeoutMs: REQUEST_TIMEOUT_MS });
   }
 
   async #read(signal: AbortSignal): Promise<void> {

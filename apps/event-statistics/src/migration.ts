@@ -1,4 +1,5 @@
 import { decodeOrNull, type ReservationEvent, reservationEvents, totalsOf } from '@seatlog/booking';
+import { listPartitions } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import type { StatisticsTable } from './statistics-table.ts';
 
@@ -13,11 +14,7 @@ export async function* countedInVersion1(
   signal: AbortSignal,
 ): AsyncGenerator<ReservationEvent> {
   const admin = kafka.admin();
-  const [description] = await admin.describeTopics([reservationEvents.name], { signal });
-  const partitions = (description?.partitions ?? []).map(({ partition }) => ({
-    topic: reservationEvents.name,
-    partition,
-  }));
+  const partitions = await listPartitions(admin, [reservationEvents.name], { signal });
   for (const { topic, partition, offset: committed } of await admin.fetchOffsets(groupId, { partitions, signal })) {
     const [first] = await admin.listOffsets([{ topic, partition }], 'earliest', { signal });
     const [last] = await admin.listOffsets([{ topic, partition }], 'latest', { signal });

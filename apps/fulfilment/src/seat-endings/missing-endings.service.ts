@@ -1,7 +1,7 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
-import { OrderRepository } from '@seatlog/booking-database';
-import type { KafkaClient, TopicPartition } from '@seatlog/kafka-client';
+import { listPartitions, OrderRepository } from '@seatlog/booking-database';
+import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { retry, systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
@@ -43,10 +43,7 @@ export class MissingEndingsService implements OnModuleDestroy {
   async #recoverOnce(): Promise<void> {
     const { signal } = this.#stopping;
     await using admin = this.client.admin();
-    const [topic] = await admin.describeTopics([refundEvents.name], { signal });
-    const partitions = (topic?.partitions ?? []).map(
-      ({ partition }): TopicPartition => ({ topic: refundEvents.name, partition }),
-    );
+    const partitions = await listPartitions(admin, [refundEvents.name], { signal });
     const starts = await admin.listOffsets(partitions, 'earliest', { signal });
     if (starts.every(({ offset }) => offset === 0)) return;
     const refunds = await this.orders.requestMissingRefunds(this.configuration.PARTITION_KEY);

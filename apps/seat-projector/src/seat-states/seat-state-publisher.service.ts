@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { decodeOrNull, eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
-import { CatalogueRepository, DatabaseProgress } from '@seatlog/booking-database';
+import { CatalogueRepository, DatabaseProgress, listPartitions } from '@seatlog/booking-database';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
@@ -95,7 +95,8 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
       if (offsets.length > 0) {
         const seatIds = applied.flatMap(({ batch, count }) => batch.records.slice(0, count).flatMap(seatOf));
         const states = await this.catalogue.readSeatStates(seatIds);
-        const isOnlyMember = consumer.assignment.length === (await this.#inputPartitions(signal)).length;
+        const inputs = await listPartitions(this.kafka.admin(), INPUTS, { signal });
+        const isOnlyMember = consumer.assignment.length === inputs.length;
         await producer.transaction(async (transaction) => {
           await (isOnlyMember ? send(transaction, states) : this.#sendUntilCurrent(transaction, states));
           await transaction.commitOffsets(consumer, offsets);
@@ -119,11 +120,6 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
       sender,
       changedStates(await this.catalogue.readSeatStates([...states.keys()]), states),
     );
-  }
-
-  async #inputPartitions(signal: AbortSignal) {
-    const topics = await this.kafka.admin().describeTopics(INPUTS, { signal });
-    return topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
   }
 
   /**
@@ -157,7 +153,8 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
         .filter(({ startsAt }) => Date.now() - startsAt.getTime() > STATE_RETENTION_MS)
         .map(({ eventId }) => eventId),
     );
-    const starts = await this.kafka.admin().listOffsets(await this.#inputPartitions(signal), 'earliest', { signal });
+    const admin = this.kafka.admin();
+    const starts = await admin.listOffsets(await listPartitions(admin, INPUTS, { signal }), 'earliest', { signal });
     const isComplete = losses === 0 && starts.every(({ offset }) => offset === 0);
     if (over.size === 0 && isComplete) return;
     const partitions = await readStatesByPartition(this.kafka, signal);

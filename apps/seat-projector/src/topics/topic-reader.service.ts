@@ -1,6 +1,6 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { NewerRecordError, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
-import { CatalogueRepository, DatabaseProgress, OrderRepository } from '@seatlog/booking-database';
+import { CatalogueRepository, DatabaseProgress, listPartitions, OrderRepository } from '@seatlog/booking-database';
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
@@ -115,7 +115,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     const soldSeats = new SoldSeats();
     this.halls.startBuilding(soldSeats);
     const admin = this.kafka.admin();
-    const workers = await this.#workerPositions(await listPartitions(admin));
+    const workers = await this.#workerPositions(await listPartitions(admin, TOPICS));
     // Without the database, the topics are read anyway, and a timer asks again.
     const losses = await this.database.countLosses().catch(() => 0);
     const { ranges, isComplete } = await this.#ranges(admin, soldSeats, losses, signal);
@@ -196,7 +196,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
 
   /** If the topics are incomplete, loads the live reservations and continues where the workers are. */
   async #ranges(admin: Admin, soldSeats: SoldSeats, losses: number, signal: AbortSignal) {
-    const partitions = await listPartitions(admin);
+    const partitions = await listPartitions(admin, TOPICS);
     const starts = await admin.listOffsets(partitions, 'earliest');
     const ends = await admin.listOffsets(partitions, 'latest');
     const isComplete = losses === 0 && starts.every(({ offset }) => offset === 0);
@@ -266,7 +266,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
   /** Follows new partitions, and rebuilds if the seat map may have records that the workers will never get. */
   async #checkPartitions(reading: Reading, ended: AbortSignal): Promise<void> {
     const { consumer, positions, workers: before } = reading;
-    const partitions = await listPartitions(this.kafka.admin());
+    const partitions = await listPartitions(this.kafka.admin(), TOPICS);
     const added = positions.addNew(partitions).map((partition) => ({ ...partition, offset: 0 }));
     if (added.length > 0) consumer.assign([...consumer.assignment, ...added]);
     reading.workers = await this.#workerPositions(partitions);
@@ -303,11 +303,6 @@ async function commit({ consumer, positions }: Reading): Promise<void> {
   if (offsets.length === 0) return;
   await consumer.commit(offsets);
   positions.markCommitted(offsets);
-}
-
-async function listPartitions(admin: Admin): Promise<readonly TopicPartition[]> {
-  const topics = await admin.describeTopics(TOPICS);
-  return topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
 }
 
 /** Returns the seat whose state may have changed. */

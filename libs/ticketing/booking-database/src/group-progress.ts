@@ -103,3 +103,12 @@ export class GroupProgress {
 function limitOf(signal?: AbortSignal): { readonly timeoutMs: number; readonly signal?: AbortSignal } {
   return { timeoutMs: REQUEST_TIMEOUT_MS, ...(signal === undefined ? {} : { signal }) };
 }
+
+export async function listPartitions(
+  admin: Admin,
+  topics: readonly string[],
+  options?: Parameters<Admin['describeTopics']>[1],
+): Promise<TopicPartition[]> {
+  const described = await admin.describeTopics(topics, options);
+  return described.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
+}

@@ -19,7 +19,7 @@ export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
 export { DatabaseBatches } from './database-batches.ts';
 export { isConflict, isDatabaseTimeout, isTransientDatabaseError } from './database-error.ts';
-export { GroupProgress, type Offsets } from './group-progress.ts';
+export { GroupProgress, listPartitions, type Offsets } from './group-progress.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
 export { migrate, MigrationError, readMigrations } from './migrate.ts';
