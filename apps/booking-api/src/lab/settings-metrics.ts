@@ -2,7 +2,7 @@ import { Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { Gauge, Registry } from '@seatlog/service';
+import { addGauge, Registry } from '@seatlog/service';
 import { ProducerSwitches } from './producer-switches.ts';
 
 const TIMEOUT_MS = 900;
@@ -15,12 +15,7 @@ export class SettingsMetrics implements OnApplicationBootstrap {
 
   constructor(switches: ProducerSwitches, registry: Registry, @InjectKafkaClient() client: KafkaClient) {
     this.#admin = client.admin();
-    const gauge = (name: string, help: string, read: () => number): Gauge => {
-      const collect = function (this: Gauge): void {
-        this.set(read());
-      };
-      return new Gauge({ name, help, collect, registers: [registry] });
-    };
+    const gauge = addGauge.bind(null, registry);
     gauge('booking_producer_acks', 'The acks with which orders are published: -1 for all, 1 or 0', () =>
       switches.acks === 'all' ? -1 : Number(switches.acks),
     );

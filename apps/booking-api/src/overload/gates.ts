@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Gauge, HealthRegistry, Registry } from '@seatlog/service';
+import { addGauge, HealthRegistry, Registry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { Gate } from './gate.ts';
@@ -33,12 +33,8 @@ export class Gates {
     health.register('reservation admission', () => this.reservations.assertNotStuck());
     health.register('read admission', () => this.reads.assertNotStuck());
 
-    const gauge = (name: string, help: string, read: () => number | null) => {
-      const collect = function collect(this: Gauge): void {
-        this.set(read() ?? Number.NaN);
-      };
-      return new Gauge({ name, help, collect, registers: [registry] });
-    };
+    const gauge = (name: string, help: string, read: () => number | null): void =>
+      addGauge(registry, name, help, () => read() ?? Number.NaN);
     gauge('booking_reservations_in_flight', 'Reservation requests in flight', () => this.reservations.inFlight);
     gauge(
       'booking_reservations_limit',

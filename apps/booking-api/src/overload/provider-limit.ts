@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { systemClock, systemRandom, systemTimers } from '@seatlog/runtime';
-import { Gauge, Registry } from '@seatlog/service';
+import { addGauge, Registry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { ProviderGate } from '../checkout/ports.ts';
 import type { Configuration } from '../configuration.ts';
@@ -34,12 +34,8 @@ export class ProviderLimit implements ProviderGate {
       timers: systemTimers,
       random: systemRandom,
     });
-    const inFlight: Gauge = new Gauge({
-      name: 'booking_payments_in_flight',
-      help: 'Requests that wait for the payment provider or its rate limit',
-      collect: () => inFlight.set(this.#inFlight),
-      registers: [registry],
-    });
+    const help = 'Requests that wait for the payment provider or its rate limit';
+    addGauge(registry, 'booking_payments_in_flight', help, () => this.#inFlight);
   }
 
   /** How long authorizations wait for the rate limit. */

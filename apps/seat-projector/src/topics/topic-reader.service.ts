@@ -4,7 +4,7 @@ import { CatalogueRepository, DatabaseProgress, listPartitions, OrderRepository 
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
-import { Gauge, HealthRegistry, type Logger, Registry } from '@seatlog/service';
+import { addGauge, HealthRegistry, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { HallService } from '../halls/hall.service.ts';
@@ -71,16 +71,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       if (this.#consumer?.health().healthy !== true) throw new Error('the topics cannot be read');
     });
     const lag = () => (this.#consumer?.lag() ?? []).reduce((sum, partition) => sum + (partition.lag ?? 0), 0);
-    registry.registerMetric(
-      new Gauge({
-        name: 'seatlog_seat_map_lag',
-        help: 'Records that the seat map has not applied yet',
-        registers: [],
-        collect() {
-          this.set(lag());
-        },
-      }),
-    );
+    addGauge(registry, 'seatlog_seat_map_lag', 'Records that the seat map has not applied yet', lag);
   }
 
   onApplicationBootstrap(): void {

@@ -18,4 +18,4 @@ export { HealthRegistry } from './health-registry.ts';
 export { encodeJson, type JsonText, respondWithJson } from './json-text.ts';
 export { createLogger, type Logger } from './logger.ts';
 export { LOOPBACK_HOSTS, originsOf } from './origins.ts';
-export { Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from './metrics.ts';
+export { addGauge, Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from './metrics.ts';

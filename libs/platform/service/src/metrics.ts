@@ -11,3 +11,17 @@ export function createMetrics(options: { readonly service: string; readonly proc
   if (options.process ?? true) collectDefaultMetrics({ register: registry });
   return registry;
 }
+
+/** Adds a gauge that calls `read` at each scrape. It keeps its last value if the result is null. */
+export function addGauge(
+  registry: Registry,
+  name: string,
+  help: string,
+  read: () => number | null | Promise<number | null>,
+): void {
+  const collect = async (): Promise<void> => {
+    const value = await read();
+    if (value !== null) gauge.set(value);
+  };
+  const gauge = new Gauge({ name, help, collect, registers: [registry] });
+}

@@ -1,6 +1,6 @@
 import { Dependencies } from '@nestjs/common';
 import { withTimeout } from '@seatlog/runtime';
-import { Gauge, HealthRegistry, Registry } from '@seatlog/service';
+import { addGauge, HealthRegistry, Registry } from '@seatlog/service';
 import { DiskRepository } from './repositories.ts';
 
 const MAX_RESULT_AGE_MS = 2000;
@@ -19,12 +19,8 @@ export class DiskWatch {
     health.register('disk', async () => {
       if (await this.#check()) throw new Error('the disk of PostgreSQL is full');
     });
-    const gauge: Gauge = new Gauge({
-      name: 'seatlog_database_disk_full',
-      help: '1 while the disk of PostgreSQL is full',
-      registers: [registry],
-      collect: async () => gauge.set(Number(await this.#check())),
-    });
+    const help = '1 while the disk of PostgreSQL is full';
+    addGauge(registry, 'seatlog_database_disk_full', help, async () => Number(await this.#check()));
   }
 
   async #check(): Promise<boolean> {
