@@ -4,7 +4,7 @@ import { listPartitions, OrderRepository, type ReservationRecord } from '@seatlo
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
-import type { Logger } from '@seatlog/service';
+import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import type { CancellationRecord } from './journeys/journey.ts';
@@ -27,12 +27,11 @@ interface UnrecordedReservation extends ReservationRecord {
 /** Reads `reservation-events` from the start, to compare it with the database. */
 @Injectable()
 export class ReservationLog implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #stopping = new AbortController();
+  readonly #loop = new BackgroundLoop();
   /** Created reservations without a row, as far as known, by reservation id. */
   readonly #unrecorded = new Map<string, UnrecordedReservation>();
   /** The latest cancellations by order id, oldest first. */
   readonly #cancellations = new Map<string, readonly CancellationRecord[]>();
-  #running: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly orders: OrderRepository,
@@ -43,12 +42,15 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
   ) {}
 
   onApplicationBootstrap(): void {
-    this.#running = this.#run();
+    this.#loop.start({
+      run: (signal) => this.#read(signal),
+      pauseMs: RETRY_MS,
+      onError: (error) => this.logger.warn({ error }, 'cannot read the reservation events, retrying from the start'),
+    });
   }
 
   beforeApplicationShutdown(): Promise<void> {
-    this.#stopping.abort();
-    return this.shutdown.step('reservation log', STOP_TIMEOUT_MS, () => this.#running);
+    return this.shutdown.step('reservation log', STOP_TIMEOUT_MS, () => this.#loop.stop());
   }
 
   /** Returns one record per seat. */
@@ -94,19 +96,6 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
 
   async #removeRecorded(): Promise<void> {
     for (const id of await this.orders.findRecorded([...this.#unrecorded.values()])) this.#unrecorded.delete(id);
-  }
-
-  async #run(): Promise<void> {
-    const { signal } = this.#stopping;
-    while (!signal.aborted) {
-      try {
-        await this.#read(signal);
-      } catch (error) {
-        if (signal.aborted) return;
-        this.logger.warn({ error }, 'cannot read the reservation events, retrying from the start');
-        await systemSleep(RETRY_MS, signal).catch(() => undefined);
-      }
-    }
   }
 
   #partitions(): Promise<readonly TopicPartition[]> {

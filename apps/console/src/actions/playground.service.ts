@@ -1,6 +1,6 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { systemSleep } from '@seatlog/runtime';
-import type { Logger } from '@seatlog/service';
+import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { ClusterService } from '../cluster/cluster.service.ts';
 import type { Configuration } from '../configuration.ts';
@@ -19,7 +19,7 @@ const FIRST_RECORDS = [
 /** Creates the topics for experiments in lab mode. No service reads them, so test records cannot disturb the sale. */
 @Injectable()
 export class PlaygroundService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #stopping = new AbortController();
+  readonly #loop = new BackgroundLoop();
 
   constructor(
     private readonly cluster: ClusterService,
@@ -29,37 +29,32 @@ export class PlaygroundService implements OnApplicationBootstrap, BeforeApplicat
   ) {}
 
   onApplicationBootstrap(): void {
-    if (this.configuration.SEATLOG_LAB) void this.#createTopics();
+    if (!this.configuration.SEATLOG_LAB) return;
+    this.#loop.start({
+      run: (signal) => this.#createTopics(signal).then(() => void this.#loop.stop()),
+      pauseMs: RETRY_MS,
+      onError: (error) => this.logger.warn({ error }, 'cannot create the topics for experiments, retrying'),
+    });
   }
 
   beforeApplicationShutdown(): void {
-    this.#stopping.abort();
+    void this.#loop.stop();
   }
 
-  async #createTopics(): Promise<void> {
+  async #createTopics(signal: AbortSignal): Promise<void> {
     const { admin, hasBrokerHttp } = this.cluster;
-    const { signal } = this.#stopping;
-    while (!signal.aborted) {
-      try {
-        const replicationFactor = Math.min(MAX_REPLICAS, (await admin.describeCluster()).brokers.length);
-        const topics = [
-          { name: 'playground', partitions: 3, replicationFactor },
-          { name: 'five-steps', partitions: 1, replicationFactor, configs: hasBrokerHttp ? TINY_SEGMENTS : {} },
-        ];
-        await admin.createTopics(topics, { ifNotExists: true });
-        // The brokers have to report the new partitions first.
-        await systemSleep(RETRY_MS, signal);
-        for (const request of FIRST_RECORDS) {
-          if ((await this.cluster.partition(request)).highWatermark > 0) continue;
-          const { error } = await this.producer.produce(request);
-          if (error !== null) throw new Error(error);
-        }
-        return;
-      } catch (error) {
-        if (signal.aborted) return;
-        this.logger.warn({ error }, 'cannot create the topics for experiments, retrying');
-        await systemSleep(RETRY_MS, signal).catch(() => undefined);
-      }
+    const replicationFactor = Math.min(MAX_REPLICAS, (await admin.describeCluster()).brokers.length);
+    const topics = [
+      { name: 'playground', partitions: 3, replicationFactor },
+      { name: 'five-steps', partitions: 1, replicationFactor, configs: hasBrokerHttp ? TINY_SEGMENTS : {} },
+    ];
+    await admin.createTopics(topics, { ifNotExists: true });
+    // The brokers have to report the new partitions first.
+    await systemSleep(RETRY_MS, signal);
+    for (const request of FIRST_RECORDS) {
+      if ((await this.cluster.partition(request)).highWatermark > 0) continue;
+      const { error } = await this.producer.produce(request);
+      if (error !== null) throw new Error(error);
     }
   }
 }

@@ -7,8 +7,8 @@ import {
 } from '@nestjs/common';
 import { eventIdOf } from '@seatlog/booking';
 import type { SeatSale } from '@seatlog/booking-database';
-import { peerTimeout, systemSleep } from '@seatlog/runtime';
-import type { Logger } from '@seatlog/service';
+import { peerTimeout } from '@seatlog/runtime';
+import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import {
   type HallChange,
@@ -40,7 +40,7 @@ interface SeatChange {
 /** Follows the seat maps of all events, and remembers when each seat was shown as sold or as available again. */
 @Injectable()
 export class SeatMapService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #stopping = new AbortController();
+  readonly #loop = new BackgroundLoop();
   /** Each ends the stream of its event. */
   readonly #followed = new Map<string, AbortController>();
   /** The latest changes by seat id, oldest first. */
@@ -57,11 +57,13 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   ) {}
 
   onApplicationBootstrap(): void {
-    if (this.configuration.MAP_URL !== undefined) void this.#followEvents();
+    if (this.configuration.MAP_URL === undefined) return;
+    // The back office shows that the seat map is not available.
+    this.#loop.start({ run: (signal) => this.#followEvents(signal), pauseMs: RETRY_MS, onError: () => {} });
   }
 
   beforeApplicationShutdown(): void {
-    this.#stopping.abort();
+    void this.#loop.stop();
   }
 
   /** Returns when the last of these seats changed after `since`, or null if one of them has not changed yet. */
@@ -109,24 +111,20 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
     });
   }
 
-  async #followEvents(): Promise<void> {
-    const { signal } = this.#stopping;
-    while (!signal.aborted) {
-      const halls = await this.#get<readonly HallSummary[]>('/halls').catch(() => null);
-      if (halls !== null) this.#dropOthers(new Set(halls.map(({ eventId }) => eventId)));
-      for (const { eventId } of halls ?? []) {
-        if (this.#followed.has(eventId)) continue;
-        const following = new AbortController();
-        this.#followed.set(eventId, following);
-        const ended = AbortSignal.any([signal, following.signal]);
-        void this.#follow(eventId, ended).catch((error: unknown) => {
-          this.#followed.delete(eventId);
-          this.#halls.delete(eventId);
-          this.#building = null;
-          if (!ended.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
-        });
-      }
-      await systemSleep(RETRY_MS, signal).catch(() => undefined);
+  async #followEvents(signal: AbortSignal): Promise<void> {
+    const halls = await this.#get<readonly HallSummary[]>('/halls');
+    this.#dropOthers(new Set(halls.map(({ eventId }) => eventId)));
+    for (const { eventId } of halls) {
+      if (this.#followed.has(eventId)) continue;
+      const following = new AbortController();
+      this.#followed.set(eventId, following);
+      const ended = AbortSignal.any([signal, following.signal]);
+      void this.#follow(eventId, ended).catch((error: unknown) => {
+        this.#followed.delete(eventId);
+        this.#halls.delete(eventId);
+        this.#building = null;
+        if (!ended.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
+      });
     }
   }
 
@@ -190,7 +188,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   }
 
   async #get<T>(path: string): Promise<T> {
-    const signal = AbortSignal.any([this.#stopping.signal, peerTimeout(TIMEOUT_MS)]);
+    const signal = AbortSignal.any([this.#loop.signal, peerTimeout(TIMEOUT_MS)]);
     return (await this.#fetch(path, signal)).json() as Promise<T>;
   }
 

@@ -2,7 +2,7 @@ import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationB
 import { BookingProblem, eventIdOf } from '@seatlog/booking';
 import { CatalogueRepository, type CatalogueEvent, PastEvents } from '@seatlog/booking-database';
 import { EventStream, type ServerSentEvent } from '@seatlog/runtime';
-import { encodeJson, HealthRegistry, type JsonText, type Logger } from '@seatlog/service';
+import { BackgroundLoop, encodeJson, HealthRegistry, type JsonText, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { HoldUpdate } from '@seatlog/seat-lock';
 import { createSeatingPlan, type Hall } from '@seatlog/seating-plans';
@@ -39,6 +39,7 @@ interface SeatSet {
 /** The halls of all events that are not over, and their event streams. */
 @Injectable()
 export class HallService implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  readonly #loop = new BackgroundLoop();
   readonly #halls = new Map<string, LiveHall>();
   readonly #pastPlans: PastEvents<EncodedPlan>;
   readonly #pastStates: PastEvents<{ readonly data: HallSnapshot; readonly text: JsonText }>;
@@ -46,9 +47,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   #soldSeats: SeatSet = new Set<string>();
   /** null if the sold seats are complete. */
   #progress: HallProgress | null = { read: 0, of: 0 };
-  #isStopped = false;
   #ticks = 0;
-  #refreshTimer: NodeJS.Timeout | undefined;
   #collectTimer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -72,12 +71,15 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
 
   onApplicationBootstrap(): void {
     this.#collectTimer = setInterval(() => this.#publishChanges(), COLLECT_MS);
-    void this.#refresh();
+    this.#loop.start({
+      run: () => this.#loadEvents(),
+      pauseMs: this.configuration.CATALOGUE_REFRESH_MS,
+      onError: (error) => this.logger.warn({ error }, 'cannot load the events, using the previous ones'),
+    });
   }
 
   beforeApplicationShutdown(): void {
-    this.#isStopped = true;
-    clearTimeout(this.#refreshTimer);
+    void this.#loop.stop();
     clearInterval(this.#collectTimer);
     for (const { stream } of this.#halls.values()) stream.close();
   }
@@ -195,16 +197,6 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     }
   }
 
-  async #refresh(): Promise<void> {
-    try {
-      await this.#loadEvents();
-    } catch (error) {
-      this.logger.warn({ error }, 'cannot load the events, using the previous ones');
-    }
-    if (this.#isStopped) return;
-    this.#refreshTimer = setTimeout(() => void this.#refresh(), this.configuration.CATALOGUE_REFRESH_MS);
-  }
-
   async #loadEvents(): Promise<void> {
     const events = await this.catalogue.readEvents();
     for (const event of events) await this.#loadIfChanged(event);
@@ -223,7 +215,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     if (previous?.hall.plan.revision === revision) return;
     const hall = new ProjectedHall(event, await this.catalogue.readHall(eventId));
     const plan = await encodeJson(hall.plan);
-    if (this.#isStopped) return;
+    if (this.#loop.signal.aborted) return;
     const live = Object.assign(previous ?? this.#createLiveHall(hall, plan), { hall, plan });
     delete live.encoded;
     this.#halls.set(eventId, live);

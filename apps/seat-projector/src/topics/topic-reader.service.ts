@@ -4,7 +4,7 @@ import { CatalogueRepository, DatabaseProgress, listPartitions, OrderRepository 
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
-import { addGauge, HealthRegistry, type Logger, Registry } from '@seatlog/service';
+import { addGauge, BackgroundLoop, HealthRegistry, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { HallService } from '../halls/hall.service.ts';
@@ -47,12 +47,11 @@ interface Reading {
  */
 @Injectable()
 export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #stop = new AbortController();
+  readonly #loop = new BackgroundLoop();
   #restart = new AbortController();
   #consumer: Consumer | null = null;
   /** Only the first attempt uses `seat-states`, so that a rebuild or a retry does not depend on it. */
   #isFirstAttempt = true;
-  #running: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly halls: HallService,
@@ -75,12 +74,16 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
   }
 
   onApplicationBootstrap(): void {
-    this.#running = this.#run();
+    this.#loop.start({
+      run: (stopped) => this.#readUntilRebuild(stopped),
+      pauseMs: 0,
+      retryMs: RETRY_MS,
+      onError: (error) => this.logger.warn({ error }, 'cannot read the topics, retrying from the start'),
+    });
   }
 
   beforeApplicationShutdown(): Promise<void> {
-    this.#stop.abort();
-    return this.shutdown.step('topics', STOP_TIMEOUT_MS, () => this.#running);
+    return this.shutdown.step('topics', STOP_TIMEOUT_MS, () => this.#loop.stop());
   }
 
   /** Discards the sold seats and reads the topics from the start. */
@@ -88,18 +91,12 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     this.#restart.abort();
   }
 
-  async #run(): Promise<void> {
-    while (!this.#stop.signal.aborted) {
-      this.#restart = new AbortController();
-      const signal = AbortSignal.any([this.#stop.signal, this.#restart.signal]);
-      try {
-        await this.#read(signal);
-      } catch (error) {
-        if (signal.aborted) continue;
-        this.logger.warn({ error }, 'cannot read the topics, retrying from the start');
-        await systemSleep(RETRY_MS, this.#stop.signal).catch(() => {});
-      }
-    }
+  async #readUntilRebuild(stopped: AbortSignal): Promise<void> {
+    this.#restart = new AbortController();
+    const signal = AbortSignal.any([stopped, this.#restart.signal]);
+    await this.#read(signal).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
   }
 
   async #read(signal: AbortSignal): Promise<void> {
