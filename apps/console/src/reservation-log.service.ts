@@ -108,15 +108,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     const assignAll = async (): Promise<void> =>
       consumer.assign([...consumer.assignment, ...(await this.#partitions())]);
     await assignAll();
-    const timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
-    try {
-      await this.#consume(consumer, signal);
-    } finally {
-      clearInterval(timer);
-    }
-  }
-
-  async #consume(consumer: Consumer, signal: AbortSignal): Promise<void> {
+    using _timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
     for await (const { partition, records } of consumer.batches({ signal })) {
       for (const { offset, valueBytes } of records) {
         const event = decodeOrNull(reservationEvents, valueBytes);

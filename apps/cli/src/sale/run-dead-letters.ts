@@ -8,28 +8,24 @@ export async function runDeadLetters(
   action: 'list' | 'replay' | 'discard',
   keys: readonly string[],
 ): Promise<void> {
-  const database = openDatabase({ url: findShop().databaseUrl, applicationName: 'seatlog-dead-letters' });
-  try {
-    const letters = await readDeadLetters(database);
-    if (action === 'list') {
-      write(letters.length === 0 ? 'No dead letters\n' : letters.map(describe).join(''));
-      return;
+  await using database = openDatabase({ url: findShop().databaseUrl, applicationName: 'seatlog-dead-letters' });
+  const letters = await readDeadLetters(database);
+  if (action === 'list') {
+    write(letters.length === 0 ? 'No dead letters\n' : letters.map(describe).join(''));
+    return;
+  }
+  for (const name of keys) {
+    // The list escapes control characters, so a key that is copied from it has that form.
+    const listed =
+      letters.find((letter) => letter.key === name) ??
+      letters.find((letter) => terminalText(letter.key ?? '-') === name);
+    const key = name === '-' ? null : (listed?.key ?? name);
+    if (!letters.some((letter) => letter.key === key)) throw new CommandError(`No dead letters with the key ${name}`);
+    const { decisions, undecodable } = await resolveDeadLetters(database, key, { action, now: Date.now() });
+    write(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
+    for (const letter of undecodable) {
+      write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
     }
-    for (const name of keys) {
-      // The list escapes control characters, so a key that is copied from it has that form.
-      const listed =
-        letters.find((letter) => letter.key === name) ??
-        letters.find((letter) => terminalText(letter.key ?? '-') === name);
-      const key = name === '-' ? null : (listed?.key ?? name);
-      if (!letters.some((letter) => letter.key === key)) throw new CommandError(`No dead letters with the key ${name}`);
-      const { decisions, undecodable } = await resolveDeadLetters(database, key, { action, now: Date.now() });
-      write(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
-      for (const letter of undecodable) {
-        write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
-      }
-    }
-  } finally {
-    await database.destroy();
   }
 }
 

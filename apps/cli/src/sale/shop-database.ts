@@ -28,7 +28,7 @@ export async function withDatabase<Result>(
   { databaseUrl }: Shop,
   work: (database: BookingDatabase) => Promise<Result>,
 ): Promise<Result> {
-  const database = openDatabase({
+  await using database = openDatabase({
     url: databaseUrl,
     applicationName: 'seatlog-cli',
     statementTimeoutMs: STATEMENT_TIMEOUT_MS,
@@ -43,7 +43,5 @@ export async function withDatabase<Result>(
     }
     if (isTransientDatabaseError(error)) throw new CommandError(`Cannot use the database: ${errorMessage(error)}`);
     throw error;
-  } finally {
-    await database.destroy();
   }
 }

@@ -65,8 +65,9 @@ export async function createTicketingTopics(
 }
 
 /** Creates a generated test event, unless it exists. Requires the schema. */
-export function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
-  return withDatabase(databaseUrl, (database) => seedEvent(database, event));
+export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
+  await using database = openForSeeding(databaseUrl);
+  return await seedEvent(database, event);
 }
 
 export class EventRefusedError extends Error {
@@ -80,7 +81,8 @@ export async function putEventsOnSale(
   options: DefinitionOptions = {},
 ): Promise<DefinitionOutcome[]> {
   if (events.length === 0) return [];
-  const results = await withDatabase(databaseUrl, (database) => applyEventDefinitions(database, events, options));
+  await using database = openForSeeding(databaseUrl);
+  const results = await applyEventDefinitions(database, events, options);
   const refusals = results.flatMap(({ eventId, refusals: ofEvent }) =>
     ofEvent.map((refusal) => `${eventId}: ${refusal}`),
   );
@@ -88,14 +90,6 @@ export async function putEventsOnSale(
   return results;
 }
 
-async function withDatabase<Result>(
-  url: string,
-  work: (database: BookingDatabase) => Promise<Result>,
-): Promise<Result> {
-  const database = openDatabase({ url, applicationName: 'seatlog-seed', statementTimeoutMs: SEED_TIMEOUT_MS });
-  try {
-    return await work(database);
-  } finally {
-    await database.destroy();
-  }
+function openForSeeding(url: string): BookingDatabase {
+  return openDatabase({ url, applicationName: 'seatlog-seed', statementTimeoutMs: SEED_TIMEOUT_MS });
 }

@@ -50,18 +50,13 @@ async function* readGap<T extends AnyTopic>(
   consumer.assign([{ topic: topic.name, partition, offset: from }]);
   const complete = new AbortController();
   // Not in the loop, because it gets no batch for the markers of transactions.
-  const timer = setInterval(() => {
+  using _timer = setInterval(() => {
     if (consumer.lag().some(({ position }) => (position ?? 0) >= until)) complete.abort();
   }, END_CHECK_INTERVAL_MS);
-  try {
-    for await (const { records, nextOffset } of consumer.batches({
-      signal: AbortSignal.any([signal, complete.signal]),
-    })) {
-      yield* (records as readonly ConsumedRecord<T>[]).filter(({ offset }) => offset < until);
-      if (nextOffset >= until) return;
-    }
-  } finally {
-    clearInterval(timer);
+  const ended = AbortSignal.any([signal, complete.signal]);
+  for await (const { records, nextOffset } of consumer.batches({ signal: ended })) {
+    yield* (records as readonly ConsumedRecord<T>[]).filter(({ offset }) => offset < until);
+    if (nextOffset >= until) return;
   }
   if (!complete.signal.aborted) throw new Error(`the replay of ${topic.name}-${partition} was interrupted`);
 }

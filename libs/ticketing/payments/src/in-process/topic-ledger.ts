@@ -30,23 +30,18 @@ export class TopicLedger implements Ledger {
 
   async *read(from: number): AsyncIterable<DatedEntry> {
     for (const { partition, first, end } of await this.#ranges(from)) {
-      const consumer = this.#kafka.consumer({ autoOffsetReset: 'earliest' });
+      await using consumer = this.#kafka.consumer({ autoOffsetReset: 'earliest' });
       consumer.assign([{ topic: simulatedPayments.name, partition, offset: first }]);
       const stalled = new AbortController();
       const { signal } = stalled;
-      const timer = setTimeout(() => stalled.abort(), READ_TIMEOUT_MS);
-      try {
-        for await (const batch of consumer.batches({ signal })) {
-          for (const { value, timestamp } of batch.records) {
-            const entry = decode(value);
-            if (entry !== null) yield { entry, at: timestamp };
-          }
-          if (batch.nextOffset >= end) break;
-          timer.refresh();
+      using timer = setTimeout(() => stalled.abort(), READ_TIMEOUT_MS);
+      for await (const batch of consumer.batches({ signal })) {
+        for (const { value, timestamp } of batch.records) {
+          const entry = decode(value);
+          if (entry !== null) yield { entry, at: timestamp };
         }
-      } finally {
-        clearTimeout(timer);
-        await consumer.close();
+        if (batch.nextOffset >= end) break;
+        timer.refresh();
       }
       if (signal.aborted) throw new Error(`Timed out after ${READ_TIMEOUT_MS} ms reading ${simulatedPayments.name}`);
     }
@@ -60,22 +55,18 @@ export class TopicLedger implements Ledger {
 
   async #ranges(from: number): Promise<readonly { partition: number; first: number; end: number }[]> {
     await this.#producer?.flush();
-    const admin = this.#kafka.admin();
-    try {
-      const topic = simulatedPayments.name;
-      const [description] = await admin.describeTopics([topic]);
-      const partitions = (description?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
-      const [firsts, ends] = await Promise.all([
-        admin.listOffsets(partitions, from > 0 ? from : 'earliest'),
-        admin.listOffsets(partitions, 'latest'),
-      ]);
-      return ends.flatMap(({ partition, offset: end }) => {
-        const first = firsts.find((each) => each.partition === partition)?.offset ?? -1;
-        return end !== null && first >= 0 && first < end ? [{ partition, first, end }] : [];
-      });
-    } finally {
-      await admin.close();
-    }
+    await using admin = this.#kafka.admin();
+    const topic = simulatedPayments.name;
+    const [description] = await admin.describeTopics([topic]);
+    const partitions = (description?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+    const [firsts, ends] = await Promise.all([
+      admin.listOffsets(partitions, from > 0 ? from : 'earliest'),
+      admin.listOffsets(partitions, 'latest'),
+    ]);
+    return ends.flatMap(({ partition, offset: end }) => {
+      const first = firsts.find((each) => each.partition === partition)?.offset ?? -1;
+      return end !== null && first >= 0 && first < end ? [{ partition, first, end }] : [];
+    });
   }
 }
 
