@@ -1,6 +1,5 @@
 import { answerChallenge, type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { PaymentNotifications } from '../payments/payment-notifications.ts';
 import { type ApiFixture, apiFixture, EVENT, reserve, seat, sessionHeader } from '../testing/api-fixture.ts';
 import { CHALLENGE_TIMEOUT_MS } from './challenge-store.ts';
 import { ChallengeService } from './challenge.service.ts';
@@ -60,7 +59,7 @@ describe('orders with a provider that has state, on two instances of the API', (
       attemptId: null,
       eventId: EVENT,
     } as const;
-    const webhook = (api: ApiFixture) => api.app.get(PaymentNotifications).publish(notification);
+    const webhook = (api: ApiFixture) => api.app.get(ChallengeService).onWebhook(notification);
     return { orderId, challengeUrl, webhook, path: `challenges/${orderId}`, body };
   }
 

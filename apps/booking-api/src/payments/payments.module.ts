@@ -5,15 +5,9 @@ import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
-import { PaymentNotifications } from './payment-notifications.ts';
-import { RefundWebhooks } from './refund-webhooks.ts';
-import { WebhooksController } from './webhooks.controller.ts';
 
 @Module({
-  controllers: [WebhooksController],
   providers: [
-    PaymentNotifications,
-    RefundWebhooks,
     {
       provide: PaymentGateway,
       inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER],
@@ -21,6 +15,6 @@ import { WebhooksController } from './webhooks.controller.ts';
         createPaymentGateway(configuration, { kafka, logger }),
     },
   ],
-  exports: [PaymentGateway, PaymentNotifications],
+  exports: [PaymentGateway],
 })
 export class PaymentsModule {}

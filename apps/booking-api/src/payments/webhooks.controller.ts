@@ -2,10 +2,11 @@ import { Body, Controller, Headers, HttpCode, Inject, Post } from '@nestjs/commo
 import { RouteConfig } from '@nestjs/platform-fastify';
 import { ApiExcludeController } from '@nestjs/swagger';
 import { BookingProblem } from '@seatlog/booking';
+import { PaymentRepository } from '@seatlog/booking-database';
 import { InvalidWebhookError, PaymentGateway, type PaymentNotification } from '@seatlog/payments';
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
-import { PaymentNotifications } from './payment-notifications.ts';
+import { ChallengeService } from '../checkout/challenge.service.ts';
 
 /** An event contains a whole payment, so it is larger than the bodies of the other routes. */
 const MAX_BODY_BYTES = 256 * 1024;
@@ -16,16 +17,21 @@ const MAX_BODY_BYTES = 256 * 1024;
 export class WebhooksController {
   constructor(
     private readonly gateway: PaymentGateway,
-    private readonly notifications: PaymentNotifications,
+    private readonly challenges: ChallengeService,
+    private readonly payments: PaymentRepository,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
+  /** Idempotent. If it fails, the provider sends the webhook again. */
   @Post('payments')
   @HttpCode(204)
   @RouteConfig({ rawBodyLimit: MAX_BODY_BYTES })
   async receive(@Body() body: Buffer | undefined, @Headers('stripe-signature') signature?: string): Promise<void> {
     const notification = this.#verify(body ?? Buffer.alloc(0), signature);
-    if (notification !== null) await this.notifications.publish(notification);
+    if (notification === null) return;
+    await this.challenges.onWebhook(notification);
+    // The notifier looks up a payment whose refund or dispute has changed (P5, P18).
+    if (notification.subject !== 'payment') await this.payments.recheckPayment(notification.reference);
   }
 
   #verify(body: Buffer, signature: string | undefined): PaymentNotification | null {

@@ -1,8 +1,8 @@
-import { PaymentGateway, type PaymentNotification } from '@seatlog/payments';
+import { PaymentGateway } from '@seatlog/payments';
 import { signatureOf, startSimulator } from '@seatlog/payments/simulator';
 import { expect, it, vi } from 'vitest';
+import { ChallengeService } from '../checkout/challenge.service.ts';
 import { apiFixture } from '../testing/api-fixture.ts';
-import { PaymentNotifications } from './payment-notifications.ts';
 
 it('P8: verifies a webhook over its raw bytes, and asks for it again if it could not be handled', async () => {
   await using provider = await startSimulator({ secret: 'secret' });
@@ -11,9 +11,8 @@ it('P8: verifies a webhook over its raw bytes, and asks for it again if it could
   vi.spyOn(app.get(PaymentGateway), 'verifyWebhook').mockImplementation((...args) =>
     provider.gateway.verifyWebhook(...args),
   );
-  const subscriber = vi.fn<(notification: PaymentNotification) => Promise<void>>();
-  subscriber.mockRejectedValueOnce(new Error('Redis is down'));
-  app.get(PaymentNotifications).subscribe(subscriber);
+  const receiver = vi.spyOn(app.get(ChallengeService), 'onWebhook');
+  receiver.mockRejectedValueOnce(new Error('Redis is down'));
   const object = { object: 'refund', payment_intent: 'pi_sim_1', description: 'é'.repeat(20_000) };
   const body = JSON.stringify({ id: 'evt_1', data: { object } }, null, 3);
   const headers = { 'content-type': 'application/json', 'stripe-signature': signatureOf(body, 'secret', Date.now()) };
@@ -22,6 +21,6 @@ it('P8: verifies a webhook over its raw bytes, and asks for it again if it could
     statuses.push((await app.inject({ method: 'POST', url: '/webhooks/payments', headers, payload })).statusCode);
   }
   expect(statuses).toEqual([400, 400, 413, 500, 204]);
-  expect(subscriber).toHaveBeenCalledTimes(2);
-  expect(subscriber).toHaveBeenLastCalledWith(expect.objectContaining({ id: 'evt_1', reference: 'pi_sim_1' }));
+  expect(receiver).toHaveBeenCalledTimes(2);
+  expect(receiver).toHaveBeenLastCalledWith(expect.objectContaining({ id: 'evt_1', reference: 'pi_sim_1' }));
 });

@@ -2,7 +2,6 @@ import { Module } from '@nestjs/common';
 import { BoxOfficeModule } from '../box-office/box-office.module.ts';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
-import { ChallengeService } from '../checkout/challenge.service.ts';
 import { CheckoutModule } from '../checkout/checkout.module.ts';
 import { BuyerQueue, Catalogue, FormerResponses, ProviderGate, SeatLimits } from '../checkout/ports.ts';
 import { LabModule, publisherOfBookingMode } from '../lab/booking-mode.ts';
@@ -10,8 +9,8 @@ import { BuyerLimits } from '../limits/buyer-limits.ts';
 import { CardCheck } from '../limits/card-check.ts';
 import { HoldLimits } from '../limits/hold-limits.ts';
 import { ProviderLimit } from '../overload/provider-limit.ts';
-import { PaymentNotifications } from '../payments/payment-notifications.ts';
 import { PaymentsModule } from '../payments/payments.module.ts';
+import { WebhooksController } from '../payments/webhooks.controller.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { SessionlessResponses } from '../session/sessionless-responses.ts';
 import { CheckoutQueue } from '../waiting-room/checkout-queue.ts';
@@ -38,11 +37,7 @@ const checkout = CheckoutModule.register({
 /** The routes of orders, and the checkout with everything that this shop plugs into it. */
 @Module({
   imports: [checkout, BoxOfficeModule.register(checkout), CatalogueModule, PaymentsModule, SessionModule],
-  controllers: [CheckoutController, ChallengesController, ReservationsController],
+  controllers: [CheckoutController, ChallengesController, ReservationsController, WebhooksController],
   providers: [OrderService],
 })
-export class ReservationsModule {
-  constructor(notifications: PaymentNotifications, challenges: ChallengeService) {
-    notifications.subscribe((notification) => challenges.onWebhook(notification));
-  }
-}
+export class ReservationsModule {}
