@@ -9,6 +9,7 @@ import {
   type ReservationStatus,
 } from '@seatlog/contracts';
 import type { FastifyReply } from 'fastify';
+import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { OrderService } from './order.service.ts';
 import { StepTimer } from '../checkout/step-timer.ts';
@@ -84,11 +85,7 @@ export class ReservationsController {
   }
 }
 
-interface AcceptedCancellation {
-  readonly orderId: string;
-  readonly reservationId: string;
-  readonly statusUrl: string;
-}
+type AcceptedCancellation = z.infer<typeof cancellationSchema>;
 
 function accepted(
   { orderId }: PlacedOrder,

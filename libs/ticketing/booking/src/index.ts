@@ -114,7 +114,7 @@ export {
   type RecordedReservation,
   type StoredState,
 } from './reservation-ledger.ts';
-export type { SeatOwner, SeatUpdate } from './seat-update.ts';
+export type { ReservedSeat, SeatOwner, SeatUpdate } from './seat-update.ts';
 export {
   admissionCount,
   CROWD_WINDOW_MS,

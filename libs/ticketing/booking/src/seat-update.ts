@@ -1,4 +1,4 @@
-interface ReservedSeat {
+export interface ReservedSeat {
   readonly seatId: string;
   readonly orderId: string;
   readonly reservationId: string;
@@ -13,8 +13,4 @@ export type SeatUpdate =
   /** The reservation was rejected. `owner` is the reservation that has the seat, if any. */
   | ({ readonly type: 'rejected'; readonly owner: SeatOwner | null } & ReservedSeat);
 
-export interface SeatOwner {
-  readonly orderId: string;
-  readonly reservationId: string;
-  readonly epoch: number;
-}
+export type SeatOwner = Omit<ReservedSeat, 'seatId'>;

@@ -38,6 +38,7 @@ export interface PaymentRefund {
 }
 
 export interface RefundAtProvider {
+  /** The provider's id. The in-process simulator has neither this nor the time. */
   readonly id?: string;
   readonly createdAt?: number;
   /** Null if it was made elsewhere, for example in the provider's dashboard. */
@@ -53,6 +54,7 @@ export interface PaymentDispute {
   /** The bank holds the money of an `open` dispute, but not that of an `inquiry`. */
   readonly status: 'inquiry' | 'open' | 'won' | 'lost';
   readonly amount: number;
+  /** Such as `fraudulent`. */
   readonly reason: string;
   /** When a lookup first showed this status. */
   readonly since: number;

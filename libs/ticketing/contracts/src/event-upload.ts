@@ -36,11 +36,15 @@ export interface EventMove {
 /** Response of `POST /api/events`, which fails with `INVALID_EVENT` or `EVENT_REFUSED` and then changes nothing. */
 export interface EventOutcome {
   readonly eventId: string;
+  /** If one event is refused, no event is stored. */
   readonly outcome: 'created' | 'changed' | 'unchanged' | 'refused';
+  /** Seats for sale. */
   readonly seats: number;
+  /** One line per change, or the description of a new event. */
   readonly changes: readonly string[];
   readonly refusals: readonly string[];
   readonly notes: readonly string[];
+  /** Set if the event has orders, and gets a new start or venue. */
   readonly move?: EventMove;
 }
 

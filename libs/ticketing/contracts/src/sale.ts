@@ -93,11 +93,12 @@ export interface SaleMoney {
 export interface EventCancellation {
   /** Null in a dry run. */
   readonly cancelledAt: string | null;
+  /** Orders that have seats, or had them until the cancellation, or arrived after it. */
   readonly orders: number;
   readonly seats: number;
-  /** What the provider refunds. */
+  /** The price of those of these seats that the provider refunds. */
   readonly amount: number;
-  /** What the box office must pay back. */
+  /** The price of the others, which the box office must pay back. */
   readonly boxOfficeAmount: number;
   /** Orders whose money the provider has refunded or released. */
   readonly doneOrders: number;

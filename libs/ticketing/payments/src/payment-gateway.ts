@@ -8,6 +8,7 @@
  *
  * Amounts are in the minor unit of ISO 4217.
  */
+import type { PaymentDispute, RefundAtProvider } from '@seatlog/booking';
 
 /** Who holds a payment. */
 export type ProviderName = 'in-process' | 'simulator' | 'stripe';
@@ -83,27 +84,10 @@ export type CancelResult = { readonly type: 'cancelled' } | Failure;
 /** A `pending` refund succeeds or fails later. In rare cases, so does one that was `refunded`. */
 export type RefundResult = { readonly type: 'refunded' | 'pending' } | Failure;
 
-export interface ProviderRefund {
-  /** The provider's id. The in-process simulator has neither this nor the time. */
-  readonly id?: string;
-  readonly createdAt?: number;
-  /** Null for a refund that was made elsewhere, for example in the provider's dashboard. */
-  readonly refundId: string | null;
-  readonly amount: number;
-  readonly status: 'pending' | 'succeeded' | 'failed';
-  readonly failureReason: string | null;
-}
+export type ProviderRefund = RefundAtProvider;
 
 /** The buyer has asked the bank to take the money back. */
-export interface ProviderDispute {
-  readonly id: string;
-  readonly createdAt: number;
-  /** An `inquiry` is a question of the bank, which has taken no money yet. */
-  readonly status: 'inquiry' | 'open' | 'won' | 'lost';
-  readonly amount: number;
-  /** Such as `fraudulent`. */
-  readonly reason: string;
-}
+export type ProviderDispute = Omit<PaymentDispute, 'since'>;
 
 /** A refund or a dispute that no response to a call of ours has shown in this state. */
 export interface ProviderChange {

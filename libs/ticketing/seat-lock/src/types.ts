@@ -1,3 +1,5 @@
+import type { ReservedSeat } from '@seatlog/booking';
+
 /** A session, a card or an address. Each can have only a limited number of seats of an event. */
 export interface LimitedHolder {
   readonly type: 'session' | 'card' | 'address';
@@ -143,12 +145,7 @@ export type ExtensionResult =
   | { readonly type: 'gone' };
 
 /** A seat that is sold according to the database. */
-export interface SoldSeat {
-  readonly seatId: string;
-  readonly orderId: string;
-  readonly reservationId: string;
-  readonly epoch: number;
-}
+export type SoldSeat = ReservedSeat;
 
 export interface ReconcileReport {
   /** Number of seats that were marked as sold. */

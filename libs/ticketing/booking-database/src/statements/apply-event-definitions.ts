@@ -4,7 +4,7 @@
  * A change of seats locks them as the worker does, before it reads which are sold. An order in flight is therefore
  * either recorded first, and protects its seats, or finds them withdrawn, and is rejected.
  */
-import type { EventMove } from '@seatlog/contracts';
+import type { EventOutcome } from '@seatlog/contracts';
 import {
   endOf,
   type EventDefinition,
@@ -34,19 +34,7 @@ export interface DefinitionOptions {
   readonly onlyNew?: boolean | undefined;
 }
 
-export interface DefinitionOutcome {
-  readonly eventId: string;
-  /** If one event is refused, no event is stored. */
-  readonly outcome: 'created' | 'changed' | 'unchanged' | 'refused';
-  /** Seats for sale. */
-  readonly seats: number;
-  /** One line per change, or the description of a new event. */
-  readonly changes: readonly string[];
-  readonly refusals: readonly string[];
-  readonly notes: readonly string[];
-  /** Set if the event has orders, and gets a new start or venue. */
-  readonly move?: EventMove;
-}
+export type DefinitionOutcome = EventOutcome;
 
 interface Plan extends EventChanges {
   /** With the ids of the stored seats. */

@@ -1,3 +1,4 @@
+import type { ReservedSeat } from '@seatlog/booking';
 import { type Hall, type HallSeat, type HallSection, type Logo, type StoredEvent } from '@seatlog/seating-plans';
 import { DEFAULT_DURATION_MS, type StoredHall } from '@seatlog/seating-plans/definitions';
 import { type Selectable, sql } from 'kysely';
@@ -8,12 +9,7 @@ export type CatalogueEvent = StoredEvent;
 export type CatalogueSeat = HallSeat;
 
 /** A sold seat and its reservation. */
-export interface LiveReservation {
-  readonly seatId: string;
-  readonly orderId: string;
-  readonly reservationId: string;
-  readonly epoch: number;
-}
+export type LiveReservation = ReservedSeat;
 
 const NO_FLAGS: HallSeat['flags'] = [];
 

@@ -1,6 +1,6 @@
 /** The money of an order or an event, by our record. Only the audit asks the provider. */
 import type { Payment } from '@seatlog/booking';
-import type { SaleMoney } from '@seatlog/contracts';
+import type { EventCancellation, SaleMoney } from '@seatlog/contracts';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { hasFailedRefund, paymentColumns } from './payments.ts';
@@ -8,19 +8,7 @@ import { isIssued, isUnsettled, orderTotal } from './reconcile-payments.ts';
 import { owedBy, pageOf, problemsOf } from './stuck-payments.ts';
 
 /** What cancelling an event affects. After the cancellation, it is the progress. */
-export interface CancellationProgress {
-  /** Orders that have seats, or had them until the cancellation, or arrived after it. */
-  readonly orders: number;
-  readonly seats: number;
-  /** The price of those of these seats that the provider refunds. */
-  readonly amount: number;
-  /** The price of the others, which the box office must pay back. */
-  readonly boxOfficeAmount: number;
-  /** Orders whose money the provider has refunded or released. */
-  readonly doneOrders: number;
-  readonly failedOrders: number;
-  readonly doneAmount: number;
-}
+export type CancellationProgress = Omit<EventCancellation, 'cancelledAt'>;
 
 export interface StoredPayment extends Payment {
   /** When it was captured or cancelled. */
