@@ -57,16 +57,7 @@ export interface ClaimOptions {
   readonly leaseMs: number;
 }
 
-interface OutboxRow {
-  readonly id: number;
-  readonly message_id: string;
-  readonly topic: string;
-  readonly record_key: string;
-  readonly payload: object;
-  readonly attempts: number;
-  readonly created_at: Date;
-  readonly trace_context: TraceContext | null;
-}
+type OutboxRow = Omit<OutboxMessage, 'traceContext'> & { readonly traceContext: TraceContext | null };
 
 /**
  * Returns the claimed messages sorted by id. Publish the messages of a key in this order, and none after a failed one.
@@ -102,20 +93,11 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
         claimed_until = now() + ${leaseMs} * interval '1 millisecond',
         attempts = attempts + 1
       WHERE id = ANY(ARRAY(SELECT id FROM runs))
-      RETURNING id, message_id, topic, record_key, payload, attempts - 1 AS attempts, created_at,
-                trace_context`.execute(transaction);
+      RETURNING id, message_id AS "messageId", topic, record_key AS "recordKey", payload, attempts - 1 AS attempts,
+                created_at AS "createdAt", trace_context AS "traceContext"`.execute(transaction);
   });
   return claimed.rows
-    .map((row) => ({
-      id: row.id,
-      messageId: row.message_id,
-      topic: row.topic,
-      recordKey: row.record_key,
-      payload: row.payload,
-      attempts: row.attempts,
-      createdAt: row.created_at,
-      traceContext: row.trace_context ?? undefined,
-    }))
+    .map((row) => ({ ...row, traceContext: row.traceContext ?? undefined }))
     .sort((a, b) => a.id - b.id);
 }
 

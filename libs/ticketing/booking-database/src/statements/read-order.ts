@@ -60,6 +60,22 @@ export async function readOrder(database: BookingDatabase, orderId: string): Pro
     .execute();
   const [order] = rows;
   if (order === undefined) return null;
+  const seats = rows.flatMap((row): OrderedSeat[] => {
+    const {
+      reservation_id: reservationId,
+      seat_id: seatId,
+      epoch,
+      status,
+      price,
+      currency,
+      recorded_at: recordedAt,
+    } = row;
+    if (reservationId === null || seatId === null || epoch === null || status === null) return [];
+    if (price === null || currency === null || recordedAt === null) return [];
+    const { source_partition: partition, source_offset: offset, reason, admitted_at: admittedAt } = row;
+    const source = partition === null || offset === null ? null : { partition, offset };
+    return [{ seatId, reservationId, epoch, status, reason, price, currency, recordedAt, admittedAt, source }];
+  });
   return {
     orderId: order.order_id,
     eventId: order.event_id,
@@ -69,35 +85,8 @@ export async function readOrder(database: BookingDatabase, orderId: string): Pro
     paymentReference: order.payment_reference,
     createdAt: order.created_at,
     settledAt: order.settled_at,
-    seats: rows.flatMap(toOrderedSeats),
+    seats,
   };
-}
-
-type Nullable<T> = { [K in keyof T]: T[K] | null };
-
-function toOrderedSeats(
-  row: Nullable<{
-    reservation_id: string;
-    seat_id: string;
-    epoch: number;
-    status: ReservationStatus;
-    reason: EndReason;
-    price: number;
-    currency: string;
-    recorded_at: Date;
-    admitted_at: Date;
-    source_partition: number;
-    source_offset: number;
-  }>,
-): OrderedSeat[] {
-  const { reservation_id: reservationId, seat_id: seatId, epoch, status, price, currency, recorded_at } = row;
-  if (reservationId === null || seatId === null || epoch === null || status === null) return [];
-  if (price === null || currency === null || recorded_at === null) return [];
-  const { source_partition: partition, source_offset: offset, reason, admitted_at: admittedAt } = row;
-  const source = partition === null || offset === null ? null : { partition, offset };
-  return [
-    { seatId, reservationId, epoch, status, reason, price, currency, recordedAt: recorded_at, admittedAt, source },
-  ];
 }
 
 /** Returns those of the orders of which the database has a record. */
