@@ -1,6 +1,6 @@
 import { Body, Controller, Get, Header, HttpCode, Param, Post, Put } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
-import { eventIdSchema } from '@seatlog/booking';
+import { eventIdSchema, type ProblemCode } from '@seatlog/booking';
 import {
   basketRequestSchema,
   basketSchema,
@@ -17,6 +17,27 @@ import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
 import { BasketService } from './basket.service.ts';
+
+/** The problems of every route that holds seats, and those of this one. */
+export const ApiHoldProblems = (...own: readonly ProblemCode[]): MethodDecorator =>
+  ApiProblems(
+    'VALIDATION',
+    'BODY_TOO_LARGE',
+    'UNSUPPORTED_MEDIA_TYPE',
+    'PLACE_REQUIRED',
+    'NOT_FOUND',
+    'SALE_NOT_STARTED',
+    'SALE_ENDED',
+    ...own,
+    'BASKET_GONE',
+    'PURCHASE_LIMIT_REACHED',
+    'HOLD_LIMIT_REACHED',
+    'OVERLOADED',
+    'SEAT_MAP_WARMING',
+    'SEAT_LOCK_UNAVAILABLE',
+    'WAITING_ROOM_UNAVAILABLE',
+    'SHUTTING_DOWN',
+  );
 
 @ApiTags('baskets')
 @Controller('events/:id/basket')
@@ -52,23 +73,7 @@ export class BasketsController {
   })
   @ApiResponse({ status: 200, description: 'Basket', standardSchema: basketSchema.meta({ id: 'Basket' }) })
   @ApiBuyerSession()
-  @ApiProblems(
-    'VALIDATION',
-    'BODY_TOO_LARGE',
-    'UNSUPPORTED_MEDIA_TYPE',
-    'PLACE_REQUIRED',
-    'NOT_FOUND',
-    'SALE_NOT_STARTED',
-    'SALE_ENDED',
-    'BASKET_GONE',
-    'PURCHASE_LIMIT_REACHED',
-    'HOLD_LIMIT_REACHED',
-    'OVERLOADED',
-    'SEAT_MAP_WARMING',
-    'SEAT_LOCK_UNAVAILABLE',
-    'WAITING_ROOM_UNAVAILABLE',
-    'SHUTTING_DOWN',
-  )
+  @ApiHoldProblems()
   put(
     @BuyerSession() sessionId: string,
     @ClientAddress() address: string,

@@ -2,9 +2,9 @@ import { Body, Controller, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema } from '@seatlog/booking';
 import { type BestSeats, type BestSeatsRequest, bestSeatsRequestSchema, bestSeatsSchema } from '@seatlog/contracts';
-import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
+import { ApiHoldProblems } from './baskets.controller.ts';
 import { BestSeatsService } from './best-seats.service.ts';
 
 @ApiTags('baskets')
@@ -22,24 +22,7 @@ export class BestSeatsController {
   })
   @ApiResponse({ status: 200, description: 'Basket', standardSchema: bestSeatsSchema.meta({ id: 'BestSeats' }) })
   @ApiBuyerSession()
-  @ApiProblems(
-    'VALIDATION',
-    'BODY_TOO_LARGE',
-    'UNSUPPORTED_MEDIA_TYPE',
-    'PLACE_REQUIRED',
-    'NOT_FOUND',
-    'SALE_NOT_STARTED',
-    'SALE_ENDED',
-    'NO_SEATS_AVAILABLE',
-    'BASKET_GONE',
-    'PURCHASE_LIMIT_REACHED',
-    'HOLD_LIMIT_REACHED',
-    'OVERLOADED',
-    'SEAT_MAP_WARMING',
-    'SEAT_LOCK_UNAVAILABLE',
-    'WAITING_ROOM_UNAVAILABLE',
-    'SHUTTING_DOWN',
-  )
+  @ApiHoldProblems('NO_SEATS_AVAILABLE')
   pick(
     @BuyerSession() sessionId: string,
     @ClientAddress() address: string,

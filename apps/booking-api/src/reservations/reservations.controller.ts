@@ -14,6 +14,18 @@ import { ApiProblems } from '../http/api-problems.ts';
 import { OrderService } from './order.service.ts';
 import { StepTimer } from '../checkout/step-timer.ts';
 
+const CANCELLATION_PROBLEMS = [
+  'NOT_FOUND',
+  'REQUEST_TOO_LONG',
+  'NOT_REFUNDABLE',
+  'ALREADY_ADMITTED',
+  'STATUS_UNAVAILABLE',
+  'CANCELLATION_UNKNOWN',
+  'OVERLOADED',
+  'NEWER_VERSION',
+  'SHUTTING_DOWN',
+] as const;
+
 @ApiTags('reservations')
 @Controller()
 export class ReservationsController {
@@ -35,17 +47,7 @@ export class ReservationsController {
     description: 'Cancels all seats of the reservation. Responds once the cancellation is in the log. Safe to retry.',
   })
   @ApiResponse({ status: 202, description: 'Accepted', standardSchema: cancellationSchema })
-  @ApiProblems(
-    'NOT_FOUND',
-    'REQUEST_TOO_LONG',
-    'NOT_REFUNDABLE',
-    'ALREADY_ADMITTED',
-    'STATUS_UNAVAILABLE',
-    'CANCELLATION_UNKNOWN',
-    'OVERLOADED',
-    'NEWER_VERSION',
-    'SHUTTING_DOWN',
-  )
+  @ApiProblems(...CANCELLATION_PROBLEMS)
   async cancel(
     @Param('token') token: string,
     @Res({ passthrough: true }) reply: FastifyReply,
@@ -62,19 +64,7 @@ export class ReservationsController {
       'Their price is refunded, and the other seats stay valid. Responds once the return is in the log. Safe to retry.',
   })
   @ApiResponse({ status: 202, description: 'Accepted', standardSchema: cancellationSchema })
-  @ApiProblems(
-    'VALIDATION',
-    'NOT_FOUND',
-    'REQUEST_TOO_LONG',
-    'NOT_CONFIRMED',
-    'NOT_REFUNDABLE',
-    'ALREADY_ADMITTED',
-    'STATUS_UNAVAILABLE',
-    'CANCELLATION_UNKNOWN',
-    'OVERLOADED',
-    'NEWER_VERSION',
-    'SHUTTING_DOWN',
-  )
+  @ApiProblems('VALIDATION', 'NOT_CONFIRMED', ...CANCELLATION_PROBLEMS)
   async returnSeats(
     @Param('token') token: string,
     @Body({ schema: returnRequestSchema }) { seats }: ReturnRequest,
