@@ -31,12 +31,12 @@ export class ControlController {
 
   @Patch('settings')
   change(@Body({ schema: saleSettingsSchema }) settings: SaleSettings): Promise<SaleSettings> {
-    return this.stage.changeSale(settings);
+    return this.stage.request('PATCH', '/control/settings', settings);
   }
 
   @Post('actions')
   @HttpCode(200)
   act(@Body({ schema: controlActionSchema }) action: ControlAction): Promise<object> {
-    return this.stage.actOnSale(action);
+    return this.stage.request('POST', '/control/actions', action);
   }
 }

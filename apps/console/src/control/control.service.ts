@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { CatalogueRepository, OutboxRepository } from '@seatlog/booking-database';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import type { ControlRoom, LagSample, SaleStatistics, ServiceLag } from '@seatlog/contracts';
+import type { ControlRoom, LagSample, SaleStatistics, ServiceLag, StagedSale } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
 import { findStuck } from '../sale/find-stuck.ts';
 import { LagService } from '../sale/lag.service.ts';
@@ -28,7 +28,7 @@ export class ControlService {
   ) {}
 
   async read(): Promise<ControlRoom> {
-    const sale = await this.stage.sale();
+    const sale = await this.stage.request<StagedSale>('GET', '/control');
     // The chart must go on while the brokers or the database do not respond.
     this.#reading ??= Promise.allSettled([this.#readLag(), this.#readDatabase()]).finally(() => (this.#reading = null));
     if (this.#events === null) await this.#reading;

@@ -4,6 +4,9 @@ import { type GhostBuyers, ghostBuyersSchema, type GhostCrowd } from '@seatlog/c
 import { LabModeGuard } from '../http/lab-mode.guard.ts';
 import { StageService } from './stage.service.ts';
 
+const queryOf = (eventId: string | undefined): string =>
+  eventId === undefined ? '' : `?eventId=${encodeURIComponent(eventId)}`;
+
 @Controller('api/stage')
 @UseGuards(LabModeGuard)
 export class StageController {
@@ -22,12 +25,12 @@ export class StageController {
 
   @Put('crowd')
   sendCrowd(@Query('eventId') eventId?: string): Promise<GhostCrowd> {
-    return this.stage.sendCrowd(eventId);
+    return this.stage.request('PUT', `/crowd${queryOf(eventId)}`, {});
   }
 
   @Get('ghosts')
   ghostBuyers(@Query('eventId') eventId?: string): Promise<GhostBuyers> {
-    return this.stage.ghostBuyers(eventId);
+    return this.stage.request('GET', `/ghosts${queryOf(eventId)}`);
   }
 
   /** Omitted shares keep their values. With `eventId`, the buyers move to that test event. */
@@ -36,6 +39,6 @@ export class StageController {
     @Body({ schema: ghostBuyersSchema }) settings: GhostBuyers,
     @Query('eventId') eventId?: string,
   ): Promise<GhostBuyers> {
-    return this.stage.ghostBuyers(eventId, settings);
+    return this.stage.request('PUT', `/ghosts${queryOf(eventId)}`, settings);
   }
 }

@@ -2,14 +2,11 @@ import { Inject, Injectable, NotFoundException } from '@nestjs/common';
 import { errorMessage } from '@seatlog/runtime';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { StageAction, StageProcess, StageRequest } from '@seatlog/view-contracts';
-import type { ControlAction, SaleSettings, StagedFacts, StagedSale, GhostBuyers, GhostCrowd } from '@seatlog/contracts';
+import type { StagedFacts } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
 import { requestControl } from '../http/request-control.ts';
 
 const NO_STAGE = 'This system was not started by `seatlog demo`, so the console cannot control it.';
-
-const queryOf = (eventId: string | undefined): string =>
-  eventId === undefined ? '' : `?eventId=${encodeURIComponent(eventId)}`;
 
 /** Client of the stage: the control port of the process that started the system. */
 @Injectable()
@@ -26,24 +23,11 @@ export class StageService {
     return this.processes().then(() => null, errorMessage);
   }
 
-  /** Returns the settings of the ghost buyers, after changing them if there are new ones. */
-  ghostBuyers(eventId?: string, settings?: GhostBuyers): Promise<GhostBuyers> {
-    return this.#request(settings === undefined ? 'GET' : 'PUT', `/ghosts${queryOf(eventId)}`, settings);
-  }
-
-  sendCrowd(eventId?: string): Promise<GhostCrowd> {
-    return this.#request('PUT', `/crowd${queryOf(eventId)}`, {});
-  }
-
-  sale(): Promise<StagedSale> {
-    return this.#request('GET', '/control');
-  }
-
   /** The losses are those of one event, or of all. Nothing is known without a stage. */
   async facts(
     eventId: string | null,
   ): Promise<Pick<StagedFacts, 'simulated'> & Record<'lostOrders' | 'lostAmount', number>> {
-    const { losses, ...facts } = await this.#request<StagedFacts>('GET', '/control/facts').catch(
+    const { losses, ...facts } = await this.request<StagedFacts>('GET', '/control/facts').catch(
       (): StagedFacts => ({ losses: [] }),
     );
     const sum = (name: 'orders' | 'reserved'): number =>
@@ -51,20 +35,12 @@ export class StageService {
     return { ...facts, lostOrders: sum('orders'), lostAmount: sum('reserved') };
   }
 
-  changeSale(settings: SaleSettings): Promise<SaleSettings> {
-    return this.#request('PATCH', '/control/settings', settings);
-  }
-
-  actOnSale(action: ControlAction): Promise<object> {
-    return this.#request('POST', '/control/actions', action);
-  }
-
   processes(): Promise<readonly StageProcess[]> {
-    return this.#request('GET', '/processes');
+    return this.request('GET', '/processes');
   }
 
   async act(name: string, request: StageRequest): Promise<StageAction> {
-    const action = await this.#request<StageAction>('POST', `/processes/${encodeURIComponent(name)}`, request);
+    const action = await this.request<StageAction>('POST', `/processes/${encodeURIComponent(name)}`, request);
     for (const listener of this.#listeners) listener(action);
     return action;
   }
@@ -74,7 +50,7 @@ export class StageService {
     this.#listeners.push(listener);
   }
 
-  async #request<T>(method: string, path: string, body?: object): Promise<T> {
+  async request<T>(method: string, path: string, body?: object): Promise<T> {
     const { STAGE_URL, OPERATOR_SECRET = '', STAGE_KEY = OPERATOR_SECRET } = this.configuration;
     if (STAGE_URL === undefined) throw new NotFoundException(NO_STAGE);
     const response = await requestControl('The stage', new URL(path, STAGE_URL), STAGE_KEY, { method, body });
