@@ -2,16 +2,15 @@
 import { createInterface } from 'node:readline/promises';
 import { formatMoney } from '@seatlog/booking';
 import {
-  CatalogueRepository,
   OrderRepository,
   PaymentRepository,
   type CancellationProgress,
   isTransientDatabaseError,
 } from '@seatlog/booking-database';
-import { errorMessage, quoted, retry, systemSleep, terminalText } from '@seatlog/runtime';
+import { errorMessage, retry, systemSleep, terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
-import { findShop, withDatabase } from './shop-database.ts';
+import { findShop, requireEvent, withDatabase } from './shop-database.ts';
 
 const POLL_MS = 500;
 const STALLED_AFTER_MS = 30_000;
@@ -33,16 +32,9 @@ interface EventsCancelOutput extends CancellationProgress {
 
 export function cancelEvent(context: Context, eventId: string, options: CancelOptions): Promise<void> {
   return withDatabase(findShop(options.data), async (database) => {
-    const catalogue = new CatalogueRepository(database);
     const orderRepository = new OrderRepository(database);
     const payments = new PaymentRepository(database);
-    const event = await catalogue.readEvent(eventId);
-    if (event === null) {
-      throw new OperationError(
-        `the event ${quoted(eventId)} does not exist`,
-        '`seatlog events list --all` shows the ids',
-      );
-    }
+    const event = await requireEvent(database, eventId);
     const { currency } = event;
     const money = (amount: number): string => formatMoney({ amount, currency });
     let progress = await orderRepository.readCancellation(eventId);

@@ -4,10 +4,8 @@ import { eventIdSchema } from '@seatlog/booking';
 import {
   type DefinitionOutcome,
   applyEventDefinitions,
-  type BookingDatabase,
   type CatalogueEvent,
   countSeats,
-  readEvent,
   readEvents,
   readHall,
   readLogo,
@@ -31,7 +29,7 @@ import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';
 import { confirmMoves } from './confirm-moves.ts';
-import { findShop, type Shop, withDatabase } from './shop-database.ts';
+import { findShop, requireEvent, type Shop, withDatabase } from './shop-database.ts';
 
 interface Options {
   readonly data?: string;
@@ -212,12 +210,6 @@ export async function exportFiles(context: Context, eventId: string, folder: str
     {},
     [...files.keys()].map((name) => `Wrote ${join(folder, name)}`),
   );
-}
-
-async function requireEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent> {
-  const event = await readEvent(database, eventId);
-  if (event !== null) return event;
-  throw new OperationError(`the event ${quoted(eventId)} does not exist`, '`seatlog events list --all` shows the ids');
 }
 
 function toListed(

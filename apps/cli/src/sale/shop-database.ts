@@ -1,9 +1,16 @@
 import { resolve } from 'node:path';
-import { type BookingDatabase, isTransientDatabaseError, openDatabase } from '@seatlog/booking-database';
+import {
+  type BookingDatabase,
+  type CatalogueEvent,
+  isTransientDatabaseError,
+  openDatabase,
+  readEvent,
+} from '@seatlog/booking-database';
 import { findRunningDemo } from '@seatlog/demo';
 import { CommandError } from '@seatlog/local-stack';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { errorMessage } from '@seatlog/runtime';
+import { errorMessage, quoted } from '@seatlog/runtime';
+import { OperationError } from '../failures.ts';
 
 export interface Shop {
   readonly databaseUrl: string;
@@ -44,4 +51,10 @@ export async function withDatabase<Result>(
     if (isTransientDatabaseError(error)) throw new CommandError(`Cannot use the database: ${errorMessage(error)}`);
     throw error;
   }
+}
+
+export async function requireEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent> {
+  const event = await readEvent(database, eventId);
+  if (event !== null) return event;
+  throw new OperationError(`the event ${quoted(eventId)} does not exist`, '`seatlog events list --all` shows the ids');
 }

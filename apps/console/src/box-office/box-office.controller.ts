@@ -1,15 +1,4 @@
-import {
-  Body,
-  Controller,
-  Get,
-  Header,
-  HttpCode,
-  NotFoundException,
-  Param,
-  Post,
-  Query,
-  UseGuards,
-} from '@nestjs/common';
+import { Body, Controller, Get, Header, HttpCode, Param, Post, Query, UseGuards } from '@nestjs/common';
 import { eventIdSchema, MAX_SEATS_PER_ORDER } from '@seatlog/booking';
 import { CatalogueRepository } from '@seatlog/booking-database';
 import {
@@ -23,6 +12,7 @@ import { SeatLock } from '@seatlog/seat-lock';
 import { describeSeat } from '@seatlog/seating-plans';
 import { z } from 'zod';
 import { OperatorGuard } from '../http/operator.guard.ts';
+import { requireEvent } from '../http/require-event.ts';
 import { BookingApi } from './booking-api.service.ts';
 import { type HallPart, partsOf } from './hall-parts.ts';
 
@@ -48,9 +38,7 @@ export class BoxOfficeController {
     @Param('eventId', { schema: eventIdSchema }) eventId: string,
     @Query('part', { schema: partSchema }) part: number,
   ): Promise<SeatOffer> {
-    const event = await this.catalogue.readEvent(eventId);
-    if (event === null) throw new NotFoundException(`There is no event ${eventId}.`);
-    const { name: eventName, currency, revision } = event;
+    const { name: eventName, currency, revision } = await requireEvent(this.catalogue, eventId);
     if (this.#hall?.eventId !== eventId || this.#hall.revision !== revision) {
       this.#hall = { eventId, revision, parts: partsOf(await this.catalogue.readSeats(eventId)) };
     }

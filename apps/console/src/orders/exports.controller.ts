@@ -1,24 +1,11 @@
-import {
-  Controller,
-  Get,
-  Header,
-  NotFoundException,
-  Param,
-  Query,
-  type StreamableFile,
-  UseGuards,
-} from '@nestjs/common';
+import { Controller, Get, Header, Param, Query, type StreamableFile, UseGuards } from '@nestjs/common';
 import { eventIdSchema, formatPrice, issueKindOf, orderNumberOf } from '@seatlog/booking';
-import {
-  type CatalogueEvent,
-  CatalogueRepository,
-  type TicketOrder,
-  TicketRepository,
-} from '@seatlog/booking-database';
+import { CatalogueRepository, type TicketOrder, TicketRepository } from '@seatlog/booking-database';
 import type { OrderFigures } from '@seatlog/contracts';
 import { isSimulatedPayment } from '@seatlog/payments';
 import { csvFile, type CsvRow, type DecimalMark, decimalMarkSchema } from '@seatlog/service/csv';
 import { OperatorGuard } from '../http/operator.guard.ts';
+import { requireEvent } from '../http/require-event.ts';
 
 type Figure = keyof OrderFigures;
 
@@ -59,7 +46,7 @@ export class ExportsController {
     @Param('eventId', { schema: eventIdSchema }) eventId: string,
     @Query('decimal', { schema: decimalMarkSchema }) decimal: DecimalMark,
   ): Promise<StreamableFile> {
-    const { timeZone } = await this.#find(eventId);
+    const { timeZone } = await requireEvent(this.catalogue, eventId);
     // Swedish writes times as `2031-03-01 20:00:00`, which spreadsheets read in every language.
     const times = new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'medium' });
     const parts = await this.tickets.ordersWithFigures(eventId);
@@ -75,7 +62,7 @@ export class ExportsController {
     @Param('eventId', { schema: eventIdSchema }) eventId: string,
     @Query('decimal', { schema: decimalMarkSchema }) decimal: DecimalMark,
   ): Promise<StreamableFile> {
-    const { currency } = await this.#find(eventId);
+    const { currency } = await requireEvent(this.catalogue, eventId);
     const totals = await this.tickets.readTotals(eventId);
     const sum = (name: Figure): number => totals.reduce((total, each) => total + each[name], 0);
     const rows = [
@@ -83,12 +70,6 @@ export class ExportsController {
       ['total', sum('orders'), ...cellsOf(sum, currency)],
     ];
     return csvFile(['Channel', 'Confirmed orders', ...FIGURE_COLUMNS], [rows], decimal);
-  }
-
-  async #find(eventId: string): Promise<CatalogueEvent> {
-    const event = await this.catalogue.readEvent(eventId);
-    if (event === null) throw new NotFoundException(`There is no event ${eventId}.`);
-    return event;
   }
 }
 

@@ -13,17 +13,13 @@ import {
   UseGuards,
 } from '@nestjs/common';
 import { eventIdSchema } from '@seatlog/booking';
-import {
-  type CatalogueEvent,
-  CatalogueRepository,
-  OrderRepository,
-  PaymentRepository,
-} from '@seatlog/booking-database';
+import { CatalogueRepository, OrderRepository, PaymentRepository } from '@seatlog/booking-database';
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import type { EventCancellation, StuckPayment } from '@seatlog/contracts';
 import { z } from 'zod';
 import { OperatorGuard } from '../http/operator.guard.ts';
+import { requireEvent } from '../http/require-event.ts';
 
 const orderIdSchema = z.uuid();
 const retrySchema = z.object({ reference: z.string().regex(/^[\x21-\x7e]{1,128}$/) });
@@ -51,7 +47,7 @@ export class MoneyController {
   @Get('sale/:eventId/cancellation')
   @Header('cache-control', 'no-store')
   async cancellation(@Param('eventId', { schema: eventIdSchema }) eventId: string): Promise<EventCancellation> {
-    const event = await this.#find(eventId);
+    const event = await requireEvent(this.catalogue, eventId);
     return {
       cancelledAt: event.cancelledAt?.toISOString() ?? null,
       ...(await this.orders.readCancellation(eventId)),
@@ -99,22 +95,16 @@ export class MoneyController {
     @Param('eventId', { schema: eventIdSchema }) eventId: string,
     @Query('page', { schema: pageSchema }) page: number,
   ): Promise<readonly StuckPayment[]> {
-    await this.#find(eventId);
+    await requireEvent(this.catalogue, eventId);
     return this.payments.readStuckPayments(eventId, page);
   }
 
   @Post('sale/:eventId/refunds/retry')
   @HttpCode(202)
   async retryAll(@Param('eventId', { schema: eventIdSchema }) eventId: string): Promise<{ readonly retried: number }> {
-    await this.#find(eventId);
+    await requireEvent(this.catalogue, eventId);
     const retried = await this.payments.retryRefundsOfEvent(eventId);
     this.logger.info({ eventId, retried }, 'failed refunds retried');
     return { retried };
-  }
-
-  async #find(eventId: string): Promise<CatalogueEvent> {
-    const event = await this.catalogue.readEvent(eventId);
-    if (event === null) throw new NotFoundException(`There is no event ${eventId}.`);
-    return event;
   }
 }
