@@ -1,7 +1,6 @@
-import { hash, timingSafeEqual } from 'node:crypto';
 import { Controller, Get, Headers, HttpCode, Inject, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { BookingProblem } from '@seatlog/booking';
-import { respondWithJson } from '@seatlog/service';
+import { hasBearerSecret, respondWithJson } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { HallSummary } from '@seatlog/contracts';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -77,7 +76,7 @@ export class HallsController {
   @HttpCode(202)
   rebuild(@Req() request: FastifyRequest): object {
     const { CONSOLE_KEY: key } = this.configuration;
-    if (key === undefined || !isBearer(request.headers.authorization, key)) throw new BookingProblem('NOT_FOUND');
+    if (!hasBearerSecret(request.headers.authorization, key)) throw new BookingProblem('NOT_FOUND');
     this.topics.rebuild();
     return {};
   }
@@ -88,9 +87,4 @@ function allowCaching(reply: FastifyReply, lifetime: string): void {
   void reply
     .removeHeader('vary')
     .headers({ 'cache-control': `public, ${lifetime}`, 'access-control-allow-origin': '*' });
-}
-
-function isBearer(authorization = '', key: string): boolean {
-  const [actual, expected] = [authorization, `Bearer ${key}`].map((text) => hash('sha256', text, 'buffer'));
-  return actual !== undefined && expected !== undefined && timingSafeEqual(actual, expected);
 }
