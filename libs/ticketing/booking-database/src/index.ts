@@ -18,7 +18,7 @@ export {
 export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
 export { DatabaseBatches } from './database-batches.ts';
-export { isConflict, isDatabaseTimeout, isTransientDatabaseError } from './database-error.ts';
+export { isConflict, isTransientDatabaseError } from './database-error.ts';
 export { GroupProgress, listPartitions, type Offsets } from './group-progress.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
@@ -26,7 +26,7 @@ export { migrate, MigrationError, readMigrations } from './migrate.ts';
 export { PastEvents } from './past-events.ts';
 export { type ConsumerIdentity, DatabaseProgress, workersOf } from './positions/database-progress.ts';
 export { countDeleted, countRecords, type Gap, hasLostRecords, type TopicLog } from './positions/gaps.ts';
-export { type LogLoss, PositionRepository, type Repositories } from './positions/position-repository.ts';
+export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
 export { databaseConsumers, skipMissingRecords } from './positions/skip-records.ts';
 export { type Store, StoredPosition } from './positions/stored-position.ts';
 export { databaseHandlerOptions, StoredPositions } from './positions/stored-positions.ts';
@@ -40,14 +40,10 @@ export {
   ticketingTopics,
 } from './provisioning.ts';
 export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './statements/after-log-loss.ts';
-export {
-  type DefinitionOutcome,
-  applyEventDefinitions,
-  MAX_CURRENT_EVENTS,
-} from './statements/apply-event-definitions.ts';
+export { type DefinitionOutcome, applyEventDefinitions } from './statements/apply-event-definitions.ts';
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
-export type { EventAudit, ReservationRecord } from './statements/audit-event.ts';
-export { compareSchedules, describeMove, type Schedule, scheduleOf } from './statements/event-moves.ts';
+export type { ReservationRecord } from './statements/audit-event.ts';
+export { compareSchedules, type Schedule, scheduleOf } from './statements/event-moves.ts';
 export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/outbox.ts';
 export type { ClaimedPayment, DuePayment, SettledPayment } from './statements/payments.ts';
 export type { CancellationProgress, StoredPayment } from './statements/read-money.ts';
@@ -56,7 +52,6 @@ export {
   type CatalogueEvent,
   type CatalogueSeat,
   countSeats,
-  findSeats,
   type LiveReservation,
   readEvent,
   readEvents,
@@ -68,12 +63,7 @@ export {
 } from './statements/read-catalogue.ts';
 export type { OrderState } from './statements/read-order.ts';
 export type { ReservationTimes } from './statements/read-order-times.ts';
-export {
-  type DeadLetter,
-  readDeadLetters,
-  resolveDeadLetters,
-  type ResolvedDeadLetters,
-} from './statements/dead-letters.ts';
+export { type DeadLetter, readDeadLetters, resolveDeadLetters } from './statements/dead-letters.ts';
 export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
 export { recordRefunds } from './statements/record-refunds.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './statements/seed-event.ts';

@@ -2,21 +2,8 @@
  * Rules for reserving seats: ids, events and their topics, decisions of the worker, status tokens and HTTP problems.
  * Pure: no I/O, clock or randomness. Times are in milliseconds since the epoch.
  */
-export {
-  DEFAULT_SEATS_PER_ORDER,
-  MAX_IDEMPOTENCY_KEY_LENGTH,
-  MAX_SEATS_PER_ORDER,
-  MAX_USER_ID_LENGTH,
-} from './limits.ts';
-export {
-  eventIdOf,
-  eventIdSchema,
-  formatSeatId,
-  seatIdSchema,
-  seatLabelOf,
-  sectionOf,
-  type SeatPlace,
-} from './seat-id.ts';
+export { DEFAULT_SEATS_PER_ORDER, MAX_IDEMPOTENCY_KEY_LENGTH, MAX_SEATS_PER_ORDER } from './limits.ts';
+export { eventIdOf, eventIdSchema, formatSeatId, seatIdSchema, seatLabelOf, sectionOf } from './seat-id.ts';
 export { featuredEventsField, featuredFirst } from './featured-events.ts';
 export { refundProblem, saleProblem, type EventTimes } from './event-times.ts';
 export {
@@ -31,15 +18,10 @@ export {
   type Money,
 } from './money.ts';
 export {
-  orderSeatSchema,
   refundRequestedSchema,
-  reservationCancelledSchema,
-  reservationCreatedSchema,
-  reservationEventSchema,
   userIdSchema,
   type OrderSeat,
   type RefundRequested,
-  type ReservationCancelled,
   type ReservationCreated,
   type ReservationEvent,
 } from './reservation-events.ts';
@@ -57,7 +39,6 @@ export {
   type RefundAtProvider,
   refundedAmount,
   refundRequestOf,
-  type RefundState,
   refundStateOf,
   refundStates,
   repaidAmount,
@@ -83,38 +64,23 @@ export {
   waitingRoom,
 } from './topics.ts';
 export { partitionKey, partitionKeyTypes, type PartitionKeyType } from './partition-key.ts';
-export {
-  orderIdOf,
-  refundIdOf,
-  requestFingerprint,
-  reservationIdOf,
-  type RequestIdentity,
-  paymentMessageIdOf,
-} from './identifiers.ts';
+export { orderIdOf, refundIdOf, requestFingerprint, reservationIdOf, paymentMessageIdOf } from './identifiers.ts';
 export {
   hasFailed,
   isLive,
   openedOrder,
   orderStatuses,
   reservationStatuses,
-  type CancellationReason,
   type EndReason,
   type OrderStatus,
-  type RejectionReason,
   type ReservationStatus,
   type ShopCancellationReason,
   type StoredOrder,
   type StoredReservation,
 } from './reservation-state.ts';
-export { decide, type Decision, type IgnoreReason, type StoredFacts } from './decision.ts';
-export {
-  ReservationLedger,
-  type EventSource,
-  type LedgerChanges,
-  type RecordedReservation,
-  type StoredState,
-} from './reservation-ledger.ts';
-export type { ReservedSeat, SeatOwner, SeatUpdate } from './seat-update.ts';
+export type { Decision } from './decision.ts';
+export { ReservationLedger, type EventSource, type LedgerChanges, type StoredState } from './reservation-ledger.ts';
+export type { ReservedSeat, SeatUpdate } from './seat-update.ts';
 export {
   admissionCount,
   CROWD_WINDOW_MS,
@@ -129,7 +95,6 @@ export {
   applyQueueRecord,
   MAX_PLACES,
   MAX_QUEUE_AGE_MS,
-  NO_SHOW_MS,
   type Queue,
   ROUND_MS,
   SHOPPING_MS,
@@ -152,11 +117,5 @@ export { orderNumberOf, signTicketCode, verifyTicketCode } from './ticket-code.t
 export { signSession, verifySession } from './session.ts';
 export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecrets } from './signature.ts';
 export { signStatusToken, MAX_TOKEN_LENGTH, readStatusToken, verifyStatusToken } from './status-token.ts';
-export {
-  BookingProblem,
-  problems,
-  type ProblemCode,
-  type ProblemDefinition,
-  type ProblemDocument,
-} from './problems.ts';
+export { BookingProblem, problems, type ProblemCode, type ProblemDefinition } from './problems.ts';
 export { type Acceptance, decodeAcceptance, encodeAcceptance } from './acceptance.ts';

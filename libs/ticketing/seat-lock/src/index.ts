@@ -2,31 +2,15 @@
  * Seat locks in Redis, with one Lua script per transition. Redis is only a filter: the database decides who gets a
  * seat.
  */
-export { SeatLock, type SeatLockOptions } from './seat-lock.ts';
-export { followHolds, type FollowHoldsOptions, type HoldUpdate } from './follow-holds.ts';
-export { COMMAND_TIMEOUT_MS, connectRedis, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
+export { SeatLock } from './seat-lock.ts';
+export { followHolds, type HoldUpdate } from './follow-holds.ts';
+export { connectRedis, type RedisClient } from './redis-connection.ts';
 export { CheckoutStore } from './checkout-store.ts';
 export { forgetEvents } from './forget-events.ts';
 export { type LinkRequest, LinkRequests } from './link-requests.ts';
 export { MailCounts, type MailLimit } from './mail-counts.ts';
 export { PendingContacts } from './pending-contacts.ts';
-export { SeatLockError, type SeatLockErrorCode } from './seat-lock-error.ts';
+export { SeatLockError } from './seat-lock-error.ts';
 export { SentMails } from './sent-mails.ts';
 export type { SeatState } from './seat-value.ts';
-export type {
-  AcquireRequest,
-  AcquireResult,
-  Attempt,
-  BasketContents,
-  BasketRequest,
-  BasketResult,
-  ExtensionResult,
-  Hold,
-  LimitedHolder,
-  OverLimit,
-  Prices,
-  ReconcileReport,
-  SeatUpdateResult,
-  SoldSeat,
-  TakenSeat,
-} from './types.ts';
+export type { AcquireRequest, AcquireResult, Attempt, LimitedHolder, OverLimit, Prices, TakenSeat } from './types.ts';

@@ -1,11 +1,5 @@
 /** The client and the behaviour of the simulated buyers in load tests, the smoke sale and the demo. */
-export {
-  BookingApi,
-  type BookingApiOptions,
-  type Card,
-  isBankWorking,
-  type ReservationRequest,
-} from './booking-api.ts';
+export { BookingApi, type Card, isBankWorking } from './booking-api.ts';
 export {
   Buyer,
   createSession,
@@ -17,9 +11,9 @@ export {
   type PurchaseResult,
   sessionIdOf,
 } from './buyer.ts';
-export { chooseSeats, type ListedRow } from './choose-seats.ts';
+export type { ListedRow } from './choose-seats.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
-export { type Habits, Visit, type VisitEnd, type Wish, wishOf } from './visit.ts';
+export { type Habits, Visit, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
 export { type QueueVisit, retryTransient, takePlace, waitForTurn } from './wait-for-turn.ts';
