@@ -2,18 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CatalogueRepository, parkedKeyOf } from '@seatlog/booking-database';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  apiFixture,
-  EVENT,
-  get,
-  PRICE,
-  reserve,
-  seat,
-  seats,
-  until,
-  withApi,
-  type ApiFixture,
-} from '../testing/api-fixture.ts';
+import { apiFixture, EVENT, get, PRICE, reserve, seat, seats, until, type ApiFixture } from '../testing/api-fixture.ts';
 import { SeatListService } from './seat-list.service.ts';
 
 const SEATS = `/events/${EVENT}/seats`;
@@ -76,22 +65,22 @@ describe('events and seats', () => {
   });
 
   it('GET /events/:id/seats lists adjacent seats of the same price together', async () => {
-    await withApi({}, async ({ app, catalogue, repository }) => {
-      const prices = new Map([[3, 9500]]);
-      repository.seats = seats.flatMap((each) =>
-        each.number === 6 ? [] : { ...each, price: prices.get(each.number) ?? PRICE },
-      );
-      repository.events = repository.events.map((event) => ({ ...event, revision: 2 }));
-      await catalogue.refresh();
-      expect((await get(app, SEATS)).body).toMatchObject({
-        eventId: EVENT,
-        rows: [
-          { section: 'A', row: '1', price: PRICE, from: 1, states: '..' },
-          { section: 'A', row: '1', price: 9500, from: 3, states: '.' },
-          { section: 'A', row: '1', price: PRICE, from: 4, states: '..' },
-          { section: 'A', row: '1', price: PRICE, from: 7, states: '....' },
-        ],
-      });
+    await using api = await apiFixture();
+    const { app, catalogue, repository } = api;
+    const prices = new Map([[3, 9500]]);
+    repository.seats = seats.flatMap((each) =>
+      each.number === 6 ? [] : { ...each, price: prices.get(each.number) ?? PRICE },
+    );
+    repository.events = repository.events.map((event) => ({ ...event, revision: 2 }));
+    await catalogue.refresh();
+    expect((await get(app, SEATS)).body).toMatchObject({
+      eventId: EVENT,
+      rows: [
+        { section: 'A', row: '1', price: PRICE, from: 1, states: '..' },
+        { section: 'A', row: '1', price: 9500, from: 3, states: '.' },
+        { section: 'A', row: '1', price: PRICE, from: 4, states: '..' },
+        { section: 'A', row: '1', price: PRICE, from: 7, states: '....' },
+      ],
     });
   });
 
@@ -122,37 +111,36 @@ describe('events and seats', () => {
   });
 
   it('uses one source if the other is unavailable, and reports this', async () => {
-    await withApi({}, async (cutOff) => {
-      const { app, repository, seatLock } = cutOff;
-      await reserve(app, { seats: [seat(2)] });
-      repository.failure = new Error('unavailable');
-      expect(await statesOf(app)).toEqual({
-        sources: { database: false, seatLock: true },
-        states: '.h.',
-      });
-      await seatLock.close();
-      const neither = await get(app, SEATS);
-      expect(neither).toMatchObject({ status: 503, body: { code: 'STATUS_UNAVAILABLE' } });
-      repository.failure = null;
-      repository.sold = [{ seatId: seat(3), orderId: 'o', reservationId: 'r', epoch: 1 }];
-      expect(await statesOf(app)).toEqual({
-        sources: { database: true, seatLock: false },
-        states: '..s',
-      });
+    await using cutOff = await apiFixture();
+    const { app, repository, seatLock } = cutOff;
+    await reserve(app, { seats: [seat(2)] });
+    repository.failure = new Error('unavailable');
+    expect(await statesOf(app)).toEqual({
+      sources: { database: false, seatLock: true },
+      states: '.h.',
+    });
+    await seatLock.close();
+    const neither = await get(app, SEATS);
+    expect(neither).toMatchObject({ status: 503, body: { code: 'STATUS_UNAVAILABLE' } });
+    repository.failure = null;
+    repository.sold = [{ seatId: seat(3), orderId: 'o', reservationId: 'r', epoch: 1 }];
+    expect(await statesOf(app)).toEqual({
+      sources: { database: true, seatLock: false },
+      states: '..s',
     });
   });
 
   it('builds the list only once for concurrent requests', async () => {
-    await withApi({ seatListCacheMs: 0 }, async ({ app, repository, gates }) => {
-      let proceed = () => {};
-      const sold = new Promise<[]>((resolve) => (proceed = () => resolve([])));
-      const read = vi.spyOn(repository, 'readLiveReservations').mockReturnValue(sold);
-      const requests = Array.from({ length: 20 }, () => get(app, SEATS));
-      await until(() => gates.reads.inFlight === 20);
-      proceed();
-      for (const response of await Promise.all(requests)) expect(response.status).toBe(200);
-      expect(read).toHaveBeenCalledOnce();
-    });
+    await using api = await apiFixture({ seatListCacheMs: 0 });
+    const { app, repository, gates } = api;
+    let proceed = () => {};
+    const sold = new Promise<[]>((resolve) => (proceed = () => resolve([])));
+    const read = vi.spyOn(repository, 'readLiveReservations').mockReturnValue(sold);
+    const requests = Array.from({ length: 20 }, () => get(app, SEATS));
+    await until(() => gates.reads.inFlight === 20);
+    proceed();
+    for (const response of await Promise.all(requests)) expect(response.status).toBe(200);
+    expect(read).toHaveBeenCalledOnce();
   });
 
   it.each([

@@ -9,7 +9,6 @@ import {
   seat,
   TOKEN_SECRET,
   until,
-  withApi,
   type TestResponse,
   type ApiFixture,
 } from '../testing/api-fixture.ts';
@@ -174,29 +173,27 @@ describe('POST /events/:id/reservations', () => {
   });
 
   it('T2: a declined card does not release what another request of the same buyer may have written', async () => {
-    await withApi({ leaseMs: 50 }, async (shortLease) => {
-      shortLease.publisher.outcomes.push('unknown-but-written');
-      const first = await reserve(shortLease.app);
-      expect(first.body['code']).toBe('RESERVATION_UNKNOWN');
-      const other = { key: 'key-2', cardToken: 'tok_declined' };
-      await until(async () => (await reserve(shortLease.app, other)).body['code'] !== 'IDEMPOTENCY_IN_FLIGHT');
-      expect((await reserve(shortLease.app, other)).body['code']).toBe('RESERVATION_UNKNOWN');
-      expect((await reserve(shortLease.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
-      await until(async () => (await reserve(shortLease.app)).status === 202);
-      expect((await reserve(shortLease.app)).body['reservationId']).toBe(first.body['reservationId']);
-    });
+    await using shortLease = await apiFixture({ leaseMs: 50 });
+    shortLease.publisher.outcomes.push('unknown-but-written');
+    const first = await reserve(shortLease.app);
+    expect(first.body['code']).toBe('RESERVATION_UNKNOWN');
+    const other = { key: 'key-2', cardToken: 'tok_declined' };
+    await until(async () => (await reserve(shortLease.app, other)).body['code'] !== 'IDEMPOTENCY_IN_FLIGHT');
+    expect((await reserve(shortLease.app, other)).body['code']).toBe('RESERVATION_UNKNOWN');
+    expect((await reserve(shortLease.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
+    await until(async () => (await reserve(shortLease.app)).status === 202);
+    expect((await reserve(shortLease.app)).body['reservationId']).toBe(first.body['reservationId']);
   });
 
   it('F64: after a crash of the API, the seat is free when the TTL expires, and a retry with the same key succeeds', async () => {
-    await withApi({ lockTtlMs: 60, leaseMs: 50 }, async (shortLock) => {
-      shortLock.publisher.hold = new Promise(() => {});
-      void reserve(shortLock.app);
-      await until(() => shortLock.publisher.calls === 1);
-      shortLock.publisher.hold = Promise.resolve();
-      await until(async () => (await shortLock.seatLock.readSeats([seat(1)]))[0]?.state === 'FREE');
-      expect((await reserve(shortLock.app)).status).toBe(202);
-      expect(shortLock.publisher.written).toHaveLength(1);
-    });
+    await using shortLock = await apiFixture({ lockTtlMs: 60, leaseMs: 50 });
+    shortLock.publisher.hold = new Promise(() => {});
+    void reserve(shortLock.app);
+    await until(() => shortLock.publisher.calls === 1);
+    shortLock.publisher.hold = Promise.resolve();
+    await until(async () => (await shortLock.seatLock.readSeats([seat(1)]))[0]?.state === 'FREE');
+    expect((await reserve(shortLock.app)).status).toBe(202);
+    expect(shortLock.publisher.written).toHaveLength(1);
   });
 
   it('F60: sells nothing while the seats are not loaded in Redis, and triggers loading them', async () => {
@@ -227,12 +224,11 @@ describe('POST /events/:id/reservations', () => {
   });
 
   it('F62: responds 503 with Retry-After while Redis is unavailable', async () => {
-    await withApi({}, async (cutOff) => {
-      await cutOff.seatLock.close();
-      const response = await reserve(cutOff.app);
-      expect(response).toMatchObject({ status: 503, body: { code: 'SEAT_LOCK_UNAVAILABLE' } });
-      expect(response.headers['retry-after']).toBeDefined();
-    });
+    await using cutOff = await apiFixture();
+    await cutOff.seatLock.close();
+    const response = await reserve(cutOff.app);
+    expect(response).toMatchObject({ status: 503, body: { code: 'SEAT_LOCK_UNAVAILABLE' } });
+    expect(response.headers['retry-after']).toBeDefined();
   });
 
   it('returns the same reservation for a retry if the response could not be stored', async () => {

@@ -3,10 +3,10 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import {
+  apiFixture,
   EVENT,
   sessionHeader,
   until,
-  withApi,
   type ApiFixture,
   type ApiFixtureOptions,
 } from '../testing/api-fixture.ts';
@@ -29,14 +29,13 @@ describe.skipIf(process.platform !== 'linux')('HTTP server with several sockets'
     work: (port: number, fixture: ApiFixture) => Promise<void>,
     options: ApiFixtureOptions = {},
   ): Promise<void> {
-    await withApi(options, async (fixture) => {
-      await fixture.app.listen(0, HOST);
-      try {
-        await work((fixture.app.getHttpServer().address() as AddressInfo).port, fixture);
-      } finally {
-        for (const socket of sockets.splice(0)) socket.destroy();
-      }
-    });
+    await using fixture = await apiFixture(options);
+    await fixture.app.listen(0, HOST);
+    try {
+      await work((fixture.app.getHttpServer().address() as AddressInfo).port, fixture);
+    } finally {
+      for (const socket of sockets.splice(0)) socket.destroy();
+    }
   }
 
   async function statusOn(socket: Socket): Promise<string> {
@@ -114,9 +113,8 @@ describe.skipIf(process.platform !== 'linux')('HTTP server with several sockets'
 
   it('rejects a port that is in use, even if the other process shares it', async () => {
     await withServer(async (port) => {
-      await withApi({}, async (second) => {
-        await expect(second.app.listen(port, HOST)).rejects.toMatchObject({ code: 'EADDRINUSE' });
-      });
+      await using second = await apiFixture();
+      await expect(second.app.listen(port, HOST)).rejects.toMatchObject({ code: 'EADDRINUSE' });
     });
   });
 });

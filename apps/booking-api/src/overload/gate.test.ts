@@ -1,6 +1,6 @@
 import type { BookingProblem } from '@seatlog/booking';
 import { describe, expect, it, vi } from 'vitest';
-import { EVENT, get, reserve, seat, until, withApi } from '../testing/api-fixture.ts';
+import { apiFixture, EVENT, get, reserve, seat, until } from '../testing/api-fixture.ts';
 import { Gate } from './gate.ts';
 import { BacklogEstimator } from './backlog-estimator.ts';
 
@@ -118,79 +118,76 @@ describe('backlog estimate', () => {
 
 describe('admission over HTTP', () => {
   it('F70: responds 503 immediately above the limit without locking seats, and recovers below it', async () => {
-    await withApi({ maxReservations: 2 }, async (fixture) => {
-      let proceed = () => {};
-      fixture.publisher.hold = new Promise((resolve) => (proceed = resolve));
-      const served = [1, 2].map((number) => reserve(fixture.app, { seats: [seat(number)], key: `k${number}` }));
-      await until(() => fixture.publisher.calls === 2);
-      const rejected = await reserve(fixture.app, { seats: [seat(3)], key: 'k3' });
-      expect(rejected).toMatchObject({
-        status: 503,
-        body: { code: 'OVERLOADED' },
-        headers: { 'retry-after': '1' },
-      });
-      expect((await fixture.seatLock.readSeats([seat(3)]))[0]?.state).toBe('FREE');
-      // Reads have their own limit.
-      expect((await get(fixture.app, `/events/${EVENT}/seats`)).status).toBe(200);
-      proceed();
-      expect((await Promise.all(served)).map((response) => response.status)).toEqual([202, 202]);
-      await until(() => fixture.gates.reservations.inFlight === 0);
-      expect((await reserve(fixture.app, { seats: [seat(3)], key: 'k3' })).status).toBe(202);
-      const metrics = (await fixture.app.inject({ method: 'GET', url: '/metrics' })).body;
-      expect(metrics).toContain('booking_reservation_requests_total{outcome="OVERLOADED",service="booking-api"} 1');
-      expect(metrics).toContain('booking_reservation_requests_total{outcome="accepted",service="booking-api"} 3');
-      expect(metrics).toContain('booking_reservations_under_way{service="booking-api"} 0');
-      expect(metrics).toContain('booking_reads_under_way{service="booking-api"} 0');
+    await using fixture = await apiFixture({ maxReservations: 2 });
+    let proceed = () => {};
+    fixture.publisher.hold = new Promise((resolve) => (proceed = resolve));
+    const served = [1, 2].map((number) => reserve(fixture.app, { seats: [seat(number)], key: `k${number}` }));
+    await until(() => fixture.publisher.calls === 2);
+    const rejected = await reserve(fixture.app, { seats: [seat(3)], key: 'k3' });
+    expect(rejected).toMatchObject({
+      status: 503,
+      body: { code: 'OVERLOADED' },
+      headers: { 'retry-after': '1' },
     });
+    expect((await fixture.seatLock.readSeats([seat(3)]))[0]?.state).toBe('FREE');
+    // Reads have their own limit.
+    expect((await get(fixture.app, `/events/${EVENT}/seats`)).status).toBe(200);
+    proceed();
+    expect((await Promise.all(served)).map((response) => response.status)).toEqual([202, 202]);
+    await until(() => fixture.gates.reservations.inFlight === 0);
+    expect((await reserve(fixture.app, { seats: [seat(3)], key: 'k3' })).status).toBe(202);
+    const metrics = (await fixture.app.inject({ method: 'GET', url: '/metrics' })).body;
+    expect(metrics).toContain('booking_reservation_requests_total{outcome="OVERLOADED",service="booking-api"} 1');
+    expect(metrics).toContain('booking_reservation_requests_total{outcome="accepted",service="booking-api"} 3');
+    expect(metrics).toContain('booking_reservations_under_way{service="booking-api"} 0');
+    expect(metrics).toContain('booking_reads_under_way{service="booking-api"} 0');
   });
 
   it('F70: rejects reservations while the worker is too far behind', async () => {
-    await withApi({ estimatedDrainMs: () => 60_000 }, async (fixture) => {
-      expect(await reserve(fixture.app)).toMatchObject({ status: 503, headers: { 'retry-after': '30' } });
-    });
+    await using fixture = await apiFixture({ estimatedDrainMs: () => 60_000 });
+    expect(await reserve(fixture.app)).toMatchObject({ status: 503, headers: { 'retry-after': '30' } });
   });
 
   it('F71: while draining, is not ready and rejects reservations, but completes those in flight', async () => {
-    await withApi({}, async (fixture) => {
-      let proceed = () => {};
-      fixture.publisher.hold = new Promise((resolve) => (proceed = resolve));
-      const inFlight = reserve(fixture.app);
-      await until(() => fixture.publisher.calls === 1);
-      expect((await get(fixture.app, '/health/ready')).status).toBe(200);
-      fixture.health.startDraining();
-      expect(await get(fixture.app, '/health/ready')).toMatchObject({
-        status: 503,
-        body: { status: 'draining' },
-      });
-      expect((await get(fixture.app, '/health/live')).status).toBe(200);
-      expect(await reserve(fixture.app, { key: 'k2' })).toMatchObject({
-        status: 503,
-        body: { code: 'SHUTTING_DOWN' },
-        headers: { connection: 'close' },
-      });
-      proceed();
-      expect(await inFlight).toMatchObject({ status: 202, headers: { connection: 'close' } });
+    await using fixture = await apiFixture();
+    let proceed = () => {};
+    fixture.publisher.hold = new Promise((resolve) => (proceed = resolve));
+    const inFlight = reserve(fixture.app);
+    await until(() => fixture.publisher.calls === 1);
+    expect((await get(fixture.app, '/health/ready')).status).toBe(200);
+    fixture.health.startDraining();
+    expect(await get(fixture.app, '/health/ready')).toMatchObject({
+      status: 503,
+      body: { status: 'draining' },
     });
+    expect((await get(fixture.app, '/health/live')).status).toBe(200);
+    expect(await reserve(fixture.app, { key: 'k2' })).toMatchObject({
+      status: 503,
+      body: { code: 'SHUTTING_DOWN' },
+      headers: { connection: 'close' },
+    });
+    proceed();
+    expect(await inFlight).toMatchObject({ status: 202, headers: { connection: 'close' } });
   });
 });
 
 it('F70: compares the seats less often while orders wait for a slot, unless Redis has lost them', async () => {
-  await withApi({}, async ({ gates, catalogue, redis, seatLock }) => {
-    const now = performance.now.bind(performance);
-    let aheadMs = 0;
-    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
-    const waiting = vi.spyOn(gates.reservations, 'waiting', 'get');
-    const reconcile = vi.spyOn(seatLock, 'reconcile');
-    const comparesAfter = async (minutes: number) => {
-      reconcile.mockClear();
-      aheadMs += minutes * 60_000;
-      await catalogue.refresh();
-      return reconcile.mock.calls.length > 0;
-    };
-    expect(await comparesAfter(1)).toBe(true);
-    waiting.mockReturnValue(1);
-    expect([await comparesAfter(2), await comparesAfter(2)]).toEqual([false, true]);
-    await redis.flushdb();
-    expect(await comparesAfter(0)).toBe(true);
-  });
+  await using api = await apiFixture();
+  const { gates, catalogue, redis, seatLock } = api;
+  const now = performance.now.bind(performance);
+  let aheadMs = 0;
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
+  const waiting = vi.spyOn(gates.reservations, 'waiting', 'get');
+  const reconcile = vi.spyOn(seatLock, 'reconcile');
+  const comparesAfter = async (minutes: number) => {
+    reconcile.mockClear();
+    aheadMs += minutes * 60_000;
+    await catalogue.refresh();
+    return reconcile.mock.calls.length > 0;
+  };
+  expect(await comparesAfter(1)).toBe(true);
+  waiting.mockReturnValue(1);
+  expect([await comparesAfter(2), await comparesAfter(2)]).toEqual([false, true]);
+  await redis.flushdb();
+  expect(await comparesAfter(0)).toBe(true);
 });

@@ -3,12 +3,12 @@ import type { IncomingMessage } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import {
+  apiFixture,
   EVENT,
   get,
   reserve,
   seat,
   sessionHeader,
-  withApi,
   type ApiFixture,
   type ApiFixtureOptions,
 } from '../testing/api-fixture.ts';
@@ -28,25 +28,24 @@ describe('admission of requests over sockets', () => {
     options: ApiFixtureOptions,
     work: (fixture: ApiFixture, connections: Connections) => Promise<void>,
   ): Promise<void> {
-    await withApi(options, async (fixture) => {
-      const requests: IncomingMessage[] = [];
-      const sockets: Socket[] = [];
-      const server = fixture.app.getHttpServer();
-      server.prependListener('request', (request: IncomingMessage) => requests.push(request));
-      await fixture.app.listen(0, HOST);
-      const { port } = server.address() as AddressInfo;
-      const send = (text: string): Socket => {
-        const socket = connect(port, HOST, () => socket.write(text));
-        socket.on('error', () => undefined);
-        sockets.push(socket);
-        return socket;
-      };
-      try {
-        await work(fixture, { requests, send });
-      } finally {
-        for (const socket of sockets) socket.destroy();
-      }
-    });
+    await using fixture = await apiFixture(options);
+    const requests: IncomingMessage[] = [];
+    const sockets: Socket[] = [];
+    const server = fixture.app.getHttpServer();
+    server.prependListener('request', (request: IncomingMessage) => requests.push(request));
+    await fixture.app.listen(0, HOST);
+    const { port } = server.address() as AddressInfo;
+    const send = (text: string): Socket => {
+      const socket = connect(port, HOST, () => socket.write(text));
+      socket.on('error', () => undefined);
+      sockets.push(socket);
+      return socket;
+    };
+    try {
+      await work(fixture, { requests, send });
+    } finally {
+      for (const socket of sockets) socket.destroy();
+    }
   }
 
   it('releases the slots of disconnected clients when their requests are complete', async () => {
@@ -161,27 +160,26 @@ describe('admission of requests over sockets', () => {
   });
 
   it('is not ready while its gate is full and no request finishes', async () => {
-    await withApi({ maxReservations: 1, stuckAfterMs: 0 }, async (fixture) => {
-      const publishing = Promise.withResolvers<void>();
-      fixture.publisher.hold = publishing.promise;
-      expect((await get(fixture.app, '/health/ready')).status).toBe(200);
-      const reserving = reserve(fixture.app);
-      await expect.poll(() => fixture.publisher.calls).toBe(1);
-      await expect
-        .poll(() => get(fixture.app, '/health/ready'))
-        .toMatchObject({
-          status: 503,
-          body: {
-            checks: {
-              'reservation admission': { status: 'down', detail: expect.stringContaining('all 1 slots') },
-              'read admission': { status: 'up' },
-            },
+    await using fixture = await apiFixture({ maxReservations: 1, stuckAfterMs: 0 });
+    const publishing = Promise.withResolvers<void>();
+    fixture.publisher.hold = publishing.promise;
+    expect((await get(fixture.app, '/health/ready')).status).toBe(200);
+    const reserving = reserve(fixture.app);
+    await expect.poll(() => fixture.publisher.calls).toBe(1);
+    await expect
+      .poll(() => get(fixture.app, '/health/ready'))
+      .toMatchObject({
+        status: 503,
+        body: {
+          checks: {
+            'reservation admission': { status: 'down', detail: expect.stringContaining('all 1 slots') },
+            'read admission': { status: 'up' },
           },
-        });
-      publishing.resolve();
-      expect((await reserving).status).toBe(202);
-      expect((await get(fixture.app, '/health/ready')).status).toBe(200);
-    });
+        },
+      });
+    publishing.resolve();
+    expect((await reserving).status).toBe(202);
+    expect((await get(fixture.app, '/health/ready')).status).toBe(200);
   });
 });
 

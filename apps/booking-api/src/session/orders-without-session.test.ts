@@ -2,7 +2,7 @@ import { exec } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { apiFixture, EVENT, reserve, seat, withApi, type ApiFixture } from '../testing/api-fixture.ts';
+import { apiFixture, EVENT, reserve, seat, type ApiFixture } from '../testing/api-fixture.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
 
@@ -82,23 +82,22 @@ describe('orders without a session', () => {
   });
 
   it('count towards the limits per card and address', async () => {
-    await withApi({ holdLimits: { MAX_SEATS_PER_CARD: 1, MAX_HELD_SEATS_PER_ADDRESS: 1 } }, async (limited) => {
-      const { app, publisher, payments } = limited;
-      publisher.outcomes.push('unknown');
-      await reserve(app, noSession);
-      const next = { ...noSession, userId: 'bob', key: 'key-2', seats: [seat(2)] };
-      expect((await reserve(app, next)).body).toMatchObject({ code: 'PURCHASE_LIMIT_REACHED', holder: 'card' });
-      // Above the limit of the address, the card is checked before seats are locked.
-      expect((await reserve(app, { ...next, cardToken: 'tok_other' })).status).toBe(202);
-      const checked = payments.authorized.filter(({ cardToken }) => cardToken === 'tok_other');
-      expect(checked).toEqual([checked[0], checked[0]]);
-    });
+    await using limited = await apiFixture({ holdLimits: { MAX_SEATS_PER_CARD: 1, MAX_HELD_SEATS_PER_ADDRESS: 1 } });
+    const { app, publisher, payments } = limited;
+    publisher.outcomes.push('unknown');
+    await reserve(app, noSession);
+    const next = { ...noSession, userId: 'bob', key: 'key-2', seats: [seat(2)] };
+    expect((await reserve(app, next)).body).toMatchObject({ code: 'PURCHASE_LIMIT_REACHED', holder: 'card' });
+    // Above the limit of the address, the card is checked before seats are locked.
+    expect((await reserve(app, { ...next, cardToken: 'tok_other' })).status).toBe(202);
+    const checked = payments.authorized.filter(({ cardToken }) => cardToken === 'tok_other');
+    expect(checked).toEqual([checked[0], checked[0]]);
   });
 
   it('are refused with REQUIRE_SESSION', async () => {
-    await withApi({ configuration: { REQUIRE_SESSION: true } }, async ({ app }) => {
-      expect(await reserve(app, noSession)).toMatchObject({ status: 401, body: { code: 'SESSION_REQUIRED' } });
-      expect((await reserve(app)).status).toBe(202);
-    });
+    await using api = await apiFixture({ configuration: { REQUIRE_SESSION: true } });
+    const { app } = api;
+    expect(await reserve(app, noSession)).toMatchObject({ status: 401, body: { code: 'SESSION_REQUIRED' } });
+    expect((await reserve(app)).status).toBe(202);
   });
 });

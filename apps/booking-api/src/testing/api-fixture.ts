@@ -337,19 +337,6 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
   };
 }
 
-/** Starts a separate API for one test. */
-export async function withApi(
-  options: ApiFixtureOptions,
-  scenario: (fixture: ApiFixture) => Promise<void>,
-): Promise<void> {
-  const fixture = await apiFixture(options);
-  try {
-    await scenario(fixture);
-  } finally {
-    await fixture[Symbol.asyncDispose]();
-  }
-}
-
 /** Returns a request header with the session of a buyer. The same name has the same session. */
 export function sessionHeader(buyer: string): { readonly authorization: string } {
   const sessionId = hash('sha256', buyer, 'base64url').slice(0, 22);
