@@ -1,19 +1,7 @@
 import { apis, batchesIn, decodeRecords, ErrorCode } from '@seatlog/kafka-protocol';
 import { MemoryFileSystem } from '@seatlog/runtime/testing';
-import { afterEach, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker, type TestBrokerOptions, until } from './testing/test-broker.ts';
-
-const running: TestBroker[] = [];
-
-afterEach(async () => {
-  for (const broker of running.splice(0)) await broker[Symbol.asyncDispose]();
-});
-
-async function start(options: TestBrokerOptions = {}): Promise<TestBroker> {
-  const broker = await startTestBroker(options);
-  running.push(broker);
-  return broker;
-}
+import { describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker, type TestBroker, until } from './testing/test-broker.ts';
 
 async function append(broker: TestBroker, topic: string, value: string, partition = 0) {
   const client = await broker.connect();
@@ -37,14 +25,14 @@ const partitionOf = (broker: TestBroker, topic: string) => broker.broker.service
 
 describe('a restarted broker', () => {
   it('keeps its records, its high watermark and its topics, and leads in a later epoch', async () => {
-    const first = await start();
+    await using first = await startTestBroker();
     await first.createTopic('kept', { 'retention.ms': '123456789' });
     await append(first, 'kept', 'a');
     await append(first, 'kept', 'b');
     const epoch = partitionOf(first, 'kept')?.leaderEpoch ?? -1;
     await first.broker.stop();
 
-    const second = await start({ fileSystem: first.fileSystem });
+    await using second = await startTestBroker({ fileSystem: first.fileSystem });
     const partition = partitionOf(second, 'kept');
     expect(await readAll(second, 'kept')).toEqual(['a', 'b']);
     expect(partition?.highWatermark).toBe(2);
@@ -55,26 +43,25 @@ describe('a restarted broker', () => {
   });
 
   it('F1: serves acknowledged records after a kill', async () => {
-    const first = await start();
+    const first = await startTestBroker();
     await first.createTopic('killed');
     await append(first, 'killed', 'a');
     await append(first, 'killed', 'b');
     const disk = first.fileSystem;
     disk.crash({ type: 'process' });
     first.broker.abandon();
-    running.splice(0);
-    const second = await start({ fileSystem: disk });
+    await using second = await startTestBroker({ fileSystem: disk });
     expect(await readAll(second, 'killed')).toEqual(['a', 'b']);
     expect((await append(second, 'killed', 'c'))?.baseOffset).toBe(2);
   });
 
   it('quarantines a directory that belongs to no topic, and serves the others', async () => {
-    const first = await start();
+    await using first = await startTestBroker();
     await first.createTopic('owned');
     await append(first, 'owned', 'a');
     await first.broker.stop();
     first.fileSystem.makeDirectory('/logs/stranger-0');
-    const second = await start({ fileSystem: first.fileSystem });
+    await using second = await startTestBroker({ fileSystem: first.fileSystem });
     expect(await readAll(second, 'owned')).toEqual(['a']);
     expect(partitionOf(second, 'stranger')).toBeUndefined();
     const names = second.fileSystem.readDirectory('/logs').map(({ name }) => name);
@@ -83,7 +70,7 @@ describe('a restarted broker', () => {
   });
 
   it('F12: rejects the directory of another node or cluster, and releases all resources', async () => {
-    const first = await start({ settings: { 'cluster.id': '4L6g3nShT-eMCtK--X86sw' } });
+    await using first = await startTestBroker({ settings: { 'cluster.id': '4L6g3nShT-eMCtK--X86sw' } });
     await first.broker.stop();
     const disk = first.fileSystem;
     await expect(startTestBroker({ fileSystem: disk, settings: { 'node.id': '9' } })).rejects.toMatchObject({
@@ -92,34 +79,34 @@ describe('a restarted broker', () => {
     await expect(
       startTestBroker({ fileSystem: disk, settings: { 'cluster.id': 'AAAAAAAAAAAAAAAAAAAABw' } }),
     ).rejects.toMatchObject({ code: 'LOG_DIRECTORY_FOREIGN' });
-    const again = await start({ fileSystem: disk });
+    await using again = await startTestBroker({ fileSystem: disk });
     expect(again.broker.services.metadata.clusterId).toBe('4L6g3nShT-eMCtK--X86sw');
   });
 
   it('F11: rejects a directory that is in use, and accepts it once it is free', async () => {
-    const first = await start();
+    await using first = await startTestBroker();
     await expect(startTestBroker({ fileSystem: first.fileSystem })).rejects.toMatchObject({
       code: 'LOG_DIRECTORY_LOCKED',
     });
     await first.broker.stop();
-    await start({ fileSystem: first.fileSystem });
+    await using _restarted = await startTestBroker({ fileSystem: first.fileSystem });
   });
 
   it('releases its directory if a socket cannot be bound', async () => {
-    const first = await start();
+    await using first = await startTestBroker();
     const taken = first.broker.listeners[0]?.port ?? 0;
     const disk = new MemoryFileSystem();
     const settings = { listeners: `PLAINTEXT://127.0.0.1:${taken}` };
     await expect(startTestBroker({ fileSystem: disk, settings })).rejects.toMatchObject({
       code: 'EADDRINUSE',
     });
-    await start({ fileSystem: disk });
+    await using _restarted = await startTestBroker({ fileSystem: disk });
   });
 });
 
 describe('a broker with a failing disk', () => {
   it('F8: rejects appends to the failed partition, but serves its records and the other partitions', async () => {
-    const broker = await start();
+    await using broker = await startTestBroker();
     await broker.createTopic('failing');
     await broker.createTopic('healthy');
     await append(broker, 'failing', 'a');
@@ -133,7 +120,7 @@ describe('a broker with a failing disk', () => {
   });
 
   it('F7: accepts appends again once there is free space, and is alive but not ready meanwhile', async () => {
-    const broker = await start({ settings: { 'seatlog.http.listener': '127.0.0.1:0' } });
+    await using broker = await startTestBroker({ settings: { 'seatlog.http.listener': '127.0.0.1:0' } });
     const get = (path: string) => fetch(`http://127.0.0.1:${broker.broker.http?.port}${path}`);
     const probes = async () => [
       (await get('/healthz')).status,
@@ -155,7 +142,7 @@ describe('a broker with a failing disk', () => {
 
 describe('topic changes', () => {
   it('take effect immediately: a deletion ends waiting requests, and the name can be reused', async () => {
-    const broker = await start();
+    await using broker = await startTestBroker();
     await broker.createTopic('again');
     await append(broker, 'again', 'old');
     const before = partitionOf(broker, 'again')?.topicId;
@@ -172,7 +159,7 @@ describe('topic changes', () => {
 
 describe('a stopping broker', () => {
   it('responds to waiting fetches, closes its connections and stops', async () => {
-    const broker = await start();
+    await using broker = await startTestBroker();
     await broker.createTopic('stopping');
     const client = await broker.connect();
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
@@ -193,7 +180,7 @@ describe('a stopping broker', () => {
 
 describe('the HTTP server', () => {
   it('reports the lag of groups', async () => {
-    const broker = await start({ settings: { 'seatlog.http.listener': '127.0.0.1:0' } });
+    await using broker = await startTestBroker({ settings: { 'seatlog.http.listener': '127.0.0.1:0' } });
     await broker.createTopic('read');
     for (const value of ['a', 'b', 'c']) await append(broker, 'read', value);
     const client = await broker.connect();
@@ -211,7 +198,7 @@ describe('the HTTP server', () => {
   });
 
   it('serves health, metrics and state', async () => {
-    const broker = await start({ settings: { 'seatlog.http.listener': '127.0.0.1:0' } });
+    await using broker = await startTestBroker({ settings: { 'seatlog.http.listener': '127.0.0.1:0' } });
     await broker.createTopic('shown');
     await append(broker, 'shown', 'a');
     const { host, port } = broker.broker.http ?? { host: '', port: 0 };

@@ -1,15 +1,9 @@
 /** Groups on complete nodes whose coordinator dies (F28). */
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import { GROUP_CLUSTER_SETTINGS, GroupClient, SESSION_MS } from './testing/group-client.ts';
-
-const clusters: MemoryCluster[] = [];
-
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster[Symbol.asyncDispose]();
-});
 
 /** Starts three nodes and creates a topic. */
 async function onThreeNodes(settings: Readonly<Record<string, string>> = {}): Promise<GroupClient> {
@@ -17,7 +11,7 @@ async function onThreeNodes(settings: Readonly<Record<string, string>> = {}): Pr
     voters: [1, 2, 3],
     settings: { ...GROUP_CLUSTER_SETTINGS, ...settings },
   });
-  clusters.push(cluster);
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
   await cluster.start([1, 2, 3]);
   expect(await cluster.createTopic(1, 'seats', 1, 3)).toBe(ErrorCode.NONE);
   return new GroupClient(cluster);
@@ -104,7 +98,7 @@ describe('a group whose coordinator dies', () => {
 describe('a cluster with too few brokers for the offsets topic', () => {
   it('F28: has no coordinator, until there are enough', async () => {
     const cluster = new MemoryCluster({ voters: [1], settings: GROUP_CLUSTER_SETTINGS });
-    clusters.push(cluster);
+    onTestFinished(() => cluster[Symbol.asyncDispose]());
     await cluster.start([1]);
     await cluster.start([2], 'broker');
     const group = new GroupClient(cluster);

@@ -1,17 +1,10 @@
 import { apis } from '@seatlog/kafka-protocol';
-import { afterEach, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
-
-const running: TestBroker[] = [];
-
-afterEach(async () => {
-  for (const broker of running.splice(0)) await broker[Symbol.asyncDispose]();
-});
+import { describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 
 describe('DescribeLogDirs', () => {
   it.each([1, 2, 3, 4, 5])('version %i returns the sizes of the local replicas', async (version) => {
-    const broker = await startTestBroker();
-    running.push(broker);
+    await using broker = await startTestBroker();
     await broker.createTopic('a', {}, 2);
     await broker.createTopic('b');
     const client = await broker.connect();

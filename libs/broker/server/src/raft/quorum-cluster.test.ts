@@ -6,20 +6,8 @@ import {
   unfencedBrokers,
   partitionOf,
 } from '@seatlog/metadata-quorum';
-import { afterEach, describe, expect, it } from 'vitest';
-import { MemoryCluster, type MemoryClusterOptions } from '../testing/memory-cluster.ts';
-
-const clusters: MemoryCluster[] = [];
-
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster[Symbol.asyncDispose]();
-});
-
-function clusterOf(options: MemoryClusterOptions): MemoryCluster {
-  const cluster = new MemoryCluster(options);
-  clusters.push(cluster);
-  return cluster;
-}
+import { describe, expect, it } from 'vitest';
+import { MemoryCluster } from '../testing/memory-cluster.ts';
 
 const imageOf = (cluster: MemoryCluster, id: number): MetadataImage => cluster.quorum(id).image;
 const leaderOf = (cluster: MemoryCluster, id: number): number => cluster.quorum(id).leader.id;
@@ -51,7 +39,7 @@ async function waitForSameMetadata(cluster: MemoryCluster, ids: readonly number[
 
 describe('three nodes with both roles', () => {
   it('elect one leader, register, and see the same metadata', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     await waitForLeader(cluster, [1, 2, 3], -1);
     expect(await cluster.createTopic(2, 'seats', 4, 3)).toBe(ErrorCode.NONE);
@@ -60,7 +48,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('F26: elect another leader in a later epoch when theirs dies, and lose no metadata', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     const dead = leaderOf(cluster, 1);
     expect(await cluster.createTopic(dead, 'seats', 1, 3)).toBe(ErrorCode.NONE);
@@ -78,7 +66,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('F26: never use an epoch for two leaders, whichever nodes are killed or lose power', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3], seed: 3 });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3], seed: 3 });
     await cluster.start([1, 2, 3]);
     const leaders = new Map<number, number>();
     const checkLeader = (id: number): void => {
@@ -100,7 +88,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('F26: recover when the log of one of them was torn while all were down', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     for (const name of roundNames(4)) expect(await cluster.createTopic(1, name, 2, 3)).toBe(ErrorCode.NONE);
     await waitForSameMetadata(cluster, [1, 2, 3]);
@@ -118,7 +106,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('commit nothing without a majority, and continue when there is one again', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     const leader = await waitForLeader(cluster, [1, 2, 3], -1);
     const [one = -1, other = -1] = bothOf(leader);
@@ -133,7 +121,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('F26: truncate what a dead leader had not committed when it returns', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     const dead = await waitForLeader(cluster, [1, 2, 3], -1);
     for (const id of bothOf(dead)) cluster.kill(id);
@@ -154,7 +142,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('F8: continue without a leader whose metadata log cannot be synced', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     const leader = await waitForLeader(cluster, [1, 2, 3], -1);
     cluster.node(leader).files.fault = ({ name, path }) =>
@@ -167,7 +155,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('F7: continue without a voter whose disk is full, and accept it again when there is free space', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     const leader = await waitForLeader(cluster, [1, 2, 3], -1);
     cluster.node(leader).files.fault = ({ name }) => (name === 'write' ? { code: 'ENOSPC', written: 0 } : undefined);
@@ -185,7 +173,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('elect another leader immediately when the leader shuts down cleanly', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     const leader = await waitForLeader(cluster, [1, 2, 3], -1);
     await cluster.stop(leader);
@@ -198,7 +186,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('shut down together: all get permission, and none waits for a majority that no longer exists', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     await cluster.start([1, 2, 3]);
     expect(await cluster.createTopic(2, 'seats', 4, 3)).toBe(ErrorCode.NONE);
     await waitForSameMetadata(cluster, [1, 2, 3]);
@@ -216,7 +204,7 @@ describe('three nodes with both roles', () => {
 
   it('install a snapshot when the log that they need was deleted', async () => {
     const settings = { 'metadata.log.max.record.bytes.between.snapshots': '3000' };
-    const cluster = clusterOf({ voters: [1, 2, 3], settings });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3], settings });
     await cluster.start([1, 2, 3]);
     const leader = await waitForLeader(cluster, [1, 2, 3], -1);
     const [away = -1, other = -1] = bothOf(leader);
@@ -234,7 +222,7 @@ describe('three nodes with both roles', () => {
   });
 
   it('abort a startup that waits for a majority when they are shut down', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3] });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3] });
     const stop = new AbortController();
     const started = cluster.begin(1, 'broker,controller', stop.signal);
     const outcome = started.then(
@@ -252,7 +240,7 @@ describe('dedicated controllers and brokers', () => {
   const settings = { 'offsets.topic.replication.factor': '2' };
 
   it('form one cluster, even after the death of the active controller', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3], settings });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3], settings });
     await cluster.start([1, 2, 3], 'controller');
     await cluster.start([4, 5], 'broker');
     expect(await cluster.createTopic(4, 'seats', 2, 2)).toBe(ErrorCode.NONE);
@@ -268,7 +256,7 @@ describe('dedicated controllers and brokers', () => {
   });
 
   it('describe the quorum on a client listener', async () => {
-    const cluster = clusterOf({ voters: [1, 2, 3], settings });
+    await using cluster = new MemoryCluster({ voters: [1, 2, 3], settings });
     await cluster.start([1, 2, 3], 'controller');
     await cluster.start([4, 5], 'broker');
     await waitForSameMetadata(cluster, [1, 2, 3, 4, 5]);
@@ -284,7 +272,7 @@ describe('dedicated controllers and brokers', () => {
   });
 
   it('need only one voter, for which a broker waits', async () => {
-    const cluster = clusterOf({ voters: [9], settings });
+    await using cluster = new MemoryCluster({ voters: [9], settings });
     const broker = cluster.start([4], 'broker');
     await cluster.start([9], 'controller');
     await broker;
@@ -294,7 +282,7 @@ describe('dedicated controllers and brokers', () => {
 
 describe('a single node', () => {
   it('F8: does not start when its metadata log cannot be synced', async () => {
-    const cluster = clusterOf({ voters: [1] });
+    await using cluster = new MemoryCluster({ voters: [1] });
     await cluster.start([1]);
     await cluster.stop(1);
     cluster.node(1).files.fault = ({ name, path }) =>
@@ -305,7 +293,7 @@ describe('a single node', () => {
   });
 
   it('F25: is elected after a crash although its log may lack records, and then confirms the recovery', async () => {
-    const cluster = clusterOf({ voters: [1] });
+    await using cluster = new MemoryCluster({ voters: [1] });
     await cluster.start([1]);
     expect(await cluster.createTopic(1, 'seats', 1, 1)).toBe(ErrorCode.NONE);
     cluster.kill(1);

@@ -1,26 +1,15 @@
 /** Brokers that return with fewer records than before (F24, F25) never hide the loss. */
 import type { MemoryFileSystem } from '@seatlog/runtime/testing';
 import { apis } from '@seatlog/kafka-protocol';
-import { afterEach, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker, type TestBrokerOptions, until } from '../testing/test-broker.ts';
+import { describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker, type TestBroker, until } from '../testing/test-broker.ts';
 
-const running: TestBroker[] = [];
 const LOG_FILE = '/logs/seats-0/00000000000000000000.log';
 const PART_OF_THE_LOG_BYTES = 100;
 
-afterEach(async () => {
-  for (const broker of running.splice(0)) await broker[Symbol.asyncDispose]();
-});
-
-async function start(options: TestBrokerOptions = {}): Promise<TestBroker> {
-  const broker = await startTestBroker(options);
-  running.push(broker);
-  return broker;
-}
-
 /** Returns the disk of a broker with three records after a clean shutdown. */
 async function afterCleanStop(): Promise<MemoryFileSystem> {
-  const broker = await start();
+  await using broker = await startTestBroker();
   await broker.createTopic('seats');
   const client = await broker.connect();
   for (const value of ['a', 'b', 'c']) {
@@ -52,7 +41,7 @@ async function expectRecovering(broker: TestBroker): Promise<void> {
 
 describe('after a clean shutdown', () => {
   it('F25: a broker with all its records leads as before', async () => {
-    const broker = await start({ fileSystem: await afterCleanStop() });
+    await using broker = await startTestBroker({ fileSystem: await afterCleanStop() });
     expect(uncleanElections(broker)).toBe(0);
     expect(seatsOf(broker)).toMatchObject({ leader: 1, leaderRecoveryState: 0 });
   });
@@ -61,7 +50,7 @@ describe('after a clean shutdown', () => {
     const disk = await afterCleanStop();
     for (const { name } of disk.readDirectory('/logs/seats-0')) disk.unlink(`/logs/seats-0/${name}`);
     disk.removeDirectory('/logs/seats-0');
-    const broker = await start({ fileSystem: disk });
+    await using broker = await startTestBroker({ fileSystem: disk });
     await expectRecovering(broker);
     expect(broker.broker.services.replicas.partition('seats', 0)?.logEndOffset).toBe(0);
   });
@@ -73,7 +62,7 @@ describe('after a clean shutdown', () => {
       code: 'LOG_CORRUPT',
       message: expect.stringContaining('seats-0'),
     });
-    const broker = await start({ fileSystem: disk });
+    await using broker = await startTestBroker({ fileSystem: disk });
     await expectRecovering(broker);
     expect(broker.broker.services.replicas.partition('seats', 0)?.logEndOffset).toBe(1);
   });
@@ -81,15 +70,15 @@ describe('after a clean shutdown', () => {
 
 describe('after a kill', () => {
   it('F25: the last replica becomes the leader, and reports that records may be missing', async () => {
-    const first = await start({ fileSystem: await afterCleanStop() });
+    const first = await startTestBroker({ fileSystem: await afterCleanStop() });
     first.fileSystem.crash({ type: 'process' });
     first.broker.abandon();
-    running.splice(0);
-    await expectRecovering(await start({ fileSystem: first.fileSystem }));
+    await using second = await startTestBroker({ fileSystem: first.fileSystem });
+    await expectRecovering(second);
   });
 
   it('KAFKA-15375: a start that fails leaves no clean-shutdown marker', async () => {
-    const first = await start({ fileSystem: await afterCleanStop() });
+    const first = await startTestBroker({ fileSystem: await afterCleanStop() });
     first.fileSystem.crash({ type: 'process' });
     const taken = first.broker.listeners[0]?.port ?? 0;
     const settings = { listeners: `PLAINTEXT://127.0.0.1:${taken}` };
@@ -97,7 +86,7 @@ describe('after a kill', () => {
       code: 'EADDRINUSE',
     });
     first.broker.abandon();
-    running.splice(0);
-    await expectRecovering(await start({ fileSystem: first.fileSystem }));
+    await using second = await startTestBroker({ fileSystem: first.fileSystem });
+    await expectRecovering(second);
   });
 });

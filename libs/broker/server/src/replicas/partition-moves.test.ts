@@ -1,7 +1,7 @@
 /** Reassignment of partitions between whole nodes (KIP-455). */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { partitionOf } from '@seatlog/metadata-quorum';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import { batchOf } from '../testing/test-broker.ts';
 
@@ -11,19 +11,13 @@ const SETTINGS = {
 };
 const CONTROLLER = 100;
 
-const clusters: MemoryCluster[] = [];
-
-afterEach(async () => {
-  for (const cluster of clusters.splice(0)) await cluster[Symbol.asyncDispose]();
-});
-
 /**
  * Starts brokers 1 to 4 with a separate controller, and a topic with one partition on brokers 1 and 2 that has some
  * records.
  */
 async function setUp() {
   const cluster = new MemoryCluster({ voters: [CONTROLLER], settings: SETTINGS });
-  clusters.push(cluster);
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
   await cluster.start([CONTROLLER], 'controller');
   await cluster.start([1, 2, 3, 4], 'broker');
   const topic = {
