@@ -16,11 +16,12 @@ import { applyReservationEvents, migrate, openDatabase, putOnSale } from '@seatl
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { query } from '@seatlog/local-stack';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
 import type { HallSummary, SeatingPlan } from '@seatlog/contracts';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { AppModule } from './app.module.ts';
 import { ReservationLog } from './reservation-log.service.ts';
 import { findStuck } from './sale/find-stuck.ts';
@@ -118,14 +119,10 @@ async function openFixture() {
     await database.destroy();
     await services.stop();
   };
-  return { services, database, client, seatMap, app, get, close };
+  return { services, database, client, seatMap, app, get, [Symbol.asyncDispose]: close };
 }
 
-let fixture: Awaited<ReturnType<typeof openFixture>>;
-beforeAll(async () => {
-  fixture = await openFixture();
-});
-afterAll(() => fixture?.close());
+const fixture = fixtureOfSuite(openFixture);
 
 const publish = async (...events: readonly ReservationEvent[]) => {
   for (const value of events) {

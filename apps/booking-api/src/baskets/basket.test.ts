@@ -1,5 +1,6 @@
 import { acceptedReservationSchema, basketSchema, extensionSchema, type Basket } from '@seatlog/contracts';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import {
   apiFixture,
   EVENT,
@@ -8,17 +9,12 @@ import {
   seat,
   seats,
   sessionHeader,
-  type ApiFixture,
   type TestResponse,
 } from '../testing/api-fixture.ts';
 import { parkedKeyOf } from '@seatlog/booking-database';
 
 describe('baskets', () => {
-  let fixture: ApiFixture;
-  beforeAll(async () => {
-    fixture = await apiFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(apiFixture);
   beforeEach(() => fixture.reset());
 
   async function send(method: 'PUT' | 'POST', path: string, buyer: string, payload: object): Promise<TestResponse> {

@@ -1,6 +1,7 @@
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
 import { bestSeatsSchema } from '@seatlog/contracts';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { apiFixture, type ApiFixture, EVENT, PRICE, reserve, sessionHeader } from '../testing/api-fixture.ts';
 
 const hallOf = (rows: number, perRow: number, section = 'A') =>
@@ -8,15 +9,9 @@ const hallOf = (rows: number, perRow: number, section = 'A') =>
     plainSeat(EVENT, { section, row: `${Math.floor(index / perRow) + 1}`, number: (index % perRow) + 1, price: PRICE }),
   );
 
-let apis: readonly [ApiFixture, ApiFixture];
-beforeAll(async () => {
-  const options = { maxReservations: 500, holdLimits: { MAX_HELD_SEATS_PER_SESSION: 4 } };
-  const first = await apiFixture(options);
-  apis = [first, await apiFixture({ ...options, redisUrl: first.redisUrl })];
-});
-afterAll(async () => {
-  for (const api of apis.toReversed()) await api[Symbol.asyncDispose]();
-});
+const options = { maxReservations: 500, holdLimits: { MAX_HELD_SEATS_PER_SESSION: 4 } };
+const first = fixtureOfSuite(() => apiFixture(options));
+const apis = [first, fixtureOfSuite(() => apiFixture({ ...options, redisUrl: first.redisUrl }))] as const;
 beforeEach(() => apis[0].reset());
 
 async function putOnSale(seats: ApiFixture['repository']['seats']): Promise<void> {

@@ -1,27 +1,24 @@
 import { randomUUID } from 'node:crypto';
 import { CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
-import { created, databaseFixture, type DatabaseFixture, orderOf } from '@seatlog/booking-database/testing';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { apiFixture, type ApiFixture, get, PRICE, reserve, seat, seats } from '../testing/api-fixture.ts';
+import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { apiFixture, get, PRICE, reserve, seat, seats } from '../testing/api-fixture.ts';
 
 const OPERATOR_SECRET = 'the-secret-of-the-operator';
 const BLOCKED = seat(10);
-let stored: DatabaseFixture;
-let api: ApiFixture;
 let revision = 1;
 
-beforeAll(async () => {
-  stored = await databaseFixture();
+const stored = fixtureOfSuite(databaseFixture);
+const api = fixtureOfSuite(async () => {
   await stored.database.updateTable('seats').set({ status: 'BLOCKED' }).where('id', '=', BLOCKED).execute();
-  api = await apiFixture({
+  return apiFixture({
     configuration: { DATABASE_URL: stored.url, OPERATOR_SECRET },
     holdLimits: { MAX_SEATS_PER_SESSION: 6, MAX_HELD_SEATS_PER_ADDRESS: 6, MAX_SEATS_PER_CARD: 6 },
   });
-  api.repository.seats = seats.map((each) => ({ ...each, blocked: each.seatId === BLOCKED }));
 });
-afterAll(async () => {
-  await api[Symbol.asyncDispose]();
-  await stored[Symbol.asyncDispose]();
+beforeAll(() => {
+  api.repository.seats = seats.map((each) => ({ ...each, blocked: each.seatId === BLOCKED }));
 });
 beforeEach(async () => {
   await Promise.all([api.reset(), stored.reset()]);

@@ -1,19 +1,16 @@
 import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
-import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { type ApiFixture, apiFixture, EVENT, get, PRICE, reserve, seat } from '../testing/api-fixture.ts';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { apiFixture, EVENT, get, PRICE, reserve, seat } from '../testing/api-fixture.ts';
 
 const hall = Array.from({ length: 30 }, (_, index) =>
   plainSeat(EVENT, { section: 'A', row: '1', number: index + 1, price: PRICE }),
 );
 const firstSeats = (count: number) => hall.slice(0, count).map(({ seatId }) => seatId);
 
-let fixture: ApiFixture;
-beforeAll(async () => {
-  fixture = await apiFixture({ holdLimits: { MAX_SEATS_PER_SESSION: 12 } });
-});
-afterAll(() => fixture[Symbol.asyncDispose]());
+const fixture = fixtureOfSuite(() => apiFixture({ holdLimits: { MAX_SEATS_PER_SESSION: 12 } }));
 beforeEach(() => fixture.reset());
 
 async function change(changes: Partial<CatalogueEvent>, seats = hall): Promise<void> {

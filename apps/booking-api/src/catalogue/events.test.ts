@@ -1,8 +1,9 @@
 import { gunzipSync } from 'node:zlib';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CatalogueRepository, parkedKeyOf } from '@seatlog/booking-database';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { apiFixture, EVENT, get, PRICE, reserve, seat, seats, until, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { apiFixture, EVENT, get, PRICE, reserve, seat, seats, until } from '../testing/api-fixture.ts';
 import { SeatListService } from './seat-list.service.ts';
 
 const SEATS = `/events/${EVENT}/seats`;
@@ -14,11 +15,7 @@ async function statesOf(app: NestFastifyApplication) {
 }
 
 describe('events and seats', () => {
-  let fixture: ApiFixture;
-  beforeAll(async () => {
-    fixture = await apiFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(apiFixture);
   beforeEach(() => fixture.reset());
 
   it('GET /events lists the events', async () => {

@@ -1,13 +1,12 @@
 import type { CatalogueEvent } from '@seatlog/booking-database';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { apiFixture, EVENT, get, reserve, seat, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, expect, it } from 'vitest';
+import { apiFixture, EVENT, get, reserve, seat } from '../testing/api-fixture.ts';
 
-let fixture: ApiFixture;
+const fixture = fixtureOfSuite(() => apiFixture({ configuration: { FEATURED_EVENTS: ['own'] } }));
 beforeAll(async () => {
-  fixture = await apiFixture({ configuration: { FEATURED_EVENTS: ['own'] } });
   await fixture.reset();
 });
-afterAll(() => fixture[Symbol.asyncDispose]());
 
 async function change(changes: Partial<CatalogueEvent>): Promise<void> {
   const { catalogue, repository } = fixture;

@@ -1,6 +1,7 @@
 import { reservationIdOf, verifyStatusToken } from '@seatlog/booking';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { SeatLock } from '@seatlog/seat-lock';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   apiFixture,
   EVENT,
@@ -10,15 +11,10 @@ import {
   TOKEN_SECRET,
   until,
   type TestResponse,
-  type ApiFixture,
 } from '../testing/api-fixture.ts';
 
 describe('POST /events/:id/reservations', () => {
-  let fixture: ApiFixture;
-  beforeAll(async () => {
-    fixture = await apiFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(apiFixture);
   beforeEach(() => fixture.reset());
 
   const stateOf = async (number: number) => (await fixture.seatLock.readSeats([seat(number)]))[0];

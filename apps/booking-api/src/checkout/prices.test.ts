@@ -1,21 +1,9 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  type ApiFixture,
-  apiFixture,
-  EVENT,
-  PRICE,
-  reserve,
-  seat,
-  seats,
-  sessionHeader,
-} from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { apiFixture, EVENT, PRICE, reserve, seat, seats, sessionHeader } from '../testing/api-fixture.ts';
 
 describe('the total of an order', () => {
-  let fixture: ApiFixture;
-  beforeAll(async () => {
-    fixture = await apiFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(apiFixture);
   beforeEach(async () => {
     await fixture.reset();
     await setPrice(PRICE);

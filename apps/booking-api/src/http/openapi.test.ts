@@ -1,6 +1,7 @@
 import { problems } from '@seatlog/booking';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { apiFixture, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { apiFixture } from '../testing/api-fixture.ts';
 
 interface Operation {
   readonly responses: Readonly<
@@ -10,16 +11,14 @@ interface Operation {
 }
 
 describe('OpenAPI documentation', () => {
-  let fixture: ApiFixture;
+  const fixture = fixtureOfSuite(apiFixture);
   let paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
   let schemas: Readonly<Record<string, unknown>>;
   beforeAll(async () => {
-    fixture = await apiFixture();
     const document = (await fixture.app.inject({ method: 'GET', url: '/docs-json' })).json();
     paths = document.paths;
     schemas = document.components.schemas;
   });
-  afterAll(() => fixture[Symbol.asyncDispose]());
 
   it('is available at /docs', async () => {
     const page = await fixture.app.inject({ method: 'GET', url: '/docs' });

@@ -1,16 +1,15 @@
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { MAX_TOKEN_LENGTH } from '@seatlog/booking';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { apiFixture, get, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { apiFixture, get } from '../testing/api-fixture.ts';
 
 describe('requests that do not reach a route', () => {
-  let fixture: ApiFixture;
+  const fixture = fixtureOfSuite(() => apiFixture({ requestTimeoutMs: 100 }));
   beforeAll(async () => {
-    fixture = await apiFixture({ requestTimeoutMs: 100 });
     await fixture.app.listen(0, '127.0.0.1');
   });
-  afterAll(() => fixture[Symbol.asyncDispose]());
 
   it.each([
     ['/reservations/%', 400, 'VALIDATION'],

@@ -1,18 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { apiFixture, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
+import { apiFixture } from '../testing/api-fixture.ts';
 
 const PAGE = '<!doctype html>';
 
 describe('pages of the shop', () => {
   const folder = path.join(folderOfSuite(), 'pages');
-  let fixture: ApiFixture;
-  beforeAll(async () => {
-    fixture = await apiFixture({ pagesFolder: folder });
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(() => apiFixture({ pagesFolder: folder }));
 
   const get = (url: string, headers = {}) => fixture.app.inject({ method: 'GET', url, headers });
 

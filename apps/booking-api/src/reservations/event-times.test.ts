@@ -1,14 +1,11 @@
 import type { EventTimes } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { apiFixture, EVENT, get, reserve, seat, sessionHeader, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, expect, it } from 'vitest';
+import { apiFixture, EVENT, get, reserve, seat, sessionHeader } from '../testing/api-fixture.ts';
 
 const [PAST, FUTURE] = [new Date(0), new Date('2100-01-01T00:00:00Z')];
 
-let fixture: ApiFixture;
-beforeAll(async () => {
-  fixture = await apiFixture();
-});
-afterAll(() => fixture[Symbol.asyncDispose]());
+const fixture = fixtureOfSuite(apiFixture);
 beforeEach(async () => {
   await fixture.reset();
   await setTimes({ saleStartsAt: null, saleEndsAt: FUTURE, refundableUntil: FUTURE });

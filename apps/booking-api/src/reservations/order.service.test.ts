@@ -1,19 +1,18 @@
 import { signStatusToken, verifyStatusToken } from '@seatlog/booking';
 import type { OrderState } from '@seatlog/booking-database';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { apiFixture, get, PRICE, reserve, seat, TOKEN_SECRET, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { apiFixture, get, PRICE, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
 
 describe('reservation by token', () => {
-  let fixture: ApiFixture;
+  const fixture = fixtureOfSuite(apiFixture);
   let token: string;
   let reservationId: string;
   beforeAll(async () => {
-    fixture = await apiFixture();
     const { body } = await reserve(fixture.app, { seats: [seat(1), seat(2)] });
     token = String(body['token']);
     reservationId = String(body['reservationId']);
   });
-  afterAll(() => fixture[Symbol.asyncDispose]());
 
   const recorded = (state: Partial<OrderState>): OrderState => ({
     orderId: reservationId,

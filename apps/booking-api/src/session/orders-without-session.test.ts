@@ -1,20 +1,19 @@
 import { exec } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { apiFixture, EVENT, reserve, seat, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { apiFixture, EVENT, reserve, seat } from '../testing/api-fixture.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
 
 const noSession = { buyer: null };
 
 describe('orders without a session', () => {
-  let fixture: ApiFixture;
+  const fixture = fixtureOfSuite(apiFixture);
   beforeAll(async () => {
-    fixture = await apiFixture();
     await fixture.app.listen(0, '127.0.0.1');
   });
-  afterAll(() => fixture[Symbol.asyncDispose]());
   beforeEach(() => fixture.reset());
 
   it('work with the curl lines that the demo of release c6ecf27 printed', async () => {

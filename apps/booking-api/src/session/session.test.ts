@@ -1,12 +1,9 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { apiFixture, EVENT, reserve, seat, type ApiFixture } from '../testing/api-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { apiFixture, EVENT, reserve, seat } from '../testing/api-fixture.ts';
 
 describe('buyer sessions', () => {
-  let fixture: ApiFixture;
-  beforeAll(async () => {
-    fixture = await apiFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(apiFixture);
   beforeEach(() => fixture.reset());
 
   const createSession = (headers = {}) => fixture.app.inject({ method: 'POST', url: '/session', headers });

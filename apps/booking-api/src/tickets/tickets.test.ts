@@ -1,24 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { type PlacedOrder, signStatusToken } from '@seatlog/booking';
 import { OrderRepository, ContactRepository, TicketRepository } from '@seatlog/booking-database';
-import { cancelled, created, databaseFixture, type DatabaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { cancelled, created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { parse } from 'csv-parse/sync';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { apiFixture, type ApiFixture, get, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
+import { expect, it } from 'vitest';
+import { apiFixture, get, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
 
 const DOOR_SECRET = 'the-secret-of-the-door';
-let stored: DatabaseFixture;
-let api: ApiFixture;
 let nextSeat = 1;
 
-beforeAll(async () => {
-  stored = await databaseFixture();
-  api = await apiFixture({ configuration: { DATABASE_URL: stored.url, DOOR_SECRET } });
-});
-afterAll(async () => {
-  await api[Symbol.asyncDispose]();
-  await stored[Symbol.asyncDispose]();
-});
+const stored = fixtureOfSuite(databaseFixture);
+const api = fixtureOfSuite(() => apiFixture({ configuration: { DATABASE_URL: stored.url, DOOR_SECRET } }));
 
 const ticketsOf = async (order: PlacedOrder) =>
   (await api.app.inject(`/reservations/${signStatusToken(order, TOKEN_SECRET)}/tickets`)).json();

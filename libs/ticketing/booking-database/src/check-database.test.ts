@@ -2,19 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort, query, StackProcess, until } from '@seatlog/local-stack';
-import { testServices, type TestServices } from '@seatlog/test-services';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { testServices } from '@seatlog/test-services';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkDatabase, DatabaseRefusedError } from './check-database.ts';
 import { openDatabase } from './database.ts';
 import { migrate } from './migrate.ts';
 
-let services: TestServices;
-beforeAll(async () => {
-  services = await testServices();
-});
-afterAll(() => services.stop());
+const services = fixtureOfSuite(testServices);
 
 const changed = (url: string, parts: Partial<URL>): string => Object.assign(new URL(url), parts).href;
 const refusal = (text: string) => ({ code: 'INVALID_CONFIGURATION', message: expect.stringContaining(text) });

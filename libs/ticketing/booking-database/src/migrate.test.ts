@@ -1,14 +1,11 @@
 import { query } from '@seatlog/local-stack';
-import { testServices, type TestServices } from '@seatlog/test-services';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { testServices } from '@seatlog/test-services';
+import { describe, expect, it } from 'vitest';
 import { migrate, readMigrations, type Migration } from './migrate.ts';
 
 describe('migrations', () => {
-  let services: TestServices;
-  beforeAll(async () => {
-    services = await testServices();
-  });
-  afterAll(() => services.stop());
+  const services = fixtureOfSuite(testServices);
 
   const migration = (version: number, sql: string): Migration => ({
     version,

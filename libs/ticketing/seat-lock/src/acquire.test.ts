@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { primariesOf } from './redis-connection.ts';
 import {
   acquired,
@@ -10,15 +11,10 @@ import {
   THIRD_SEAT,
   until,
   topologies,
-  type SeatLockFixture,
 } from './testing/seat-lock-fixture.ts';
 
 describe.each(topologies)('acquiring seats (%s)', (topology) => {
-  let fixture: SeatLockFixture;
-  beforeAll(async () => {
-    fixture = await seatLockFixture(topology);
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
   it('locks a free seat for one of many concurrent buyers', async () => {

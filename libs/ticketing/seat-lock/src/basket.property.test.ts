@@ -1,8 +1,9 @@
 import fc from 'fast-check';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { BasketModel, type BasketStep } from './testing/basket-model.ts';
-import { seatLockFixture, topologies, type SeatLockFixture } from './testing/seat-lock-fixture.ts';
+import { seatLockFixture, topologies } from './testing/seat-lock-fixture.ts';
 
 const steps: fc.Arbitrary<BasketStep> = fc.record({
   type: fc.constantFrom(
@@ -26,11 +27,7 @@ const sales = fc.array(steps, { minLength: 10, maxLength: 40, size: 'max' });
 describe.each(topologies)(
   'any order of baskets, payments, extensions and expiries of several buyers (%s)',
   (topology) => {
-    let fixture: SeatLockFixture;
-    beforeAll(async () => {
-      fixture = await seatLockFixture(topology);
-    });
-    afterAll(() => fixture[Symbol.asyncDispose]());
+    const fixture = fixtureOfSuite(() => seatLockFixture(topology));
     afterEach(() => vi.restoreAllMocks());
 
     const sale = fc.asyncProperty(sales, async (taken) => {

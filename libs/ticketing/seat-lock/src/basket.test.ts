@@ -1,5 +1,6 @@
 import { reservationIdOf } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   acquired,
   EVENT,
@@ -10,7 +11,6 @@ import {
   seatLockFixture,
   THIRD_SEAT,
   until,
-  type SeatLockFixture,
 } from './testing/seat-lock-fixture.ts';
 import { basketKey, seatKey } from './keys.ts';
 import type { SeatLock } from './seat-lock.ts';
@@ -36,13 +36,11 @@ function seatFields({ orderId, seats }: Attempt, index = 0) {
 }
 
 describe('baskets', () => {
-  let fixture: SeatLockFixture;
+  const fixture = fixtureOfSuite(seatLockFixture);
   let lock: SeatLock;
   beforeAll(async () => {
-    fixture = await seatLockFixture();
     lock = fixture.lock;
   });
-  afterAll(() => fixture[Symbol.asyncDispose]());
   beforeEach(() => fixture.reset());
 
   const owners = async () =>

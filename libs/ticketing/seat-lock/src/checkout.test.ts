@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import {
   acquired,
   EVENT,
@@ -7,7 +8,6 @@ import {
   SEAT,
   seatIds,
   seatLockFixture,
-  type SeatLockFixture,
   THIRD_SEAT,
   topologies,
 } from './testing/seat-lock-fixture.ts';
@@ -15,11 +15,7 @@ import {
 const pricesOf = (price: number) => new Map(seatIds.map((seatId) => [seatId, price]));
 
 describe.each(topologies)('the checkout on a %s', (topology) => {
-  let fixture: SeatLockFixture;
-  beforeAll(async () => {
-    fixture = await seatLockFixture(topology);
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
   it('P9: seats keep their prices through an extension, a released order and a resumed one', async () => {

@@ -1,5 +1,6 @@
 import { reservationIdOf, type SeatUpdate } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { followHolds, type HoldUpdate } from './follow-holds.ts';
 import { changesKey } from './keys.ts';
 import {
@@ -11,7 +12,6 @@ import {
   seatIds,
   seatLockFixture,
   until,
-  type SeatLockFixture,
 } from './testing/seat-lock-fixture.ts';
 import type { Attempt } from './types.ts';
 
@@ -19,17 +19,13 @@ const soldTo = ({ orderId, seats }: Attempt) =>
   seats.map(({ seatId, epoch }) => ({ seatId, epoch, orderId, reservationId: reservationIdOf(orderId, seatId) }));
 
 describe('following the holds of an event', () => {
-  let fixture: SeatLockFixture;
+  const fixture = fixtureOfSuite(seatLockFixture);
   let stop: AbortController;
   let updates: HoldUpdate[];
   let following: Promise<void>;
   /** What a follower knows: held seats and the ends of their holds. */
   let held: Map<string, number>;
 
-  beforeAll(async () => {
-    fixture = await seatLockFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
   beforeEach(async () => {
     await fixture.reset();
     stop = new AbortController();

@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   acquired,
   EVENT,
@@ -10,7 +11,6 @@ import {
   seatLockFixture,
   THIRD_SEAT,
   topologies,
-  type SeatLockFixture,
 } from './testing/seat-lock-fixture.ts';
 import type { SeatLock } from './seat-lock.ts';
 import type { LimitedHolder } from './types.ts';
@@ -18,13 +18,11 @@ import type { LimitedHolder } from './types.ts';
 const address = (maxSeats: number): LimitedHolder => ({ type: 'address', id: '192.0.2.1', maxSeats });
 
 describe.each(topologies)('limits on seats (%s)', (topology) => {
-  let fixture: SeatLockFixture;
+  const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   let lock: SeatLock;
   beforeAll(async () => {
-    fixture = await seatLockFixture(topology);
     lock = fixture.lock;
   });
-  afterAll(() => fixture[Symbol.asyncDispose]());
   beforeEach(() => fixture.reset());
 
   const order = (buyer: string, seats: readonly string[], ...holders: readonly LimitedHolder[]) => ({

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { encodeAcceptance, signStatusToken } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { requestKey, seatKey, tagOf } from './keys.ts';
 import {
   acquired,
@@ -11,15 +12,10 @@ import {
   THIRD_SEAT,
   until,
   topologies,
-  type SeatLockFixture,
 } from './testing/seat-lock-fixture.ts';
 
 describe.each(topologies)('idempotency key (%s)', (topology) => {
-  let fixture: SeatLockFixture;
-  beforeAll(async () => {
-    fixture = await seatLockFixture(topology);
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
   it('F69: accepts one of 50 concurrent requests and reports in-flight to the others', async () => {

@@ -1,24 +1,13 @@
 import { reservationIdOf } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { reconcile, SEATS_PER_BATCH } from './reconcile.ts';
-import {
-  acquired,
-  EVENT,
-  requestOf,
-  SEAT,
-  seatIds,
-  seatLockFixture,
-  type SeatLockFixture,
-} from './testing/seat-lock-fixture.ts';
+import { acquired, EVENT, requestOf, SEAT, seatIds, seatLockFixture } from './testing/seat-lock-fixture.ts';
 import type { SoldSeat } from './types.ts';
 
 describe('reconciling an event on sale', () => {
-  let fixture: SeatLockFixture;
+  const fixture = fixtureOfSuite(seatLockFixture);
   let sold: SoldSeat;
-  beforeAll(async () => {
-    fixture = await seatLockFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
   beforeEach(async () => {
     await fixture.reset();
     const { orderId, seats } = await acquired(fixture.lock, requestOf('ann', [SEAT]));

@@ -1,5 +1,6 @@
 import { reservationIdOf } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { epochsKey, LOADED_FIELD, seatKey, tagOf } from './keys.ts';
 import {
   acquired,
@@ -10,7 +11,6 @@ import {
   seatIds,
   seatLockFixture,
   topologies,
-  type SeatLockFixture,
 } from './testing/seat-lock-fixture.ts';
 import type { Attempt, SoldSeat } from './types.ts';
 
@@ -23,11 +23,7 @@ const soldTo = (attempt: Attempt): SoldSeat[] =>
   }));
 
 describe.each(topologies)('reconciling with the database (%s)', (topology) => {
-  let fixture: SeatLockFixture;
-  beforeAll(async () => {
-    fixture = await seatLockFixture(topology);
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
   const reconcile = (sold: readonly SoldSeat[]) => fixture.lock.reconcile(EVENT, seatIds, async () => sold);

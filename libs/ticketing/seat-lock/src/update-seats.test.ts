@@ -1,14 +1,7 @@
 import { reservationIdOf, type SeatUpdate } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  acquired,
-  EVENT,
-  requestOf,
-  SEAT,
-  seatLockFixture,
-  until,
-  type SeatLockFixture,
-} from './testing/seat-lock-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { acquired, EVENT, requestOf, SEAT, seatLockFixture, until } from './testing/seat-lock-fixture.ts';
 import { seatKey } from './keys.ts';
 import type { Attempt } from './types.ts';
 
@@ -30,11 +23,7 @@ const rejected = (attempt: Attempt, owner: Attempt | null): SeatUpdate => ({
 });
 
 describe('applying the decisions of the database', () => {
-  let fixture: SeatLockFixture;
-  beforeAll(async () => {
-    fixture = await seatLockFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(seatLockFixture);
   beforeEach(() => fixture.reset());
 
   const state = async () => (await fixture.lock.readSeats([SEAT]))[0];

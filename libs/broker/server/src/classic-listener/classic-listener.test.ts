@@ -1,11 +1,12 @@
 import { apis, Compression, decodeRecords, encodeTransactionMarkerBatch, ProtocolError } from '@seatlog/kafka-protocol';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import type { Network } from '@seatlog/runtime';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../config/load.ts';
 import { nodeNetwork } from '../network/node-network.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
+import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 import { decodeClassicRequest } from './classic-codec.ts';
 
 const SETTINGS = { 'seatlog.classic.listener': '127.0.0.1:0' };
@@ -47,11 +48,7 @@ function exchange(network: Network, port: number | undefined, request: string): 
 
 // Topics and groups have names of one letter: `0001 61` is "a".
 describe('the classic listener', () => {
-  let test: TestBroker;
-  beforeAll(async () => {
-    test = await startTestBroker({ settings: SETTINGS });
-  });
-  afterAll(() => test[Symbol.asyncDispose]());
+  const test = fixtureOfSuite(() => startTestBroker({ settings: SETTINGS }));
 
   async function expectResponse(request: string, response: string): Promise<void> {
     expect(await exchange(nodeNetwork, portIn(test.logLines), request)).toBe(hex(response));

@@ -1,17 +1,10 @@
 import { apis, Compression, ErrorCode, type ResponseOf } from '@seatlog/kafka-protocol';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker, until } from '../testing/test-broker.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker, until } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 
-let broker: TestBroker;
-
-beforeAll(async () => {
-  broker = await startTestBroker();
-});
-
-afterAll(async () => {
-  await broker[Symbol.asyncDispose]();
-});
+const broker = fixtureOfSuite(startTestBroker);
 
 interface ProduceOptions {
   readonly version?: number;

@@ -8,19 +8,12 @@ import {
   type ResponseOf,
   ZERO_UUID,
 } from '@seatlog/kafka-protocol';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker, until } from '../testing/test-broker.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker, until } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 
-let broker: TestBroker;
-
-beforeAll(async () => {
-  broker = await startTestBroker({ settings: { 'fetch.max.bytes': '2000000' } });
-});
-
-afterAll(async () => {
-  await broker[Symbol.asyncDispose]();
-});
+const broker = fixtureOfSuite(() => startTestBroker({ settings: { 'fetch.max.bytes': '2000000' } }));
 
 type FetchRequest = RequestInput<typeof apis.fetch>;
 type FetchResponse = ResponseOf<typeof apis.fetch>;

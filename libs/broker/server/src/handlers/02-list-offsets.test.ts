@@ -1,11 +1,11 @@
 import { apis, Compression, ErrorCode, type ResponseOf } from '@seatlog/kafka-protocol';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 
-let broker: TestBroker;
+const broker = fixtureOfSuite(() => startTestBroker({ settings: { 'log.cleaner.backoff.ms': '20' } }));
 
 beforeAll(async () => {
-  broker = await startTestBroker({ settings: { 'log.cleaner.backoff.ms': '20' } });
   await broker.createTopic('timed');
   const client = await broker.connect();
   const batches = [
@@ -17,10 +17,6 @@ beforeAll(async () => {
     const topicData = [{ name: 'timed', partitionData: [{ index: 0, records }] }];
     await client.request(apis.produce, 9, { acks: -1, timeoutMs: 5000, topicData });
   }
-});
-
-afterAll(async () => {
-  await broker[Symbol.asyncDispose]();
 });
 
 type Response = ResponseOf<typeof apis.listOffsets>['topics'][number]['partitions'][number];

@@ -1,18 +1,11 @@
 import { connect } from 'node:net';
 import { apis, decodeResponse, ErrorCode } from '@seatlog/kafka-protocol';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startTestBroker, type TestBroker, until } from '../testing/test-broker.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
+import { startTestBroker, until } from '../testing/test-broker.ts';
 import { handlerTable } from './index.ts';
 
-let broker: TestBroker;
-
-beforeAll(async () => {
-  broker = await startTestBroker();
-});
-
-afterAll(async () => {
-  await broker[Symbol.asyncDispose]();
-});
+const broker = fixtureOfSuite(startTestBroker);
 
 const software = { clientSoftwareName: 'wire-client', clientSoftwareVersion: '1.0' };
 

@@ -1,16 +1,12 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 
-let broker: TestBroker;
+const broker = fixtureOfSuite(startTestBroker);
 
 beforeAll(async () => {
-  broker = await startTestBroker();
   await broker.createTopic('seats');
-});
-
-afterAll(async () => {
-  await broker[Symbol.asyncDispose]();
 });
 
 describe('DescribeProducers', () => {

@@ -8,23 +8,22 @@ import {
   errorByCode,
   ErrorCode,
 } from '@seatlog/kafka-protocol';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { handlerTable } from '../handlers/index.ts';
-import { batchOf, type TestBroker } from '../testing/test-broker.ts';
+import { batchOf } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 import { authorizationCases, NAME, type Permission } from './testing/authorization-cases.ts';
 import { logIn, startSaslBroker } from './testing/sasl-broker.ts';
 
-let broker: TestBroker;
+const broker = fixtureOfSuite(startSaslBroker);
 let admin: WireClient;
 let alice: WireClient;
 
 beforeAll(async () => {
-  broker = await startSaslBroker();
   admin = await logIn(await broker.connect(), 'admin');
   alice = await logIn(await broker.connect(), 'alice');
 });
-afterAll(() => broker[Symbol.asyncDispose]());
 
 /** Replaces all ACLs. */
 async function grant(allowed: readonly Permission[], denied: readonly Permission[] = [], name = NAME): Promise<void> {

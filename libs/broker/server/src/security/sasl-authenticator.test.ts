@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { apis, ErrorCode, passwordClient } from '@seatlog/kafka-protocol';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { ManualClock } from '@seatlog/runtime/testing';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../logger.ts';
 import { nodeNetwork } from '../network/node-network.ts';
 import { peerChannel } from '../network/peer-connections.ts';
-import { batchOf, type TestBroker } from '../testing/test-broker.ts';
+import { batchOf } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 import { logIn, startSaslBroker } from './testing/sasl-broker.ts';
 
@@ -14,11 +15,9 @@ const saslMessage = (client: WireClient, text: string) =>
   client.request(apis.saslAuthenticate, 2, { authBytes: Buffer.from(text) });
 
 describe('a SASL listener', () => {
-  let broker: TestBroker;
-  beforeAll(async () => {
-    broker = await startSaslBroker({ settings: { 'authorizer.class.name': '', 'seatlog.frame.timeout.ms': '600000' } });
-  });
-  afterAll(() => broker[Symbol.asyncDispose]());
+  const broker = fixtureOfSuite(() =>
+    startSaslBroker({ settings: { 'authorizer.class.name': '', 'seatlog.frame.timeout.ms': '600000' } }),
+  );
 
   async function afterHandshake(mechanism: string, version = 1): Promise<WireClient> {
     const client = await broker.connect();

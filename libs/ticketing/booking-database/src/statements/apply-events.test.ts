@@ -1,16 +1,10 @@
 import type { PlacedOrder } from '@seatlog/booking';
 import { parseEvent } from '@seatlog/event-files';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { describeSeat } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  cancelled,
-  created,
-  type DatabaseFixture,
-  databaseFixture,
-  orderOf,
-  until,
-} from '../testing/database-fixture.ts';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
 import { applyEventDefinitions, type DefinitionOptions, MAX_CURRENT_EVENTS } from './apply-event-definitions.ts';
 import { findSeats, readEvent, readEvents, readHall, readLogo, readSeats } from './read-catalogue.ts';
 import { seedEvent } from './seed-event.ts';
@@ -41,11 +35,7 @@ const orderFor = (seat: string): PlacedOrder => ({
 });
 
 describe('applying an event file', () => {
-  let fixture: DatabaseFixture;
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(databaseFixture);
   beforeEach(async () => {
     await fixture.reset();
     await sql`TRUNCATE events CASCADE`.execute(fixture.database);

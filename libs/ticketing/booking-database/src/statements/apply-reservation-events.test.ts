@@ -1,26 +1,14 @@
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  cancelled,
-  created,
-  databaseFixture,
-  NOW,
-  orderOf,
-  PRICE,
-  seat,
-  type DatabaseFixture,
-} from '../testing/database-fixture.ts';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { cancelled, created, databaseFixture, NOW, orderOf, PRICE, seat } from '../testing/database-fixture.ts';
 import { audit } from '../testing/audit.ts';
 import { applyReservationEvents } from './apply-reservation-events.ts';
 import { readOrder } from './read-order.ts';
 import { findPendingOrders, rejectIncompleteOrders } from './reject-incomplete-orders.ts';
 
 describe('applying reservation events', () => {
-  let fixture: DatabaseFixture;
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(databaseFixture);
   beforeEach(() => fixture.reset());
 
   const statusOf = async (order: { orderId: string }) => {

@@ -1,25 +1,14 @@
 import { MAX_AMOUNT } from '@seatlog/booking';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  created,
-  databaseFixture,
-  EVENT,
-  NOW,
-  orderOf,
-  seat,
-  type DatabaseFixture,
-} from '../testing/database-fixture.ts';
+import { describe, expect, it } from 'vitest';
+import { created, databaseFixture, EVENT, NOW, orderOf, seat } from '../testing/database-fixture.ts';
 import { parkedKeyOf, parkedKeys, parkRecord } from './parked-records.ts';
 import { readEvents, readLiveReservations, readSeats } from './read-catalogue.ts';
 import { seedEvent } from './seed-event.ts';
 
 describe('catalogue', () => {
-  let fixture: DatabaseFixture;
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(databaseFixture);
 
   const matinee = {
     eventId: 'matinee',

@@ -1,24 +1,13 @@
 import { reservationEvents, type ReservationEvent } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  cancelled,
-  created,
-  databaseFixture,
-  NOW,
-  orderOf,
-  seat,
-  type DatabaseFixture,
-} from '../testing/database-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { cancelled, created, databaseFixture, NOW, orderOf, seat } from '../testing/database-fixture.ts';
 import { readDeadLetters, resolveDeadLetters } from './dead-letters.ts';
 import { parkedKeys, parkRecord } from './parked-records.ts';
 import { readOrder } from './read-order.ts';
 
 describe('dead letters', () => {
-  let fixture: DatabaseFixture;
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(databaseFixture);
   beforeEach(() => fixture.reset());
 
   const order = orderOf('ann', 1, 1);

@@ -1,25 +1,15 @@
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { BookingDatabase } from '../database.ts';
 import { listenForOutbox } from '../listen-for-outbox.ts';
-import {
-  cancelled,
-  created,
-  databaseFixture,
-  orderOf,
-  until,
-  type DatabaseFixture,
-} from '../testing/database-fixture.ts';
+import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
 import { claimOutbox, deleteFromOutbox, outboxBacklog, postponeOutbox, type OutboxMessage } from './outbox.ts';
 
 const LEASE_MS = 60_000;
 
 describe('outbox', () => {
-  let fixture: DatabaseFixture;
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(databaseFixture);
   beforeEach(() => fixture.reset());
 
   async function put(database: BookingDatabase, ...keys: readonly string[]): Promise<void> {

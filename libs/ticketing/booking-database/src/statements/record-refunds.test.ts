@@ -1,15 +1,12 @@
 import { refundRequestedSchema, type RefundRequested } from '@seatlog/booking';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { cancelled, created, databaseFixture, orderOf, type DatabaseFixture } from '../testing/database-fixture.ts';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { cancelled, created, databaseFixture, orderOf } from '../testing/database-fixture.ts';
 import { recordRefunds } from './record-refunds.ts';
 import { requestMissingRefunds } from './request-missing-refunds.ts';
 
 describe('recording refunds', () => {
-  let fixture: DatabaseFixture;
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(databaseFixture);
   beforeEach(() => fixture.reset());
 
   async function requested(...seats: readonly number[]): Promise<RefundRequested[]> {

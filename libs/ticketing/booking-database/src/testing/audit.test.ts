@@ -1,17 +1,14 @@
 import { refundRequestedSchema } from '@seatlog/booking';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { recordRefunds } from '../statements/record-refunds.ts';
-import { cancelled, created, databaseFixture, orderOf, seat, type DatabaseFixture } from './database-fixture.ts';
+import { cancelled, created, databaseFixture, orderOf, seat } from './database-fixture.ts';
 import { audit } from './audit.ts';
 
 describe('audit', () => {
-  let fixture: DatabaseFixture;
+  const fixture = fixtureOfSuite(databaseFixture);
   const [sold, other, givenBack] = [orderOf('ann', 1, 1, 2), orderOf('bob', 1, 3), orderOf('eve', 1, 4)];
-  beforeAll(async () => {
-    fixture = await databaseFixture();
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
   beforeEach(async () => {
     await fixture.reset();
     const late = orderOf('dan', 2, 3);

@@ -1,5 +1,6 @@
 /** What only a cluster can get wrong. The tests of orders, baskets and limits run on a cluster too. */
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { followHolds } from '../follow-holds.ts';
 import { requestKey, seatKey } from '../keys.ts';
 import { primariesOf } from '../redis-connection.ts';
@@ -13,16 +14,11 @@ import {
   SEAT,
   seatIds,
   seatLockFixture,
-  type SeatLockFixture,
   THIRD_SEAT,
 } from '../testing/seat-lock-fixture.ts';
 
 describe('sections on a Redis Cluster', () => {
-  let fixture: SeatLockFixture;
-  beforeAll(async () => {
-    fixture = await seatLockFixture('cluster');
-  });
-  afterAll(() => fixture[Symbol.asyncDispose]());
+  const fixture = fixtureOfSuite(() => seatLockFixture('cluster'));
   beforeEach(() => fixture.reset());
   afterEach(() => vi.restoreAllMocks());
 
