@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { folderOfSuite } from '@seatlog/local-stack/testing';
 import type { LabPlan } from '@seatlog/view-contracts';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { ControlServer } from './control-server.ts';
@@ -8,7 +6,7 @@ import { findRun, listRuns } from '../engine/run-folder/run-folder.ts';
 import { activeRun } from '../engine/runner/machine-lock.ts';
 import { serveLab } from './serve-lab.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'seatlog-serve-'));
+const directory = folderOfSuite();
 let server: ControlServer;
 
 beforeAll(async () => {
@@ -19,7 +17,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await server[Symbol.asyncDispose]();
   vi.unstubAllEnvs();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 async function post(matrix: object, query = '') {

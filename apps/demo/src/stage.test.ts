@@ -1,18 +1,14 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ScriptedProcess } from '@seatlog/local-stack/testing';
+import { folderOfTest, ScriptedProcess } from '@seatlog/local-stack/testing';
 import { Stage } from './stage.ts';
 import { supervise } from '@seatlog/local-stack';
 
 async function openStage() {
   const stage = await Stage.open();
-  const dataDirectory = mkdtempSync(join(tmpdir(), 'seatlog-stage-'));
-  onTestFinished(async () => {
-    await stage[Symbol.asyncDispose]();
-    rmSync(dataDirectory, { recursive: true });
-  });
+  const dataDirectory = folderOfTest();
+  onTestFinished(() => stage[Symbol.asyncDispose]());
   const processes = new Map(['broker-1', 'console'].map((name) => [name, new ScriptedProcess(name)]));
   const ghostBuyers = {
     settings: { perMinute: 120 },

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ContactRepository, MailRepository, readEvent } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
@@ -12,8 +12,7 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
   await using stored = await databaseFixture();
   vi.stubEnv('DATABASE_URL', stored.url);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const folder = mkdtempSync(join(tmpdir(), 'seatlog-events-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderOfTest();
   const apply = (changes: object, flags: readonly string[] = [], answer?: string) => {
     const settings = {
       id: 'jazz',

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort, repositoryRoot } from '@seatlog/local-stack';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { LeaderFaults } from '../control-room/leader-faults.ts';
 import { Stage } from '../stage.ts';
@@ -39,14 +40,13 @@ async function openStage(services: readonly ProbedService[] = []) {
 }
 
 async function startWorker(stagePort: number) {
-  const [folder, port] = [mkdtempSync(join(tmpdir(), 'seatlog-stagehand-')), await freePort()];
+  const [folder, port] = [folderOfTest(), await freePort()];
   const args = [STAGEHAND, `127.0.0.1:${stagePort}`, 'reservation-worker', '-e', PROGRAM];
   const stagehand = spawn(process.execPath, args, { env: { TMPDIR: folder, HTTP_PORT: `${port}` }, stdio: 'ignore' });
   const exited = once(stagehand, 'exit');
   onTestFinished(async () => {
     stagehand.kill();
     await exited;
-    rmSync(folder, { recursive: true });
   });
   return {
     stagehand,

@@ -1,7 +1,5 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { SilentRelay, startPostgres, wipeDataDirectory, type PostgresServer } from '@seatlog/local-stack';
+import { SilentRelay, startPostgres, type PostgresServer } from '@seatlog/local-stack';
+import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql, type RawBuilder } from 'kysely';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { isTransientDatabaseError } from './database-error.ts';
@@ -16,13 +14,12 @@ import { inTransaction } from './transaction.ts';
 const coded = (code: string, message: string) => Object.assign(new Error(message), { code });
 
 describe('F67: PostgreSQL failures', () => {
-  let folder: string;
+  const folder = folderOfSuite();
   let server: PostgresServer;
   let database: BookingDatabase;
   let idleErrors = 0;
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'booking-database-'));
     server = await startPostgres({ dataDirectory: folder, durable: false });
     await migrate(server.url);
     database = openDatabase({
@@ -42,7 +39,6 @@ describe('F67: PostgreSQL failures', () => {
   afterAll(async () => {
     await database.destroy();
     await server.stop();
-    wipeDataDirectory(folder);
   });
   beforeEach(async () => {
     await sql`TRUNCATE orders, reservations, outbox`.execute(database);

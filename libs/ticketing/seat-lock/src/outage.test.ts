@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { freePort, SilentRelay, startRedis, type RedisServer } from '@seatlog/local-stack';
+import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, assert, beforeAll, describe, expect, it } from 'vitest';
 import { SeatLock } from './seat-lock.ts';
@@ -28,10 +26,9 @@ async function connectionOf(admin: Redis): Promise<string | null> {
 
 describe('Redis outage', () => {
   let server: RedisServer;
-  let folder: string;
+  const folder = folderOfSuite();
   const locks: SeatLock[] = [];
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'seat-lock-'));
     server = await startRedis({ dataDirectory: folder, durable: false });
   });
   afterEach(async () => {
@@ -39,7 +36,6 @@ describe('Redis outage', () => {
   });
   afterAll(async () => {
     await server.stop();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   async function connect(url = server.url): Promise<SeatLock> {

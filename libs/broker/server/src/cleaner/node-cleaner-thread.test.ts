@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@seatlog/commit-log';
 import { decodeRecords, batchesIn, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodePorts } from '../broker-ports.ts';
 import { NodeCleanerThread } from './node-cleaner-thread.ts';
@@ -11,7 +9,7 @@ const RECORDS = 50;
 
 /** Compacts 5 MB with two keys, which takes the thread several steps. */
 async function compactWith(thread: NodeCleanerThread) {
-  const path = mkdtempSync(join(tmpdir(), 'seatlog-cleaner-'));
+  const path = folderOfTest();
   const messages: string[] = [];
   const directory = openLogDirectory({
     ...nodePorts,
@@ -24,7 +22,6 @@ async function compactWith(thread: NodeCleanerThread) {
   onTestFinished(async () => {
     await new Promise((resolve) => directory.close({ brokerEpoch: 1 }, resolve));
     await thread.stop();
-    rmSync(path, { recursive: true, force: true });
   });
   const log = directory.create('seats', 0, {
     topicId: null,

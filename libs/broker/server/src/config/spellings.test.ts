@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { folderOfTest } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
 import { readConfigFile } from './config-file.ts';
 import { settingsFromEnvironment } from './environment.ts';
 import { loadConfig } from './load.ts';
@@ -11,8 +11,7 @@ const fromVariables = (variables: Record<string, string>) =>
   loadConfig({ environment: settingsFromEnvironment(variables) });
 
 function fromFile(content: string | Uint8Array) {
-  const folder = mkdtempSync(join(tmpdir(), 'seatlog-config-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderOfTest();
   writeFileSync(join(folder, 'server.properties'), content);
   return loadConfig({ file: readConfigFile(join(folder, 'server.properties')) });
 }

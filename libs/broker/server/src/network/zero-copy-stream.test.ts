@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
-import { readdirSync, readFileSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { TLSSocket } from 'node:tls';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { systemClock } from '@seatlog/runtime';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningBroker, startBroker } from '../broker.ts';
@@ -28,13 +28,12 @@ it('Z1: zero-copy is off by default, and only logs a warning on other systems th
 });
 
 describe.runIf(process.platform === 'linux')('a fetch with zero-copy', () => {
-  let directory: string;
+  const directory = folderOfSuite();
   let broker: RunningBroker;
   let client: WireClient;
   const connect = () => WireClient.open(broker.listeners[0]!.port);
 
   beforeAll(async () => {
-    directory = mkdtempSync(`${tmpdir()}/seatlog-zero-copy-`);
     const overrides = new Map(
       Object.entries({
         listeners: 'PLAINTEXT://127.0.0.1:0',
@@ -50,7 +49,6 @@ describe.runIf(process.platform === 'linux')('a fetch with zero-copy', () => {
   afterAll(async () => {
     client.socket.destroy();
     await broker.stop();
-    rmSync(directory, { recursive: true });
   });
 
   /** Creates a topic with one batch per size, all in the active segment. */
