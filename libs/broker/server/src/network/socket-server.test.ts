@@ -4,6 +4,7 @@ import { systemClock, systemTimers } from '@seatlog/runtime';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type LogFields, type Logger, silentLogger } from '../logger.ts';
 import { createMetrics } from '../metrics.ts';
+import { until } from '../testing/test-broker.ts';
 import type { RequestProcessor } from './connection.ts';
 import type { Exchange } from './exchange.ts';
 import { nodeNetwork, nodeNetworkByEvents } from './node-network.ts';
@@ -127,15 +128,6 @@ async function start(change: Partial<ServerLimits> = {}, receiveByEvents = false
     return socket;
   };
   return { server, processor, log, connect: open };
-}
-
-/** Waits until `condition` is true; fails at the deadline. */
-async function until(condition: () => boolean, what: string): Promise<void> {
-  const end = performance.now() + DEADLINE_MS;
-  while (!condition()) {
-    if (performance.now() > end) throw new Error(`Timed out after ${DEADLINE_MS} ms waiting until ${what}`);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
 }
 
 function collectIds(socket: Socket): number[] {

@@ -116,6 +116,7 @@ export function batchOf(options: BatchOptions): Uint8Array {
   return Uint8Array.from(writer.build(seal));
 }
 
+/** Waits until `condition` is true; fails at the deadline. */
 export async function until(condition: () => boolean, what: string): Promise<void> {
   const end = performance.now() + DEADLINE_MS;
   while (!condition()) {

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { KafkaClientError } from '../errors.ts';
 import type { Connector, Link, LinkEvents } from '../ports.ts';
 import { createSaslClient } from '../security/sasl-options.ts';
+import { failure } from '../testing/harness.ts';
 import { MockTime } from '../testing/mock-time.ts';
 import { BrokerConnection } from './broker-connection.ts';
 
@@ -94,13 +95,6 @@ function open(sasl?: SaslClient): {
 }
 
 const metadata = { topics: [] };
-const failure = (promise: Promise<unknown>): Promise<KafkaClientError> =>
-  promise.then(
-    () => {
-      throw new Error('it did not fail');
-    },
-    (error: unknown) => error as KafkaClientError,
-  );
 
 describe('broker connection', () => {
   it('negotiates versions, then matches responses in the order of the requests', async () => {

@@ -1,8 +1,8 @@
 import { getEventListeners } from 'node:events';
 import { apis, batchRecordCount, ErrorCode, type RequestOf } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
-import { BatchSendError, type KafkaClientError } from '../errors.ts';
-import { createHarness } from '../testing/harness.ts';
+import { BatchSendError } from '../errors.ts';
+import { createHarness, failure } from '../testing/harness.ts';
 import type { SeenRequest } from '../testing/scripted-cluster.ts';
 import { defineTopic, partitionOfKey, type Codec } from '../topics.ts';
 import type { ProducerRecord, RecordMetadata } from './types.ts';
@@ -19,14 +19,6 @@ function batchesOf(requests: readonly SeenRequest[]): number[][] {
       ),
     );
 }
-
-const failure = (promise: Promise<unknown>): Promise<KafkaClientError> =>
-  promise.then(
-    () => {
-      throw new Error('it did not fail');
-    },
-    (error: unknown) => error as KafkaClientError,
-  );
 
 describe('producer', () => {
   it('returns partition, offset and timestamp of a record', async () => {

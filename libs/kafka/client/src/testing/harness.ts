@@ -2,6 +2,7 @@
 import { expect, onTestFinished } from 'vitest';
 import { createClient, type KafkaClient } from '../client.ts';
 import type { ClientOptions } from '../client-options.ts';
+import type { KafkaClientError } from '../errors.ts';
 import type { Producer } from '../producer/types.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 import { MockTime } from './mock-time.ts';
@@ -44,3 +45,11 @@ export function createHarness(
     },
   };
 }
+
+export const failure = (promise: Promise<unknown>): Promise<KafkaClientError> =>
+  promise.then(
+    () => {
+      throw new Error('it did not fail');
+    },
+    (error: unknown) => error as KafkaClientError,
+  );

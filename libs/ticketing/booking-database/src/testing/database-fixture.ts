@@ -140,10 +140,4 @@ export function cancelled(order: PlacedOrder): ReservationEvent[] {
   return reservationCancelledEvents(order, NOW + 1000);
 }
 
-export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error('condition not met within 60 s');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
+export { until } from '@seatlog/test-services';

@@ -83,10 +83,4 @@ export async function acquired(lock: SeatLock, request: AcquireRequest): Promise
   return result.attempt;
 }
 
-export async function until(holds: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error('condition not met within 60 s');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
+export { until } from '@seatlog/test-services';
