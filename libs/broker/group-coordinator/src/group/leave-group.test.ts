@@ -1,13 +1,11 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
 import { stabilize } from '../testing/group-actor.ts';
-import { GroupHarness } from '../testing/group-harness.ts';
+import { GroupHarness, stablePair } from '../testing/group-harness.ts';
 
 describe('leaving a group', () => {
   it('rebalances the other members when a member leaves', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     expect(bob.leave()).toBe(ErrorCode.NONE);
     expect(ada.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
     ada.join();
@@ -16,9 +14,7 @@ describe('leaving a group', () => {
   });
 
   it('completes the rebalance when the last missing member leaves', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     ada.join();
     expect(ada.lastJoin?.response).toBeUndefined();
     bob.leave();
@@ -162,9 +158,7 @@ describe('leaving a group', () => {
   });
 
   it('F28: fences a member of a previous generation', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     ada.join();
     bob.join();
     bob.acceptGeneration();
@@ -176,9 +170,7 @@ describe('leaving a group', () => {
   });
 
   it('F28: fails all delayed requests when the partition moves to another leader', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { harness, ada } = stablePair();
     harness.holdAppends();
     const commit = ada.commit(0, 5);
     const join = ada.join();
@@ -188,9 +180,7 @@ describe('leaving a group', () => {
   });
 
   it('F28: keeps the members after a failover, and gives each one session timeout to send a heartbeat', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { harness, ada, bob } = stablePair();
     harness.failOver();
     expect(ada.heartbeat()).toBe(ErrorCode.NONE);
     expect(ada.sync().response?.assignment).toEqual(ada.lastSync?.response?.assignment);

@@ -1,7 +1,16 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
 import { assignmentOf, stabilize } from '../testing/group-actor.ts';
-import { GroupHarness } from '../testing/group-harness.ts';
+import { GroupHarness, stablePair } from '../testing/group-harness.ts';
+
+/** Ada is the only member of the first generation, and has not sent the assignment yet. */
+function beforeAssignment(harness = new GroupHarness()) {
+  const ada = harness.member('ada');
+  ada.join();
+  harness.advance(3000);
+  ada.acceptGeneration();
+  return { harness, ada };
+}
 
 describe('a rebalance', () => {
   it('K13: assigns each partition to one member', () => {
@@ -18,9 +27,7 @@ describe('a rebalance', () => {
   });
 
   it('returns the list of members only to the leader', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     expect(ada.lastJoin?.response?.members).toHaveLength(2);
     expect(bob.lastJoin?.response).toMatchObject({ leader: ada.memberId, members: [] });
   });
@@ -79,9 +86,7 @@ describe('a rebalance', () => {
   });
 
   it('elects another leader if the leader does not rejoin', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { harness, bob } = stablePair();
     bob.topics = ['refunds'];
     bob.join();
     harness.advance(30_000);
@@ -89,25 +94,19 @@ describe('a rebalance', () => {
   });
 
   it('returns the current generation to a follower that rejoins unchanged', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     expect(bob.join().response).toMatchObject({ errorCode: ErrorCode.NONE, generationId: 1, members: [] });
     expect(ada.heartbeat()).toBe(ErrorCode.NONE);
   });
 
   it('starts when the leader rejoins, even unchanged', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     ada.join();
     expect(bob.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   });
 
   it('starts when a follower rejoins with changed metadata', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     bob.topics = ['refunds'];
     bob.join();
     expect(ada.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
@@ -169,11 +168,7 @@ describe('a rebalance', () => {
   });
 
   it('rejects a sync that names another protocol than the selected one', () => {
-    const harness = new GroupHarness();
-    const ada = harness.member('ada');
-    ada.join();
-    harness.advance(3000);
-    ada.acceptGeneration();
+    const { harness, ada } = beforeAssignment();
     const sync = (protocolType: string | null, protocolName: string | null) =>
       harness.sendRequest({
         type: 'sync',
@@ -196,11 +191,7 @@ describe('a rebalance', () => {
   });
 
   it('returns the assignment only after it is replicated', () => {
-    const harness = new GroupHarness();
-    const ada = harness.member('ada');
-    ada.join();
-    harness.advance(3000);
-    ada.acceptGeneration();
+    const { harness, ada } = beforeAssignment();
     harness.holdAppends();
     const sync = ada.sync({ [ada.memberId]: assignmentOf(0) });
     expect(sync.response).toBeUndefined();
@@ -209,11 +200,7 @@ describe('a rebalance', () => {
   });
 
   it('accepts one assignment per generation, even if the leader retries', () => {
-    const harness = new GroupHarness();
-    const ada = harness.member('ada');
-    ada.join();
-    harness.advance(3000);
-    ada.acceptGeneration();
+    const { harness, ada } = beforeAssignment();
     harness.holdAppends();
     const lost = ada.sync({ [ada.memberId]: assignmentOf(0) });
     const repeated = ada.sync({ [ada.memberId]: assignmentOf(1) });
@@ -248,11 +235,7 @@ describe('a rebalance', () => {
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR],
   ])('starts again if the assignment cannot be stored (%i is returned as %i)', (failure, expected) => {
-    const harness = new GroupHarness();
-    const ada = harness.member('ada');
-    ada.join();
-    harness.advance(3000);
-    ada.acceptGeneration();
+    const { harness, ada } = beforeAssignment();
     harness.holdAppends();
     const sync = ada.sync({ [ada.memberId]: assignmentOf(0) });
     harness.releaseAppends(failure);
@@ -263,11 +246,7 @@ describe('a rebalance', () => {
   });
 
   it('fails if the assignment is not replicated within the commit timeout', () => {
-    const harness = new GroupHarness({ commitTimeoutMs: 5000 });
-    const ada = harness.member('ada');
-    ada.join();
-    harness.advance(3000);
-    ada.acceptGeneration();
+    const { harness, ada } = beforeAssignment(new GroupHarness({ commitTimeoutMs: 5000 }));
     harness.holdAppends();
     const sync = ada.sync({ [ada.memberId]: assignmentOf(0) });
     harness.advance(5000);

@@ -1,7 +1,7 @@
 import { ErrorCode, ZERO_UUID } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
 import { commitTo, stabilize } from '../testing/group-actor.ts';
-import { GroupHarness } from '../testing/group-harness.ts';
+import { GroupHarness, stablePair } from '../testing/group-harness.ts';
 
 describe('committing offsets', () => {
   it('K11: returns the committed offset with its metadata and leader epoch', () => {
@@ -158,9 +158,7 @@ describe('committing offsets', () => {
   });
 
   it('accepts commits while members join, but not between the join and the assignment', () => {
-    const harness = new GroupHarness();
-    const [ada, bob] = [harness.member('ada'), harness.member('bob')];
-    stabilize(harness, ada, bob);
+    const { ada, bob } = stablePair();
     ada.join();
     expect(bob.commit(1, 5).errorCode).toBe(ErrorCode.NONE);
     bob.join();

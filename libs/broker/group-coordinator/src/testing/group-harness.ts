@@ -9,7 +9,7 @@ import { GroupCoordinatorShard } from '../group-coordinator-shard.ts';
 import { ReplayedState } from '../loading/replayed-state.ts';
 import type { GroupResponse, GroupResponseTo } from '../responses.ts';
 import { timerKey } from '../timers.ts';
-import { GroupActor, type ActorOptions } from './group-actor.ts';
+import { GroupActor, type ActorOptions, stabilize } from './group-actor.ts';
 
 /** Request that was sent. `response` is undefined while it is delayed. */
 export interface SentRequest<Response> {
@@ -156,4 +156,12 @@ export class GroupHarness {
     if (errorCode === 0 || errorCode === 20) this.log.push(...records);
     this.send({ type: 'appended', appendId, errorCode });
   }
+}
+
+/** Returns a stable group of two members, in which Ada is the leader. */
+export function stablePair(): { harness: GroupHarness; ada: GroupActor; bob: GroupActor } {
+  const harness = new GroupHarness();
+  const [ada, bob] = [harness.member('ada'), harness.member('bob')];
+  stabilize(harness, ada, bob);
+  return { harness, ada, bob };
 }

@@ -8,6 +8,23 @@ import { GroupBroker } from './testing/group-broker.ts';
 const GROUP = 'db-writer';
 const PARTITION = partitionForGroup(GROUP, 5);
 
+const joinRequest = (groupId: string) => ({
+  groupId,
+  memberId: '',
+  groupInstanceId: null,
+  clientId: 'ada',
+  clientHost: '/127.0.0.1',
+  sessionTimeoutMs: 10_000,
+  rebalanceTimeoutMs: 10_000,
+  protocolType: 'consumer',
+  protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
+  reason: null,
+  uuid: 'u',
+  clusterTopics: new Map(),
+  requiresKnownMemberId: false,
+  supportsSkippingAssignment: false,
+});
+
 function setUp(overrides: Readonly<Record<string, string>> = {}) {
   const broker = new GroupBroker(overrides);
   broker.createOffsetsTopic();
@@ -51,23 +68,7 @@ function setUp(overrides: Readonly<Record<string, string>> = {}) {
   };
   const join = (groupId = GROUP) => {
     const responses: number[] = [];
-    const request = {
-      groupId,
-      memberId: '',
-      groupInstanceId: null,
-      clientId: 'ada',
-      clientHost: '/127.0.0.1',
-      sessionTimeoutMs: 10_000,
-      rebalanceTimeoutMs: 10_000,
-      protocolType: 'consumer',
-      protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
-      reason: null,
-      uuid: 'u',
-      clusterTopics: new Map(),
-      requiresKnownMemberId: false,
-      supportsSkippingAssignment: false,
-    };
-    broker.groups.handleRequest('join', request, ({ errorCode }) => responses.push(errorCode));
+    broker.groups.handleRequest('join', joinRequest(groupId), ({ errorCode }) => responses.push(errorCode));
     return responses;
   };
   const heartbeat = () => {
@@ -247,23 +248,7 @@ describe('coordinating the groups of a partition', () => {
   it('accepts a request that is sent from the response callback of a resigning coordinator', () => {
     const { broker, join, commit } = setUp();
     const late: number[][] = [];
-    const request = {
-      groupId: GROUP,
-      memberId: '',
-      groupInstanceId: null,
-      clientId: 'ada',
-      clientHost: '/127.0.0.1',
-      sessionTimeoutMs: 10_000,
-      rebalanceTimeoutMs: 10_000,
-      protocolType: 'consumer',
-      protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
-      reason: null,
-      uuid: 'u',
-      clusterTopics: new Map(),
-      requiresKnownMemberId: false,
-      supportsSkippingAssignment: false,
-    };
-    broker.groups.handleRequest('join', request, () => late.push(join(), commit(0, 1)));
+    broker.groups.handleRequest('join', joinRequest(GROUP), () => late.push(join(), commit(0, 1)));
     broker.replicas.resign(GROUP_OFFSETS_TOPIC, PARTITION);
     expect(late).toEqual([[ErrorCode.NOT_COORDINATOR], [ErrorCode.NOT_COORDINATOR]]);
   });
