@@ -54,12 +54,8 @@ async function compareSenders(brokers: string, recordBytes: number, rounds: numb
   );
 }
 
-const stubBroker = await startChild([join(import.meta.dirname, 'sdk', 'stub-broker.ts')]);
-try {
-  const rounds = Number(process.argv[2] ?? DEFAULT_ROUNDS);
-  const results: ComparisonResult[] = [];
-  for (const bytes of [100, 1024]) results.push(await compareSenders(`127.0.0.1:${stubBroker.port}`, bytes, rounds));
-  printReport(results.map(formatComparison).join('\n'), { benchmark: 'accounting', rounds, results });
-} finally {
-  await stubBroker.stop();
-}
+await using stubBroker = await startChild([join(import.meta.dirname, 'sdk', 'stub-broker.ts')]);
+const rounds = Number(process.argv[2] ?? DEFAULT_ROUNDS);
+const results: ComparisonResult[] = [];
+for (const bytes of [100, 1024]) results.push(await compareSenders(`127.0.0.1:${stubBroker.port}`, bytes, rounds));
+printReport(results.map(formatComparison).join('\n'), { benchmark: 'accounting', rounds, results });

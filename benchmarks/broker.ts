@@ -7,7 +7,7 @@
  * The broker and each minimal server run in their own process; the client uses the other core. Then three clients
  * produce to the same broker, interleaved, each in its own process. Prints tables and a JSON line.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import { compareFetch, type FetchResult } from './broker/fetch-comparison.ts';
@@ -36,32 +36,27 @@ const BATCHES = [1, 16, 100, 1000] as const;
 const SMALL_BATCH_SHARE = 0.5;
 
 export async function run(rounds: number, mebibytes: number): Promise<BrokerReport> {
-  const directory = mkdtempSync(`${tmpdir()}/seatlog-broker-benchmark-`);
-  const broker = await startBrokerProcess(directory);
-  try {
-    const produce: ProduceResult[] = [];
-    for (const recordsPerBatch of BATCHES) {
-      const share = recordsPerBatch === 1 ? SMALL_BATCH_SHARE : 1;
-      const bytesPerMeasurement = mebibytes * MIB * share;
-      produce.push(await compareProduce(broker, directory, recordsPerBatch, { rounds, bytesPerMeasurement }));
-    }
-    const fetch = await compareFetch(broker, rounds, mebibytes * MIB * 4);
-    const address = `127.0.0.1:${broker.port}`;
-    const clients = await compareClients(rounds, CLIENT_SECONDS, CLIENT_SHAPES, address);
-    return {
-      benchmark: 'broker',
-      node: process.version,
-      rounds,
-      durability: 'page cache (log.flush.interval.messages unlimited)',
-      acks: 1,
-      produce,
-      fetch,
-      clients,
-    };
-  } finally {
-    await broker.stop();
-    rmSync(directory, { recursive: true, force: true });
+  using directory = mkdtempDisposableSync(`${tmpdir()}/seatlog-broker-benchmark-`);
+  await using broker = await startBrokerProcess(directory.path);
+  const produce: ProduceResult[] = [];
+  for (const recordsPerBatch of BATCHES) {
+    const share = recordsPerBatch === 1 ? SMALL_BATCH_SHARE : 1;
+    const bytesPerMeasurement = mebibytes * MIB * share;
+    produce.push(await compareProduce(broker, directory.path, recordsPerBatch, { rounds, bytesPerMeasurement }));
   }
+  const fetch = await compareFetch(broker, rounds, mebibytes * MIB * 4);
+  const address = `127.0.0.1:${broker.port}`;
+  const clients = await compareClients(rounds, CLIENT_SECONDS, CLIENT_SHAPES, address);
+  return {
+    benchmark: 'broker',
+    node: process.version,
+    rounds,
+    durability: 'page cache (log.flush.interval.messages unlimited)',
+    acks: 1,
+    produce,
+    fetch,
+    clients,
+  };
 }
 
 export function formatReport({ produce, fetch, clients, acks, durability, rounds }: BrokerReport): string {

@@ -8,7 +8,7 @@
  * the same file and checks each CRC. Files are in the page cache. Needs about 2 GB of disk space in the temporary
  * directory. Prints tables and a JSON line.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import {
   type Footprint,
@@ -72,39 +72,35 @@ const MEMORY_LABELS: Readonly<Record<MemoryCase, string>> = {
 };
 
 export async function run(rounds: number): Promise<FootprintReport> {
-  const directory = mkdtempSync(`${tmpdir()}/seatlog-footprint-benchmark-`);
-  try {
-    // Loads programs and sources into the page cache.
-    const warm = await startBareNode();
-    await warm.stop();
-    await preparePartitions(directory);
-    const footprints: Footprint[] = [];
-    for (let round = 0; round < rounds; round += 1) footprints.push(await measureRound(directory));
-    return {
-      benchmark: 'footprint',
-      node: process.version,
-      rounds,
-      durability: 'page cache (log.flush.interval.messages unlimited)',
-      acks: 1,
-      recordsPerBatch: RECORDS_PER_BATCH,
-      partitions: PARTITIONS,
-      largeBytes: LARGE_BYTES,
-      start: mediansOf(
-        START_LABELS,
-        footprints.map(({ start }) => start),
-        medianStart,
-      ),
-      resident: mediansOf(
-        MEMORY_LABELS,
-        footprints.map(({ resident }) => resident),
-        median,
-      ),
-      slowestLargeStoppedMs: Math.max(...footprints.map(({ start }) => start.largeStopped.wallMs)),
-      recovery: recoveryOf(footprints),
-    };
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  using directory = mkdtempDisposableSync(`${tmpdir()}/seatlog-footprint-benchmark-`);
+  // Loads programs and sources into the page cache.
+  const warm = await startBareNode();
+  await warm.stop();
+  await preparePartitions(directory.path);
+  const footprints: Footprint[] = [];
+  for (let round = 0; round < rounds; round += 1) footprints.push(await measureRound(directory.path));
+  return {
+    benchmark: 'footprint',
+    node: process.version,
+    rounds,
+    durability: 'page cache (log.flush.interval.messages unlimited)',
+    acks: 1,
+    recordsPerBatch: RECORDS_PER_BATCH,
+    partitions: PARTITIONS,
+    largeBytes: LARGE_BYTES,
+    start: mediansOf(
+      START_LABELS,
+      footprints.map(({ start }) => start),
+      medianStart,
+    ),
+    resident: mediansOf(
+      MEMORY_LABELS,
+      footprints.map(({ resident }) => resident),
+      median,
+    ),
+    slowestLargeStoppedMs: Math.max(...footprints.map(({ start }) => start.largeStopped.wallMs)),
+    recovery: recoveryOf(footprints),
+  };
 }
 
 function recoveryOf(rounds: readonly Footprint[]): Recovery {

@@ -6,7 +6,8 @@ const START_TIMEOUT_MS = 60_000;
 /** An orderly shutdown syncs all written data, which takes long on a slow disk. */
 const STOP_TIMEOUT_MS = 30_000;
 
-export interface Child {
+/** Disposing stops the process. */
+export interface Child extends AsyncDisposable {
   readonly processId: number;
   readonly port: number;
   readonly announcement: Readonly<Record<string, unknown>>;
@@ -44,6 +45,7 @@ export async function startChild(
     ...address,
     stop: () => terminate('SIGTERM'),
     kill: () => terminate('SIGKILL'),
+    [Symbol.asyncDispose]: () => terminate('SIGTERM'),
   };
 }
 

@@ -90,13 +90,9 @@ export async function preparePartitions(directory: string): Promise<void> {
 }
 
 async function startAndStop(start: () => Promise<ReadyProcess>) {
-  const child = await start();
-  try {
-    await delay(IDLE_DELAY_MS);
-    return { start: startTime(child), resident: residentBytes(child.processId) };
-  } finally {
-    await child.stop();
-  }
+  await using child = await start();
+  await delay(IDLE_DELAY_MS);
+  return { start: startTime(child), resident: residentBytes(child.processId) };
 }
 
 async function measureLoad(directory: string) {
@@ -116,12 +112,8 @@ async function measureLoad(directory: string) {
 }
 
 async function measureBareServer(directory: string): Promise<number> {
-  const server = await startBareServer(directory);
-  try {
-    return await peakResidentBytes(server.processId, () => loadBareServer(server.port, LARGE_BYTES));
-  } finally {
-    await server.stop();
-  }
+  await using server = await startBareServer(directory);
+  return await peakResidentBytes(server.processId, () => loadBareServer(server.port, LARGE_BYTES));
 }
 
 function startTime({ readyMs, cpuMs }: ReadyProcess): StartTime {
