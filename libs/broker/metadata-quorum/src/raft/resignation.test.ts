@@ -11,6 +11,19 @@ const successors = (harness: ReplicaHarness) =>
     .sent('endQuorumEpoch')[0]
     ?.body.topics?.[0]?.partitions?.[0]?.preferredCandidates?.map((each) => each.candidateId);
 
+/** Fails each EndQuorumEpoch request until the replica closes, and returns their number. */
+function failUntilClosed(harness: ReplicaHarness): number {
+  let failures = 0;
+  while (harness.ofType('closed').length === 0 && failures < 10) {
+    if (harness.sent('endQuorumEpoch').length === 0) harness.advanceUntil('send', 100);
+    for (const { requestId } of harness.sent('endQuorumEpoch')) {
+      harness.step({ type: 'request-failed', requestId, closed: true });
+      failures += 1;
+    }
+  }
+  return failures;
+}
+
 describe('a leader without fetches from a majority (KAFKA-15489)', () => {
   it('resigns after 1.5 fetch timeouts and sends its preferred successors to the voters', () => {
     const harness = ReplicaHarness.leader();
@@ -288,28 +301,14 @@ describe('a node that shuts down', () => {
       harness.step({ type: 'response', requestId, api: 'endQuorumEpoch', body, batches: [] });
     }
     expect(harness.replica.nextDueAtMs).toBe(harness.now + 50);
-    let failures = 0;
-    while (harness.ofType('closed').length === 0 && failures < 10) {
-      if (harness.sent('endQuorumEpoch').length === 0) harness.advanceUntil('send', 100);
-      for (const { requestId } of harness.sent('endQuorumEpoch')) {
-        harness.step({ type: 'request-failed', requestId, closed: true });
-        failures += 1;
-      }
-    }
+    const failures = failUntilClosed(harness);
     expect([harness.ofType('closed').length, failures]).toEqual([1, 6]);
   });
 
   it('closes early if no voter is left, because the whole cluster shuts down', () => {
     const harness = ReplicaHarness.leader();
     harness.step({ type: 'shutdown' });
-    let failures = 0;
-    while (harness.ofType('closed').length === 0 && failures < 10) {
-      if (harness.sent('endQuorumEpoch').length === 0) harness.advanceUntil('send', 100);
-      for (const { requestId } of harness.sent('endQuorumEpoch')) {
-        harness.step({ type: 'request-failed', requestId, closed: true });
-        failures += 1;
-      }
-    }
+    const failures = failUntilClosed(harness);
     expect([harness.ofType('closed').length, failures]).toEqual([1, 6]);
   });
 
