@@ -5,12 +5,12 @@ const sources = ['libs', 'apps', 'load-tests', 'benchmarks', 'tests', 'scripts']
 /** With fewer modules, dependency-cruiser has not found the sources, even if it reports no violations. */
 const MIN_MODULES = 150;
 
-/** The slowest come first, so that none runs alone at the end. */
+/** The slowest come first, so that none runs alone at the end. The threads of tsc repeat each other's work, so it gets one. */
 export const staticChecks: readonly Step[] = [
   { name: 'dependency rules', run: checkDependencies },
   toolStep('lint', 'oxlint'),
-  toolStep('types', 'tsc', ['-p', 'tsconfig.json']),
-  toolStep('types of the web pages', 'tsc', ['-p', 'apps/web']),
+  toolStep('types', 'tsc', ['-p', 'tsconfig.json', '--singleThreaded']),
+  toolStep('types of the web pages', 'tsc', ['-p', 'apps/web', '--singleThreaded']),
   toolStep('format', 'biome', ['format', '.']),
 ];
 

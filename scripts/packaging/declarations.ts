@@ -30,7 +30,10 @@ export function emitDeclarations(workspaces: readonly Workspace[], folder: strin
   fs.mkdirSync(folder, { recursive: true });
   fs.writeFileSync(path.join(folder, 'tsconfig.json'), JSON.stringify(config));
   const tsc = path.join(root, 'node_modules', '.bin', 'tsc');
-  const { status, stdout, stderr } = spawnSync(tsc, ['-p', folder], { cwd: root, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(tsc, ['-p', folder, '--singleThreaded'], {
+    cwd: root,
+    encoding: 'utf8',
+  });
   if (status !== 0) throw new Error(`The packages do not compile for Node.js 20:\n${stdout}${stderr}`);
 }
 

@@ -64,7 +64,7 @@ beforeAll(async () => {
   for (const { name, code } of RELEASED_EXAMPLES) writeFileSync(join(project, `${name}.ts`), code);
   // Without skipLibCheck, this also checks all declarations in the packages.
   writeJson('tsconfig.json', { compilerOptions: COMPILER_OPTIONS });
-  await run(join(repositoryRoot, 'node_modules/.bin/tsc'), []);
+  await run(join(repositoryRoot, 'node_modules/.bin/tsc'), ['--singleThreaded']);
 });
 
 beforeAll(async () => {

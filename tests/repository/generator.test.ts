@@ -39,7 +39,7 @@ writeFileSync(
   JSON.stringify({ extends: './tsconfig.base.json', include: ['apps', SERVICES] }),
 );
 // It runs beside the tests, and the last one waits for it.
-const typeErrors = run('tsc', '--noEmit');
+const typeErrors = run('tsc', '--noEmit', '--singleThreaded');
 await import(join(copy, 'apps/generated-service/src/orders.service.test.ts'));
 
 it('adds the service to the table, to Compose, to Prometheus and to Kubernetes', async () => {

@@ -32,7 +32,11 @@ async function buildCopy(): Promise<string> {
   const compilerOptions = { rootDir: 'src', outDir: 'out' };
   const project = { extends: '../../tsconfig.base.json', compilerOptions, include: ['src'] };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(project));
-  const compiled = promisify(execFile)(join(repositoryRoot, 'node_modules/.bin/tsc'), ['-p', folder]);
+  const compiled = promisify(execFile)(join(repositoryRoot, 'node_modules/.bin/tsc'), [
+    '-p',
+    folder,
+    '--singleThreaded',
+  ]);
   expect((await compiled.catch((error: { stdout: string }) => error)).stdout).toBe('');
   return join(folder, 'out');
 }
