@@ -6,7 +6,7 @@ import { processesOf } from '../processes-of.ts';
 const seatlog = (...parameters: readonly string[]) => runCommand('apps/cli/src/main.ts', parameters);
 
 describe('seatlog lab replay', () => {
-  it('prints an experiment step by step, checks it, and leaves no processes behind', async () => {
+  it('prints an experiment step by step, checks it, and leaves no processes behind', { tags: 'long' }, async () => {
     const data = isolateLab();
     const { code, output, lastLine } = await seatlog('lab', 'replay', 'min-isr', '--json', '--data', data);
     expect(code, output).toBe(0);

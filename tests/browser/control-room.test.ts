@@ -1,7 +1,7 @@
 /**
  * A newcomer's first five minutes in the real demo. This command replaces the pictures in the README:
  *
- *     UPDATE_PICTURE=true npx vitest run tests/browser/control-room.test.ts
+ *     LONG_TESTS=true UPDATE_PICTURE=true npx vitest run tests/browser/control-room.test.ts
  */
 import { join } from 'node:path';
 import { readRunningStack } from '@seatlog/ticketing-stack';
@@ -9,7 +9,6 @@ import type { ControlRoom, Sale } from '@seatlog/contracts';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Command, isolateLab } from '../command.ts';
-import { isLongRun } from '../long-run.ts';
 import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
 
@@ -46,7 +45,7 @@ async function followWaitingOrders(page: Page) {
   await expectAccessible(page);
 }
 
-describe.runIf(hasBrowser)('the control room', () => {
+describe.runIf(hasBrowser)('the control room', { tags: 'long' }, () => {
   useBrowser();
 
   it('L10, L11, L13, L25: a guided experiment shows that a killed leader loses orders with acks=1 and none with acks=all', async () => {
@@ -93,7 +92,7 @@ describe.runIf(hasBrowser)('the control room', () => {
 
     await click('Take the controls');
     await page.getByRole('group', { name: 'acks' }).getByRole('button', { name: 'all', pressed: true }).waitFor();
-    if (isLongRun) await followWaitingOrders(page);
+    await followWaitingOrders(page);
     const { lag, lostCount: laterCount } = await read('control');
     expect(laterCount).toBe(lostCount);
     expect(lag!.map(({ group }) => group)).toEqual(expect.arrayContaining(['payments', 'mail']));

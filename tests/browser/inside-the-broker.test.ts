@@ -244,7 +244,7 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     await logEnd(page, leader, start + 9);
   });
 
-  it('W22: loses no acknowledged record in the same failover with acks=all', async () => {
+  it('W22: loses no acknowledged record in the same failover with acks=all', { tags: 'long' }, async () => {
     const { page } = await openPartition(2);
     await produce({ partition: 2, count: 3 });
     await page.getByLabel('acks=all').check();

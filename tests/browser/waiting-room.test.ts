@@ -58,7 +58,7 @@ describe.runIf(hasBrowser)('the waiting room', () => {
     await page.getByRole('heading', { name: "You've placed your order" }).waitFor();
   });
 
-  it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', async () => {
+  it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', { tags: 'long' }, async () => {
     const first = await openQueue('club');
     await expect.poll(() => api.place('DELETE', first, 'club')).toMatchObject({ status: 204 });
     const settings = {

@@ -2,6 +2,7 @@ import { type BrokerServer, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { reportLogTails } from '../log-tails.ts';
+import { isLongRun } from '../long-run.ts';
 import { keyOf, type ScenarioArguments, type ScenarioOutcome, runClientScenario, valueOf } from './client-scenario.ts';
 
 const RECORDS = 300;
@@ -76,7 +77,7 @@ describe.each(clients)('$name', ({ script, other, codecs }) => {
     expect(outcome).toMatchObject({ consumed: ['committed', 'last'], committed: { 0: 1 } });
   });
 
-  it.each(codecs)('K14: writes and reads %s', async (compression) => {
+  it.each(isLongRun ? codecs : codecs.slice(-1))('K14: writes and reads %s', async (compression) => {
     checkOutcome(await runClientScenario(script, { ...scenario(compression), compression }));
   });
 

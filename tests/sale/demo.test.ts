@@ -11,9 +11,11 @@ import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from '
 import { BookingApi } from '@seatlog/shop-client';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
 import { Command, runCommand } from '../command.ts';
+import { isLongRun } from '../long-run.ts';
 import { stillRunning } from '../processes-of.ts';
 
 const START_TIMEOUT_MS = 180_000;
+const BROKERS = isLongRun ? [] : ['--brokers', '1'];
 const EVENT_ID = 'spring-gala';
 const WAIT = { timeout: 60_000, interval: 100 };
 
@@ -37,7 +39,7 @@ describe('the demo', () => {
   const data = join(folder, 'data');
   const commands: Command[] = [];
   const start = async (): Promise<Command> => {
-    const command = new Command('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data]);
+    const command = new Command('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data, ...BROKERS]);
     commands.push(command);
     await command.waitForOutput('Press Ctrl-C to stop', START_TIMEOUT_MS);
     return command;
@@ -57,7 +59,7 @@ describe('the demo', () => {
   beforeEach(() => reportLogTails(() => loggingProcessesIn(data)));
 
   it('sells seats and shows their journey, keeps all orders after a crash, and leaves no processes behind', async () => {
-    // Other tests start the bundles of the services. This one runs them as a checkout does.
+    // Other tests start the bundles of the services. The first start here runs them as a checkout does.
     vi.stubEnv('TEST_BUNDLES', 'false');
     onTestFinished(() => void vi.unstubAllEnvs());
     const first = await start();
@@ -85,7 +87,7 @@ describe('the demo', () => {
     const soldSeats = async () => (await halls()).find(({ eventId }) => eventId === EVENT_ID)?.counts.sold;
     await expect.poll(soldSeats, WAIT).toBeGreaterThan(1);
 
-    const second = await runCommand('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data]);
+    const second = await runCommand('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data, ...BROKERS]);
     expect(second.code).toBe(1);
     expect(second.output).toContain('FOLDER_IN_USE');
 
@@ -98,6 +100,7 @@ describe('the demo', () => {
     await first.exited;
     expect((await audit()).code).toBe(2);
 
+    vi.unstubAllEnvs();
     const restarted = await start();
     await expect.poll(() => stillRunning(before)).toEqual([]);
     expect(await readOrder()).toMatchObject({ status: 'CONFIRMED' });

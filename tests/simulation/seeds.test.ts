@@ -5,7 +5,7 @@ import { runMutants } from './mutants/mutant-run.ts';
 import { mutants } from './mutants/mutants.ts';
 import { runSeeds } from './seed-pool.ts';
 
-const SEEDS = isLongRun ? 5000 : 10;
+const SEEDS = isLongRun ? 5000 : 20;
 const SEEDS_PER_MUTANT = 5000;
 /** A scenario kills the first, and a seed the second. */
 const SAMPLE_OF_MUTANTS = ['truncate-to-high-watermark', 'consumers-read-to-log-end'];

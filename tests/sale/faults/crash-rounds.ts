@@ -38,10 +38,8 @@ export const fixedRounds: readonly CrashRound[] = [
   { seed: 22, victim: 'booking-api', point: 'after refunds and disputes at the provider' },
 ];
 
-/** The rounds of `npm test`: one for each victim on an order's path that the other tests of faults do not kill. */
-export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) =>
-  [1, 3, 5, 6, 8, 11].includes(seed),
-);
+/** The rounds of `npm test`: the broker, the booking API and Redis. Other tests of faults kill the worker and the notifier. */
+export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) => [1, 3, 6].includes(seed));
 
 export interface CrashRoundEnvironment {
   readonly CRASH_ROUNDS?: string | undefined;

@@ -231,7 +231,7 @@ describe('F67: PostgreSQL', { tags: 'long' }, () => {
   );
 });
 
-describe('F71: SIGTERM under load', () => {
+describe('F71: SIGTERM under load', { tags: 'long' }, () => {
   it('all processes exit with code 0, and the sale loses no order', TEST_OPTIONS, async () => {
     const sale = await startSale(71);
     const abortReason = () => (sale.isFinished ? 'the sale is over' : null);

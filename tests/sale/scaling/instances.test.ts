@@ -7,7 +7,9 @@ import { loggingProcessesIn, reportLogTails } from '../../log-tails.ts';
 import { startRelay } from './relay.ts';
 import { expectCleanSale, startSharedSale, TOKEN_SECRET } from './shared-sale.ts';
 
-it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster ends with a clean audit', async () => {
+it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster ends with a clean audit', {
+  tags: 'long',
+}, async () => {
   const redis = await startRedisCluster();
   onTestFinished(async () => redis[Symbol.asyncDispose]());
   const appEnvironment = { TOKEN_SECRET, PARTITION_KEY: 'section' };

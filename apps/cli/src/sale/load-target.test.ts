@@ -94,7 +94,7 @@ it('L19 L20 names a slow worker from outside, and the comparison with a fast one
   expect(comparison.beginning).toMatch(/worse: .*confirmed rate.*The settings differ: target/);
 });
 
-it('L19 a rate at which the backlog grows is above the limit', async () => {
+it('L19 a rate at which the backlog grows is above the limit', { tags: 'long' }, async () => {
   const { url } = await fakeShop({ msPerOrder: 400, seats: 20 });
   const { code, result } = await load(
     `--target ${url} --event gala --find-limit --rate 12 --seconds 1 --profile constant --mix pairs=0`,
