@@ -38,7 +38,7 @@ export const fixedRounds: readonly CrashRound[] = [
   { seed: 22, victim: 'booking-api', point: 'after refunds and disputes at the provider' },
 ];
 
-/** The rounds of `npm test`: the broker, the booking API and Redis. Other tests of faults kill the worker and the notifier. */
+/** The rounds of `npm test`: the broker, the booking API and Redis. */
 export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) => [1, 3, 6].includes(seed));
 
 export interface CrashRoundEnvironment {
