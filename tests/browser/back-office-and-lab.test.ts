@@ -191,7 +191,8 @@ describe.runIf(hasBrowser)('the console', () => {
       ...reservationCancelledEvents(first, Date.now()),
       ...created(orderOf(shop, 'bob', 1, 2)),
     );
-    await page.getByText('violates check constraint "defect"').waitFor();
+    // The list of services can show the same error from the log of PostgreSQL.
+    await page.getByText(/^new row .* violates check constraint "defect"/).waitFor();
     await expect.poll(() => stack.groupLag('db-writer')).toBe(0);
     await expectCounts(page, { Log: '0' });
     await stack.rows('ALTER TABLE reservations DROP CONSTRAINT defect');
