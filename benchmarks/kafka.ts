@@ -2,12 +2,12 @@
  * Compares three brokers with three nodes of Apache Kafka, with Kafka's own perf tools:
  *
  *     npm run bench -- kafka [--rows acks-all,acks-1,lz4,transactions,fixed-rate,consume] [--rounds 5]
- *                            [--max-warm-up 200] [--against CHECKOUT]
+ *                            [--max-warm-up 200] [--against CHECKOUT] [--zero-copy]
  *
  * The topic has six partitions with three replicas, and both systems acknowledge from the page cache. They take turns,
  * in alternating order. Before that, Kafka repeats each row until its compilers are idle, but at most `--max-warm-up`
  * times. The report has the medians, with the median ratio within a round, and the best round of each system.
- * `--against` compares with another installed checkout of Seatlog instead.
+ * `--against` compares with another installed checkout of Seatlog instead. `--zero-copy` lets Seatlog use sendfile.
  *
  * Uses the newest JDK. Needs Maven for the first run, and 4 GB of disk space. A run of all benchmarks leaves this one out.
  */
@@ -41,6 +41,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '5' },
     'max-warm-up': { type: 'string', default: '200' },
     against: { type: 'string' },
+    'zero-copy': { type: 'boolean', default: false },
   },
 });
 
@@ -120,7 +121,7 @@ using tools = startKafkaTools(jdk.java);
 await using peerCluster = await (values.against === undefined
   ? startKafka(`${folder.path}/peer`, tools)
   : startSeatlog(values.against, `${folder.path}/peer`, values.against));
-await using ownCluster = await startSeatlog('Seatlog', `${folder.path}/own`, repositoryRoot);
+await using ownCluster = await startSeatlog('Seatlog', `${folder.path}/own`, repositoryRoot, values['zero-copy']);
 const contenders = [ownCluster, peerCluster].map((cluster) => new Contender(cluster, tools, folder.path));
 for (const contender of contenders) await contender.start();
 

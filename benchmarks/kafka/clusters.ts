@@ -34,10 +34,16 @@ const JVM_OPTIONS = [
 const START_TIMEOUT_MS = 180_000;
 
 /** Starts the brokers of an installed checkout. */
-export async function startSeatlog(name: string, dataDirectory: string, checkout: string): Promise<Cluster> {
+export async function startSeatlog(
+  name: string,
+  dataDirectory: string,
+  checkout: string,
+  isZeroCopy = false,
+): Promise<Cluster> {
   const entry = path.resolve(checkout, 'libs/platform/local-stack/src/index.ts');
   const { startCluster, combinedNodes } = (await import(entry)) as typeof localStack;
-  const cluster = await startCluster({ dataDirectory, nodes: combinedNodes(NODES), properties: PROPERTIES });
+  const properties = { ...PROPERTIES, 'seatlog.fetch.zero.copy': String(isZeroCopy) };
+  const cluster = await startCluster({ dataDirectory, nodes: combinedNodes(NODES), properties });
   const processes = cluster.nodes.map((node) => node.process);
   return clusterOf(name, cluster.bootstrap, processes);
 }

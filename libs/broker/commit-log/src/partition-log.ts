@@ -183,7 +183,7 @@ export interface ReadOptions {
   /** Leaves out the batches without records that compaction keeps, as consumers need it (C18). Default false. */
   readonly hidesEmptyBatches?: boolean | undefined;
   /**
-   * Enables zero-copy reads. Large parts of inactive segments that an earlier read with this option has verified are not
+   * Enables zero-copy reads. Large parts of segments that an earlier read with this option has verified are not
    * read. `records` contains what this function returns for them instead, and `release` must be called.
    */
   readonly regionAsChunk?: ((region: FileRegion) => Uint8Array) | undefined;

@@ -23,7 +23,7 @@ const PATHS = [
   },
   {
     name: 'With sendfile',
-    when: 'Large reads of closed segments, only with seatlog.fetch.zero.copy',
+    when: 'Large, repeated reads of a file, only with seatlog.fetch.zero.copy',
     places: ['page cache', 'socket'],
     copies: 'no copy by the broker',
   },

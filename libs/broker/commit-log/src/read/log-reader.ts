@@ -101,15 +101,14 @@ export class LogReader {
   #addFromFile(result: AssembledRead, limits: ReadLimits, { regionAsChunk, maxBytes }: ReadRange): boolean {
     const segment = this.#segmentContaining(result.nextOffset);
     if (segment === null) return false;
-    const allowsRegion =
-      regionAsChunk !== undefined && maxBytes >= MIN_ZERO_COPY_READ_BYTES && !this.#segments.isActive(segment);
+    const allowsRegion = regionAsChunk !== undefined && maxBytes >= MIN_ZERO_COPY_READ_BYTES;
     const verified = allowsRegion ? segment.verifiedRanges() : null;
     let chunk: BatchChunk | null;
     try {
       const region = verified && this.#findRegion(segment, verified, result.nextOffset, limits);
       if (allowsRegion && region !== null) {
         result.addRegion(segment, regionAsChunk(region), region.nextOffset);
-        this.#openSegments.touch(segment);
+        if (!this.#segments.isActive(segment)) this.#openSegments.touch(segment);
         return !region.fillsRead;
       }
       chunk = this.#readSegment(segment, result.nextOffset, limits);

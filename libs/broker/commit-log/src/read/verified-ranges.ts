@@ -11,11 +11,16 @@ export class VerifiedRanges {
   /** They neither overlap nor touch. The most recently extended one is the last. */
   #ranges: ByteRange[] = [];
   #modifiedAt: number | null = null;
+  #sizeBytes = 0;
 
-  /** Forgets all ranges if the modification time of the file has changed or is unknown. */
-  expire(modifiedAt: number | null): void {
-    if (modifiedAt === null || modifiedAt !== this.#modifiedAt) this.#ranges = [];
+  /**
+   * Forgets all ranges if the modification time of the file is unknown, or has changed although the log has appended
+   * nothing. An append changes that time too, but none of the verified bytes.
+   */
+  expire(modifiedAt: number | null, sizeBytes: number): void {
+    if (modifiedAt === null || (modifiedAt !== this.#modifiedAt && sizeBytes === this.#sizeBytes)) this.#ranges = [];
     this.#modifiedAt = modifiedAt;
+    this.#sizeBytes = sizeBytes;
   }
 
   add(start: number, end: number): void {

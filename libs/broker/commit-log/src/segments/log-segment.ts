@@ -161,7 +161,7 @@ export class LogSegment implements SegmentState {
 
   verifiedRanges(): VerifiedRanges {
     this.#verified ??= new VerifiedRanges();
-    this.#verified.expire(this.#files.stat(this.path)?.modifiedAt ?? null);
+    this.#verified.expire(this.#files.stat(this.path)?.modifiedAt ?? null, this.sizeBytes);
     return this.#verified;
   }
 
@@ -171,6 +171,8 @@ export class LogSegment implements SegmentState {
 
   /** Completes and saves the indexes, because the segment receives no more batches. */
   onBecomeInactiveSegment(): void {
+    // An append may have hidden another modification.
+    this.#verified = null;
     this.indexes.appendMaxTimestamp(this.maxTimestamp, this.offsetOfMaxTimestamp);
     this.indexes.save();
   }

@@ -137,7 +137,7 @@ export const logDefinitions = {
   ),
   'seatlog.fetch.zero.copy': boolean(
     false,
-    'Whether large reads of consumers from inactive segments use sendfile. Experimental; needs Linux and the package koffi.',
+    'Whether large reads of consumers from segment files use sendfile. Experimental; needs Linux and the package koffi.',
   ),
   'producer.id.expiration.ms': int(
     DAY_MS,

@@ -51,20 +51,16 @@ describe.runIf(process.platform === 'linux')('a fetch with zero-copy', () => {
     await broker.stop();
   });
 
+  function produce(name: string, value: string) {
+    const topicData = [{ name, partitionData: [{ index: 0, records: batchOf({ values: [value] }) }] }];
+    return client.request(apis.produce, 7, { acks: -1, timeoutMs: 60_000, topicData });
+  }
+
   /** Creates a topic with one batch per size, all in the active segment. */
   async function createLog(name: string, sizes: readonly number[]) {
     const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
     await client.request(apis.createTopics, 5, { topics, timeoutMs: 60_000, validateOnly: false });
-    await Promise.all(
-      sizes.map((size, index) => {
-        const records = batchOf({ values: [''.padEnd(size, `${index} is a seat`)] });
-        return client.request(apis.produce, 7, {
-          acks: -1,
-          timeoutMs: 60_000,
-          topicData: [{ name, partitionData: [{ index: 0, records }] }],
-        });
-      }),
-    );
+    await Promise.all(sizes.map((size, index) => produce(name, ''.padEnd(size, `${index} is a seat`))));
     const { log } = broker.services.replicas.partition(name, 0)!;
     const roll = async (): Promise<void> => {
       log.roll();
@@ -81,22 +77,46 @@ describe.runIf(process.platform === 'linux')('a fetch with zero-copy', () => {
     return { ...rest, digest: hash('sha1', records!), isZeroCopy: broker.services.metrics.zeroCopyBytesOut > before };
   }
 
-  it('K17, Z2, Z6: returns the same response, and is only used for large reads of inactive segments', async () => {
-    const { roll } = await createLog(
+  it('K17, Z2, Z6: returns the same response, and is only used for large reads', async () => {
+    const { roll, path } = await createLog(
       'same',
       Array.from({ length: 200 }, (_, index) => (index * 7919) % 6000),
     );
-    const fetchEach = async () => [
-      await fetch('same', 0, MIB),
-      await fetch('same', 17, 65_536),
-      await fetch('same', 90, 200_001),
-      await fetch('same', 0, 65_535),
-    ];
-    const copied = await fetchEach();
+    const reads = [
+      [0, MIB],
+      [17, 65_536],
+      [90, 200_001],
+      [0, 65_535],
+    ] as const;
+    const fetchEach = async (isFileChanged = false) => {
+      const responses = [];
+      for (const [offset, bytes] of reads) {
+        if (isFileChanged) utimesSync(path, bytes, bytes);
+        responses.push(await fetch('same', offset, bytes));
+      }
+      return responses;
+    };
+    const copied = await fetchEach(true);
     expect(copied.filter(({ isZeroCopy }) => isZeroCopy)).toEqual([]);
+    const expected = copied.map((response, index) => ({ ...response, isZeroCopy: index < 3 }));
+    await fetch('same', 0, MIB);
+    expect(await fetchEach(), 'from the active segment').toEqual(expected);
     await roll();
     await fetch('same', 0, MIB);
-    expect(await fetchEach()).toEqual(copied.map((response, index) => ({ ...response, isZeroCopy: index < 3 })));
+    expect(await fetchEach(), 'from an inactive segment').toEqual(expected);
+  });
+
+  it('Z3: verifies the active segment again after a truncation, but not after an append', async () => {
+    const { log, path } = await createLog('truncated', [100_000, 100_000]);
+    const first = await fetch('truncated', 0, 150_000);
+    await fetch('truncated', 0, MIB);
+    await produce('truncated', 'next');
+    // The resolution of the modification time may be too low for a fast test.
+    utimesSync(path, 1, 1);
+    expect(await fetch('truncated', 0, MIB)).toMatchObject({ highWatermark: 3, isZeroCopy: true });
+    await new Promise((resolve) => log.truncateTo(1, resolve));
+    for (const isZeroCopy of [false, true])
+      expect(await fetch('truncated', 0, MIB)).toMatchObject({ digest: first.digest, isZeroCopy });
   });
 
   it('Z2: cannot bypass TLS', async () => {
