@@ -4,7 +4,7 @@ import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { KafkaModule, type KafkaTransactionContext } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { StatisticsController } from './statistics.controller.ts';
 import { StatisticsService } from './statistics.service.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
@@ -153,6 +153,18 @@ it.each(['committed', 'expired', 'deleted'])('continues the totals of version 1,
     { orders: 1, cancellations: 0, revenue: 200 },
     { orders: 1, cancellations: 1, revenue: 0 },
   ]);
+});
+
+it('T17: waits for its topic, which is missing after the brokers have lost their data', async () => {
+  await client.admin().deleteTopics([eventStatistics.name]);
+  await write('ReservationCreated', 1000);
+  using read = vi.spyOn(StoredStatistics.prototype, 'read');
+  const totals = await runInstance(async () => {
+    // More calls than partitions, so one is a retry.
+    await expect.poll(() => read.mock.calls.length).toBeGreaterThan(2);
+    await client.admin().createTopics([{ name: eventStatistics.name, partitions: 2 }]);
+  });
+  expect(totals).toMatchObject([{ orders: 1 }]);
 });
 
 it('refuses totals of a newer version', async () => {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { eventStatistics } from '@seatlog/booking';
-import type { Consumer, KafkaClient, Transaction } from '@seatlog/kafka-client';
+import { type Consumer, type KafkaClient, KafkaClientError, type Transaction } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
 import { StatisticsTable } from './statistics-table.ts';
@@ -34,7 +34,7 @@ export class StoredStatistics {
     count: (tally: MinuteTally, table: StatisticsTable) => void | Promise<void>,
   ): Promise<void> {
     const update = this.#lastUpdate.then(async () => {
-      const table = await this.read(signal);
+      const table = await this.read(signal).catch(retryIfMissing);
       const tally = new MinuteTally(table);
       await count(tally, table);
       const partition = OUTPUT_PARTITION;
@@ -99,4 +99,13 @@ export class StoredStatistics {
     run().catch((error: unknown) => (follower.error = error as Error));
     return follower;
   }
+}
+
+/**
+ * A handler does not retry the client's error about a missing topic. But after the brokers have lost their data, the topic
+ * is missing only until provisioning has created it again.
+ */
+function retryIfMissing(cause: unknown): never {
+  const isMissing = cause instanceof KafkaClientError && cause.code === 'UNKNOWN_TOPIC_OR_PARTITION';
+  throw isMissing ? new Error(`the topic ${eventStatistics.name} does not exist`, { cause }) : cause;
 }
