@@ -20,18 +20,18 @@ export function compileMessage<Output, Input>(
   if (supportedVersions.to === Number.MAX_SAFE_INTEGER) {
     throw new TypeError(`${name} needs a maximum version`);
   }
+  // A version is compiled at its first use, because a process uses few of the several hundred that exist.
   const byVersion: StructCodec[] = [];
-  for (let version = supportedVersions.from; version <= supportedVersions.to; version++) {
-    byVersion.push(compileStruct(name, fields, version, includesVersion(flexibleVersions, version)));
-  }
   const codecOf = (version: number): StructCodec => {
-    const codec = byVersion[version - supportedVersions.from];
-    if (codec !== undefined) return codec;
+    if (includesVersion(supportedVersions, version))
+      return (byVersion[version] ??= compileStruct(name, fields, version, includesVersion(flexibleVersions, version)));
     throw new ProtocolError(
       'UNSUPPORTED_VERSION',
       `${name} version ${version} is not supported; supported versions: ${supportedVersions.from}-${supportedVersions.to}`,
     );
   };
+  // Compiles the newest version at once, so that an invalid declaration fails here.
+  codecOf(supportedVersions.to);
   return {
     // Safe cast, because type and codec come from the same declaration.
     read: (reader, version) => codecOf(version).read(reader) as Output,
