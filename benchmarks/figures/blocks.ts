@@ -15,6 +15,8 @@ interface DrillReport {
 }
 
 const CEILING = '--brokers 3 --seconds 15 --rate 2000';
+/** Single runs at the ceiling differ too much for a figure that others can repeat. */
+const CEILING_RUNS = 7;
 const LOADS = [
   '--brokers 3 --seconds 15 --rate 100',
   '--brokers 3 --seconds 15 --rate 500',
@@ -33,9 +35,19 @@ function printed(args: string): (commands: Commands) => string {
   return (commands) => ['```', `$ npm run bench -- ${args}`, commands.bench(args).text.trimEnd(), '```'].join('\n');
 }
 
+/** Sorted by the rate of confirmed orders. */
+function runsOf(commands: Commands, args: string): readonly LoadReport[] {
+  const length = args === CEILING ? CEILING_RUNS : 1;
+  return Array.from({ length }, (_, repeat) => commands.seatlog<LoadReport>(`load ${args}`, repeat).report).toSorted(
+    (left, right) => left.figures.confirmedPerSecond - right.figures.confirmedPerSecond,
+  );
+}
+
+const medianRun = (runs: readonly LoadReport[]): LoadReport => runs[Math.floor(runs.length / 2)] as LoadReport;
+
 function sale(commands: Commands): string {
   const rows = LOADS.map((args) => {
-    const { counts, figures, latencyMs } = commands.seatlog<LoadReport>(`load ${args}`).report;
+    const { counts, figures, latencyMs } = medianRun(runsOf(commands, args));
     return [
       `\`${args}\``,
       `${thousands(counts.acked)} of ${thousands(counts.offered)}`,
@@ -80,14 +92,17 @@ export const blocks: Readonly<Record<string, (commands: Commands) => string>> = 
 
 export function headline(commands: Commands): string {
   const yardstick = commands.bench<{ readonly cpuMicros: number }>('yardstick').report.cpuMicros;
-  const { confirmedPerSecond } = commands.seatlog<LoadReport>(`load ${CEILING}`).report.figures;
+  const runs = runsOf(commands, CEILING);
+  const [ceiling, lowest, highest] = [medianRun(runs), runs[0], runs.at(-1)].map((run) =>
+    thousands(Math.round((run?.figures.confirmedPerSecond ?? Number.NaN) / 10) * 10),
+  );
   const [cost] = commands.bench<{ readonly results: readonly { readonly total: number }[] }>(ORDER_COST).report.results;
   const { leader } = commands.seatlog<DrillReport>(`lab drill ${DRILL}`).report.failoverMs;
   return markdownTable(
     [`on ${fingerprint().cores} cores that all processes share`, 'command'],
     [
       [
-        `**${thousands(Math.round(confirmedPerSecond / 10) * 10)} orders per second** confirmed at the ceiling, audited`,
+        `**${ceiling} orders per second** confirmed at the ceiling (median of ${runs.length} runs, ${lowest} to ${highest})`,
         `\`seatlog load ${CEILING}\``,
       ],
       [

@@ -27,20 +27,21 @@ export class Commands {
     return this.#run(args.replace(/^\S+/, 'benchmarks/$&.ts'));
   }
 
-  /** Like `seatlog ARGS`. Throws if an audit or a drill finds anything. */
-  seatlog<Report>(args: string): Output<Report> {
-    return this.#run(`apps/cli/bin/seatlog.mjs ${args}`);
+  /** Like `seatlog ARGS`. Throws if an audit or a drill finds anything. Each `repeat` is a run of its own. */
+  seatlog<Report>(args: string, repeat = 0): Output<Report> {
+    return this.#run(`apps/cli/bin/seatlog.mjs ${args}`, repeat);
   }
 
-  #run<Report>(command: string): Output<Report> {
-    const output = this.#outputs.get(command) ?? this.#readOrExecute(command);
-    this.#outputs.set(command, output);
+  #run<Report>(command: string, repeat = 0): Output<Report> {
+    const key = `${command} ${repeat}`.replaceAll(/\W+/g, '-');
+    const output = this.#outputs.get(key) ?? this.#readOrExecute(command, key);
+    this.#outputs.set(key, output);
     const lines = output.trimEnd().split('\n');
     return { text: lines.slice(0, -1).join('\n'), report: JSON.parse(lines.at(-1) ?? '') as Report };
   }
 
-  #readOrExecute(command: string): string {
-    const file = this.#folder === null ? null : path.join(this.#folder, command.replaceAll(/\W+/g, '-'));
+  #readOrExecute(command: string, key: string): string {
+    const file = this.#folder === null ? null : path.join(this.#folder, key);
     if (file !== null && existsSync(file)) return readFileSync(file, 'utf8');
     console.error(`— ${command}`);
     const { status, stdout } = spawnSync(
