@@ -1,6 +1,6 @@
 /**
  * Compares this client with kafkajs and @platformatic/kafka. Each client runs in its own process, interleaved. Prints
- * medians and ratios.
+ * the best round of each and their ratios, so that slow rounds of a peer cannot flatter this client.
  *
  *     node benchmarks/sdk.ts [rounds] [seconds] [shape,shape,...] [stub|<host:port>]
  *
@@ -12,7 +12,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { startChild } from './broker/child.ts';
-import { median, table } from './report.ts';
+import { table } from './report.ts';
 import type { RunResult } from './sdk/measured-run.ts';
 import { CLIENTS, SHAPES, type ClientName, type ShapeName } from './sdk/shapes.ts';
 
@@ -123,12 +123,12 @@ function report(shape: ShapeName, resultsOf: (contender: SdkContender) => readon
   const cpuMicros: Partial<Record<SdkContender, number>> = {};
   const p50Micros: Partial<Record<SdkContender, number>> = {};
   for (const contender of contendersFor(shape)) {
-    rates[contender] = Math.round(median(resultsOf(contender).map(({ records, ms }) => (records / ms) * 1000)));
+    rates[contender] = Math.round(Math.max(...resultsOf(contender).map(({ records, ms }) => (records / ms) * 1000)));
     cpuMicros[contender] = roundToHundredths(
-      median(resultsOf(contender).map(({ records, cpuMs }) => (cpuMs / records) * 1000)),
+      Math.min(...resultsOf(contender).map(({ records, cpuMs }) => (cpuMs / records) * 1000)),
     );
     const p50s = resultsOf(contender).flatMap((result) => result.p50Micros ?? []);
-    if (p50s.length > 0) p50Micros[contender] = roundToHundredths(median(p50s));
+    if (p50s.length > 0) p50Micros[contender] = roundToHundredths(Math.min(...p50s));
   }
   const perCpu = Object.fromEntries(Object.entries(cpuMicros).map(([contender, micros]) => [contender, 1 / micros]));
   return { shape, rates, cpuMicros, p50Micros, ratios: ratiosOf(rates), cpuRatios: ratiosOf(perCpu) };
