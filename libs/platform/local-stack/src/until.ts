@@ -51,6 +51,8 @@ export async function until<T>(
 
 /** Longer than a healthy service needs to respond. */
 const PROBE_TIMEOUT_MS = 5_000;
+/** More frequent probes would take much CPU time from the processes that are starting. */
+const PROBE_INTERVAL_MS = 100;
 
 /** Waits until a GET request succeeds. */
 export async function untilHttpOk(url: string, signal: AbortSignal): Promise<void> {
@@ -62,5 +64,5 @@ export async function untilHttpOk(url: string, signal: AbortSignal): Promise<voi
     await response.body?.cancel();
     return response.ok;
   };
-  await until(`${url} responds`, probe, { signal });
+  await until(`${url} responds`, probe, { signal, intervalMs: PROBE_INTERVAL_MS });
 }
