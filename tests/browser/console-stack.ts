@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
 import { GhostBuyers, Stage } from '@seatlog/demo';
+import { readDemoEvents } from '@seatlog/event-files';
 import { supervise } from '@seatlog/local-stack';
 import type { TicketingOptions } from '@seatlog/ticketing-stack';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
@@ -23,7 +24,10 @@ export function useConsoleStack(options: Partial<TicketingOptions> = {}): Consol
   useBrowser();
   beforeAll(async () => {
     const stage = resources.use(await Stage.open());
-    stack = resources.use(await SaleStack.start({ seatMap: true, durable: false, ...stage.stackOptions, ...options }));
+    const ownEvents = readDemoEvents().filter(({ details }) => details.eventId === 'spring-gala');
+    stack = resources.use(
+      await SaleStack.start({ seatMap: true, durable: false, ownEvents, ...stage.stackOptions, ...options }),
+    );
     const { dataDirectory, endpoints } = stack;
     const ticketFile = join(dataDirectory, 'ghost-tickets.json');
     const ghostBuyers = new GhostBuyers({ bookingApiUrl: endpoints.bookingApiUrl, eventId: 'spring-gala', ticketFile });

@@ -79,6 +79,7 @@ export class SaleStack implements AsyncDisposable {
     // PostgreSQL does not run as root.
     chmodSync(folder, 0o755);
     const stack = await startTicketing({
+      events: [],
       ...options,
       dataDirectory: join(folder, 'data'),
       appEnvironment: { ...environment, ...appEnvironment },
