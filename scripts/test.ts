@@ -34,7 +34,7 @@ if (!(await runSteps(builds)) || !(await runSteps([bundle]))) {
   // The static checks inherit this priority, so they only use the CPU time that waiting tests leave.
   setPriority(constants.priority.PRIORITY_LOW);
   // The linter checks types in one thread per processor, and the threads repeat each other's work.
-  Object.assign(process.env, { GOMAXPROCS: '1' });
+  process.env['GOMAXPROCS'] = '1';
   // They are silent if they pass, so that the last line of the run counts the tests.
   const haveChecksPassed = await runSteps(staticChecks, { onlyFailures: true });
   process.exitCode = await tests;

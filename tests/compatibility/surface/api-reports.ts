@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
+import { CompilerState, Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
 import ts from 'typescript';
 import { packedLibraries } from '../../packaging/install.ts';
 
@@ -17,15 +17,31 @@ export async function unpackPackages(folder: string): Promise<void> {
   }
 }
 
-export function apiReport(projectFolder: string, subpath: string): string {
+/** Returns the report of each entry point. They share one compilation, which takes most of the time. */
+export function apiReports(entryPoints: readonly (readonly [projectFolder: string, subpath: string])[]): string[] {
+  const configs = entryPoints.map((entryPoint) => configOf(...entryPoint));
+  const additionalEntryPoints = configs.map(({ mainEntryPointFilePath }) => mainEntryPointFilePath);
+  const compilerState = CompilerState.create(configs[0] as ExtractorConfig, { additionalEntryPoints });
+  return configs.map((config) => {
+    Extractor.invoke(config, {
+      compilerState,
+      localBuild: true,
+      messageCallback: (message) => void (message.handled = true),
+    });
+    const report = readFileSync(join(config.projectFolder, 'report.api.md'), 'utf8');
+    return withoutProtocol(report.replaceAll(/^ *\/\/ \(undocumented\)\n| \(undocumented\)/gm, ''));
+  });
+}
+
+function configOf(projectFolder: string, subpath: string): ExtractorConfig {
   const packageJsonFullPath = join(projectFolder, 'package.json');
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8')) as {
     readonly exports: Readonly<Record<string, { readonly types: string }>>;
   };
   const entryPoint = join(projectFolder, exports[subpath]?.types ?? subpath);
-  const compilerOptions = { module: 'nodenext', target: 'esnext', strict: true, skipLibCheck: true, types: ['node'] };
+  const compilerOptions = { module: 'nodenext', lib: ['esnext'], strict: true, skipLibCheck: true, types: ['node'] };
   const silent = { default: { logLevel: ExtractorLogLevel.None } };
-  const config = ExtractorConfig.prepare({
+  return ExtractorConfig.prepare({
     packageJsonFullPath,
     configObjectFullPath: undefined,
     configObject: {
@@ -43,9 +59,6 @@ export function apiReport(projectFolder: string, subpath: string): string {
       messages: { compilerMessageReporting: silent, extractorMessageReporting: silent, tsdocMessageReporting: silent },
     },
   });
-  Extractor.invoke(config, { localBuild: true, messageCallback: (message) => void (message.handled = true) });
-  const report = readFileSync(join(projectFolder, 'report.api.md'), 'utf8');
-  return withoutProtocol(report.replaceAll(/^ *\/\/ \(undocumented\)\n| \(undocumented\)/gm, ''));
 }
 
 /**

@@ -47,7 +47,9 @@ export function jsonKeys(): string[] {
   const declaration = `^(export )?((interface|type) (${[...commands.keys()].join('|')}) |function (${[...commands.keys()].join('|')})\\()`;
   const files = searchSources('-l', `${declaration}|${RESULT_CALL}\\(`).map((file) => join(repositoryRoot, file));
   const { config } = ts.readConfigFile(join(repositoryRoot, 'tsconfig.base.json'), ts.sys.readFile);
-  const program = ts.createProgram(files, ts.parseJsonConfigFileContent(config, ts.sys, repositoryRoot).options);
+  const { options } = ts.parseJsonConfigFileContent(config, ts.sys, repositoryRoot);
+  const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+  const program = ts.createProgram(files, options, host);
   const checker = program.getTypeChecker();
   const entries: string[] = [];
 

@@ -52,6 +52,12 @@ async function seatlog(args: readonly string[]): Promise<Outcome> {
   return { ok: code === 0, output };
 }
 
+/** For a script that only stands for a command of `seatlog`. A process for each of its subcommands would take a minute. */
+function seatlogScript(name: string): Program {
+  const words = /bootstrap\.mjs seatlog (.*)/.exec(scripts[name] ?? '')?.[1]?.split(' ');
+  return words === undefined ? npmScript(name) : (args) => seatlog([...words, ...args]);
+}
+
 export type CommandTree = Command;
 
 /** Returns all commands of `seatlog`, for reading only. */
@@ -73,8 +79,8 @@ export const programs: Readonly<Record<string, Program>> = {
   'npm run bench': npmScript('bench'),
   'npm run demo': npmScript('demo'),
   'npm run drill': npmScript('drill'),
-  'npm run lab': npmScript('lab'),
-  'npm run load': npmScript('load'),
+  'npm run lab': seatlogScript('lab'),
+  'npm run load': seatlogScript('load'),
   'npm run simulate': npmScript('simulate'),
 };
 

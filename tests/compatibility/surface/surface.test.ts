@@ -1,12 +1,12 @@
 // Compares what programs can use with the files in pins/. Requires built apps (npm run build).
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reservationEvents } from '@seatlog/booking';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { isolateLab } from '../../command.ts';
 import { SaleStack } from '../../sale/faults/sale-stack.ts';
-import { apiReport, reportEntries, unpackPackages } from './api-reports.ts';
+import { apiReports, reportEntries, unpackPackages } from './api-reports.ts';
 import { CommandLine } from './commands.ts';
 import { jsonKeys } from './json-keys.ts';
 import { openApiEntries } from './openapi.ts';
@@ -17,21 +17,22 @@ import { variables } from './variables.ts';
 const checkLines = (name: string, entries: Iterable<string>) => checkPin(pinPath(name), surfaceOf(entries));
 
 describe('the API report', () => {
-  let folder: string;
-  beforeAll(async () => {
-    mkdirSync(join(repositoryRoot, '.cache'), { recursive: true });
-    folder = mkdtempSync(join(repositoryRoot, '.cache', 'api-'));
-    await unpackPackages(folder);
-  });
-  afterAll(() => rmSync(folder, { recursive: true }));
-
-  it.each([
+  const entryPoints = [
     ['kafka-client', 'kafka-client', '.'],
     ['kafka-client-topics', 'kafka-client', './topics'],
     ['kafka-nest', 'kafka-nest', '.'],
     ['kafka-testkit', 'kafka-testkit', '.'],
-  ])('of %s is pinned', (pin, name, subpath) => {
-    checkPin(pinPath(`${pin}.api.md`), { text: apiReport(join(folder, name), subpath), entriesOf: reportEntries });
+  ] as const;
+  let reports: string[];
+  beforeAll(async () => {
+    mkdirSync(join(repositoryRoot, '.cache'), { recursive: true });
+    using folder = mkdtempDisposableSync(join(repositoryRoot, '.cache', 'api-'));
+    await unpackPackages(folder.path);
+    reports = apiReports(entryPoints.map(([, name, subpath]) => [join(folder.path, name), subpath]));
+  });
+
+  it.each(entryPoints.map(([pin], index) => [pin, index] as const))('of %s is pinned', (pin, index) => {
+    checkPin(pinPath(`${pin}.api.md`), { text: reports[index] ?? '', entriesOf: reportEntries });
   });
 });
 

@@ -3,8 +3,8 @@ import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { configurationSchemas, searchSources } from './programs.ts';
 
 const NAME = /^[A-Z][A-Z0-9_]+$/;
-/** Variables of the operating system, of npm and of tests. */
-const FOREIGN = /^(PATH|HOME|INIT_CWD|TMPDIR|XDG_\w+|VITEST\w*|MUTATION_\w+|NODE_\w+)$/;
+/** Variables of the operating system, of tools and of tests. */
+const FOREIGN = /^(PATH|HOME|INIT_CWD|TMPDIR|XDG_\w+|VITEST\w*|MUTATION_\w+|NODE_\w+|GOMAXPROCS)$/;
 const DIRECT = 'direct ';
 
 function variablesReadBy(read: (environment: Record<string, string>) => unknown, values = {}): string[] {
