@@ -566,6 +566,8 @@ it('P5: with the key of another account nothing is decided, and the age of the m
   expect((await payments.paymentBacklog()).oldestAgeMs).toBeGreaterThan(3_500_000);
   expect([await orderState(sold), await refundState(rejected)]).toEqual(['valid', 'on-its-way']);
   vi.restoreAllMocks();
+  // The retries have interrupted a step, whose lease would last for another half minute.
+  await fixture.database.updateTable('payments').set({ due_at: new Date() }).where('due_at', 'is not', null).execute();
   await settle();
   expect([await atProvider(sold), await atProvider(rejected)]).toEqual([
     ['captured', PRICE],
