@@ -108,6 +108,7 @@ describe('a retry after a lost acknowledgement', () => {
   });
 
   it('F29: returns the original offset after a restart of all replicas', {
+    tags: 'long',
     timeout: TEST_TIMEOUT_MS,
   }, async () => {
     const topic = 'started-again';

@@ -90,11 +90,9 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     await see(page, 'not equal, rejected');
   });
 
-  const sampleOfPages = [
+  const pages = [
     ['/cluster', 'db-writer'],
     ['/walk/offset', /^offset 0 at 0$/],
-  ] as const;
-  const otherPages = [
     ['/topics', 'db-writer'],
     ['/topics/playground', '"ticket":'],
     ['/groups/db-writer', /^record \d+$/],
@@ -105,7 +103,7 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     ['/topics/five-steps/0/at/0', '✓ equal'],
     ['/walk/summary', '✓ equal'],
   ] as const;
-  it.each([...sampleOfPages, ...(isLongRun ? otherPages : [])])(
+  it.each(isLongRun ? pages : pages.slice(0, 1))(
     'W16: %s is accessible, and fits on a phone',
     async (address, content) => {
       const page = await system.open(address, { viewport: { width: 320, height: 740 } });

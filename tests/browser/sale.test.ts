@@ -6,6 +6,7 @@ import { freePort, SilentRelay, until } from '@seatlog/local-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { isLongRun } from '../long-run.ts';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { Shop } from '../sale/faults/shop.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
@@ -111,7 +112,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await expect.poll(() => paintedStates(page)).toBe(states);
   });
 
-  it.each(realPlans)(
+  it.each(isLongRun ? realPlans : realPlans.slice(0, 1))(
     'E3, E4: draws the plan $plan.name as its author did, and sells it out',
     async ({ plan, settings }) => {
       const eventId = plan.name.toLowerCase();
@@ -407,7 +408,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     expect(await page.evaluate(() => Reflect.get(window, 'snapshots'))).toHaveLength(1);
   });
 
-  it('W12: shows no older states after the seat projector was killed', async () => {
+  it('W12: shows no older states after the seat projector was killed', { tags: 'long' }, async () => {
     const { shop, page } = await openHall({}, recordSnapshots);
     await openSection(page, 'A');
     await shop.buy('ann', [1, 2, 3]);

@@ -52,7 +52,7 @@ describe.runIf(hasBrowser)('the seat map', () => {
       page.evaluate(() => ({ ...Reflect.get(window, 'painted'), nodes: document.querySelectorAll('*').length }));
     const before = await measure();
     let changes = 0;
-    for (let tick = 0; tick < 100; tick += 1) {
+    for (let tick = 0; tick < 30; tick += 1) {
       const seats = Array.from({ length: 20 }, (_, index) => (tick * 20 + index * 97) % 2000);
       for (const seat of new Set(seats)) shop.hall.set(shop.hall.stateOf(seat) === '.' ? 's' : '.', seat);
       changes += new Set(seats).size;

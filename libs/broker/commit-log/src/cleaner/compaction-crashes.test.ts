@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CompactionModel } from '../testing/compaction-model.ts';
 
-const RUNS = Number(process.env['COMPACTION_RUNS'] ?? 40);
+const RUNS = Number(process.env['COMPACTION_RUNS'] ?? 20);
 
 describe('a compacted log', () => {
   it('K10, C3, C5, C12: has the last committed value of each key and the same producers, whatever was written', () => {

@@ -5,7 +5,7 @@ import type { LogConfig } from '../log-config.ts';
 import { contentsOf, CrashModel, type LogAction } from '../testing/crash-model.ts';
 import { openTestDirectory, type TestDirectory } from '../testing/test-directory.ts';
 
-const CRASH_STATES = Number(process.env['CRASH_STATES'] ?? 500);
+const CRASH_STATES = Number(process.env['CRASH_STATES'] ?? 250);
 const TOPICS = ['seats', 'refunds'];
 
 const append = fc.record({

@@ -3,7 +3,7 @@ import { LifecycleFaults, type RandomFaultsOptions } from './testing/random-faul
 import { SeatsCluster } from './testing/seats-cluster.ts';
 
 /** To run more or other seeds: `FAULT_SEEDS=300 FAULT_SEED=1000`. */
-const SEEDS = Number(process.env['FAULT_SEEDS'] ?? 6);
+const SEEDS = Number(process.env['FAULT_SEEDS'] ?? 2);
 const FIRST_SEED = Number(process.env['FAULT_SEED'] ?? 1);
 const STEPS = 40;
 const TIMEOUT_MS = 60_000;

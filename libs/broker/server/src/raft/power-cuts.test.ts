@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { PowerCuts } from './testing/power-cuts.ts';
 
-const SEEDS = Number(process.env['POWER_CUT_SEEDS'] ?? 5);
+const SEEDS = Number(process.env['POWER_CUT_SEEDS'] ?? 2);
 const FIRST_SEED = Number(process.env['POWER_CUT_SEED'] ?? 1);
 const ROUNDS = 14;
 

@@ -35,6 +35,7 @@ describe('Redis program', () => {
 
   it.runIf(isDebianLike())(
     'is downloaded from the distribution without root access and without using the package lists of the system',
+    { tags: 'long', timeout: 180_000 },
     () => {
       const folder = folderOfTest();
       if (process.getuid?.() === 0) chownSync(folder, 65534, 65534);
@@ -56,7 +57,6 @@ describe('Redis program', () => {
       expect(version).toMatch(/v=\d+\.\d+/);
       expect(existsSync(join(folder, 'cache', 'lists'))).toBe(false);
     },
-    180_000,
   );
 });
 
