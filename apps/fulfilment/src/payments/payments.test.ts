@@ -561,8 +561,7 @@ it('P5: with the key of another account nothing is decided, and the age of the m
   const due = { eventId: EVENT, amount: PRICE, currency: sold.currency, since: Date.now() - 3_600_000 };
   await payments.wakePayments([sold, rejected].map(({ orderId, reference }) => ({ ...due, orderId, reference })));
   await until(async () => (await problemsOf(sold)).length + (await problemsOf(rejected)).length === 2);
-  await payments.retryPayment(sold);
-  await payments.retryPayment(rejected);
+  for (const paid of [sold, rejected]) await payments.retryPayment(paid);
   expect((await payments.paymentBacklog()).oldestAgeMs).toBeGreaterThan(3_500_000);
   expect([await orderState(sold), await refundState(rejected)]).toEqual(['valid', 'on-its-way']);
   vi.restoreAllMocks();
@@ -589,12 +588,8 @@ it('P15: cancels every order of a cancelled event, also one in flight, and retur
     ['cancelled', 0],
   ]);
   const [orders, amount] = [dryRun.orders + 1, dryRun.amount + PRICE];
-  expect(await orderRepository.readCancellation(EVENT)).toMatchObject({
-    orders,
-    doneOrders: orders,
-    amount,
-    doneAmount: amount,
-  });
+  const done = { orders, doneOrders: orders, amount, doneAmount: amount };
+  expect(await orderRepository.readCancellation(EVENT)).toMatchObject(done);
   expect(await payments.readEventMoney(EVENT)).toMatchObject({
     authorized: 0,
     refunded: before.captured - before.repaid,
