@@ -63,7 +63,7 @@ function expectNothingLost(committed: ReadonlyMap<number, number>, acknowledged:
 }
 
 describe('group coordinator failover', () => {
-  it('F28: loses no acknowledged commit, and the member stays in its generation', async () => {
+  it('F28: loses no acknowledged commit, and the member stays in its generation', { tags: 'long' }, async () => {
     const nodes = await ThreeNodeCluster.startForTest({
       properties: { 'offsets.topic.num.partitions': '1', 'group.initial.rebalance.delay.ms': '0' },
     });

@@ -99,9 +99,9 @@ describe.concurrent('F20: kill -9', { tags: 'long' }, () => {
 });
 
 it(
-  'F20, F21, F22, F29: zombies, partitions, lost responses, delays and restarts',
+  'F20, F21, F22, F29: zombies, partitions and lost responses',
   async () => {
-    const faults = ['pause-leader', 'cut-off', 'lost-responses', 'slow-node', 'rolling-restart'] as const;
+    const faults = ['pause-leader', 'cut-off', 'lost-responses'] as const;
     // The long run has every type of fault, twice.
     const sweep = isLongRun ? { end: { rounds: 26 } } : { end: { rounds: faults.length }, faults };
     const report = await drill({ ...sweep, ...quick });

@@ -19,6 +19,7 @@ import {
 } from '@seatlog/load-tests/levels/replay';
 
 const PACE = paceOf(0.4);
+const SAMPLE = [stoppedFollower.name, lostAcks1.name];
 const EXPERIMENT_TIMEOUT_MS = 300_000;
 
 /**
@@ -30,7 +31,8 @@ function experiment<Observed>(
   rules: readonly string[],
   addAssertions: (observed: () => Observed) => void,
 ): void {
-  describe(`experiment ${definition.name}`, () => {
+  const tags = SAMPLE.includes(definition.name) ? [] : ['long'];
+  describe(`experiment ${definition.name}`, { tags }, () => {
     let result: Replay<Observed>;
     let output = '';
     beforeAll(async () => {

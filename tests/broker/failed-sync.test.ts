@@ -18,7 +18,7 @@ const offsetsOn = (node: ClusterNode): readonly number[] =>
 const controllerOf = async (node: ClusterNode): Promise<number> => (await node.state()).broker.controllerId;
 
 describe.skipIf(isMissing(tracing, 'F8 in a cluster'))('F8: a failed sync in a cluster of three', () => {
-  it('elects a new partition leader or controller, and loses no acknowledged record', async () => {
+  it('elects a new partition leader or controller, and loses no acknowledged record', { tags: 'long' }, async () => {
     const nodes = await ThreeNodeCluster.startForTest({
       properties: { 'default.replication.factor': '3', 'min.insync.replicas': '2' },
     });

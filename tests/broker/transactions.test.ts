@@ -122,6 +122,7 @@ class Chain {
 }
 
 it('F30: each input has one output with transactions, and some have two without', {
+  tags: 'long',
   timeout: ROUNDS * 600_000,
 }, async () => {
   const nodes = await ThreeNodeCluster.startForTest({

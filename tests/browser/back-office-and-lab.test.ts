@@ -230,7 +230,7 @@ describe.runIf(hasBrowser)('the console', () => {
   describe('lab', () => {
     beforeEach(() => void isolateLab());
 
-    it('W24, W16: shows the seconds of a run that a terminal has started, and stops it', async () => {
+    it('W24, W16: shows the seconds of a run that a terminal has started, and stops it', { tags: 'long' }, async () => {
       const args = 'lab run --brokers 1 --rate 50 --seconds 600 --warm-up 0 --repeats 1 --json';
       const terminal = new Command('apps/cli/src/main.ts', args.split(' '));
       onTestFinished(async () => {

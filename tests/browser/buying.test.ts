@@ -52,7 +52,7 @@ describe.runIf(hasBrowser)('buying seats', () => {
     expect(shop.booking.orders.size).toBe(1);
   });
 
-  it('keeps the ticket if a cancellation is rejected', async () => {
+  it('keeps the ticket if a cancellation is rejected', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);
     await chooseSeats(page, 'A-4-18');

@@ -33,7 +33,7 @@ describe.runIf(hasBrowser)('the checkout', () => {
     expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
   });
 
-  it('keeps the seats, and offers a reload, if the payment form cannot be loaded', async () => {
+  it('keeps the seats, and offers a reload, if the payment form cannot be loaded', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage('about:blank');
     let visits = 0;

@@ -183,7 +183,9 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     expect(await highWatermarkOf(0)).toBe(start + 5);
   });
 
-  it('W21: holds the high watermark until a paused follower leaves the ISR, and replays that from a file', async () => {
+  it('W21: holds the high watermark until a paused follower leaves the ISR, and replays that from a file', {
+    tags: 'long',
+  }, async () => {
     const { page, leader, start } = await openPartition(1);
     const follower = (leader % 3) + 1;
     // Without the page, because the session of the follower must not expire in between.

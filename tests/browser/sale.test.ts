@@ -6,7 +6,6 @@ import { freePort, SilentRelay, until } from '@seatlog/local-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { isLongRun } from '../long-run.ts';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { Shop } from '../sale/faults/shop.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
@@ -112,8 +111,9 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await expect.poll(() => paintedStates(page)).toBe(states);
   });
 
-  it.each(isLongRun ? realPlans : realPlans.slice(0, 1))(
+  it.each(realPlans)(
     'E3, E4: draws the plan $plan.name as its author did, and sells it out',
+    { tags: 'long' },
     async ({ plan, settings }) => {
       const eventId = plan.name.toLowerCase();
       const details = { id: eventId, name: plan.name, timeZone: 'UTC', startsAt: '2999-01-01 20:00', currency: 'EUR' };
@@ -231,7 +231,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await expect.poll(() => basketSeats(page)).toEqual([...two, 'A · row 4 · seat 9']);
   });
 
-  it('W6: extends a hold a minute before its end', async () => {
+  it('W6: extends a hold a minute before its end', { tags: 'long' }, async () => {
     const { shop } = await openHall();
     const page = await openPage('about:blank');
     await page.clock.install();
@@ -367,7 +367,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     await other.getByRole('gridcell', { name: 'Row 4, seat 10, 95 euros, available' }).waitFor();
   });
 
-  it('P14, P15: a buyer returns one seat, and an operator cancels the event', async () => {
+  it('P14, P15: a buyer returns one seat, and an operator cancels the event', { tags: 'long' }, async () => {
     const { shop, page } = await openHall();
     await chooseSeats(page, 'A-4-10', 'A-4-11');
     await pay(page);

@@ -111,7 +111,7 @@ describe.runIf(hasBrowser)('the seat map', () => {
     await expectAccessible(page);
   });
 
-  it('keeps the open section when the window becomes narrow', async () => {
+  it('keeps the open section when the window becomes narrow', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);
     await chooseSeats(page, 'A-4-18');

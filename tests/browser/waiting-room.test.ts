@@ -8,7 +8,7 @@ import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, pay } from './shop-page.ts';
 
-describe.runIf(hasBrowser)('the waiting room', () => {
+describe.runIf(hasBrowser)('the waiting room', { tags: 'long' }, () => {
   const club = createVenue('club', 19);
   // With two seats, one buyer is admitted at a time.
   const box = { ...club.event, eventId: 'box', sections: [{ name: 'A', rows: 1, seatsPerRow: 2, price: 9500 }] };
@@ -58,7 +58,7 @@ describe.runIf(hasBrowser)('the waiting room', () => {
     await page.getByRole('heading', { name: "You've placed your order" }).waitFor();
   });
 
-  it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', { tags: 'long' }, async () => {
+  it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', async () => {
     const first = await openQueue('club');
     await expect.poll(() => api.place('DELETE', first, 'club')).toMatchObject({ status: 204 });
     const settings = {

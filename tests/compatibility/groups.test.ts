@@ -165,6 +165,7 @@ describe.each<readonly [string, string]>([
 
   it(
     'F28, K11: survives a crash of the broker and continues from its committed offsets',
+    { tags: 'long', timeout: TEST_TIMEOUT_MS },
     () =>
       runInGroup(script, topic('outlives'), async (group) => {
         for (const name of ['ada', 'bob', 'eve']) group.join(name);
@@ -179,7 +180,6 @@ describe.each<readonly [string, string]>([
 
         expect(group.handled.toSorted()).toEqual(group.written.toSorted());
       }),
-    TEST_TIMEOUT_MS,
   );
 });
 

@@ -81,7 +81,7 @@ describe.each(clients)('$name', ({ script, other, codecs }) => {
     checkOutcome(await runClientScenario(script, { ...scenario(compression), compression }));
   });
 
-  it('K1: writes records that the other client reads in its own group', async () => {
+  it('K1: writes records that the other client reads in its own group', { tags: 'long' }, async () => {
     const written = scenario('read-by-other');
     await runClientScenario(script, { ...written, compression: 'gzip' });
     checkOutcome(await runClientScenario(other, { ...written, group: `${written.topic}-other`, onlyConsume: true }));

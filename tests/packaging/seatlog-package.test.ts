@@ -5,8 +5,11 @@ import { repositoryRoot } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
+import { isLongRun } from '../long-run.ts';
 import { processesOf } from '../processes-of.ts';
 import { install, runIn } from './install.ts';
+
+const BROKERS = isLongRun ? [] : ['--brokers', '1'];
 
 const project = folderOfSuite();
 const work = folderOfSuite();
@@ -70,7 +73,7 @@ describe('the smoke sale on brokers with TLS, SCRAM and ACLs', () => {
   let summary: ReturnType<typeof JSON.parse>;
 
   beforeAll(async () => {
-    ({ stdout: output } = await seatlog('demo', '--smoke', '--secure').catch((error) => {
+    ({ stdout: output } = await seatlog('demo', '--smoke', '--secure', ...BROKERS).catch((error) => {
       throw new Error(`${error.message}\n${error.stdout}`);
     }));
     summary = JSON.parse(output.trimEnd().split('\n').at(-1) ?? '');
@@ -88,7 +91,7 @@ describe('the smoke sale on brokers with TLS, SCRAM and ACLs', () => {
     expect(summary.refunded).toBe(summary.rejected + summary.cancelled);
   });
 
-  it('F20: survives the loss of a partition leader during the sale', () => {
+  it('F20: survives the loss of a partition leader during the sale', { tags: 'long' }, () => {
     expect(summary.killed?.process).toMatch(/^broker-[123]$/);
     expect(`broker-${summary.killed?.nextLeader}`).not.toBe(summary.killed?.process);
     expect(output).toContain('all replicas are in sync again');

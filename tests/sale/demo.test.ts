@@ -58,20 +58,24 @@ describe('the demo', () => {
 
   beforeEach(() => reportLogTails(() => loggingProcessesIn(data)));
 
-  it('sells seats and shows their journey, keeps all orders after a crash, and leaves no processes behind', async () => {
+  let running: Command;
+  let statusUrl: string;
+  const readOrder = () => getJson(`${runningStack().endpoints.bookingApiUrl}${statusUrl}`);
+
+  it('sells seats, shows their journey, and protects its folder', async () => {
     // Other tests start the bundles of the services. The first start here runs them as a checkout does.
     vi.stubEnv('TEST_BUNDLES', 'false');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const first = await start();
+    running = await start();
     const { apps, bookingApiUrl } = runningStack().endpoints;
     // The first address is the shop, and visitors see its pages.
-    expect(/https?:\S+/.exec(first.output)?.[0]).toBe(bookingApiUrl);
+    expect(/https?:\S+/.exec(running.output)?.[0]).toBe(bookingApiUrl);
     expect(await (await fetch(bookingApiUrl)).text()).toContain('<title>');
     // The console only knows when a seat was shown as sold if it was following the seat map by then.
     const sale = () => getJson(`${apps['console']}/api/sale/${EVENT_ID}`);
     await expect.poll(sale, WAIT).toEqual(expect.objectContaining({ building: null, unavailable: {} }));
     const order = await buySeat(bookingApiUrl);
-    const readOrder = () => getJson(`${runningStack().endpoints.bookingApiUrl}${String(order['statusUrl'])}`);
+    statusUrl = String(order['statusUrl']);
     await expect.poll(readOrder, WAIT).toMatchObject({ status: 'CONFIRMED' });
     // The console knows the journey of the order up to the seat map.
     const journeyUrl = `${apps['console']}/api/journeys/${String(order['reservationId'])}`;
@@ -95,25 +99,29 @@ describe('the demo', () => {
     const ghosts = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: '{"perMinute":0}' };
     expect((await fetch(`${apps['console']}/api/stage/ghosts`, ghosts)).status).toBe(200);
     expect((await audit()).code).toBe(0);
+  }, 600_000);
+
+  it('keeps all orders after a crash', { tags: 'long' }, async () => {
     const before = Object.values(runningStack().processes);
-    first.kill('SIGKILL');
-    await first.exited;
+    running.kill('SIGKILL');
+    await running.exited;
     expect((await audit()).code).toBe(2);
 
-    vi.unstubAllEnvs();
-    const restarted = await start();
+    running = await start();
     await expect.poll(() => stillRunning(before)).toEqual([]);
     expect(await readOrder()).toMatchObject({ status: 'CONFIRMED' });
     const report = await audit();
     expect(report.output).toContain('✓ no violations');
     expect(report.code).toBe(0);
+  });
 
+  it('leaves no processes behind after Ctrl-C', async () => {
     const pids = Object.values(runningStack().processes);
     expect(stillRunning(pids)).toEqual(pids);
-    restarted.kill('SIGINT');
-    expect(await restarted.exited).toEqual({ code: 0, signal: null });
-    expect(restarted.lastLine).toBe('Stopped.');
+    running.kill('SIGINT');
+    expect(await running.exited).toEqual({ code: 0, signal: null });
+    expect(running.lastLine).toBe('Stopped.');
     expect(stillRunning(pids)).toEqual([]);
     expect(readdirSync(join(data, 'processes'))).toEqual([]);
-  }, 600_000);
+  });
 });

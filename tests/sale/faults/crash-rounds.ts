@@ -38,8 +38,8 @@ export const fixedRounds: readonly CrashRound[] = [
   { seed: 22, victim: 'booking-api', point: 'after refunds and disputes at the provider' },
 ];
 
-/** The rounds of `npm test`: the broker, the booking API and Redis. */
-export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) => [1, 3, 6].includes(seed));
+/** The rounds of `npm test`: the broker and Redis. */
+export const sampleOfRounds: readonly CrashRound[] = fixedRounds.filter(({ seed }) => [1, 6].includes(seed));
 
 export interface CrashRoundEnvironment {
   readonly CRASH_ROUNDS?: string | undefined;

@@ -164,7 +164,7 @@ async function openShop() {
   return { buyers, seats, buy: async () => (await buyers.order(seats, 'tok_ok')).body };
 }
 
-it('P13: negative control: without a capture, the audit fails', async () => {
+it('P13: negative control: without a capture, the audit fails', { tags: 'long' }, async () => {
   const { buy } = await openShop();
   stack.process('refund-notifier').kill('SIGSTOP');
   onTestFinished(() => void stack.process('refund-notifier').kill('SIGCONT'));
@@ -178,7 +178,7 @@ it('P13: negative control: without a capture, the audit fails', async () => {
 it.for([
   ['a refund that is executed after its lookup and its repetition is made once', 86_400_000, []],
   ['negative control: without idempotency keys, it is made twice, and the audit fails', 0, ['money-differs']],
-] as const)('P4, P13: %s', async ([, keyLifetimeMs, expected]) => {
+] as const)('P4, P13: %s', { tags: 'long' }, async ([, keyLifetimeMs, expected]) => {
   const { buyers, seats, buy } = await openShop();
   const { statusUrl } = await buy();
   await waitUntilIdle(stack.endpoints);

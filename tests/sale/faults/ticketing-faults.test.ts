@@ -279,7 +279,7 @@ describe('negative controls', () => {
     },
   );
 
-  it('the audit reports a deleted row and a seat that was sold twice', TEST_OPTIONS, async () => {
+  it('the audit reports a deleted row and a seat that was sold twice', { ...TEST_OPTIONS, tags: 'long' }, async () => {
     const shop = await Shop.open(stack);
     for (const order of [await shop.buy('ann', [1]), await shop.buy('bob', [2])]) {
       expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');

@@ -33,31 +33,31 @@ describe('Redis program', () => {
     expect(installHint('freebsd')).toContain('REDIS_URL');
   });
 
-  it.runIf(isDebianLike())(
-    'is downloaded from the distribution without root access and without using the package lists of the system',
-    { tags: 'long', timeout: 180_000 },
-    () => {
-      const folder = folderOfTest();
-      if (process.getuid?.() === 0) chownSync(folder, 65534, 65534);
-      const script = `
+  it('is downloaded from the distribution without root access and without using the package lists of the system', {
+    tags: 'long',
+    timeout: 180_000,
+  }, ({ skip }) => {
+    skip(!isDebianLike());
+    const folder = folderOfTest();
+    if (process.getuid?.() === 0) chownSync(folder, 65534, 65534);
+    const script = `
         import { debianRedis } from ${JSON.stringify(join(import.meta.dirname, 'debian-redis.ts'))};
         console.log(JSON.stringify(await debianRedis(process.argv[1], console.error)));`;
-      const { stdout, stderr } = spawnSync(
-        process.execPath,
-        ['--input-type=module', '-e', script, join(folder, 'cache')],
-        { encoding: 'utf8', ...(process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {}) },
-      );
-      expect(stderr).toContain('downloading Redis');
-      const { command, libraryPath } = JSON.parse(stdout) as { command: string; libraryPath: string };
-      expect(command.startsWith(folder)).toBe(true);
-      const version = execFileSync(command, ['--version'], {
-        encoding: 'utf8',
-        env: { LD_LIBRARY_PATH: libraryPath },
-      });
-      expect(version).toMatch(/v=\d+\.\d+/);
-      expect(existsSync(join(folder, 'cache', 'lists'))).toBe(false);
-    },
-  );
+    const { stdout, stderr } = spawnSync(
+      process.execPath,
+      ['--input-type=module', '-e', script, join(folder, 'cache')],
+      { encoding: 'utf8', ...(process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {}) },
+    );
+    expect(stderr).toContain('downloading Redis');
+    const { command, libraryPath } = JSON.parse(stdout) as { command: string; libraryPath: string };
+    expect(command.startsWith(folder)).toBe(true);
+    const version = execFileSync(command, ['--version'], {
+      encoding: 'utf8',
+      env: { LD_LIBRARY_PATH: libraryPath },
+    });
+    expect(version).toMatch(/v=\d+\.\d+/);
+    expect(existsSync(join(folder, 'cache', 'lists'))).toBe(false);
+  });
 });
 
 describe('package sources', () => {
