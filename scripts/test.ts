@@ -7,14 +7,6 @@ import { staticChecks } from './static-checks.ts';
 import { findChromium } from '@seatlog/test-services/chromium';
 import { capture, runSteps, runTool, toolStep } from './steps.ts';
 
-// Many tests start a Redis of their own, whatever TEST_SERVICES says. Without one, each would fail minutes later.
-try {
-  print(`Redis: ${(await redisProgram(print)).origin}`);
-} catch (error) {
-  print(error instanceof Error ? error.message : String(error));
-  process.exit(1);
-}
-
 // Several tests need the tarballs of the libraries. They take them from this folder (tests/packaging/install.ts).
 using tarballs = mkdtempDisposableSync(join(tmpdir(), 'seatlog-tarballs-'));
 const builds = [
@@ -22,7 +14,13 @@ const builds = [
   { name: 'pack', run: () => capture(process.execPath, ['scripts/pack.ts', tarballs.path]) },
 ];
 const bundle = { name: 'bundle', run: () => capture(process.execPath, ['scripts/packaging/seatlog-package.ts']) };
-if (!(await runSteps(builds)) || !(await runSteps([bundle]))) {
+const built = runSteps(builds);
+// Many tests start a Redis of their own, whatever TEST_SERVICES says. Without one, each would fail minutes later.
+const redis = await redisProgram(print).catch((error: unknown) =>
+  print(error instanceof Error ? error.message : String(error)),
+);
+if (redis) print(`Redis: ${redis.origin}`);
+if (!(await built) || !redis || !(await runSteps([bundle]))) {
   process.exitCode = 1;
 } else {
   // Without a browser, the tests of the web pages are skipped, and the last lines of the run report it.
