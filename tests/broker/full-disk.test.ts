@@ -6,6 +6,7 @@ import { createClient, type Producer } from '@seatlog/kafka-client';
 import { type ClusterNode, combinedNodes, separateNodes } from '@seatlog/local-stack';
 import { dumpLog } from '@seatlog/load-tests/levels/replay';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { isLongRun } from '../long-run.ts';
 import { isMissing, tmpfs } from './storage/fault-tools.ts';
 import { ThreeNodeCluster } from './three-node-cluster.ts';
 
@@ -26,11 +27,13 @@ const recordNumbers = (node: ClusterNode): readonly number[] =>
     records.map(({ value }) => Number(value.split(' ', 1)[0])),
   );
 
+const layouts = [
+  ['a broker', separateNodes({ controllers: [100], brokers: [1, 2, 3] })],
+  ['a broker that is also a controller', combinedNodes(3)],
+] as const;
+
 describe.skipIf(isMissing(tmpfs, 'F7 in a cluster'))('a full disk in a cluster of three', () => {
-  it.each([
-    ['a broker', separateNodes({ controllers: [100], brokers: [1, 2, 3] })],
-    ['a broker that is also a controller', combinedNodes(3)],
-  ] as const)(
+  it.each(isLongRun ? layouts : layouts.slice(1))(
     'F7: %s: leadership moves, writes continue, and the replica rejoins the ISR when there is free space',
     async (_, nodes) => {
       const folder = mkdtempSync(join(tmpdir(), 'seatlog-full-'));

@@ -15,7 +15,7 @@ async function chooseSeatAndLeave(page: Page, label: string): Promise<void> {
 describe.runIf(hasBrowser)('accessibility', () => {
   useBrowser();
 
-  it('W16: of the events, an empty list of tickets and a missing page', async () => {
+  it('W16: of the events, an empty list of tickets and a missing page', { tags: 'long' }, async () => {
     const shop = await startShop({ plans: [galaPlan, createPlan('Club', 1, 10, 12)] });
     const page = await openPage(shop.url);
     await page.getByText('120 available').waitFor();
@@ -96,7 +96,7 @@ describe.runIf(hasBrowser)('accessibility', () => {
     await expectAccessible(page);
   });
 
-  it('W16: of a ticket, its cancellation, and the list of tickets', async () => {
+  it('W16: of a ticket, its cancellation, and the list of tickets', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);
     await chooseSeats(page, 'A-4-18', 'A-4-19');

@@ -140,7 +140,9 @@ describe.runIf(hasBrowser)('the console', () => {
     ]);
   });
 
-  it('shows the database behind the log while the worker is paused, and rebuilds the seat map', async () => {
+  it('shows the database behind the log while the worker is paused, and rebuilds the seat map', {
+    tags: 'long',
+  }, async () => {
     const { shop, page } = await openSale();
     await click(page, 'Pause reservation-worker');
     await page.getByText('kill -STOP').waitFor();

@@ -71,7 +71,9 @@ describe.runIf(hasBrowser)('the checkout', () => {
     expect(await expectedTotal()).toEqual(total);
   });
 
-  it('P17: shows that the bank is working, also after a reload, and sends no token again whose attempt has ended', async () => {
+  it('P17: shows that the bank is working, also after a reload, and sends no token again whose attempt has ended', {
+    tags: 'long',
+  }, async () => {
     const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
     const page = await openPage(shop.url);
     const sent = new Set<string>();

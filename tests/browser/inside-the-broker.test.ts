@@ -14,7 +14,6 @@ import { expectAccessible } from './axe.ts';
 import { hasBrowser, openPage } from './browser.ts';
 import { useConsoleStack } from './console-stack.ts';
 import { chooseSeats, pay } from './shop-page.ts';
-import { isLongRun } from '../long-run.ts';
 
 const topic = 'playground';
 const picture = path.resolve(import.meta.dirname, '../../docs/images/failover.png');
@@ -103,15 +102,12 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     ['/topics/five-steps/0/at/0', '✓ equal'],
     ['/walk/summary', '✓ equal'],
   ] as const;
-  it.each(isLongRun ? pages : pages.slice(0, 1))(
-    'W16: %s is accessible, and fits on a phone',
-    async (address, content) => {
-      const page = await system.open(address, { viewport: { width: 320, height: 740 } });
-      await see(page, content);
-      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
-      await expectAccessible(page);
-    },
-  );
+  it.each(pages)('W16: %s is accessible, and fits on a phone', { tags: 'long' }, async (address, content) => {
+    const page = await system.open(address, { viewport: { width: 320, height: 740 } });
+    await see(page, content);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+    await expectAccessible(page);
+  });
 
   it("finds the same position in the index as the broker's own lookup", async () => {
     const page = await system.open('/topics/five-steps/0/segments');

@@ -186,7 +186,7 @@ describe.runIf(hasBrowser)('the shop with real services', () => {
     },
   );
 
-  it('W3: sells two seats to a visitor who only uses the keyboard', async () => {
+  it('W3: sells two seats to a visitor who only uses the keyboard', { tags: 'long' }, async () => {
     const { shop, page } = await openHall();
     const pressUntilFocused = async (key: string, name: RegExp) => {
       const focusedName = () =>

@@ -90,7 +90,9 @@ describe.runIf(hasBrowser)('the seat map', () => {
     expect(await basketSeats(page)).toHaveLength(3);
   });
 
-  it('E4: shows a theatre with its labels, flags and prices, and sells its best seats and standing places', async () => {
+  it('E4: shows a theatre with its labels, flags and prices, and sells its best seats and standing places', {
+    tags: 'long',
+  }, async () => {
     const { details, hall } = readEventFile(`${DEMO_EVENTS_FOLDER}/the-magic-flute.yaml`);
     const plan = createSeatingPlan({ ...details, sections: hall.sections, revision: 1 }, hall);
     const page = await openPage((await startShop({ plans: [plan] })).url);

@@ -93,7 +93,7 @@ describe('the set-up', () => {
     expect(log.at(-1)).toMatchObject({ level: 'fatal', error: { code: 'ECONNREFUSED' } });
   });
 
-  it('retries for RETRY_FOR_MS while the database is silent or drops connections', async () => {
+  it('retries for RETRY_FOR_MS while the database is silent or drops connections', { tags: 'long' }, async () => {
     const url = new URL(services.databaseUrl);
     const { hostname, port } = url;
     let connections = 0;

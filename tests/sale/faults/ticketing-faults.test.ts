@@ -83,7 +83,10 @@ describe('F60: Redis restarts without its data', () => {
     },
   );
 
-  it('a retry returns the existing order, and a request for other seats does not change it', TEST_OPTIONS, async () => {
+  it('a retry returns the existing order, and a request for other seats does not change it', {
+    ...TEST_OPTIONS,
+    tags: 'long',
+  }, async () => {
     const shop = await Shop.open(stack);
     const [ann, eve] = [await shop.buy('ann', [1, 2]), await shop.buy('eve', [4])];
     for (const order of [ann, eve]) expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');
@@ -261,23 +264,22 @@ describe('negative controls', () => {
     return [...new Set(violations.map(({ rule }) => rule))].toSorted();
   };
 
-  it(
-    'without acknowledgements, accepted orders are lost with the broker, and the audit reports them',
-    TEST_OPTIONS,
-    async () => {
-      const apiWithoutAcks = await stack.startAnother('booking-api', 'booking-api-careless', {
-        PRODUCER_ACKS: '0',
-        TOKEN_SECRET: 'another secret of 32 characters or more',
-      });
-      const shop = await Shop.open(stack, apiWithoutAcks.url);
-      expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
-      pause('broker-1');
-      await shop.buy('bob', [2, 3]);
-      await killAndRestart('broker');
-      expect(await findViolatedRules(shop)).toEqual(['accepted-lost', 'accepted-not-in-log']);
-      await apiWithoutAcks.stop();
-    },
-  );
+  it('without acknowledgements, accepted orders are lost with the broker, and the audit reports them', {
+    ...TEST_OPTIONS,
+    tags: 'long',
+  }, async () => {
+    const apiWithoutAcks = await stack.startAnother('booking-api', 'booking-api-careless', {
+      PRODUCER_ACKS: '0',
+      TOKEN_SECRET: 'another secret of 32 characters or more',
+    });
+    const shop = await Shop.open(stack, apiWithoutAcks.url);
+    expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
+    pause('broker-1');
+    await shop.buy('bob', [2, 3]);
+    await killAndRestart('broker');
+    expect(await findViolatedRules(shop)).toEqual(['accepted-lost', 'accepted-not-in-log']);
+    await apiWithoutAcks.stop();
+  });
 
   it('the audit reports a deleted row and a seat that was sold twice', { ...TEST_OPTIONS, tags: 'long' }, async () => {
     const shop = await Shop.open(stack);
