@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** System tests that take much longer than the size of their files suggests. */
 const SLOW =
-  /\/tests\/(sale|packaging|browser|compatibility\/(surface|releases|javascript)|simulation\/seeds|broker\/(drills|experiments|transactions))\b/;
+  /\/tests\/(sale|packaging|browser|compatibility\/(surface|releases|javascript|partition-moves|former-paths)|simulation\/seeds|broker\/(drills|experiments|transactions))\b/;
 
 /** Starts slow files first, so that none runs alone at the end. On a fresh clone, Vitest only knows their sizes. */
 export class SlowFirstSequencer extends BaseSequencer {
