@@ -109,7 +109,7 @@ describe.runIf(hasBrowser)('inside the broker', () => {
     await expectAccessible(page);
   });
 
-  it("finds the same position in the index as the broker's own lookup", async () => {
+  it("finds the same position in the index as the broker's own lookup", { tags: 'long' }, async () => {
     const page = await system.open('/topics/five-steps/0/segments');
     for (const offset of [0, 34, 35, 89]) {
       await page.getByLabel('Find offset').fill(String(offset));

@@ -138,7 +138,9 @@ describe.runIf(hasBrowser)('real text', () => {
     }
   });
 
-  it('W27, E18: fits into the checkout, which states the terms and what it needs before the payment', async () => {
+  it('W27, E18: fits into the checkout, which states the terms and what it needs before the payment', {
+    tags: 'long',
+  }, async () => {
     const final = { ...generatedPlan(1), refundableUntil: '2020-01-01T12:00:00Z', requireContact: true };
     const refundable = { ...generatedPlan(8), refundableUntil: '2999-01-01T12:00:00Z' };
     const plans = [final, refundable];

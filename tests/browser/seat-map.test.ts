@@ -71,7 +71,9 @@ describe.runIf(hasBrowser)('the seat map', () => {
     expect(after.nodes).toBe(before.nodes);
   });
 
-  it('W14: shows 20,000 seats, with few elements, and finds each one at every zoom level', async () => {
+  it('W14: shows 20,000 seats, with few elements, and finds each one at every zoom level', {
+    tags: 'long',
+  }, async () => {
     const shop = await startShop({ plans: [createPlan('arena', 20, 25, 40)] });
     const page = await openPage(shop.url);
     await page.getByText('20,000 available').waitFor();

@@ -12,7 +12,7 @@ describe('a compacted log', () => {
     );
   }, 600_000);
 
-  it.each(['power', 'process'] as const)(
+  it.each(process.env['LONG_TESTS'] === 'true' ? (['power', 'process'] as const) : (['power'] as const))(
     'K10, C11: survives a %s failure at each step of a compaction',
     (type) => {
       let changes = 0;

@@ -124,11 +124,14 @@ class GroupHistory {
 }
 
 describe('a group in a cluster with random faults', () => {
-  it.each([101, 102, 103, 104])('F28: loses no acknowledged commit (seed %i)', async (seed) => {
-    const settings = { ...GROUP_CLUSTER_SETTINGS, 'log.flush.interval.messages': '1' };
-    await using cluster = new MemoryCluster({ voters: NODES, seed, settings });
-    const history = new GroupHistory(cluster, seed);
-    await history.run();
-    expect(history.acknowledgements).toBeGreaterThan(10);
-  });
+  it.each(process.env['LONG_TESTS'] === 'true' ? [101, 102, 103, 104] : [101, 102])(
+    'F28: loses no acknowledged commit (seed %i)',
+    async (seed) => {
+      const settings = { ...GROUP_CLUSTER_SETTINGS, 'log.flush.interval.messages': '1' };
+      await using cluster = new MemoryCluster({ voters: NODES, seed, settings });
+      const history = new GroupHistory(cluster, seed);
+      await history.run();
+      expect(history.acknowledgements).toBeGreaterThan(10);
+    },
+  );
 });

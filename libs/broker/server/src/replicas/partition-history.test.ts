@@ -183,11 +183,14 @@ class PartitionHistory {
 }
 
 describe('a partition that is reassigned in an unstable cluster', () => {
-  it.each([1, 2, 3, 4])('F20: loses no acknowledged record (seed %i)', async (seed) => {
-    await using cluster = new MemoryCluster({ voters: VOTERS, seed, settings: SETTINGS });
-    const history = new PartitionHistory(cluster, seed);
-    await history.run();
-    expect(history.acknowledged.size).toBeGreaterThan(10);
-    expect(history.moves).toBeGreaterThan(3);
-  });
+  it.each(process.env['LONG_TESTS'] === 'true' ? [1, 2, 3, 4] : [1, 2])(
+    'F20: loses no acknowledged record (seed %i)',
+    async (seed) => {
+      await using cluster = new MemoryCluster({ voters: VOTERS, seed, settings: SETTINGS });
+      const history = new PartitionHistory(cluster, seed);
+      await history.run();
+      expect(history.acknowledged.size).toBeGreaterThan(10);
+      expect(history.moves).toBeGreaterThan(3);
+    },
+  );
 });
