@@ -101,7 +101,8 @@ describe.concurrent('F20: kill -9', { tags: 'long' }, () => {
 it(
   'F20, F21, F22, F29: zombies, partitions and lost responses',
   async () => {
-    const faults = ['pause-leader', 'cut-off', 'lost-responses'] as const;
+    const slowFaults = isLongRun ? (['slow-node', 'rolling-restart'] as const) : [];
+    const faults = ['pause-leader', 'cut-off', 'lost-responses', ...slowFaults] as const;
     // The long run has every type of fault, twice.
     const sweep = isLongRun ? { end: { rounds: 26 } } : { end: { rounds: faults.length }, faults };
     const report = await drill({ ...sweep, ...quick });
