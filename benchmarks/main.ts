@@ -30,6 +30,7 @@ const benchmarks = [
   'route',
   'overload',
   'order-cost',
+  'idle',
   'old-sales',
   'backlog',
   'soak',
