@@ -40,6 +40,8 @@ export interface ConsumerSettings extends Omit<WithDefaults<UntypedOptions, type
   /** Whether all assignors are cooperative, so that members keep their partitions during a rebalance. */
   readonly cooperative: boolean;
   readonly readCommitted: boolean;
+  /** Whether a fetch may wait longer than `fetchMaxWaitMs`, because that delays no record. */
+  readonly allowsLongPolls: boolean;
 }
 
 const ASSIGNORS: Readonly<Record<AssignorName, Assignor>> = {
@@ -86,6 +88,7 @@ export function consumerSettings(options: UntypedOptions): ConsumerSettings {
     assignors,
     cooperative: assignors.every((assignor) => assignor.cooperative),
     readCommitted: complete.isolationLevel === 'read_committed',
+    allowsLongPolls: options.fetchMaxWaitMs === undefined && complete.fetchMinBytes <= 1,
   });
 }
 

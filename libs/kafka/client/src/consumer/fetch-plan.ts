@@ -63,6 +63,11 @@ function isFetchable(reader: PartitionReader): boolean {
   );
 }
 
+/** Whether the reader has fetched everything that the partition's leader had at its last response. */
+export function awaitsNewRecords(reader: PartitionReader): boolean {
+  return reader.fetchOffset === reader.highWatermark && reader.preferredReplica === null && !reader.isPaused;
+}
+
 /**
  * Returns whether the position must be validated, because the partition has a newer leader than the one it was read
  * from.
@@ -82,11 +87,11 @@ export function fetchRequest(
   readers: readonly PartitionReader[],
   metadata: MetadataCache,
   settings: ConsumerSettings,
-  maxBytes: number,
+  { maxBytes, maxWaitMs }: { readonly maxBytes: number; readonly maxWaitMs: number },
   byTopicId: boolean,
 ): RequestInput<typeof apis.fetch> {
   return {
-    maxWaitMs: settings.fetchMaxWaitMs,
+    maxWaitMs,
     minBytes: settings.fetchMinBytes,
     maxBytes,
     isolationLevel: settings.readCommitted ? 1 : 0,

@@ -3,6 +3,9 @@
  * different partitions: while one waits for new records, the other fetches partitions that have some. A partition is
  * not fetched while enough of it is buffered, and none are fetched while the buffer is full.
  *
+ * One of the two fetches may be a long poll, so that an idle consumer sleeps. The other connection keeps the short wait,
+ * because a seek or a new partition must not wait for the long poll to end.
+ *
  * A consumer with a `rackId` may be redirected to a replica in its rack (KIP-392). It reads from that replica until
  * the metadata expires, and returns to the leader after any error. Errors of the replica itself are not reported,
  * because it may only be behind the leader: an offset can be out of range there and valid at the leader.
@@ -17,12 +20,12 @@ import { asClientError, KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
-import { fetchRequest, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
+import { awaitsNewRecords, fetchRequest, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
 import { partitionKey } from './partition-sets.ts';
 import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from './types.ts';
 
-const CONNECTIONS_PER_BROKER = 2;
+const LONG_POLL_MS = 10_000;
 /** First version of Fetch that identifies topics by id. */
 const TOPIC_ID_VERSION = 13;
 
@@ -38,9 +41,10 @@ export interface FetcherListener {
 
 type FetchPartitionData = ResponseOf<typeof apis.fetch>['responses'][number]['partitions'][number];
 
-interface RequestedPartition {
-  readonly reader: PartitionReader;
-  readonly seekCount: number;
+interface Fetch {
+  readonly id: number;
+  readonly readers: readonly PartitionReader[];
+  readonly isLongPoll: boolean;
 }
 
 export class Fetcher {
@@ -49,7 +53,8 @@ export class Fetcher {
   readonly #purpose: string;
   readonly #listener: FetcherListener;
   readonly #readers = new Map<string, PartitionReader>();
-  readonly #busySlots = new Set<ManagedConnection>();
+  /** The fetch on each connection, or null while the connection opens. */
+  readonly #busySlots = new Map<ManagedConnection, Fetch | null>();
   readonly #stopListening: () => void;
   #rotation = 0;
   #fetches = 0;
@@ -123,23 +128,41 @@ export class Fetcher {
     this.#isClosed = true;
     this.#stopListening();
     this.#cancelBackoff?.();
-    for (let slot = 0; slot < CONNECTIONS_PER_BROKER; slot++)
-      this.#cluster.closeConnections(`${this.#purpose}-${slot}`, reason);
+    for (const slot of [0, 1]) this.#cluster.closeConnections(`${this.#purpose}-${slot}`, reason);
   }
 
   #fetchFrom(broker: number, readers: readonly PartitionReader[], freeBytes: number): void {
-    for (let index = 0; index < CONNECTIONS_PER_BROKER; index++) {
-      const slot = this.#cluster.managedConnection(`${this.#purpose}-${index}`, broker);
-      if (this.#busySlots.has(slot)) continue;
-      this.#busySlots.add(slot);
-      const { connection } = slot;
-      if (connection === null) this.#open(slot, readers);
-      else this.#fetch(slot, connection, readers, freeBytes);
-      return;
-    }
+    const first = this.#cluster.managedConnection(`${this.#purpose}-0`, broker);
+    const second = this.#cluster.managedConnection(`${this.#purpose}-1`, broker);
+    const [slot, other] = this.#busySlots.has(first) ? [second, first] : [first, second];
+    if (this.#busySlots.has(slot)) return;
+    const { connection } = slot;
+    if (connection === null) this.#open(slot, readers);
+    else this.#fetch(slot, connection, this.#nextFetch(readers, this.#busySlots.get(other) ?? null), freeBytes);
+  }
+
+  /** A long poll takes over the idle partitions of the other connection, which would otherwise keep polling for them. */
+  #nextFetch(readers: readonly PartitionReader[], other: Fetch | null): Fetch {
+    const isLongPoll = this.#settings.allowsLongPolls && other?.isLongPoll !== true && readers.every(awaitsNewRecords);
+    const idle = isLongPoll && other !== null ? this.#readersOf(other).filter(awaitsNewRecords) : [];
+    return { id: ++this.#fetches, readers: [...readers, ...idle], isLongPoll };
+  }
+
+  /** Omits partitions that were revoked, had a seek or were taken over since the fetch was sent. */
+  #readersOf({ id, readers }: Fetch): PartitionReader[] {
+    return readers.filter((reader) => reader.fetchId === id && this.#readers.get(reader.key) === reader);
+  }
+
+  /** Returns the readers that have waited for the fetch. */
+  #endFetch(slot: ManagedConnection, fetch: Fetch): PartitionReader[] {
+    this.#busySlots.delete(slot);
+    const readers = this.#readersOf(fetch);
+    for (const reader of readers) reader.fetchId = 0;
+    return readers;
   }
 
   #open(slot: ManagedConnection, readers: readonly PartitionReader[]): void {
+    this.#busySlots.set(slot, null);
     slot.open().then(
       () => {
         this.#busySlots.delete(slot);
@@ -156,22 +179,26 @@ export class Fetcher {
     );
   }
 
-  #fetch(
-    slot: ManagedConnection,
-    connection: BrokerConnection,
-    readers: readonly PartitionReader[],
-    freeBytes: number,
-  ): void {
+  #fetch(slot: ManagedConnection, connection: BrokerConnection, fetch: Fetch, freeBytes: number): void {
+    const { readers } = fetch;
     const { metadata, settings } = this.#cluster;
     const allHaveIds = readers.every(({ topic }) => (metadata.topic(topic)?.topicId ?? null) !== null);
-    const fetch = ++this.#fetches;
-    const requested = readers.map((reader) => ({ reader, seekCount: reader.seekCount }));
+    // A long poll does not extend the timeout, so a broker that hangs is noticed just as soon.
+    const longPollMs = fetch.isLongPoll ? Math.min(LONG_POLL_MS, Math.floor(settings.requestTimeoutMs / 3)) : 0;
+    const maxWaitMs = Math.max(longPollMs, this.#settings.fetchMaxWaitMs);
+    this.#busySlots.set(slot, fetch);
     try {
       const version = connection.versions.require(apis.fetch, allHaveIds ? undefined : TOPIC_ID_VERSION - 1);
       const maxBytes = Math.min(this.#settings.fetchMaxBytes, freeBytes);
-      const body = fetchRequest(readers, metadata, this.#settings, maxBytes, version >= TOPIC_ID_VERSION);
+      const body = fetchRequest(
+        readers,
+        metadata,
+        this.#settings,
+        { maxBytes, maxWaitMs },
+        version >= TOPIC_ID_VERSION,
+      );
       for (const reader of readers) {
-        reader.fetchId = fetch;
+        reader.fetchId = fetch.id;
         reader.topicId ??= metadata.topic(reader.topic)?.topicId ?? null;
       }
       connection.call(
@@ -179,17 +206,15 @@ export class Fetcher {
         version,
         body,
         (error, response) => {
-          this.#busySlots.delete(slot);
-          clearInFlight(readers, fetch);
+          const waiting = this.#endFetch(slot, fetch);
           if (this.#isClosed) return;
           if (response === null) this.#fetchFailed(readers, error);
-          else this.#handleResponse(requested, response);
+          else this.#handleResponse(waiting, response);
         },
         { timeoutMs: settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs },
       );
     } catch (cause) {
-      this.#busySlots.delete(slot);
-      clearInFlight(readers, fetch);
+      this.#endFetch(slot, fetch);
       const error = asClientError(cause);
       if (error.retriable) this.#fetchFailed(readers, error);
       else this.#listener.onError(error);
@@ -206,26 +231,18 @@ export class Fetcher {
     this.pump();
   }
 
-  #handleResponse(requested: readonly RequestedPartition[], response: ResponseOf<typeof apis.fetch>): void {
+  #handleResponse(readers: readonly PartitionReader[], response: ResponseOf<typeof apis.fetch>): void {
     if (response.errorCode !== ErrorCode.NONE) {
-      this.#fetchFailed(
-        requested.map(({ reader }) => reader),
-        brokerError(response.errorCode, { summary: 'fetch failed' }),
-      );
+      this.#fetchFailed(readers, brokerError(response.errorCode, { summary: 'fetch failed' }));
       return;
     }
     this.#failures = 0;
-    const byKey = new Map(
-      requested.map((requestedPartition) => [partitionKey(requestedPartition.reader), requestedPartition]),
-    );
+    const byKey = new Map(readers.map((reader) => [reader.key, reader]));
     for (const { topic, topicId, partitions } of response.responses) {
       const name = topic === '' ? this.#cluster.metadata.nameOf(topicId) : topic;
       for (const partitionData of partitions) {
-        const requestedPartition = byKey.get(`${name}-${partitionData.partitionIndex}`);
-        // Ignore the response if the partition was revoked or had a seek in the meantime.
-        if (requestedPartition === undefined || requestedPartition.reader.seekCount !== requestedPartition.seekCount)
-          continue;
-        this.#handlePartition(requestedPartition.reader, partitionData);
+        const reader = byKey.get(`${name}-${partitionData.partitionIndex}`);
+        if (reader !== undefined) this.#handlePartition(reader, partitionData);
       }
     }
     // Send the next fetch before this response is decoded.
@@ -299,10 +316,6 @@ export class Fetcher {
   #now(): number {
     return this.#cluster.settings.ports.clock.monotonic();
   }
-}
-
-function clearInFlight(readers: readonly PartitionReader[], fetch: number): void {
-  for (const reader of readers) if (reader.fetchId === fetch) reader.fetchId = 0;
 }
 
 function unreadableBatch(reader: PartitionReader, reason: 'too-large' | 'corrupt'): KafkaClientError {

@@ -151,7 +151,10 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly rackId?: string;
   /** Minimum size of a fetch response in bytes. The broker waits up to `fetchMaxWaitMs` for it. Default 1. */
   readonly fetchMinBytes?: number;
-  /** Maximum time that the broker waits for `fetchMinBytes`, in milliseconds. Default 500. */
+  /**
+   * Maximum time that the broker waits for `fetchMinBytes`, in milliseconds. Default 500. If neither option is set, a
+   * fetch at the end of its partitions waits up to ten seconds, and still returns as soon as a record arrives.
+   */
   readonly fetchMaxWaitMs?: number;
   /**
    * Maximum size of a fetch response in bytes. A larger batch fails the consumer with `RECORD_TOO_LARGE`. Default
