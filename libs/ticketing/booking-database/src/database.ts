@@ -20,6 +20,8 @@ export interface DatabaseOptions {
 
 const DEFAULT_POOL_SIZE = 4;
 const CONNECT_TIMEOUT_MS = 5000;
+/** A new connection starts a process on the server, which must prepare all statements again. */
+const IDLE_TIMEOUT_MS = 60_000;
 
 const INT8 = 20;
 
@@ -44,6 +46,7 @@ export function openDatabase(options: DatabaseOptions): BookingDatabase {
     application_name: options.applicationName,
     max: options.poolSize ?? DEFAULT_POOL_SIZE,
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
+    idleTimeoutMillis: IDLE_TIMEOUT_MS,
     keepAlive: true,
     types: bigintsAsNumbers,
     // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its type says void.

@@ -6,18 +6,20 @@
 import { withTimeout } from '@seatlog/runtime';
 import { traceStatement } from '@seatlog/service/tracing';
 import type { PostgresCursor, PostgresPool, PostgresPoolClient, PostgresQueryResult } from 'kysely';
+import type pg from 'pg';
+import { isOutdatedStatement, PreparedStatements } from './prepared-statements.ts';
 import { CLIENT_GRACE_MS, ownTimeoutMs } from './statement-timeout.ts';
 
 /** The same message as that of `pg`. */
 export const READ_TIMEOUT = 'Query read timeout';
 
 export class DiscardOnTimeoutPool implements PostgresPool {
-  readonly #pool: PostgresPool;
+  readonly #pool: pg.Pool;
   readonly #timeoutMs: number;
   /** One wrapper per connection, because Kysely recognises connections by identity. */
-  readonly #clients = new WeakMap<PostgresPoolClient, DiscardOnTimeoutClient>();
+  readonly #clients = new WeakMap<pg.PoolClient, DiscardOnTimeoutClient>();
 
-  constructor(pool: PostgresPool, timeoutMs: number) {
+  constructor(pool: pg.Pool, timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
     this.#pool = pool;
   }
@@ -28,10 +30,9 @@ export class DiscardOnTimeoutPool implements PostgresPool {
 
   async connect(): Promise<PostgresPoolClient> {
     const connection = await this.#pool.connect();
-    const existing = this.#clients.get(connection);
-    if (existing !== undefined) return existing;
-    const client = new DiscardOnTimeoutClient(connection, this.#timeoutMs);
+    const client = this.#clients.get(connection) ?? new DiscardOnTimeoutClient(connection, this.#timeoutMs);
     this.#clients.set(connection, client);
+    await client.renewPlans();
     return client;
   }
 
@@ -41,11 +42,13 @@ export class DiscardOnTimeoutPool implements PostgresPool {
 }
 
 class DiscardOnTimeoutClient implements PostgresPoolClient {
-  readonly #connection: PostgresPoolClient;
+  readonly #connection: pg.PoolClient;
   readonly #timeoutMs: number;
+  readonly #prepared = new PreparedStatements();
   #hasTimedOut = false;
+  #isOutdated = false;
 
-  constructor(connection: PostgresPoolClient, timeoutMs: number) {
+  constructor(connection: pg.PoolClient, timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
     this.#connection = connection;
   }
@@ -56,23 +59,36 @@ class DiscardOnTimeoutClient implements PostgresPoolClient {
     statement: string | PostgresCursor<R>,
     parameters: readonly unknown[] = [],
   ): Promise<PostgresQueryResult<R>> | PostgresCursor<R> {
-    return typeof statement === 'string' ? this.#run(statement, parameters) : this.#connection.query(statement);
+    return typeof statement === 'string'
+      ? this.#run(statement, parameters)
+      : (this.#connection as PostgresPoolClient).query(statement);
   }
 
   release(destroy = false): void {
-    this.#connection.release(destroy || this.#hasTimedOut);
+    this.#connection.release(destroy || this.#hasTimedOut || this.#isOutdated);
+  }
+
+  /** If the connection is broken, the next statement reports it. */
+  async renewPlans(): Promise<void> {
+    if (this.#prepared.takeReplan()) await this.#run('DISCARD PLANS', []).catch(() => {});
   }
 
   async #run<R>(sql: string, parameters: readonly unknown[]): Promise<PostgresQueryResult<R>> {
     // Kysely sends a rollback after the timeout. Fail it immediately instead of waiting for another timeout.
     if (this.#hasTimedOut) throw new Error('Connection terminated: a statement has timed out on it');
+    const name = this.#prepared.nameOf(sql, parameters.length);
+    const startedAt = performance.now();
     try {
-      const query = () => this.#connection.query<R>(sql, parameters);
+      const config = { text: sql, values: [...parameters], ...(name !== undefined && { name }) };
+      const query = () => this.#connection.query<R & pg.QueryResultRow>(config) as Promise<PostgresQueryResult<R>>;
       const timeoutMs = Math.max(this.#timeoutMs, (ownTimeoutMs() ?? 0) + CLIENT_GRACE_MS);
       return await traceStatement(sql, () => withTimeout(timeoutMs, query, READ_TIMEOUT));
     } catch (error) {
       this.#hasTimedOut = error instanceof Error && error.message === READ_TIMEOUT;
+      this.#isOutdated ||= isOutdatedStatement(error);
       throw error;
+    } finally {
+      if (name !== undefined) this.#prepared.addTime(performance.now() - startedAt);
     }
   }
 }
