@@ -6,7 +6,9 @@ export const configurationSchema = z.object({
   POLL_INTERVAL_MS: field
     .delay({ min: 10 })
     .default(250)
-    .describe('Delay between two polls of the outbox when no notification arrives, or twice that in a busy shop.'),
+    .describe(
+      'Delay between two polls of the outbox when no notification arrives, twice that in a busy shop, and eight times that in an idle one.',
+    ),
   BATCH_MAX_MESSAGES: field
     .integer({ min: 1, max: 1000 })
     .default(500)

@@ -70,6 +70,11 @@ export class OutboxService {
     return { claimed, isFull: claimed >= limit };
   }
 
+  /** Whether no message is waiting, postponed or in flight. This is much cheaper than a claim. */
+  async isEmpty(): Promise<boolean> {
+    return this.#inFlight.size === 0 && (await this.outbox.isOutboxEmpty());
+  }
+
   /** Waits for the messages in flight, and stores their outcomes. */
   async finish(): Promise<void> {
     await Promise.all(Array.from(this.#inFlight.values(), ({ done }) => done));

@@ -20,7 +20,7 @@ it('T6: relays without a pause while batches are full, then waits for a notifica
     return { claimed: count, isFull: count === 10 };
   };
   const relay = new RelayService(
-    { relayBatch, finish: async () => {}, progress: new Progress('') },
+    { relayBatch, isEmpty: async () => false, finish: async () => {}, progress: new Progress('') },
     new Shutdown(logger),
     configuration,
     logger,

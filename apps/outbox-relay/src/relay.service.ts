@@ -9,6 +9,8 @@ import { OutboxService } from './outbox.service.ts';
 const MIN_PAUSE_MS = 200;
 /** After a batch of this size, the relay waits twice as long. Each batch also costs the consumers several transactions. */
 const BUSY_BATCH = 25;
+/** After this many polls of an empty outbox, the relay sleeps for as many poll intervals, or until it is notified. */
+const IDLE_POLLS = 8;
 const RETRY_MS = 1000;
 
 /**
@@ -19,9 +21,11 @@ const RETRY_MS = 1000;
 export class RelayService implements OnApplicationBootstrap, OnApplicationShutdown {
   readonly #loop = new BackgroundLoop();
   #listener: OutboxListener | null = null;
+  #emptyPolls = 0;
 
   constructor(
-    @Inject(OutboxService) private readonly outbox: Pick<OutboxService, 'relayBatch' | 'finish' | 'progress'>,
+    @Inject(OutboxService)
+    private readonly outbox: Pick<OutboxService, 'relayBatch' | 'isEmpty' | 'finish' | 'progress'>,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'DATABASE_URL' | 'POLL_INTERVAL_MS'>,
@@ -34,6 +38,8 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
     this.#loop.start({
       name: 'outbox',
       run: async () => {
+        if (await this.outbox.isEmpty()) return ++this.#emptyPolls > IDLE_POLLS ? IDLE_POLLS * pauseMs : pauseMs;
+        this.#emptyPolls = 0;
         const { claimed, isFull } = await this.outbox.relayBatch();
         if (isFull) return 0;
         return claimed >= BUSY_BATCH ? 2 * pauseMs : pauseMs;
@@ -45,7 +51,9 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
     });
     this.#listener = listenForOutbox({
       url: this.configuration.DATABASE_URL,
-      onNotification: () => this.wake(),
+      onNotification: (isUrgent) => {
+        if (isUrgent || this.#emptyPolls >= IDLE_POLLS) this.wake();
+      },
       onError: (error) => this.logger.warn({ error }, 'LISTEN connection lost, polling only'),
     });
   }

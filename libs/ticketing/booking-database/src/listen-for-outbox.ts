@@ -1,6 +1,6 @@
 import pg from 'pg';
 import { FailoverWatch } from './failover-watch.ts';
-import { OUTBOX_CHANNEL } from './outbox-channel.ts';
+import { FIRST_MESSAGE, OUTBOX_CHANNEL } from './outbox-channel.ts';
 
 export interface OutboxListener {
   close(): Promise<void>;
@@ -8,7 +8,7 @@ export interface OutboxListener {
 
 export interface OutboxListenerOptions {
   readonly url: string;
-  readonly onNotification: () => void;
+  readonly onNotification: (isUrgent: boolean) => void;
   readonly onError?: (error: Error) => void;
 }
 
@@ -41,7 +41,7 @@ export function listenForOutbox(options: OutboxListenerOptions): OutboxListener 
       keepAlive: true,
     });
     client = attempt;
-    attempt.on('notification', onNotification);
+    attempt.on('notification', ({ payload }) => onNotification(payload !== FIRST_MESSAGE));
     attempt.on('error', onError);
     // Emitted whenever the connection ends, for any reason.
     attempt.once('end', scheduleReconnect);
@@ -50,7 +50,7 @@ export function listenForOutbox(options: OutboxListenerOptions): OutboxListener 
       await failover.add(attempt);
       await attempt.query(`LISTEN ${OUTBOX_CHANNEL}`);
       // Messages may have been committed while the connection was down.
-      onNotification();
+      onNotification(true);
     } catch (error) {
       onError(error instanceof Error ? error : new Error(String(error)));
       await attempt.end().catch(() => {});

@@ -11,6 +11,7 @@ import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './stateme
 import {
   claimOutbox,
   deleteFromOutbox,
+  isOutboxEmpty,
   outboxBacklog,
   postponeOutbox,
   unexplainedBacklog,
@@ -106,6 +107,7 @@ export class OutboxRepository extends repositoryOf({
   claimOutbox,
   deleteFromOutbox,
   postponeOutbox,
+  isOutboxEmpty,
   outboxBacklog,
   unexplainedBacklog,
 }) {}

@@ -4,7 +4,14 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { BookingDatabase } from '../database.ts';
 import { listenForOutbox } from '../listen-for-outbox.ts';
 import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
-import { claimOutbox, deleteFromOutbox, outboxBacklog, postponeOutbox, type OutboxMessage } from './outbox.ts';
+import {
+  claimOutbox,
+  deleteFromOutbox,
+  isOutboxEmpty,
+  outboxBacklog,
+  postponeOutbox,
+  type OutboxMessage,
+} from './outbox.ts';
 
 const LEASE_MS = 60_000;
 
@@ -32,6 +39,19 @@ describe('outbox', () => {
       await statement.execute(database);
     }
     expect(await claimOutbox(database, { claimant: 'relay', limit: 500, leaseMs: 1000 })).toHaveLength(500);
+  });
+
+  it('notifies the relay of the first message, and urgently of a seat that has ended', async () => {
+    const urgencies: boolean[] = [];
+    const listener = listenForOutbox({ url: fixture.url, onNotification: (isUrgent) => urgencies.push(isUrgent) });
+    await using _ = { [Symbol.asyncDispose]: () => listener.close() };
+    await until(() => urgencies.pop() === true);
+    expect(await isOutboxEmpty(fixture.database)).toBe(true);
+    const order = orderOf('ann', 1, 1);
+    for (const events of [created(order), created(orderOf('bob', 1, 2)), cancelled(order)])
+      await fixture.apply(...events);
+    await until(() => urgencies.includes(true));
+    expect([urgencies, await isOutboxEmpty(fixture.database)]).toEqual([[false, true], false]);
   });
 
   it('returns messages in order, including all messages of a key, and deletes published ones', async () => {

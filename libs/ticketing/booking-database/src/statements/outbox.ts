@@ -11,6 +11,7 @@ import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { FIRST_MESSAGE, OUTBOX_CHANNEL } from '../outbox-channel.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
 import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
 
@@ -37,17 +38,30 @@ export function toPaymentMessage(payload: PaymentEvent): NewMessage {
   return { messageId: payload.messageId, topic: paymentEvents.name, recordKey: payload.orderId, payload };
 }
 
-/** The ids increase in the order of the list. A message that is already in the outbox is skipped. */
+/**
+ * The ids increase in the order of the list. A message that is already in the outbox is skipped. If the outbox was empty,
+ * the relay may be asleep, so it is notified.
+ */
 export async function insertIntoOutbox(
   transaction: BookingTransaction,
   messages: readonly NewMessage[],
 ): Promise<void> {
   if (messages.length === 0) return;
   await sql`
-    INSERT INTO outbox (message_id, topic, record_key, payload, trace_context)
-    SELECT * FROM jsonb_to_recordset(${JSON.stringify(messages)}::jsonb)
-      AS message ("messageId" uuid, topic text, "recordKey" text, payload jsonb, "traceContext" jsonb)
-    ON CONFLICT (message_id) DO NOTHING`.execute(transaction);
+    WITH inserted AS (
+      INSERT INTO outbox (message_id, topic, record_key, payload, trace_context)
+      SELECT * FROM jsonb_to_recordset(${JSON.stringify(messages)}::jsonb)
+        AS message ("messageId" uuid, topic text, "recordKey" text, payload jsonb, "traceContext" jsonb)
+      ON CONFLICT (message_id) DO NOTHING
+    )
+    SELECT pg_notify(${OUTBOX_CHANNEL}, ${FIRST_MESSAGE}) WHERE (SELECT max(id) FROM outbox) IS NULL`.execute(
+    transaction,
+  );
+}
+
+export async function isOutboxEmpty(database: BookingDatabase): Promise<boolean> {
+  const { rows } = await sql<{ id: number | null }>`SELECT max(id) AS id FROM outbox`.execute(database);
+  return rows[0]?.id === null;
 }
 
 export interface ClaimOptions {

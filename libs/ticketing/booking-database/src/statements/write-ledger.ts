@@ -130,8 +130,8 @@ async function insertMessages(
     transaction,
     messages.map((message) => ({ ...message, traceContext: traceContextOf(message.payload.orderId) })),
   );
-  // NOTIFY locks the whole database at commit, so it is sent only when seats become free. Captures wait for the relay's
-  // next poll, which also makes their batches larger.
+  // NOTIFY locks the whole database at commit, so a busy relay gets one only when seats become free. Captures wait for
+  // its next poll, which also makes their batches larger.
   if (refunds.length > 0) await sql`SELECT pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
 }
 
