@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 export { Counter, Gauge, Histogram, Registry };
@@ -5,10 +6,23 @@ export { Counter, Gauge, Histogram, Registry };
 /** Histogram buckets in seconds for requests that a buyer waits for. All of them time out after ten seconds. */
 export const LATENCY_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
+/** Long enough for the first samples of the event loop's delay. */
+const FIRST_SAMPLES_MS = 30;
+
+/** Measures its process from the first scrape on, because sampling the event loop wakes it a hundred times per second. */
+class ProcessRegistry extends Registry {
+  #started: Promise<void> | undefined;
+
+  override async metrics(): Promise<string> {
+    if (this.#started === undefined) collectDefaultMetrics({ register: this });
+    await (this.#started ??= sleep(FIRST_SAMPLES_MS));
+    return super.metrics();
+  }
+}
+
 export function createMetrics(options: { readonly service: string; readonly process?: boolean }): Registry {
-  const registry = new Registry();
+  const registry = (options.process ?? true) ? new ProcessRegistry() : new Registry();
   registry.setDefaultLabels({ service: options.service });
-  if (options.process ?? true) collectDefaultMetrics({ register: registry });
   return registry;
 }
 
