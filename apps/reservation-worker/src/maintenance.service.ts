@@ -46,6 +46,7 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
       run: async (signal, round) =>
         (await this.position.progress.isCurrent(signal)) ? run(signal) : round.waitFor('the replay of the log'),
       pauseMs: RUN_INTERVAL_MS,
+      isQuiet: () => this.position.progress.isQuiet && this.seatLockSync.staleEventCount === 0,
       maxRetryMs: (error) => (error instanceof FailedItemsError ? MAX_SWEEP_RETRY_MS : RUN_INTERVAL_MS),
       onError: (error) => this.logger.warn({ error, task }, 'maintenance run failed'),
     });

@@ -49,7 +49,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   constructor(
     private readonly mails: MailRepository,
     private readonly tickets: TicketRepository,
-    @Inject(DatabaseProgress) private readonly workers: Pick<DatabaseProgress, 'isCurrent'>,
+    @Inject(DatabaseProgress)
+    private readonly workers: Pick<DatabaseProgress, 'isCurrent'> & { readonly isQuiet?: boolean },
     @Inject(SecretWatch) private readonly secret: Pick<SecretWatch, 'isShared'>,
     private readonly redis: MailRedis,
     private readonly shutdown: Shutdown,
@@ -77,6 +78,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
         return this.#quickPolls-- > 0 ? QUICK_POLLS.intervalMs : undefined;
       },
       pauseMs: POLL_INTERVAL_MS,
+      isQuiet: () => this.#progress.isQuiet && this.workers.isQuiet === true,
       onError: (error) => this.logger.warn({ cause: errorMessage(error) }, 'cannot read the due mails'),
     });
   }

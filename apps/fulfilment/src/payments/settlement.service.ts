@@ -86,6 +86,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
         else round.waitFor('the replay of the log');
       },
       pauseMs: MAX_ROUND_MS,
+      isQuiet: () => this.#progress.isQuiet && this.workers.isQuiet,
       minPauseMs: MIN_ROUND_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot read or write payments, retrying'),
     });

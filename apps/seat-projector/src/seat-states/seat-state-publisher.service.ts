@@ -65,6 +65,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
       stallMs: MAINTENANCE_STALL_MS,
       run: (signal) => this.#maintainIfDue(signal),
       pauseMs: LOSS_CHECK_INTERVAL_MS,
+      isQuiet: () => this.database.isQuiet,
       retryMs: HOUR_MS / 100,
       onError: (error) => this.logger.warn({ error }, 'cannot maintain seat states, retrying'),
     });
@@ -89,7 +90,8 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
       assignors: ['range'],
       autoOffsetReset: 'earliest',
       sessionTimeoutMs: 10_000,
-      // Collects the records of half a second for one transaction.
+      // Collects the records of two seconds for one transaction.
+      fetchMaxWaitMs: 2000,
       fetchMinBytes: 256 * 1024,
     });
     for await (const { batches } of round.follow(consumer.polls({ signal }))) {

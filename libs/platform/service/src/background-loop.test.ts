@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { expect, it, vi } from 'vitest';
-import { BackgroundLoop } from './background-loop.ts';
+import { alignedPause, BackgroundLoop } from './background-loop.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -13,6 +13,11 @@ it('continues after a failure, and does not miss a wake-up during a round', asyn
   await expect.poll(() => run).toHaveBeenCalledTimes(4);
   await loop.stop();
   expect([run.mock.calls.length, onError.mock.calls]).toEqual([4, [['down']]]);
+});
+
+it('ends pauses of whole seconds together, and leaves the others alone', () => {
+  expect([3020, 3400, 2999].map((now) => now + alignedPause(1000, now))).toEqual([4000, 4000, 4000]);
+  expect([0, 250, 1500].map((ms) => alignedPause(ms, 3020))).toEqual([0, 250, 1500]);
 });
 
 it('runs a task beside one that hangs, and reports no round that its stop has aborted', async () => {

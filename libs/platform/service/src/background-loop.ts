@@ -1,6 +1,8 @@
 import { errorMessage, systemSleep } from '@seatlog/runtime';
 import { Progress, type ProgressSource } from './progress.ts';
 
+export const QUIET_PAUSE_MS = 5000;
+
 /** What a round can report besides its end. A round that ends without an error counts as progress. */
 export interface Round extends Pick<Progress, 'advance' | 'follow'> {
   /** Reports that this round cannot do its work yet. */
@@ -13,6 +15,8 @@ export interface BackgroundTask {
   /** One round of work. A number that it returns replaces the next pause, and 0 starts the next round at once. */
   readonly run: (signal: AbortSignal, round: Round) => Promise<number | void>;
   readonly pauseMs: number;
+  /** While this returns true, the pause is at least `QUIET_PAUSE_MS`. It suits work that is not urgent, or that calls `wake`. */
+  readonly isQuiet?: () => boolean;
   /** The part of a pause that `wake` cannot skip. Work accumulates meanwhile, so that one round does more. Default 0. */
   readonly minPauseMs?: number;
   /** The pause after a failed round, which `wake` cannot skip. Default: `pauseMs`. */
@@ -105,10 +109,19 @@ async function runRound(task: BackgroundTask, progress: Progress, signal: AbortS
     waitFor: (what) => void awaited.push(what),
   };
   progress.begin();
-  const pauseMs = (await task.run(signal, round)) ?? task.pauseMs;
+  const pauseMs =
+    (await task.run(signal, round)) ?? alignedPause(Math.max(task.pauseMs, task.isQuiet?.() ? QUIET_PAUSE_MS : 0));
   if (awaited.length === 0) progress.finish();
   else progress.fail(`it waits for ${awaited.join(' and ')}`, pauseMs);
   return pauseMs;
+}
+
+/**
+ * Moves the end of a pause of whole seconds to the nearest whole second. The loops of a process then wake it once and
+ * together, and waking costs more than an idle round.
+ */
+export function alignedPause(ms: number, now = performance.now()): number {
+  return ms > 0 && ms % 1000 === 0 ? Math.ceil(1000 * Math.round((now + ms) / 1000) - now) : ms;
 }
 
 async function pause(ms: number, signal: AbortSignal): Promise<void> {

@@ -80,6 +80,11 @@ export class Progress implements ProgressSource {
     }
   }
 
+  /** Whether no attempt is running or waits for its retry, and none has ended recently. */
+  get isQuiet(): boolean {
+    return !this.#hasWork && performance.now() - this.#since >= RETRY_GRACE_MS;
+  }
+
   stall(): Stall | null {
     const sinceMs = Math.round(performance.now() - this.#since);
     if (!this.#hasWork || sinceMs < this.#stallMs) return null;

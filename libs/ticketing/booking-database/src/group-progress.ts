@@ -53,6 +53,17 @@ export class GroupProgress {
     };
   }
 
+  /** Whether the group has the same offsets as in `log`. This asks one broker, and reading the log asks all of them twice. */
+  async hasOffsetsOf(log: TopicLog): Promise<boolean> {
+    // Without a list of partitions, so that the offset of a new one is noticed.
+    const all = await this.#admin.fetchOffsets(this.#group, limitOf());
+    const current = all.filter(({ topic, offset }) => topic === this.#topic && offset !== null);
+    const known = new Map(
+      log.partitions.flatMap(({ partition, committed }) => (committed === null ? [] : [[partition, committed]])),
+    );
+    return current.length === known.size && current.every(({ partition, offset }) => known.get(partition) === offset);
+  }
+
   /** Returns whether every record before these offsets has been processed, or is no longer in the log. */
   async hasReached(targets: Offsets, signal?: AbortSignal): Promise<boolean> {
     const partitions = [...targets.keys()].map((partition) => ({ topic: this.#topic, partition }));

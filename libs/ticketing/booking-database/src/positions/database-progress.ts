@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { reservationEvents, shopChanges } from '@seatlog/booking';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { abortable } from '@seatlog/runtime';
@@ -10,6 +11,9 @@ import { findLostRecords, hasGoneBack, type ReadRecordId, recordIdReader } from 
 const MAX_LOG_AGE_MS = 1000;
 /** Looking up the records of the positions costs a request for each partition. */
 const LOOKUP_INTERVAL_MS = 5000;
+const QUIET_AFTER_MS = 10_000;
+/** While the consumer is quiet, the log is read at this interval. In between, only the offsets of the group are compared. */
+const QUIET_READ_INTERVAL_MS = 30_000;
 
 /** A consumer that writes to the database. */
 export interface ConsumerIdentity {
@@ -36,6 +40,7 @@ export class DatabaseProgress {
   #readAt = -Infinity;
   #reading: Promise<TopicLog> | null = null;
   #isLogUnavailable = false;
+  #changedAt = performance.now();
 
   constructor(positions: PositionRepository, client: KafkaClient, { name, topic, group }: ConsumerIdentity) {
     this.#positions = positions;
@@ -54,15 +59,19 @@ export class DatabaseProgress {
     return this.#log;
   }
 
+  /** Whether the database is current, and neither its positions nor the log have changed for a while. */
+  get isQuiet(): boolean {
+    return !this.#isLogUnavailable && this.#readAt - this.#changedAt >= QUIET_AFTER_MS;
+  }
+
   /** Does not wait for the database. */
   async readLog(): Promise<TopicLog> {
-    const isDue = performance.now() - this.#lookedUpAt >= LOOKUP_INTERVAL_MS;
-    return this.#readLog(isDue ? this.#seen : null);
+    return this.#readLog(this.#isLookupDue ? this.#seen : null);
   }
 
   /** Reads the positions, and then the log with the records that they name. */
   async compare(): Promise<{ readonly positions: readonly Position[]; readonly log: TopicLog }> {
-    const positions = (this.#seen = await this.#positions.read(this.#name));
+    const positions = await this.#readPositions();
     return { positions, log: await this.#readLog(positions) };
   }
 
@@ -73,7 +82,7 @@ export class DatabaseProgress {
   async gaps(): Promise<Gap[]> {
     const log = await this.#recentLog();
     const before = this.#seen;
-    const positions = (this.#seen = await this.#positions.read(this.#name));
+    const positions = await this.#readPositions();
     if (before !== null && !hasGoneBack(before, positions)) return gapsBetween(positions, log);
     this.#readAt = this.#lookedUpAt = -Infinity;
     return this.gaps();
@@ -90,8 +99,31 @@ export class DatabaseProgress {
    */
   async countLosses(): Promise<number> {
     const log = await this.#recentLog();
-    const isUnnoticed = isOfAnotherLog(await this.#positions.read(this.#name), log);
+    const isUnnoticed = isOfAnotherLog(await this.#readPositions(), log);
     return (await this.#positions.readLosses()).length + Number(isUnnoticed);
+  }
+
+  get #isLookupDue(): boolean {
+    return performance.now() - this.#lookedUpAt >= (this.isQuiet ? QUIET_READ_INTERVAL_MS : LOOKUP_INTERVAL_MS);
+  }
+
+  async #readPositions(): Promise<readonly Position[]> {
+    const log = this.#log;
+    const positions = await this.#positions.read(this.#name);
+    const isBehind = log !== null && gapsBetween(positions, log).length > 0;
+    if (isBehind || !isDeepStrictEqual(positions, this.#seen)) this.#changedAt = performance.now();
+    return (this.#seen = positions);
+  }
+
+  async #refreshLog(): Promise<TopicLog> {
+    const [known, startedAt] = [this.#log, performance.now()];
+    if (known === null || !this.isQuiet || this.#isLookupDue) return this.readLog();
+    if (await this.#group.hasOffsetsOf(known).catch(() => false)) {
+      this.#readAt = startedAt;
+      return known;
+    }
+    this.#changedAt = startedAt;
+    return this.readLog();
   }
 
   async #readLog(toLookUp: readonly Position[] | null): Promise<TopicLog> {
@@ -102,6 +134,7 @@ export class DatabaseProgress {
       const lostRecordIds =
         toLookUp === null ? this.#log?.lostRecordIds : await findLostRecords(toLookUp, offsets, this.#readRecordId);
       const log = { ...offsets, lostRecordIds: lostRecordIds ?? [] };
+      if (!isDeepStrictEqual(log, this.#log)) this.#changedAt = startedAt;
       [this.#log, this.#readAt, this.#isLogUnavailable] = [log, startedAt, false];
       return log;
     } catch (error) {
@@ -113,7 +146,7 @@ export class DatabaseProgress {
   #recentLog(): TopicLog | Promise<TopicLog> {
     const known = this.#log;
     if (known !== null && performance.now() - this.#readAt < MAX_LOG_AGE_MS) return known;
-    this.#reading ??= this.readLog().finally(() => (this.#reading = null));
+    this.#reading ??= this.#refreshLog().finally(() => (this.#reading = null));
     if (known === null) return this.#reading;
     const latest = this.#reading.catch(() => known);
     return this.#isLogUnavailable ? known : latest;

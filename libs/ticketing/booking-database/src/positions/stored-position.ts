@@ -8,7 +8,7 @@
  */
 import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
-import type { Logger } from '@seatlog/service';
+import { alignedPause, type Logger, QUIET_PAUSE_MS } from '@seatlog/service';
 import { DatabaseBatches, TARGET_BATCH_MS } from '../database-batches.ts';
 import { isTransientDatabaseError, ReplayBlockedError } from '../database-error.ts';
 import { Patience } from '../patience.ts';
@@ -83,6 +83,8 @@ export class StoredPosition<T extends AnyTopic> {
   #catchingUp: Promise<void> | null = null;
   #complainedAt = -Infinity;
   #remaining = 0;
+  /** Whether the last attempt to catch up has failed. */
+  #hasFailed = false;
 
   constructor(positions: PositionRepository, client: KafkaClient, logger: Logger, options: StoredPositionOptions<T>) {
     this.name = options.name;
@@ -102,9 +104,16 @@ export class StoredPosition<T extends AnyTopic> {
   async run(): Promise<void> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
-      await this.catchUp();
-      await systemSleep(CHECK_INTERVAL_MS, signal).catch(() => {});
+      const isQuiet = await this.#staysQuiet();
+      if (!isQuiet) await this.catchUp();
+      await systemSleep(isQuiet ? alignedPause(QUIET_PAUSE_MS) : CHECK_INTERVAL_MS, signal).catch(() => {});
     }
+  }
+
+  /** A cheap look at the database and the group, which shows whether a comparison could find anything new. */
+  async #staysQuiet(): Promise<boolean> {
+    if (this.#hasFailed || !this.progress.isQuiet) return false;
+    return (await this.progress.isCurrent().catch(() => false)) && this.progress.isQuiet;
   }
 
   /** A replay ends after its current transaction, and continues from there at the next start. */
@@ -168,6 +177,7 @@ export class StoredPosition<T extends AnyTopic> {
   async #catchUp(): Promise<void> {
     const { name, topic, onDeleted, dependency, beforeReplay } = this.#options;
     const { signal } = this.#stopping;
+    this.#hasFailed = false;
     // The database may have been restored while no instance ran, and the group of the dependency then shows no gap.
     if (this.#compared === null) await dependency?.readAhead(signal);
     const awaited = new Map(this.#awaited);
@@ -269,6 +279,7 @@ export class StoredPosition<T extends AnyTopic> {
   }
 
   #complain(error: unknown): void {
+    this.#hasFailed = true;
     if (this.#stopping.signal.aborted || error instanceof PositionMovedError) return;
     if (performance.now() - this.#complainedAt < COMPLAINT_INTERVAL_MS) return;
     const { name: consumer } = this.#options;
