@@ -52,7 +52,9 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   await pass(MINUTE);
   await service.onModuleDestroy();
   await pass(MINUTE);
-  expect([counts(), wake.mock.lastCall?.[0]]).toEqual([[2, 2, 2, 3], 'next']);
+  expect([counts(), wake.mock.lastCall?.[0].after]).toEqual([[2, 2, 2, 3], 'next']);
+  const daysBack = wake.mock.calls.map(([{ changedSince }]) => Math.round((Date.now() - changedSince) / 86_400_000));
+  expect(daysBack).toEqual([30, 1]);
 });
 
 describe('the search for authorizations without an order', () => {

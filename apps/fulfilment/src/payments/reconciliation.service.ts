@@ -18,8 +18,12 @@ const CANCELLATION_INTERVAL_MS = 1000;
 /** A worker's transaction that began before an event was cancelled can still confirm an order. It ends long before this. */
 const RECENT_CANCELLATION_MS = 120_000;
 const ORDERS_PER_TRANSACTION = 500;
+/** The first search looks back this far. That is longer than the retention of a message, and than an authorization lasts. */
+const FIRST_SEARCH_MS = 30 * 24 * 3_600_000;
+/** Later searches overlap by this much, because an order with several seats can be decided long after it was stored. */
+const OVERLAP_MS = 24 * 3_600_000;
 const RETRY_MS = 5000;
-/** A search reads all current orders, or long lists of the provider. */
+/** A search reads all recent orders, or long lists of the provider. */
 const SEARCH_STALL_MS = 5 * 60_000;
 /**
  * After this long without a payment, the provider is searched only at this interval. That takes about 2,200 reads a
@@ -42,6 +46,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   );
   /** Begins at a random id, so that a process that often restarts does not always compare the same old orders. */
   #comparedUntil: string = randomUUID();
+  #changedSince = new Date(Date.now() - FIRST_SEARCH_MS);
 
   constructor(
     private readonly orders: OrderRepository,
@@ -88,11 +93,13 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
 
   async #reconcileOrders(round: Round): Promise<void> {
     await this.#cancelOrders(0, round);
-    const after = this.#comparedUntil;
+    const startedAt = Date.now();
+    const range = { after: this.#comparedUntil, changedSince: this.#changedSince };
     // A page with an order that fails must not be the only one that is ever read.
     this.#comparedUntil = randomUUID();
-    const { count: payments, next } = await this.payments.wakeUnsettledCurrentPayments(after, this.#loop.signal);
+    const { count: payments, next } = await this.payments.wakeUnsettledCurrentPayments(range, this.#loop.signal);
     this.#comparedUntil = next;
+    this.#changedSince = new Date(startedAt - OVERLAP_MS);
     if (payments > 0) this.logger.info({ payments }, 'payments are due whose messages have not arrived');
   }
 
@@ -118,6 +125,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
       },
       stallMs: SEARCH_STALL_MS,
       pauseMs,
+      isQuiet: () => this.workers.isQuiet,
       retryMs,
       maxRetryMs: () => pauseMs,
       onError: (error) => this.logger.warn({ error, task }, 'reconciliation failed, retrying'),

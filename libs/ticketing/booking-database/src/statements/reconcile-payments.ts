@@ -4,7 +4,6 @@ import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { Sweep } from '../sweep.ts';
 import { type DuePayment, wakePayments } from './payments.ts';
-import { readEvents } from './read-catalogue.ts';
 
 const ORDERS_PER_PAGE = 5000;
 const FIRST_ID = '00000000-0000-0000-0000-000000000000';
@@ -43,23 +42,23 @@ export async function wakeUnsettledPayments(database: BookingDatabase, signal: A
 }
 
 /**
- * Like `wakeUnsettledPayments`, but old sales do not make it slower. It reads the orders of the events that are not over, and
- * one page of all orders. That page begins after the id `after`, and `next` is that argument for the next call.
+ * Like `wakeUnsettledPayments`, but old sales do not make it slower. A payment only becomes unsettled when its order
+ * changes, so this reads the orders that were placed or lost a seat since `changedSince`. It also reads one page of all
+ * orders. That page begins after the id `after`, and `next` is that argument for the next call.
  */
 export async function wakeUnsettledCurrentPayments(
   database: BookingDatabase,
-  after: string,
+  { after, changedSince }: { readonly after: string; readonly changedSince: Date },
   signal: AbortSignal,
 ): Promise<{ readonly count: number; readonly next: string }> {
   const page = await readOrderIds(database, sql`id > ${after} ORDER BY id LIMIT ${ORDERS_PER_PAGE}`);
   page.push(...(await readOrderIds(database, sql`id <= ${after} ORDER BY id LIMIT ${ORDERS_PER_PAGE - page.length}`)));
   const sweep = new Sweep(ORDERS_PER_PAGE);
   let count = await wakeUnsettled(database, page, sweep);
-  for (const { eventId } of page.length < ORDERS_PER_PAGE ? [] : await readEvents(database)) {
-    const orderIds = await readOrderIds(database, sql`event_id = ${eventId}`);
-    while (orderIds.length > 0 && !signal.aborted)
-      count += await wakeUnsettled(database, orderIds.splice(-ORDERS_PER_PAGE), sweep);
-  }
+  const hasChanged = sql`created_at >= ${changedSince} UNION SELECT order_id FROM reservations WHERE ended_at >= ${changedSince}`;
+  const changed = page.length < ORDERS_PER_PAGE ? [] : await readOrderIds(database, hasChanged);
+  while (changed.length > 0 && !signal.aborted)
+    count += await wakeUnsettled(database, changed.splice(-ORDERS_PER_PAGE), sweep);
   sweep.finish();
   return { count, next: page.at(-1) ?? after };
 }
