@@ -15,7 +15,8 @@ import { StoredStatistics } from './stored-statistics.service.ts';
       inject: [SERVICE_NAME, CONFIGURATION],
       useFactory: (clientId: string, configuration: Configuration) => ({
         client: toClientOptions(clientId, configuration, securityFromEnvironment()),
-        consumer: toConsumerOptions(configuration),
+        // A transaction costs as much as hundreds of records, and totals per minute are not urgent.
+        consumer: { ...toConsumerOptions(configuration), fetchMaxWaitMs: 3000 },
       }),
     }),
   ],

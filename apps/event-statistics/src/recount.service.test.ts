@@ -16,7 +16,7 @@ it('T17, T20: counts the orders of the database once after the brokers have lost
   const statistics = new StoredStatistics(client);
   const signal = new AbortController().signal;
   const totals = async () => {
-    const minutes = (await statistics.read(signal)).minutesOf('gala');
+    const minutes = (await statistics.read(['gala'], signal)).minutesOf('gala');
     return (['orders', 'cancellations', 'revenue'] as const).map((name) =>
       minutes.reduce((sum, each) => sum + each[name], 0),
     );
@@ -29,7 +29,7 @@ it('T17, T20: counts the orders of the database once after the brokers have lost
   ];
   await stored.apply(...events);
   const count = (some: typeof events) =>
-    statistics.update(client.producer(), signal, (tally) => some.forEach((event) => tally.count(event, 0)));
+    statistics.update(client.producer(), ['gala'], signal, (tally) => some.forEach((event) => tally.count(event, 0)));
   await count(events);
   expect(await totals()).toEqual([2, 1, 2 * PRICE]);
 

@@ -17,7 +17,7 @@ import type { Configuration } from './configuration.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
 import type { Countable } from './tally.ts';
 
-const CHECK_INTERVAL_MS = 2000;
+const CHECK_INTERVAL_MS = 5000;
 const RETRY_MS = 5000;
 const TRANSACTION_TIMEOUT_MS = 10_000;
 
@@ -79,8 +79,9 @@ export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
       transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
     });
     for await (const page of readReservationHistory(database, new Date(until))) {
+      const eventIds = page.map(({ eventId }) => eventId);
       await producer.transaction((transaction) =>
-        this.stored.update(transaction, signal, (tally, table) => {
+        this.stored.update(transaction, eventIds, signal, (tally, table) => {
           // Totals of version 1 have survived, and do not say what they contain.
           const reservations = page.filter(({ eventId }) => table.version1MinutesOf(eventId) === undefined);
           for (const event of reservations.flatMap(eventsOf)) tally.count(event, 'database');

@@ -26,6 +26,11 @@ export class StatisticsTable {
     this.#totals.set(eventId, (this.#totals.get(eventId) ?? new Map<string, MinuteTotals>()).set(key, totals));
   }
 
+  /** Takes note of a record of version 2 that is left out. */
+  skip(): void {
+    this.#hasVersion2 = true;
+  }
+
   get needsMigration(): boolean {
     return this.#version1Minutes.size > 0 && !this.#hasVersion2;
   }

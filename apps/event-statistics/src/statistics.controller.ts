@@ -13,7 +13,7 @@ export class StatisticsController {
   @Get(':eventId')
   async minutes(@Param('eventId') eventId: string): Promise<MinuteTotals[]> {
     try {
-      return (await this.stored.read(peerTimeout(READ_TIMEOUT_MS))).minutesOf(eventId);
+      return (await this.stored.read([eventId], peerTimeout(READ_TIMEOUT_MS))).minutesOf(eventId);
     } catch (cause) {
       throw new ServiceUnavailableException(`Cannot read ${eventStatistics.name}: ${errorMessage(cause)}`, { cause });
     }

@@ -5,6 +5,7 @@ import { KafkaModule, type KafkaTransactionContext } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { RECENT_MS } from './event-selection.ts';
 import { StatisticsController } from './statistics.controller.ts';
 import { StatisticsService } from './statistics.service.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
@@ -165,6 +166,19 @@ it('T17: waits for its topic, which is missing after the brokers have lost their
     await client.admin().createTopics([{ name: eventStatistics.name, partitions: 2 }]);
   });
   expect(totals).toMatchObject([{ orders: 1 }]);
+});
+
+it('T12: keeps no past sale in memory, and reads it again for a late record', async () => {
+  const longAgo = vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 2 * RECENT_MS);
+  await write('ReservationCreated', 1000);
+  await runInstance().finally(() => longAgo.mockRestore());
+  const [stored, { signal }] = [new StoredStatistics(client), new AbortController()];
+  expect((await stored.read(['other'], signal)).minutesOf('gala')).toEqual([]);
+  const tables = await Promise.all([1, 2].map(() => stored.read(['gala'], signal)));
+  for (const table of tables) expect(table.minutesOf('gala')).toMatchObject([{ orders: 1 }]);
+  await write('ReservationCreated', 1000);
+  await write('ReservationCancelled', 2000, { order: 1000 });
+  expect(await runInstance()).toMatchObject([{ orders: 1, cancellations: 1, revenue: 0 }]);
 });
 
 it('refuses totals of a newer version', async () => {

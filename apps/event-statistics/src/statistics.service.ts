@@ -32,21 +32,22 @@ export class StatisticsService {
     transactional: { transactionTimeoutMs: 5000 },
     // Far below the timeout of the transaction.
     targetBatchMs: 1000,
-    // Collects the records of half a second for one transaction.
+    // Collects records until `fetchMaxWaitMs` has passed, for one transaction.
     fetchMinBytes: 256 * 1024,
     retry: { retries: Infinity },
     onFailure: 'crash',
   })
   count(records: readonly ReservationRecord[], { transaction, signal }: KafkaTransactionContext): Promise<void> {
-    return this.stored.update(transaction, signal, async (tally, table) => {
+    // By time, because an order and its cancellation are in different partitions after partitions were added.
+    const events = records
+      .flatMap((record) => this.#decode(record))
+      .sort((one, other) => one.event.occurredAt - other.event.occurredAt);
+    const eventIds = events.map(({ event }) => event.eventId);
+    return this.stored.update(transaction, eventIds, signal, async (tally, table) => {
       if (table.needsMigration) {
         const counted = countedInVersion1(this.kafka, this.configuration.CONSUMER_GROUP, table, signal);
         for await (const event of counted) tally.markCounted(event);
       }
-      // By time, because an order and its cancellation are in different partitions after partitions were added.
-      const events = records
-        .flatMap((record) => this.#decode(record))
-        .sort((one, other) => one.event.occurredAt - other.event.occurredAt);
       for (const { event, partition } of events) tally.count(event, partition);
     });
   }

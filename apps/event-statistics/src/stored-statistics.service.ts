@@ -4,6 +4,7 @@ import { eventStatistics } from '@seatlog/booking';
 import { type Consumer, type KafkaClient, KafkaClientError, type Transaction } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
+import { EventSelection, RECENT_MS } from './event-selection.ts';
 import { StatisticsTable } from './statistics-table.ts';
 import { MinuteTally } from './tally.ts';
 
@@ -13,6 +14,7 @@ const END_CHECK_INTERVAL_MS = 10;
 
 interface Follower {
   readonly topicId: string | null;
+  readonly selection: EventSelection;
   readonly table: StatisticsTable;
   readonly consumer: Consumer<typeof eventStatistics>;
   /** Set when the consumer has ended. */
@@ -30,11 +32,12 @@ export class StoredStatistics {
   /** Sends what `count` adds to the table. Updates run one after the other, so that each sees the ids of the previous one. */
   update(
     transaction: Pick<Transaction, 'send' | 'sendAll'>,
+    eventIds: readonly string[],
     signal: AbortSignal,
     count: (tally: MinuteTally, table: StatisticsTable) => void | Promise<void>,
   ): Promise<void> {
     const update = this.#lastUpdate.then(async () => {
-      const table = await this.read(signal).catch(retryIfMissing);
+      const table = await this.read(eventIds, signal).catch(retryIfMissing);
       const tally = new MinuteTally(table);
       await count(tally, table);
       const partition = OUTPUT_PARTITION;
@@ -50,8 +53,8 @@ export class StoredStatistics {
     return update;
   }
 
-  /** Waits for the transactions that are open, so that the table contains everything that was committed before. */
-  async read(signal: AbortSignal): Promise<StatisticsTable> {
+  /** Waits for the transactions that are open, so that the table has everything that was committed for these events. */
+  async read(eventIds: readonly string[], signal: AbortSignal): Promise<StatisticsTable> {
     const admin = this.kafka.admin();
     const [description] = await admin.describeTopics([eventStatistics.name], { signal });
     const partitions = (description?.partitions ?? []).map(({ partition }) => ({
@@ -60,34 +63,38 @@ export class StoredStatistics {
     }));
     const ends = await admin.listOffsets(partitions, 'latest', { signal });
     const topicId = description?.topicId ?? null;
-    // A topic with another id is empty, because the brokers have lost their data.
-    if (this.#follower?.topicId !== topicId || this.#follower.error !== undefined) {
-      this.#follower?.consumer.close().catch(() => {});
-      this.#follower = this.#follow(topicId);
-    }
-    const follower = this.#follower;
-    if (partitions.length > follower.consumer.assignment.length) follower.consumer.assign(partitions);
+    if (!isUsable(this.#follower, topicId))
+      this.#follower = this.#follow(topicId, new EventSelection(eventIds, Date.now()));
     for (;;) {
+      const follower: Follower = this.#follower;
       if (follower.error !== undefined) throw follower.error;
+      if (follower.topicId !== topicId) return this.read(eventIds, signal);
+      if (partitions.length > follower.consumer.assignment.length) follower.consumer.assign(partitions);
       // Not from the batches, because markers and aborted records at the end of a partition are in no batch.
       const positions = new Map(follower.consumer.lag().map(({ partition, position }) => [partition, position]));
-      if (ends.every(({ partition, offset }) => (positions.get(partition) ?? 0) >= (offset ?? 0)))
-        return follower.table;
+      if (ends.every(({ partition, offset }) => (positions.get(partition) ?? 0) >= (offset ?? 0))) {
+        if (eventIds.every((eventId) => follower.selection.isComplete(eventId))) return follower.table;
+        this.#follower = this.#follow(topicId, follower.selection.widened(eventIds));
+      }
       await systemSleep(END_CHECK_INTERVAL_MS, signal);
     }
   }
 
-  #follow(topicId: string | null): Follower {
+  #follow(topicId: string | null, selection: EventSelection): Follower {
+    this.#follower?.consumer.close().catch(() => {});
     const consumer = this.kafka.consumer({
       topics: [eventStatistics],
       isolationLevel: 'read_committed',
       autoOffsetReset: 'earliest',
     });
-    const follower: Follower = { topicId, table: new StatisticsTable(), consumer };
+    const follower: Follower = { topicId, selection, table: new StatisticsTable(), consumer };
     const run = async (): Promise<never> => {
       for await (const { records } of consumer.batches()) {
         try {
-          for (const { key, value } of records) follower.table.add(key, value);
+          for (const record of records) {
+            if (selection.keeps(record.key, record.timestamp)) follower.table.add(record.key, record.value);
+            else follower.table.skip();
+          }
         } catch (error) {
           // Before the consumer closes, because its position is already behind the record.
           follower.error = error as Error;
@@ -99,6 +106,12 @@ export class StoredStatistics {
     run().catch((error: unknown) => (follower.error = error as Error));
     return follower;
   }
+}
+
+/** A topic with another id is empty, because the brokers have lost their data. An old table holds sales that have ended. */
+function isUsable(follower: Follower | null, topicId: string | null): follower is Follower {
+  if (follower?.topicId !== topicId || follower.error !== undefined) return false;
+  return Date.now() - follower.selection.startedAt < RECENT_MS;
 }
 
 /**
