@@ -50,7 +50,8 @@ export function brokerProperties(options: BrokerPropertiesOptions): Readonly<Rec
     'offsets.topic.replication.factor': String(replicas),
     'transaction.state.log.replication.factor': String(replicas),
     'transaction.state.log.min.isr': String(Math.max(1, replicas - 1)),
-    // A local cluster has few transactional ids, and each partition costs files and fetches.
+    // A local cluster has few groups and transactional ids, and each partition costs files and fetches.
+    'offsets.topic.num.partitions': '6',
     'transaction.state.log.num.partitions': '6',
     'default.replication.factor': String(replicas),
     'min.insync.replicas': String(Math.max(1, replicas - 1)),
