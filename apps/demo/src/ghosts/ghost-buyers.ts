@@ -24,6 +24,7 @@ const MAX_TICKETS = 10_000;
 const CROWD_SIZE = 1000;
 const QUEUE_OPENING_MS = 500;
 const ARRIVAL_INTERVAL_MS = 100;
+const MAX_ARRIVAL_INTERVAL_MS = 500;
 const CONNECTIONS = 64;
 const PATIENCE_MS = 10_000;
 
@@ -123,7 +124,8 @@ export class GhostBuyers {
   async #admitVisitors(): Promise<void> {
     let due = 0;
     let last = performance.now();
-    while (await this.#pause(ARRIVAL_INTERVAL_MS)) {
+    const gapMs = (): number => Math.min(60_000 / this.#settings.perMinute, MAX_ARRIVAL_INTERVAL_MS);
+    while (await this.#pause(Math.max(gapMs(), ARRIVAL_INTERVAL_MS))) {
       const now = performance.now();
       due = Math.min(due + (this.#settings.perMinute * (now - last)) / 60_000, MAX_VISITORS - this.#visitors);
       last = now;

@@ -1,7 +1,7 @@
 import { hasCode } from './node-errors.ts';
 import type { Cancel } from './timers.ts';
 
-const CHECK_INTERVAL_MS = 500;
+const CHECK_INTERVAL_MS = 2000;
 
 /**
  * Polls the parent process, because a process that is killed cannot signal its children. Calls `onParentExit` at most

@@ -12,6 +12,8 @@ import { drawLatencyMs, TokenBucket } from './traffic.ts';
 import { Webhooks } from './webhooks.ts';
 
 const SWEEP_INTERVAL_MS = 100;
+/** After this many sweeps without a request or a webhook, they become rare, so that an idle simulator sleeps. */
+const QUIET = { afterSweeps: 100, intervalMs: 2000 };
 const MAX_IN_FLIGHT = 20_000;
 
 const UNAVAILABLE = errorResponse(503, 'The provider is unavailable.');
@@ -48,7 +50,8 @@ export class Simulator {
   /** Idempotency keys whose first request is in progress. */
   readonly #keysInUse = new Set<string>();
   readonly #requests: Record<RequestOutcome, number> = { served: 0, rateLimited: 0, failed: 0, lost: 0 };
-  readonly #sweeper: NodeJS.Timeout;
+  #sweeper: NodeJS.Timeout | undefined;
+  #quickSweeps = 0;
   #settings: SimulatorSettings;
   #inFlight = 0;
   #isClosed = false;
@@ -64,9 +67,12 @@ export class Simulator {
       store,
       settings,
       chance: (share) => random() < share,
-      notify: (type, object) => this.#webhooks.add(type, object),
+      notify: (type, object) => {
+        this.#webhooks.add(type, object);
+        this.#wake();
+      },
     });
-    this.#sweeper = setInterval(() => this.#sweep(), SWEEP_INTERVAL_MS);
+    this.#wake();
   }
 
   get state(): SimulatorState {
@@ -76,11 +82,13 @@ export class Simulator {
 
   configure(settings: Partial<SimulatorSettings>): void {
     this.#settings = { ...this.#settings, ...settings };
+    this.#wake();
   }
 
   /** Returns null if the connection is to be reset. Throws a `StripeApiError` for a misused idempotency key. */
   async handle(endpoint: Endpoint, request: ApiRequest): Promise<ApiResponse | null> {
     const settings = this.#settings;
+    this.#wake();
     const card = testCardOf(request.parameters.get('confirmation_token') ?? '');
     if (settings.outage) return this.#count('failed', UNAVAILABLE);
     if (card.kind === 'unavailable') return this.#count('failed', CARD_UNAVAILABLE);
@@ -157,7 +165,18 @@ export class Simulator {
     return response;
   }
 
+  #wake(): void {
+    if (this.#quickSweeps <= 0) this.#sweepEvery(SWEEP_INTERVAL_MS);
+    this.#quickSweeps = QUIET.afterSweeps;
+  }
+
+  #sweepEvery(intervalMs: number): void {
+    clearInterval(this.#sweeper);
+    if (!this.#isClosed) this.#sweeper = setInterval(() => this.#sweep(), intervalMs);
+  }
+
   #sweep(): void {
+    if (--this.#quickSweeps === 0) this.#sweepEvery(QUIET.intervalMs);
     this.#store.transaction(() => {
       this.#account.sweep();
       forgetOldKeys(this.#store, this.#settings.keyLifetimeMs);
