@@ -14,6 +14,7 @@ import { cancelled, created, databaseFixture, EVENT, orderOf, seat } from '@seat
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { SeatLock } from '@seatlog/seat-lock';
+import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';
 import { testServices } from '@seatlog/test-services';
 import { expect, it, vi } from 'vitest';
@@ -54,7 +55,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   );
   const repair = () => service.repair(new AbortController().signal);
 
-  await seatLock.reconcile(EVENT, [seat(1)], async () => []);
+  await seatLock.reconcile(EVENT, [seat(1)], salesOf([]));
   async function accept(userId: string, ...numbers: number[]): Promise<PlacedOrder> {
     const { orderId } = orderOf(userId, 1, ...numbers);
     const request = { eventId: EVENT, sessionId: userId, idempotencyKey: 'key', fingerprint: 'same', orderId };

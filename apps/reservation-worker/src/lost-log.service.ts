@@ -86,7 +86,7 @@ export class LostLogService {
     };
     const sales = await this.seatLock.findUnknownSales(
       suspects.flatMap(({ seats }) => seats.map(({ seatId }) => seatId)),
-      (ids) => this.catalogue.readReservationStatuses(ids),
+      this.catalogue,
     );
     const confirmed = new Set(sales.map(({ orderId }) => orderId));
     const lost = suspects.filter(({ orderId }) => !confirmed.has(orderId));

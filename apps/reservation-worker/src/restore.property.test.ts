@@ -230,12 +230,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     const sold: string[] = [];
     const all = new Set(placed.flatMap(({ seats }) => seats.map(({ seatId }) => seatId)));
     for (const [eventId, seatIds] of Map.groupBy(all, eventIdOf)) {
-      await seatLock.reconcile(
-        eventId,
-        seatIds,
-        (ids) => catalogue.readLiveReservations(ids),
-        (ids) => catalogue.readReservationStatuses(ids),
-      );
+      await seatLock.reconcile(eventId, seatIds, catalogue);
       for (const seat of await seatLock.readSeats(seatIds)) if (seat.state === 'SOLD') sold.push(seat.reservationId);
     }
     return sold;

@@ -16,6 +16,7 @@ import {
 import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { SeatLock, SeatLockError } from '@seatlog/seat-lock';
+import { salesOf } from '@seatlog/seat-lock/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_MISSED_UPDATES, SeatLockSyncService } from './seat-lock-sync.service.ts';
 
@@ -147,7 +148,7 @@ async function openFixture() {
     lockTtlMs: 600_000,
     commandTimeoutMs: 60_000,
   });
-  await lock.reconcile(EVENT, [1, 2, 3, 4].map(seatId), async () => []);
+  await lock.reconcile(EVENT, [1, 2, 3, 4].map(seatId), salesOf([]));
   const fixture = {
     database,
     lock,

@@ -70,12 +70,7 @@ export class SeatLockSyncService {
 
   async #reconcile(eventId: string): Promise<void> {
     const seatIds = (await this.catalogue.readSeats(eventId)).map(({ seatId }) => seatId);
-    const report = await this.seatLock.reconcile(
-      eventId,
-      seatIds,
-      (part) => this.catalogue.readLiveReservations(part),
-      (ids) => this.catalogue.readReservationStatuses(ids),
-    );
+    const report = await this.seatLock.reconcile(eventId, seatIds, this.catalogue);
     this.#staleEvents.delete(eventId);
     this.logger.info({ eventId, ...report }, 'seat locks reconciled with the database');
   }

@@ -27,6 +27,7 @@ import { readCompacted } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { type TestServices, testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
+import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
 import { hallChangeSchema, hallSnapshotSchema, seatingPlanSchema } from '@seatlog/contracts';
@@ -189,7 +190,7 @@ it('T5: sends the sold seats, then their changes, and only the missed changes to
 it('shows held seats until their hold ends, and as free while Redis is unavailable', async () => {
   const options = { url: services.redisUrl, clientName: 'test', lockTtlMs: 60_000, basketHoldMs: 2000 };
   const seatLock = await SeatLock.connect(options);
-  await seatLock.reconcile('gala', ['gala:A-1-2', 'gala:A-1-3'], async () => []);
+  await seatLock.reconcile('gala', ['gala:A-1-2', 'gala:A-1-3'], salesOf([]));
   // On a busy machine, a hold can end before the seat map has read it.
   const basket = { eventId: 'gala', sessionId: 'ann', seatIds: ['gala:A-1-3'] };
   const timer = setInterval(() => void seatLock.putBasket(basket).catch(() => {}), 500);

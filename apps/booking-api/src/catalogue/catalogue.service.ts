@@ -230,12 +230,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
     const standing = await this.recovery.check();
     if (standing === 'behind' || (standing === 'unknown' && (await isLoaded()))) return;
     const seatIds = seats.map((seat) => seat.seatId);
-    const report = await this.seatLock.reconcile(
-      eventId,
-      seatIds,
-      (batch) => this.catalogue.readLiveReservations(batch),
-      (ids) => this.catalogue.readReservationStatuses(ids),
-    );
+    const report = await this.seatLock.reconcile(eventId, seatIds, this.catalogue);
     this.#reconciledAt.set(eventId, performance.now());
     if (report.restored + report.cleared > 0) {
       this.logger.warn({ eventId, ...report }, 'seat locks differed from the database and were corrected');

@@ -39,9 +39,7 @@ class FixedCatalogue implements Catalogue, OnModuleInit {
     for (const event of await this.catalogue.readEvents()) {
       const { seats } = await this.catalogue.readHall(event.eventId);
       const prices = new Map(seats.filter(({ blocked }) => !blocked).map(({ seatId, price }) => [seatId, price]));
-      await this.seatLock.reconcile(event.eventId, [...prices.keys()], (batch) =>
-        this.catalogue.readLiveReservations(batch),
-      );
+      await this.seatLock.reconcile(event.eventId, [...prices.keys()], this.catalogue);
       this.#events.set(event.eventId, { event, prices, parkedSeats: new Set() });
     }
   }

@@ -6,12 +6,13 @@ import {
   createTicketingTopics,
   DeadLetterRepository,
   PositionRepository,
-  readLiveReservations,
+  CatalogueRepository,
 } from '@seatlog/booking-database';
 import { created, databaseFixture, EVENT, orderOf, seat } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { SeatLock } from '@seatlog/seat-lock';
+import { salesOf } from '@seatlog/seat-lock/testing';
 import { testServices } from '@seatlog/test-services';
 import { afterEach, expect, it, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
@@ -72,7 +73,7 @@ it('T17: says what the brokers and Redis have lost, waits for the services, and 
   const topicId = (await shop.client.admin().describeTopics([topic]))[0]!.topicId;
   await positions.replaceAfterLoss({ name: 'reservations', topic }, before, [{ partition: 0, topicId, offset: 0 }]);
   await shop.repair();
-  await shop.seatLock.reconcile(EVENT, [seat(1)], (seatIds) => readLiveReservations(database, seatIds));
+  await shop.seatLock.reconcile(EVENT, [seat(1)], new CatalogueRepository(database));
   expect(await recovering).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/3 orders that were only in the log.*1 sold.*not compared.*no violations/s),
@@ -103,7 +104,7 @@ it('T19: frees a sold seat whose order is in neither the database nor the log on
     .set({ starts_at: new Date('2999-01-01') })
     .execute();
   const sale = created(orderOf('ann', 1, 1))[0]!;
-  await shop.seatLock.reconcile(EVENT, [seat(1)], async () => [sale]);
+  await shop.seatLock.reconcile(EVENT, [seat(1)], salesOf([sale]));
   const stateOfSeat = async () => (await shop.seatLock.readSeats([seat(1)]))[0]?.state;
   for (const flags of ['', '--dry-run']) {
     const { code, stdout } = await recover(flags);

@@ -75,7 +75,7 @@ export async function findUnknownSales({ database, seatLock }: Stores): Promise<
   const sales: UnknownSale[][] = [];
   for (const { eventId } of await catalogue.readEvents()) {
     const seatIds = (await catalogue.readSeats(eventId)).map(({ seatId }) => seatId);
-    sales.push(await seatLock.findUnknownSales(seatIds, (ids) => catalogue.readReservationStatuses(ids)));
+    sales.push(await seatLock.findUnknownSales(seatIds, catalogue));
   }
   return sales.flat();
 }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { CatalogueRepository, ContactRepository, MailRepository, TicketRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, EVENT, NOW, orderOf, seat } from '@seatlog/booking-database/testing';
 import { connectRedis, PendingContacts, SeatLock } from '@seatlog/seat-lock';
+import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { testServices } from '@seatlog/test-services';
@@ -62,7 +63,7 @@ it('E15: removes a finished event from Redis after a day, and no other', async (
   const seatLock = resources.adopt(await SeatLock.connect(options), (lock) => lock.close());
   const redis = resources.adopt(await connectRedis(options), (client) => client.disconnect());
   const sell = (eventId: string, seatId: string) =>
-    seatLock.reconcile(eventId, [seatId], async () => [{ seatId, orderId: 'o', reservationId: 'r', epoch: 1 }]);
+    seatLock.reconcile(eventId, [seatId], salesOf([{ seatId, orderId: 'o', reservationId: 'r', epoch: 1 }]));
   await sell(`${EVENT}-2`, `${EVENT}-2:A-1-1`);
   const others = (await redis.keys('*')).toSorted();
   await sell(EVENT, seat(1));

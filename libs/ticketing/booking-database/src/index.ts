@@ -59,7 +59,6 @@ export {
   readEvent,
   readEvents,
   readHall,
-  readLiveReservations,
   readLogo,
   readSeats,
   type StoredLogo,

@@ -12,6 +12,7 @@ import {
   until,
   topologies,
 } from './testing/seat-lock-fixture.ts';
+import { salesOf } from './testing.ts';
 
 describe.each(topologies)('acquiring seats (%s)', (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
@@ -76,7 +77,7 @@ describe.each(topologies)('acquiring seats (%s)', (topology) => {
     await fixture.flush();
     expect(await fixture.lock.isLoaded(EVENT, [SEAT])).toBe(false);
     expect(await fixture.lock.acquire(requestOf('ann', [SEAT]))).toEqual({ type: 'not-loaded' });
-    await fixture.lock.reconcile(EVENT, [SEAT], async () => []);
+    await fixture.lock.reconcile(EVENT, [SEAT], salesOf([]));
     expect(await fixture.lock.isLoaded(EVENT, [SEAT])).toBe(true);
     expect((await fixture.lock.acquire(requestOf('ann', [SEAT]))).type).toBe('acquired');
   });

@@ -15,6 +15,7 @@ import {
   until,
 } from './testing/seat-lock-fixture.ts';
 import type { Attempt } from './types.ts';
+import { salesOf } from './testing.ts';
 
 const soldTo = ({ orderId, seats }: Attempt) =>
   seats.map(({ seatId, epoch }) => ({ seatId, epoch, orderId, reservationId: reservationIdOf(orderId, seatId) }));
@@ -104,8 +105,7 @@ describe('following the holds of an event', () => {
     await updateSeat({ type: 'rejected', ...other, owner: null });
     expect(await states()).toEqual(['A-1-1 s', 'B-1-2 .']);
     const next = { ...other, orderId: 'next' };
-    const readStatuses = async () => new Map([[sold.reservationId, 'CANCELLED' as const]]);
-    await fixture.lock.reconcile(EVENT, seatIds, async () => [next], readStatuses);
+    await fixture.lock.reconcile(EVENT, seatIds, salesOf([next], 'CANCELLED'));
     expect(await states()).toEqual(['A-1-1 .', 'B-1-2 s']);
     await updateSeat({ type: 'freed', ...next });
     await updateSeat({ type: 'freed', ...next });

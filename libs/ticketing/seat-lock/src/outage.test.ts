@@ -4,6 +4,7 @@ import { Redis } from 'ioredis';
 import { afterAll, afterEach, assert, beforeAll, describe, expect, it } from 'vitest';
 import { SeatLock } from './seat-lock.ts';
 import { EVENT, requestOf, SEAT, until } from './testing/seat-lock-fixture.ts';
+import { salesOf } from './testing.ts';
 
 /** More than a busy machine needs for a command that does not hang. The default is meant for waiting buyers. */
 const COMMAND_TIMEOUT_MS = 2000;
@@ -46,7 +47,7 @@ describe('Redis outage', () => {
       commandTimeoutMs: COMMAND_TIMEOUT_MS,
     });
     locks.push(lock);
-    await lock.reconcile(EVENT, [SEAT], async () => []);
+    await lock.reconcile(EVENT, [SEAT], salesOf([]));
     return lock;
   }
 

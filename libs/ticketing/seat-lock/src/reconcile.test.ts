@@ -13,6 +13,7 @@ import {
   topologies,
 } from './testing/seat-lock-fixture.ts';
 import type { Attempt, SoldSeat } from './types.ts';
+import { salesOf } from './testing.ts';
 
 const soldTo = (attempt: Attempt): SoldSeat[] =>
   attempt.seats.map(({ seatId, epoch }) => ({
@@ -26,10 +27,8 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
-  const allAre = (status: ReservationStatus) => async (ids: readonly string[]) =>
-    new Map(ids.map((id) => [id, status]));
-  const reconcile = (sold: readonly SoldSeat[], readStatuses = allAre('CANCELLED')) =>
-    fixture.lock.reconcile(EVENT, seatIds, async () => sold, readStatuses);
+  const reconcile = (sold: readonly SoldSeat[], others: ReservationStatus = 'CANCELLED') =>
+    fixture.lock.reconcile(EVENT, seatIds, salesOf(sold, others));
   const states = async () => (await fixture.lock.readSeats([SEAT, OTHER_SEAT])).map((seat) => seat.state);
 
   it('refuses the keys of a newer release, and does not change them', async () => {
@@ -97,12 +96,11 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
   it('T19: frees a seat that is sold in Redis only if the database has the end of its reservation', async () => {
     const attempt = await acquired(fixture.lock, requestOf('ann', [SEAT]));
     await fixture.lock.updateSeats(soldTo(attempt).map((seat) => ({ type: 'sold', ...seat })));
-    const unknown = async () => new Map<string, ReservationStatus>();
-    expect(await reconcile([], unknown)).toMatchObject({ cleared: 0, unknown: 1 });
-    expect(await fixture.lock.findUnknownSales(seatIds, unknown)).toMatchObject(soldTo(attempt));
+    expect(await fixture.lock.reconcile(EVENT, seatIds, salesOf([]))).toMatchObject({ cleared: 0, unknown: 1 });
+    expect(await fixture.lock.findUnknownSales(seatIds, salesOf([]))).toMatchObject(soldTo(attempt));
     // A replay has brought the sale back between the two queries.
-    expect(await reconcile([], allAre('CONFIRMED'))).toMatchObject({ cleared: 0, unknown: 0 });
-    expect(await fixture.lock.findUnknownSales(seatIds, allAre('CONFIRMED'))).toEqual([]);
+    expect(await reconcile([], 'CONFIRMED')).toMatchObject({ cleared: 0, unknown: 0 });
+    expect(await fixture.lock.findUnknownSales(seatIds, salesOf([], 'CONFIRMED'))).toEqual([]);
     expect(await states()).toEqual(['SOLD', 'FREE']);
     expect(await reconcile([])).toMatchObject({ cleared: 1 });
     expect(await states()).toEqual(['FREE', 'FREE']);
@@ -116,15 +114,11 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
 
   it('does not free a seat that was sold while the database was being queried', async () => {
     const attempt = await acquired(fixture.lock, requestOf('ann', [SEAT]));
-    const report = await fixture.lock.reconcile(
-      EVENT,
-      seatIds,
-      async () => {
-        await fixture.lock.updateSeats(soldTo(attempt).map((seat) => ({ type: 'sold', ...seat })));
-        return [];
-      },
-      allAre('CANCELLED'),
-    );
+    const database = salesOf(async () => {
+      await fixture.lock.updateSeats(soldTo(attempt).map((seat) => ({ type: 'sold', ...seat })));
+      return [];
+    }, 'CANCELLED');
+    const report = await fixture.lock.reconcile(EVENT, seatIds, database);
     expect(report.cleared).toBe(0);
     expect(await states()).toEqual(['SOLD', 'FREE']);
   });
@@ -133,10 +127,11 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
     'does not restore a seat that was $type after the database was queried',
     async (ending) => {
       const sold = soldTo(await acquired(fixture.lock, requestOf('ann', [SEAT])));
-      const report = await fixture.lock.reconcile(EVENT, seatIds, async () => {
+      const database = salesOf(async () => {
         await fixture.lock.updateSeats(sold.map((seat) => ({ ...ending, ...seat })));
         return sold;
       });
+      const report = await fixture.lock.reconcile(EVENT, seatIds, database);
       expect(report.restored).toBe(0);
       const next = await acquired(fixture.lock, requestOf('bob', [SEAT]));
       expect(await reconcile(soldTo(next))).toMatchObject({ restored: 1 });

@@ -27,25 +27,27 @@ import type { ReconcileReport, SoldSeat } from './types.ts';
 export const SEATS_PER_BATCH = 500;
 const SEATS_PER_REPAIR = 200;
 
-/** Returns those of the seats whose sale is committed at the time of the call. */
-export type ReadSold = (seatIds: readonly string[]) => Promise<readonly SoldSeat[]>;
+type Statuses = ReadonlyMap<string, ReservationStatus>;
 
-/** Omits the reservations that the database does not have. */
-export type ReadStatuses = (reservationIds: readonly string[]) => Promise<ReadonlyMap<string, ReservationStatus>>;
+/** What the database knows about sales. `CatalogueRepository` implements it. */
+export interface StoredSales {
+  /** Returns those of the seats whose sale is committed at the time of the call. */
+  readLiveReservations(seatIds: readonly string[]): Promise<readonly SoldSeat[]>;
+  /** Omits the reservations that the database does not have. */
+  readReservationStatuses(reservationIds: readonly string[]): Promise<Statuses>;
+}
 
-/** Without `readStatuses`, it frees no seat. */
 export async function reconcile(
   redis: RedisClient,
   eventId: string,
   seatIds: readonly string[],
-  readSold: ReadSold,
-  readStatuses: ReadStatuses = async () => new Map(),
+  database: StoredSales,
 ): Promise<ReconcileReport> {
   const notLoaded = await findNotLoaded(redis, eventId, seatIds);
   const total = { restored: 0, cleared: 0, unknown: 0, sold: 0 };
   for (let from = 0; from < seatIds.length; from += SEATS_PER_BATCH) {
     const batch = seatIds.slice(from, from + SEATS_PER_BATCH);
-    const report = await reconcileBatch(redis, batch, readSold, readStatuses, notLoaded);
+    const report = await reconcileBatch(redis, batch, database, notLoaded);
     total.restored += report.restored;
     total.cleared += report.cleared;
     total.unknown += report.unknown;
@@ -58,17 +60,16 @@ export async function reconcile(
 async function reconcileBatch(
   redis: RedisClient,
   seatIds: readonly string[],
-  readSold: ReadSold,
-  readStatuses: ReadStatuses,
+  database: StoredSales,
   notLoaded: ReadonlySet<string>,
 ): Promise<ReconcileReport> {
   const values = await readSeatValues(redis, seatIds);
-  const sold = await readSold(seatIds);
+  const sold = await database.readLiveReservations(seatIds);
   const soldInDatabase = new Set(sold.map((seat) => seat.reservationId));
   const sales = salesIn(seatIds, values);
   const soldInRedis = new Set(sales.map((seat) => seat.reservationId));
   const unsold = sales.filter((seat) => !soldInDatabase.has(seat.reservationId));
-  const statuses = await statusesOf(unsold, readStatuses);
+  const statuses = await statusesOf(unsold, database);
   const stale = unsold.filter((seat) => (statuses.get(seat.reservationId) ?? 'CONFIRMED') !== 'CONFIRMED');
   const missing = sold.filter(
     (seat) => !soldInRedis.has(seat.reservationId) || notLoaded.has(tagOf(redis, seat.seatId)),
@@ -97,14 +98,14 @@ async function reconcileBatch(
 export async function findUnknownSales(
   redis: RedisClient,
   seatIds: readonly string[],
-  readStatuses: ReadStatuses,
+  database: StoredSales,
 ): Promise<SoldSeat[]> {
   const unknown: SoldSeat[] = [];
   for (const ofEvent of Map.groupBy(seatIds, eventIdOf).values()) {
     for (let from = 0; from < ofEvent.length; from += SEATS_PER_BATCH) {
       const batch = ofEvent.slice(from, from + SEATS_PER_BATCH);
       const sales = salesIn(batch, await readSeatValues(redis, batch));
-      const statuses = await statusesOf(sales, readStatuses);
+      const statuses = await statusesOf(sales, database);
       unknown.push(...sales.filter((seat) => !statuses.has(seat.reservationId)));
     }
   }
@@ -120,8 +121,8 @@ function salesIn(seatIds: readonly string[], values: readonly (string | null)[])
   });
 }
 
-async function statusesOf(seats: readonly SoldSeat[], readStatuses: ReadStatuses): ReturnType<ReadStatuses> {
-  return seats.length === 0 ? new Map() : readStatuses(seats.map((seat) => seat.reservationId));
+async function statusesOf(seats: readonly SoldSeat[], database: StoredSales): Promise<Statuses> {
+  return seats.length === 0 ? new Map() : database.readReservationStatuses(seats.map((seat) => seat.reservationId));
 }
 
 async function repair<T extends { readonly seatId: string }>(

@@ -39,7 +39,7 @@ import { requestKey } from './keys.ts';
 import { LinkRequests } from './link-requests.ts';
 import { MailCounts } from './mail-counts.ts';
 import { PendingContacts } from './pending-contacts.ts';
-import { findNotLoaded, findUnknownSales, type ReadSold, type ReadStatuses, reconcile } from './reconcile.ts';
+import { findNotLoaded, findUnknownSales, reconcile, type StoredSales } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { loadScripts } from './redis-scripts.ts';
 import { rethrow, SeatLockError, seatLockError } from './seat-lock-error.ts';
@@ -228,20 +228,15 @@ export class SeatLock {
   }
 
   /**
-   * Makes the seats of an event consistent with the database, and loads them if necessary. `readSold` is called
+   * Makes the seats of an event consistent with the database, and loads them if necessary. The database is read
    * for each batch of seats, after they have been read from Redis. Safe while seats are being sold.
    */
-  async reconcile(
-    eventId: string,
-    seatIds: readonly string[],
-    readSold: ReadSold,
-    readStatuses?: ReadStatuses,
-  ): Promise<ReconcileReport> {
-    return reconcile(this.#redis, eventId, seatIds, readSold, readStatuses);
+  async reconcile(eventId: string, seatIds: readonly string[], database: StoredSales): Promise<ReconcileReport> {
+    return reconcile(this.#redis, eventId, seatIds, database);
   }
 
-  findUnknownSales(seatIds: readonly string[], readStatuses: ReadStatuses): Promise<SoldSeat[]> {
-    return findUnknownSales(this.#redis, seatIds, readStatuses);
+  findUnknownSales(seatIds: readonly string[], database: StoredSales): Promise<SoldSeat[]> {
+    return findUnknownSales(this.#redis, seatIds, database);
   }
 
   /** Rejects if Redis does not respond. One node of a cluster is enough, because its sections can still be sold. */

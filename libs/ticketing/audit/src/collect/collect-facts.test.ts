@@ -5,7 +5,7 @@ import {
   deleteFromOutbox,
   migrate,
   openDatabase,
-  readLiveReservations,
+  CatalogueRepository,
   recordRefunds,
   seedEvent,
 } from '@seatlog/booking-database';
@@ -78,7 +78,7 @@ describe('facts from the servers', () => {
     await writeSale(database);
     const locks = await seatLock(services.redisUrl);
     const seatIds = sampleFacts.database.seatIds;
-    await locks.reconcile(EVENT_ID, seatIds, (batch) => readLiveReservations(database, batch));
+    await locks.reconcile(EVENT_ID, seatIds, new CatalogueRepository(database));
     await locks.close();
     await database.destroy();
     client = new pg.Client({ connectionString: services.databaseUrl });

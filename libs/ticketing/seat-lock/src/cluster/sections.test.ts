@@ -16,6 +16,7 @@ import {
   seatLockFixture,
   THIRD_SEAT,
 } from '../testing/seat-lock-fixture.ts';
+import { salesOf } from '../testing.ts';
 
 describe('sections on a Redis Cluster', () => {
   const fixture = fixtureOfSuite(() => seatLockFixture('cluster'));
@@ -93,7 +94,7 @@ describe('sections on a Redis Cluster', () => {
       expect(await fixture.lock.isLoaded(EVENT, seatIds)).toBe(false);
       expect((await fixture.lock.acquire(order)).type).toBe('not-loaded');
       expect((await fixture.lock.acquire(requestOf('bob', [LAST_SEAT]))).type).toBe('acquired');
-      await fixture.lock.reconcile(EVENT, seatIds, async () => []);
+      await fixture.lock.reconcile(EVENT, seatIds, salesOf([]));
       expect(await fixture.lock.acquire(order)).toMatchObject({ type: 'resumed', attempt: { token: attempt.token } });
     },
   );

@@ -5,6 +5,7 @@ import { testServices } from '@seatlog/test-services';
 import { connectRedis, primariesOf, type RedisClient } from '../redis-connection.ts';
 import { SeatLock, type SeatLockOptions } from '../seat-lock.ts';
 import type { AcquireRequest, Attempt } from '../types.ts';
+import { salesOf } from '../testing.ts';
 
 export const EVENT = 'gala';
 /** On a cluster, each of the three sections is on another node. */
@@ -56,7 +57,7 @@ export async function seatLockFixture(
     flush,
     async reset() {
       await flush();
-      await lock.reconcile(EVENT, seatIds, async () => []);
+      await lock.reconcile(EVENT, seatIds, salesOf([]));
     },
     async [Symbol.asyncDispose]() {
       await Promise.all(locks.map((each) => each.close()));
