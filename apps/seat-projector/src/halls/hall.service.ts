@@ -166,7 +166,8 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
 
   updateHolds(update: HoldUpdate): void {
     for (const [eventId, live] of this.#halls) {
-      if (update.type === 'unavailable' ? live.holds.areAvailable === false : update.eventId !== eventId) continue;
+      if (update.eventId !== undefined && update.eventId !== eventId) continue;
+      if (update.type === 'unavailable' && live.holds.areAvailable === false) continue;
       const changed = live.holds.apply(update);
       if (changed === null) this.#replaceStates(live);
       else for (const seatId of changed) this.update(seatId);

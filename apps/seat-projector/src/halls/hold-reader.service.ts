@@ -1,5 +1,5 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { followHolds } from '@seatlog/seat-lock';
+import { followHolds, unreadableHolds } from '@seatlog/seat-lock';
 import { BackgroundLoop, type Logger, Progress, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -13,6 +13,7 @@ const STOP_TIMEOUT_MS = 500;
 export class HoldReader implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #loop = new BackgroundLoop();
   readonly #reads = this.#loop.watch(new Progress('reads of held seats'));
+  readonly #unreadable = this.#loop.watch(unreadableHolds((update) => this.halls.updateHolds(update)));
 
   constructor(
     private readonly halls: HallService,
@@ -38,8 +39,11 @@ export class HoldReader implements OnApplicationBootstrap, BeforeApplicationShut
   async #run(signal: AbortSignal, round: Round): Promise<void> {
     const { clientName, halls } = this;
     const url = this.configuration.REDIS_URL;
-    for await (const update of round.follow(followHolds({ url, clientName, events: () => halls.seatIds, signal }))) {
+    const updates = followHolds({ url, clientName, events: () => halls.seatIds, unreadable: this.#unreadable, signal });
+    for await (const update of round.follow(updates)) {
       halls.updateHolds(update);
+      // Snapshots follow every failure, also if the changes after them can never be read.
+      if (update.type === 'snapshot') continue;
       this.#reads.begin();
       if (update.type === 'unavailable') this.#reads.fail(update.error.message, RETRY_MS);
       else this.#reads.finish();

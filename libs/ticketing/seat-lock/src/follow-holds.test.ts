@@ -2,7 +2,7 @@ import { reservationIdOf, type SeatUpdate } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { followHolds, type HoldUpdate } from './follow-holds.ts';
+import { followHolds, type HoldUpdate, unreadableHolds } from './follow-holds.ts';
 import { changesKey } from './keys.ts';
 import {
   acquired,
@@ -50,7 +50,9 @@ describe('following the holds of an event', () => {
   function start(eventIds = [EVENT]): void {
     following = (async () => {
       const events = () => new Map(eventIds.map((eventId) => [eventId, seatIds]));
-      for await (const update of followHolds({ url: fixture.url, clientName, events, signal: stop.signal })) {
+      const unreadable = unreadableHolds((update) => updates.push(update));
+      const options = { url: fixture.url, clientName, events, unreadable, signal: stop.signal };
+      for await (const update of followHolds(options)) {
         updates.push(update);
         if (update.type === 'snapshot') held = new Map(update.heldUntil);
         if (update.type !== 'changes') continue;
@@ -124,6 +126,18 @@ describe('following the holds of an event', () => {
     const { lockedUntil } = await acquired(fixture.lock, requestOf('ann', [SEAT]));
     await holds([SEAT, lockedUntil]);
     expect(updates.map(({ type }) => type)).toEqual(['snapshot', 'snapshot', 'changes']);
+  });
+
+  it('T21: follows an event behind one whose keys Redis refuses to read, and that one once it is repaired', async () => {
+    await fixture.redis.set(changesKey('bad'), 'not a stream');
+    start(['bad', EVENT]);
+    await until(async () => snapshots() === 1);
+    const { lockedUntil } = await acquired(fixture.lock, requestOf('ann', [SEAT]));
+    await holds([SEAT, lockedUntil]);
+    expect(updates[0]).toMatchObject({ type: 'unavailable', eventId: 'bad', error: { code: 'REDIS_REFUSED' } });
+    expect(updates.filter(({ eventId }) => eventId !== 'bad').map(({ type }) => type)).toEqual(['snapshot', 'changes']);
+    await fixture.redis.del(changesKey('bad'));
+    await expect.poll(() => updates.at(-1)).toMatchObject({ type: 'snapshot', eventId: 'bad' });
   });
 
   it('F60: reads all seats after Redis has lost its data, its connection or old changes', async () => {

@@ -3,6 +3,7 @@
  * so no change is missed. Nothing is appended when a hold expires: its end follows from its deadline.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { FailingItems } from '@seatlog/service';
 import { changesKey, LOADED_FIELD, tagsOf } from './keys.ts';
 import { connectRedis, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { type SeatLockError, seatLockError } from './seat-lock-error.ts';
@@ -14,6 +15,8 @@ export interface FollowHoldsOptions extends Pick<RedisConnectionOptions, 'url' |
    * array of seat ids causes a snapshot.
    */
   readonly events: () => ReadonlyMap<string, readonly string[]>;
+  /** Receives the events whose keys cannot be read, so that they hold up no other (T21). */
+  readonly unreadable: FailingItems;
   readonly signal: AbortSignal;
 }
 
@@ -26,8 +29,8 @@ export type HoldUpdate =
    * follower that has not read the sale from the topics yet.
    */
   | { readonly type: 'changes'; readonly eventId: string; readonly heldUntil: ReadonlyMap<string, number | null> }
-  /** Snapshots follow once Redis is available again. */
-  | { readonly type: 'unavailable'; readonly error: SeatLockError };
+  /** Without `eventId`, it concerns all events. Snapshots follow once they can be read again. */
+  | { readonly type: 'unavailable'; readonly eventId?: string; readonly error: SeatLockError };
 
 type Entry = readonly [id: string, fields: readonly string[]];
 /** Takes the last entry that has been read of each stream, and returns the later ones. */
@@ -47,16 +50,25 @@ const COLLECT_MS = 100;
 const COMMAND_TIMEOUT_MS = 5000;
 const RETRY_MS = 500;
 
+/** Returns the option `unreadable`. An outage is not the fault of an event. */
+export function unreadableHolds(onFailure: (update: HoldUpdate) => void): FailingItems {
+  return new FailingItems({
+    name: 'held seats of events',
+    isOutage: (error) => seatLockError(error).retriable,
+    onError: (error, eventId) => onFailure({ type: 'unavailable', eventId, error: seatLockError(error) }),
+  });
+}
+
 /** Ends when `signal` is aborted, and never throws because of Redis. */
 export async function* followHolds(options: FollowHoldsOptions): AsyncGenerator<HoldUpdate, void> {
-  const { signal, events, url, clientName } = options;
+  const { signal, url, clientName } = options;
   while (!signal.aborted) {
     let redis: RedisClient | null = null;
     const disconnect = () => redis?.disconnect();
     signal.addEventListener('abort', disconnect);
     try {
       redis = await connectRedis({ url, clientName, commandTimeoutMs: COMMAND_TIMEOUT_MS });
-      yield* follow(redis, events, signal);
+      yield* follow(redis, options);
     } catch (error) {
       if (signal.aborted) return;
       yield { type: 'unavailable', error: seatLockError(error) };
@@ -70,8 +82,7 @@ export async function* followHolds(options: FollowHoldsOptions): AsyncGenerator<
 
 async function* follow(
   redis: RedisClient,
-  events: FollowHoldsOptions['events'],
-  signal: AbortSignal,
+  { events, unreadable, signal }: FollowHoldsOptions,
 ): AsyncGenerator<HoldUpdate, void> {
   const followed = new Map<string, FollowedEvent>();
   const readStreams = streamReader(redis);
@@ -80,10 +91,14 @@ async function* follow(
     for (const [eventId, { seatIds }] of followed) if (current.get(eventId) !== seatIds) followed.delete(eventId);
     for (const [eventId, seatIds] of current) {
       if (followed.has(eventId)) continue;
-      // Changes during the snapshot are read afterwards, in one update that contains the last state of each seat.
-      const positions = await readEnds(redis, tagsOf(redis, eventId, seatIds).map(changesKey));
-      yield { type: 'snapshot', eventId, heldUntil: await readHolds(redis, seatIds) };
-      followed.set(eventId, { seatIds, positions });
+      const snapshots: HoldUpdate[] = [];
+      await unreadable.run([eventId], async () => {
+        // Changes during the snapshot are read afterwards, in one update that contains the last state of each seat.
+        const positions = await readEnds(redis, tagsOf(redis, eventId, seatIds).map(changesKey));
+        snapshots.push({ type: 'snapshot', eventId, heldUntil: await readHolds(redis, seatIds) });
+        followed.set(eventId, { seatIds, positions });
+      });
+      yield* snapshots;
     }
     if (followed.size === 0) {
       await pause(MAX_WAIT_MS, undefined, { signal });

@@ -3,7 +3,7 @@
  * Each transition of a lock is one Lua script. Redis is only a filter: the database decides who gets a seat.
  */
 export { SeatLock } from './seat-lock.ts';
-export { followHolds, type HoldUpdate } from './follow-holds.ts';
+export { followHolds, type HoldUpdate, unreadableHolds } from './follow-holds.ts';
 export { connectRedis, type RedisClient } from './redis-connection.ts';
 export { CheckoutStore } from './checkout-store.ts';
 export { forgetEvents } from './forget-events.ts';

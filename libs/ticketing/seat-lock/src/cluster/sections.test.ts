@@ -1,7 +1,7 @@
 /** What only a cluster can get wrong. The tests of orders, baskets and limits run on a cluster too. */
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { followHolds } from '../follow-holds.ts';
+import { followHolds, unreadableHolds } from '../follow-holds.ts';
 import { requestKey, seatKey } from '../keys.ts';
 import { primariesOf } from '../redis-connection.ts';
 import { SlotLocks } from '../slot-locks.ts';
@@ -145,6 +145,7 @@ describe('sections on a Redis Cluster', () => {
       url: fixture.url,
       clientName: 'test',
       events,
+      unreadable: unreadableHolds(() => {}),
       signal: AbortSignal.timeout(60_000),
     })) {
       if (update.type === 'unavailable') continue;
