@@ -7,7 +7,7 @@ import { reservationEvents } from '@seatlog/booking';
 import type { TopicLog } from '@seatlog/booking-database';
 import type { Admin, KafkaClient, TopicPartitionOffset } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { abortable, peerTimeout } from '@seatlog/runtime';
+import { abortable, errorMessage, peerTimeout } from '@seatlog/runtime';
 import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -47,9 +47,14 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   onApplicationBootstrap(): void {
     this.#loop.start({
       name: 'backlog',
-      run: async (signal) => {
-        const log = await abortable(this.recovery.readLog(), signal).catch(() => null);
-        await Promise.all([log && this.#sample(log), abortable(this.recovery.check(), signal)]);
+      run: async (signal, round) => {
+        const log = await abortable(this.recovery.readLog(), signal).catch((error: unknown) => {
+          round.waitFor(`the offsets of the workers (${errorMessage(error)})`);
+          return null;
+        });
+        const [standing] = await Promise.all([abortable(this.recovery.check(), signal), log && this.#sample(log)]);
+        if (standing === 'unknown') round.waitFor('a comparison of the database with the log');
+        if (standing === 'behind') round.waitFor('the replay of the log');
         this.#reportChange();
       },
       pauseMs: SAMPLE_INTERVAL_MS,
