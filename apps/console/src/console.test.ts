@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { StandardSchemaValidationPipe } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import {
@@ -28,6 +29,7 @@ import { findStuck } from './sale/find-stuck.ts';
 import { LagService } from './sale/lag.service.ts';
 
 const GROUP = 'db-writer';
+const OPERATOR_SECRET = 'a secret of thirty-two characters';
 const seatIds = ['gala:A-1-1', 'gala:A-1-2'];
 const WAIT = { timeout: 60_000, interval: 50 };
 
@@ -103,6 +105,7 @@ async function openFixture() {
     REDIS_URL: services.redisUrl,
     MAP_URL: seatMap.url,
     CONSUMER_GROUP: GROUP,
+    OPERATOR_SECRET,
     MAP_GROUP: 'seat-map',
     REFUND_GROUP: 'refund-notifier',
   };
@@ -114,7 +117,7 @@ async function openFixture() {
   });
   const module = await Test.createTestingModule({ imports: [operations, AppModule] }).compile();
   const app = module.createNestApplication<NestFastifyApplication>(new FastifyAdapter());
-  await app.init();
+  await app.useGlobalPipes(new StandardSchemaValidationPipe()).init();
   const get = async (url: string) => (await app.inject({ method: 'GET', url })).json<Record<string, unknown>>();
   const close = async () => {
     await app.close();
@@ -227,6 +230,26 @@ it('reports a group that does not advance, an old outbox and a pending order, ea
         items.map(([type, id]) => expect.objectContaining({ type, id, remedy: expect.any(String) })),
       ),
     );
+});
+
+it('P19: lets only the operator close a payment, with a note, and only while the provider keeps not finding it', async () => {
+  const { app, database } = fixture;
+  const url = `/api/payments/${orderOf('1').orderId}/closure`;
+  const close = async (note: string, reference = 'pay', secret = OPERATOR_SECRET): Promise<number> => {
+    const headers = { authorization: `Bearer ${secret}` };
+    return (await app.inject({ method: 'POST', url, headers, payload: { reference, note } })).statusCode;
+  };
+  expect(await close('too early')).toBe(409);
+  await query(
+    fixture.services.databaseUrl,
+    "UPDATE payments SET error = 'no', error_code = 'PAYMENT_UNKNOWN', attempts = 3",
+  );
+  expect(await close('a stranger', 'pay', 'wrong')).toBe(401);
+  expect([await close(' '), await close('a\0'), await close('another payment', 'other')]).toEqual([400, 400, 409]);
+  expect([await close(' made in test mode '), await close('again')]).toEqual([202, 409]);
+  expect(await database.selectFrom('payments').selectAll().execute()).toMatchObject([
+    { closed_note: 'made in test mode' },
+  ]);
 });
 
 it.each(['lab/runs', 'parked/a/replay', 'parked/a/discard', 'seat-map/rebuild', 'stage/processes/redis'])(
