@@ -14,7 +14,7 @@ const PARTITION_CHECK_INTERVAL_MS = 2000;
 const REQUEST_TIMEOUT_MS = 10_000;
 const STOP_TIMEOUT_MS = 2000;
 /** Reading pauses while this many reservations have no row. */
-const MAX_UNRECORDED = 10_000;
+export const MAX_UNRECORDED = 10_000;
 const MAX_CANCELLATIONS = 10_000;
 
 interface UnrecordedReservation extends ReservationRecord {
@@ -116,8 +116,9 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
         if (event !== null) this.#add(event, partition, offset);
       }
       while (this.#unrecorded.size > MAX_UNRECORDED) {
+        const waiting = this.#unrecorded.size;
         await this.#removeRecorded();
-        round.advance();
+        if (this.#unrecorded.size < waiting) round.advance();
         if (this.#unrecorded.size > MAX_UNRECORDED) await systemSleep(RETRY_MS, signal);
       }
     }

@@ -8,7 +8,7 @@ import {
 import { eventIdOf } from '@seatlog/booking';
 import type { SeatSale } from '@seatlog/booking-database';
 import { peerTimeout } from '@seatlog/runtime';
-import { BackgroundLoop, type Logger } from '@seatlog/service';
+import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import {
   type HallChange,
@@ -58,12 +58,11 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
 
   onApplicationBootstrap(): void {
     if (this.configuration.MAP_URL === undefined) return;
-    // A round lasts as long as its connection. The back office shows that the seat map is not available.
     this.#loop.start({
       name: 'seat map',
-      run: (signal) => this.#followEvents(signal),
+      run: (signal, round) => this.#followEvents(signal, round),
       pauseMs: RETRY_MS,
-      stallMs: Infinity,
+      // The back office shows that the seat map is not available.
       onError: () => {},
     });
   }
@@ -117,10 +116,11 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
     });
   }
 
-  async #followEvents(signal: AbortSignal): Promise<void> {
+  async #followEvents(signal: AbortSignal, round: Round): Promise<void> {
     const halls = await this.#get<readonly HallSummary[]>('/halls');
     this.#dropOthers(new Set(halls.map(({ eventId }) => eventId)));
     for (const { eventId } of halls) {
+      if (!this.#halls.has(eventId)) round.waitFor(`the seat map of ${eventId}`);
       if (this.#followed.has(eventId)) continue;
       const following = new AbortController();
       this.#followed.set(eventId, following);
