@@ -3,8 +3,8 @@ import { PositionRepository, StuckWorkRepository } from '@seatlog/booking-databa
 import { cancelled, created, databaseFixture, NOW, orderOf, PRICE, seat } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
-import { createLogger } from '@seatlog/service';
-import { expect, it } from 'vitest';
+import { createLogger, HealthRegistry } from '@seatlog/service';
+import { expect, it, vi } from 'vitest';
 import { RecountService } from './recount.service.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
 
@@ -42,16 +42,26 @@ it('T17, T20: counts the orders of the database once after the brokers have lost
   const positions = new PositionRepository(stored.database);
   await positions.replaceAfterLoss({ name: 'any', topic: 'any' }, [], [{ partition: 0, topicId: 'new', offset: 0 }]);
   await positions.markRepaired([1], 0);
-  const health = { stalls: () => [{ name: 'recount', sinceMs: 60_000, reason: 'none' }] } as never;
+  const [health, release] = [new HealthRegistry(), Promise.withResolvers<void>()];
+  const hanging = vi.spyOn(statistics, 'update').mockImplementationOnce(async (...parameters) => {
+    await release.promise;
+    return statistics.update(...parameters);
+  });
   const logger = createLogger({ service: 'test', level: 'silent' });
   const configuration = { CONSUMER_GROUP: 'statistics', DATABASE_URL: stored.url };
   const service = new RecountService(client, statistics, configuration, health, logger);
   service.onApplicationBootstrap();
   try {
+    await expect.poll(() => hanging).toHaveBeenCalled();
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
+    const stalls = health.stalls().filter(({ name }) => name === 'recount');
+    clock.mockRestore();
+    vi.spyOn(health, 'stalls').mockReturnValue(stalls);
+    release.resolve();
     await expect.poll(totals, { timeout: 60_000 }).toEqual([2, 1, 2 * PRICE]);
     await expect
       .poll(() => new StuckWorkRepository(stored.database).readStalls())
-      .toMatchObject([{ service: 'event-statistics' }]);
+      .toMatchObject([{ service: 'event-statistics', name: 'recount' }]);
   } finally {
     await service.onModuleDestroy();
   }

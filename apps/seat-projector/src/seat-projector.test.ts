@@ -257,6 +257,16 @@ it('T21: adds events that are put on sale while it runs, also after one that can
   await expect.poll(halls).toMatchObject([{ eventId: 'gala' }, { eventId: 'recital', counts: { free: 4 } }]);
 });
 
+it('T21: shows the sales behind records that cannot be decoded', async () => {
+  const event = created(4, 'behind invalid records');
+  for (const { name: topic } of [reservationEvents, refundEvents, reservationDeadLetters])
+    await client.producer().send({ topic, key: event.seatId, value: 'invalid' });
+  await sell(event);
+  await receive('', hasStates('s..s'));
+  await refund(event);
+  await receive('', hasStates('s...'));
+});
+
 it('E13: drops an event that is over, still serves its plan and its states, and shows its sales again if it gets a new date', async () => {
   const database = openDatabase({ url: services.databaseUrl, applicationName: 'test' });
   const moveTo = (date: Date, revision: number) =>

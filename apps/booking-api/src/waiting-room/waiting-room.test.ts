@@ -2,6 +2,7 @@ import { waitingRoom } from '@seatlog/booking';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import type { Place } from '@seatlog/contracts';
+import { Progress } from '@seatlog/service';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import {
   type ApiFixture,
@@ -73,9 +74,12 @@ it('Q1: opens for a crowd, and lets earlier buyers finish', async () => {
   expect((await reserve(api.app, { key: '3', seats: [seat(3)], basketToken: token })).status).toBe(403);
 });
 
-it('T21: opens and admits although the queue of another event always fails', async () => {
+it('T20, T21: opens and admits although the queue of another event always fails, and a record is invalid', async () => {
   const api = await startApi();
+  await using client = createClient({ brokers });
+  await client.producer().send({ topic: waitingRoom.name, key: EVENT, value: 'invalid' });
   const [visitors, [entry]] = [api.app.get(VisitorCounter), api.catalogue.events];
+  using failed = vi.spyOn(Progress.prototype, 'fail');
   const count = visitors.count.bind(visitors);
   vi.spyOn(api.catalogue, 'events', 'get').mockReturnValue([
     { ...entry!, event: { ...entry!.event, eventId: 'bad' } },
@@ -86,6 +90,7 @@ it('T21: opens and admits although the queue of another event always fails', asy
   );
   await openQueue(api);
   await turnOf(api, 'ann');
+  expect(failed).toHaveBeenCalledWith(expect.stringContaining('the queue of bad'), expect.any(Number));
 });
 
 it('L16: places the visitors of all processes ahead of those who come after the queue has opened', async () => {

@@ -73,6 +73,17 @@ describe('recording refunds', () => {
     ).toEqual([{ record_key: lost!.seatId, payload: { ...lost, occurredAt: expect.any(Number) } }]);
   });
 
+  it('T21: requests a missing refund although the database refuses another, and names that one', async () => {
+    const [refused, other] = await requested(1, 2);
+    await fixture.database.deleteFrom('outbox').execute();
+    const allow = await fixture.refuse('outbox', `record_key = '${refused!.seatId}'`);
+    await expect(requestMissingRefunds(fixture.database, 'seat')).rejects.toThrow(refused!.reservationId);
+    await allow();
+    expect(await fixture.database.selectFrom('outbox').selectAll().execute()).toMatchObject([
+      { record_key: other!.seatId },
+    ]);
+  });
+
   it('stores the details of the refund', async () => {
     const [refund] = await requested(7);
     if (refund === undefined) throw new Error('no refund was requested');
