@@ -13,6 +13,7 @@ import { Holds } from './holds.ts';
 
 /** Changes are collected for this long. */
 const COLLECT_MS = 100;
+const IDLE_MS = 60_000;
 /** Halls with more viewers collect changes for twice as long, because each event costs one write per viewer. */
 const MAX_VIEWERS_AT_FULL_RATE = 500;
 /** Spectators share one encoded snapshot for this long. */
@@ -40,6 +41,8 @@ interface SeatSet {
 @Injectable()
 export class HallService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #loop = new BackgroundLoop();
+  /** Sleeps until a seat changes. */
+  readonly #publishing = new BackgroundLoop();
   readonly #halls = new Map<string, LiveHall>();
   readonly #pastPlans: PastEvents<EncodedPlan>;
   readonly #pastStates: PastEvents<{ readonly data: HallSnapshot; readonly text: JsonText }>;
@@ -49,7 +52,6 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   /** null if the sold seats are complete. */
   #progress: HallProgress | null = { read: 0, of: 0 };
   #ticks = 0;
-  #collectTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly catalogue: CatalogueRepository,
@@ -79,7 +81,13 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   }
 
   onApplicationBootstrap(): void {
-    this.#collectTimer = setInterval(() => this.#publishChanges(), COLLECT_MS);
+    this.#publishing.start({
+      name: 'seat changes',
+      run: async () => (this.#publishChanges() ? COLLECT_MS : IDLE_MS),
+      pauseMs: COLLECT_MS,
+      minPauseMs: COLLECT_MS,
+      onError: (error) => this.logger.warn({ error }, 'cannot publish the changed seats'),
+    });
     this.#loop.start({
       name: 'catalogue',
       run: () => this.#loadEvents(),
@@ -90,7 +98,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
 
   beforeApplicationShutdown(): void {
     void this.#loop.stop();
-    clearInterval(this.#collectTimer);
+    void this.#publishing.stop();
     for (const { stream } of this.#halls.values()) stream.close();
   }
 
@@ -162,6 +170,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   update(seatId: string): void {
     const live = this.#halls.get(eventIdOf(seatId));
     live?.hall.set(seatId, this.#stateOf(seatId, live.holds));
+    this.#publishing.wake();
   }
 
   updateHolds(update: HoldUpdate): void {
@@ -183,6 +192,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   #replaceStates({ hall, holds, stream }: LiveHall): void {
     hall.replaceStates((seatId) => this.#stateOf(seatId, holds));
     stream.publishSnapshot();
+    this.#publishing.wake();
   }
 
   #find(eventId: string): LiveHall | undefined {
@@ -196,8 +206,9 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     return { ...hall.snapshot(Date.now(), true), isOver: true };
   }
 
-  #publishChanges(): void {
-    if (this.#progress !== null) return;
+  /** Returns whether another round is needed even if no seat changes: holds expire, and crowded halls skip rounds. */
+  #publishChanges(): boolean {
+    if (this.#progress !== null) return false;
     const now = Date.now();
     this.#ticks += 1;
     for (const { hall, holds, stream } of this.#halls.values()) {
@@ -206,6 +217,9 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
       const data = holds.areAvailable === null ? null : hall.takeChange(now);
       if (data !== null) stream.publish({ type: 'change', data });
     }
+    return this.#halls
+      .values()
+      .some(({ holds, stream }) => holds.size > 0 || stream.clientCount > MAX_VIEWERS_AT_FULL_RATE);
   }
 
   async #loadEvents(): Promise<void> {

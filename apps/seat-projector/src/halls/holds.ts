@@ -10,6 +10,10 @@ export class Holds {
     return this.#areAvailable;
   }
 
+  get size(): number {
+    return this.#heldUntil.size;
+  }
+
   has(seatId: string): boolean {
     return this.#heldUntil.has(seatId);
   }
