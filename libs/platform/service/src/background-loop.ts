@@ -1,7 +1,7 @@
 import { errorMessage, systemSleep } from '@seatlog/runtime';
 import { Progress, type ProgressSource } from './progress.ts';
 
-export const QUIET_PAUSE_MS = 5000;
+const QUIET_PAUSE_MS = 5000;
 
 /** What a round can report besides its end. A round that ends without an error counts as progress. */
 export interface Round extends Pick<Progress, 'advance' | 'follow'> {

@@ -1,6 +1,6 @@
 /** A position in virtual time. The log has two partitions, whose records alternate in time, and the database is an array. */
 import { useVirtualTime } from '@seatlog/local-stack/testing';
-import { Registry } from '@seatlog/service';
+import { BackgroundLoop, Registry } from '@seatlog/service';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { GroupProgress } from '../group-progress.ts';
 import type { Position } from './gaps.ts';
@@ -118,6 +118,17 @@ it('T15: compares with the log only before its first record, and after a restore
   rows[1] = { partition: 1, topicId: 'id', offset: 2 };
   await advance(recordAt(0, 4));
   expect(state()).toBe('a1 b1 a2 b2 new new b2 new: 5,3');
+});
+
+it.each([
+  ['fails', () => Promise.reject(OUTAGE), ['replay of own']],
+  ['is slow', after(20_000, null), []],
+])('T20: reports a replay that %s only if it makes no progress', async (_, writing, stalls) => {
+  const { positions, write } = positionAt(0);
+  write.mockImplementation(writing);
+  positions.onApplicationBootstrap();
+  await pass(70_000);
+  expect(BackgroundLoop.sources.flatMap((source) => source.stall()?.name ?? [])).toEqual(stalls);
 });
 
 it('T15: notices a restore by itself, reports its progress, and stops after a transaction', async () => {

@@ -8,7 +8,7 @@
  */
 import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
-import { alignedPause, type Logger, QUIET_PAUSE_MS } from '@seatlog/service';
+import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
 import { DatabaseBatches, TARGET_BATCH_MS } from '../database-batches.ts';
 import { isTransientDatabaseError, ReplayBlockedError } from '../database-error.ts';
 import { Patience } from '../patience.ts';
@@ -73,7 +73,7 @@ export class StoredPosition<T extends AnyTopic> {
   readonly #options: StoredPositionOptions<T>;
   readonly #patience = new Patience();
   readonly #batches = new DatabaseBatches(MAX_REPLAY_BATCH);
-  readonly #stopping = new AbortController();
+  readonly #loop = new BackgroundLoop();
   /** Offsets that the handler waits for, by partition. They can be beyond the committed ones. */
   readonly #awaited = new Map<number, number>();
   /** The last move of each partition by this process. */
@@ -83,6 +83,8 @@ export class StoredPosition<T extends AnyTopic> {
   #catchingUp: Promise<void> | null = null;
   #complainedAt = -Infinity;
   #remaining = 0;
+  /** Receives the progress of a long replay, which would otherwise count as a stall. */
+  #round: Round | null = null;
   /** Whether the last attempt to catch up has failed. */
   #hasFailed = false;
 
@@ -101,13 +103,18 @@ export class StoredPosition<T extends AnyTopic> {
   }
 
   /** Compares the position with the log periodically, because a restore does not cause any record. */
-  async run(): Promise<void> {
-    const { signal } = this.#stopping;
-    while (!signal.aborted) {
-      const isQuiet = await this.#staysQuiet();
-      if (!isQuiet) await this.catchUp();
-      await systemSleep(isQuiet ? alignedPause(QUIET_PAUSE_MS) : CHECK_INTERVAL_MS, signal).catch(() => {});
-    }
+  start(): void {
+    this.#loop.start({
+      name: `replay of ${this.name}`,
+      run: async (_signal, round) => {
+        this.#round = round;
+        if (!(await this.#staysQuiet())) await this.catchUp();
+        if (this.#remaining > 0) round.waitFor('the replay of the log');
+      },
+      pauseMs: CHECK_INTERVAL_MS,
+      isQuiet: () => this.progress.isQuiet,
+      onError: (error) => this.#complain(error),
+    });
   }
 
   /** A cheap look at the database and the group, which shows whether a comparison could find anything new. */
@@ -118,7 +125,7 @@ export class StoredPosition<T extends AnyTopic> {
 
   /** A replay ends after its current transaction, and continues from there at the next start. */
   stop(): void {
-    this.#stopping.abort();
+    void this.#loop.stop();
   }
 
   /** Runs `work`, and moves the position past `records` in the same transaction. Waits while the database is behind. */
@@ -142,7 +149,7 @@ export class StoredPosition<T extends AnyTopic> {
       const otherLog = dependency?.progress.log;
       if (otherLog && gapsBetween(ofDependency, otherLog).length > 0) throw new PositionMovedError();
     };
-    const aborted = AbortSignal.any([this.#stopping.signal, ...(signal === undefined ? [] : [signal])]);
+    const aborted = AbortSignal.any([this.#loop.signal, ...(signal === undefined ? [] : [signal])]);
     for (let attempt = 1; ; attempt += 1) {
       try {
         return await (records.length === 1 ? this.#patience.run(move) : withStatementTimeout(BATCH_TIMEOUT_MS, move));
@@ -176,7 +183,7 @@ export class StoredPosition<T extends AnyTopic> {
 
   async #catchUp(): Promise<void> {
     const { name, topic, onDeleted, dependency, beforeReplay } = this.#options;
-    const { signal } = this.#stopping;
+    const { signal } = this.#loop;
     this.#hasFailed = false;
     // The database may have been restored while no instance ran, and the group of the dependency then shows no gap.
     if (this.#compared === null) await dependency?.readAhead(signal);
@@ -226,8 +233,9 @@ export class StoredPosition<T extends AnyTopic> {
       };
     };
     let reportedAt = -Infinity;
-    await this.#applyGaps(gaps, storeUntil, this.#stopping.signal, (count) => {
+    await this.#applyGaps(gaps, storeUntil, this.#loop.signal, (count) => {
       this.#remaining -= count;
+      this.#round?.advance();
       if (performance.now() - reportedAt < REPORT_INTERVAL_MS) return;
       reportedAt = performance.now();
       const replayed = total - this.#remaining;
@@ -280,7 +288,7 @@ export class StoredPosition<T extends AnyTopic> {
 
   #complain(error: unknown): void {
     this.#hasFailed = true;
-    if (this.#stopping.signal.aborted || error instanceof PositionMovedError) return;
+    if (this.#loop.signal.aborted || error instanceof PositionMovedError) return;
     if (performance.now() - this.#complainedAt < COMPLAINT_INTERVAL_MS) return;
     const { name: consumer } = this.#options;
     if (error instanceof ReplayBlockedError) this.#logger.error({ consumer }, error.message);

@@ -20,7 +20,7 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
   readonly #repository: PositionRepository;
   readonly #registry: Registry;
   readonly #logger: Logger;
-  readonly #all = new Map<string, Pick<StoredPosition<AnyTopic>, 'remaining' | 'run' | 'stop'>>();
+  readonly #all = new Map<string, Pick<StoredPosition<AnyTopic>, 'remaining' | 'start' | 'stop'>>();
 
   constructor(repository: PositionRepository, registry: Registry, logger: Logger) {
     this.#repository = repository;
@@ -45,7 +45,7 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   onApplicationBootstrap(): void {
-    for (const position of this.#all.values()) void position.run();
+    for (const position of this.#all.values()) position.start();
   }
 
   onModuleDestroy(): void {
