@@ -87,5 +87,5 @@ describe.concurrent('F67: after a failover', () => {
 
 it('F67: a long statement is not disturbed while the name stays', { tags: ['long'] }, async () => {
   await using name = await connectByName();
-  await expect(sql`SELECT pg_sleep(7)`.execute(name.database)).resolves.toBeDefined();
+  await expect(sql`SELECT pg_sleep(9)`.execute(name.database)).resolves.toBeDefined();
 });

@@ -5,7 +5,8 @@
  */
 import pg from 'pg';
 
-const CHECK_INTERVAL_MS = 5000;
+/** Each check starts a process on the server. This interval leaves time for retries within the promised 15 seconds. */
+const CHECK_INTERVAL_MS = 8000;
 const CHECK_TIMEOUT_MS = 5000;
 
 /**
