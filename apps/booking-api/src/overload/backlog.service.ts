@@ -25,6 +25,8 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   readonly #loop = new BackgroundLoop();
   #estimator = new BacklogEstimator();
   #sampledAt = -Infinity;
+  /** When a request or a scrape last asked for the backlog. */
+  #askedAt = -Infinity;
   /** A lower limit for the age of the oldest unread record. */
   #overdueMs = 0;
   #isTooFarBehind = false;
@@ -48,7 +50,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
     this.#loop.start({
       name: 'backlog',
       run: async (signal, round) => {
-        const log = await abortable(this.recovery.readLog(), signal).catch((error: unknown) => {
+        const log = await abortable(this.#readLog(), signal).catch((error: unknown) => {
           round.waitFor(`the offsets of the workers (${errorMessage(error)})`);
           return null;
         });
@@ -71,6 +73,17 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   }
 
   estimatedDrainMs(): number | null {
+    this.#askedAt = performance.now();
+    return this.#drainMs();
+  }
+
+  /** An idle shop does not ask the brokers for a backlog that nobody looks at. */
+  async #readLog(): Promise<TopicLog> {
+    const isWanted = performance.now() - this.#askedAt < MAX_SAMPLE_AGE_MS;
+    return (isWanted ? null : this.recovery.quietLog) ?? this.recovery.readLog();
+  }
+
+  #drainMs(): number | null {
     return this.#isFresh() ? Math.max(this.#estimator.drainMs(performance.now()) ?? 0, this.#overdueMs) : null;
   }
 
@@ -81,7 +94,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   #reportChange(): void {
     const fields = {
       lag: this.lag,
-      drainMs: this.estimatedDrainMs(),
+      drainMs: this.#drainMs(),
       maxDrainMs: this.configuration.SEAT_LOCK_TTL_MS / 2,
     };
     const isTooFarBehind = (fields.drainMs ?? 0) > fields.maxDrainMs;

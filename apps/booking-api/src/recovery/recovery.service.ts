@@ -44,6 +44,11 @@ export class RecoveryService {
     return this.#closure;
   }
 
+  /** The log as it was last read, if the workers have done nothing for a while. */
+  get quietLog(): TopicLog | null {
+    return this.#progress.isQuiet ? this.#progress.log : null;
+  }
+
   /** The next `check` uses the result. */
   readLog(): Promise<TopicLog> {
     return this.#progress.readLog();

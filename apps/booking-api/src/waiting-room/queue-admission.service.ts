@@ -13,7 +13,7 @@ import {
 } from '@seatlog/booking';
 import { errorMessage } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
-import { BackgroundLoop, Gauge, type Logger, Registry } from '@seatlog/service';
+import { alignedPause, BackgroundLoop, Gauge, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
@@ -26,6 +26,8 @@ import { BacklogService } from '../overload/backlog.service.ts';
 import { ProviderLimit } from '../overload/provider-limit.ts';
 
 const CHECK_INTERVAL_MS = 100;
+/** Without visitors, the loop only looks for a queue that another process has opened. */
+const IDLE_INTERVAL_MS = 1000;
 /** Limits the load on Redis: the 60,000 seats of a stadium are counted every 6 s. */
 const COUNTED_SEATS_PER_MS = 10;
 
@@ -65,13 +67,17 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
 
   onApplicationBootstrap(): void {
     if (!this.log.isEnabled) return;
+    this.visitors.onFirstVisit = () => this.#loop.wake();
     this.#loop.start({
       name: 'queue admission',
       run: async (_signal, round) => {
-        const isSaleStrained = this.#sampleStrain();
         const entries = this.log.isLoaded && this.catalogue.isLoaded ? this.catalogue.events : [];
+        const isIdle = this.#isIdle(entries);
+        if (isIdle) this.#totals.splice(0, Infinity, { ...this.metrics.totals });
+        const isSaleStrained = !isIdle && this.#sampleStrain();
         const failed = await Promise.all(entries.map((entry) => this.#advance(entry, isSaleStrained)));
         for (const failure of failed) if (failure !== null) round.waitFor(failure);
+        return isIdle ? alignedPause(IDLE_INTERVAL_MS) : undefined;
       },
       pauseMs: CHECK_INTERVAL_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot advance the queues'),
@@ -80,6 +86,12 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
 
   onModuleDestroy(): void {
     void this.#loop.stop();
+  }
+
+  #isIdle(entries: readonly CatalogueEntry[]): boolean {
+    const isWanted = ({ event: { eventId } }: CatalogueEntry): boolean =>
+      this.log.hasQueue(eventId) || this.visitors.count(eventId, Date.now()) > 0;
+    return entries.length > 0 && !entries.some(isWanted);
   }
 
   #sampleStrain(): boolean {

@@ -21,6 +21,8 @@ export interface Visit {
  */
 @Injectable()
 export class VisitorCounter {
+  /** Is called when the count of an event rises from zero. */
+  onFirstVisit = (): void => {};
   readonly #windows = new Map<string, { readonly endsAt: number; readonly sessions: Set<string> }>();
   /** The latest visit of each session, in the order of their first visits. */
   readonly #visits = new Map<string, Map<string, Visit>>();
@@ -36,6 +38,7 @@ export class VisitorCounter {
     if (window === undefined || now >= window.endsAt) {
       window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set() };
       this.#windows.set(eventId, window);
+      this.onFirstVisit();
     }
     if (window.sessions.size < this.configuration.WAITING_ROOM_THRESHOLD) window.sessions.add(sessionId);
   }

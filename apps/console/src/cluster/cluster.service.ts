@@ -21,6 +21,7 @@ import { ProtocolPoller } from './protocol-poller.ts';
 const REQUEST_TIMEOUT_MS = 3000;
 const RECONNECT_MS = 500;
 const STAGE_POLL_MS = 1000;
+const WATCHED_MS = 10_000;
 
 /** Follows the cluster: through the event streams of Seatlog's brokers, or else through Kafka's protocol. */
 @Injectable()
@@ -32,6 +33,7 @@ export class ClusterService implements OnApplicationBootstrap, BeforeApplication
   readonly #httpUrls = new Map<number, string>();
   readonly #loop = new BackgroundLoop();
   #stageReads = 0;
+  #watchedAt = -Infinity;
 
   constructor(
     @Inject(CONFIGURATION) private readonly configuration: Configuration,
@@ -70,7 +72,13 @@ export class ClusterService implements OnApplicationBootstrap, BeforeApplication
         onError,
       });
     if (this.configuration.STAGE_URL !== undefined)
-      this.#loop.start({ name: 'stage', run: () => this.#readStage(), pauseMs: STAGE_POLL_MS, onError });
+      this.#loop.start({
+        name: 'stage',
+        run: () => this.#readStage(),
+        pauseMs: STAGE_POLL_MS,
+        isQuiet: () => !this.#isWatched,
+        onError,
+      });
   }
 
   beforeApplicationShutdown(): Promise<void> {
@@ -84,6 +92,8 @@ export class ClusterService implements OnApplicationBootstrap, BeforeApplication
 
   /** Returns the state, after a poll if the brokers do not report by themselves. */
   async current(detailed?: PartitionName): Promise<ClusterState> {
+    if (!this.#isWatched) this.#loop.wake();
+    this.#watchedAt = performance.now();
     await this.#poller?.refresh(detailed);
     if (this.state.brokers.ids.length > 0) return this.state;
     throw new ServiceUnavailableException('No broker has responded yet. Check BROKERS and BROKER_HTTP_URLS.');
@@ -100,6 +110,10 @@ export class ClusterService implements OnApplicationBootstrap, BeforeApplication
     const partitions = (await this.current()).summaries().filter((summary) => summary.topic === topic);
     if (partitions.length === 0) throw new NotFoundException(`The cluster has no topic ${topic}.`);
     return partitions;
+  }
+
+  get #isWatched(): boolean {
+    return performance.now() - this.#watchedAt < WATCHED_MS;
   }
 
   /** The capabilities report why a stage does not respond. */

@@ -62,6 +62,8 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
       name: 'seat map',
       run: (signal, round) => this.#followEvents(signal, round),
       pauseMs: RETRY_MS,
+      minPauseMs: RETRY_MS,
+      isQuiet: () => this.#halls.size > 0 && this.#halls.size === this.#followed.size,
       // The back office shows that the seat map is not available.
       onError: () => {},
     });
@@ -94,8 +96,10 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   seatsOf(eventId: string): KnownSeats | null {
     if (this.#building !== null) return null;
     const hall = this.#halls.get(eventId);
-    if (hall === undefined)
+    if (hall === undefined) {
+      this.#loop.wake();
       throw new Error(`There is no seat map of ${eventId} at ${this.configuration.MAP_URL ?? 'MAP_URL'}`);
+    }
     const now = Date.now();
     return {
       get(seatId) {
@@ -129,6 +133,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
         this.#followed.delete(eventId);
         this.#halls.delete(eventId);
         this.#building = null;
+        this.#loop.wake();
         if (!ended.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
       });
     }

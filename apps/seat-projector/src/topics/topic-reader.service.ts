@@ -127,11 +127,12 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       droppedEvents: new Set(),
     };
     const chores = new BackgroundLoop();
+    const isQuiet = (): boolean => this.database.isQuiet && positions.uncommitted.length === 0;
     const repeat = (name: string, pauseMs: number, action: () => unknown): void => {
       // The first round would only repeat what has just been read.
       let rounds = 0;
       const onError = (error: unknown): void => this.logger.debug({ error }, `cannot ${name}, retrying`);
-      chores.start({ name, run: async () => void (rounds++ > 0 && (await action())), pauseMs, onError });
+      chores.start({ name, run: async () => void (rounds++ > 0 && (await action())), pauseMs, isQuiet, onError });
     };
     repeat('commit offsets', COMMIT_INTERVAL_MS, () => commit(reading));
     repeat('renew offsets', RECOMMIT_INTERVAL_MS, () => positions.forgetCommits());
