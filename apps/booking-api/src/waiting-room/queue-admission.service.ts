@@ -42,6 +42,8 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   readonly #waiting: Gauge<'event'>;
   /** Totals at each check of the last second. */
   readonly #totals: CheckoutMetrics['totals'][] = [];
+  /** Whether the latest round has found no queue and no visitor. */
+  #isIdle = false;
 
   constructor(
     private readonly catalogue: CatalogueService,
@@ -72,12 +74,12 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       name: 'queue admission',
       run: async (_signal, round) => {
         const entries = this.log.isLoaded && this.catalogue.isLoaded ? this.catalogue.events : [];
-        const isIdle = this.#isIdle(entries);
-        if (isIdle) this.#totals.splice(0, Infinity, { ...this.metrics.totals });
-        const isSaleStrained = !isIdle && this.#sampleStrain();
+        if (this.#isIdle) this.#totals.splice(0, Infinity, { ...this.metrics.totals });
+        const isSaleStrained = !this.#isIdle && this.#sampleStrain();
+        this.#isIdle = entries.length > 0;
         const failed = await Promise.all(entries.map((entry) => this.#advance(entry, isSaleStrained)));
         for (const failure of failed) if (failure !== null) round.waitFor(failure);
-        return isIdle ? alignedPause(IDLE_INTERVAL_MS) : undefined;
+        return this.#isIdle ? alignedPause(IDLE_INTERVAL_MS) : undefined;
       },
       pauseMs: CHECK_INTERVAL_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot advance the queues'),
@@ -86,12 +88,6 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
 
   onModuleDestroy(): void {
     void this.#loop.stop();
-  }
-
-  #isIdle(entries: readonly CatalogueEntry[]): boolean {
-    const isWanted = ({ event: { eventId } }: CatalogueEntry): boolean =>
-      this.log.hasQueue(eventId) || this.visitors.count(eventId, Date.now()) > 0;
-    return entries.length > 0 && !entries.some(isWanted);
   }
 
   #sampleStrain(): boolean {
@@ -111,6 +107,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     if (eventId === this.log.eventWithoutQueue) return null;
     try {
       const queue = this.log.queueOf(eventId);
+      if (queue !== undefined || this.visitors.count(eventId, Date.now()) > 0) this.#isIdle = false;
       this.#waiting.set({ event: eventId }, queue?.waiting ?? 0);
       if (queue !== undefined) await this.#recordBuyers(queue, eventId);
       const record =

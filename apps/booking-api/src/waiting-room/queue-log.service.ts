@@ -89,10 +89,6 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     return this.#queues.get(eventId);
   }
 
-  hasQueue(eventId: string): boolean {
-    return this.#queues?.get(eventId) !== undefined;
-  }
-
   /**
    * Resolves when the record is replicated and this process has applied it. If it rejects with `WAITING_ROOM_UNAVAILABLE`,
    * the record may have been written.
