@@ -65,7 +65,7 @@ function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
 const buyers = (some: object) => ({ offered: 180, failed: 0, soldOut: 0, queued: 0, ...some });
 const failing = (reason: string) => ({
   failures: [{ reason, count: 60, explanation: 'why' }],
-  buyers: buyers({ failed: 60 }),
+  buyers: buyers({ offered: 240, failed: 60 }),
 });
 const slow = { seatMs: 100, batchMs: 0 };
 const fast = { rate: 900, workers: 1, seatMs: 2, maxBatch: 100 };
@@ -88,6 +88,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     'hot-key',
     /"gala:S0".* 90 %.*Use the seat as the key: expect 30 instead of 13 /,
   ],
+  [{ ...slow, key: 'event' }, { buyers: buyers({ offered: 150 }) }, 'hot-key', /expect 25 instead of 10 /],
   [{ ...slow, key: 'event', workers: 2 }, {}, 'hot-key', /`--key seat --workers 4`/],
   [
     { ...slow, partitions: 2 },

@@ -46,9 +46,11 @@ export const FULL = 0.85;
 
 export const perSecond = ({ seconds }: MeasuredSale, count: number): number => count / seconds;
 
-/** Refused buyers wanted to order too. */
-export const offeredRate = (sale: MeasuredSale): number =>
-  perSecond(sale, sale.orders.filter(({ acceptedAt }) => acceptedAt >= sale.beganAt).length + sale.buyers.failed);
+/** Refused buyers wanted to order too. A shop that catches up accepts more orders than arrive, but not for long. */
+export function offeredRate(sale: MeasuredSale): number {
+  const accepted = sale.orders.filter(({ acceptedAt }) => acceptedAt >= sale.beganAt).length;
+  return perSecond(sale, Math.min(sale.buyers.offered, accepted + sale.buyers.failed));
+}
 
 /** A remedy that no option brings about is only its text. */
 export function causeOf(type: Cause['type'], cause: string, text: string, remedy?: Remedy | string): Cause {
