@@ -7,7 +7,7 @@ import type { MeasuredSale } from './measured-sale.ts';
 import { parseSteps } from './order-stages.ts';
 
 const usual = { rate: 30, workers: 4, partitions: 4, seats: 1, key: 'seat', seatMs: 0.2, batchMs: 5, maxBatch: 3 };
-const delays = { lock: 0, payment: 0, publish: 0, noiseMs: 4, stallMs: 0 };
+const delays = { lock: 0, payment: 0, publish: 0, noiseMs: 4, stallMs: 0, stallAt: 2000 };
 type Model = Partial<typeof usual & typeof delays>;
 
 /** Sells for 6 s. The machine is always busy, and adds a random time to each step. */
@@ -39,7 +39,8 @@ function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
     for (let at = 0; queue.length > 0; ) {
       at = Math.max(at, queue[0]!.acceptedAt);
       const batch = queue.splice(0, Math.min(shop.maxBatch, queue.filter(({ acceptedAt }) => acceptedAt <= at).length));
-      at += shop.batchMs + batch.length * shop.seatMs + (at > 2000 && at < 2500 ? shop.stallMs : 0);
+      at +=
+        shop.batchMs + batch.length * shop.seatMs + (at > shop.stallAt && at < shop.stallAt + 500 ? shop.stallMs : 0);
       for (const { orderId } of batch)
         decisions.set(orderId, { at: Math.max(at, decisions.get(orderId)?.at ?? 0), isRejected: false });
     }
@@ -109,6 +110,9 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ stallMs: 3000, maxBatch: 500 }, {}, 'stall', /no order for 3/],
   [{ stallMs: 3000, maxBatch: 500 }, { wasDatabaseDown: true }, 'database-down', /PostgreSQL/],
   [{ stallMs: 3000, maxBatch: 500 }, { maxLag: 1 }, 'brokers', /did not reach the workers/],
+  [{ stallMs: 1700, maxBatch: 500, noiseMs: 90 }, {}, 'cpu', /this machine/],
+  [{ stallMs: 5000, maxBatch: 500, noiseMs: 90 }, {}, 'stall', /no order for 5/],
+  [{ ...slow, key: 'event', stallMs: 2000, stallAt: 17_700 }, {}, 'hot-key', /--key seat/],
   [{ publish: 100 }, {}, 'replication', /`--acks 1`: expect a response in about 1\d ms.*loses .* about 4 orders/],
   [{ publish: 100 }, { replicas: 1 }, 'brokers', /^[^-]*$/],
   [{ lock: 60, noiseMs: 10 }, {}, 'redis', /seat lock in Redis/],

@@ -145,7 +145,8 @@ function backlogCause(
   if (!isBehind && !isSlow && !/^(confirm|maxBacklog|stall|backlog)/.test(sale.missed ?? '')) return null;
   const isStarved = isUnexplained && meanBetween(ways, 'response', 0.4, 0.6)() >= NOTABLE_MS.typical / 2;
   const isOverloaded = isGrowing || slow('partition') > 2 * slow('worker');
-  const cause = workerCause(sale, workers, { isOverloaded, isStarved }) ?? fullCpu(sale);
+  const unexplainedMs = isUnexplained ? meanBetween(ways, 'response', 0.95, 1)() : 0;
+  const cause = workerCause(sale, workers, { isOverloaded, isStarved, unexplainedMs }) ?? fullCpu(sale);
   return cause && { ...cause, ...(isBehind && { isBehind: true }) };
 }
 

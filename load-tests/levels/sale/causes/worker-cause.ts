@@ -35,6 +35,8 @@ export function stallOf(workers: readonly Batch[][]): number {
     const ms = durationOf(batch);
     if (ms < STALL.ms || all.slice(Math.max(0, index - 1), index).some((one) => STALL.factor * durationOf(one) > ms))
       return false;
+    // A pause does not explain a backlog that was there before it.
+    if (index > 0 && batch.isDecided && batch.from - (batch.seats[0]?.order.acceptedAt ?? 0) > ms) return false;
     return all
       .slice(index + 1)
       .every(
@@ -69,6 +71,8 @@ interface Backlog {
   readonly isOverloaded: boolean;
   /** Whether the requests were slow too, in a way that only a lack of CPU time explains. */
   readonly isStarved: boolean;
+  /** The time of the slowest responses, or 0 if a service explains it. */
+  readonly unexplainedMs: number;
 }
 
 /** Returns null if the machine explains the backlog. */
@@ -90,6 +94,8 @@ export function workerCause(sale: MeasuredSale, workers: readonly Batch[][], bac
           text: `the reservation workers${workersInDatabase === undefined ? ' or their database' : ''}`,
         };
   if (stallMs > 0) {
+    // A machine that holds up the responses also holds up a batch, which takes more round trips.
+    if (machineShare >= FULL && stallMs < STALL.factor * backlog.unexplainedMs) return null;
     if ((sale.maxLag ?? Infinity) < perSecond(sale, sale.orders.length) * (stallMs / 8000))
       return causeOf('slow', 'brokers', 'the brokers, from which accepted orders did not reach the workers');
     return { ...who, cause: 'stall', text: `${who.text}: one confirmed no order for ${formatValue('Ms', stallMs)}` };
