@@ -52,3 +52,6 @@ export type HistoryEntry = Operation | Repositioning;
 
 /** Sorted by `began`, ascending. */
 export type History = readonly HistoryEntry[];
+
+export const polledValues = ({ actions }: Operation): number[] =>
+  actions.flatMap((action) => (action.type === 'poll' ? action.records.map(([, value]) => value) : []));

@@ -2,33 +2,19 @@
  * The values at each offset of each partition, as acknowledged to producers and read by consumers. Offsets and values
  * are dense, so they index arrays.
  */
-import type { HistoryEntry, History, Operation, PartitionName } from './history.ts';
-
-export interface RecordPosition {
-  readonly partition: PartitionName;
-  readonly offset: number;
-}
+import type { History, Operation, PartitionName } from './history.ts';
 
 export class PartitionVersions {
-  readonly name: PartitionName;
   /** First value reported for each offset. Sparse. */
   readonly values: number[] = [];
   /** Further values reported for an offset that already has one. */
   readonly conflicts = new Map<number, Set<number>>();
   highestPolled = -1;
 
-  constructor(name: PartitionName) {
-    this.name = name;
-  }
-
   add(offset: number, value: number): void {
     const known = this.values[offset];
     if (known === undefined) this.values[offset] = value;
-    else if (known !== value) {
-      const others = this.conflicts.get(offset);
-      if (others === undefined) this.conflicts.set(offset, new Set([value]));
-      else others.add(value);
-    }
+    else if (known !== value) this.conflicts.set(offset, (this.conflicts.get(offset) ?? new Set<number>()).add(value));
   }
 
   nextAfter(offset: number): number {
@@ -39,7 +25,7 @@ export class PartitionVersions {
   }
 }
 
-export interface SentValue {
+export interface Occurrence {
   readonly operation: Operation;
   readonly partition: PartitionName;
   readonly offset: number | null;
@@ -47,23 +33,23 @@ export interface SentValue {
 
 export class Versions {
   readonly partitions = new Map<PartitionName, PartitionVersions>();
-  readonly sends = new Map<number, SentValue>();
-  readonly polled = new Set<number>();
+  readonly sends = new Map<number, Occurrence>();
+  /** The last read of each value. */
+  readonly polled = new Map<number, Occurrence>();
+  readonly operations: readonly Operation[];
 
   constructor(history: History) {
-    for (const entry of history) this.#addEntry(entry);
+    this.operations = history.filter((entry) => entry.type === 'operation');
+    for (const operation of this.operations) this.#addEntry(operation);
   }
 
   of(partition: PartitionName): PartitionVersions {
-    const known = this.partitions.get(partition);
-    if (known !== undefined) return known;
-    const created = new PartitionVersions(partition);
-    this.partitions.set(partition, created);
-    return created;
+    const versions = this.partitions.get(partition) ?? new PartitionVersions();
+    this.partitions.set(partition, versions);
+    return versions;
   }
 
-  #addEntry(entry: HistoryEntry): void {
-    if (entry.type !== 'operation') return;
+  #addEntry(entry: Operation): void {
     for (const action of entry.actions) {
       const versions = this.of(action.partition);
       if (action.type === 'send') {
@@ -75,7 +61,7 @@ export class Versions {
       }
       for (const [offset, value] of action.records) {
         versions.add(offset, value);
-        this.polled.add(value);
+        this.polled.set(value, { operation: entry, partition: action.partition, offset });
         if (offset > versions.highestPolled) versions.highestPolled = offset;
       }
     }

@@ -1,11 +1,11 @@
 import type { Anomaly } from '../anomaly.ts';
-import type { History, Operation, PartitionName } from '../history.ts';
+import { type Operation, type PartitionName, polledValues } from '../history.ts';
 import type { Versions } from '../partition-versions.ts';
 
 /** Finds transactions of which only some records were read, whatever outcome their producer saw. */
-export function tornTransactions(versions: Versions, history: History): readonly Anomaly[] {
-  return history.flatMap((entry): Anomaly[] => {
-    if (entry.type !== 'operation' || entry.actions.length < 2 || !hasVisibleOutput(versions, entry)) return [];
+export function tornTransactions(versions: Versions): readonly Anomaly[] {
+  return versions.operations.flatMap((entry): Anomaly[] => {
+    if (entry.actions.length < 2 || !hasVisibleOutput(versions, entry)) return [];
     const missing = sendsOf(entry).find(({ value }) => !versions.polled.has(value));
     if (missing === undefined) return [];
     const message = `a transaction of ${entry.process} was read without its value ${missing.value}`;
@@ -16,15 +16,13 @@ export function tornTransactions(versions: Versions, history: History): readonly
 /** Each input below the committed offset must have the output of exactly one transaction, and the others of none. */
 export function offsetsApart(
   versions: Versions,
-  history: History,
   committedOffsets: ReadonlyMap<PartitionName, number>,
 ): readonly Anomaly[] {
   if (committedOffsets.size === 0) return [];
   const outputs = new Map<number, number>();
-  for (const entry of history) {
-    if (entry.type !== 'operation' || !hasVisibleOutput(versions, entry)) continue;
-    const inputs = entry.actions.flatMap((action) => (action.type === 'poll' ? action.records : []));
-    for (const [, value] of inputs) outputs.set(value, (outputs.get(value) ?? 0) + 1);
+  for (const entry of versions.operations) {
+    if (!hasVisibleOutput(versions, entry)) continue;
+    for (const value of polledValues(entry)) outputs.set(value, (outputs.get(value) ?? 0) + 1);
   }
   return [...committedOffsets].flatMap(([partition, committed]) =>
     versions.of(partition).values.flatMap((value, offset): Anomaly[] => {

@@ -1,11 +1,11 @@
-/**
- * Consumers must read the records of a partition in order and without gaps, within a poll and across polls. A seek or
- * a rebalance resets the position.
- */
 import type { Anomaly } from '../anomaly.ts';
 import type { History, PartitionName } from '../history.ts';
 import type { Versions } from '../partition-versions.ts';
 
+/**
+ * Consumers must read the records of a partition in order and without gaps, within a poll and across polls. A seek or
+ * a rebalance resets the position.
+ */
 export function pollOrder(versions: Versions, history: History): readonly Anomaly[] {
   const found: Anomaly[] = [];
   const byProcess = new Map<string, Map<PartitionName, number>>();
@@ -34,6 +34,26 @@ export function pollOrder(versions: Versions, history: History): readonly Anomal
         }
       }
     }
+  }
+  return found;
+}
+
+/** Records that one process sends to one partition must have increasing offsets. */
+export function sendOrder({ sends }: Versions): readonly Anomaly[] {
+  const found: Anomaly[] = [];
+  const last = new Map<string, { readonly value: number; readonly offset: number }>();
+  for (const [value, { operation, partition, offset }] of sends) {
+    if (offset === null) continue;
+    const key = `${operation.process} ${partition}`;
+    const previous = last.get(key);
+    if (previous !== undefined && offset <= previous.offset) {
+      found.push({
+        type: 'nonmonotonic-send',
+        partition,
+        message: `${operation.process} sent ${previous.value} and then ${value} to ${partition}, but their offsets are ${previous.offset} and ${offset}`,
+      });
+    }
+    last.set(key, { value, offset });
   }
   return found;
 }
