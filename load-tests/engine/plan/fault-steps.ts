@@ -18,7 +18,7 @@ export function parseDuration(text: string): number {
 }
 
 /** Parses `none`, or steps of the form `name[:argument][@time]` that are joined by `+`. */
-export function parseFault(text: string): readonly FaultStep[] {
+export function parseFault(text: string, durationMs = Infinity): readonly FaultStep[] {
   if (text.toLowerCase() === 'none') return [];
   return text.split('+').map((typed) => {
     const step = typed
@@ -29,6 +29,10 @@ export function parseFault(text: string): readonly FaultStep[] {
     if (name === undefined) {
       throw new CommandError(`"${step}" is not a fault. Use name[:argument][@time], as in kill-leader@5s.`);
     }
-    return { name, argument, atMs: at === undefined ? null : parseDuration(at) };
+    const atMs = at === undefined ? null : parseDuration(at);
+    if ((atMs ?? 0) < durationMs) return { name, argument, atMs };
+    throw new CommandError(
+      `The fault ${name} would start after the measurement. Use an earlier time or a longer measurement.`,
+    );
   });
 }

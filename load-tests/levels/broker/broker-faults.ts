@@ -16,17 +16,12 @@ export interface ScheduledFault extends NamedFault {
 /** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */
 export function brokerFaults(settings: Settings): readonly ScheduledFault[] {
   const durationMs = settings.seconds * 1000;
-  return parseFault(settings.fault).map(({ name, argument, atMs }, index) => {
+  return parseFault(settings.fault, durationMs).map(({ name, argument, atMs }, index) => {
     if (!Object.hasOwn(namedFaultTraits, name)) throw unknownName('fault', name, Object.keys(namedFaultTraits));
     const type = name as NamedFaultType;
     if (namedFaultTraits[type].needs.includes('followers') && settings.replicas === 1) {
       throw new CommandError(
         `The fault ${name} needs followers. Use ${settings.brokers === 1 ? '--brokers 3' : '--replicas 2 or 3'}.`,
-      );
-    }
-    if (atMs !== null && atMs >= durationMs) {
-      throw new CommandError(
-        `The fault ${name} would start after the measurement. Use an earlier time or a longer measurement.`,
       );
     }
     return {

@@ -203,18 +203,9 @@ export class BrokerTrial implements Trial {
       await injection.inject(fault);
     }
     if (this.#faults.at(-1)?.type === 'slow-followers') await target.sleep(settings.seconds * 1000 - elapsedMs());
-    target.heal();
-    await target.waitUntilInSync();
+    const effects = await injection.repair();
     this.#needsRepair = false;
-    const { affected, leaderlessMs, wasController } = injection;
-    this.#fault = {
-      name: settings.fault,
-      atMs: first.atMs,
-      leaderlessMs,
-      wholeMs: elapsedMs() - first.atMs,
-      killed: affected,
-      wasController,
-    };
+    this.#fault = { name: settings.fault, atMs: first.atMs, wholeMs: elapsedMs() - first.atMs, ...effects };
     await this.#clients.generator.call('onFaultEnded');
   }
 

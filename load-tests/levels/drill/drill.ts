@@ -12,10 +12,10 @@ import {
   FailoverLatencies,
   type FailoverType,
   type FaultListener,
-  FaultPlan,
   FaultTarget,
+  injectPlanned,
   type LatencySummary,
-  RandomFaults,
+  planFaults,
   sessionProperties,
   summarize,
 } from '../faults/index.ts';
@@ -197,13 +197,12 @@ export class Drill implements Trial {
 
   async #injectFaults(): Promise<void> {
     const { seed, faults, maxCalmMs, end } = this.#settings;
-    const plan = new FaultPlan(seed, faults);
-    const injection = new RandomFaults(this.#target);
+    const plan = planFaults(seed, faults);
     for (let done = 0; 'rounds' in end ? done < end.rounds : this.#seconds() < end.seconds; done += 1) {
-      const fault = plan.next();
+      const fault = plan.next().value;
       await this.#target.sleep(fault.calm * maxCalmMs);
       this.#print(`fault ${done + 1}: ${fault.type}`);
-      await injection.inject(fault);
+      await injectPlanned(this.#target, fault);
       this.#faults[fault.type] = (this.#faults[fault.type] ?? 0) + 1;
       const recoveryMs = await this.#target.waitUntilInSync();
       this.#recoveryTimesMs.push(recoveryMs);

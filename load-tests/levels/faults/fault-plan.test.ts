@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { FailoverLatencies, summarize } from './failover-latencies.ts';
-import { families, FaultPlan, faultFamilies, faultTypesOf } from './fault-plan.ts';
+import { families, faultFamilies, faultTypesOf, planFaults } from './fault-plan.ts';
 
 const all = families.flatMap((family) => faultTypesOf(family, families));
 
 describe('fault plan', () => {
-  const firstFaults = (seed: number, count: number) => {
-    const plan = new FaultPlan(seed, all);
-    return Array.from({ length: count }, () => plan.next());
-  };
+  const firstFaults = (seed: number, count: number) => planFaults(seed, all).take(count).toArray();
 
   it('depends only on the seed', () => {
     expect(firstFaults(7, 40)).toEqual(firstFaults(7, 40));

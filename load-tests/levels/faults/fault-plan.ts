@@ -40,26 +40,12 @@ export interface PlannedFault {
 
 const TARGET_RANGE = 1_000_000;
 
-export class FaultPlan {
-  readonly #random: SeededRandom;
-  readonly #types: readonly DrillFaultType[];
-  #remaining: DrillFaultType[] = [];
-
-  constructor(seed: number, types: readonly DrillFaultType[]) {
-    this.#random = new SeededRandom(seed);
-    this.#types = types;
-  }
-
-  /** Returns the next fault. Uses each type once before it repeats one. */
-  next(): PlannedFault {
-    if (this.#remaining.length === 0) this.#remaining = this.#random.shuffled(this.#types);
-    const type = this.#remaining.pop();
-    if (type === undefined) throw new Error('a plan needs at least one type of fault');
-    return {
-      type,
-      target: this.#random.below(TARGET_RANGE),
-      length: this.#random.fraction(),
-      calm: this.#random.fraction(),
-    };
+/** Uses each type once before it repeats one. */
+export function* planFaults(seed: number, types: readonly DrillFaultType[]): Generator<PlannedFault, never> {
+  if (types.length === 0) throw new Error('a plan needs at least one type of fault');
+  const random = new SeededRandom(seed);
+  for (;;) {
+    for (const type of random.shuffled(types).toReversed())
+      yield { type, target: random.below(TARGET_RANGE), length: random.fraction(), calm: random.fraction() };
   }
 }

@@ -59,10 +59,6 @@ export class FaultTarget implements Disposable {
     return this.cluster.nodes;
   }
 
-  nodeFor(target: number): ClusterNode {
-    return this.nodes[target % this.nodes.length] as ClusterNode;
-  }
-
   otherNodes(node: ClusterNode): readonly ClusterNode[] {
     return this.nodes.filter((other) => other !== node);
   }
@@ -143,6 +139,12 @@ export class FaultTarget implements Disposable {
       isAlone ? role : 'others',
     );
     await node.process.exited;
+  }
+
+  async killFor(nodes: readonly ClusterNode[], downtimeMs: number, isAlone = true): Promise<void> {
+    for (const node of nodes) await this.kill(node, isAlone);
+    await this.sleep(downtimeMs);
+    await Promise.all(nodes.map((node) => this.restart(node)));
   }
 
   /** Returns the exit code. */

@@ -5,10 +5,10 @@ export {
   families,
   familiesOfOneNode,
   faultFamilies,
-  FaultPlan,
   faultTypesOf,
+  planFaults,
 } from './fault-plan.ts';
 export { type FaultListener, FaultTarget, sessionProperties } from './fault-target.ts';
 export { halveLog, type NamedFault, NamedFaults, namedFaultTraits, type NamedFaultType } from './named-faults.ts';
-export { RandomFaults } from './random-faults.ts';
+export { injectPlanned } from './random-faults.ts';
 export { compareReplicas } from './replica-logs.ts';

@@ -5,9 +5,10 @@
 import { rmSync, statSync, truncateSync } from 'node:fs';
 import { createClient } from '@seatlog/kafka-client';
 import { type ClusterNode, nodeEndpoint } from '@seatlog/local-stack';
-import { families, FaultPlan, faultTypesOf } from './fault-plan.ts';
+import type { FaultRecord } from '../../engine/run-folder/attempt.ts';
+import { faultFamilies, planFaults } from './fault-plan.ts';
 import type { FaultTarget } from './fault-target.ts';
-import { RandomFaults } from './random-faults.ts';
+import { injectPlanned } from './random-faults.ts';
 import { segmentFiles } from './replica-logs.ts';
 
 interface FaultTraits {
@@ -131,14 +132,16 @@ export class NamedFaults {
         return target.sleep(EXPOSURE_MS);
       case 'add-partitions':
         return this.#addPartitions(amount);
-      case 'random': {
-        const plan = new FaultPlan(
-          this.#seed,
-          families.flatMap((family) => faultTypesOf(family, families)),
-        );
-        return new RandomFaults(target).inject(plan.next());
-      }
+      case 'random':
+        return injectPlanned(target, planFaults(this.#seed, Object.values(faultFamilies).flat()).next().value);
     }
+  }
+
+  /** Ends the faults that last, and waits until all replicas are in sync. */
+  async repair(): Promise<Pick<FaultRecord, 'killed' | 'leaderlessMs' | 'wasController'>> {
+    this.#target.heal();
+    await this.#target.waitUntilInSync();
+    return { killed: this.affected, leaderlessMs: this.leaderlessMs, wasController: this.wasController };
   }
 
   async #endLeader(type: NamedFaultType, leader: ClusterNode, followers: readonly ClusterNode[]): Promise<void> {
@@ -172,12 +175,8 @@ export class NamedFaults {
   }
 
   async #killForOneSession(nodes: readonly ClusterNode[]): Promise<void> {
-    for (const node of nodes) {
-      await this.#noteAffected(node);
-      await this.#target.kill(node);
-    }
-    await this.#target.sleep(this.#target.options.sessionTimeoutMs);
-    await Promise.all(nodes.map((node) => this.#target.restart(node)));
+    for (const node of nodes) await this.#noteAffected(node);
+    await this.#target.killFor(nodes, this.#target.options.sessionTimeoutMs);
   }
 
   async #hold(leader: ClusterNode, followers: readonly ClusterNode[], records: number, holdMs?: number): Promise<void> {

@@ -82,16 +82,9 @@ export class FaultInjector implements Disposable {
     };
     const byProcess = Map.groupBy(this.#faults, (fault) => (fault.type === 'broker' ? fault.type : fault.process));
     await Promise.all([...byProcess.values()].map(injectInOrder));
-    this.#target?.heal();
-    await this.#target?.waitUntilInSync();
-    return {
-      name: this.#settings.fault,
-      atMs: first.atMs,
-      leaderlessMs: brokers?.leaderlessMs ?? null,
-      wholeMs: elapsedMs() - first.atMs,
-      killed: [...killed, ...(brokers?.affected ?? [])],
-      wasController: brokers?.wasController ?? false,
-    };
+    const effects = (await brokers?.repair()) ?? { killed: [], leaderlessMs: null, wasController: false };
+    const times = { atMs: first.atMs, wholeMs: elapsedMs() - first.atMs };
+    return { name: this.#settings.fault, ...times, ...effects, killed: [...killed, ...effects.killed] };
   }
 
   /** null unless a fault affects the brokers. */

@@ -44,17 +44,12 @@ export const saleFaultNames: readonly string[] = [...processFaults.keys()];
 export function saleFaults(settings: Settings): readonly SaleFault[] {
   const durationMs = settings.seconds * 1000;
   let previousMs = 0;
-  const faults = parseFault(settings.fault).flatMap((step) => {
+  const faults = parseFault(settings.fault, durationMs).flatMap((step) => {
     const actions = actionsOf(step, settings);
     const isOfBrokers = actions[0]?.type === 'broker';
     // Without a time of its own, a fault of the brokers follows the previous one.
     const firstMs = step.atMs ?? (isOfBrokers && previousMs > 0 ? previousMs : durationMs / (actions.length + 2));
     if (isOfBrokers) previousMs = firstMs;
-    if (firstMs >= durationMs) {
-      throw new CommandError(
-        `The fault ${step.name} would start after the measurement. Use an earlier time or a longer measurement.`,
-      );
-    }
     const intervalMs = (durationMs - firstMs) / (actions.length + 1);
     return actions.map((action, index) => ({ ...action, atMs: firstMs + index * intervalMs }));
   });
