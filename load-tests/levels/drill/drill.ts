@@ -7,6 +7,7 @@
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { errorMessage } from '@seatlog/runtime';
 import {
   type DrillFaultType,
   FailoverLatencies,
@@ -108,7 +109,7 @@ export class Drill implements Trial {
       onLeaderKilled: (led, type) => this.#failoverLatencies.onLeaderFailure(led, type, performance.now()),
     });
     const clients = { brokers: cluster.bootstrap, partitions, recorder: this.#recorder };
-    this.#readers = new Readers(clients);
+    this.#readers = new Readers({ ...clients, reportProblem: (message) => this.#reportProblem(message) });
     this.#writers = new Writers({
       ...clients,
       clientIds: CLIENT_IDS,
@@ -141,9 +142,8 @@ export class Drill implements Trial {
   async measure(_rate: unknown, listener: MeasurementListener): Promise<void> {
     this.#listener = listener;
     await this.#createTopic();
-    for (const name of ['drill-member-1', 'drill-member-2']) this.#readers.startMember(name);
-    this.#readers.startStandalone('drill-alone');
-    this.#writers.start();
+    this.#readers.start();
+    void this.#writers.arrivals.run();
     using _seconds = this.#reportSeconds(listener);
     await this.#injectFaults().catch((error: unknown) => this.#onNoRecovery(error));
   }
@@ -151,8 +151,12 @@ export class Drill implements Trial {
   async evaluate(): Promise<Measurement & { readonly details: DrillReport }> {
     const seconds = this.#seconds();
     this.#print('waiting for requests in flight');
-    await this.#writers.finish();
-    if (this.#hasRecovered) await this.#checkEndState().catch((error: unknown) => this.#onNoRecovery(error));
+    this.#writers.arrivals.stop();
+    await this.#writers.arrivals.run();
+    if (this.#hasRecovered)
+      await checkEndState(this.#target, this.#readers, this.#recorder).catch((error: unknown) =>
+        this.#onNoRecovery(error),
+      );
     await this.#readers.stop();
     this.#print(`checking a history of ${this.#recorder.history.length} entries`);
     const anomalies = checkHistory(this.#recorder.history);
@@ -220,11 +224,7 @@ export class Drill implements Trial {
       'every partition accepts records',
       () => this.#failoverLatencies.unavailablePartitions.length === 0,
     );
-    await this.#target.until('no backlog', () => this.#writers.inFlight <= maxInFlight);
-  }
-
-  async #checkEndState(): Promise<void> {
-    this.#failures.push(...(await checkEndState(this.#target, this.#readers, this.#recorder)));
+    await this.#target.until('no backlog', () => this.#writers.arrivals.inFlight <= maxInFlight);
   }
 
   #reportSeconds(listener: MeasurementListener): Disposable {
@@ -260,7 +260,7 @@ export class Drill implements Trial {
   /** The history is checked even if the cluster does not recover. */
   #onNoRecovery(error: unknown): void {
     this.#hasRecovered = false;
-    this.#reportProblem(error instanceof Error ? error.message : String(error));
+    this.#reportProblem(errorMessage(error));
   }
 
   #reportProblem(message: string): void {
@@ -276,11 +276,8 @@ export class Drill implements Trial {
     const { seed, brokers, sessionTimeoutMs } = this.#settings;
     const { sent, counts, refusals } = this.#writers;
     const { polled, errorCounts } = this.#readers;
-    const failures = [
-      ...this.#failures,
-      ...this.#readers.failures,
-      ...(counts.acked === 0 ? ['no record was acknowledged'] : []),
-    ];
+    if (counts.acked === 0) this.#failures.push('no record was acknowledged');
+    const failures = this.#failures;
     const failover = (type: FailoverType): LatencySummary => summarize(this.#failoverLatencies.latenciesMs(type));
     return {
       ok: anomalies.length === 0 && failures.length === 0,

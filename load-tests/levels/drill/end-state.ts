@@ -10,18 +10,14 @@ import { readEndOffsets, readToEnd } from '../checks/read-to-end.ts';
 import { GROUP, partitionName, type Readers, toPolledRecords } from './readers.ts';
 import { TOPIC } from './writers.ts';
 
-/** Returns the checks that failed. */
-export async function checkEndState(
-  target: FaultTarget,
-  readers: Readers,
-  recorder: HistoryRecorder,
-): Promise<readonly string[]> {
+export async function checkEndState(target: FaultTarget, readers: Readers, recorder: HistoryRecorder): Promise<void> {
   await using client = createClient({ brokers: target.cluster.bootstrap, clientId: 'drill-final-reader' });
   const endOffsets = await readEndOffsets(client, TOPIC);
   await readToEnd(client, TOPIC, endOffsets, (batch) =>
     recorder.polled('final-reader', partitionName(batch), toPolledRecords(batch)),
   );
-  return [...(await groupLag(client, readers, endOffsets)), ...(await compareReplicas(target)).differences];
+  const problems = [...(await groupLag(client, readers, endOffsets)), ...(await compareReplicas(target)).differences];
+  for (const problem of problems) target.options.reportProblem(problem);
 }
 
 /** F28: the group has read all records, and no acknowledged commit is lost. */

@@ -4,14 +4,14 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  type ConsumedBatch,
   type Consumer,
-  createClient,
   type KafkaClient,
   KafkaClientError,
   type TopicPartition,
 } from '@seatlog/kafka-client';
 import type { HistoryRecorder, PolledRecord } from '@seatlog/history';
-import { TOPIC } from './writers.ts';
+import { drillClient, TOPIC } from './writers.ts';
 
 export const GROUP = 'drill-group';
 const SESSION_TIMEOUT_MS = 6_000;
@@ -24,33 +24,29 @@ export interface ReaderOptions {
   readonly brokers: string;
   readonly partitions: number;
   readonly recorder: HistoryRecorder;
+  readonly reportProblem: (sentence: string) => void;
 }
 
 export class Readers {
-  readonly failures: string[] = [];
   /** Number of failures of consumers and commits, by error code. */
   readonly errorCounts = new Map<string, number>();
+  /** The highest acknowledged commit, by partition. */
+  readonly committed = new Map<number, number>();
   polled = 0;
   readonly #options: ReaderOptions;
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>[] = [];
-  readonly #committed = new Map<number, number>();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
   }
 
-  startMember(name: string): void {
-    this.#running.push(this.#restartOnFailure(name, (client) => this.#consumeAsMember(name, client)));
-  }
-
-  startStandalone(name: string): void {
+  start(): void {
+    for (const name of ['drill-member-1', 'drill-member-2'])
+      this.#running.push(this.#restartOnFailure(name, (client) => this.#consumeAsMember(name, client)));
+    const name = 'drill-alone';
     const positions = new Map<number, number>();
     this.#running.push(this.#restartOnFailure(name, (client) => this.#consumeStandalone(name, client, positions)));
-  }
-
-  get committed(): ReadonlyMap<number, number> {
-    return this.#committed;
   }
 
   async stop(): Promise<void> {
@@ -59,20 +55,14 @@ export class Readers {
   }
 
   async #restartOnFailure(name: string, consume: (client: KafkaClient) => Promise<void>): Promise<void> {
-    const { brokers } = this.#options;
     while (!this.#stopping.signal.aborted) {
-      const client = createClient({
-        brokers,
-        clientId: name,
-        connectTimeoutMs: 3_000,
-        requestTimeoutMs: 10_000,
-      });
+      const client = drillClient(this.#options.brokers, name);
       try {
         await consume(client);
       } catch (error) {
         const code = error instanceof KafkaClientError ? error.code : String(error);
         this.errorCounts.set(code, (this.errorCounts.get(code) ?? 0) + 1);
-        if (DATA_LOSS_CODES.includes(code)) this.failures.push(`${name}: ${String(error)}`);
+        if (DATA_LOSS_CODES.includes(code)) this.#options.reportProblem(`${name}: ${String(error)}`);
         await sleep(RETRY_INTERVAL_MS);
       } finally {
         await client.close({ timeoutMs: 1_000 });
@@ -95,7 +85,7 @@ export class Readers {
       heartbeatIntervalMs: HEARTBEAT_INTERVAL_MS,
       onAssigned: (partitions) => {
         onPartitionsChanged(partitions);
-        for (const { partition } of partitions) minOffsets.set(partition, this.#committed.get(partition) ?? 0);
+        for (const { partition } of partitions) minOffsets.set(partition, this.committed.get(partition) ?? 0);
       },
       onRevoked: onPartitionsChanged,
       onLost: onPartitionsChanged,
@@ -105,7 +95,7 @@ export class Readers {
       const minOffset = minOffsets.get(partition) ?? 0;
       minOffsets.delete(partition);
       if (firstOffset < minOffset) {
-        this.failures.push(
+        this.#options.reportProblem(
           `${name} started to read ${TOPIC}-${partition} at offset ${firstOffset}, although ${minOffset} was committed`,
         );
       }
@@ -118,7 +108,7 @@ export class Readers {
   async #commit(batch: { commit(): Promise<void> }, partition: number, nextOffset: number): Promise<void> {
     try {
       await batch.commit();
-      this.#committed.set(partition, Math.max(nextOffset, this.#committed.get(partition) ?? 0));
+      this.committed.set(partition, Math.max(nextOffset, this.committed.get(partition) ?? 0));
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
       const failure = `commit ${error.code}`;
@@ -141,18 +131,14 @@ export class Readers {
     }
   }
 
-  #record(name: string, batch: RecordedBatch): void {
+  #record(name: string, batch: ConsumedBatch): void {
     this.polled += batch.records.length;
     this.#options.recorder.polled(name, partitionName(batch), toPolledRecords(batch));
   }
 }
 
-interface RecordedBatch extends TopicPartition {
-  readonly records: readonly { readonly offset: number; readonly valueBytes: Uint8Array | null }[];
-}
-
 export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-export function toPolledRecords({ records }: RecordedBatch): readonly PolledRecord[] {
+export function toPolledRecords({ records }: ConsumedBatch): readonly PolledRecord[] {
   return records.map(({ offset, valueBytes }) => [offset, Number(Buffer.from(valueBytes ?? []).toString())]);
 }

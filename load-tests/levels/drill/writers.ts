@@ -4,14 +4,15 @@
  */
 import { createClient, type KafkaClient, KafkaClientError, type Producer } from '@seatlog/kafka-client';
 import type { HistoryRecorder } from '@seatlog/history';
+import { systemClock, systemTimers } from '@seatlog/runtime';
+import { arrivalSchedule } from '../../engine/generator/arrival-schedule.ts';
+import { OpenArrivals } from '../../engine/generator/open-arrivals.ts';
 
 export const TOPIC = 'drill';
-const TICK_MS = 10;
-/** Maximum number of sends in flight per producer. Above it, the producer skips sends. */
-const MAX_IN_FLIGHT = 4_000;
+/** Above this many sends in flight, further ones are skipped. */
+const MAX_IN_FLIGHT = 12_000;
 /** Longer than any fault, because records with an unknown outcome weaken the check. */
 const DELIVERY_TIMEOUT_MS = 120_000;
-const REQUEST_TIMEOUT_MS = 10_000;
 
 export interface WriterOptions {
   readonly brokers: string;
@@ -23,81 +24,45 @@ export interface WriterOptions {
   readonly onAcked: (partition: number, sentAt: number) => void;
 }
 
-export interface WriterCounts {
-  acked: number;
-  failed: number;
-  unknown: number;
-}
+export const drillClient = (brokers: string, clientId: string): KafkaClient =>
+  createClient({ brokers, clientId, connectTimeoutMs: 3_000, requestTimeoutMs: 10_000 });
+
+type Writer = Readonly<{ name: string; client: KafkaClient; producer: Producer }>;
 
 export class Writers {
-  readonly counts: WriterCounts = { acked: 0, failed: 0, unknown: 0 };
+  readonly counts = { acked: 0, failed: 0, unknown: 0 };
   readonly refusals = new Map<string, number>();
+  readonly arrivals: OpenArrivals;
+  sent = 0;
   readonly #options: WriterOptions;
-  readonly #writers: readonly {
-    readonly client: KafkaClient;
-    readonly producer: Producer;
-    readonly name: string;
-  }[];
-  readonly #inFlight = new Map<string, number>();
-  #timer: NodeJS.Timeout | undefined;
-  #startedAt = 0;
-  #scheduled = 0;
-  #value = 0;
+  readonly #writers: readonly Writer[];
 
   constructor(options: WriterOptions) {
     this.#options = options;
     this.#writers = options.clientIds.map((name) => {
-      const client = createClient({
-        brokers: options.brokers,
-        clientId: name,
-        connectTimeoutMs: 3_000,
-        requestTimeoutMs: REQUEST_TIMEOUT_MS,
-      });
+      const client = drillClient(options.brokers, name);
       return { name, client, producer: client.producer({ deliveryTimeoutMs: DELIVERY_TIMEOUT_MS }) };
+    });
+    this.arrivals = new OpenArrivals({
+      clock: systemClock,
+      timers: systemTimers,
+      schedule: arrivalSchedule('constant', options.rate, Infinity),
+      maxInFlight: MAX_IN_FLIGHT,
+      start: ({ index }) => this.#send(this.#writers[index % this.#writers.length] as Writer),
+      onDropped: () => undefined,
     });
   }
 
-  start(): void {
-    this.#startedAt = performance.now();
-    this.#timer = setInterval(() => this.#tick(), TICK_MS);
-  }
-
-  get sent(): number {
-    return this.#value;
-  }
-
-  get inFlight(): number {
-    const { acked, failed, unknown } = this.counts;
-    return this.#value - acked - failed - unknown;
-  }
-
-  async finish(): Promise<void> {
-    clearInterval(this.#timer);
-    for (const { producer } of this.#writers) await producer.flush().catch(() => undefined);
-  }
-
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    this.arrivals.stop();
     for (const { client } of this.#writers) await client.close({ timeoutMs: 0 });
   }
 
-  #tick(): void {
-    const scheduled = Math.floor(((performance.now() - this.#startedAt) / 1000) * this.#options.rate);
-    for (; this.#scheduled < scheduled; this.#scheduled += 1) {
-      const writer = this.#writers[this.#scheduled % this.#writers.length];
-      if (writer !== undefined && (this.#inFlight.get(writer.name) ?? 0) < MAX_IN_FLIGHT) {
-        void this.#send(writer.name, writer.producer);
-      }
-    }
-  }
-
-  async #send(name: string, producer: Producer): Promise<void> {
+  async #send({ name, producer }: Writer): Promise<void> {
     const { partitions, recorder, onAcked } = this.#options;
-    this.#value += 1;
-    const value = this.#value;
+    const value = ++this.sent;
     const partition = value % partitions;
     const sentAt = performance.now();
-    this.#inFlight.set(name, (this.#inFlight.get(name) ?? 0) + 1);
     const sending = recorder.begin(name, [{ type: 'send', partition: `${TOPIC}-${partition}`, value, offset: null }]);
     try {
       const { offset } = await producer.send({
@@ -113,15 +78,9 @@ export class Writers {
       const isKnown = error instanceof KafkaClientError;
       const code = isKnown ? error.code : String(error);
       this.refusals.set(code, (this.refusals.get(code) ?? 0) + 1);
-      if (isKnown && error.outcome === 'not-written') {
-        sending.failed();
-        this.counts.failed += 1;
-      } else {
-        sending.unknown();
-        this.counts.unknown += 1;
-      }
-    } finally {
-      this.#inFlight.set(name, (this.#inFlight.get(name) ?? 1) - 1);
+      const outcome = isKnown && error.outcome === 'not-written' ? 'failed' : 'unknown';
+      sending[outcome]();
+      this.counts[outcome] += 1;
     }
   }
 }
