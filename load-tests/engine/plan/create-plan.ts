@@ -58,7 +58,7 @@ export function createPlan(matrix: Matrix, level: Level, external: ExternalServi
       ...(merged > 0
         ? [`Equivalent combinations are measured once, which leaves ${cells.length} of ${effective.length}.`]
         : []),
-      ...level.notes(effective),
+      ...(level.notes?.(effective) ?? []),
     ],
     estimatedSeconds: Math.round(fixedSeconds + rounds * roundSeconds),
   };

@@ -29,7 +29,7 @@ export async function measureTrial(trial: Trial, options: TrialOptions): Promise
 
   const series: SeriesPoint[] = [];
   const stopNoiseMeter = startNoiseMeter(options.directory, settings.durability === 'synced');
-  const cpu = new CpuMeter(() => trial.pids());
+  const cpu = new CpuMeter(() => trial.pids?.() ?? new Map());
   await trial.measure(rate, {
     onSecond(point) {
       cpu.endSecond();

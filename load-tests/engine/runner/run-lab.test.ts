@@ -14,7 +14,6 @@ import type { Expectation } from '../verdict.ts';
 import { findCapacity, warmUp } from './load-steps.ts';
 import { activeRun, lockMachine } from './machine-lock.ts';
 import { type LabOptions, planRun, runLab } from '../../lab.ts';
-import { scriptSubject } from './script-subject.ts';
 import type { Trial } from './subject.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -40,7 +39,6 @@ function run(
   options: Partial<LabOptions> = {},
 ) {
   const start = async (settings: Settings): Promise<Trial> => ({
-    pids: () => new Map(),
     measure: async () => undefined,
     evaluate: async () => lost(0, 'none'),
     [Symbol.asyncDispose]: async () => undefined,
@@ -49,7 +47,7 @@ function run(
   return runLab(folder, {
     signal: new AbortController().signal,
     onEvent: () => undefined,
-    level: { ...brokerLevel, createSubject: (context) => scriptSubject(context, start) },
+    level: { ...brokerLevel, createSubject: () => ({ prepare: start }) },
     ...options,
   });
 }

@@ -4,8 +4,8 @@ import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CommandError, endOrphans, wipeDataDirectory } from '@seatlog/local-stack';
+import { abortable, errorMessage } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { abortable } from '@seatlog/runtime';
 import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
 import { capacityGroups } from '../plan/create-plan.ts';
 import type { Plan, PlannedAttempt } from '../plan/plan.ts';
@@ -50,7 +50,6 @@ class Runner {
   readonly #folder: RunFolder;
   readonly #options: RunOptions;
   readonly #plan: Plan;
-  readonly #level: Level;
   readonly #attempts: Attempt[];
   readonly #capacities: Capacity[];
   readonly #dataDirectory: string;
@@ -73,7 +72,6 @@ class Runner {
     this.#folder = folder;
     this.#options = options;
     this.#plan = plan;
-    this.#level = options.level;
     this.#attempts = [...attempts];
     this.#capacities = [...capacities];
     this.#dataDirectory =
@@ -133,7 +131,7 @@ class Runner {
           this.#emit({ type: 'progress', message: `finding the capacity of ${first.cell}: ${rate}/s` });
           return trial.offer(rate, CAPACITY_STEP_SECONDS, 'capacity');
         };
-        return findCapacity(offer, this.#level.firstCapacityStep?.(settings) ?? DEFAULT_FIRST_STEP);
+        return findCapacity(offer, this.#options.level.firstCapacityStep?.(settings) ?? DEFAULT_FIRST_STEP);
       });
       this.#capacities.push(...group.map(({ cell }) => ({ cell, ...capacity })));
       this.#folder.write('capacities.json', JSON.stringify(this.#capacities));
@@ -151,7 +149,7 @@ class Runner {
       if (done === 1) secondBeganAt = performance.now();
       const secondsEach =
         done <= 1
-          ? this.#level.estimateSeconds(
+          ? this.#options.level.estimateSeconds(
               this.#settingsOf(planned),
               this.#plan.cells.map(({ settings }) => settings),
             )
@@ -195,7 +193,7 @@ class Runner {
     const result = await this.#withTrial(settings, seed, measure).catch((error: unknown) => {
       if (this.#options.signal.aborted || error instanceof CommandError) throw error;
       const cause: unknown = error instanceof SuppressedError ? error.suppressed : error;
-      return failedTrial(cause instanceof Error ? cause.message : String(cause));
+      return failedTrial(errorMessage(cause));
     });
     this.#isSelling = false;
     const origin = this.#otherFingerprint === null ? {} : { fingerprint: this.#otherFingerprint };
@@ -230,7 +228,7 @@ class Runner {
   async #withTrial<Result>(settings: Settings, seed: number, use: (trial: Trial) => Promise<Result>): Promise<Result> {
     const { signal } = this.#abandoning;
     this.#options.signal.throwIfAborted();
-    this.#subject ??= this.#level.createSubject({
+    this.#subject ??= this.#options.level.createSubject({
       plan: this.#plan,
       runDirectory: this.#folder.path,
       dataDirectory: this.#dataDirectory,
@@ -239,13 +237,14 @@ class Runner {
       stopSignal: this.#options.signal,
       onProgress: (message) => this.#emit({ type: 'progress', message }),
     });
+    if (this.#subject[Symbol.asyncDispose] === undefined) wipeDataDirectory(this.#dataDirectory);
     await using trial = await this.#subject.prepare(settings, seed);
     if (trial.open !== undefined) await abortable(trial.open(), signal);
     return await abortable(use(trial), signal);
   }
 
   async #stopSubject(): Promise<void> {
-    await this.#subject?.[Symbol.asyncDispose]();
+    await this.#subject?.[Symbol.asyncDispose]?.();
     this.#subject = null;
     await endOrphans(this.#dataDirectory);
     if (this.#options.keepDataIn === undefined) wipeDataDirectory(this.#dataDirectory);

@@ -14,7 +14,7 @@ export interface Level {
    */
   normalize(settings: Settings, external: ExternalServices): Settings;
   /** Returns what readers of the report must know about these cells. */
-  notes(cells: readonly Settings[]): readonly string[];
+  notes?(cells: readonly Settings[]): readonly string[];
   /** Duration of a whole attempt on two cores, in a run with these cells. */
   estimateSeconds(settings: Settings, cells?: readonly Settings[]): number;
   /** Within a round, cells with a lower rank come first. The order is random among those of one rank. */
@@ -46,8 +46,11 @@ export interface SubjectContext {
   readonly onProgress: (message: string) => void;
 }
 
-/** Owns the processes that outlive an attempt. After a failed attempt, the runner replaces the subject. */
-export interface Subject extends AsyncDisposable {
+/**
+ * Owns the processes that outlive an attempt. After a failed attempt, the runner replaces the subject. If it has
+ * nothing to dispose of, each trial gets an empty data directory.
+ */
+export interface Subject extends Partial<AsyncDisposable> {
   /** Starts or restarts processes if necessary, and creates a new topic or sale. Must reject if the signal aborts. */
   prepare(settings: Settings, seed: number): Trial | Promise<Trial>;
 }
@@ -63,7 +66,7 @@ export interface Trial extends AsyncDisposable {
   /** The set-up that needs cleaning up if it fails. The trial is disposed of in any case. */
   open?(): Promise<void>;
   /** Current process ids by name, including the generator. Polled during the measurement. */
-  pids(): ReadonlyMap<string, number>;
+  pids?(): ReadonlyMap<string, number>;
   /** Generates load without faults, for a second of the warm-up or for a capacity step. Scripts do not have it. */
   offer?(rate: number | 'max', seconds: number, purpose: 'warm-up' | 'capacity'): Promise<CapacityStep>;
   /** Generates the load and injects the faults. Noise and CPU time are measured around this call. */

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { CommandError, isCheckout, repositoryRoot } from '@seatlog/local-stack';
 import type { Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../../engine/run-folder/attempt.ts';
-import { scriptSubject } from '../../engine/runner/script-subject.ts';
 import type { Level, Trial } from '../../engine/runner/subject.ts';
 
 export const benchLevel: Level = {
@@ -18,7 +17,7 @@ export const benchLevel: Level = {
   },
   notes: () => ['The figures are the numbers in the last line of the script, in its units.'],
   estimateSeconds: () => 60,
-  createSubject: (context) => scriptSubject(context, (settings) => createTrial(settings, context.signal)),
+  createSubject: (context) => ({ prepare: (settings) => createTrial(settings, context.signal) }),
 };
 
 function argumentsOf({ script }: Settings): readonly string[] {
@@ -33,7 +32,6 @@ function argumentsOf({ script }: Settings): readonly string[] {
 function createTrial(settings: Settings, signal: AbortSignal): Trial {
   let measurement: Measurement = emptyMeasurement;
   return {
-    pids: () => new Map(),
     async measure() {
       const startedAt = performance.now();
       const { stdout } = await promisify(execFile)(process.execPath, argumentsOf(settings), {

@@ -1,7 +1,6 @@
 /** The derived level: the services that write the derived topics, with and without their transactions. */
 import { buildApps, CommandError } from '@seatlog/local-stack';
 import { configsOf } from '../../engine/plan/settings.ts';
-import { scriptSubject } from '../../engine/runner/script-subject.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 
 export const derivedLevel: Level = {
@@ -23,11 +22,13 @@ export const derivedLevel: Level = {
   estimateSeconds: () => 20,
   createSubject(context) {
     let built: Promise<void> | undefined;
-    return scriptSubject(context, async (settings) => {
-      await (built ??= buildApps(context.signal, context.onProgress));
-      // Other commands of the lab do not need the HTTP client and NestJS.
-      const { DerivedTrial } = await import('./derived-trial.ts');
-      return DerivedTrial.start(context, settings);
-    });
+    return {
+      async prepare(settings) {
+        await (built ??= buildApps(context.signal, context.onProgress));
+        // Other commands of the lab do not need the HTTP client and NestJS.
+        const { DerivedTrial } = await import('./derived-trial.ts');
+        return DerivedTrial.start(context, settings);
+      },
+    };
   },
 };

@@ -2,7 +2,6 @@ import { type DrillFaultType, families, familiesOfOneNode, faultTypesOf } from '
 import { CommandError } from '@seatlog/local-stack';
 import { currentFaultName } from '../../deprecated.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
-import { scriptSubject } from '../../engine/runner/script-subject.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { Drill, type DrillSettings } from './drill.ts';
 
@@ -19,10 +18,8 @@ export const drillLevel: Level = {
     drillSettings(settings, 0);
     return settings;
   },
-  notes: () => [],
   estimateSeconds: ({ injections, seconds }) => SECONDS_PER_FAULT + (injections * SECONDS_PER_FAULT || seconds),
-  createSubject: (context) =>
-    scriptSubject(context, (settings, seed) => Drill.start(drillSettings(settings, seed), context)),
+  createSubject: (context) => ({ prepare: (settings, seed) => Drill.start(drillSettings(settings, seed), context) }),
 };
 
 export function drillSettings(settings: Settings, seed: number): DrillSettings {

@@ -3,7 +3,6 @@ import { CommandError } from '@seatlog/local-stack';
 import { type Experiment, experiments, isExperimentName, LabHarness, paceOf, textReporter } from './index.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement } from '../../engine/run-folder/attempt.ts';
-import { scriptSubject } from '../../engine/runner/script-subject.ts';
 import type { Level, SubjectContext, Trial } from '../../engine/runner/subject.ts';
 
 export const replayLevel: Level = {
@@ -17,9 +16,8 @@ export const replayLevel: Level = {
     experimentOf(settings);
     return settings;
   },
-  notes: () => [],
   estimateSeconds: ({ pace }) => 5 + 20 * pace,
-  createSubject: (context) => scriptSubject(context, (settings) => startReplay(settings, context)),
+  createSubject: (context) => ({ prepare: (settings) => startReplay(settings, context) }),
 };
 
 function experimentOf({ replay }: Settings): Experiment<unknown> {
@@ -43,7 +41,6 @@ async function startReplay(settings: Settings, { dataDirectory, signal, onProgre
   });
   let observed: unknown;
   return {
-    pids: () => new Map(),
     async measure() {
       observed = await experiment.run(harness, pace);
     },

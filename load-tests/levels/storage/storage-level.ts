@@ -1,7 +1,6 @@
 /** The storage level: what one broker spends on reading its logs, for consumers or at its start. */
 import { CommandError } from '@seatlog/local-stack';
 import { configsOf, defaultSettings } from '../../engine/plan/settings.ts';
-import { scriptSubject } from '../../engine/runner/script-subject.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { startFetchTrial } from './fetch-trial.ts';
 import { startRestartTrial } from './restart-trial.ts';
@@ -21,8 +20,7 @@ export const storageLevel: Level = {
   },
   notes: () => ['All files are in the page cache, so the disk is not measured.'],
   estimateSeconds: ({ task, seconds, commits }) => 3 + (task === 'fetch' ? seconds : 3 + commits / COMMITS_PER_SECOND),
-  createSubject: (context) =>
-    scriptSubject(context, (settings) =>
-      (settings.task === 'fetch' ? startFetchTrial : startRestartTrial)(settings, context),
-    ),
+  createSubject: (context) => ({
+    prepare: (settings) => (settings.task === 'fetch' ? startFetchTrial : startRestartTrial)(settings, context),
+  }),
 };
