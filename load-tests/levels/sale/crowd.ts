@@ -1,13 +1,11 @@
 /** Buyers who go through the waiting room. Each one stays until it has bought seats or the event is sold out. */
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { Place } from '@seatlog/contracts';
-import type { JournalEntry, ReservationOutcome } from '@seatlog/audit';
+import type { ReservationOutcome } from '@seatlog/audit';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import {
-  type BookingApi,
   type Card,
   interpretResponse,
-  type Order,
   outcomeOf,
   type QueueVisit,
   retryTransient,
@@ -17,7 +15,7 @@ import {
 } from '@seatlog/shop-client';
 import type { FreeSeats } from './free-seats.ts';
 import type { SeatRequest } from './seat-requests.ts';
-import type { Tally } from './tally.ts';
+import type { VisitOptions } from './shoppers.ts';
 
 /** Of this many buyers, one orders before its turn, one places two orders at once, and one reloads at the end. */
 const HABITS = 20;
@@ -26,16 +24,10 @@ const PATIENCE_MS = 300_000;
 const SEAT_MAP_INTERVAL_MS = 1000;
 export const PLACE_TARGET_MS = 1000;
 
-export interface CrowdOptions {
-  readonly api: BookingApi;
+export interface CrowdOptions extends VisitOptions {
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly eventId: string;
-  readonly buyerPrefix: string;
-  readonly onAccepted: (order: Order, tookMs: number) => void;
   readonly seats: FreeSeats;
-  readonly journal: JournalEntry[];
-  readonly tally: Tally;
   /** Buyers of the warm-up leave instead of waiting, because each of its steps should take a second. */
   readonly isPatient: boolean;
 }
@@ -79,8 +71,8 @@ export class Crowd {
   }
 
   /** The request only determines the number of seats and the first card. */
-  async visit(number: number, scheduledAt: number, request: SeatRequest): Promise<void> {
-    const buyer = await this.#arrive(number);
+  async visit(userId: string, number: number, scheduledAt: number, request: SeatRequest): Promise<void> {
+    const buyer = await this.#arrive(userId);
     const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
     if (end === 'error') this.#counts.errorPages += 1;
     if (end !== 'sold-out') return;
@@ -90,7 +82,7 @@ export class Crowd {
     if (scheduledAt < this.#soldOutAt) this.#soldOutSpreadMs = now - this.#soldOutAt;
   }
 
-  async #arrive(number: number): Promise<Buyer | null> {
+  async #arrive(userId: string): Promise<Buyer | null> {
     const { api, clock, timers, eventId, journal } = this.#options;
     const arrivedAt = clock.now();
     const pause = (ms: number) =>
@@ -98,7 +90,6 @@ export class Crowd {
     const { status, body } = await retryTransient(() => api.createSession(), pause);
     if (status !== 201) return null;
     const session = String(body['session']);
-    const userId = `${this.#options.buyerPrefix}-${number}`;
     const entry = { request: 'place', userId, eventId, sessionId: sessionIdOf(session), arrivedAt } as const;
     let visitedAt: number | undefined;
     const onPlace = ({ number, state, queue: { queueId } }: Place): void => {
@@ -163,7 +154,7 @@ export class Crowd {
   /** Returns null if no seat is free. */
   async #order(buyer: Buyer, count: number, card: Card): Promise<ReservationOutcome | null> {
     const { userId, session, pause } = buyer;
-    const { api, clock, eventId, seats, journal, tally } = this.#options;
+    const { api, clock, eventId, seats, journal, onOrder } = this.#options;
     const seatIds = seats.take(count);
     if (seatIds.length === 0) return null;
     this.#orders += 1;
@@ -179,8 +170,7 @@ export class Crowd {
     const result = interpretResponse(request, await retryTransient(send, pause), clock.monotonic());
     const outcome = outcomeOf(result);
     const tookMs = clock.monotonic() - sentAt;
-    if (result.type === 'accepted') this.#options.onAccepted(result.order, tookMs);
-    tally.responded(outcome, tookMs, tookMs);
+    onOrder(result, tookMs);
     if (outcome.type === 'accepted' && this.#admitted.has(buyer)) this.#orderMs.record(tookMs);
     if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);
     return outcome;

@@ -16,7 +16,7 @@ import { FreeSeats } from './free-seats.ts';
 import { parseMix } from './mix.ts';
 import { profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
-import { Shoppers } from './shoppers.ts';
+import { Shoppers, type VisitOptions } from './shoppers.ts';
 import { Tally, type TallyResult, type TallySecond } from './tally.ts';
 import type { SeatsOnSale } from './venue.ts';
 
@@ -174,7 +174,7 @@ export class Generator {
         lastStartAt = clock.now();
         if (shoppers) return shoppers.visit(this.#buyerName(phase, index));
         const request = requests[index] as SeatRequest;
-        if (crowd) return crowd.visit(this.#earlierBuyers + index, scheduledAt, request);
+        if (crowd) return crowd.visit(this.#buyerName(phase, index), this.#earlierBuyers + index, scheduledAt, request);
         return this.#visit(phase, arrival, request);
       },
     });
@@ -200,18 +200,22 @@ export class Generator {
     return `${this.#job.buyerPrefix ?? this.#job.venues[phase].event.eventId}-${this.#earlierBuyers + index}`;
   }
 
+  #visitOptions(phase: Phase): VisitOptions {
+    const onOrder: VisitOptions['onOrder'] = (result, tookMs) => {
+      this.#tally.responded(outcomeOf(result), tookMs, tookMs);
+      if (result.type === 'accepted') this.#accepted(phase, result.order, tookMs);
+    };
+    return { api: this.#api, eventId: this.#job.venues[phase].event.eventId, journal: this.journal, onOrder };
+  }
+
   /** Buyers of the warm-up do not think, because each of its steps should take a second. */
   #createShoppers(phase: Phase): Shoppers {
-    const { settings, venues, seed } = this.#job;
+    const { settings, seed } = this.#job;
     return new Shoppers({
-      api: this.#api,
-      eventId: venues[phase].event.eventId,
+      ...this.#visitOptions(phase),
       habits: { ...parseMix(settings.mix), thinkMs: phase === 'warm-up' ? 0 : settings.think },
       seed: seed + this.#earlierBuyers,
-      journal: this.journal,
-      tally: this.#tally,
       isCalledOff: () => this.#stoppedAt !== null || this.#hasSaleStalled(),
-      onAccepted: (order, tookMs) => this.#accepted(phase, order, tookMs),
     });
   }
 
@@ -222,19 +226,8 @@ export class Generator {
 
   #createCrowd(phase: Phase): Crowd | undefined {
     if (phase === 'warm-up' && this.#earlierSeconds < ORDERING_SHARE * this.#job.settings['warm-up']) return undefined;
-    const [api, venue] = [this.#api, this.#job.venues[phase]];
-    const { eventId } = venue.event;
-    return new Crowd({
-      ...this.#ports,
-      api,
-      eventId,
-      buyerPrefix: this.#job.buyerPrefix ?? eventId,
-      seats: (this.#freeSeats[phase] ??= new FreeSeats(api, venue)),
-      journal: this.journal,
-      tally: this.#tally,
-      isPatient: phase === 'measurement',
-      onAccepted: (order, tookMs) => this.#accepted(phase, order, tookMs),
-    });
+    const seats = (this.#freeSeats[phase] ??= new FreeSeats(this.#api, this.#job.venues[phase]));
+    return new Crowd({ ...this.#ports, ...this.#visitOptions(phase), seats, isPatient: phase === 'measurement' });
   }
 
   async #reportSeconds(seconds: number, isShopping: () => boolean): Promise<void> {
@@ -310,7 +303,8 @@ export class Generator {
       return tally.otherResponse('abandonedHolds', response.status === 200);
     }
     const userId = this.#buyerName(phase, index);
-    const request = { userId, idempotencyKey: userId, eventId, session, seatIds, card };
+    const purchase = { userId, idempotencyKey: userId, eventId };
+    const request = { ...purchase, session, seatIds, card };
     const sentAt = clock.monotonic();
     const response = await this.#api.reserveAndWait(request);
     const respondedAt = clock.monotonic();
@@ -319,22 +313,14 @@ export class Generator {
     tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
     tally.buyerEnded(response, isLate);
     const [at, sessionId] = [clock.now(), sessionIdOf(session)];
-    this.journal.push({ userId, idempotencyKey: userId, eventId, at, sessionId, request: 'reserve', seatIds, outcome });
+    this.journal.push({ ...purchase, at, sessionId, request: 'reserve', seatIds, outcome });
     if (result.type !== 'accepted') return;
     if (type !== 'cancel') return this.#accepted(phase, result.order, respondedAt - scheduledAt, sentAt - scheduledAt);
 
     const { orderId, token } = result.order;
     const accepted = (await this.#api.cancel(token)).status === 202;
     tally.otherResponse('cancellations', accepted);
-    this.journal.push({
-      userId,
-      idempotencyKey: userId,
-      eventId,
-      at: clock.now(),
-      request: 'cancel',
-      orderId,
-      accepted,
-    });
+    this.journal.push({ ...purchase, at: clock.now(), request: 'cancel', orderId, accepted });
     this.#accepted(phase, result.order, clock.monotonic() - scheduledAt, sentAt - scheduledAt, accepted);
   }
 }

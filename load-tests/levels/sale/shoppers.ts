@@ -5,31 +5,24 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JournalEntry } from '@seatlog/audit';
 import { SeededRandom } from '@seatlog/runtime/testing';
-import {
-  type BookingApi,
-  Buyer,
-  type Habits,
-  type Order,
-  outcomeOf,
-  SeatMap,
-  Visit,
-  wishOf,
-} from '@seatlog/shop-client';
-import type { Tally } from './tally.ts';
+import { type BookingApi, Buyer, type Habits, type PurchaseResult, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
 
 /** How long a buyer repeats a request that fails. */
 const PATIENCE_MS = 5000;
 
-export interface ShoppersOptions {
+/** What all buyers need who send more than a single request. */
+export interface VisitOptions {
   readonly api: BookingApi;
   readonly eventId: string;
+  readonly journal: JournalEntry[];
+  readonly onOrder: (result: PurchaseResult, tookMs: number) => void;
+}
+
+export interface ShoppersOptions extends VisitOptions {
   readonly habits: Habits;
   readonly seed: number;
-  readonly journal: JournalEntry[];
-  readonly tally: Tally;
   /** Once it returns true, buyers who wait give up, and those who think leave. */
   readonly isCalledOff: () => boolean;
-  readonly onAccepted: (order: Order, tookMs: number) => void;
 }
 
 export class Shoppers {
@@ -49,19 +42,8 @@ export class Shoppers {
   }
 
   async visit(userId: string): Promise<void> {
-    const { eventId, habits, tally, isCalledOff, onAccepted } = this.#options;
-    const visit = new Visit({
-      buyer: this.#buyer,
-      eventId,
-      userId,
-      wish: wishOf(habits, this.#random),
-      seatMap: this.#seatMap,
-      isCalledOff,
-      onOrder(result, tookMs) {
-        tally.responded(outcomeOf(result), tookMs, tookMs);
-        if (result.type === 'accepted') onAccepted(result.order, tookMs);
-      },
-    });
+    const wish = wishOf(this.#options.habits, this.#random);
+    const visit = new Visit({ ...this.#options, buyer: this.#buyer, seatMap: this.#seatMap, userId, wish });
     const end = await visit.run();
     if (visit.hasQueued) this.figures.queuedBuyers += 1;
     if (end.type === 'bought') return;

@@ -24,8 +24,13 @@ const PRICE = 4_500;
 /** Returns a venue with `seats` seats, plus one for the opening order. */
 export function createVenue(eventId: string, seats: number): Venue {
   const sections: SectionToSeed[] = [];
+  const all: string[] = [];
   const add = (rows: number, seatsPerRow: number): void => {
-    if (rows * seatsPerRow > 0) sections.push({ name: `S${sections.length + 1}`, rows, seatsPerRow, price: PRICE });
+    const section = `S${sections.length + 1}`;
+    if (rows * seatsPerRow > 0) sections.push({ name: section, rows, seatsPerRow, price: PRICE });
+    for (let row = 1; row <= rows; row += 1)
+      for (let number = 1; number <= seatsPerRow; number += 1)
+        all.push(formatSeatId({ eventId, section, row: String(row), number }));
   };
   add(1, 1);
   for (let remaining = seats; remaining > 0; remaining -= SEATS_PER_SECTION) {
@@ -34,21 +39,6 @@ export function createVenue(eventId: string, seats: number): Venue {
     add(1, inSection % SEATS_PER_ROW);
   }
   const startsAt = new Date('2999-05-18T19:30:00Z');
-  const [openingSeatId = '', ...seatIds] = sections.flatMap((section) => seatIdsOf(eventId, section));
-  return {
-    event: { eventId, name: 'Load test', startsAt, currency: 'EUR', sections },
-    openingSeatId,
-    seatIds,
-  };
-}
-
-function seatIdsOf(eventId: string, { name, rows, seatsPerRow }: SectionToSeed): readonly string[] {
-  return Array.from({ length: rows * seatsPerRow }, (_, index) =>
-    formatSeatId({
-      eventId,
-      section: name,
-      row: String(1 + Math.floor(index / seatsPerRow)),
-      number: 1 + (index % seatsPerRow),
-    }),
-  );
+  const [openingSeatId = '', ...seatIds] = all;
+  return { event: { eventId, name: 'Load test', startsAt, currency: 'EUR', sections }, openingSeatId, seatIds };
 }
