@@ -1,14 +1,11 @@
 /** The formats for other programs. */
 import { stringify } from 'csv-stringify/sync';
 import type { Attempt, Latency } from '../engine/run-folder/attempt.ts';
+import { jsonLines } from '../engine/run-folder/run-folder.ts';
 import { hasLatency } from '../engine/statistics/attempt-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { verdictNames } from '../engine/verdict.ts';
 import { simulatedIn } from './labels.ts';
-
-export function jsonLines(values: readonly unknown[]): string {
-  return values.map((value) => `${JSON.stringify(value)}\n`).join('');
-}
 
 /** One row per cell (RFC 4180). Unknown values are empty, never 0. Text never begins like a formula. */
 export function csvReport(summary: RunSummary): string {

@@ -1,7 +1,8 @@
 import type { Run } from '../engine/run-folder/attempt.ts';
+import { jsonLines } from '../engine/run-folder/run-folder.ts';
 import { type RunSummary, summarizeRun, type SummaryOptions } from '../engine/statistics/summarize-run.ts';
 import type { Comparison } from './compare-runs.ts';
-import { csvReport, jsonLines, ombReports } from './data-reports.ts';
+import { csvReport, ombReports } from './data-reports.ts';
 import { markdownReport } from './text-reports.ts';
 
 export const reportFormats = ['html', 'md', 'csv', 'jsonl', 'omb'] as const;

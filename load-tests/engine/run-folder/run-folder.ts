@@ -29,6 +29,9 @@ export const callerPath = (path: string): string => resolve(process.env['INIT_CW
 
 export const labDirectory = (): string => callerPath(process.env['SEATLOG_LAB_DIR'] || layoutDirectory('lab'));
 
+export const jsonLines = (values: readonly unknown[]): string =>
+  values.map((value) => `${JSON.stringify(value)}\n`).join('');
+
 export class RunFolder {
   readonly path: string;
   readonly id: string;
@@ -116,7 +119,7 @@ export class RunFolder {
     // The files of a newer run must not be rewritten.
     this.plan();
     const earlier = this.events();
-    this.write('events.jsonl', earlier.map((event) => `${JSON.stringify(event)}\n`).join(''));
+    this.write('events.jsonl', jsonLines(earlier));
     let seq = earlier.length;
     return (body) => {
       seq += 1;

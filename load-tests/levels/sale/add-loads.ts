@@ -3,6 +3,7 @@ import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import type { Counts, Latency } from '../../engine/run-folder/attempt.ts';
 import { addFailures } from './failures.ts';
 import type { LoadResult } from './generator.ts';
+import { byLatency } from './tally.ts';
 
 export function addNumbers<Name extends string>(all: readonly Readonly<Record<Name, number>>[]): Record<Name, number> {
   const total = new Map<string, number>();
@@ -26,8 +27,6 @@ export function addLatencies(all: readonly (Latency | undefined)[]): Latency {
 /** The loads follow each other. */
 export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
   const both = [first, second];
-  const latency = (name: 'fromSchedule' | 'fromSend' | 'ofRefusals' | 'generatorDelay' | 'startDelay'): Latency =>
-    addLatencies(both.map((load) => load[name]));
   return {
     ...second,
     beganAt: first.beganAt,
@@ -36,11 +35,7 @@ export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
     seconds: first.seconds + second.seconds,
     sellingMs: first.sellingMs + second.sellingMs,
     counts: addCounts(both.map(({ counts }) => counts)),
-    fromSchedule: latency('fromSchedule'),
-    fromSend: latency('fromSend'),
-    ofRefusals: latency('ofRefusals'),
-    generatorDelay: latency('generatorDelay'),
-    startDelay: latency('startDelay'),
+    ...byLatency((name) => addLatencies([first[name], second[name]])),
     generatorDelayP99Ms: Math.max(first.generatorDelayP99Ms, second.generatorDelayP99Ms),
     failures: addFailures([...first.failures, ...second.failures]),
     otherRequests: addNumbers(both.map(({ otherRequests }) => otherRequests)),

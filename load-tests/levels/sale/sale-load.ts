@@ -63,8 +63,6 @@ export interface Aftermath extends Pick<Checked, 'lostOrderIds' | 'unfinished'> 
   readonly peakCores: ReadonlyMap<string, number>;
 }
 
-export const INTERRUPTED = { verdict: {}, violations: [], isInterrupted: true } as const;
-
 export class SaleLoad implements AsyncDisposable {
   readonly generator = new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers'), GENERATOR_OPTIONS);
   readonly #context: SubjectContext;
@@ -122,11 +120,12 @@ export class SaleLoad implements AsyncDisposable {
     return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate));
   }
 
-  /** Returns null if the user interrupts the test before the check has ended. */
-  async unlessStopped<Result>(
+  /** If the user interrupts the test before the check has ended, returns only what has been measured. */
+  async checkUnlessStopped(
     load: LoadResult,
-    check: (signal: AbortSignal) => Promise<Result>,
-  ): Promise<Result | null> {
+    peakCores: Aftermath['peakCores'],
+    check: (signal: AbortSignal) => Promise<Measurement>,
+  ): Promise<Measurement> {
     const signal = this.#stopSignal;
     try {
       signal.throwIfAborted();
@@ -135,7 +134,10 @@ export class SaleLoad implements AsyncDisposable {
       if (!signal.aborted) throw error;
       const deadline = AbortSignal.timeout(STOP_SETTLE_MS);
       await settle(this.#decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);
-      return null;
+      // A fault may have stopped the database.
+      const decisions = await Promise.resolve(this.#decisions.read()).catch(() => new Map());
+      const measurement = this.summarize(load, { decisions, observedUntil: Date.now(), peakCores });
+      return { ...measurement, verdict: {}, violations: [], isInterrupted: true };
     }
   }
 

@@ -25,13 +25,13 @@ import { placeOpeningOrder } from './opening-order.ts';
 import { OrderWatcher } from './order-watcher.ts';
 import { profiles } from './profiles.ts';
 import { auditDetails, orderDetails, type SaleDetails } from './sale-details.ts';
-import { checkAccepted, hasKeptUp, INTERRUPTED, SaleLoad, settle } from './sale-load.ts';
+import { checkAccepted, type DecisionSource, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
 import { FIRST_WARM_UP, type SaleShop } from './sale-shops.ts';
 import { plannedBuyers, WARM_UP_SHARE } from './sale-stack.ts';
 import { saleFigures, saleVerdict } from './sale-verdict.ts';
 import { ShopObserver } from './shop-observer.ts';
+import { storedDecisions } from './stored-decisions.ts';
 import { WorkerCounters } from './worker-counters.ts';
-import { StoredDecisions } from './stored-decisions.ts';
 import type { Venue } from './venue.ts';
 
 const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = $1';
@@ -53,7 +53,7 @@ export class SaleTrial implements Trial {
   readonly #observer: ShopObserver;
   /** Follows a few orders through the API, to see what their buyers see. */
   readonly #samples: OrderWatcher;
-  readonly #decisions: StoredDecisions;
+  readonly #decisions: DecisionSource;
   readonly #load: SaleLoad;
   readonly #openingOrders = new Journal();
   #hasRehearsed = false;
@@ -75,7 +75,7 @@ export class SaleTrial implements Trial {
     const api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
     this.#samples = this.#resources.use(new OrderWatcher(api));
     this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, databaseUrl));
-    this.#decisions = new StoredDecisions(databaseUrl, eventId);
+    this.#decisions = storedDecisions(databaseUrl, eventId);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer));
   }
 
@@ -122,12 +122,8 @@ export class SaleTrial implements Trial {
   async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
     if (this.#measured === null) throw new Error('The sale has not been measured');
     const [load, fault] = this.#measured;
-    const audited = await this.#load.unlessStopped(load, (signal) => this.#audit(load, fault, peakCores, signal));
-    if (audited !== null) return audited;
-    // A fault may have stopped the database.
-    const decisions = await this.#decisions.read().catch(() => new Map());
-    const measurement = this.#load.summarize(load, { decisions, observedUntil: Date.now(), peakCores });
-    return { ...measurement, ...INTERRUPTED, shop: this.#shopSettings(false) };
+    const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, peakCores, signal);
+    return { shop: this.#shopSettings(false), ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -272,7 +268,7 @@ export class SaleTrial implements Trial {
     if (sharing === 'first') await this.#rehearse(FIRST_WARM_UP.rate, FIRST_WARM_UP.seconds);
     await this.#shop.applySettings();
     this.#faults.supervise();
-    if (sharing !== 'none') await this.#workers.resetWorkers();
+    if (sharing !== 'none') await this.#workers.readWorkers({ isStart: true });
   }
 }
 

@@ -15,30 +15,28 @@ const DECIDED_AT = `
   CASE WHEN status = 'CONFIRMED' AND current_setting('track_commit_timestamp')::boolean
     THEN coalesce(pg_xact_commit_timestamp(xmin), settled_at) ELSE settled_at END`;
 
-export class StoredDecisions implements DecisionSource {
-  readonly #databaseUrl: string;
-  readonly #eventId: string;
+export function storedDecisions(databaseUrl: string, eventId: string): DecisionSource {
+  return {
+    // Without the opening order.
+    async count(): Promise<number> {
+      const { rows } = await query(databaseUrl, `SELECT count(*)::int AS orders ${DECIDED}`, [eventId]);
+      return Number(rows[0]?.['orders']) - 1;
+    },
 
-  constructor(databaseUrl: string, eventId: string) {
-    this.#databaseUrl = databaseUrl;
-    this.#eventId = eventId;
-  }
-
-  /** Without the opening order. */
-  async count(): Promise<number> {
-    const { rows } = await query(this.#databaseUrl, `SELECT count(*)::int AS orders ${DECIDED}`, [this.#eventId]);
-    return Number(rows[0]?.['orders']) - 1;
-  }
-
-  async read(): Promise<Decisions> {
-    const ms = (time: string): string => `(extract(epoch FROM ${time}) * 1000)::float8`;
-    const text = `SELECT id, status, ${ms(DECIDED_AT)} AS at, ${ms('settled_at')} AS row ${DECIDED}`;
-    const { rows } = await query(this.#databaseUrl, text, [this.#eventId]);
-    return new Map(
-      rows.map(({ id, status, at, row }) => [
-        String(id),
-        { at: Number(at), isRejected: status === 'REJECTED', rowAt: status === 'CONFIRMED' ? Number(row) : undefined },
-      ]),
-    );
-  }
+    async read(): Promise<Decisions> {
+      const ms = (time: string): string => `(extract(epoch FROM ${time}) * 1000)::float8`;
+      const text = `SELECT id, status, ${ms(DECIDED_AT)} AS at, ${ms('settled_at')} AS row ${DECIDED}`;
+      const { rows } = await query(databaseUrl, text, [eventId]);
+      return new Map(
+        rows.map(({ id, status, at, row }) => [
+          String(id),
+          {
+            at: Number(at),
+            isRejected: status === 'REJECTED',
+            rowAt: status === 'CONFIRMED' ? Number(row) : undefined,
+          },
+        ]),
+      );
+    },
+  };
 }

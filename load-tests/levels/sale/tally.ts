@@ -9,16 +9,19 @@ const MAX_CODES = 40;
 
 export type TallySecond = Pick<SeriesPoint, 'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures'>;
 
-export interface TallyResult {
+/**
+ * `ofRefusals` counts from the scheduled time. It is separate, because refusals are fast and would improve the other
+ * latencies. `startDelay` lasts from the scheduled time to the request.
+ */
+const LATENCIES = ['fromSchedule', 'fromSend', 'ofRefusals', 'generatorDelay', 'startDelay'] as const;
+type Latencies<Value> = Readonly<Record<(typeof LATENCIES)[number], Value>>;
+
+export const byLatency = <Value>(valueOf: (name: keyof Latencies<Value>) => Value): Latencies<Value> =>
+  Object.fromEntries(LATENCIES.map((name) => [name, valueOf(name)])) as Latencies<Value>;
+
+export interface TallyResult extends Latencies<Latency> {
   readonly counts: Omit<Counts, 'delivered'>;
   readonly failures: readonly Failure[];
-  readonly fromSchedule: Latency;
-  readonly fromSend: Latency;
-  /** From the scheduled time. Separate, because refusals are fast and would improve the other latencies. */
-  readonly ofRefusals: Latency;
-  readonly generatorDelay: Latency;
-  /** From the scheduled time to the request. */
-  readonly startDelay: Latency;
   readonly generatorDelayP99Ms: number;
   readonly otherRequests: Tally['otherRequests'];
 }
@@ -38,12 +41,8 @@ export class Tally {
     soldOutBuyers: 0,
   };
   readonly #refused = new Map<string, number>();
-  readonly #fromSchedule = LatencyHistogram.empty();
-  readonly #fromSend = LatencyHistogram.empty();
-  readonly #ofRefusals = LatencyHistogram.empty();
+  readonly #latencies = byLatency(() => LatencyHistogram.empty());
   readonly #ofSecond = LatencyHistogram.empty();
-  readonly #delays = LatencyHistogram.empty();
-  readonly #startDelays = LatencyHistogram.empty();
   readonly #failures = new Map<string, { reason: string; count: number; explanation: string }>();
   #failuresOfSecond = new Map<string, number>();
   #previous = { offered: 0, acked: 0 };
@@ -62,24 +61,24 @@ export class Tally {
 
   due(delayMs: number): void {
     this.counts.offered += 1;
-    this.#delays.record(delayMs);
+    this.#latencies.generatorDelay.record(delayMs);
   }
 
   started(delayMs: number): void {
     this.counts.started += 1;
-    this.#startDelays.record(delayMs);
+    this.#latencies.startDelay.record(delayMs);
   }
 
   responded(outcome: ReservationOutcome, fromScheduleMs: number, fromSendMs: number): void {
     if (outcome.type === 'accepted') {
       this.counts.acked += 1;
-      this.#fromSchedule.record(fromScheduleMs);
+      this.#latencies.fromSchedule.record(fromScheduleMs);
       this.#ofSecond.record(fromScheduleMs);
-      this.#fromSend.record(fromSendMs);
+      this.#latencies.fromSend.record(fromSendMs);
     } else if (outcome.type === 'refused') {
       const code = this.#refused.has(outcome.code) || this.#refused.size < MAX_CODES ? outcome.code : 'others';
       this.#refused.set(code, (this.#refused.get(code) ?? 0) + 1);
-      this.#ofRefusals.record(fromScheduleMs);
+      this.#latencies.ofRefusals.record(fromScheduleMs);
     } else {
       this.counts.undecided += 1;
     }
@@ -118,12 +117,8 @@ export class Tally {
     return {
       counts: { ...this.counts, refused: Object.fromEntries(this.#refused) },
       failures: addFailures([...this.#failures.values()]),
-      fromSchedule: this.#fromSchedule.summary(),
-      fromSend: this.#fromSend.summary(),
-      ofRefusals: this.#ofRefusals.summary(),
-      generatorDelay: this.#delays.summary(),
-      startDelay: this.#startDelays.summary(),
-      generatorDelayP99Ms: this.#delays.percentile(99),
+      ...byLatency((name) => this.#latencies[name].summary()),
+      generatorDelayP99Ms: this.#latencies.generatorDelay.percentile(99),
       otherRequests: this.otherRequests,
     };
   }

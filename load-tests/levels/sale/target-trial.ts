@@ -9,7 +9,8 @@ import { BookingApi } from '@seatlog/shop-client';
 import type { Simulated } from '@seatlog/view-contracts';
 import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
-import type { Measurement } from '../../engine/run-folder/attempt.ts';
+import type { Measurement, ShopSettings } from '../../engine/run-folder/attempt.ts';
+import { jsonLines } from '../../engine/run-folder/run-folder.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
 import { causeSentences } from '../../engine/statistics/cause-sentences.ts';
 import { sum } from '../../engine/statistics/sum.ts';
@@ -18,17 +19,9 @@ import { addFailures, explain } from './failures.ts';
 import { type Stores, withFullAudit } from './full-audit.ts';
 import type { AcceptedOrder, LoadResult } from './generator.ts';
 import { OrderWatcher } from './order-watcher.ts';
-import {
-  CHECK_CONNECTIONS,
-  type CheckedOrder,
-  checkSeatMap,
-  decisionsOf,
-  outsideVerdict,
-  readOrders,
-} from './outside-check.ts';
+import { CHECK_CONNECTIONS, checkSeatMap, decisionsOf, outsideVerdict, readOrders } from './outside-check.ts';
 import { profiles } from './profiles.ts';
-import { checkAccepted, hasKeptUp, INTERRUPTED, SaleLoad, settle } from './sale-load.ts';
-import type { Checked } from './sale-verdict.ts';
+import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
 import { ShopObserver } from './shop-observer.ts';
 import type { TallySecond } from './tally.ts';
 import { openTestEvent } from './target-event.ts';
@@ -50,19 +43,10 @@ export interface ShopAccess {
   readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
 }
 
-const lines = (values: readonly object[]): string => values.map((value) => `${JSON.stringify(value)}\n`).join('');
-
 interface Round {
   readonly seed: number;
   /** From 1. */
   readonly repeat: number;
-}
-
-interface CheckedSale {
-  readonly orders: readonly CheckedOrder[];
-  readonly observedUntil: number;
-  readonly seatMapViolations: readonly string[];
-  readonly checked: Checked;
 }
 
 export class TargetTrial implements Trial {
@@ -104,24 +88,16 @@ export class TargetTrial implements Trial {
     let decided = 0;
     this.#load.generator.onEvent = (event) => {
       if (event.type === 'orders') {
-        for (const order of event.orders) {
-          this.#orders.push(order);
-          watcher.add(order);
-        }
-        appendFileSync(this.#file(ORDERS_FILE), lines(event.orders), { mode: 0o600 });
+        this.#orders.push(...event.orders);
+        for (const order of event.orders) watcher.add(order);
+        appendFileSync(this.#file(ORDERS_FILE), jsonLines(event.orders), { mode: 0o600 });
       } else if (event.type === 'second') {
         const delivered = watcher.decisions.size - decided;
         decided += delivered;
         seconds.push(event.point);
         const verdict = this.#access.simulated && this.#judge(seconds.slice(-LIVE_SECONDS));
-        listener.onSecond({
-          ...event.point,
-          delivered,
-          backlog: watcher.backlog,
-          lag: this.#observer.lag,
-          isr: null,
-          verdict,
-        });
+        const [{ backlog }, { lag }] = [watcher, this.#observer];
+        listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
       }
     };
     this.#result = await this.#load.measure(rate);
@@ -131,19 +107,36 @@ export class TargetTrial implements Trial {
     const result = this.#result;
     if (result === null) throw new Error('The sale has not been measured');
     const { acks, partitions } = this.#observer;
-    const simulated = this.#access.simulated?.();
-    const found = await this.#load.unlessStopped(result, (signal) => this.#check(signal));
-    if (found === null) {
-      await this.#writeFiles(this.#orders);
-      const observed = { decisions: this.#watcher.decisions, observedUntil: Date.now(), peakCores };
-      return {
-        ...this.#load.summarize(result, observed),
-        ...INTERRUPTED,
-        shop: { acks, partitions, acksOfLost: [], simulated },
-      };
-    }
-    const { orders, observedUntil, seatMapViolations } = found;
-    const { lostOrderIds, ...checked } = found.checked;
+    const shop = { acks, partitions, acksOfLost: [], simulated: this.#access.simulated?.() };
+    const check = (signal: AbortSignal): Promise<Measurement> => this.#check(result, shop, peakCores, signal);
+    const measurement = await this.#load.checkUnlessStopped(result, peakCores, check);
+    if (measurement.isInterrupted) await this.#writeFiles(this.#orders);
+    return { shop, ...measurement };
+  }
+
+  async #check(
+    result: LoadResult,
+    shop: ShopSettings,
+    peakCores: ReadonlyMap<string, number>,
+    signal: AbortSignal,
+  ): Promise<Measurement> {
+    const [{ onProgress }, { settleMs, event = '' }, { stores }] = [this.#context, this.#plan, this.#access];
+    const watcher = this.#watcher;
+    onProgress(`checking ${this.#orders.length} orders`);
+    // A search has waited after each step.
+    if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
+    watcher[Symbol.dispose]();
+    const options = { api: this.#api, settleMs, signal };
+    const watched = this.#orders.map((order) => ({ ...order, decidedAt: watcher.decisions.get(order.orderId)?.at }));
+    const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
+    const observedUntil = Date.now();
+    const journal = await this.#writeFiles(orders);
+    const ofOrders = outsideVerdict(orders);
+    const seatMapViolations = await checkSeatMap(event, orders, options);
+    const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
+    if (stores !== undefined) onProgress('auditing the stores');
+    const sale = { journal, settings: this.#settings, settleMs, signal };
+    const { lostOrderIds, ...checked } = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
     const observed = { decisions: decisionsOf(orders), observedUntil, peakCores };
     const load = this.#load.summarize(result, { ...observed, lostOrderIds, unfinished: checked.unfinished });
     const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
@@ -152,7 +145,7 @@ export class TargetTrial implements Trial {
     return {
       ...load,
       ...checked,
-      shop: { acks, partitions, acksOfLost, simulated },
+      shop: { ...shop, acksOfLost },
       counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
       figures: { ...load.figures, seatsSold, lateRejections: count('REJECTED') },
       violations: [...checkAccepted(load), ...checked.violations],
@@ -197,27 +190,6 @@ export class TargetTrial implements Trial {
     return { stages, isBehind, text: causeSentences(bottleneck, isBehind || failures.length > 0) };
   }
 
-  async #check(signal: AbortSignal): Promise<CheckedSale> {
-    const [{ onProgress }, { settleMs, event = '' }, { stores }] = [this.#context, this.#plan, this.#access];
-    const watcher = this.#watcher;
-    onProgress(`checking ${this.#orders.length} orders`);
-    // A search has waited after each step.
-    if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
-    watcher[Symbol.dispose]();
-    const options = { api: this.#api, settleMs, signal };
-    const watched = this.#orders.map((order) => ({ ...order, decidedAt: watcher.decisions.get(order.orderId)?.at }));
-    const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
-    const observedUntil = Date.now();
-    const journal = await this.#writeFiles(orders);
-    const ofOrders = outsideVerdict(orders);
-    const seatMapViolations = await checkSeatMap(event, orders, options);
-    const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
-    if (stores !== undefined) onProgress('auditing the stores');
-    const sale = { journal, settings: this.#settings, settleMs, signal };
-    const checked = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
-    return { orders, observedUntil, seatMapViolations, checked };
-  }
-
   async open(): Promise<void> {
     const { seed, repeat } = this.#round;
     const { event: eventId, shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
@@ -246,7 +218,7 @@ export class TargetTrial implements Trial {
   }
 
   async #writeFiles(orders: readonly AcceptedOrder[]): Promise<readonly JournalEntry[]> {
-    writeFileSync(this.#file(ORDERS_FILE), lines(orders));
+    writeFileSync(this.#file(ORDERS_FILE), jsonLines(orders));
     const journal = new Journal(this.#file(JOURNAL_FILE));
     for (const entry of await this.#load.generator.call('journal')) journal.write(entry);
     await journal.close();

@@ -11,33 +11,23 @@ const isWorker = (name: string): boolean => name.startsWith('reservation-worker'
 export class WorkerCounters {
   readonly #stack: Stack;
   /** By process id, because the counters of a restarted worker start at 0. */
-  readonly #workers = new Map<number, { name: string; events: number; duplicates: number }>();
-  /** Events that the workers had decided before this sale, by process id. */
-  #earlierEvents = new Map<number, number>();
+  readonly #workers = new Map<number, { name: string; earlier: number; events: number; duplicates: number }>();
 
   constructor(stack: Stack) {
     this.#stack = stack;
   }
 
-  /** Call it before a worker is killed, and at the end. */
-  async readWorkers(): Promise<void> {
+  /** Call it before a worker is killed, and at the end. `isStart` leaves out what the workers have done so far. */
+  async readWorkers({ isStart = false } = {}): Promise<void> {
     const { processes, endpoints } = this.#stack;
     for (const { name, pid } of processes.values().filter((process) => isWorker(process.name))) {
       const metrics = await fetchMetrics(endpoints.apps[name] ?? '', WORKER_TIMEOUT_MS);
       if (metrics === '') continue;
       const duplicates = metricValue(metrics, DECISIONS, 'kind="duplicate"') ?? 0;
-      this.#workers.set(pid, {
-        name,
-        events: (metricValue(metrics, DECISIONS) ?? 0) - (this.#earlierEvents.get(pid) ?? 0),
-        duplicates,
-      });
+      const events = metricValue(metrics, DECISIONS) ?? 0;
+      const earlier = isStart ? events : (this.#workers.get(pid)?.earlier ?? 0);
+      this.#workers.set(pid, { name, earlier, events: events - earlier, duplicates });
     }
-  }
-
-  /** Leaves out what the workers have done so far. */
-  async resetWorkers(): Promise<void> {
-    await this.readWorkers();
-    this.#earlierEvents = new Map([...this.#workers].map(([pid, { events }]) => [pid, events]));
   }
 
   workerFigures(): Record<string, number> {
