@@ -2,9 +2,9 @@
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
-import type { ApiSwitches } from '@seatlog/contracts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
+import { setSwitches } from './api-switches.ts';
 import { readVenue } from './file-venue.ts';
 import { createVenues, seatsFor, startSaleStack, type Venues, WARM_UP_SHARE } from './sale-stack.ts';
 import { sharesShop } from './shop-sharing.ts';
@@ -69,7 +69,7 @@ export class SaleShops implements AsyncDisposable {
       await this.#waitForWorkers(stack, settings.workers);
       stack.simulate({ replicaDistanceMs: settings['replica-distance'] });
       const { acks, partitions } = settings;
-      await setSwitches(stack, { acks, partitions, key: settings.key === 'event' ? 'event' : 'seat' });
+      await setSwitches(stack.endpoints, { acks, partitions, key: settings.key === 'event' ? 'event' : 'seat' });
     };
     // The work begins with the measurement.
     stack.simulate({ workPerSeatMs: 0 });
@@ -120,15 +120,4 @@ export class SaleShops implements AsyncDisposable {
     };
     await until('all workers have their partitions', haveJoined, { signal: this.#context.signal });
   }
-}
-
-async function setSwitches({ endpoints }: Stack, switches: ApiSwitches): Promise<void> {
-  const headers = { authorization: `Bearer ${endpoints.operatorSecret}`, 'content-type': 'application/json' };
-  const response = await fetch(`${endpoints.bookingApiUrl}/lab/switches`, {
-    method: 'PATCH',
-    headers,
-    body: JSON.stringify(switches),
-  });
-  const text = await response.text();
-  if (!response.ok) throw new Error(`The booking API refused the settings of the cell: ${text}`);
 }

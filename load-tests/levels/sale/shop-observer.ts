@@ -1,9 +1,11 @@
 /** Samples what a shop reveals about itself, to explain a backlog or a loss. Whatever does not respond is left out. */
 import { cpus } from 'node:os';
 import { systemSleep } from '@seatlog/runtime';
+import type { Acks } from '@seatlog/view-contracts';
 import pg from 'pg';
 import { sum } from '../../engine/statistics/sum.ts';
 import { fetchMetrics, metricValue } from '../checks/metrics.ts';
+import { AcksHistory } from './api-switches.ts';
 import type { ShopSigns } from './causes/measured-sale.ts';
 import type { OrderTimes } from './confirmations.ts';
 
@@ -15,12 +17,8 @@ const WORKERS_IN_TRANSACTION = `
   SELECT count(*)::int FROM pg_stat_activity
   WHERE datname = current_database() AND application_name = 'reservation-worker' AND xact_start IS NOT NULL`;
 
-/** By the value of `booking_producer_acks`, the weakest first. */
-const ACKS = new Map([
-  [0, '0'],
-  [1, '1'],
-  [-1, 'all'],
-]);
+/** By the value of `booking_producer_acks`. */
+const ACKS: Readonly<Record<number, Acks>> = { 0: '0', 1: '1', [-1]: 'all' };
 
 type Sample = ReturnType<typeof sampleOf>;
 
@@ -76,13 +74,10 @@ export class ShopObserver implements AsyncDisposable {
 
   /** If acks changed around the time of an order, the weaker value counts, because only that can explain a loss. */
   acksOf(orders: readonly OrderTimes[]): string[] {
-    const known = this.#samples.filter(({ acks }) => acks !== undefined);
-    const used = orders.flatMap(({ orderedAt, acceptedAt }) => {
-      const first = known.findLastIndex(({ at }) => at < orderedAt);
-      const after = known.findIndex(({ at }) => at > acceptedAt);
-      const around = known.slice(Math.max(0, first), after < 0 ? undefined : after + 1);
-      return ACKS.values().find((value) => around.some(({ acks }) => acks === value)) ?? [];
-    });
+    const known = this.#samples.flatMap(({ at, acks }) => (acks === undefined ? [] : { at, acks }));
+    const history = new AcksHistory();
+    for (const [index, { at, acks }] of known.entries()) history.record(acks, known[index - 1]?.at ?? at, at);
+    const used = orders.flatMap(({ orderedAt, acceptedAt }) => history.between(orderedAt, acceptedAt)[0] ?? []);
     return [...new Set(used)];
   }
 
@@ -138,7 +133,7 @@ function sampleOf(at: number, metrics: string) {
     at,
     partitions,
     owners: owners.length === 0 || owners.includes(-1) ? undefined : owners,
-    acks: ACKS.get(read('booking_producer_acks') ?? NaN),
+    acks: ACKS[read('booking_producer_acks') ?? NaN],
     lag: read('booking_backlog_records'),
     replicas: read('booking_replicas'),
     workers: read('booking_workers'),

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type BookingDatabase, OrderRepository, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
 import type {
@@ -79,23 +80,15 @@ export class ControlRoom implements AsyncDisposable {
     this.#group = new WorkerGroupReader(admin, sale.workers.all);
     this.#replicas = new ReplicaReader(sale.stack.endpoints.brokerHttpUrls, sale.brokers);
     const isSelling = (): boolean => this.#spike?.status.state === 'selling';
-    const whileWatched = (action: () => Promise<void>) => async () => {
-      if (performance.now() - this.#readAt < WATCHED_MS) await action();
-    };
+    const isWatched = (): boolean => performance.now() - this.#readAt < WATCHED_MS;
     const absentBrokers = () => sale.brokers.flatMap(({ status }) => (status.state === 'running' ? [] : [status.name]));
     void this.#repeat(INTERVAL_MS / 2, () => record.checkTickets(isSelling()));
     void this.#repeat(INTERVAL_MS, () => record.checkLosses(isSelling(), absentBrokers()));
     void this.#repeat(INTERVAL_MS, () => record.losses.readPayments(true));
     void this.#repeat(PAYMENT_INTERVAL_MS, () => record.losses.readPayments(false));
-    void this.#repeat(
-      INTERVAL_MS / 2,
-      whileWatched(() => this.#group.refresh()),
-    );
-    void this.#repeat(
-      INTERVAL_MS,
-      whileWatched(() => this.#readSettings()),
-    );
-    void this.#repeat(INTERVAL_MS / 2, async () => (this.#showsReplicas ? this.#replicas.refresh() : undefined));
+    void this.#repeat(INTERVAL_MS / 2, async () => isWatched() && this.#group.refresh());
+    void this.#repeat(INTERVAL_MS, async () => isWatched() && this.#readSettings());
+    void this.#repeat(INTERVAL_MS / 2, async () => this.#showsReplicas && this.#replicas.refresh());
     void Promise.allSettled([this.#readSettings(), closeExperimentSales(this.#database)]);
   }
 
@@ -270,8 +263,7 @@ export class ControlRoom implements AsyncDisposable {
     this.#spike = null;
     this.#record.forgetLosses();
     this.#record.clearChart();
-    const cancelled = `${orderIds.length} ${orderIds.length === 1 ? 'order' : 'orders'} cancelled`;
-    this.#record.mark('reset', `${name} reset: ${cancelled}`);
+    this.#record.mark('reset', `${name} reset: ${plural(orderIds.length, 'order')} cancelled`);
   }
 
   /** Returns its name. */
@@ -290,7 +282,7 @@ export class ControlRoom implements AsyncDisposable {
   }
 
   /** Failures are expected, because the visitor kills the services. The next round tries again. */
-  async #repeat(intervalMs: number, action: () => Promise<void>): Promise<void> {
+  async #repeat(intervalMs: number, action: () => Promise<unknown>): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted) {
       await action().catch(() => undefined);

@@ -1,10 +1,10 @@
 /** Faults of the broker that leads the most partitions of the orders (L12). */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reservationEvents } from '@seatlog/booking';
 import type { Admin, PartitionDescription } from '@seatlog/kafka-client';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import type { ControlMark, StagedSale } from '@seatlog/contracts';
 import { askToRun, type StagedProcess } from '../staged-process.ts';
+import { describePartitions } from './order-log.ts';
 
 /** Both are below the session timeout, after which the followers would leave the ISR and could not take over. */
 const HOLD_MS = 3500;
@@ -70,7 +70,7 @@ export class LeaderFaults {
   async #begin(fault: Fault, used: number): Promise<StagedProcess> {
     if (this.#brokers.length < 3) throw new ControlError(409, 'This needs the three brokers of `seatlog demo`.');
     const isRunning = this.#brokers.every(({ status }) => status.state === 'running');
-    const partitions = isRunning && this.step === null ? await this.#partitions() : [];
+    const partitions = isRunning && this.step === null ? await describePartitions(this.#admin) : [];
     const leads = (broker: StagedProcess): number =>
       partitions.filter((one) => one.partition < used && isLedBy(one, broker)).length;
     const [leader] = this.#brokers.toSorted((one, other) => leads(other) - leads(one));
@@ -127,11 +127,7 @@ export class LeaderFaults {
   async #waitFor(timeoutMs: number, holds: (partitions: readonly PartitionDescription[]) => boolean): Promise<void> {
     const deadline = performance.now() + timeoutMs;
     do await sleep(POLL_MS, undefined, { ref: false });
-    while (performance.now() < deadline && !(await this.#partitions().then(holds, () => false)));
-  }
-
-  async #partitions(): Promise<readonly PartitionDescription[]> {
-    return (await this.#admin.describeTopics([reservationEvents.name], { timeoutMs: 3000 }))[0]?.partitions ?? [];
+    while (performance.now() < deadline && !(await describePartitions(this.#admin).then(holds, () => false)));
   }
 }
 

@@ -1,9 +1,9 @@
 /** Reads the topic of the orders as the workers' group sees it. */
 import { decodeOrNull, reservationEvents } from '@seatlog/booking';
-import type { Admin, KafkaClient } from '@seatlog/kafka-client';
+import type { Admin, KafkaClient, PartitionDescription } from '@seatlog/kafka-client';
 
 export const WORKER_GROUP = 'db-writer';
-export const REQUEST_OPTIONS = { timeoutMs: 3000 } as const;
+export const REQUEST_OPTIONS = { timeoutMs: 3000 };
 const READ_TIMEOUT_MS = 10_000;
 const topic = reservationEvents.name;
 
@@ -22,8 +22,15 @@ export interface UnreadLog {
   readonly inSync: readonly number[];
 }
 
+export async function describePartitions(
+  admin: Admin,
+  options = REQUEST_OPTIONS,
+): Promise<readonly PartitionDescription[]> {
+  return (await admin.describeTopics([topic], options))[0]?.partitions ?? [];
+}
+
 export async function readUnread(admin: Admin): Promise<UnreadLog> {
-  const described = (await admin.describeTopics([topic], REQUEST_OPTIONS))[0]?.partitions ?? [];
+  const described = await describePartitions(admin);
   const partitions = described.map((_, partition) => ({ topic, partition }));
   const [ends, committed] = await Promise.all([
     admin.listOffsets(partitions, 'latest', REQUEST_OPTIONS),

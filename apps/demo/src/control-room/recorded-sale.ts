@@ -4,7 +4,7 @@ import type { KafkaClient } from '@seatlog/kafka-client';
 import { explain } from '@seatlog/load-tests/levels/sale/failures';
 import type { PaymentGateway } from '@seatlog/payments';
 import type { ControlMark, EventLosses, LostOrder, SpikeSecond, StagedSale } from '@seatlog/contracts';
-import { AcksHistory } from './acks-history.ts';
+import { AcksHistory } from '@seatlog/load-tests/levels/sale/api-switches';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
 import { LostOrders } from './lost-orders.ts';
 import { readOrderIds, readUnread } from './order-log.ts';

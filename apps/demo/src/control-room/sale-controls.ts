@@ -5,17 +5,19 @@
  */
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin } from '@seatlog/kafka-client';
+import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
+import { AcksHistory, setSwitches } from '@seatlog/load-tests/levels/sale/api-switches';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import { LocalStackError } from '@seatlog/local-stack';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import type { Simulated } from '@seatlog/view-contracts';
 import type { ApiSwitches, SaleSettings } from '@seatlog/contracts';
 import type { StagedProcess, StagedShop } from '../staged-process.ts';
-import { AcksHistory } from './acks-history.ts';
+import { describePartitions } from './order-log.ts';
 
 const TOPIC = { type: 'topic', name: reservationEvents.name } as const;
 const MIN_ISR = 'min.insync.replicas';
-const TIMEOUT_MS = 5000;
+const OPTIONS = { timeoutMs: 5000 } as const;
 
 export interface Workers {
   readonly all: () => readonly StagedProcess[];
@@ -39,11 +41,14 @@ export class SaleControls {
 
   /** Leaves out the settings of services that do not respond. */
   async read(): Promise<SaleSettings> {
-    const [switches, topic] = [this.setSwitches({}), readTopic(this.#admin)];
+    const switches = this.setSwitches({});
+    const configs = this.#admin.describeConfigs([{ ...TOPIC, names: [MIN_ISR] }], OPTIONS);
     const parts = await Promise.allSettled([
       switches.then(({ acks, key }) => ({ acks, key })),
-      topic.then(({ minIsr }) => ({ minIsr })),
-      Promise.all([switches, topic]).then(([used, all]) => ({ partitions: used.partitions ?? all.partitions })),
+      configs.then(([topic]) => ({ minIsr: Number(topic?.entries[0]?.value) })),
+      switches.then(async (used) => ({
+        partitions: used.partitions ?? (await describePartitions(this.#admin, OPTIONS)).length,
+      })),
       this.#readProvider(),
     ]);
     const running = this.#workers.all().filter(({ status }) => !['down', 'stopping'].includes(status.state));
@@ -56,64 +61,55 @@ export class SaleControls {
 
   /** Calls `mark` with a few words after each change. */
   async change(settings: SaleSettings, mark: (text: string) => void): Promise<void> {
-    const { acks, minIsr, partitions, workers, providerLatencyMs: latencyMs, providerLimit: rateLimit } = settings;
-    const { key, workPerSeatMs, replicaDistanceMs } = settings;
-    const provider = this.#stack.endpoints.paymentSimulatorUrl ?? '';
-    const changes: readonly (readonly [unknown, string, () => unknown])[] = [
-      [acks, `acks=${acks}`, () => this.setSwitches({ acks })],
-      [minIsr, `min ISR ${minIsr}`, () => changeTopic(this.#admin, { minIsr })],
-      [key, `Key: ${key}`, () => this.setSwitches({ key })],
-      [
-        partitions,
-        partitions === 1 ? '1 partition' : `${partitions} partitions`,
-        () => this.#usePartitions(partitions ?? 1),
-      ],
-      [
-        workPerSeatMs,
-        workPerSeatMs === 0 ? 'No work per seat' : `${workPerSeatMs} ms per seat (simulated)`,
-        () => this.#simulate({ workPerSeatMs: workPerSeatMs ?? 0 }),
-      ],
-      [
-        replicaDistanceMs,
-        replicaDistanceMs === 0 ? 'No replica distance' : `${replicaDistanceMs} ms between brokers (simulated)`,
-        () => this.#simulate({ replicaDistanceMs: replicaDistanceMs ?? 0 }),
-      ],
-      [workers, workers === 1 ? '1 worker' : `${workers} workers`, () => this.#scale(workers ?? 1)],
-      [
-        latencyMs,
-        `Provider latency ${latencyMs} ms`,
-        () => configureSimulator(provider, { latencyMs: latencyMs ?? 0 }),
-      ],
-      [
-        rateLimit,
-        rateLimit === 0 ? 'No provider limit' : `Provider limit ${rateLimit} per second`,
-        () => configureSimulator(provider, { rateLimit: rateLimit ?? 0 }),
-      ],
-    ];
-    for (const [value, text, apply] of changes) {
-      if (value === undefined) continue;
-      await apply();
+    const apply = async <Value>(
+      value: Value | undefined,
+      change: (value: Value) => unknown,
+      text: string,
+    ): Promise<void> => {
+      if (value === undefined) return;
+      await change(value);
       mark(text);
-    }
+    };
+    const { acks, minIsr, key, partitions, workers, providerLatencyMs: latency, providerLimit: limit } = settings;
+    const { workPerSeatMs: work, replicaDistanceMs: distance } = settings;
+    const provider = this.#stack.endpoints.paymentSimulatorUrl ?? '';
+    const workText = work === 0 ? 'No work per seat' : `${work} ms per seat (simulated)`;
+    const distanceText = distance === 0 ? 'No replica distance' : `${distance} ms between brokers (simulated)`;
+    const limitText = limit === 0 ? 'No provider limit' : `Provider limit ${limit} per second`;
+    await apply(acks, () => this.setSwitches({ acks }), `acks=${acks}`);
+    await apply(minIsr, (count) => this.#setMinIsr(count), `min ISR ${minIsr}`);
+    await apply(key, () => this.setSwitches({ key }), `Key: ${key}`);
+    await apply(partitions, (count) => this.#usePartitions(count), plural(partitions ?? 0, 'partition'));
+    await apply(work, (workPerSeatMs) => this.#simulate({ workPerSeatMs }), workText);
+    await apply(distance, (replicaDistanceMs) => this.#simulate({ replicaDistanceMs }), distanceText);
+    await apply(workers, (count) => this.#scale(count), plural(workers ?? 0, 'worker'));
+    await apply(latency, (latencyMs) => configureSimulator(provider, { latencyMs }), `Provider latency ${latency} ms`);
+    await apply(limit, (rateLimit) => configureSimulator(provider, { rateLimit }), limitText);
   }
 
   /** Returns all switches of the booking API. */
   async setSwitches(switches: ApiSwitches): Promise<ApiSwitches> {
-    const { bookingApiUrl, operatorSecret } = this.#stack.endpoints;
-    const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const request = { method: 'PATCH', body: JSON.stringify(switches), headers, signal };
     const sentAt = Date.now();
-    const response = await fetch(`${bookingApiUrl}/lab/switches`, request).catch(() => null);
-    if (response?.ok !== true) throw new ControlError(503, 'The booking API does not respond.');
-    const current = (await response.json()) as ApiSwitches;
+    const current = await setSwitches(this.#stack.endpoints, switches, AbortSignal.timeout(OPTIONS.timeoutMs)).catch(
+      () => {
+        throw new ControlError(503, 'The booking API does not respond.');
+      },
+    );
     if (current.acks !== undefined) this.#acks.record(current.acks, sentAt, Date.now());
     return current;
   }
 
+  /** Like new partitions, it is stored with the topic, so it outlasts the demo. */
+  async #setMinIsr(minIsr: number): Promise<void> {
+    const replicas = (await describePartitions(this.#admin, OPTIONS))[0]?.replicas.length ?? 1;
+    if (minIsr > replicas)
+      throw new ControlError(409, `Min ISR cannot be higher than the number of replicas, which is ${replicas}.`);
+    await this.#admin.alterConfigs([{ resource: TOPIC, set: { [MIN_ISR]: `${minIsr}` } }], OPTIONS);
+  }
+
   async #usePartitions(partitions: number): Promise<void> {
-    const existing = (await readTopic(this.#admin)).partitions;
-    await changeTopic(this.#admin, { partitions });
+    const existing = (await describePartitions(this.#admin, OPTIONS)).length;
+    if (partitions > existing) await this.#admin.createPartitions({ [TOPIC.name]: partitions }, OPTIONS);
     await this.setSwitches({ partitions: partitions < existing ? partitions : null });
   }
 
@@ -142,23 +138,4 @@ export class SaleControls {
       ...Array.from({ length: count - workers.length }, this.#workers.add),
     ]).finally(() => (this.#scalingTo = null));
   }
-}
-
-async function readTopic(admin: Admin): Promise<{ partitions: number; minIsr: number }> {
-  const options = { timeoutMs: TIMEOUT_MS };
-  const [topic] = await admin.describeTopics([TOPIC.name], options);
-  const [configs] = await admin.describeConfigs([{ ...TOPIC, names: [MIN_ISR] }], options);
-  return { partitions: topic?.partitions.length ?? 0, minIsr: Number(configs?.entries[0]?.value) };
-}
-
-/** Both settings are stored with the topic, so they outlast the demo. */
-async function changeTopic(admin: Admin, { minIsr, partitions }: SaleSettings): Promise<void> {
-  const options = { timeoutMs: TIMEOUT_MS };
-  const existing = (await admin.describeTopics([TOPIC.name], options))[0]?.partitions ?? [];
-  const replicas = existing[0]?.replicas.length ?? 1;
-  if (minIsr !== undefined && minIsr > replicas)
-    throw new ControlError(409, `Min ISR cannot be higher than the number of replicas, which is ${replicas}.`);
-  if (minIsr !== undefined) await admin.alterConfigs([{ resource: TOPIC, set: { [MIN_ISR]: `${minIsr}` } }], options);
-  if (partitions !== undefined && partitions > existing.length)
-    await admin.createPartitions({ [TOPIC.name]: partitions }, options);
 }

@@ -1,3 +1,6 @@
+/** Changes the settings of a running booking API, and remembers its acks. */
+import type { ApiSwitches } from '@seatlog/contracts';
+import type { StackEndpoints } from '@seatlog/ticketing-stack';
 import type { Acks } from '@seatlog/view-contracts';
 
 const WEAKEST_FIRST: readonly Acks[] = ['0', '1', 'all'];
@@ -24,4 +27,17 @@ export class AcksHistory {
     );
     return WEAKEST_FIRST.filter((acks) => applied.some((one) => one.acks === acks));
   }
+}
+
+/** Returns all switches. */
+export async function setSwitches(
+  { bookingApiUrl, operatorSecret }: Pick<StackEndpoints, 'bookingApiUrl' | 'operatorSecret'>,
+  switches: ApiSwitches,
+  signal: AbortSignal | null = null,
+): Promise<ApiSwitches> {
+  const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
+  const request = { method: 'PATCH', body: JSON.stringify(switches), headers, signal };
+  const response = await fetch(`${bookingApiUrl}/lab/switches`, request);
+  if (!response.ok) throw new Error(`The booking API refused the settings: ${await response.text()}`);
+  return (await response.json()) as ApiSwitches;
 }
