@@ -1,6 +1,5 @@
 /** Compares the cells of two runs that have the same settings. Pure. */
 import { CommandError } from '@seatlog/local-stack';
-import type { Settings } from '../engine/plan/settings.ts';
 import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
 import { isLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
@@ -26,7 +25,7 @@ export function compareRuns(earlier: Run, later: Run, { anyway = false } = {}): 
   const before = summarizeRun(earlier, { showAnyway: anyway });
   const after = summarizeRun(later, { showAnyway: anyway });
   const pairs = matchCells(before, after);
-  const changed = changedSettings(pairs);
+  const changed = [...new Set(pairs.flatMap(([a, b]) => changedSettings(a.settings, b.settings)))];
   const obstacles = [
     before.plan.fingerprint.cpu !== after.plan.fingerprint.cpu && 'the CPUs differ',
     before.plan.fingerprint.cores !== after.plan.fingerprint.cores && 'the numbers of cores differ',
@@ -97,14 +96,8 @@ function matchCells(before: RunSummary, after: RunSummary): readonly Pair[] {
   );
 }
 
-function changedSettings(pairs: readonly Pair[]): readonly string[] {
-  const names = pairs.flatMap(([a, b]) =>
-    (Object.keys({ ...a.settings, ...b.settings }) as (keyof Settings)[]).filter(
-      (name) => a.settings[name] !== b.settings[name],
-    ),
-  );
-  return [...new Set(names)];
-}
+const changedSettings = <Some extends object>(before: Some, after: Some): (keyof Some)[] =>
+  (Object.keys({ ...before, ...after }) as (keyof Some)[]).filter((name) => before[name] !== after[name]);
 
 /** Two runs have no rounds in common, so the interval contains the ratios of all pairs of attempts. */
 function compareFigures(before: Figure, after: Figure, noise: number): Figure {

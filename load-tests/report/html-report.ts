@@ -19,13 +19,21 @@ import {
   partitionShares,
   timelines,
 } from './detail-charts.ts';
-import { figureLabel, formatFigure, plural, simulatedIn } from './labels.ts';
+import { plural, simulatedIn } from './labels.ts';
 import { loadNotes } from './load-answer.ts';
 import { loadSections, loadSummary } from './load-charts.ts';
-import { type Content, foldedTable, html, htmlTable, list, type Markup, section, withCode } from './markup.ts';
 import {
-  caveats,
-  confidenceSentence,
+  type Content,
+  foldedTable,
+  html,
+  htmlTable,
+  list,
+  type Markup,
+  section,
+  tableSection,
+  withCode,
+} from './markup.ts';
+import {
   describeMachine,
   furtherAnswer,
   gradeSentences,
@@ -33,9 +41,10 @@ import {
   headline,
   isTooNoisy,
   problems,
+  runNotes,
 } from './sentences.ts';
 import { stageSection } from './stage-charts.ts';
-import type { Table } from './tables.ts';
+import { figureRows } from './tables.ts';
 
 const styles = readFileSync(new URL('report.css', import.meta.url), 'utf8').replace(/\s+/g, ' ');
 const MAX_LISTED_ATTEMPTS = 50;
@@ -96,7 +105,7 @@ function loadReport(summary: RunSummary, load: LoadPlan): string {
       partitionShares(summary),
       section(
         { title: 'Machine and all figures', guide: `${machine} The seed was ${plan.seed}.` },
-        plan.cells.length === 1 && foldedTable('Table of the figures', figureRows(summary)),
+        plan.cells.length === 1 && foldedTable('Table of the figures', [['figure', 'value'], ...figureRows(summary)]),
       ),
     ],
   );
@@ -158,21 +167,17 @@ function readingHelp(summary: RunSummary): Markup {
   return section(
     { title: 'How to read this', guide },
     terms.length > 0 && html`<dl>${terms}</dl>`,
-    list([confidenceSentence(summary) ?? [], gradeSentences(summary) ?? [], caveats(summary)].flat()),
+    list(runNotes(summary)),
   );
-}
-
-function figureRows({ cells }: RunSummary): Table {
-  const rows = cells.flatMap(({ figures }) =>
-    Object.entries(figures).map(([name, figure]) => [figureLabel(name), formatFigure(name, figure)]),
-  );
-  return [['figure', 'value'], ...rows];
 }
 
 function allFigures(summary: RunSummary): Markup {
   const isWorthless = isTooNoisy(summary) && summary.timedAttempts.length > 0;
   const guide = 'Latencies count from the scheduled time, and cover only accepted requests.';
-  return section({ title: 'Figures', guide, isWorthless }, htmlTable('Figures', figureRows(summary)));
+  return section(
+    { title: 'Figures', guide, isWorthless },
+    htmlTable('Figures', [['figure', 'value'], ...figureRows(summary)]),
+  );
 }
 
 function machineAndSettings({ plan }: RunSummary): Markup {
@@ -216,10 +221,7 @@ export function htmlComparison(comparison: Comparison): string {
   const title = `${before.plan.run} → ${after.plan.run}`;
   const graded = before.grade.name === 'worthless' ? { ...after, grade: before.grade } : after;
   return page(title, title, html`<h1>${comparison.headline}</h1>${list(notes)}`, [
-    section(
-      { title: 'Verdicts', guide: 'Totals of all attempts, before and after.', isWide: true },
-      htmlTable('Verdicts', verdictChanges(comparison)),
-    ),
+    tableSection('Verdicts', 'Totals of all attempts, before and after.', verdictChanges(comparison)),
     after.mainFigures.map((name) => intervalChart(graded, name, earlierCells)),
   ]);
 }

@@ -7,7 +7,7 @@ import { isFromBenchmark } from '../engine/statistics/attempt-figures.ts';
 import type { CellOutcome, Figure } from '../engine/statistics/cell.ts';
 import { formatNumber, formatValue, unitOf } from '../engine/statistics/numbers.ts';
 
-export { formatNumber, formatPercent, formatValue, plural } from '../engine/statistics/numbers.ts';
+export { formatMs, formatNumber, formatPercent, formatValue, plural } from '../engine/statistics/numbers.ts';
 
 const figureLabels: Readonly<Record<string, string>> = {
   offeredPerSecond: 'offered rate',

@@ -6,7 +6,7 @@ import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { judgeThresholds, limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
 import { wasInterrupted } from '../engine/statistics/load-outcome.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { figureLabel, formatNumber, formatPercent, formatValue, listOf, plural } from './labels.ts';
+import { figureLabel, formatMs, formatNumber, formatPercent, listOf, plural } from './labels.ts';
 import { failedChecks, thresholdText } from './load-headline.ts';
 
 const MAX_PUNCTUAL_MS = 500;
@@ -17,8 +17,6 @@ export interface Fact {
   readonly value: string;
   readonly remark: string;
 }
-
-const ms = (value: number): string => formatValue('Ms', value);
 
 const peakOf = (curve: Curve): number => curve.reduce((max, [, from, to]) => Math.max(max, from, to), 0);
 
@@ -45,8 +43,11 @@ export function loadFacts(load: LoadPlan, attempt: Attempt): Fact[] {
     },
     {
       label: 'Latency',
-      value: count === 0 ? '–' : `p99 ${ms(held?.p99Ms ?? p99)}`,
-      remark: count === 0 ? 'no accepted order' : `p50 ${ms(held?.p50Ms ?? p50)}${held ? '' : `, slowest ${ms(max)}`}`,
+      value: count === 0 ? '–' : `p99 ${formatMs(held?.p99Ms ?? p99)}`,
+      remark:
+        count === 0
+          ? 'no accepted order'
+          : `p50 ${formatMs(held?.p50Ms ?? p50)}${held ? '' : `, slowest ${formatMs(max)}`}`,
     },
     {
       label: 'Failed',
@@ -73,8 +74,8 @@ function confirmationFacts({ figures, latencyMs: { toConfirmation }, steps }: At
     },
     {
       label: 'To confirmation',
-      value: count === 0 ? '–' : `p99 ${ms(p99)}`,
-      remark: count === 0 ? 'no confirmed order' : `p50 ${ms(p50)}, slowest ${ms(max)}`,
+      value: count === 0 ? '–' : `p99 ${formatMs(p99)}`,
+      remark: count === 0 ? 'no confirmed order' : `p50 ${formatMs(p50)}, slowest ${formatMs(max)}`,
     },
     { label: 'Backlog', value: plural(maxBacklog, 'order'), remark: `at most${growth}` },
   ];
@@ -143,7 +144,7 @@ export function stepTable({ steps = [] }: Attempt): string[][] {
       ...[offeredPerSecond, ackedPerSecond, confirmedPerSecond, maxBacklog].map((value) =>
         value === undefined ? '–' : formatNumber(value),
       ),
-      ...[p50Ms, p99Ms].map(ms),
+      ...[p50Ms, p99Ms].map(formatMs),
       missed.length === 0 ? '✓ held' : `✗ ${missed.map(({ name }) => figureLabel(name)).join(', ')}`,
     ],
   );
@@ -164,7 +165,7 @@ export function loadNotes(summary: RunSummary, { status, why, latencyMs, figures
   const lateMs = figures['lateStartMs'] ?? 0;
   const aboutSpeed = [
     lateMs > MAX_PUNCTUAL_MS &&
-      `A generator began ${ms(lateMs)} after --start-at, so the shop may not have had the full rate.`,
+      `A generator began ${formatMs(lateMs)} after --start-at, so the shop may not have had the full rate.`,
     status === 'noisy' && `The speeds are too noisy to compare with other runs: ${why}.`,
     isRough && `p99 is rough, because it rests on fewer than ${formatNumber(MIN_P99_SAMPLES)} orders.`,
   ].filter((note) => note !== false);

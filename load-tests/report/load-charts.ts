@@ -9,7 +9,7 @@ import { MAX_POINTS, optional } from './detail-charts.ts';
 import { capitalize } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, stepTable } from './load-answer.ts';
 import { attemptTable, valuesOf } from './load-values.ts';
-import { type Content, foldedTable, html, htmlTable, type Markup, section } from './markup.ts';
+import { type Content, foldedTable, html, htmlTable, type Markup, section, tableSection } from './markup.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
 import { stageSection } from './stage-charts.ts';
 
@@ -35,32 +35,13 @@ export function loadSections(load: LoadPlan, summary: RunSummary, attempt: Attem
     );
     return [html`<div class="wide">${htmlTable('Values', attemptTable(load, summary))}</div>`, values];
   }
-  const [failures, steps, repeats] = [failureTable(attempt), stepTable(attempt), attemptTable(load, summary)];
+  const ofRepeats = 'The report shows the repeat with the worst result, and among equals the one with the median p99.';
+  const ofFailures = 'Each retry counts. A seat that is taken or a declined card is not a failure.';
   return [
-    repeats.length > 0 &&
-      section(
-        {
-          title: 'Repeats',
-          guide: 'The report shows the repeat with the worst result, and among equals the one with the median p99.',
-          isWide: true,
-        },
-        htmlTable('Repeats', repeats),
-      ),
-    failures.length > 0 &&
-      section(
-        {
-          title: 'Failed requests',
-          guide: 'Each retry counts. A seat that is taken or a declined card is not a failure.',
-          isWide: true,
-        },
-        html`<div class="reasons">${htmlTable('Failed requests', failures)}</div>`,
-      ),
+    tableSection('Repeats', ofRepeats, attemptTable(load, summary)),
+    tableSection('Failed requests', ofFailures, failureTable(attempt), 'reasons'),
     attempt.series.length > 1 && seconds(attempt),
-    steps.length > 0 &&
-      section(
-        { title: 'Steps of the search', guide: 'A step that missed a threshold was tried twice.', isWide: true },
-        htmlTable('Steps', steps),
-      ),
+    tableSection('Steps of the search', 'A step that missed a threshold was tried twice.', stepTable(attempt)),
   ];
 }
 

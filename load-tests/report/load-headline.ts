@@ -4,7 +4,16 @@ import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { judgeThresholds, limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
 import { mainAttempt } from '../engine/statistics/load-outcome.ts';
-import { faultLabel, figureLabel, formatNumber, formatPercent, formatValue, listOf, plural } from './labels.ts';
+import {
+  faultLabel,
+  figureLabel,
+  formatMs,
+  formatNumber,
+  formatPercent,
+  formatValue,
+  listOf,
+  plural,
+} from './labels.ts';
 import type { Headline } from './sentences.ts';
 
 /** Below this share of failed buyers or requests, a test still counts as clean. */
@@ -17,7 +26,6 @@ const lossCauses: Readonly<Record<string, string>> = {
   '1': 'With acks=1, the shop accepts an order that only the leader has, so the order is lost if that broker fails.',
 };
 
-const ms = (value: number): string => formatValue('Ms', value);
 const were = (count: number, noun: string): string => `${plural(count, noun)} ${count === 1 ? 'was' : 'were'}`;
 const join = (...sentences: readonly string[]): string => sentences.filter((text) => text !== '').join(' ');
 
@@ -71,7 +79,7 @@ function rateSentence(attempt: Attempt): string {
   const confirmed = loadReaders.confirmedPerSecond(attempt);
   const accepted = `The shop accepted ${plural(loadReaders.ratePerSecond(attempt), 'order')} per second`;
   const buyers = `from ${plural(attempt.counts.offered / attempt.seconds, 'buyer')} per second`;
-  const p99 = `with a p99 of ${ms(loadReaders.p99Ms(attempt) ?? 0)}`;
+  const p99 = `with a p99 of ${formatMs(loadReaders.p99Ms(attempt) ?? 0)}`;
   return `${accepted} ${buyers}, ${p99}${confirmed === undefined ? '' : `, and confirmed ${formatNumber(confirmed)} per second`}.`;
 }
 
@@ -142,7 +150,7 @@ function troubleOf(attempt: Attempt): string | null {
   if (bottleneck?.type === 'sold-out')
     return `The hall sold out: ${formatNumber(figures['soldOutBuyers'] ?? 0)} of ${plural(counts.offered, 'buyer')} found no free seat.`;
   if (bottleneck?.isBehind)
-    return `Orders waited up to ${ms(figures['confirmMaxMs'] ?? 0)} for their confirmation, and the backlog reached ${plural(figures['maxBacklog'] ?? 0, 'order')}.`;
+    return `Orders waited up to ${formatMs(figures['confirmMaxMs'] ?? 0)} for their confirmation, and the backlog reached ${plural(figures['maxBacklog'] ?? 0, 'order')}.`;
   if (bottleneck?.type === 'generator')
     return 'The load generator could not keep up, so this test does not show what the shop can do.';
   const failedShare = Math.max(loadReaders.failedBuyerShare(attempt), loadReaders.failedShare(attempt));

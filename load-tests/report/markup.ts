@@ -55,3 +55,9 @@ export function section({ title, guide, isWide, isWorthless }: SectionOptions, .
   return html`<section class="${isWide && 'wide'} ${isWorthless && 'worthless'}">
     <h2>${title}</h2><p class="guide">${withCode(guide)}</p>${content}</section>`;
 }
+
+/** A section of the whole width. An empty table has none. */
+export function tableSection(title: string, guide: string, table: Table, style = ''): Content {
+  const content = html`<div class="${style}">${htmlTable(title, table)}</div>`;
+  return table.length > 0 && section({ title, guide, isWide: true }, content);
+}

@@ -38,12 +38,8 @@ export async function writeReports(
 ): Promise<readonly string[]> {
   const { formats = ['html', 'md', 'csv', 'jsonl'] } = options;
   const summary = summarizeRun(folder.read(), options);
-  const files: string[] = [];
-  for (const format of formats) {
-    for (const [file, content] of Object.entries(await renderReport(summary, format))) {
-      folder.write(file, content);
-      files.push(file);
-    }
-  }
-  return files;
+  const rendered = await Promise.all(formats.map((format) => renderReport(summary, format)));
+  const files = rendered.flatMap((ofFormat) => Object.entries(ofFormat));
+  for (const [file, content] of files) folder.write(file, content);
+  return files.map(([file]) => file);
 }

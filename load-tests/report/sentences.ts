@@ -239,7 +239,7 @@ export function gradeSentences(summary: RunSummary, { isBrief = false } = {}): s
 }
 
 /** Says what the faults without a loss cannot rule out. null if there were none. */
-export function confidenceSentence({ cells }: RunSummary): string | null {
+function confidenceSentence({ cells }: RunSummary): string | null {
   const clean = cells.filter(({ settings, verdict }) => settings.fault !== 'none' && verdict.lost?.found === 0);
   if (clean.length === 0) return null;
   const count = Math.min(...clean.map((cell) => attemptsOf([cell]).length));
@@ -267,6 +267,10 @@ export function problems({ attempts }: RunSummary): readonly string[] {
     ? [...all.slice(0, MAX_LISTED), `${formatNumber(all.length - MAX_LISTED)} more are in the files of the attempts.`]
     : all;
 }
+
+/** What limits the conclusions from a run. */
+export const runNotes = (summary: RunSummary): string[] =>
+  [gradeSentences(summary), confidenceSentence(summary), ...caveats(summary)].filter((note) => note !== null);
 
 /** The notes of the plan, and what is missing from the results. */
 export function caveats({ plan, attempts, timedAttempts }: RunSummary): readonly string[] {

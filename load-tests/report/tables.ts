@@ -70,6 +70,13 @@ export function figureTable(summary: RunSummary): Table {
   return withCauses(table, cells);
 }
 
+/** All figures of a single cell. With `isBrief`, a zero is only listed if it is good news. */
+export function figureRows({ cells: [cell] }: RunSummary, { isBrief = false } = {}): Table {
+  return Object.entries(cell?.figures ?? {})
+    .filter(([name, { high }]) => !isBrief || high > 0 || name === 'dropped' || name === 'maxLag')
+    .map(([name, figure]) => [figureLabel(name), formatFigure(name, figure)]);
+}
+
 export const causeName = ({ bottleneck }: Attempt): string => bottleneck?.cause?.replace('-', ' ') ?? '–';
 
 /** Adds the measured cause of each cell of a sale. Runs of earlier releases have none. */

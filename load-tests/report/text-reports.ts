@@ -4,18 +4,18 @@ import { mainAttempt } from '../engine/statistics/load-outcome.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { missedThresholds } from '../engine/statistics/thresholds.ts';
 import { adviceOf } from './advice/advice.ts';
-import { figureLabel, formatFigure, plural, simulatedIn } from './labels.ts';
+import { plural, simulatedIn } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';
 import { attemptTable, valuesOf } from './load-values.ts';
 import {
   caveats,
-  confidenceSentence,
   describeMachine,
   furtherAnswer,
   gradeSentences,
   type Headline,
   headline,
   problems,
+  runNotes,
   verdictHeadline,
 } from './sentences.ts';
 import { stageTable } from './stage-charts.ts';
@@ -24,6 +24,7 @@ import {
   bullets,
   cpuTable,
   damageAndFigureTable,
+  figureRows,
   figureTable,
   markdownTable,
   markdownText,
@@ -63,27 +64,16 @@ export function terminalReport(summary: RunSummary, { footer = '', isResultLast 
     isMatrix ? furtherAnswer(summary) : causeSentences(bottleneck, false),
     ...(isMatrix
       ? [advice?.table ?? figureTable(summary)]
-      : [allFigures(summary), stageTable(stages), cpuTable(summary)]
+      : [figureRows(summary, { isBrief: true }), stageTable(stages), cpuTable(summary)]
     ).map(alignedText),
-    bullets([
-      ...problems(summary),
-      ...missedThresholds(summary),
-      gradeSentences(summary),
-      confidenceSentence(summary),
-      ...caveats(summary),
-    ]),
+    bullets([...problems(summary), ...missedThresholds(summary), ...runNotes(summary)]),
   );
 }
 
 /** The first table has no header. */
 function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; readonly notes: readonly string[] } {
-  const [
-    {
-      load,
-      cells: [cell],
-    },
-    attempt,
-  ] = [summary.plan, mainAttempt(summary)];
+  const { load, cells } = summary.plan;
+  const [cell, attempt] = [cells[0], mainAttempt(summary)];
   if (load === undefined || cell === undefined || attempt === undefined || attempt.status === 'failed')
     return { tables: [], notes: [] };
   const facts = loadFacts(load, attempt).map(({ label, value, remark }) => [label, `${value} (${remark})`]);
@@ -97,14 +87,6 @@ function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; re
     cpu,
   ];
   return { tables, notes: loadNotes(summary, attempt) };
-}
-
-function allFigures({ cells }: RunSummary): Table {
-  return cells.flatMap(({ figures }) =>
-    Object.entries(figures)
-      .filter(([name, { high }]) => high > 0 || name === 'dropped' || name === 'maxLag')
-      .map(([name, figure]) => [figureLabel(name), formatFigure(name, figure)]),
-  );
 }
 
 export function markdownReport(summary: RunSummary): string {
@@ -129,9 +111,7 @@ export function markdownReport(summary: RunSummary): string {
     figures,
     markdownBullets([
       ...problems(summary),
-      gradeSentences(summary),
-      confidenceSentence(summary),
-      ...caveats(summary),
+      ...runNotes(summary),
       `${plural(attempts.length, 'attempt')} on ${plan.createdAt.slice(0, 10)}: ${describeMachine(plan.fingerprint)}.`,
     ]),
     markdownText(furtherAnswer(summary) ?? ''),

@@ -11,15 +11,7 @@ import {
   formatValue,
   unitOfWork,
 } from '../report/labels.ts';
-import {
-  caveats,
-  confidenceSentence,
-  describeMachine,
-  gradeSentences,
-  furtherAnswer,
-  headline,
-  problems,
-} from '../report/sentences.ts';
+import { describeMachine, furtherAnswer, headline, problems, runNotes } from '../report/sentences.ts';
 import { shownVerdicts } from '../report/tables.ts';
 import type { Cell } from '../engine/statistics/cell.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
@@ -34,13 +26,6 @@ export function describeResults(summary: RunSummary, comparison: Comparison | nu
   const figures = new Set([...mainFigures, ...cells.flatMap((cell) => Object.keys(cell.figures))]);
   const script = plan.level === 'replay' && cells.length === 1 ? scriptOf(cells[0]) : undefined;
   const replay = script ? (attempts.at(-1)?.details as Replay<unknown> | undefined) : undefined;
-  const notes = [
-    comparison?.notes.join(' ') ?? null,
-    gradeSentences(summary),
-    confidenceSentence(summary),
-    ...caveats(summary),
-    describeMachine(plan.fingerprint),
-  ];
   return {
     headline: text,
     detail: comparison?.headline ?? script?.summary ?? `${detail} ${furtherAnswer(summary) ?? ''}`.trim(),
@@ -61,7 +46,7 @@ export function describeResults(summary: RunSummary, comparison: Comparison | nu
     })),
     findings: replay?.findings ?? [],
     problems: problems(summary),
-    notes: notes.filter((note) => note !== null),
+    notes: [comparison?.notes.join(' ') ?? [], runNotes(summary), describeMachine(plan.fingerprint)].flat(),
   };
 }
 

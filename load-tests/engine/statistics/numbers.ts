@@ -22,6 +22,8 @@ export function formatValue(name: string, value: number): string {
   return `${formatNumber(value * factor)}${unit}`;
 }
 
+export const formatMs = (ms: number): string => formatValue('Ms', ms);
+
 export function formatPercent(share: number): string {
   return `${Math.round(share * 100)} %`;
 }

@@ -3,11 +3,10 @@ import { type AcksPrice, priceOfAcksAll } from '../../engine/statistics/acks-the
 import type { Cell } from '../../engine/statistics/cell.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import type { RunSummary } from '../../engine/statistics/summarize-run.ts';
-import { cellLabel, formatNumber, formatValue, listOf, plural } from '../labels.ts';
+import { cellLabel, formatMs, formatNumber, listOf, plural } from '../labels.ts';
 import { outcomeText } from '../tables.ts';
 import type { Advice, AdviceChart } from './advice.ts';
 
-const ms = (value: number): string => formatValue('Ms', value);
 const distanceOf = ({ settings }: Cell): number => settings['replica-distance'];
 const theoryMs = (cell: Cell): number => (cell.settings.acks === 'all' ? priceOf(cell).ms : 0);
 const latencyOf = ({ figures }: Cell): number | undefined => (figures['beforeFaultP50Ms'] ?? figures['p50Ms'])?.median;
@@ -20,7 +19,7 @@ function priceOf(cell: Cell): AcksPrice {
 }
 
 function theoryText({ ms: addedMs, roundTrips, isMinimum }: AcksPrice): string {
-  const figure = `Theory says ${isMinimum ? 'at least ' : ''}${ms(addedMs)}`;
+  const figure = `Theory says ${isMinimum ? 'at least ' : ''}${formatMs(addedMs)}`;
   if (roundTrips === 1)
     return `${figure}: one round trip to the followers, and more if they are busy with other records.`;
   const queue = isMinimum ? ' At this rate, orders also queue in the producer.' : '';
@@ -40,7 +39,7 @@ export function acksAdvice(summary: RunSummary): Advice | null {
     .filter((cell) => cell.settings.acks === 'all' && weakerThan(cell) !== undefined)
     .sort((a, b) => distanceOf(b) - distanceOf(a));
   if (furthest === undefined || distanceOf(furthest) === 0) return null;
-  const price = `Use acks=all: with ${distanceOf(furthest)} ms between the brokers, a buyer waits ${ms(Math.max(0, addedMs(furthest)))} longer`;
+  const price = `Use acks=all: with ${distanceOf(furthest)} ms between the brokers, a buyer waits ${formatMs(Math.max(0, addedMs(furthest)))} longer`;
   const hasFault = cells.some(({ settings }) => settings.fault !== 'none');
   const losses = [...Map.groupBy(cells, ({ settings }) => settings.acks)].map(
     ([acks, same]) => `acks=${acks} lost ${lostIn(same) === 0 ? 'none' : formatNumber(lostIn(same))}`,
@@ -82,8 +81,8 @@ export function acksAdvice(summary: RunSummary): Advice | null {
       [...plan.dimensions.map(({ name }) => name), "buyer's p50", 'more than acks=1', 'theory', 'lost orders'],
       ...cells.map((cell) => [
         ...plan.dimensions.map(({ name }) => String(cell.settings[name])),
-        ms(latencyOf(cell) ?? 0),
-        ...(cell.settings.acks === 'all' ? [ms(addedMs(cell)), ms(theoryMs(cell))] : ['', '']),
+        formatMs(latencyOf(cell) ?? 0),
+        ...(cell.settings.acks === 'all' ? [formatMs(addedMs(cell)), formatMs(theoryMs(cell))] : ['', '']),
         outcomeText(cell, 'lost'),
       ]),
     ],

@@ -1,12 +1,11 @@
 import * as Plot from '@observablehq/plot';
-import { type Content, html, htmlTable, section } from '../markup.ts';
+import { type Content, section, tableSection } from '../markup.ts';
 import { colour, legend, MAX_SERIES, plot, symbol } from '../plot.ts';
 import type { Advice, AdviceChart } from './advice.ts';
 
 export function adviceSections({ charts, table }: Advice): Content {
-  const title = 'Measured and expected';
   const guide = 'Where the simulated waiting is long, it decides. Where it is short, the figures show this machine.';
-  return [charts.map(chartSection), section({ title, guide, isWide: true }, html`${htmlTable(title, table)}`)];
+  return [charts.map(chartSection), tableSection('Measured and expected', guide, table)];
 }
 
 function chartSection({ title, guide, xLabel, yLabel, series: all }: AdviceChart): Content {

@@ -1,7 +1,7 @@
 /** The verdict on the speed of a sale, for load tests, the lab and the control room: where orders waited, and why. Pure. */
 import type { OrderStage } from '@seatlog/contracts';
 import type { Bottleneck, Cause, Remedy } from '../../../engine/run-folder/attempt.ts';
-import { formatPercent, formatValue, plural } from '../../../engine/statistics/numbers.ts';
+import { formatMs, formatPercent, plural } from '../../../engine/statistics/numbers.ts';
 import { backlogGrowth, waitsOf } from '../confirmations.ts';
 import { NOT_SENT } from '../failures.ts';
 import { causeOf, type Change, FULL, type MeasuredSale, offeredRate, perSecond, remedyOf } from './measured-sale.ts';
@@ -27,8 +27,6 @@ const OTHER_STAGES: Partial<Record<StageId, string>> = {
   gate: "the booking API's gate",
   generator: 'the load generator',
 };
-
-const ms = (value: number): string => formatValue('Ms', value);
 
 export function judgeSale(sale: MeasuredSale): { readonly bottleneck: Bottleneck; readonly stages: OrderStage[] } {
   const workers = batchesByWorker(sale);
@@ -100,7 +98,7 @@ function slowServices(sale: MeasuredSale, ways: readonly Way[]): Cause[] {
 }
 
 function serviceCause(sale: MeasuredSale, stage: StageId, mean: (stage?: StageId) => number, whose: string): Cause {
-  const time = `${ms(mean(stage))} of the ${ms(mean())} that ${whose} waited for the response`;
+  const time = `${formatMs(mean(stage))} of the ${formatMs(mean())} that ${whose} waited for the response`;
   if (stage === 'payment') {
     const remedy = 'No setting of the shop shortens that, and more workers or partitions do not help.';
     return causeOf('provider', 'provider', `the payment provider, which took ${time}`, remedy);
@@ -119,7 +117,7 @@ function serviceCause(sale: MeasuredSale, stage: StageId, mean: (stage?: StageId
   // The leader alone needs one round trip, which is half of the seat lock's two.
   const value = mean() - mean('publish') + Math.min(mean('lock'), mean('publish'));
   const atRisk = plural(Math.ceil((offeredRate(sale) * mean('publish')) / 1000), 'order');
-  const outcome = `a response in about ${ms(Math.round(value))} instead of ${ms(mean())}. But a leader that fails then loses the accepted orders that its followers lack: about ${atRisk}, and more if they lag`;
+  const outcome = `a response in about ${formatMs(Math.round(value))} instead of ${formatMs(mean())}. But a leader that fails then loses the accepted orders that its followers lack: about ${atRisk}, and more if they lag`;
   return causeOf(
     'slow',
     'replication',
@@ -162,7 +160,7 @@ function overload(sale: MeasuredSale, ways: readonly Way[], isExplained: boolean
   if (!isSlow && !OVERLOAD_REASONS.includes(reason)) return null;
   const generator = sale.peakCores.get('generator') ?? 0;
   if (sale.generatorDelayP99Ms > LATE_GENERATOR_MS && generator >= Math.max(0.5, ...sale.peakCores.values())) {
-    const text = `the load generator, which ran ${ms(sale.generatorDelayP99Ms)} late and used ${formatPercent(generator)} of a core`;
+    const text = `the load generator, which ran ${formatMs(sale.generatorDelayP99Ms)} late and used ${formatPercent(generator)} of a core`;
     return causeOf('generator', 'generator', text, 'Run it on a machine of its own, or on several with --shard.');
   }
   const isTypical = !isSlow || sale.missed === undefined || sale.missed === 'p50Ms';
