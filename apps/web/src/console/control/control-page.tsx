@@ -46,11 +46,8 @@ export default function ControlPage() {
   }
   if (room === null) return <Waiting error={error} />;
 
-  return room.experiment === null ? (
-    <OwnSale room={room} error={error} />
-  ) : (
-    <GuidedSale room={room} experiment={room.experiment} error={error} />
-  );
+  if (room.experiment === null) return <OwnSale room={room} error={error} />;
+  return <GuidedSale room={room} experiment={room.experiment} error={error} />;
 }
 
 interface SaleProps {

@@ -1,5 +1,5 @@
 /** Everything about the sale on one time axis (L10). */
-import type { ControlRoom, Experiment, ExperimentStep, SpikeSecond } from '@seatlog/contracts';
+import type { ControlRoom, Experiment, ExperimentStep } from '@seatlog/contracts';
 import { useState } from 'preact/hooks';
 import { axisTicks } from '../axis.ts';
 import { formatDuration, formatNumber, formatTime } from '../../page/formats.ts';
@@ -23,8 +23,8 @@ interface Series {
   readonly name: string;
   readonly hint?: string | undefined;
   readonly colour: string;
-  /** Bars are stacked. */
-  readonly shape: 'line' | 'dashed' | 'area' | 'bars';
+  /** Default: a line. Bars are stacked. */
+  readonly shape?: 'line' | 'dashed' | 'area' | 'bars';
   readonly points: readonly Point[];
 }
 
@@ -34,6 +34,7 @@ interface Lane {
   readonly series: readonly Series[];
   /** Latencies have a logarithmic scale, because a failover takes a thousand times as long as an order. */
   readonly unit?: 'latency' | 'duration';
+  readonly isSimulated?: boolean;
 }
 
 interface Axis {
@@ -73,66 +74,51 @@ function expectedOf(room: ControlRoom, experiment: Experiment): Series {
   return { name: 'expected (dashed)', colour: 'price-1', shape: 'dashed', points };
 }
 
+function pointsOf<Name extends string>(
+  all: readonly ({ readonly at: number } & Partial<Record<Name, number | null>>)[],
+  name: Name,
+): Point[] {
+  return all.flatMap(({ at, [name]: value }): Point[] => (typeof value === 'number' ? [[at, value]] : []));
+}
+
 /** A guided experiment has only the lanes that answer its question. */
 function lanesOf(room: ControlRoom): readonly Lane[] {
   const { seconds, lagSamples, explanations, experiment } = room;
-  const tickets = room.tickets.filter(
-    ({ at }) => experiment === null || experiment.id === 'acks' || stepAt(room, experiment, at),
-  );
-  const pointsOf = <Second extends { readonly at: number }>(
-    all: readonly Second[],
-    read: (second: Second) => number | null,
-  ): readonly Point[] =>
-    all.flatMap((second) => [read(second)].flatMap((value) => (value === null ? [] : [[second.at, value] as const])));
-  const of = (read: (second: SpikeSecond) => number | null): readonly Point[] => pointsOf(seconds, read);
+  const isAboutRates = experiment !== null && experiment.id !== 'acks';
+  const tickets = room.tickets.filter(({ at }) => !isAboutRates || stepAt(room, experiment, at));
   const colour = (index: number) => `price-${(index % COLOURS) + 1}`;
   const rates: Lane = {
     title: 'Orders per second',
     height: 96,
     series: [
-      { name: 'buyers arriving', colour: 'line', shape: 'area', points: of(({ offered }) => offered) },
+      { name: 'buyers arriving', colour: 'line', shape: 'area', points: pointsOf(seconds, 'offered') },
       {
         name: 'accepted',
-        colour: experiment === null || experiment.id === 'acks' ? 'ink' : 'line-strong',
-        shape: 'line',
-        points: smoothed(of(({ accepted }) => accepted)),
+        colour: isAboutRates ? 'line-strong' : 'ink',
+        points: smoothed(pointsOf(seconds, 'accepted')),
       },
-      {
-        name: 'confirmed',
-        colour: 'price-2',
-        shape: 'line',
-        points: smoothed(pointsOf(tickets, ({ confirmed }) => confirmed)),
-      },
+      { name: 'confirmed', colour: 'price-2', points: smoothed(pointsOf(tickets, 'confirmed')) },
     ],
   };
   const wait: Lane = {
     title: 'Wait for a ticket',
     height: 64,
     unit: 'duration',
-    series: [
-      {
-        name: 'longest, from accepted to confirmed',
-        colour: 'price-2',
-        shape: 'line',
-        points: pointsOf(tickets, ({ waitMs }) => waitMs),
-      },
-    ],
+    series: [{ name: 'longest, from accepted to confirmed', colour: 'price-2', points: pointsOf(tickets, 'waitMs') }],
   };
   const response: Lane = {
     title: 'Response time',
     height: 84,
     unit: 'latency',
     series: [
-      { name: 'median', colour: 'price-1', shape: 'line', points: of(({ p50Ms }) => p50Ms) },
-      { name: 'slowest 1 % (p99)', colour: 'price-4', shape: 'line', points: of(({ p99Ms }) => p99Ms) },
+      { name: 'median', colour: 'price-1', points: pointsOf(seconds, 'p50Ms') },
+      { name: 'slowest 1 % (p99)', colour: 'price-4', points: pointsOf(seconds, 'p99Ms') },
     ],
   };
   const lost: Lane = {
     title: 'Orders lost',
     height: 52,
-    series: [
-      { name: 'accepted, but in no log', colour: 'accent', shape: 'bars', points: of((second) => second.lost ?? 0) },
-    ],
+    series: [{ name: 'accepted, but in no log', colour: 'accent', shape: 'bars', points: pointsOf(seconds, 'lost') }],
   };
   if (experiment?.id === 'acks')
     return [
@@ -153,7 +139,7 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
       hint,
       colour: colour(index + 1),
       shape: 'bars',
-      points: of((second) => second.failures[reason] ?? 0),
+      points: seconds.map((second) => [second.at, second.failures[reason] ?? 0]),
     })),
   };
   const lag: Lane = {
@@ -162,7 +148,6 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
     series: Object.keys(lagSamples.at(-1)?.groups ?? {}).map((group, index) => ({
       name: group,
       colour: colour(index),
-      shape: 'line',
       points: lagSamples.map(({ at, groups }) => [at, groups[group] ?? 0]),
     })),
   };
@@ -204,7 +189,7 @@ export function SaleChart({ room }: { readonly room: ControlRoom }) {
       onPointerLeave={() => setPointer(null)}
     >
       {lanesOf(room).map((lane, index) => (
-        <LaneChart key={lane.title} lane={lane} axis={axis} isSimulated={isSimulated && index === 0} />
+        <LaneChart key={lane.title} lane={index === 0 ? { ...lane, isSimulated } : lane} axis={axis} />
       ))}
       <svg width="100%" height="40" aria-hidden="true">
         {ticks
@@ -230,16 +215,8 @@ export function SaleChart({ room }: { readonly room: ControlRoom }) {
   );
 }
 
-function LaneChart({
-  lane,
-  axis,
-  isSimulated,
-}: {
-  readonly lane: Lane;
-  readonly axis: Axis;
-  readonly isSimulated: boolean;
-}) {
-  const { title, height, unit } = lane;
+function LaneChart({ lane, axis }: { readonly lane: Lane; readonly axis: Axis }) {
+  const { title, height, unit, isSimulated } = lane;
   const isLatency = unit === 'latency';
   const { from, end, width, x, marks, pointed } = axis;
   const series = lane.series.map((one) => ({ ...one, points: one.points.filter(([at]) => at >= from && at <= end) }));
@@ -283,7 +260,7 @@ function LaneChart({
             </text>
           </g>
         ))}
-        {series.map(({ name, colour, shape, points }, index) => {
+        {series.map(({ name, colour, shape = 'line', points }, index) => {
           const runs = runsOf(points).map((run) => run.map(([at, value]) => [x(at), y(value)] as const));
           const paths = {
             line: () => runs.map((run) => `M${run.join('L')}h0`),
@@ -297,14 +274,8 @@ function LaneChart({
                   : `M${x(at - 900)} ${bottom}V${Math.min(top, bottom - 1)}h${barWidth}V${bottom}Z`;
               }),
           };
-          const style = `--colour:var(--${colour})`;
           return (
-            <path
-              key={name}
-              class={styles[shape === 'line' || shape === 'dashed' ? shape : 'fill']}
-              style={style}
-              d={paths[shape]().join('')}
-            />
+            <path key={name} class={styles[shape]} style={`--colour:var(--${colour})`} d={paths[shape]().join('')} />
           );
         })}
         {marks.map(({ id, at, type }) => (

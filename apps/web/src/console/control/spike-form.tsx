@@ -22,9 +22,11 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
   const [isResetting, setResetting] = useState(false);
   const isBusy = isRunning(room);
   const shown = room.spike ?? DEFAULT_SPIKE;
-  const submit = (form: HTMLFormElement) => {
-    const [rate, seconds] = ['rate', 'seconds'].map((field) => Number(new FormData(form).get(field)));
-    const waitingRoom = new FormData(form).has('waitingRoom');
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget as HTMLFormElement);
+    const [rate, seconds] = ['rate', 'seconds'].map((field) => Number(form.get(field)));
+    const waitingRoom = form.has('waitingRoom');
     void post(
       ACTIONS,
       isBusy ? { action: 'stop-spike' } : { action: 'start-spike', eventId, rate, seconds, waitingRoom },
@@ -34,46 +36,28 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
     setResetting(false);
     void post(ACTIONS, { action: 'reset-sale', eventId });
   };
+  // The keys show a spike that another tab has started, and keep the focus on the button.
+  const numberField = (field: 'rate' | 'seconds', max: number) => (
+    <input
+      key={`${isBusy} ${shown[field]}`}
+      class="field small"
+      name={field}
+      type="number"
+      min="1"
+      max={max}
+      defaultValue={String(shown[field])}
+      required
+      disabled={isBusy}
+    />
+  );
   return (
     <>
-      <form
-        class={styles['spike']}
-        onSubmit={(event) => {
-          event.preventDefault();
-          submit(event.currentTarget);
-        }}
-      >
+      <form class={styles['spike']} onSubmit={submit}>
         <button type="submit" class={isBusy ? 'button' : 'button main'}>
           {isBusy ? 'Stop the spike' : 'Start a spike'}
         </button>
-        {/* The keys show a spike that another tab has started, and keep the focus on the button. */}
-        <label key={`rate ${isBusy} ${shown.rate}`}>
-          <input
-            class="field small"
-            name="rate"
-            type="number"
-            min="1"
-            max="2000"
-            defaultValue={String(shown.rate)}
-            required
-            disabled={isBusy}
-          />
-          buyers per second
-        </label>
-        <label key={`seconds ${isBusy} ${shown.seconds}`}>
-          for
-          <input
-            class="field small"
-            name="seconds"
-            type="number"
-            min="1"
-            max="600"
-            defaultValue={String(shown.seconds)}
-            required
-            disabled={isBusy}
-          />
-          seconds
-        </label>
+        <label>{numberField('rate', 2000)} buyers per second</label>
+        <label>for {numberField('seconds', 600)} seconds</label>
         <label
           key={`queue ${isBusy} ${shown.waitingRoom}`}
           title="A queue opens when the shop is strained. It protects the shop, and hides what acks do."
