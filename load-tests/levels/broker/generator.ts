@@ -9,11 +9,17 @@ import type { ExpectedOutcome } from '../checks/expected-outcome.ts';
 import { MAX_RECORDS } from '../checks/ledger.ts';
 import { readEndOffsets, readToEnd } from '../checks/read-to-end.ts';
 import { clientFor, type LoadJob } from './load-job.ts';
-import { type GeneratorSecond, LoadWindow, type WindowOptions, type WindowResult } from './load-window.ts';
+import {
+  type GeneratorSecond,
+  LoadWindow,
+  type WindowOptions,
+  type WindowResult,
+  type Workload,
+} from './load-window.ts';
 import { ProduceWorkload } from './produce-workload.ts';
 import { RawWorkload } from './raw-workload.ts';
 import { machineNow, readHeader } from './records.ts';
-import { SeekWorkload } from './seek-workload.ts';
+import { openSeeks } from './seek-workload.ts';
 
 /**
  * Limits a capacity step and a measurement at the maximum rate, for all replicas together. The dirty pages of a larger
@@ -36,7 +42,7 @@ export class RecordGenerator {
   readonly #onSecond: (point: GeneratorSecond) => void;
   readonly #requestLatency = LatencyHistogram.empty();
   #attempt: { readonly job: LoadJob; readonly producers: ProduceWorkload | RawWorkload } | null = null;
-  #seeks: SeekWorkload | null = null;
+  #seeks: (Workload & Disposable) | null = null;
   #window: LoadWindow | null = null;
 
   constructor(onSecond: (point: GeneratorSecond) => void) {
@@ -55,7 +61,7 @@ export class RecordGenerator {
     if (job.settings.load !== 'seek') return;
     const maxOperations = Math.ceil(SEEK_LOG_BYTES / job.settings['record-bytes']);
     await this.#openWindow({ rate: 'max', seconds: Infinity, maxOperations }).run();
-    this.#seeks = await SeekWorkload.open(job, this.#requestLatency);
+    this.#seeks = await openSeeks(job, this.#requestLatency);
   }
 
   async offer(rate: number | 'max', seconds: number): Promise<CapacityStep> {

@@ -2,6 +2,7 @@
  * Kafka client with minimal overhead. It sends prepared requests and only counts the bytes of the responses. It can also
  * encode requests and decode their responses, but not at the same time.
  */
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type Api, decodeResponse, encodeRequest } from '@seatlog/kafka-protocol';
 
@@ -14,34 +15,20 @@ export class RawClient {
   #receive: (bytes: Uint8Array) => void = () => {};
   #onClose: () => void = () => {};
 
-  private constructor(socket: Socket) {
-    this.#socket = socket;
-    socket.on('error', () => {});
-    socket.on('close', () => this.#onClose());
+  private constructor(port: number) {
+    const callback = (length: number, buffer: Uint8Array): boolean => {
+      this.#receive(buffer.subarray(0, length));
+      return true;
+    };
+    const onread = { buffer: Buffer.allocUnsafeSlow(256 * 1024), callback };
+    this.#socket = connect({ port, host: '127.0.0.1', noDelay: true, onread });
+    this.#socket.on('error', () => {}).on('close', () => this.#onClose());
   }
 
-  static open(port: number): Promise<RawClient> {
-    return new Promise((resolve, reject) => {
-      const memory = Buffer.allocUnsafeSlow(256 * 1024);
-      let client: RawClient | null = null;
-      const socket = connect({
-        port,
-        host: '127.0.0.1',
-        noDelay: true,
-        onread: {
-          buffer: memory,
-          callback: (length, buffer) => {
-            if (client !== null) client.#receive(buffer.subarray(0, length));
-            return true;
-          },
-        },
-      });
-      socket.once('error', reject);
-      socket.once('connect', () => {
-        client = new RawClient(socket);
-        resolve(client);
-      });
-    });
+  static async open(port: number): Promise<RawClient> {
+    const client = new RawClient(port);
+    await once(client.#socket, 'connect');
+    return client;
   }
 
   close(): void {
