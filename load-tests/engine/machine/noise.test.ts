@@ -1,20 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { emptyMeasurement, type MachineNoise } from '../run-folder/attempt.ts';
+import { emptyMeasurement } from '../run-folder/attempt.ts';
+import { quietMachine } from '../testing/synthetic-run.ts';
 import { generatorSigns, machineSigns } from './noise-signs.ts';
 import { CpuMeter, parseStat } from './process-cpu.ts';
 
-const quiet: MachineNoise = {
-  othersShare: 0.02,
-  stealShare: 0.01,
-  cpuPressure: 0,
-  ioPressure: 0,
-  probeBefore: 50,
-  probeAfter: 50,
-  syncMs: 1,
-  swappedPages: 0,
-  clockJumpMs: 0,
-  freeDiskShare: 0.5,
-};
+const quiet = { ...quietMachine, stealShare: 0.01, syncMs: 1 };
 
 describe('signs of noise', () => {
   it.each([

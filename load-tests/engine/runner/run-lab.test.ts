@@ -10,6 +10,7 @@ import { parseMatrix } from '../plan/matrix.ts';
 import type { Settings } from '../plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../run-folder/attempt.ts';
 import { RunFolder } from '../run-folder/run-folder.ts';
+import { outcome } from '../testing/synthetic-run.ts';
 import type { Expectation } from '../verdict.ts';
 import { findCapacity, warmUp } from './load-steps.ts';
 import { activeRun, lockMachine } from './machine-lock.ts';
@@ -27,7 +28,7 @@ function createRun(matrix: object): RunFolder {
 
 const lost = (found: number | null, expected: Expectation): Measurement => ({
   ...emptyMeasurement,
-  verdict: { lost: { found, expected, examined: 10, examples: [] } },
+  verdict: { lost: outcome(found, expected) },
 });
 
 const step = (rate: number, capacity = Infinity) =>

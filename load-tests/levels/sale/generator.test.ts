@@ -1,17 +1,14 @@
-import { createServer, type IncomingMessage } from 'node:http';
+import { createServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { json } from 'node:stream/consumers';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defaultSettings } from '../../engine/plan/settings.ts';
 import { Generator, type GeneratorEvent, type GeneratorJob, type Phase } from './generator.ts';
 import { createVenue } from './venue.ts';
 
-type Reply =
-  | 'accept'
-  | 'accept later'
-  | 'hang up'
-  | 'never'
-  | { readonly status: number; readonly code: string; readonly reason?: string };
+type Refusal = { readonly status: number; readonly code: string; readonly reason?: string };
+type Reply = 'accept' | 'accept later' | 'hang up' | Refusal;
 
 interface Seen {
   readonly key: string;
@@ -26,7 +23,7 @@ async function scriptedApi(replies: readonly Reply[]) {
   const server = createServer((request, response) => {
     if (request.url === '/session') return void response.writeHead(201).end('{"session":"id.signature"}');
     connections.add(request.socket);
-    void bodyOf(request).then(({ seats }) => {
+    void (json(request) as Promise<Pick<Seen, 'seats'>>).then(({ seats }) => {
       const reply = replies[Math.min(seen.length, replies.length - 1)] ?? 'hang up';
       const key = String(request.headers['idempotency-key']);
       seen.push({ key, seats });
@@ -57,12 +54,6 @@ async function scriptedApi(replies: readonly Reply[]) {
     held,
     connections: () => connections.size,
   };
-}
-
-async function bodyOf(request: IncomingMessage): Promise<{ readonly seats: readonly string[] }> {
-  let text = '';
-  for await (const chunk of request) text += String(chunk);
-  return JSON.parse(text) as { readonly seats: readonly string[] };
 }
 
 async function startGenerator(

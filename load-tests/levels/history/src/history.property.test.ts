@@ -6,27 +6,19 @@ import type { HistoryEntry } from './history.ts';
 import { HistoryRecorder } from './history-recorder.ts';
 
 const partitions = ['seats-0', 'seats-1'] as const;
-type Step =
-  | {
-      readonly do: 'send';
-      readonly producer: number;
-      readonly to: 0 | 1;
-      readonly end: 'ok' | 'failed' | 'unknown';
-    }
-  | { readonly do: 'poll'; readonly reader: number; readonly to: 0 | 1; readonly most: number }
-  | { readonly do: 'move'; readonly reader: number; readonly to: 0 | 1; readonly back: number };
-
 const side = fc.constantFrom<0 | 1>(0, 1);
 const step = fc.oneof(
-  fc.record<Step & { do: 'send' }>({
+  fc.record({
     do: fc.constant('send'),
     producer: fc.nat(2),
     to: side,
     end: fc.constantFrom('ok', 'ok', 'ok', 'failed', 'unknown'),
   }),
-  fc.record<Step & { do: 'poll' }>({ do: fc.constant('poll'), reader: fc.nat(1), to: side, most: fc.nat(4) }),
-  fc.record<Step & { do: 'move' }>({ do: fc.constant('move'), reader: fc.nat(1), to: side, back: fc.nat(3) }),
+  fc.record({ do: fc.constant('poll'), reader: fc.nat(1), to: side, most: fc.nat(4) }),
+  fc.record({ do: fc.constant('move'), reader: fc.nat(1), to: side, back: fc.nat(3) }),
 );
+
+type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
 function recordRun(steps: readonly Step[]): HistoryRecorder {
   const recorder = new HistoryRecorder();
@@ -49,8 +41,7 @@ function recordRun(steps: readonly Step[]): HistoryRecorder {
         // Half of the operations of unknown outcome took effect.
         if (one.end === 'ok' || (one.end === 'unknown' && value % 2 === 0)) logs[one.to].push(value);
         if (one.end === 'ok') sending.succeeded([logs[one.to].length - 1]);
-        else if (one.end === 'failed') sending.failed();
-        else sending.unknown();
+        else sending[one.end]();
         break;
       }
       case 'poll':
@@ -80,11 +71,8 @@ describe('histories of a correct log', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), fc.nat(), (steps, pick) => {
         const { history } = recordRun(steps);
-        const acknowledged = history.flatMap((entry) =>
-          entry.type === 'operation' && entry.outcome === 'ok'
-            ? entry.actions.flatMap((action) => (action.type === 'send' ? [action.value] : []))
-            : [],
-        );
+        const sends = steps.filter((one) => one.do === 'send');
+        const acknowledged = sends.flatMap(({ end }, index) => (end === 'ok' ? index + 1 : []));
         fc.pre(acknowledged.length > 0);
         const gone = acknowledged[pick % acknowledged.length];
         const types = checkHistory(history.map((entry) => without(entry, gone))).map(({ type }) => type);
