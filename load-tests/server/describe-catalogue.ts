@@ -11,7 +11,7 @@ import {
 } from '../engine/plan/settings.ts';
 import { levelOf } from '../levels/levels.ts';
 import { namedFaultTraits } from '../levels/faults/index.ts';
-import { saleFaultSentences } from '../levels/sale/sale-faults.ts';
+import { processFaults } from '../levels/sale/sale-faults.ts';
 import { faultLabel } from '../report/labels.ts';
 
 /** Describes the settings from the definitions that validate them, so that forms need no list of their own. */
@@ -55,11 +55,11 @@ function settingsOf(level: LevelName, experiments: readonly LabExperiment[]): re
 }
 
 function faultsOf(level: LevelName): NonNullable<LabSetting['meanings']> {
-  const isSale = level === 'ticketing';
-  const ofBrokers = Object.entries(namedFaultTraits).map(([value, { description }]) => [value, description] as const);
-  return [...(isSale ? Object.entries(saleFaultSentences) : []), ...ofBrokers].map(([value, sentence]) => ({
+  const ofSale = Object.entries(processFaults).map(([value, [, , sentence]]) => ({ value, sentence }));
+  const ofBrokers = Object.entries(namedFaultTraits).map(([value, traits]) => ({
     value,
-    name: faultLabel(value),
-    sentence,
+    sentence: traits.description,
   }));
+  const all = [...(level === 'ticketing' ? ofSale : []), ...ofBrokers];
+  return all.map((fault) => ({ ...fault, name: faultLabel(fault.value) }));
 }

@@ -9,8 +9,7 @@ import { type LatencyFigures, LatencyHistogram } from '../../engine/generator/la
  *   be fenced.
  * - `others`: other brokers were killed shortly before or after.
  */
-export const failoverTypes = ['leader', 'controller', 'others'] as const;
-export type FailoverType = (typeof failoverTypes)[number];
+export type FailoverType = 'leader' | 'controller' | 'others';
 
 interface LeaderFailure {
   readonly failedAt: number;
@@ -24,10 +23,7 @@ export class FailoverLatencies {
   onLeaderFailure(partitions: readonly number[], type: FailoverType, now: number): void {
     for (const partition of partitions) {
       const earlier = this.#failures.get(partition);
-      this.#failures.set(
-        partition,
-        earlier === undefined ? { failedAt: now, type } : { failedAt: earlier.failedAt, type: 'others' },
-      );
+      this.#failures.set(partition, earlier ? { ...earlier, type: 'others' } : { failedAt: now, type });
     }
   }
 

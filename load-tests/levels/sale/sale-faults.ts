@@ -6,9 +6,10 @@ import { type FaultStep, parseDuration, parseFault } from '../../engine/plan/fau
 import { unknownName } from '../../engine/plan/matrix.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 
+type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage';
 type Action =
   | { readonly type: 'broker'; readonly fault: NamedFault }
-  | { readonly type: 'kill' | 'stop' | 'flush' | 'outage'; readonly process: string };
+  | { readonly type: ProcessAction; readonly process: string };
 
 /** `atMs` is the earliest start, since the start of the measurement. */
 export type SaleFault = Action & { readonly atMs: number };
@@ -16,29 +17,19 @@ export type SaleFault = Action & { readonly atMs: number };
 /** A sale writes too little to put a follower megabytes behind, so it holds followers for a time. */
 const DEFAULT_HOLD = '1s';
 
-const processFaults = new Map<string, Action>([
-  ['kill-worker', { type: 'kill', process: 'reservation-worker' }],
-  ['kill-api', { type: 'kill', process: 'booking-api' }],
-  ['kill-relay', { type: 'kill', process: 'outbox-relay' }],
-  ['kill-redis', { type: 'kill', process: 'redis' }],
-  ['kill-provider', { type: 'kill', process: 'payment-simulator' }],
-  ['provider-outage', { type: 'outage', process: 'payment-simulator' }],
-  ['flush-redis', { type: 'flush', process: 'redis' }],
-  ['stop-postgres', { type: 'stop', process: 'postgres' }],
-]);
-
-export const saleFaultSentences: Readonly<Record<string, string>> = {
-  'kill-worker': 'The worker that writes orders to the database crashes, and restarts.',
-  'kill-api': 'The booking API crashes with requests in flight, and restarts.',
-  'kill-relay': 'The relay that publishes captures and refunds crashes, and restarts.',
-  'kill-redis': 'Redis, which has the seat locks, crashes and restarts.',
-  'kill-provider': 'The payment provider crashes, and restarts.',
-  'provider-outage': 'The payment provider refuses all requests for a while.',
-  'flush-redis': 'Redis loses all seat locks.',
-  'stop-postgres': 'The database shuts down, and restarts.',
+/** The faults of other processes than the brokers: what happens to which one, and a sentence for people. */
+export const processFaults: Readonly<Record<string, readonly [ProcessAction, process: string, sentence: string]>> = {
+  'kill-worker': ['kill', 'reservation-worker', 'The worker that writes orders to the database crashes, and restarts.'],
+  'kill-api': ['kill', 'booking-api', 'The booking API crashes with requests in flight, and restarts.'],
+  'kill-relay': ['kill', 'outbox-relay', 'The relay that publishes captures and refunds crashes, and restarts.'],
+  'kill-redis': ['kill', 'redis', 'Redis, which has the seat locks, crashes and restarts.'],
+  'kill-provider': ['kill', 'payment-simulator', 'The payment provider crashes, and restarts.'],
+  'provider-outage': ['outage', 'payment-simulator', 'The payment provider refuses all requests for a while.'],
+  'flush-redis': ['flush', 'redis', 'Redis loses all seat locks.'],
+  'stop-postgres': ['stop', 'postgres', 'The database shuts down, and restarts.'],
 };
 
-export const saleFaultNames: readonly string[] = [...processFaults.keys()];
+export const saleFaultNames: readonly string[] = Object.keys(processFaults);
 
 /** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */
 export function saleFaults(settings: Settings): readonly SaleFault[] {
@@ -62,8 +53,9 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
     if (argument !== null && names.includes(argument)) return [{ type: 'kill', process: argument }];
     throw new CommandError(`Cannot kill ${argument ?? 'without a process'}. Available processes: ${names.join(', ')}.`);
   }
-  const action = processFaults.get(name);
-  if (action !== undefined) {
+  const known = saleFaultNames.includes(name) ? processFaults[name] : undefined;
+  if (known !== undefined) {
+    const action = { type: known[0], process: known[1] };
     if (/^[1-9]\d{0,2}$/.test(argument ?? '1')) return Array.from({ length: Number(argument ?? 1) }, () => action);
     throw new CommandError(`The argument of ${name} is a number of times from 1 to 999, not ${argument}.`);
   }

@@ -123,13 +123,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
       'The application creates its own topics. Use --broker to change their defaults, instead of --topic.',
     );
   }
-  if (
-    new Set(
-      saleFaults(settings)
-        .filter((fault) => victimOf(fault) === 'broker')
-        .map(({ type }) => type),
-    ).size > 1
-  ) {
+  const ofBrokers = saleFaults(settings).filter((fault) => victimOf(fault) === 'broker');
+  if (new Set(ofBrokers.map(({ type }) => type)).size > 1) {
     throw new CommandError('kill:broker-n cannot be combined with other faults of brokers. Use kill-leader instead.');
   }
   checkExternal(settings, external);
