@@ -38,7 +38,7 @@ export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine
 export { ExitCode, exitCodeOf } from './engine/runner/exit-code.ts';
 export { levelOf } from './levels/levels.ts';
 export { checkMachineIsFree } from './engine/runner/machine-lock.ts';
-export { planRun, runLab } from './lab.ts';
+export { planRun, runLab, thresholdNames } from './lab.ts';
 export { detectableDifference } from './engine/statistics/difference.ts';
 export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
@@ -64,7 +64,6 @@ export {
   STALL_THRESHOLD,
   type Threshold,
 } from './engine/plan/load-plan.ts';
-export { thresholdNames } from './engine/runner/plan-run.ts';
 export { judgeThresholds, limitOf, loadReaders } from './engine/statistics/load-figures.ts';
 export type { ShopAccess } from './levels/sale/target-trial.ts';
 export { junitReport } from './report/junit-report.ts';

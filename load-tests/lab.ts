@@ -1,20 +1,51 @@
 /** Gives the engine its levels and its reports, which it does not import itself. */
-import type { Matrix } from './engine/plan/matrix.ts';
+import { randomInt } from 'node:crypto';
+import { CommandError } from '@seatlog/local-stack';
+import { externalServices } from '@seatlog/ticketing-stack';
+import { fingerprint } from './engine/machine/fingerprint.ts';
+import { createPlan } from './engine/plan/create-plan.ts';
+import { type Matrix, unknownName } from './engine/plan/matrix.ts';
 import type { Plan } from './engine/plan/plan.ts';
 import type { RunFolder } from './engine/run-folder/run-folder.ts';
-import { planRunOn } from './engine/runner/plan-run.ts';
 import { executeRun, type RunOptions } from './engine/runner/run-lab.ts';
+import type { Level } from './engine/runner/subject.ts';
+import { figureNames } from './engine/statistics/attempt-figures.ts';
+import { verdictNames } from './engine/verdict.ts';
 import { levelOf } from './levels/levels.ts';
 import { writeReports } from './report/render-report.ts';
 
 /** Without a `level`, the run measures the level that its plan names. */
 export type LabOptions = Omit<RunOptions, 'level' | 'writeReports'> & Partial<Pick<RunOptions, 'level'>>;
 
-export function planRun(matrix: Matrix, origin: Pick<Plan, 'name' | 'command'>): Plan {
-  return planRunOn(levelOf(matrix.level), matrix, origin);
-}
-
 /** Returns the exit code. */
 export function runLab(folder: RunFolder, options: LabOptions): Promise<number> {
   return executeRun(folder, { ...options, level: options.level ?? levelOf(folder.read().plan.level), writeReports });
+}
+
+const SEED_RANGE = 1_000_000;
+
+/** Plans a run on this machine, without starting or writing anything. Throws a `CommandError` for an invalid matrix. */
+export function planRun(matrix: Matrix, origin: Pick<Plan, 'name' | 'command'>): Plan {
+  const { name } = origin;
+  const level = levelOf(matrix.level);
+  if (!/^\w[\w.-]{0,59}$/.test(name)) {
+    throw new CommandError(
+      `"${name}" cannot be the name of a run. Use --name with up to 60 letters, digits and dashes.`,
+    );
+  }
+  checkNames('figure', matrix.figures, [...figureNames, ...level.figures]);
+  checkNames('threshold', Object.keys(matrix.thresholds), thresholdNames(level));
+  const createdAt = new Date().toISOString();
+  const run = `${createdAt.slice(0, 19).replace('T', '-').replaceAll(':', '')}-${name}`;
+  const seed = matrix.seed ?? randomInt(SEED_RANGE);
+  return createPlan(matrix, level, externalServices(), { ...origin, run, createdAt, seed, fingerprint: fingerprint() });
+}
+
+export function thresholdNames(level: Level): readonly string[] {
+  return [...verdictNames, ...figureNames, ...level.figures];
+}
+
+function checkNames(what: string, names: readonly string[], known: readonly string[]): void {
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw unknownName(what, unknown, known);
 }

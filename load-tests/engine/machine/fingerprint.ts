@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { arch, availableParallelism, cpus, platform, release, totalmem } from 'node:os';
 import { isCheckout, repositoryRoot } from '@seatlog/local-stack';
 
@@ -29,13 +29,6 @@ export function fingerprint(): Fingerprint {
 function git(...parameters: readonly string[]): string | null {
   // The package may be installed in the repository of another project.
   if (!isCheckout) return null;
-  try {
-    return execFileSync('git', [...parameters], {
-      cwd: repositoryRoot,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    }).trim();
-  } catch {
-    return null;
-  }
+  const { status, stdout } = spawnSync('git', parameters, { cwd: repositoryRoot, encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : null;
 }

@@ -58,3 +58,5 @@ export interface Plan {
 export const RUN_VERSION = 1;
 
 export const planFile = (plan: Plan): string => `${JSON.stringify({ version: RUN_VERSION, ...plan })}\n`;
+
+export const settingsOfCells = ({ cells }: Pick<Plan, 'cells'>): Settings[] => cells.map(({ settings }) => settings);

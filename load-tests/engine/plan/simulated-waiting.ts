@@ -1,5 +1,5 @@
 /** Settings that add waiting instead of work. A busy processor hardly changes the figures that this waiting dominates. */
-import type { Plan } from './plan.ts';
+import { type Plan, settingsOfCells } from './plan.ts';
 import type { LevelName, Settings } from './settings.ts';
 
 /** Shorter waits disappear in the noise of a busy machine. */
@@ -19,11 +19,7 @@ export function waitingFigures(level: LevelName, cells: readonly Settings[]): re
   ];
 }
 
-export const waitingFiguresOf = ({ level, cells }: Plan): readonly string[] =>
-  waitingFigures(
-    level,
-    cells.map(({ settings }) => settings),
-  );
+export const waitingFiguresOf = (plan: Plan): readonly string[] => waitingFigures(plan.level, settingsOfCells(plan));
 
 /** Returns a phrase such as "50 ms of work per seat", or null if nothing is simulated. */
 export function simulatedText(cells: readonly Waiting[]): string | null {

@@ -8,7 +8,7 @@ import { abortable, errorMessage } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
 import { capacityGroups } from '../plan/create-plan.ts';
-import type { Plan, PlannedAttempt } from '../plan/plan.ts';
+import { type Plan, type PlannedAttempt, settingsOfCells } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
 import type { Attempt, Capacity, CapacityStep } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
@@ -112,12 +112,9 @@ class Runner {
   async #measureAll(): Promise<void> {
     await endOrphans(this.#dataDirectory);
     wipeDataDirectory(this.#dataDirectory);
-    try {
-      await this.#findCapacities();
-      await this.#measureRounds();
-    } finally {
-      await this.#stopSubject();
-    }
+    await using _subject = { [Symbol.asyncDispose]: () => this.#stopSubject() };
+    await this.#findCapacities();
+    await this.#measureRounds();
   }
 
   async #findCapacities(): Promise<void> {
@@ -149,10 +146,7 @@ class Runner {
       if (done === 1) secondBeganAt = performance.now();
       const secondsEach =
         done <= 1
-          ? this.#options.level.estimateSeconds(
-              this.#settingsOf(planned),
-              this.#plan.cells.map(({ settings }) => settings),
-            )
+          ? this.#options.level.estimateSeconds(this.#settingsOf(planned), settingsOfCells(this.#plan))
           : (performance.now() - secondBeganAt) / 1000 / (done - 1);
       const number = (this.#attempts.at(-1)?.number ?? 0) + 1;
       const etaSeconds = Math.round(secondsEach * remaining.length);

@@ -1,6 +1,7 @@
 /** Owns the cluster and the processes of the clients. The cluster is replaced only if its settings change. */
 import { randomInt } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { settingsOfCells } from '../../engine/plan/plan.ts';
 import { sessionProperties } from '../faults/index.ts';
 import {
   combinedNodes,
@@ -40,10 +41,7 @@ export class BrokerSubject implements Subject {
 
   async prepare(settings: Settings, seed: number): Promise<Trial> {
     const { plan, external } = this.#context;
-    const shape = clusterShape(
-      settings,
-      plan.cells.map((cell) => cell.settings),
-    );
+    const shape = clusterShape(settings, settingsOfCells(plan));
     const isCold = !isDeepStrictEqual(shape, this.#shape);
     if (isCold) await this.#start(shape);
     if (this.#cluster !== null) this.#cluster.faults.distanceMs = settings['replica-distance'];
