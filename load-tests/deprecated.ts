@@ -7,7 +7,7 @@ import type { LatencyFigures } from './engine/generator/latency-histogram.ts';
 import type { Plan } from './engine/plan/plan.ts';
 import type { Settings } from './engine/plan/settings.ts';
 import type { Attempt } from './engine/run-folder/attempt.ts';
-import { parseMix } from './levels/sale/mix.ts';
+import { parseMix } from './levels/sale/profiles.ts';
 import type { SaleDetails } from './levels/sale/sale-details.ts';
 
 const FORMER_RULES = {

@@ -36,9 +36,8 @@ export type { Attempt } from './engine/run-folder/attempt.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
 export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine/run-folder/run-folder.ts';
 export { ExitCode, exitCodeOf } from './engine/runner/exit-code.ts';
-export { levelOf } from './levels/levels.ts';
 export { checkMachineIsFree } from './engine/runner/machine-lock.ts';
-export { planRun, runLab, thresholdNames } from './lab.ts';
+export { levelOf, planRun, runLab, thresholdNames } from './lab.ts';
 export { detectableDifference } from './engine/statistics/difference.ts';
 export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
@@ -46,24 +45,21 @@ export { auditOutput, drillOutput, formerSpikeKeys, withFormerRules } from './de
 export { markdownText } from './report/tables.ts';
 export { type Curve, curveSchedule, curveSeconds, type Stage } from './engine/generator/arrival-schedule.ts';
 export {
+  type LoadPlan,
+  MAX_LATE_START_MS,
   MAX_LOAD_SECONDS,
   MAX_RATE,
   parseInstant,
   parseShard,
   parseStages,
   parseThreshold,
-} from './engine/plan/load-options.ts';
-export { mainAttempt } from './engine/statistics/load-outcome.ts';
-export { isMeantToSellOut } from './levels/sale/seat-demand.ts';
-export { compareLoads, terminalLoadComparison } from './report/compare-loads.ts';
-export {
-  type LoadPlan,
-  MAX_LATE_START_MS,
   SEARCH_THRESHOLDS,
   SOLD_OUT_THRESHOLD,
   STALL_THRESHOLD,
   type Threshold,
 } from './engine/plan/load-plan.ts';
-export { judgeThresholds, limitOf, loadReaders } from './engine/statistics/load-figures.ts';
+export { judgeThresholds, limitOf, loadReaders, mainAttempt } from './engine/statistics/load-figures.ts';
+export { isMeantToSellOut } from './levels/sale/profiles.ts';
+export { compareLoads, terminalLoadComparison } from './report/compare-loads.ts';
 export type { ShopAccess } from './levels/sale/target-trial.ts';
 export { junitReport } from './report/junit-report.ts';

@@ -6,13 +6,36 @@ import { fingerprint } from './engine/machine/fingerprint.ts';
 import { createPlan } from './engine/plan/create-plan.ts';
 import { type Matrix, unknownName } from './engine/plan/matrix.ts';
 import type { Plan } from './engine/plan/plan.ts';
+import type { LevelName } from './engine/plan/settings.ts';
 import type { RunFolder } from './engine/run-folder/run-folder.ts';
 import { executeRun, type RunOptions } from './engine/runner/run-lab.ts';
 import type { Level } from './engine/runner/subject.ts';
 import { figureNames } from './engine/statistics/attempt-figures.ts';
 import { verdictNames } from './engine/verdict.ts';
-import { levelOf } from './levels/levels.ts';
+import { benchLevel } from './levels/bench/bench-level.ts';
+import { brokerLevel } from './levels/broker/broker-level.ts';
+import { derivedLevel } from './levels/derived/derived-level.ts';
+import { drillLevel } from './levels/drill/drill-level.ts';
+import { replayLevel } from './levels/replay/replay-level.ts';
+import { ticketingLevel } from './levels/sale/ticketing-level.ts';
+import { storageLevel } from './levels/storage/storage-level.ts';
 import { writeReports } from './report/render-report.ts';
+
+const SEED_RANGE = 1_000_000;
+
+const levels: Readonly<Record<LevelName, Level>> = {
+  broker: brokerLevel,
+  ticketing: ticketingLevel(),
+  drill: drillLevel,
+  replay: replayLevel,
+  storage: storageLevel,
+  derived: derivedLevel,
+  bench: benchLevel,
+};
+
+export function levelOf(name: LevelName): Level {
+  return levels[name];
+}
 
 /** Without a `level`, the run measures the level that its plan names. */
 export type LabOptions = Omit<RunOptions, 'level' | 'writeReports'> & Partial<Pick<RunOptions, 'level'>>;
@@ -21,8 +44,6 @@ export type LabOptions = Omit<RunOptions, 'level' | 'writeReports'> & Partial<Pi
 export function runLab(folder: RunFolder, options: LabOptions): Promise<number> {
   return executeRun(folder, { ...options, level: options.level ?? levelOf(folder.read().plan.level), writeReports });
 }
-
-const SEED_RANGE = 1_000_000;
 
 /** Plans a run on this machine, without starting or writing anything. Throws a `CommandError` for an invalid matrix. */
 export function planRun(matrix: Matrix, origin: Pick<Plan, 'name' | 'command'>): Plan {

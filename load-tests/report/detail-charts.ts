@@ -5,10 +5,11 @@ import { hasLatency, type Quantile, quantileOf } from '../engine/statistics/atte
 import type { Cell } from '../engine/statistics/cell.ts';
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import type { Advice, AdviceChart } from './advice/advice.ts';
 import { typicalAttempt } from './data-reports.ts';
 import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, unitOfWork } from './labels.ts';
-import { type Content, foldedTable, html, type Markup, section } from './markup.ts';
-import { colour, formatTick, legend, lines, MAX_SERIES, panels, plot, type Point } from './plot.ts';
+import { type Content, foldedTable, html, type Markup, section, tableSection } from './markup.ts';
+import { colour, formatTick, legend, lines, MAX_SERIES, panels, plot, type Point, symbol } from './plot.ts';
 import { isTooNoisy } from './sentences.ts';
 import { cpuByProcess } from './tables.ts';
 
@@ -311,5 +312,30 @@ export function machineNoise({ attempts }: RunSummary): Content {
       marks: [Plot.ruleY([0.1], { strokeDasharray: '4 3' }), ...lines(series)],
     }),
     foldedTable('Table of the noise', [['attempt', ...names], ...rows]),
+  );
+}
+
+export function adviceSections({ charts, table }: Advice): Content {
+  const guide = 'Where the simulated waiting is long, it decides. Where it is short, the figures show this machine.';
+  return [charts.map(chartSection), tableSection('Measured and expected', guide, table)];
+}
+
+function chartSection({ title, guide, xLabel, yLabel, series: all }: AdviceChart): Content {
+  const series = all.slice(0, MAX_SERIES);
+  const domain = [...new Set(series.flatMap(({ measured }) => measured.map(([x]) => Number(x))))].sort((a, b) => a - b);
+  const marks = series.flatMap(({ measured, theory }, index) => {
+    // Side by side, because equal results are the point of these charts.
+    const dx = 7 * (index - (series.length - 1) / 2);
+    const sorted = theory.toSorted(([a], [b]) => Number(a) - Number(b));
+    return [
+      Plot.line(sorted, { stroke: colour(index), strokeWidth: 1.25, strokeDasharray: '4 3', dx }),
+      Plot.dot(measured, { fill: colour(index), symbol: symbol(index), r: 4, dx }),
+    ];
+  });
+  const x = { type: 'point', domain, label: xLabel, tickFormat: String } as const;
+  return section(
+    { title, guide },
+    legend(series.map(({ name }) => name)),
+    plot(title, { height: 250, x, y: { zero: true, label: yLabel }, marks }),
   );
 }

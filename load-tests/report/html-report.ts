@@ -4,14 +4,11 @@ import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import type { GradeName } from '../engine/statistics/cell.ts';
-import { mainAttempt } from '../engine/statistics/load-outcome.ts';
-import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { missedThresholds } from '../engine/statistics/thresholds.ts';
+import { mainAttempt } from '../engine/statistics/load-figures.ts';
+import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
 import { adviceOf } from './advice/advice.ts';
-import { adviceSections } from './advice/advice-charts.ts';
-import { heatMap, intervalChart, verdictGrid } from './cell-charts.ts';
-import { type Comparison, verdictChanges } from './compare-runs.ts';
 import {
+  adviceSections,
   capacitySteps,
   cpuTimes,
   latencyByQuantile,
@@ -19,6 +16,8 @@ import {
   partitionShares,
   timelines,
 } from './detail-charts.ts';
+import { heatMap, intervalChart, verdictGrid } from './cell-charts.ts';
+import { type Comparison, verdictChanges } from './compare-runs.ts';
 import { plural, simulatedIn } from './labels.ts';
 import { loadNotes } from './load-answer.ts';
 import { loadSections, loadSummary } from './load-charts.ts';

@@ -1,7 +1,6 @@
 /** The checks and thresholds of a load test, in the XML that CI servers read. */
 import { terminalText } from '@seatlog/runtime';
-import { judgeThresholds, limitOf } from '../engine/statistics/load-figures.ts';
-import { mainAttempt, outcomeOf, wasInterrupted } from '../engine/statistics/load-outcome.ts';
+import { judgeThresholds, limitOf, mainAttempt, outcomeOf, wasInterrupted } from '../engine/statistics/load-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { failedChecks, thresholdText } from './load-headline.ts';
 import { headline } from './sentences.ts';

@@ -3,8 +3,7 @@ import { type Curve, curveSeconds } from '../engine/generator/arrival-schedule.t
 import type { Settings } from '../engine/plan/settings.ts';
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
-import { judgeThresholds, limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
-import { wasInterrupted } from '../engine/statistics/load-outcome.ts';
+import { judgeThresholds, limitOf, loadReaders, wasInterrupted } from '../engine/statistics/load-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { figureLabel, formatMs, formatNumber, formatPercent, listOf, plural } from './labels.ts';
 import { failedChecks, thresholdText } from './load-headline.ts';

@@ -2,8 +2,7 @@
 import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
-import { judgeThresholds, limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
-import { mainAttempt } from '../engine/statistics/load-outcome.ts';
+import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import {
   faultLabel,
   figureLabel,

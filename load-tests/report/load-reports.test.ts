@@ -4,7 +4,7 @@ import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { exitCodeOf } from '../engine/runner/exit-code.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { outcome, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
-import { withEffect } from '../levels/sale/fault-effect.ts';
+import { withEffect } from '../levels/sale/sale-verdict.ts';
 import { compareLoads } from './compare-loads.ts';
 import { headline } from './sentences.ts';
 import { terminalReport } from './text-reports.ts';

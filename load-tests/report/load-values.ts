@@ -1,8 +1,7 @@
 /** A load test with a list, such as `--partitions 1,2,4`, ends with one table and one sentence. Pure. */
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
-import { limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
-import { mainAttempt, outcomeOf, wasInterrupted } from '../engine/statistics/load-outcome.ts';
+import { limitOf, loadReaders, mainAttempt, outcomeOf, wasInterrupted } from '../engine/statistics/load-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { changesBetween, DEFAULT_TOLERANCE, repeatsSentence } from './compare-loads.ts';
 import { figureLabel, formatValue } from './labels.ts';

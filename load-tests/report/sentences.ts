@@ -4,7 +4,7 @@ import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import { hasLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
 import type { Cell, GradeName } from '../engine/statistics/cell.ts';
 import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../engine/statistics/difference.ts';
-import { cellsWithoutEffect } from '../engine/statistics/load-outcome.ts';
+import { cellsWithoutEffect } from '../engine/statistics/load-figures.ts';
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import type { VerdictName } from '../engine/verdict.ts';

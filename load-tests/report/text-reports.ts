@@ -1,8 +1,7 @@
 import { terminalLines, terminalText } from '@seatlog/runtime';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
-import { mainAttempt } from '../engine/statistics/load-outcome.ts';
-import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { missedThresholds } from '../engine/statistics/thresholds.ts';
+import { mainAttempt } from '../engine/statistics/load-figures.ts';
+import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
 import { adviceOf } from './advice/advice.ts';
 import { plural, simulatedIn } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';

@@ -9,7 +9,7 @@ import {
   settingDefinitions,
   type SettingName,
 } from '../engine/plan/settings.ts';
-import { levelOf } from '../levels/levels.ts';
+import { levelOf } from '../lab.ts';
 import { namedFaultTraits } from '../levels/faults/index.ts';
 import { processFaults } from '../levels/sale/sale-faults.ts';
 import { faultLabel } from '../report/labels.ts';

@@ -14,8 +14,7 @@ import { listRuns, type RunFolder } from '../engine/run-folder/run-folder.ts';
 import { planRun } from '../lab.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { describeCatalogue } from './describe-catalogue.ts';
-import { describeResults } from './describe-results.ts';
-import { describePlan, describeRun } from './describe-run.ts';
+import { describePlan, describeResults, describeRun } from './describe-run.ts';
 import { RunLauncher, type Suspendable } from './run-launcher.ts';
 
 const MAX_LISTED_RUNS = 30;

@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { brokerLevel } from '../../levels/broker/broker-level.ts';
 import { planRun } from '../../lab.ts';
 import { pairCombinations } from './combinations.ts';
-import { listExperiments } from './experiments.ts';
+import { listExperiments, parseMatrixFile } from './experiments.ts';
 import { parseMatrix } from './matrix.ts';
-import { parseMatrixFile } from './matrix-file.ts';
 import { defaultSettings } from './settings.ts';
 
 const plan = (matrix: object) => planRun(parseMatrix({ seed: 1, ...matrix }), { name: 'test', command: '' });

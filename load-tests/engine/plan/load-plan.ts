@@ -1,5 +1,16 @@
-/** What only `seatlog load` can ask for. */
-import type { Curve } from '../generator/arrival-schedule.ts';
+/** What only `seatlog load` can ask for. The parsers of its options throw an `InputError`. */
+import {
+  bareValue,
+  InputError,
+  inputAt,
+  parseDate,
+  parseDuration,
+  parseInteger,
+  parseNumber,
+  quoted,
+  trimSpaces,
+} from '@seatlog/runtime';
+import type { Curve, Stage } from '../generator/arrival-schedule.ts';
 
 export interface Threshold {
   readonly name: string;
@@ -48,4 +59,57 @@ export interface LoadPlan {
   readonly thresholds: readonly Threshold[];
   /** How long the check from outside waits while no order ends. */
   readonly settleMs: number;
+}
+
+export const MAX_RATE = 1_000_000;
+export const MAX_LOAD_SECONDS = 86_400;
+const MAX_SHARDS = 100;
+
+const invalid = (text: string, problem: string, hint: string): InputError =>
+  new InputError('INVALID_VALUE', `${quoted(text)} ${problem}`, hint);
+
+/** Parses `10s:0-500,1m:500,10s:0`. A stage with one rate leads there from the previous stage; the first one holds it. */
+export function parseStages(text: string): Curve {
+  const curve: Stage[] = [];
+  for (const stage of bareValue(text).replace(/,\s*$/, '').split(/[,;]/)) {
+    const [, duration = '', first = '', second] = /^([^:]+):([^-–:]+)(?:[-–]([^-–:]+))?$/.exec(stage) ?? [];
+    if (first === '')
+      throw invalid(stage, 'is not a stage', 'write 30s:500 or 10s:0-500, without separators of thousands');
+    inputAt(`stage ${curve.length + 1}`, () => {
+      const rate = (value: string): number => parseNumber(value.replace(/\/s\s*$/, ''), { min: 0, max: MAX_RATE });
+      const ms = parseDuration(duration, { unit: 's', min: 1, max: MAX_LOAD_SECONDS * 1000 });
+      const to = rate(second ?? first);
+      curve.push([ms / 1000, second === undefined ? (curve.at(-1)?.[2] ?? to) : rate(first), to]);
+    });
+  }
+  return curve;
+}
+
+/** Parses `p99Ms<250`, `p99Ms <= 1.5s` or `failedShare<1%`. */
+export function parseThreshold(text: string): Threshold {
+  const plain = bareValue(text).replace('≤', '<=').replace('≥', '>=');
+  const [, name = '', operator, value = ''] = /^(\w+)\s*([<>]=?)(.+)$/.exec(plain) ?? [];
+  if (operator === undefined) throw invalid(text, 'is not a threshold', "write it like 'p99Ms<250', in quotes");
+  const amount = trimSpaces(value);
+  const limit = name.endsWith('Ms')
+    ? parseDuration(amount, { unit: 'ms' })
+    : name.endsWith('Share') && amount.endsWith('%')
+      ? parseNumber(amount.slice(0, -1), { min: 0, max: 100 }) / 100
+      : parseNumber(amount, name.endsWith('Share') ? { min: 0, max: 1 } : {});
+  return { name, operator: operator as Threshold['operator'], limit };
+}
+
+export function parseShard(text: string): Shard {
+  const [index, count, ...others] = text.split('/');
+  if (index === undefined || count === undefined || others.length > 0)
+    throw invalid(text, 'is not a shard', 'write 1/2 for the first of two');
+  const shards = parseInteger(count, { min: 1, max: MAX_SHARDS });
+  return { index: parseInteger(index, { min: 1, max: shards }), count: shards };
+}
+
+/** Parses an ISO 8601 time, or seconds or milliseconds since 1970. */
+export function parseInstant(text: string): number {
+  const value = bareValue(text);
+  if (!/^\d{10}(\d{3})?(\.\d+)?$/.test(value)) return parseDate(value);
+  return Number(value) < 1e10 ? Number(value) * 1000 : Number(value);
 }

@@ -4,9 +4,8 @@ import {
   mainAttempt,
   outcomeOf,
   wasInterrupted,
-} from '../statistics/load-outcome.ts';
-import type { RunSummary } from '../statistics/summarize-run.ts';
-import { missedThresholds } from '../statistics/thresholds.ts';
+} from '../statistics/load-figures.ts';
+import { missedThresholds, type RunSummary } from '../statistics/summarize-run.ts';
 
 export const ExitCode = { OK: 0, UNEXPECTED: 1, NO_RESULT: 2, NOISY: 3, THRESHOLD: 99, INTERRUPTED: 130 } as const;
 

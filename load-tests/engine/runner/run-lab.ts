@@ -10,7 +10,7 @@ import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
 import { capacityGroups } from '../plan/create-plan.ts';
 import { type Plan, type PlannedAttempt, settingsOfCells } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
-import type { Attempt, Capacity, CapacityStep } from '../run-folder/attempt.ts';
+import type { Attempt, Capacity, CapacityStep, Run } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
 import { summarizeRun } from '../statistics/summarize-run.ts';
@@ -19,7 +19,6 @@ import { ExitCode, exitCodeOf } from './exit-code.ts';
 import { commonRate, findCapacity } from './load-steps.ts';
 import { lockMachine } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
-import { remainingAttempts } from './remaining-attempts.ts';
 import type { Level, Subject, Trial } from './subject.ts';
 
 const MAX_CONSECUTIVE_FAILURES = 3;
@@ -264,4 +263,31 @@ class Runner {
   #emit(body: LabEventBody): void {
     if (!this.#hasEnded) this.#options.onEvent(this.#appendEvent(body));
   }
+}
+
+const MAX_REPEATED_SHARE = 0.25;
+
+const slotOf = ({ round, place }: PlannedAttempt): string => `${round}/${place}`;
+
+/**
+ * Returns the attempts that remain, in order. Depends only on the files of the run, so a resumed run has the same
+ * order. An attempt without a usable result is repeated once at the end of its round, for up to a quarter of the plan.
+ */
+function remainingAttempts({ plan, attempts }: Pick<Run, 'plan' | 'attempts'>): readonly PlannedAttempt[] {
+  // A load test has exactly its repeats, and ends at the first one that is not complete.
+  if (plan.load !== undefined)
+    return attempts.some((one) => one.status === 'failed' || one.isInterrupted)
+      ? []
+      : plan.order.slice(attempts.length);
+  const done = Map.groupBy(attempts, slotOf);
+  const isUnusable = ({ status }: Attempt): boolean =>
+    status === 'failed' || (status === 'noisy' && plan.asks === 'speed');
+  const needsRepeat = (planned: PlannedAttempt): boolean => {
+    const earlier = done.get(slotOf(planned)) ?? [];
+    return earlier.length === 1 && earlier.every(isUnusable);
+  };
+  const repeatsLeft = Math.floor(plan.order.length * MAX_REPEATED_SHARE) - (attempts.length - done.size);
+  const missing = plan.order.filter((planned) => !done.has(slotOf(planned)));
+  const repeats = plan.order.filter(needsRepeat).slice(0, Math.max(0, repeatsLeft));
+  return [...missing, ...repeats].toSorted((a, b) => a.round - b.round);
 }

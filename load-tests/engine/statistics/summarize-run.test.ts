@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { disturbed, outcome, quietMachine, syntheticRun, withLatency } from '../testing/synthetic-run.ts';
-import { summarizeRun } from './summarize-run.ts';
-import { missedThresholds } from './thresholds.ts';
+import { missedThresholds, summarizeRun } from './summarize-run.ts';
 
 type Measure = Parameters<typeof syntheticRun>[1];
 const matrix = { acks: ['all', '1'] };

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { waitingFiguresOf } from '../plan/simulated-waiting.ts';
 import type { Attempt, Capacity, Run } from '../run-folder/attempt.ts';
-import { isAsExpected, MAX_EXAMPLES, type Outcome, verdictNames } from '../verdict.ts';
+import { isAsExpected, MAX_EXAMPLES, type Outcome, type VerdictName, verdictNames } from '../verdict.ts';
 import { figureNames, figureOf, isSpeed } from './attempt-figures.ts';
 import type { Cell, CellOutcome, Figure } from './cell.ts';
 import { classifyRatios, distanceFromOne, medianAndRange, MIN_ROUNDS } from './difference.ts';
@@ -169,4 +169,27 @@ function combineOutcomes(outcomes: readonly Outcome[]): CellOutcome {
     attemptsWithAny: counts.filter((count) => count > 0).length,
     examples: outcomes.flatMap(({ examples }) => examples).slice(0, MAX_EXAMPLES),
   };
+}
+
+/** Their thresholds are lower limits. All others are upper limits. */
+const LOWER_LIMITS = new Set([
+  'ratePerSecond',
+  'confirmedPerSecond',
+  'offeredPerSecond',
+  'capacityPerSecond',
+  'acked',
+  'seatsSold',
+]);
+
+/** Returns a sentence for each cell and threshold that it missed. A figure that was not measured misses its threshold. */
+export function missedThresholds({ plan, cells }: RunSummary): string[] {
+  return cells.flatMap(({ cell, verdict, figures }) =>
+    Object.entries(plan.thresholds).flatMap(([name, limit]) => {
+      const value = verdict[name as VerdictName]?.found ?? figures[name]?.median;
+      const subject = cells.length === 1 ? name : `${name} of ${cell}`;
+      if (value === undefined) return [`${subject} has a threshold, but was not measured.`];
+      if (LOWER_LIMITS.has(name) ? value >= limit : value <= limit) return [];
+      return [`${subject} is ${Number(value.toFixed(3))}, but the threshold is ${limit}.`];
+    }),
+  );
 }

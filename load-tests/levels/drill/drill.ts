@@ -27,8 +27,7 @@ import type { Measurement } from '../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, Trial } from '../../engine/runner/subject.ts';
 import { historyVerdict } from '../checks/history-verdict.ts';
 import { MAX_EXAMPLES } from '../../engine/verdict.ts';
-import { checkEndState } from './end-state.ts';
-import { Readers } from './readers.ts';
+import { checkEndState, Readers } from './readers.ts';
 import { TOPIC, Writers } from './writers.ts';
 
 export interface DrillSettings {

@@ -3,7 +3,6 @@
  * the observations, so that tests can pass it a wrong outcome.
  */
 import type { LabHarness } from './lab-harness.ts';
-import type { Finding } from './finding.ts';
 
 /** Scales the waiting times of the original experiment. A `pace` of 1 keeps them. */
 export interface Pace {
@@ -31,4 +30,43 @@ export interface Replay<Observed> {
 
 export function paceOf(factor: number, writeAfterMs = 0): Pace {
   return { ms: (originalMs, minMs = 0) => Math.max(minMs, Math.round(originalMs * factor)), writeAfterMs };
+}
+
+export interface Finding {
+  /** Rule of the replication contract, such as `R11`. */
+  readonly rule: string;
+  readonly statement: string;
+  readonly held: boolean;
+  readonly expected: string;
+  readonly found: string;
+}
+
+export function expectEqual(rule: string, statement: string, expected: unknown, found: unknown): Finding {
+  const [expectedText, foundText] = [JSON.stringify(expected), JSON.stringify(found) ?? 'nothing'];
+  return { rule, statement, held: expectedText === foundText, expected: expectedText, found: foundText };
+}
+
+export function expectBetween(
+  rule: string,
+  statement: string,
+  [min, max]: readonly [number, number],
+  found: number,
+): Finding {
+  return {
+    rule,
+    statement,
+    held: found >= min && found <= max,
+    expected: `${Math.round(min)} to ${Math.round(max)} ms`,
+    found: `${Math.round(found)} ms`,
+  };
+}
+
+export function expectLine(rule: string, statement: string, pattern: RegExp, lines: readonly string[]): Finding {
+  return {
+    rule,
+    statement,
+    held: lines.some((line) => pattern.test(line)),
+    expected: `a line that matches ${pattern.source}`,
+    found: JSON.stringify(lines),
+  };
 }

@@ -1,12 +1,10 @@
 // Verdicts on artificial observations: those of the original experiments pass, and each deviation fails.
 import { describe, expect, it } from 'vitest';
-import { paceOf } from './experiment.ts';
-import type { LostAcks1 } from './experiments/lost-acks1.ts';
-import { lostAcks1 } from './experiments/lost-acks1.ts';
+import { type Finding, paceOf } from './experiment.ts';
+import { type LostAcks1, lostAcks1 } from './experiments/lost-acks1.ts';
 import { type MinIsr, minIsr } from './experiments/min-isr.ts';
 import { type StoppedFollower, stoppedFollower } from './experiments/stopped-follower.ts';
 import { type TooSlow, tooSlow } from './experiments/too-slow.ts';
-import type { Finding } from './finding.ts';
 import { numbered } from './lab-harness.ts';
 import type { PartitionView } from './partition-view.ts';
 

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { MemoryRecordsBuilder, setBaseOffset, setPartitionLeaderEpoch } from '@seatlog/kafka-protocol';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it } from 'vitest';
-import { readHighWatermark, readEpochFile } from './checkpoint-files.ts';
-import { dumpLines, dumpLog, valuesOf } from './dumped-log.ts';
+import { dumpLines, dumpLog, readEpochFile, readHighWatermark, valuesOf } from './files-on-disk.ts';
 
 function batch(baseOffset: number, leaderEpoch: number, values: readonly string[]): Uint8Array {
   const writer = new MemoryRecordsBuilder();

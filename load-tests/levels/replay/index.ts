@@ -5,9 +5,8 @@ import { parkedFetch } from './experiments/parked-fetch.ts';
 import { stoppedFollower } from './experiments/stopped-follower.ts';
 import { tooSlow } from './experiments/too-slow.ts';
 
-export { dumpLog } from './dumped-log.ts';
-export { type Experiment, paceOf, type Replay } from './experiment.ts';
-export type { Finding } from './finding.ts';
+export { dumpLog } from './files-on-disk.ts';
+export { type Experiment, type Finding, paceOf, type Replay } from './experiment.ts';
 export { LabHarness } from './lab-harness.ts';
 export { textReporter } from './reporter.ts';
 export { lostAcks1, minIsr, stoppedFollower, tooSlow };

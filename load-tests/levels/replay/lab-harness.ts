@@ -12,8 +12,7 @@ import {
 } from '@seatlog/kafka-client';
 import { type ClusterNode, type LocalCluster, separateNodes, startCluster, until } from '@seatlog/local-stack';
 import { FaultTarget } from '../faults/index.ts';
-import { readHighWatermark, readEpochFile } from './checkpoint-files.ts';
-import { type DumpedBatch, dumpLines, dumpLog } from './dumped-log.ts';
+import { type DumpedBatch, dumpLines, dumpLog, readEpochFile, readHighWatermark } from './files-on-disk.ts';
 import type { Reporter } from './reporter.ts';
 import { describeLine, type PartitionView, viewOf } from './partition-view.ts';
 

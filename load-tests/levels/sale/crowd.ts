@@ -2,20 +2,23 @@
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { Place } from '@seatlog/contracts';
 import type { ReservationOutcome } from '@seatlog/audit';
-import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import {
+  type BookingApi,
   type Card,
   interpretResponse,
+  type ListedRow,
   outcomeOf,
   type QueueVisit,
   retryTransient,
+  seatIdsIn,
   sessionIdOf,
   takePlace,
   waitForTurn,
 } from '@seatlog/shop-client';
-import type { FreeSeats } from './free-seats.ts';
+import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import type { SeatRequest } from './seat-requests.ts';
 import type { VisitOptions } from './shoppers.ts';
+import type { SeatsOnSale } from './venue.ts';
 
 /** Of this many buyers, one orders before its turn, one places two orders at once, and one reloads at the end. */
 const HABITS = 20;
@@ -174,5 +177,42 @@ export class Crowd {
     if (outcome.type === 'accepted' && this.#admitted.has(buyer)) this.#orderMs.record(tookMs);
     if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);
     return outcome;
+  }
+}
+
+/** The seats that buyers would see as free on a live seat map. Each one is offered to one buyer at a time. */
+export class FreeSeats {
+  isSoldOut = false;
+  readonly #api: BookingApi;
+  readonly #eventId: string;
+  #seatIds: string[];
+  #reading: Promise<void> | null = null;
+
+  constructor(api: BookingApi, venue: SeatsOnSale) {
+    this.#api = api;
+    this.#eventId = venue.event.eventId;
+    this.#seatIds = [...venue.seatIds];
+  }
+
+  /** Returns up to `count` seats. */
+  take(count: number): readonly string[] {
+    return this.#seatIds.splice(-count).toSorted();
+  }
+
+  putBack(seatIds: readonly string[]): void {
+    this.#seatIds.push(...seatIds);
+  }
+
+  /** Finds seats that have become free again. */
+  refresh(): Promise<void> {
+    return (this.#reading ??= this.#read().finally(() => (this.#reading = null)));
+  }
+
+  async #read(): Promise<void> {
+    const { status, body } = await this.#api.seats(this.#eventId);
+    if (status !== 200) return;
+    const rows = body['rows'] as readonly ListedRow[];
+    this.isSoldOut = rows.every(({ states }) => !/[.h]/.test(states));
+    this.#seatIds = seatIdsIn(this.#eventId, rows, '.');
   }
 }

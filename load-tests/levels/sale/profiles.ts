@@ -1,4 +1,6 @@
 /** How buyers arrive and what they do. */
+import { CommandError } from '@seatlog/local-stack';
+import { InputError, parseNumber, trimSpaces } from '@seatlog/runtime';
 import type { Profile as Ramp } from '../../engine/generator/arrival-schedule.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 
@@ -37,3 +39,60 @@ export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   'queue-polls': { ...constant, seats: 1, polls: 10 },
   page: { ...constant, queues: true, shops: true },
 };
+
+/** These profiles are about buyers who compete for few seats. */
+export function isMeantToSellOut({ profile }: Pick<Settings, 'profile'>): boolean {
+  return profiles[profile].seats !== undefined || profiles[profile].choice === 'zipf';
+}
+
+/** Returns null if the free seats are enough. */
+export function sellOutWarning(settings: Settings, buyers: number, freeSeats: number): string | null {
+  const { pairs, leaving, popular, declined } = parseMix(settings.mix);
+  const { shops, cancelling, abandoning } = profiles[settings.profile];
+  const buying = shops ? 1 - leaving : (1 - cancelling) * (1 - abandoning) * (1 - popular) * (1 - declined);
+  const wanted = Math.round(buyers * buying * (1 + pairs));
+  if (isMeantToSellOut(settings) || wanted <= freeSeats) return null;
+  const free = `${freeSeats} ${freeSeats === 1 ? 'is' : 'are'} free`;
+  return `! The hall will sell out: ${Math.ceil(buyers)} buyers want about ${wanted} seats, and ${free}. Use a larger hall or fewer buyers.`;
+}
+
+/** Shares of special buyers among all arrivals, from 0 to 1. */
+export interface Mix {
+  /** Buyers that request two seats. All others request one. */
+  readonly pairs: number;
+  /** Buyers that request one of the few popular seats. Most of them are rejected. */
+  readonly popular: number;
+  readonly declined: number;
+  /** In the profile `page`: buyers who let the shop choose, and who leave without paying. */
+  readonly best: number;
+  readonly leaving: number;
+}
+
+export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1 };
+
+export function parseMix(text: string): Mix {
+  return { ...defaultMix, ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]) };
+}
+
+/** Shares can be joined by `+`, because a comma separates the values of a matrix. */
+export function parseShares<Name extends string>(
+  flag: string,
+  text: string,
+  names: readonly Name[],
+): Partial<Record<Name, number>> {
+  const shares: Partial<Record<Name, number>> = {};
+  for (const part of text.split(/[,+]/)) {
+    const [typed, value = ''] = part.split('=').map(trimSpaces);
+    const name = names.find((each) => each === typed);
+    if (name === undefined)
+      throw new CommandError(`${flag} ${part}: unknown share. Available shares: ${names.join(', ')}`);
+    try {
+      shares[name] = parseNumber(value, { min: 0, max: 1 });
+    } catch (error) {
+      throw error instanceof InputError
+        ? new CommandError(`${flag} ${part}: a share must be a number from 0 to 1`)
+        : error;
+    }
+  }
+  return shares;
+}

@@ -17,11 +17,9 @@ import { type Confirmations, type Decisions, measureConfirmations } from './conf
 import { PLACE_TARGET_MS } from './crowd.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
 import type { GeneratorMethods } from './generator-main.ts';
-import { parseMix } from './mix.ts';
-import { profiles } from './profiles.ts';
+import { isMeantToSellOut, parseMix, profiles, sellOutWarning } from './profiles.ts';
 import { MAX_BUYERS } from './sale-stack.ts';
 import type { Checked } from './sale-verdict.ts';
-import { isMeantToSellOut, sellOutWarning } from './seat-demand.ts';
 import type { ShopObserver } from './shop-observer.ts';
 
 /**

@@ -5,9 +5,8 @@ import type { Stack } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
 import { setSwitches } from './api-switches.ts';
-import { readVenue } from './file-venue.ts';
-import { createVenues, seatsFor, startSaleStack, type Venues, WARM_UP_SHARE } from './sale-stack.ts';
-import { sharesShop } from './shop-sharing.ts';
+import { readVenue } from './venue.ts';
+import { createVenues, seatsFor, sharesShop, startSaleStack, type Venues, WARM_UP_SHARE } from './sale-stack.ts';
 
 /** A shared shop sells this much before its first cell, which would otherwise be the slowest. */
 export const FIRST_WARM_UP = { rate: 200, seconds: 3 };

@@ -1,14 +1,16 @@
 /** Starts the system for one sale. */
-import { sessionProperties } from '../faults/index.ts';
-import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
-import type { LoadPlan } from '../../engine/plan/load-plan.ts';
+import { CommandError } from '@seatlog/local-stack';
+import type { SimulatorSettings } from '@seatlog/payments';
+import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
+import { waitingFigures } from '../../engine/plan/simulated-waiting.ts';
+import { sum } from '../../engine/statistics/sum.ts';
+import { sessionProperties } from '../faults/index.ts';
+import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
 import type { Phase } from './generator.ts';
-import { parseMix } from './mix.ts';
-import { profiles } from './profiles.ts';
+import { parseMix, parseShares, profiles } from './profiles.ts';
 import { needs, saleFaults, victimOf } from './sale-faults.ts';
-import { simulatorSettingsOf } from './sale-provider.ts';
 import { BASKET_HOLD_MS } from './seat-requests.ts';
 import { createVenue, type Venue } from './venue.ts';
 
@@ -132,5 +134,71 @@ export function startSaleStack(
 export function failsBroker(settings: Settings): boolean {
   return saleFaults(settings).some(
     (each) => victimOf(each) === 'broker' && !(each.type === 'broker' && each.fault.type === 'add-partitions'),
+  );
+}
+
+const SHARES = {
+  declined: 'declineShare',
+  challenged: 'challengeShare',
+  lost: 'lostResponseShare',
+  errors: 'serverErrorShare',
+  'late-webhooks': 'lateWebhookShare',
+  'doubled-webhooks': 'doubledWebhookShare',
+  'missing-webhooks': 'missingWebhookShare',
+} as const;
+
+type ShareName = keyof typeof SHARES;
+
+/** Any setting or fault of the provider selects the simulated one, because the in-process simulator has none. */
+export function providerOf(settings: Settings): Settings['provider'] {
+  const isChanged = Object.values(simulatorSettingsOf(settings)).some(Boolean) || settings.fault.includes('provider');
+  return isChanged ? 'simulated' : settings.provider;
+}
+
+/** Throws a `CommandError` for settings that do not fit together. */
+function simulatorSettingsOf(settings: Settings): Partial<SimulatorSettings> {
+  const { 'provider-latency': latencyMs, 'provider-p99': latencyP99Ms, 'provider-faults': faults } = settings;
+  if (latencyP99Ms > 0 && latencyP99Ms < latencyMs) {
+    throw new CommandError(`--provider-p99 ${latencyP99Ms} is below the median, --provider-latency ${latencyMs}.`);
+  }
+  const names = Object.keys(SHARES) as ShareName[];
+  const shares: Partial<Record<ShareName, number>> =
+    faults.toLowerCase() === 'none' ? {} : parseShares('--provider-faults', faults, names);
+  return {
+    latencyMs,
+    latencyP99Ms,
+    rateLimit: settings['provider-limit'],
+    // Without them, only challenges would cause webhooks.
+    webhooksForRequests: Object.keys(shares).some((name) => name.endsWith('webhooks')),
+    ...Object.fromEntries(names.map((name) => [SHARES[name], shares[name] ?? 0])),
+  };
+}
+
+/** What a running shop can change. It can only stop workers, so the cells with the most workers come first. */
+const SWITCHABLE = new Set(['partitions', 'workers', 'key', 'acks', 'work-per-seat', 'replica-distance', 'rate']);
+/** These leave nothing behind in the shop, except that other brokers lead. */
+const HARMLESS_FAULTS = new Set(['kill-leader', 'hold-followers', 'hold-follower', 'slow-followers']);
+/** Each audit reads all orders of the shop. */
+const MAX_ORDERS = 50_000;
+
+/**
+ * Whether the cells of a run can take turns in one shop, which saves most of their time. Only for simulated waiting,
+ * because CPU time and speeds would depend on the earlier sales.
+ */
+export function sharesShop(cells: readonly Settings[]): boolean {
+  const [first] = cells;
+  if (first === undefined || cells.length < 2 || waitingFigures('ticketing', cells).length === 0) return false;
+  const isAlike = (settings: Settings): boolean =>
+    Object.keys({ ...first, ...settings }).every(
+      (name) => SWITCHABLE.has(name) || settings[name as keyof Settings] === first[name as keyof Settings],
+    );
+  return (
+    cells.every((settings) => isAlike(settings) && ['seat', 'event'].includes(settings.key)) &&
+    first.profile === 'constant' &&
+    first.mode === 'async' &&
+    first.web === 'off' &&
+    saleFaults(first).every((each) => each.type === 'broker' && HARMLESS_FAULTS.has(each.fault.type)) &&
+    sum(cells.map(({ rate, seconds }) => Number(rate) * seconds)) <= MAX_ORDERS &&
+    Object.values(externalServices()).every((server) => server === undefined)
   );
 }

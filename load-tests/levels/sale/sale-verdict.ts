@@ -2,10 +2,12 @@
 import { isLive } from '@seatlog/booking';
 import { audit, type AuditFacts, type Rule, type Violation } from '@seatlog/audit';
 import type { Settings } from '../../engine/plan/settings.ts';
-import type { Measurement } from '../../engine/run-folder/attempt.ts';
+import type { FaultRecord, Measurement } from '../../engine/run-folder/attempt.ts';
+import { median } from '../../engine/statistics/median.ts';
 import { expectedOutcome } from '../checks/expected-outcome.ts';
 import { type Expectation, MAX_EXAMPLES, type Outcome, type VerdictName } from '../../engine/verdict.ts';
 import type { NamedFault } from '../faults/index.ts';
+import type { Decisions, OrderTimes } from './confirmations.ts';
 import { saleFaults, victimOf } from './sale-faults.ts';
 import type { Venue } from './venue.ts';
 
@@ -154,4 +156,35 @@ export function saleFigures({ database, log }: AuditFacts, venue: Venue) {
       refundsPaid: database.refunds.filter(({ reservationId }) => ended.has(reservationId)).length,
     },
   };
+}
+
+/** No order waits for these, so only the audit can show their damage. */
+const UNNOTICED = /^(outbox-relay|refund-notifier|seat-projector|console|add-partitions|stop-leader|kill-controller)$/;
+
+interface Sale {
+  readonly beganAt: number;
+  readonly orders: readonly OrderTimes[];
+  readonly decisions: Decisions;
+  readonly failedRequests: number;
+  readonly lost: number;
+}
+
+/** A fault that has not put the sale to the test must not count as survived. */
+export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): FaultRecord {
+  const timeOf = ({ orderId, orderedAt }: OrderTimes): number =>
+    (sale.decisions.get(orderId)?.at ?? Infinity) - orderedAt;
+  const isBefore = (order: OrderTimes): boolean => order.orderedAt + timeOf(order) < sale.beganAt + fault.atMs;
+  const before = sale.orders.filter(isBefore).map(timeOf);
+  const after = sale.orders.filter((order) => !isBefore(order)).map(timeOf);
+  const slowestBefore = before.reduce((max, ms) => Math.max(max, ms), 0);
+  const hasSlowed = after.some((ms) => ms > slowestBefore + 250) || median(after) > 1.25 * median(before) + 10;
+  const needsNoDelay = saleFaults(settings).some((one) =>
+    UNNOTICED.test(one.type === 'broker' ? one.fault.type : one.process),
+  );
+  const wasNoticed = sale.failedRequests > 0 || hasSlowed || (needsNoDelay && after.length > 0);
+  if (sale.lost > 0) return fault;
+  if (!wasNoticed) return { ...fault, noEffect: 'no order failed or became slower' };
+  return expectedLoss(settings) === 'certain'
+    ? { ...fault, noEffect: `it should lose orders with acks=${settings.acks}, and lost none` }
+    : fault;
 }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createVenue } from './venue.ts';
-import { defaultMix, type Mix, parseMix } from './mix.ts';
-import { profiles } from './profiles.ts';
+import { defaultMix, type Mix, parseMix, profiles } from './profiles.ts';
 import { POPULAR_SEATS, SeatRequests } from './seat-requests.ts';
 
 const venue = createVenue('gala', 1_000).seatIds;

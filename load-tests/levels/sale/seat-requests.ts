@@ -6,8 +6,7 @@
  */
 import { SeededRandom } from '@seatlog/runtime/testing';
 import type { Card } from '@seatlog/shop-client';
-import type { Mix } from './mix.ts';
-import type { Profile } from './profiles.ts';
+import type { Mix, Profile } from './profiles.ts';
 
 export interface SeatRequest {
   readonly type: 'buy' | 'cancel' | 'abandon';

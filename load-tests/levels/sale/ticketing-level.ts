@@ -4,12 +4,10 @@ import { buildApps, CommandError } from '@seatlog/local-stack';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';
-import { parseMix } from './mix.ts';
+import { parseMix } from './profiles.ts';
 import { needs, saleFaults, victimOf } from './sale-faults.ts';
-import { providerOf } from './sale-provider.ts';
-import { failsBroker, MAX_BUYERS, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
+import { failsBroker, MAX_BUYERS, providerOf, sharesShop, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
 import type { SaleShops } from './sale-shops.ts';
-import { sharesShop } from './shop-sharing.ts';
 import type { ShopAccess } from './target-trial.ts';
 
 /** Starting the system, auditing the sale, and stopping. */

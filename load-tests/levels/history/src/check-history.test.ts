@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import type { AnomalyType } from './anomaly.ts';
+import type { Action, AnomalyType, PolledRecord } from './history.ts';
 import { checkHistory } from './check-history.ts';
-import type { Action, PolledRecord } from './history.ts';
 import { HistoryRecorder } from './history-recorder.ts';
 
 type Step = (recorder: HistoryRecorder) => void;

@@ -1,9 +1,8 @@
-import type { Anomaly } from './anomaly.ts';
+import type { Anomaly, History, PartitionName } from './history.ts';
 import { offsetsApart, tornTransactions } from './checks/atomicity.ts';
 import { duplicates, inconsistentOffsets, invalidReads, lostWrites } from './checks/values.ts';
 import { pollOrder, sendOrder } from './checks/order.ts';
 import { transactionCycles } from './checks/transaction-cycles.ts';
-import type { History, PartitionName } from './history.ts';
 import { Versions } from './partition-versions.ts';
 
 /**

@@ -11,7 +11,7 @@
  * The checks are those of Jepsen's Kafka tests: lost write, unseen, duplicate, inconsistent offsets, aborted read,
  * non-monotonic poll and send, poll skip, torn transaction, and the transaction cycles G0 and G1c.
  */
-export type { Anomaly } from './anomaly.ts';
+export type { Anomaly } from './history.ts';
 export { checkHistory } from './check-history.ts';
 export type { Action, OperationOutcome, PolledRecord } from './history.ts';
 export { HistoryRecorder } from './history-recorder.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LabHarness, numbered, offsetOf, type SendResult } from '../lab-harness.ts';
-import { valuesOf } from '../dumped-log.ts';
+import { valuesOf } from '../files-on-disk.ts';
 
 export const TOPIC = 'div';
 const FOLLOWERS = [2, 3] as const;

@@ -1,8 +1,7 @@
 import { until } from '@seatlog/local-stack';
 import type { LabHarness } from '../lab-harness.ts';
-import { logBytes, valuesOf } from '../dumped-log.ts';
-import type { Experiment, Pace } from '../experiment.ts';
-import { type Finding, expectEqual, expectLine } from '../finding.ts';
+import { logBytes, valuesOf } from '../files-on-disk.ts';
+import { expectEqual, expectLine, type Experiment, type Finding, type Pace } from '../experiment.ts';
 import type { PartitionView } from '../partition-view.ts';
 import {
   BOTH_EPOCHS,

@@ -1,8 +1,7 @@
 import type { Producer } from '@seatlog/kafka-client';
 import { type LabHarness, offsetOf, type SendResult } from '../lab-harness.ts';
-import { valuesOf } from '../dumped-log.ts';
-import type { Experiment } from '../experiment.ts';
-import { type Finding, expectEqual, expectLine } from '../finding.ts';
+import { valuesOf } from '../files-on-disk.ts';
+import { expectEqual, expectLine, type Experiment, type Finding } from '../experiment.ts';
 import type { PartitionView } from '../partition-view.ts';
 
 const TOPIC = 'strict';

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Producer } from '@seatlog/kafka-client';
-import type { Experiment, Pace } from '../experiment.ts';
-import { expectEqual } from '../finding.ts';
+import { expectEqual, type Experiment, type Pace } from '../experiment.ts';
 import type { LabHarness } from '../lab-harness.ts';
 
 const TOPIC = 'parked';

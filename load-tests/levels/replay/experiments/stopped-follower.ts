@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LabHarness, numbered, offsetOf, type SendResult } from '../lab-harness.ts';
-import type { Experiment, Pace } from '../experiment.ts';
-import { expectBetween, type Finding, expectEqual, expectLine } from '../finding.ts';
+import { expectBetween, expectEqual, expectLine, type Experiment, type Finding, type Pace } from '../experiment.ts';
 import type { PartitionView } from '../partition-view.ts';
 
 const TOPIC = 'rep';

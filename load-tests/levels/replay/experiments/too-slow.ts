@@ -1,6 +1,5 @@
 import type { LabHarness } from '../lab-harness.ts';
-import type { Experiment, Pace } from '../experiment.ts';
-import { type Finding, expectEqual } from '../finding.ts';
+import { expectEqual, type Experiment, type Finding, type Pace } from '../experiment.ts';
 import type { PartitionView } from '../partition-view.ts';
 import { type IsolatedLeader, isolateAndKillLeader, LOST, OK, TOPIC } from './isolated-leader.ts';
 

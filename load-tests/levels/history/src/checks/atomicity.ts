@@ -1,5 +1,4 @@
-import type { Anomaly } from '../anomaly.ts';
-import { type Operation, type PartitionName, polledValues } from '../history.ts';
+import { type Anomaly, type Operation, type PartitionName, polledValues } from '../history.ts';
 import type { Versions } from '../partition-versions.ts';
 
 /** Finds transactions of which only some records were read, whatever outcome their producer saw. */

@@ -1,5 +1,4 @@
-import type { Anomaly } from '../anomaly.ts';
-import type { History, PartitionName } from '../history.ts';
+import type { Anomaly, History, PartitionName } from '../history.ts';
 import type { Versions } from '../partition-versions.ts';
 
 /**

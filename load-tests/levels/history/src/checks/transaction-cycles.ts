@@ -2,8 +2,7 @@
  * Finds cycles in the dependency graph of transactions. A transaction depends on another if it wrote the next record
  * of a partition (ww) or read what the other wrote (wr). A cycle with only ww edges is G0; one with a wr edge is G1c.
  */
-import type { Anomaly } from '../anomaly.ts';
-import { type Operation, polledValues } from '../history.ts';
+import { type Anomaly, type Operation, polledValues } from '../history.ts';
 import type { Versions } from '../partition-versions.ts';
 import { type Edge, stronglyConnectedComponents } from '../strongly-connected.ts';
 

@@ -1,5 +1,5 @@
 /** Each acknowledged value must be read at exactly one offset of its own, and no failed one at any. */
-import type { Anomaly } from '../anomaly.ts';
+import type { Anomaly } from '../history.ts';
 import type { Versions } from '../partition-versions.ts';
 
 export function lostWrites(versions: Versions): readonly Anomaly[] {

@@ -1,5 +1,6 @@
-/** Reads the log from the files alone, so that it also works for a broker that was killed. */
-import { readFileSync } from 'node:fs';
+/** Reads the log and the checkpoints from the files alone, so that it also works for a broker that was killed. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   batchBaseOffset,
   batchesIn,
@@ -54,4 +55,22 @@ export function dumpLines(batches: readonly DumpedBatch[]): readonly string[] {
     `batch offsets ${baseOffset}-${lastOffset} (count ${count}) partitionLeaderEpoch=${leaderEpoch}`,
     ...records.map(({ offset, value }) => `  offset ${offset}: ${value}`),
   ]);
+}
+
+/**
+ * Returns `leader-epoch-checkpoint` in one line: version, count, then each epoch with its start offset. Empty if there
+ * is no file.
+ */
+export function readEpochFile(partitionFolder: string): string {
+  return readLines(join(partitionFolder, 'leader-epoch-checkpoint')).join(' ');
+}
+
+export function readHighWatermark(logDirectory: string, topic: string, partition: number): number | null {
+  const lines = readLines(join(logDirectory, 'replication-offset-checkpoint'));
+  const own = lines.map((line) => line.split(' ')).find(([name, index]) => name === topic && index === `${partition}`);
+  return own?.[2] === undefined ? null : Number(own[2]);
+}
+
+function readLines(file: string): readonly string[] {
+  return existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
 }
