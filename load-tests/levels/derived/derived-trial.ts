@@ -10,10 +10,10 @@ import { Journal } from '@seatlog/audit';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
-import { BookingApi, Buyer, type Order } from '@seatlog/shop-client';
+import { BookingApi, Buyer } from '@seatlog/shop-client';
 import { sum } from '../../engine/statistics/sum.ts';
+import { buySeat } from '../sale/opening-order.ts';
 import { createVenue } from '../sale/venue.ts';
-import type { Expectation, Outcome } from '../../engine/verdict.ts';
 
 const ORDERS = 20;
 const READ_TIMEOUT_MS = 60_000;
@@ -59,7 +59,7 @@ export class DerivedTrial implements Trial {
     const { output } = this.#settings;
     const { fault, inputsPerOrder } = WRITERS[output];
     const first = await this.#startWriter(fault);
-    const buying = Promise.all(seatIds.map((seatId) => this.#buy(seatId)));
+    const buying = Promise.all(seatIds.map((seatId, n) => buySeat(this.#buyer, `buyer-${n}`, event.eventId, seatId)));
     const [orders, failedAt] = await Promise.all([buying, this.#waitForLine(first, 'lab: fault began')]);
     listener.onFault(`${fault} ${first.name}`);
     await Promise.all(orders.map((order) => this.#buyer.cancel(order)));
@@ -78,19 +78,14 @@ export class DerivedTrial implements Trial {
   async evaluate(): Promise<Measurement> {
     const { output, transactions } = this.#settings;
     const { missing, wrong } = await this.#checkOutput();
-    const outcome = (found: number, expected: Expectation): Outcome => ({
-      found,
-      examined: ORDERS,
-      expected,
-      examples: [],
-    });
+    const checked = { examined: ORDERS, examples: [] };
     return {
       ...emptyMeasurement,
       seconds: this.#takeoverMs / 1000,
       figures: { takeoverMs: this.#takeoverMs },
       verdict: {
-        lost: outcome(missing, 'none'),
-        [WRITERS[output].damage]: outcome(wrong, transactions === 'on' ? 'none' : 'certain'),
+        lost: { ...checked, found: missing, expected: 'none' },
+        [WRITERS[output].damage]: { ...checked, found: wrong, expected: transactions === 'on' ? 'none' : 'certain' },
       },
     };
   }
@@ -111,14 +106,6 @@ export class DerivedTrial implements Trial {
     const totals = await readCompacted(this.#client, eventStatistics, { signal });
     const counted = sum(Array.from(totals.values(), ({ orders }) => orders));
     return { missing: Math.max(0, ORDERS - counted), wrong: Math.max(0, counted - ORDERS) };
-  }
-
-  async #buy(seatId: string): Promise<Order> {
-    const userId = `buyer-${seatIds.indexOf(seatId)}`;
-    const purchase = { userId, eventId: event.eventId, idempotencyKey: `order-of-${userId}`, seatIds: [seatId] };
-    const result = await this.#buyer.reserve({ ...purchase, card: 'good' });
-    if (result.type === 'accepted' && (await this.#buyer.follow(result.order)) === 'CONFIRMED') return result.order;
-    throw new Error(`The order of ${seatId} was not confirmed: ${JSON.stringify(result)}`);
   }
 
   async #startWriter(fault: string): Promise<ManagedProcess> {

@@ -4,7 +4,8 @@
  */
 import { CommandError } from '@seatlog/local-stack';
 import type { Journal } from '@seatlog/audit';
-import { BookingApi, Buyer } from '@seatlog/shop-client';
+import { errorMessage } from '@seatlog/runtime';
+import { BookingApi, Buyer, type Order } from '@seatlog/shop-client';
 
 export interface OpeningOrder {
   readonly bookingApiUrl: string;
@@ -14,15 +15,17 @@ export interface OpeningOrder {
 
 export async function placeOpeningOrder(order: OpeningOrder, journal: Journal): Promise<void> {
   const { bookingApiUrl, eventId, seatId } = order;
-  const api = new BookingApi(bookingApiUrl, 1);
-  try {
-    const buyer = new Buyer(api, journal);
-    const userId = `${eventId}-opening`;
-    const request = { userId, eventId, idempotencyKey: userId, seatIds: [seatId], card: 'good' } as const;
-    const result = await buyer.reserve(request);
-    const status = result.type === 'accepted' ? await buyer.follow(result.order) : JSON.stringify(result);
-    if (status !== 'CONFIRMED') throw new CommandError(`The opening order was not confirmed: ${status}`);
-  } finally {
-    await api.close();
-  }
+  await using resources = new AsyncDisposableStack();
+  const api = resources.adopt(new BookingApi(bookingApiUrl, 1), (one) => one.close());
+  await buySeat(new Buyer(api, journal), `${eventId}-opening`, eventId, seatId).catch((error: unknown) => {
+    throw new CommandError(errorMessage(error));
+  });
+}
+
+/** Resolves when the order is confirmed. */
+export async function buySeat(buyer: Buyer, userId: string, eventId: string, seatId: string): Promise<Order> {
+  const result = await buyer.reserve({ userId, eventId, idempotencyKey: userId, seatIds: [seatId], card: 'good' });
+  const status = result.type === 'accepted' ? await buyer.follow(result.order) : JSON.stringify(result);
+  if (result.type === 'accepted' && status === 'CONFIRMED') return result.order;
+  throw new Error(`The order of ${userId} was not confirmed: ${status}`);
 }

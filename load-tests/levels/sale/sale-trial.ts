@@ -218,8 +218,7 @@ export class SaleTrial implements Trial {
         ...checkAccepted(measurement),
         ...violations,
         ...this.#faults.problems,
-        ...checkHotSeat(load.counts.acked, this.#settings),
-        ...checkCrowd(load, this.#venue.seatIds.length - figures.seatsSold),
+        ...checkProfile(load, this.#settings, this.#venue.seatIds.length - figures.seatsSold),
       ],
       saturated: isOverloaded || (fault === null && !hasKeptUp(load, this.#settings)),
       // A shared shop has more partitions than the sale uses.
@@ -297,14 +296,11 @@ function latencyBefore({ orders, beganAt }: LoadResult, { atMs }: FaultRecord): 
   return times.length === 0 ? undefined : median(times);
 }
 
-function checkHotSeat(accepted: number, { profile, guards, fault }: Settings): readonly string[] {
-  const allowsOne = profile === 'hot-seat' && guards !== 'none' && fault === 'none';
-  return allowsOne && accepted > 1 ? [`${accepted} orders were accepted for one seat.`] : [];
-}
-
-function checkCrowd({ crowd }: LoadResult, unsoldSeats: number): readonly string[] {
+function checkProfile({ crowd, counts }: LoadResult, settings: Settings, unsoldSeats: number): readonly string[] {
+  const allowsOne = settings.profile === 'hot-seat' && settings.guards !== 'none' && settings.fault === 'none';
   const { errorPages = 0, soldOutBuyers = 0 } = crowd ?? {};
   return [
+    allowsOne && counts.acked > 1 && `${counts.acked} orders were accepted for one seat.`,
     errorPages > 0 && `${errorPages} buyers got an error or were never served.`,
     soldOutBuyers > 0 && unsoldSeats > 0 && `Buyers saw "sold out", but ${unsoldSeats} seats are not sold.`,
   ].filter((problem) => problem !== false);
