@@ -19,7 +19,7 @@ describe('a latency histogram', () => {
 
   it('is unchanged after encoding and decoding', () => {
     const histogram = LatencyHistogram.of([0.25, 3, 70, 1_500]);
-    expect(LatencyHistogram.decode(histogram.encode()).figures()).toEqual(histogram.figures());
-    expect(LatencyHistogram.decode(LatencyHistogram.empty().encode()).figures().count).toBe(0);
+    expect(LatencyHistogram.decode(histogram.summary().histogram).figures()).toEqual(histogram.figures());
+    expect(LatencyHistogram.decode(LatencyHistogram.empty().summary().histogram).figures().count).toBe(0);
   });
 });

@@ -59,14 +59,9 @@ export class LatencyHistogram {
     };
   }
 
-  /** Returns the compressed format that HDR plotters read. */
-  encode(): string {
-    return encodeIntoCompressedBase64(this.#histogram);
-  }
-
-  /** Returns the figures together with the encoded histogram. */
+  /** Returns the figures together with the histogram, in the compressed format that HDR plotters read. */
   summary(): LatencyFigures & { readonly histogram: string } {
-    return { ...this.figures(), histogram: this.encode() };
+    return { ...this.figures(), histogram: encodeIntoCompressedBase64(this.#histogram) };
   }
 
   clear(): void {

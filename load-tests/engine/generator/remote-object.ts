@@ -60,11 +60,7 @@ export class RemoteObject<Target, Event = never> implements AsyncDisposable {
     this.#child.send({ id, method, args } satisfies Call, (error) => {
       if (error !== null) call.reject(error);
     });
-    try {
-      return (await call.promise) as Awaited<ReturnType<Method<Target, Name>>>;
-    } finally {
-      this.#calls.delete(id);
-    }
+    return (await call.promise.finally(() => this.#calls.delete(id))) as Awaited<ReturnType<Method<Target, Name>>>;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

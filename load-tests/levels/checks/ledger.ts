@@ -37,21 +37,13 @@ export class Ledger {
   readonly #duplicated = new Findings();
   readonly #reordered = new Findings();
   readonly #invalid = new Findings();
-  #sent = 0;
-  #acked = 0;
+  /** Also the number of the next record. */
+  sent = 0;
+  acked = 0;
   #read = 0;
 
   constructor(capacity = MAX_RECORDS) {
     this.#flags = new Uint8Array(capacity);
-  }
-
-  /** Also the number of the next record. */
-  get sent(): number {
-    return this.#sent;
-  }
-
-  get acked(): number {
-    return this.#acked;
   }
 
   /** Records in the log that were refused or never sent. */
@@ -60,13 +52,13 @@ export class Ledger {
   }
 
   onSent(): void {
-    if (this.#sent === this.#flags.length) throw new Error(`An attempt can have at most ${this.#sent} records.`);
-    this.#sent += 1;
+    if (this.sent === this.#flags.length) throw new Error(`An attempt can have at most ${this.sent} records.`);
+    this.sent += 1;
   }
 
   onAcked(number: number): void {
     this.#flags[number] = ACKED;
-    this.#acked += 1;
+    this.acked += 1;
   }
 
   onRefused(number: number): void {
@@ -77,7 +69,7 @@ export class Ledger {
   onRead({ number, producer, partition, offset }: ReadRecord): void {
     const where = (): string => `record ${number} at offset ${offset} of partition ${partition}`;
     this.#read += 1;
-    if (number < 0 || number >= this.#sent) return this.#invalid.add(() => `${where()} was never sent`);
+    if (number < 0 || number >= this.sent) return this.#invalid.add(() => `${where()} was never sent`);
     const flags = this.#flags[number] ?? 0;
     this.#flags[number] = flags | (flags & READ ? DUPLICATED : READ);
     if (flags & DUPLICATED) return;
@@ -93,7 +85,7 @@ export class Ledger {
   verdict(expected: ExpectedOutcome, readFailure: string | null): Verdict {
     const lost = new Findings();
     const undecided = new Findings();
-    for (let number = 0; number < this.#sent; number += 1) {
+    for (let number = 0; number < this.sent; number += 1) {
       const flags = this.#flags[number] ?? 0;
       if (flags === ACKED) lost.add(() => `record ${number} was acknowledged, but is not in the log`);
       if ((flags & (ACKED | REFUSED)) === 0)
@@ -104,10 +96,10 @@ export class Ledger {
         ? { found, examined, expected: expected[name], examples }
         : { found: null, examined: 0, expected: expected[name], examples: [`the final read failed: ${readFailure}`] };
     return {
-      lost: outcome('lost', lost, this.#acked),
+      lost: outcome('lost', lost, this.acked),
       duplicated: outcome('duplicated', this.#duplicated, this.#read),
       reordered: outcome('reordered', this.#reordered, this.#read),
-      undecided: { found: undecided.found, examined: this.#sent, expected: 'possible', examples: undecided.examples },
+      undecided: { found: undecided.found, examined: this.sent, expected: 'possible', examples: undecided.examples },
     };
   }
 }

@@ -38,13 +38,7 @@ export class ExperimentRun {
 
   constructor(plan: ExperimentPlan, controls: ExperimentControls) {
     const { id, question, expectation, rate, settings } = plan;
-    const steps = plan.steps.map(({ name, figure, expected }) => ({
-      name,
-      figure,
-      expected,
-      markId: null,
-      result: null,
-    }));
+    const steps = plan.steps.map((step) => ({ ...step, change: undefined, markId: null, result: null }));
     const times = { startedAt: Date.now(), endedAt: null };
     this.#plan = plan;
     this.#controls = controls;
@@ -120,7 +114,8 @@ export class ExperimentRun {
   }
 
   async #kill(index: number, { change }: StepPlan): Promise<void> {
-    await this.#untilBrokersAreBack();
+    if (this.#controls.read().fault !== null) this.#note('The killed broker starts again, and catches up…');
+    await this.#until('The brokers have not recovered', ({ fault }) => fault === null);
     if (change !== undefined) {
       await this.#controls.change(change);
       await sleep(SETTLE_MS, undefined, { signal: this.#stopping.signal });
@@ -154,11 +149,6 @@ export class ExperimentRun {
       ({ group }) =>
         group !== null && group.at > since && sum(group.partitions.map(({ backlog }) => backlog)) < this.#plan.rate / 3,
     );
-  }
-
-  async #untilBrokersAreBack(): Promise<void> {
-    if (this.#controls.read().fault !== null) this.#note('The killed broker starts again, and catches up…');
-    await this.#until('The brokers have not recovered', ({ fault }) => fault === null);
   }
 
   async #until(problem: string, holds: (sale: StagedSale) => boolean): Promise<StagedSale> {

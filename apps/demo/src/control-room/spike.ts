@@ -16,11 +16,7 @@ const DIRECT_BUYERS = ['--profile', 'constant', '--mix', 'pairs=0'];
 const CHECK = ['--check', 'outside', '--settle', '10s'];
 const MAX_ERROR_LENGTH = 2000;
 
-export interface SpikeRequest {
-  readonly eventId: string;
-  readonly rate: number;
-  readonly seconds: number;
-  readonly waitingRoom: boolean;
+export interface SpikeRequest extends Pick<SpikeStatus, 'eventId' | 'rate' | 'seconds' | 'waitingRoom'> {
   /** Buyers skip the page, so they can neither queue nor retry. */
   readonly isDirect?: boolean;
 }
@@ -45,9 +41,9 @@ export class Spike {
   /** Whether its report has orders without a decision, so that its headline can become untrue. */
   leftOrdersOpen = false;
   readonly startedAt = Date.now();
+  readonly ended: Promise<void>;
   readonly #listener: Listener;
   readonly #stopping = new AbortController();
-  readonly #ended = Promise.withResolvers<void>();
   readonly #seen = new Set<string>();
   #orders: FileTail | null = null;
 
@@ -57,16 +53,8 @@ export class Spike {
     this.#listener = listener;
     const load = ['--target', bookingApiUrl, `--event=${eventId}`, '--rate', `${rate}`, '--seconds', `${seconds}`];
     const args = [...load, ...(request.isDirect === true ? DIRECT_BUYERS : BUYERS), ...CHECK];
-    this.status = {
-      state: 'starting',
-      eventId,
-      rate,
-      seconds,
-      waitingRoom,
-      command: commandLine('load', args),
-      run: null,
-      outcome: null,
-    };
+    const command = commandLine('load', args);
+    this.status = { state: 'starting', eventId, rate, seconds, waitingRoom, command, run: null, outcome: null };
     const child = spawn(process.execPath, [programFile('seatlog'), 'load', ...args, '--json'], {
       // Without the folder, the load test would know this shop only as long as no other demo has started after it.
       env: { ...process.env, OPERATOR_SECRET: operatorSecret, STAGE_FOLDER: dataDirectory },
@@ -84,8 +72,8 @@ export class Spike {
       const outcome = /^error: (.*)/m.exec(errors)?.[1] ?? errors.trim().split('\n').at(-1) ?? null;
       if (this.isRunning)
         this.#update(this.#stopping.signal.aborted ? { state: 'stopped' } : { state: 'failed', outcome });
-      this.#ended.resolve();
     });
+    this.ended = new Promise((resolve) => child.once('close', () => resolve()));
   }
 
   get accepted(): number {
@@ -94,10 +82,6 @@ export class Spike {
 
   get isRunning(): boolean {
     return ['starting', 'selling', 'checking'].includes(this.status.state);
-  }
-
-  get ended(): Promise<void> {
-    return this.#ended.promise;
   }
 
   stop(): Promise<void> {

@@ -1,5 +1,6 @@
 /** Follows the accepted orders of spikes into the database: how many get their ticket in each second, and how late. */
 import type { TicketSecond } from '@seatlog/contracts';
+import type { SpikeOrder } from './spike.ts';
 
 const HISTORY_MS = 600_000;
 
@@ -9,10 +10,7 @@ export interface DecidedOrder {
   readonly isConfirmed: boolean;
 }
 
-export interface FollowedOrder {
-  readonly orderId: string;
-  readonly acceptedAt: number;
-}
+type FollowedOrder = Pick<SpikeOrder, 'orderId' | 'acceptedAt'>;
 
 /** Returns those of the orders that the workers have decided. */
 export type DecisionReader = (orderIds: readonly string[]) => Promise<readonly DecidedOrder[]>;

@@ -2,15 +2,7 @@
  * Records a history as it happens. Each value must be sent only once, and `begin` must be called before the request is
  * sent, so that no effect precedes the start of its operation.
  */
-import type {
-  Action,
-  History,
-  HistoryEntry,
-  Operation,
-  OperationOutcome,
-  PartitionName,
-  PolledRecord,
-} from './history.ts';
+import type { Action, HistoryEntry, Operation, OperationOutcome, PartitionName, PolledRecord } from './history.ts';
 
 /** An operation that has not finished. Only the first of these calls has an effect. */
 export interface OpenOperation {
@@ -21,20 +13,16 @@ export interface OpenOperation {
 }
 
 export class HistoryRecorder {
-  readonly #entries: HistoryEntry[] = [];
+  readonly history: HistoryEntry[] = [];
   #position = 0;
-
-  get history(): History {
-    return this.#entries;
-  }
 
   begin(process: string, actions: readonly Action[]): OpenOperation {
     const began = ++this.#position;
     const operation: Operation = { type: 'operation', process, began, ended: Infinity, outcome: 'unknown', actions };
-    const index = this.#entries.push(operation) - 1;
+    const index = this.history.push(operation) - 1;
     const end = (outcome: OperationOutcome, final = actions): void => {
-      if (this.#entries[index] === operation)
-        this.#entries[index] = { ...operation, ended: ++this.#position, outcome, actions: final };
+      if (this.history[index] === operation)
+        this.history[index] = { ...operation, ended: ++this.#position, outcome, actions: final };
     };
     return {
       succeeded: (offsets) => end('ok', withOffsets(actions, offsets)),
@@ -48,7 +36,7 @@ export class HistoryRecorder {
   }
 
   repositioned(process: string, partitions: readonly PartitionName[] | null): void {
-    this.#entries.push({ type: 'repositioning', process, began: ++this.#position, partitions });
+    this.history.push({ type: 'repositioning', process, began: ++this.#position, partitions });
   }
 }
 
