@@ -40,8 +40,8 @@ function caption({ plan }: RunSummary, cell: Cell, remark?: Content): Markup {
   return html`<b>${settings}</b> ${remark}${showsFault && html`<em>${faultLabel(fault)}</em>`}`;
 }
 
-function logScale(values: readonly number[], label: string): Plot.ScaleOptions {
-  const exponents = values.filter((value) => value > 0).map(Math.log10);
+function logScale(series: readonly (readonly Point[])[], label: string): Plot.ScaleOptions {
+  const exponents = series.flat().flatMap(([, value]) => (value > 0 ? Math.log10(value) : []));
   const first = Math.floor(Math.min(...exponents));
   const last = Math.max(first + 1, Math.ceil(Math.max(...exponents)));
   const ticks = Array.from({ length: last - first + 1 }, (_, index) => 10 ** (first + index));
@@ -142,7 +142,7 @@ export function latencyByQuantile(summary: RunSummary): Content {
   const shown = spread(all, MAX_PANELS);
   const labels = QUANTILES.map(([, label]) => label);
   const y = logScale(
-    shown.flatMap(({ series }) => series.flat().map(([, ms]) => ms)),
+    shown.flatMap(({ series }) => series),
     'ms',
   );
   const charts = shown.map(({ cell, series }) => {
@@ -195,10 +195,7 @@ export function capacitySteps(summary: RunSummary): Content {
     legend(shown.map(({ cell }) => cell.replaceAll(',', ' '))),
     plot(title, {
       x: { zero: true, ticks: 5, tickFormat: formatTick, label: 'acknowledged per second' },
-      y: logScale(
-        series.flat().map(([, ms]) => ms),
-        'p99 in ms',
-      ),
+      y: logScale(series, 'p99 in ms'),
       marks: lines(series),
     }),
     foldedTable('Table of the steps', [['cell', 'offered/s', 'acknowledged/s', 'p99 in ms'], ...rows]),

@@ -118,7 +118,7 @@ function OwnSale({ room, error }: SaleProps) {
       <ExperimentButtons room={room} />
       <div class={styles['room']}>
         <div class={styles['column']}>
-          <div class={styles['first']}>
+          <div class={styles['stack']}>
             <SpikeForm room={room} event={event} />
             <div class={styles['pictures']}>
               <GroupPicture group={group} settings={settings} />

@@ -74,7 +74,7 @@ export function ExperimentView({ room, experiment }: ExperimentProps) {
           </div>
         )}
       </div>
-      <div class={styles['side']}>
+      <div class={`${shared['stack']} ${styles['side']}`}>
         <Result room={room} experiment={experiment} />
         {!isAboutAcks && <StagePicture stages={(shown?.result ?? room.spike)?.verdict?.stages} />}
       </div>
@@ -88,7 +88,7 @@ function Result({ room, experiment }: ExperimentProps) {
   const { expectation, steps, state, note, settings, startedAt, endedAt } = experiment;
   const hasRates = steps.some(({ figure }) => figure === 'confirmed');
   return (
-    <section class={styles['result']} aria-label="Result">
+    <section class={`${shared['stack']} ${styles['result']}`} aria-label="Result">
       <h2>What to expect</h2>
       <p>{expectation}</p>
       <table class="rows">
