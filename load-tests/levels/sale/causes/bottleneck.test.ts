@@ -113,6 +113,8 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ stallMs: 1700, maxBatch: 500, noiseMs: 90 }, {}, 'cpu', /this machine/],
   [{ stallMs: 5000, maxBatch: 500, noiseMs: 90 }, {}, 'stall', /no order for 5/],
   [{ ...slow, key: 'event', stallMs: 2000, stallAt: 17_700 }, {}, 'hot-key', /--key seat/],
+  [{ stallMs: 1700, maxBatch: 500, noiseMs: 90, payment: 900 }, {}, 'cpu provider', /this machine/],
+  [{ batchMs: 350, maxBatch: 500, noiseMs: 200, payment: 900 }, {}, 'cpu provider', /this machine/],
   [{ publish: 100 }, {}, 'replication', /`--acks 1`: expect a response in about 1\d ms.*loses .* about 4 orders/],
   [{ publish: 100 }, { replicas: 1 }, 'brokers', /^[^-]*$/],
   [{ lock: 60, noiseMs: 10 }, {}, 'redis', /seat lock in Redis/],

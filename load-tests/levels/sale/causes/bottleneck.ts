@@ -19,6 +19,8 @@ const NOTABLE_MS = { typical: 250, slowest: 1000 };
 const STEADY = { ms: 25, factor: 6 };
 /** Below this time per order, the pauses between batches hide what a worker could do. */
 const MIN_WORK_MS = 40;
+/** About this many round trips lie between the response and the confirmation. */
+const TRIPS_PER_BATCH = 8;
 const LATE_GENERATOR_MS = 100;
 const SERVICES = ['lock', 'payment', 'publish'] as const;
 const OVERLOAD_REASONS = ['OVERLOADED', 'TIMEOUT', NOT_SENT];
@@ -81,10 +83,14 @@ function failingService(sale: MeasuredSale): Cause | null {
   return causeOf('failure', 'failure', `not the load, but a failure: ${main.explanation}`);
 }
 
+/** Between two quantiles. It is the fastest of three different ones, so no single slow service raises it. */
+const roundTripMs = (ways: readonly Way[], from: number, to: number): number =>
+  Math.min(...(['lock', 'publish', 'unknown'] as const).map((stage) => meanBetween(ways, stage, from, to)()));
+
 /** A lack of CPU time slows all services alike, and spares some orders. A slow service delays them all. */
 function slowServices(sale: MeasuredSale, ways: readonly Way[]): Cause[] {
   const floorOf = (stage: StageId): number => meanBetween(ways, stage, 0.05, 0.15)();
-  const fastest = Math.min(...(['lock', 'publish', 'unknown'] as const).map(floorOf));
+  const fastest = roundTripMs(ways, 0.05, 0.15);
   const typical = meanBetween(ways, 'response', 0.4, 0.6);
   const slowest = meanBetween(ways, 'response', 0.99, 1);
   return SERVICES.toSorted((a, b) => typical(b) - typical(a)).flatMap((stage) => {
@@ -143,8 +149,9 @@ function backlogCause(
   if (!isBehind && !isSlow && !/^(confirm|maxBacklog|stall|backlog)/.test(sale.missed ?? '')) return null;
   const isStarved = isUnexplained && meanBetween(ways, 'response', 0.4, 0.6)() >= NOTABLE_MS.typical / 2;
   const isOverloaded = isGrowing || slow('partition') > 2 * slow('worker');
-  const unexplainedMs = isUnexplained ? meanBetween(ways, 'response', 0.95, 1)() : 0;
-  const cause = workerCause(sale, workers, { isOverloaded, isStarved, unexplainedMs }) ?? fullCpu(sale);
+  const tripMs = stallOf(workers) > 0 ? roundTripMs(ways, 0.95, 1) : roundTripMs(ways, 0.4, 0.6);
+  const isHeldUp = (isBehind || isSlow) && slow() < TRIPS_PER_BATCH * tripMs;
+  const cause = workerCause(sale, workers, { isOverloaded, isStarved, isHeldUp }) ?? fullCpu(sale);
   return cause && { ...cause, ...(isBehind && { isBehind: true }) };
 }
 

@@ -71,8 +71,8 @@ interface Backlog {
   readonly isOverloaded: boolean;
   /** Whether the requests were slow too, in a way that only a lack of CPU time explains. */
   readonly isStarved: boolean;
-  /** The time of the slowest responses, or 0 if a service explains it. */
-  readonly unexplainedMs: number;
+  /** Whether the wait is no longer than a few of the round trips that all requests had at that time. */
+  readonly isHeldUp: boolean;
 }
 
 /** Returns null if the machine explains the backlog. */
@@ -82,6 +82,7 @@ export function workerCause(sale: MeasuredSale, workers: readonly Batch[][], bac
   if (sale.wasDatabaseDown)
     return causeOf('database', 'database-down', 'PostgreSQL, which did not respond for a while');
   if (notConfirmed > lastLag) return causeOf('failure', 'unseen', 'unknown, because this check cannot see the log');
+  if (machineShare >= FULL && backlog.isHeldUp) return null;
   const inDatabase = Math.min(1, (workersInDatabase ?? 0) / sum(busyShares(sale, workers)));
   const who: Cause =
     inDatabase >= 0.5
@@ -94,8 +95,6 @@ export function workerCause(sale: MeasuredSale, workers: readonly Batch[][], bac
           text: `the reservation workers${workersInDatabase === undefined ? ' or their database' : ''}`,
         };
   if (stallMs > 0) {
-    // A machine that holds up the responses also holds up a batch, which takes more round trips.
-    if (machineShare >= FULL && stallMs < STALL.factor * backlog.unexplainedMs) return null;
     if ((sale.maxLag ?? Infinity) < perSecond(sale, sale.orders.length) * (stallMs / 8000))
       return causeOf('slow', 'brokers', 'the brokers, from which accepted orders did not reach the workers');
     return { ...who, cause: 'stall', text: `${who.text}: one confirmed no order for ${formatValue('Ms', stallMs)}` };
@@ -156,8 +155,12 @@ function overloadCause(sale: MeasuredSale, workers: readonly Batch[][], pace: nu
 /** By how much the busiest third of the sale exceeds its mean. The workers must be enough for that. */
 function peakFactorOf({ beganAt, sellingMs }: MeasuredSale, seats: readonly Seat[]): number {
   const orders = [...new Set(seats.map(({ order }) => order))];
-  const thirds = Map.groupBy(orders, ({ orderedAt }) => Math.floor((3 * (orderedAt - beganAt)) / sellingMs));
-  const factor = (3 * Math.max(...thirds.values().map(({ length }) => length))) / orders.length;
+  const busiestBy = (time: 'orderedAt' | 'acceptedAt'): number => {
+    const thirds = Map.groupBy(orders, (order) => Math.floor((3 * (order[time] - beganAt)) / sellingMs));
+    return Math.max(...thirds.values().map(({ length }) => length));
+  };
+  // Slow responses bunch one of these times, and a real peak bunches both.
+  const factor = (3 * Math.min(busiestBy('orderedAt'), busiestBy('acceptedAt'))) / orders.length;
   return factor > UNEVEN ? factor : 1;
 }
 
