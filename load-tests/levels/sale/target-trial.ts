@@ -178,7 +178,8 @@ export class TargetTrial implements Trial {
     );
     if (seconds.length < MIN_LIVE_SECONDS || orders.length + failures.length === 0) return undefined;
     const offered = sum(seconds.map((second) => second.offered));
-    const failed = failures.length === 0 ? 0 : Math.max(0, offered - sum(seconds.map(({ acked }) => acked)));
+    // Buyers who still wait for their response want to order too.
+    const failed = Math.max(0, offered - sum(seconds.map(({ acked }) => acked)));
     const { bottleneck, stages } = judgeSale({
       ...this.#observer.signs(now - sellingMs, now),
       ...{ beganAt: now - sellingMs, sellingMs, observedUntil: now, orders, decisions, failures },
