@@ -124,7 +124,7 @@ function OwnSale({ room, error }: SaleProps) {
               <GroupPicture group={group} settings={settings} />
               <StagePicture stages={spike?.verdict?.stages} />
             </div>
-            <p class={`${styles['verdict']} ${verdict?.isBehind ? '' : 'quiet'}`}>
+            <p class={`${styles['verdict']} ${verdict?.isBehind || recentFailures(room) > 0 ? '' : 'quiet'}`}>
               {verdict?.text ?? 'Set a work per seat and start a spike to see what partitions and workers do.'}
             </p>
             <SaleChart room={room} />

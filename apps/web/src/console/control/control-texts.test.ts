@@ -42,6 +42,6 @@ it('L13: blames a loss on the acks of the lost orders', () => {
 it('L10: names refusals in the heading until they have ended', () => {
   const history = historyOf((n) => (n === 20 ? { failures: { OVERLOADED: 7 } } : {}));
   const room = { ...history, fault: null, spike: { state: 'selling', rate: 15 } as SpikeStatus };
-  expect(headingOf(room)).toMatch(/confirm 15, and 7 requests were just refused$/);
+  expect(headingOf(room)).toMatch(/confirm 15; 7 requests refused$/);
   expect(headingOf({ ...room, at: 40_000 })).toMatch(/confirm 15$/);
 });

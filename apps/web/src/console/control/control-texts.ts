@@ -45,10 +45,7 @@ export function headingOf(room: Pick<ControlRoom, 'at' | 'spike' | 'seconds' | '
   if (spike?.state === 'checking') return 'The spike is over, and its orders are being checked';
   if (spike?.state === 'selling' && last !== undefined) {
     const accepted = recentMean(seconds.map((second) => second.accepted));
-    const refusals =
-      recentFailures(room) > 0
-        ? `, and ${countOf(recentFailures(room), 'request was', 'requests were')} just refused`
-        : '';
+    const refusals = recentFailures(room) > 0 ? `; ${countOf(recentFailures(room), 'request')} refused` : '';
     if (last.offered === 0) return `All buyers have arrived: the shop accepts ${accepted} orders per second${refusals}`;
     const confirmed = recentMean(tickets.map((second) => second.confirmed));
     return `${formatNumber(spike.rate)} buyers per second: the shop accepts ${accepted}, the workers confirm ${confirmed}${refusals}`;
