@@ -1,6 +1,7 @@
 /** Each guided experiment sells an event of its own, so that it needs no free seats and cancels nobody's order. */
 import { type BookingDatabase, putOnSale } from '@seatlog/booking-database';
 import { until } from '@seatlog/local-stack';
+import { BookingApi } from '@seatlog/shop-client';
 import type { StackEndpoints } from '@seatlog/ticketing-stack';
 
 const PREFIX = 'guided-experiment-';
@@ -24,14 +25,10 @@ export async function openExperimentSale(
       { name: 'A', title: 'Stalls', rows: Math.ceil(seats / SEATS_PER_ROW), seatsPerRow: SEATS_PER_ROW, price: 5000 },
     ],
   });
-  const isOnSale = async (): Promise<boolean> => {
-    const response = await fetch(`${bookingApiUrl}/events/${eventId}/seats`, {
-      signal: AbortSignal.timeout(LOAD_TIMEOUT_MS),
-    });
-    await response.body?.cancel();
-    return response.ok;
-  };
-  await until('the shop to sell the event', isOnSale, { timeoutMs: LOAD_TIMEOUT_MS, intervalMs: 250 });
+  await using resources = new AsyncDisposableStack();
+  const api = resources.adopt(new BookingApi(bookingApiUrl, 1), (one) => one.close());
+  const options = { timeoutMs: LOAD_TIMEOUT_MS, intervalMs: 250 };
+  await until('the shop to sell the event', () => api.downloadSeats(eventId), options);
   return eventId;
 }
 
