@@ -1,9 +1,9 @@
 /** Names and JSON keys of earlier releases. They are accepted or printed beside the current ones, and never removed. */
+import { LatencyHistogram } from './engine/generator/latency-histogram.ts';
 import type { DrillFaultType } from './levels/faults/index.ts';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import type { AuditReport, Rule, Violation } from '@seatlog/audit';
 import type { DrillReport } from './levels/drill/drill.ts';
-import type { LatencyFigures } from './engine/generator/latency-histogram.ts';
 import type { Plan } from './engine/plan/plan.ts';
 import type { Settings } from './engine/plan/settings.ts';
 import type { Attempt } from './engine/run-folder/attempt.ts';
@@ -66,8 +66,6 @@ interface Spike {
   readonly file: string;
 }
 
-const NO_LATENCIES: LatencyFigures = { count: 0, p50: 0, p95: 0, p99: 0, p999: 0, max: 0 };
-
 /** Returns the keys of a spike's result from before it became a run of the lab. */
 export function formerSpikeKeys({ plan, attempt, external, file }: Spike) {
   const { counts, latencyMs, seconds } = attempt;
@@ -96,9 +94,9 @@ export function formerSpikeKeys({ plan, attempt, external, file }: Spike) {
     achievedPerSecond: counts.started / sale.startSeconds,
     acceptedPerSecond: counts.acked / sale.startSeconds,
     latencyMs: {
-      accept: latencyMs.fromSchedule ?? NO_LATENCIES,
+      accept: latencyMs.fromSchedule ?? LatencyHistogram.empty().figures(),
       refuse: sale.refusalMs,
-      confirm: latencyMs.toRow ?? NO_LATENCIES,
+      confirm: latencyMs.toRow ?? LatencyHistogram.empty().figures(),
       confirmSeen: sale.seenByBuyerMs,
       lateness: sale.generatorDelayMs,
       startDelay: sale.startDelayMs,

@@ -7,7 +7,7 @@ import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import type { Advice, AdviceChart } from './advice/advice.ts';
 import { typicalAttempt } from './data-reports.ts';
-import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, unitOfWork } from './labels.ts';
+import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, optional, unitOfWork } from './labels.ts';
 import { type Content, foldedTable, html, type Markup, section, tableSection } from './markup.ts';
 import { colour, formatTick, legend, lines, MAX_SERIES, panels, plot, type Point, symbol } from './plot.ts';
 import { isTooNoisy } from './sentences.ts';
@@ -28,8 +28,6 @@ function spread<T>(items: readonly T[], count: number): readonly T[] {
 }
 
 const selection = (shown: number, all: number): string => (shown < all ? ` ${shown} of ${all} cells are drawn.` : '');
-export const optional = (value: number | null | undefined): string =>
-  typeof value === 'number' ? formatNumber(value) : '–';
 const lostIn = ({ verdict }: Attempt): number => verdict.lost?.found ?? 0;
 
 function caption({ plan }: RunSummary, cell: Cell, remark?: Content): Markup {

@@ -80,6 +80,8 @@ export function formatRange(name: string, { median, low, high }: Figure): string
   return from === to ? '' : `(${from}–${to})`;
 }
 
+export const optional = (value?: number | null): string => (typeof value === 'number' ? formatNumber(value) : '–');
+
 export function formatFigure(name: string, figure: Figure | undefined): string {
   return figure === undefined ? '–' : `${formatValue(name, figure.median)} ${formatRange(name, figure)}`.trim();
 }
