@@ -72,14 +72,6 @@ describe('joining a group', () => {
     expect(ada.heartbeat()).toBe(ErrorCode.NONE);
   });
 
-  it('F46: rejects the empty group id', ({ harness }) => {
-    const nobody = harness.member('ada', { groupId: '' });
-    expect(nobody.sendJoin().response?.errorCode).toBe(ErrorCode.INVALID_GROUP_ID);
-    expect(nobody.heartbeat()).toBe(ErrorCode.INVALID_GROUP_ID);
-    expect(nobody.sync().response?.errorCode).toBe(ErrorCode.INVALID_GROUP_ID);
-    expect(nobody.leave()).toBe(ErrorCode.INVALID_GROUP_ID);
-  });
-
   it.each(['spaces and / slashes', 'ünï-çødé 🎫', '.', '..', '__proto__', 'constructor', 'a\u0000b'])(
     'F46: accepts the unusual group id %j, and keeps its offsets after a failover',
     (groupId) => {

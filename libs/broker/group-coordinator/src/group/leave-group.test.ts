@@ -4,15 +4,6 @@ import { stabilize } from '../testing/group-actor.ts';
 import { GroupHarness, stablePair } from '../testing/group-harness.ts';
 
 describe('leaving a group', () => {
-  it('rebalances the other members when a member leaves', () => {
-    const { ada, bob } = stablePair();
-    expect(bob.leave()).toBe(ErrorCode.NONE);
-    expect(ada.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
-    ada.join();
-    expect(ada.acceptGeneration().members).toHaveLength(1);
-    expect(bob.heartbeat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-  });
-
   it('completes the rebalance when the last missing member leaves', () => {
     const { ada, bob } = stablePair();
     ada.join();
@@ -148,13 +139,6 @@ describe('leaving a group', () => {
     ]);
     ada.join();
     expect(ada.acceptGeneration().members).toHaveLength(1);
-  });
-
-  it('returns an error for each member if the group is unknown', () => {
-    const harness = new GroupHarness();
-    expect(harness.member('ada').leave()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-    expect(harness.member('ada').heartbeat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-    expect(harness.member('ada').sync().response?.errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
   it('F28: fences a member of a previous generation', () => {

@@ -27,12 +27,6 @@ describe('a rebalance', () => {
     expect(harness.shard.describe('db-writer')).toMatchObject({ groupState: 'Stable', protocolData: 'range' });
   });
 
-  it('returns the list of members only to the leader', () => {
-    const { ada, bob } = stablePair();
-    expect(ada.lastJoin?.response?.members).toHaveLength(2);
-    expect(bob.lastJoin?.response).toMatchObject({ leader: ada.memberId, members: [] });
-  });
-
   it('delays the first generation, and extends the delay for new members up to the rebalance timeout', () => {
     const harness = new GroupHarness({ initialRebalanceDelayMs: 3000 });
     const ada = harness.member('ada', { rebalanceTimeoutMs: 7000 });

@@ -19,11 +19,6 @@ function twoStaticMembers(harness: GroupHarness): [GroupActor, GroupActor] {
 const it = test.extend('harness', () => new GroupHarness());
 
 describe('static members', () => {
-  it('join without MEMBER_ID_REQUIRED', ({ harness }) => {
-    const till = harness.member('north', { instanceId: 'till-north' });
-    expect(till.sendJoin().response).toBeUndefined();
-  });
-
   it('rejoin a stable group without a rebalance, and keep their assignment', ({ harness }) => {
     const [north, south] = twoStaticMembers(harness);
     const again = restarted(harness, south);

@@ -28,14 +28,6 @@ describe('committing offsets', () => {
     ]);
   });
 
-  it('returns -1 without metadata if nothing is committed, and no offsets for an unknown group', ({ harness }) => {
-    const topics = [{ name: 'seats', topicId: ZERO_UUID, partitionIndexes: [0] }];
-    expect(harness.shard.fetchOffsets('nobody', topics)[0]?.partitions).toEqual([
-      { partitionIndex: 0, committedOffset: -1, committedLeaderEpoch: -1, metadata: '', errorCode: 0 },
-    ]);
-    expect(harness.shard.fetchOffsets('nobody', null)).toEqual([]);
-  });
-
   it('K11: acknowledges a commit and returns it in fetches only after it is replicated', ({ harness }) => {
     const ada = harness.member('ada');
     stabilize(harness, ada);

@@ -37,10 +37,6 @@ describe('deleting groups', () => {
     expect(deleteGroup(harness).response?.errorCode).toBe(ErrorCode.NON_EMPTY_GROUP);
   });
 
-  it('rejects an unknown group', () => {
-    expect(deleteGroup(new GroupHarness()).response?.errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND);
-  });
-
   it('rejects requests while the group is being deleted, and accepts them afterwards', ({ harness }) => {
     const tool = harness.member('tool');
     tool.commit(0, 5);

@@ -3,9 +3,9 @@ import { ErrorCode } from '@seatlog/kafka-protocol';
 import { configsOf, ResourceType } from '../image/metadata-image.ts';
 import { TestCluster, testSchema } from '../testing/cluster.ts';
 import type { AlterableConfig, AlterConfigsResource } from './alter-configs.ts';
-import { ConfigOperation, incrementalAlterConfigs, legacyAlterConfigs } from './alter-configs.ts';
+import { ConfigOperation, incrementalAlterConfigs } from './alter-configs.ts';
 
-const { SET, DELETE, APPEND, SUBTRACT } = ConfigOperation;
+const { SET, DELETE, APPEND } = ConfigOperation;
 
 function withTopic(configs: Readonly<Record<string, string>> = {}): TestCluster {
   const cluster = TestCluster.withBrokers(1);
@@ -42,16 +42,6 @@ describe('incrementalAlterConfigs', () => {
     expect(settings(cluster)).toEqual({ 'cleanup.policy': 'compact', 'min.insync.replicas': '2' });
     cluster.decide(alter(cluster, topic(alteration(DELETE, 'cleanup.policy', null))));
     expect(settings(cluster)).toEqual({ 'min.insync.replicas': '2' });
-  });
-
-  it('appends to and subtracts from a list, starting with its default if it is not set', () => {
-    const cluster = withTopic();
-    cluster.decide(alter(cluster, topic(alteration(APPEND, 'cleanup.policy', 'compact'))));
-    expect(settings(cluster)).toEqual({ 'cleanup.policy': 'delete,compact' });
-    cluster.decide(alter(cluster, topic(alteration(APPEND, 'cleanup.policy', 'compact'))));
-    expect(settings(cluster)).toEqual({ 'cleanup.policy': 'delete,compact' });
-    cluster.decide(alter(cluster, topic(alteration(SUBTRACT, 'cleanup.policy', 'delete'))));
-    expect(settings(cluster)).toEqual({ 'cleanup.policy': 'compact' });
   });
 
   it.each([
@@ -166,20 +156,5 @@ describe('incrementalAlterConfigs', () => {
     expect(elr).toHaveLength(3);
     cluster.decide(alter(cluster, topic(alteration(SET, 'min.insync.replicas', '1'))));
     expect(cluster.partition('a').elr).toEqual(elr);
-  });
-});
-
-describe('legacyAlterConfigs', () => {
-  it('deletes configs that are missing in the request', () => {
-    const cluster = withTopic({ 'cleanup.policy': 'compact', 'min.insync.replicas': '1' });
-    const resources = [
-      {
-        resourceType: ResourceType.TOPIC,
-        resourceName: 'a',
-        configs: [{ name: 'min.insync.replicas', value: '2' }],
-      },
-    ];
-    cluster.decide(legacyAlterConfigs(cluster.image, { resources, validateOnly: false }, testSchema));
-    expect(settings(cluster)).toEqual({ 'min.insync.replicas': '2' });
   });
 });

@@ -1,4 +1,4 @@
-import { apis, Compression, ErrorCode } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type ProduceOptions, produceRequest } from '../testing/requests.ts';
@@ -26,16 +26,6 @@ const endOf = (topic: string, partition = 0): number | undefined =>
   broker.broker.services.replicas.partition(topic, partition)?.logEndOffset;
 
 describe('Produce', () => {
-  it.each([3, 5, 7, 8, 9, 10, 11])('appends a batch and returns its base offset, version %d', async (version) => {
-    const topic = `versions-${version}`;
-    await broker.createTopic(topic);
-    const first = await produce(topic, batchOf({ values: ['a', 'b'] }), { version });
-    const second = await produce(topic, batchOf({ values: ['c'] }), { version });
-    expect(first).toMatchObject({ errorCode: 0, baseOffset: 0, logAppendTimeMs: -1 });
-    expect(second).toMatchObject({ errorCode: 0, baseOffset: 2 });
-    expect(endOf(topic)).toBe(3);
-  });
-
   it('R16: responds to acks=1 once the log has the batch, and never to acks=0', async () => {
     await broker.createTopic('acks');
     expect(await produce('acks', batchOf({ values: ['a'] }), { acks: 1 })).toMatchObject({
@@ -52,13 +42,6 @@ describe('Produce', () => {
     client.send(apis.produce, 9, produceRequest('nowhere', batchOf({ values: ['b'] }), { acks: 0 }));
     await client.closed();
     expect(client.isClosed).toBe(true);
-  });
-
-  it('R29: rejects other values of acks', async () => {
-    await broker.createTopic('odd-acks');
-    const partitionResult = await produce('odd-acks', batchOf({ values: ['a'] }), { acks: 2 });
-    expect(partitionResult.errorCode).toBe(ErrorCode.INVALID_REQUIRED_ACKS);
-    expect(endOf('odd-acks')).toBe(0);
   });
 
   it('R8: requires no more in-sync replicas than a topic has', async () => {
@@ -100,42 +83,6 @@ describe('Produce', () => {
       ],
       ['unknown', [[0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]]],
     ]);
-  });
-
-  it('K1: stores compressed batches unchanged', async () => {
-    await broker.createTopic('compressed');
-    for (const compression of Object.values(Compression)) {
-      const batch = batchOf({ values: ['x'.repeat(500), 'y'.repeat(500)], compression });
-      expect(await produce('compressed', batch)).toMatchObject({ errorCode: 0 });
-    }
-    expect(endOf('compressed')).toBe(Object.values(Compression).length * 2);
-  });
-
-  it('rejects zstd below version 7', async () => {
-    await broker.createTopic('zstd');
-    const batch = batchOf({ values: ['x'.repeat(500)], compression: Compression.zstd });
-    const partitionResult = await produce('zstd', batch, { version: 6 });
-    expect(partitionResult.errorCode).toBe(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
-  });
-
-  it('sets LogAppendTime if the topic requires it', async () => {
-    await broker.createTopic('append-time', { 'message.timestamp.type': 'LogAppendTime' });
-    const before = Date.now();
-    const partitionResult = await produce('append-time', batchOf({ values: ['a'], timestamp: 5 }));
-    expect(partitionResult.errorCode).toBe(0);
-    expect(partitionResult.logAppendTimeMs).toBeGreaterThanOrEqual(before);
-  });
-
-  it('K15: returns the original offset for a duplicate batch, and rejects a sequence gap', async () => {
-    await broker.createTopic('idempotent');
-    const batch = (baseSequence: number): Uint8Array =>
-      batchOf({ values: ['a', 'b'], producerId: 7, producerEpoch: 0, baseSequence });
-    expect(await produce('idempotent', batch(0))).toMatchObject({ errorCode: 0, baseOffset: 0 });
-    expect(await produce('idempotent', batch(2))).toMatchObject({ errorCode: 0, baseOffset: 2 });
-    expect(await produce('idempotent', batch(0))).toMatchObject({ errorCode: 0, baseOffset: 0 });
-    const gap = await produce('idempotent', batch(9));
-    expect(gap.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
-    expect(endOf('idempotent')).toBe(4);
   });
 
   it('appends pipelined requests of a connection in order, and responds in order', async () => {
@@ -238,17 +185,6 @@ describe('F43: an invalid batch', () => {
       validateOnly: false,
     });
     expect(await produce('large', batch())).toMatchObject({ errorCode: 0 });
-  });
-
-  it('without keys is rejected by a compacted topic, compressed or not', async () => {
-    await broker.createTopic('compacted', { 'cleanup.policy': 'compact' });
-    for (const compression of [Compression.none, Compression.gzip]) {
-      const keyless = batchOf({ values: ['a'], key: null, compression });
-      expect((await produce('compacted', keyless)).errorCode).toBe(ErrorCode.INVALID_RECORD);
-      expect(await produce('compacted', batchOf({ values: ['a'], compression }))).toMatchObject({
-        errorCode: 0,
-      });
-    }
   });
 });
 

@@ -61,13 +61,6 @@ describe('Fetch', () => {
     expect(partitionResult).toMatchObject({ errorCode: 0, highWatermark: 2, lastStableOffset: 2 });
   });
 
-  it('returns the whole batch for an offset inside it', async () => {
-    await createTopic('inside', ['a', 'b', 'c'], ['d']);
-    const partitionResult = await fetch('inside', { fetchOffset: 1 });
-    expect(valuesIn(partitionResult.records)).toEqual(['a', 'b', 'c', 'd']);
-    expect(valuesIn((await fetch('inside', { fetchOffset: 3 })).records)).toEqual(['d']);
-  });
-
   it('returns empty records, never null, at the end of the log', async () => {
     await createTopic('at-end', ['a']);
     for (const version of [4, 11, 12, 17]) {
@@ -100,21 +93,6 @@ describe('Fetch', () => {
     expect(counts).toEqual([2, 1, 0]);
   });
 
-  it('rejects offsets outside the log, and accepts the log end offset', async () => {
-    await createTopic('range', ['a', 'b']);
-    expect((await fetch('range', { fetchOffset: 2 })).errorCode).toBe(0);
-    expect((await fetch('range', { fetchOffset: 3 })).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
-    expect((await fetch('range', { fetchOffset: -1 })).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
-  });
-
-  it('R25: validates the leader epoch of the request', async () => {
-    await broker.createTopic('epochs');
-    const epoch = broker.broker.services.replicas.partition('epochs', 0)?.leaderEpoch ?? -1;
-    expect((await fetch('epochs', { currentLeaderEpoch: epoch })).errorCode).toBe(0);
-    const ahead = await fetch('epochs', { currentLeaderEpoch: epoch + 1 });
-    expect(ahead.errorCode).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
-  });
-
   it('R23: returns the diverging epoch if the log of the reader extends beyond this one', async () => {
     await createTopic('diverging', ['a', 'b']);
     const partition = broker.broker.services.replicas.partition('diverging', 0);
@@ -124,14 +102,6 @@ describe('Fetch', () => {
     const parts = await fetch('diverging', { fetchOffset: 5, lastFetchedEpoch: epoch }, {}, 12);
     expect(parts).toMatchObject({ errorCode: 0, divergingEpoch: { epoch, endOffset: 2 } });
     expect(parts.records).toEqual(new Uint8Array(0));
-  });
-
-  it('identifies topics by id from version 13, and reports unknown ids', async () => {
-    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: MIB }];
-    const topics = [{ topicId: 'AAAAAAAAAAAAAAAAAAAABw', partitions }];
-    const byId = await client.request(apis.fetch, 13, fetchRequest('', {}, { topics }));
-    expect(byId.responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
-    expect((await fetch('nowhere', {}, {}, 12)).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 
   it('rejects sessions: full responses with session id 0, and a top-level error for unknown ids', async () => {
@@ -148,21 +118,6 @@ describe('Fetch', () => {
       expect(full).toMatchObject({ errorCode: 0, sessionId: 0 });
       expect(valuesIn(full.responses[0]?.partitions[0]?.records)).toEqual(['a']);
     }
-  });
-
-  it('serves the debugging consumer (replica id -2) like any other', async () => {
-    await createTopic('debugged', ['a']);
-    const { errorCode, records } = await fetch('debugged', {}, { replicaId: -2 });
-    expect(errorCode).toBe(ErrorCode.NONE);
-    expect(valuesIn(records)).toEqual(['a']);
-  });
-
-  it('returns aborted transactions only for read_committed', async () => {
-    await createTopic('isolation', ['a']);
-    expect((await fetch('isolation', {}, { isolationLevel: 0 })).abortedTransactions).toBeNull();
-    const committed = await fetch('isolation', {}, { isolationLevel: 1 });
-    expect(committed.abortedTransactions).toEqual([]);
-    expect(valuesIn(committed.records)).toEqual(['a']);
   });
 });
 

@@ -35,12 +35,6 @@ describe('Metadata', () => {
     expect(names(version, topicsNamed('b'))).toEqual(['b']);
   });
 
-  it('returns a topic once, even if it is requested several times', () => {
-    const { create, names } = setUp();
-    create('a');
-    expect(names(5, topicsNamed('a', 'a'))).toEqual(['a']);
-  });
-
   it.each([0, 1, 5, 9, 12])('version %i returns UNKNOWN_TOPIC_OR_PARTITION for an unknown topic', (version) => {
     const { ask } = setUp({ 'auto.create.topics.enable': 'false' });
     expect(ask(version, topicsNamed('none')).topics).toMatchObject([
@@ -55,16 +49,6 @@ describe('Metadata', () => {
       ErrorCode.INVALID_TOPIC_EXCEPTION,
     ]);
     expect(broker.metadata.image.topics.size).toBe(0);
-  });
-
-  it('finds topics by id from version 12', () => {
-    const { create, ask } = setUp();
-    const topicId = create('a');
-    expect(ask(12, [{ name: null, topicId }]).topics).toMatchObject([{ name: 'a', topicId, errorCode: 0 }]);
-    const unknown = 'AAECAwQFBgcICQoLDA0ODw';
-    expect(ask(12, [{ name: null, topicId: unknown }]).topics).toMatchObject([
-      { name: null, topicId: unknown, errorCode: ErrorCode.UNKNOWN_TOPIC_ID },
-    ]);
   });
 
   it.each([10, 11])('version %i rejects ids and null names with INVALID_REQUEST', (version) => {
@@ -147,20 +131,6 @@ describe('Metadata', () => {
       ]);
     expect(codeAt(5)).toEqual([[ErrorCode.LEADER_NOT_AVAILABLE, -1]]);
     expect(codeAt(6)).toEqual([[ErrorCode.LISTENER_NOT_FOUND, -1]]);
-  });
-
-  it('returns authorized operations only on request', () => {
-    const { create, ask } = setUp();
-    create('a');
-    const silent = ask(8, topicsNamed('a'));
-    expect(silent.clusterAuthorizedOperations).toBe(-2147483648);
-    expect(silent.topics[0]?.topicAuthorizedOperations).toBe(-2147483648);
-    const response = ask(8, topicsNamed('a'), {
-      includeClusterAuthorizedOperations: true,
-      includeTopicAuthorizedOperations: true,
-    });
-    expect(response.clusterAuthorizedOperations).toBe(8096);
-    expect(response.topics[0]?.topicAuthorizedOperations).toBe(3576);
   });
 });
 

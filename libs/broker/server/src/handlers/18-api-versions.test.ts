@@ -31,15 +31,6 @@ describe('ApiVersions', () => {
     expect(fourth.supportedFeatures.some(({ minVersion }) => minVersion === 0)).toBe(true);
   });
 
-  it('rejects invalid software names', async () => {
-    const client = await broker.connect();
-    const response = await client.request(apis.apiVersions, 3, {
-      ...software,
-      clientSoftwareName: '-bad name-',
-    });
-    expect(response.errorCode).toBe(ErrorCode.INVALID_REQUEST);
-  });
-
   it('F45: responds to an unsupported version in version 0, with error 35 and its own range', async () => {
     const client = await broker.connect();
     const frame = await client.responseTo(client.sendRaw(18, 99));

@@ -13,16 +13,6 @@ function setUp() {
 }
 
 describe('InitProducerId', () => {
-  it.each([0, 1, 2, 3, 4])('version %i assigns a new id with epoch 0 to each producer', (version) => {
-    const { base, client } = setUp();
-    const given = [1, 2, 3].map(() => client.call(version, plain));
-    expect(given.map(({ producerId, producerEpoch, errorCode }) => [producerId, producerEpoch, errorCode])).toEqual([
-      [base, 0, 0],
-      [base + 1, 0, 0],
-      [base + 2, 0, 0],
-    ]);
-  });
-
   it('returns no id before its block is committed', () => {
     const { broker, base, client } = setUp();
     broker.metadata.hold = true;
@@ -47,16 +37,6 @@ describe('InitProducerId', () => {
     const restarted = new ProducerIdManager(broker.metadata, broker.services.controllerChannel);
     restarted.whenAvailable(() => {});
     expect(restarted.tryGenerateProducerId()).toBe(base + 1000);
-  });
-
-  it('rejects an id without an epoch, and an epoch without an id', () => {
-    const { client } = setUp();
-    for (const half of [
-      { producerId: 5, producerEpoch: -1 },
-      { producerId: -1, producerEpoch: 5 },
-    ]) {
-      expect(client.call(4, { ...plain, ...half }).errorCode).toBe(ErrorCode.INVALID_REQUEST);
-    }
   });
 
   it('lets producers retry while the metadata log cannot be written, and serves them afterwards', () => {

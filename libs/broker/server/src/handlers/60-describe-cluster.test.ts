@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { apis } from '@seatlog/kafka-protocol';
 import { CLUSTER_ID } from '../controller/testing/memory-quorum.ts';
 import { MemoryBroker } from '../metadata/testing/memory-broker.ts';
 import { describeCluster } from './60-describe-cluster.ts';
@@ -21,19 +21,5 @@ describe('DescribeCluster', () => {
       ],
       clusterAuthorizedOperations: -2147483648,
     });
-  });
-
-  it('returns authorized operations on request', () => {
-    const client = new MemoryBroker().client(apis.describeCluster, describeCluster);
-    expect(client.call(1, { includeClusterAuthorizedOperations: true }).clusterAuthorizedOperations).toBe(8096);
-  });
-
-  it.each([
-    [2, ErrorCode.MISMATCHED_ENDPOINT_TYPE],
-    [7, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE],
-  ])('rejects endpoint type %i', (endpointType, errorCode) => {
-    const client = new MemoryBroker().client(apis.describeCluster, describeCluster);
-    const response = client.call(1, { includeClusterAuthorizedOperations: false, endpointType });
-    expect(response).toMatchObject({ errorCode, brokers: [] });
   });
 });

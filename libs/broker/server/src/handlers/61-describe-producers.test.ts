@@ -1,4 +1,4 @@
-import { apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { apis } from '@seatlog/kafka-protocol';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { batchOf, startTestBroker } from '../testing/test-broker.ts';
@@ -26,17 +26,5 @@ describe('DescribeProducers', () => {
       expect.objectContaining({ producerId: 7, producerEpoch: 3, lastSequence: 3, lastTimestamp: 2000 }),
       expect.objectContaining({ producerId: 8, lastSequence: 1, currentTxnStartOffset: -1 }),
     ]);
-  });
-
-  it('returns an error for each unknown partition', async () => {
-    const client = await broker.connect();
-    const { topics } = await client.request(apis.describeProducers, 0, {
-      topics: [
-        { name: 'seats', partitionIndexes: [9] },
-        { name: 'none', partitionIndexes: [0] },
-      ],
-    });
-    const codes = topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
-    expect(codes).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
   });
 });

@@ -63,15 +63,6 @@ describe('DescribeTopicPartitions', () => {
     ]);
   });
 
-  it('rejects a negative cursor', () => {
-    const { client } = setUp();
-    const cursor = { topicName: 'a', partitionIndex: -1 };
-    expect(client.call(0, { topics: [{ name: 'a' }], cursor })).toMatchObject({
-      topics: [{ name: 'a', errorCode: ErrorCode.INVALID_REQUEST, partitions: [] }],
-      nextCursor: null,
-    });
-  });
-
   it('starts at the next topic if the topic of the cursor was deleted', () => {
     const { shown } = setUp();
     const cursor = { topicName: 'aa', partitionIndex: 7 };

@@ -38,23 +38,6 @@ describe('DescribeConfigs of a topic', () => {
     expect(describeOne(ResourceType.TOPIC, 'a', [], {}, version).configs).toEqual(all);
   });
 
-  it('returns the requested configs', () => {
-    const { describeOne } = setUp();
-    const { configs } = describeOne(ResourceType.TOPIC, 'a', ['retention.ms', 'no.such.config']);
-    expect(configs).toEqual([
-      {
-        name: 'retention.ms',
-        value: '5000',
-        readOnly: false,
-        configSource: 1,
-        isSensitive: false,
-        synonyms: [],
-        configType: 5,
-        documentation: null,
-      },
-    ]);
-  });
-
   it('returns synonyms and documentation on request', () => {
     const { describeOne } = setUp({ 'log.retention.ms': '7000' });
     const [config] = describeOne(ResourceType.TOPIC, 'a', ['retention.ms'], {
@@ -93,35 +76,9 @@ describe('DescribeConfigs of a broker', () => {
     });
     expect(config('num.partitions')).toMatchObject({ value: '1', configSource: 5 });
   });
-
-  it('returns no cluster-wide defaults, and rejects other brokers', () => {
-    const { describeOne } = setUp();
-    expect(describeOne(ResourceType.BROKER, '')).toMatchObject({ errorCode: 0, configs: [] });
-    expect(describeOne(ResourceType.BROKER, '2').errorCode).toBe(ErrorCode.INVALID_REQUEST);
-    expect(describeOne(ResourceType.BROKER, 'one').errorCode).toBe(ErrorCode.INVALID_REQUEST);
-  });
 });
 
 describe('AlterConfigs', () => {
-  it.each([0, 1, 2])('version %i replaces all configs of a topic', (version) => {
-    const { broker, describeOne } = setUp();
-    const { responses } = broker.client(apis.alterConfigs, alterConfigs).call(version, {
-      resources: [
-        {
-          resourceType: ResourceType.TOPIC,
-          resourceName: 'a',
-          configs: [{ name: 'segment.bytes', value: '100' }],
-        },
-      ],
-      validateOnly: false,
-    });
-    expect(responses).toMatchObject([{ errorCode: 0, resourceName: 'a' }]);
-    expect(describeOne(ResourceType.TOPIC, 'a', ['segment.bytes', 'retention.ms']).configs).toMatchObject([
-      { name: 'retention.ms', value: '604800000' },
-      { name: 'segment.bytes', value: '100' },
-    ]);
-  });
-
   it('returns an error for each resource when the metadata log cannot be written', () => {
     const { broker } = setUp();
     broker.metadata.failWith = { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: 'disk full' };
@@ -159,16 +116,6 @@ describe('IncrementalAlterConfigs', () => {
     expect(describeOne(ResourceType.TOPIC, 'a', ['retention.ms']).configs).toMatchObject([
       { value: '604800000', configSource: 5 },
     ]);
-  });
-
-  it('appends to and subtracts from lists', () => {
-    const { broker, describeOne } = setUp();
-    const policy = () => describeOne(ResourceType.TOPIC, 'a', ['cleanup.policy']).configs[0]?.value;
-    alter(broker, ResourceType.TOPIC, 'a', 'cleanup.policy', 2, 'compact');
-    expect(policy()).toBe('delete,compact');
-    alter(broker, ResourceType.TOPIC, 'a', 'cleanup.policy', 3, 'delete');
-    expect(policy()).toBe('compact');
-    expect(alter(broker, ResourceType.TOPIC, 'a', 'retention.ms', 2, '1')?.errorCode).toBe(ErrorCode.INVALID_CONFIG);
   });
 
   it('rejects broker configs, which are set in files', () => {

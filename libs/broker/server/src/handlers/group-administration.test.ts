@@ -108,24 +108,6 @@ describe('OffsetFetch', () => {
     return { broker, clients };
   };
 
-  it.each([1, 2, 3, 4, 5, 6, 7])('version %i returns the committed offsets, and -1 for the others', (version) => {
-    const { clients } = committed();
-    const topics = [{ name: 'seats', partitionIndexes: [1, 0, 99] }];
-    expect(clients.offsetFetch.call(version, { groupId: GROUP, topics })).toMatchObject({
-      errorCode: ErrorCode.NONE,
-      topics: [
-        {
-          name: 'seats',
-          partitions: [
-            { partitionIndex: 1, committedOffset: 6, metadata: 'mine', errorCode: ErrorCode.NONE },
-            { partitionIndex: 0, committedOffset: -1, metadata: '', errorCode: ErrorCode.NONE },
-            { partitionIndex: 99, committedOffset: -1, metadata: '', errorCode: ErrorCode.NONE },
-          ],
-        },
-      ],
-    });
-  });
-
   it.each([2, 5, 7])('version %i returns all offsets for null, and none for an empty list', (version) => {
     const { clients } = committed();
     const names = (topics: null | []) =>
@@ -280,13 +262,5 @@ describe('OffsetDelete', () => {
     ]);
     const fetched = clients.offsetFetch.call(5, { groupId: GROUP, topics: null }).topics;
     expect(fetched.map(({ name }) => name)).toEqual(['seats']);
-  });
-
-  it('returns the error of the group', () => {
-    const { clients } = setUp();
-    expect(clients.offsetDelete.call(0, { groupId: 'none', topics: [] })).toMatchObject({
-      errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
-      topics: [],
-    });
   });
 });

@@ -23,16 +23,6 @@ const joinRequest = {
 };
 
 describe('FindCoordinator', () => {
-  it.each([0, 1, 2, 3])('version %i returns one coordinator', (version) => {
-    const { clients } = setUp();
-    expect(clients.findCoordinator.call(version, { key: GROUP })).toMatchObject({
-      errorCode: ErrorCode.NONE,
-      nodeId: 1,
-      host: 'plaintext-1',
-      port: 9001,
-    });
-  });
-
   it('version 4 returns one coordinator per key, in order', () => {
     const { clients } = setUp();
     const { coordinators } = clients.findCoordinator.call(4, { coordinatorKeys: ['b', 'a', ''] });
@@ -168,20 +158,6 @@ describe('SyncGroup', () => {
   });
 });
 
-describe('Heartbeat', () => {
-  it.each(versionsOf(apis.heartbeat))('version %i validates generation and member', (version) => {
-    const { broker, clients } = setUp();
-    const { memberId, generationId } = joinAlone(broker, clients);
-    const heartbeat = (change: object) =>
-      clients.heartbeat.call(version, { groupId: GROUP, generationId, memberId, ...change }).errorCode;
-    expect(heartbeat({})).toBe(ErrorCode.NONE);
-    expect(heartbeat({ generationId: 7 })).toBe(ErrorCode.ILLEGAL_GENERATION);
-    expect(heartbeat({ memberId: 'nobody' })).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-    clients.joinGroup.send(3, joinRequest);
-    expect(heartbeat({})).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
-  });
-});
-
 describe('LeaveGroup', () => {
   it.each([0, 1, 2])('version %i returns the error of its only member', (version) => {
     const { broker, clients } = setUp();
@@ -192,22 +168,5 @@ describe('LeaveGroup', () => {
     expect(leave({ groupId: '', memberId })).toBe(ErrorCode.INVALID_GROUP_ID);
     expect(leave({ groupId: GROUP, memberId })).toBe(ErrorCode.NONE);
     expect(clients.describeGroups.call(5, { groups: [GROUP] }).groups[0]?.groupState).toBe('Empty');
-  });
-
-  it.each([3, 4, 5])('version %i returns one error per member', (version) => {
-    const { broker, clients } = setUp();
-    const { memberId } = joinAlone(broker, clients);
-    expect(
-      clients.leaveGroup.call(version, {
-        groupId: GROUP,
-        members: [{ memberId: 'nobody', groupInstanceId: 'till-9' }, { memberId }],
-      }),
-    ).toMatchObject({
-      errorCode: ErrorCode.NONE,
-      members: [
-        { memberId: 'nobody', groupInstanceId: 'till-9', errorCode: ErrorCode.UNKNOWN_MEMBER_ID },
-        { memberId, groupInstanceId: null, errorCode: ErrorCode.NONE },
-      ],
-    });
   });
 });

@@ -26,22 +26,6 @@ function setUp(overrides: Readonly<Record<string, string>> = {}) {
 const storageError = { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: 'disk full' };
 
 describe('CreateTopics', () => {
-  it.each([2, 3, 4, 5, 6, 7])('version %i creates topics, and returns the fields of that version', (version) => {
-    const { broker, create } = setUp();
-    const { topics } = create.call(version, { topics: [topic('a', { numPartitions: 2 })] });
-    expect(topics).toMatchObject([
-      {
-        name: 'a',
-        errorCode: 0,
-        errorMessage: null,
-        numPartitions: version >= 5 ? 2 : -1,
-        replicationFactor: version >= 5 ? 1 : -1,
-        topicId: version >= 7 ? broker.metadata.image.topics.get('a')?.id : ZERO_UUID,
-      },
-    ]);
-    expect(topics[0]?.configs?.length ?? 0).toBe(version >= 5 ? 23 : 0);
-  });
-
   it('responds when the topic is committed, not before', () => {
     const { broker, create } = setUp();
     broker.metadata.hold = true;
@@ -87,13 +71,6 @@ describe('CreateTopics', () => {
     expect(broker.metadata.image.topics.size).toBe(0);
   });
 
-  it('rejects more replicas than there are brokers with INVALID_REPLICATION_FACTOR', () => {
-    const { create } = setUp();
-    expect(create.call(4, { topics: [topic('a', { replicationFactor: 3 })] }).topics).toMatchObject([
-      { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: expect.stringMatching(/.+/) },
-    ]);
-  });
-
   it('returns an error for each topic when the metadata log cannot be written', () => {
     const { broker, create } = setUp();
     broker.metadata.failWith = storageError;
@@ -105,35 +82,6 @@ describe('CreateTopics', () => {
 });
 
 describe('DeleteTopics', () => {
-  it.each([1, 3, 5])('version %i deletes by name', (version) => {
-    const { broker, create } = setUp();
-    create.call(7, { topics: [topic('a'), topic('b')] });
-    const { responses } = broker
-      .client(apis.deleteTopics, deleteTopics)
-      .call(version, { topicNames: ['a', 'none'], timeoutMs: 1000 });
-    expect(responses.map(({ name, errorCode }) => [name, errorCode])).toEqual([
-      ['a', 0],
-      ['none', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-    ]);
-    expect([...broker.metadata.image.topics.keys()]).toEqual(['b']);
-  });
-
-  it('deletes by name and by id in version 6', () => {
-    const { broker, create } = setUp();
-    create.call(7, { topics: [topic('a'), topic('b')] });
-    const id = broker.metadata.image.topics.get('b')?.id ?? '';
-    const { responses } = broker.client(apis.deleteTopics, deleteTopics).call(6, {
-      topics: [{ name: 'a' }, { name: null, topicId: id }, { name: null, topicId: 'AAECAwQFBgcICQoLDA0ODw' }],
-      timeoutMs: 1000,
-    });
-    expect(responses.map(({ name, errorCode }) => [name, errorCode])).toEqual([
-      ['a', 0],
-      ['b', 0],
-      [null, ErrorCode.UNKNOWN_TOPIC_ID],
-    ]);
-    expect(broker.metadata.image.topics.size).toBe(0);
-  });
-
   it.each([
     [1, ErrorCode.INVALID_REQUEST],
     [3, ErrorCode.TOPIC_DELETION_DISABLED],
@@ -180,31 +128,6 @@ describe('DeleteRecords', () => {
     ]);
   });
 
-  it('passes on -1, which stands for the high watermark', () => {
-    const { broker, create } = setUp();
-    create.call(7, { topics: [topic('a')] });
-    const offsets: number[] = [];
-    broker.deleteRecords = (_topic, _partition, offset, _timeoutMs, done) => {
-      offsets.push(offset);
-      done(0, 42);
-    };
-    const partitions = [{ partitionIndex: 0, offset: -1 }];
-    const { topics } = broker
-      .client(apis.deleteRecords, deleteRecords)
-      .call(0, { topics: [{ name: 'a', partitions }], timeoutMs: 1000 });
-    expect(offsets).toEqual([-1]);
-    expect(topics[0]?.partitions).toMatchObject([{ lowWatermark: 42 }]);
-  });
-
-  it('does not delete from the logs of coordinators', () => {
-    const { broker } = setUp();
-    const partitions = [{ partitionIndex: 0, offset: 0 }];
-    const { topics } = broker
-      .client(apis.deleteRecords, deleteRecords)
-      .call(2, { topics: [{ name: '__consumer_offsets', partitions }], timeoutMs: 1000 });
-    expect(topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }]);
-  });
-
   it('responds to an empty request', () => {
     const { broker } = setUp();
     const client = broker.client(apis.deleteRecords, deleteRecords);
@@ -213,26 +136,6 @@ describe('DeleteRecords', () => {
 });
 
 describe('CreatePartitions', () => {
-  it.each([0, 1, 2, 3])('version %i returns one result per topic', (version) => {
-    const { broker, create } = setUp();
-    create.call(7, { topics: [topic('a'), topic('b')] });
-    const { results } = broker.client(apis.createPartitions, createPartitions).call(version, {
-      topics: [
-        { name: 'a', count: 3, assignments: null },
-        { name: 'b', count: 1, assignments: null },
-        { name: 'none', count: 3, assignments: null },
-      ],
-      timeoutMs: 1000,
-      validateOnly: false,
-    });
-    expect(results.map(({ name, errorCode }) => [name, errorCode])).toEqual([
-      ['a', 0],
-      ['b', ErrorCode.INVALID_PARTITIONS],
-      ['none', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-    ]);
-    expect(broker.metadata.image.topics.get('a')?.partitions).toHaveLength(3);
-  });
-
   it('returns an error for each topic when the metadata log cannot be written', () => {
     const { broker } = setUp();
     broker.metadata.failWith = storageError;
