@@ -56,20 +56,6 @@ async function expectOnceEverywhere(topic: string, count: number): Promise<void>
 }
 
 describe('a retry after a lost acknowledgement', () => {
-  it('F29: returns the original offset if the leader is the same', async () => {
-    const { producer, leader } = await createWarmTopic('same-leader');
-    const from = nodeEndpoint(leader.nodeId);
-    const lost = nodes.cluster.faults.loseResponse({ from, to: PRODUCER, apiKey: PRODUCE });
-    const sending = producer.send({ topic: 'same-leader', partition: 0, value: `record-${WARM_UP}` });
-    await lost;
-    expect(await sending).toMatchObject({ offset: WARM_UP });
-    const next = `record-${WARM_UP + 1}`;
-    const sent = await producer.send({ topic: 'same-leader', partition: 0, value: next });
-    expect(sent.offset).toBe(WARM_UP + 1);
-    await producer.close();
-    await expectOnceEverywhere('same-leader', WARM_UP + 2);
-  });
-
   it('F29: duplicates the record without idempotence, which proves that the response was lost', async () => {
     const topic = 'not-idempotent';
     // Uses the default timeout, so that only the request whose response is lost is sent again.

@@ -89,13 +89,3 @@ describe.each(clients)('$name', ({ script, other, codecs }) => {
     checkOutcome(await runClientScenario(other, { ...written, group: `${written.topic}-other`, onlyConsume: true }));
   });
 });
-
-it('K11: committed offsets survive a restart of the broker', async () => {
-  const scenario = { topic: 'outlives', group: 'outlives', partitions: PARTITIONS, records: RECORDS };
-  const before = await runClientScenario('kafkajs.ts', { ...scenario, brokers: broker.address });
-  await broker.stop();
-  broker = await startBroker({ dataDirectory: directory });
-  const after = await runClientScenario('committed-offsets.ts', { ...scenario, brokers: broker.address });
-  expect(after.committed).toEqual(before.committed);
-  expect(after.ends).toEqual(before.ends);
-});

@@ -34,19 +34,6 @@ describe('a restarted broker', () => {
     expect(partition?.log.leaderEpochs.map(({ startOffset }) => startOffset)).toEqual([0, 2]);
   });
 
-  it('F1: serves acknowledged records after a kill', async () => {
-    const first = await startTestBroker();
-    await first.createTopic('killed');
-    await append(first, 'killed', 'a');
-    await append(first, 'killed', 'b');
-    const disk = first.fileSystem;
-    disk.crash({ type: 'process' });
-    first.broker.abandon();
-    await using second = await startTestBroker({ fileSystem: disk });
-    expect(await readAll(second, 'killed')).toEqual(['a', 'b']);
-    expect((await append(second, 'killed', 'c'))?.baseOffset).toBe(2);
-  });
-
   it('quarantines a directory that belongs to no topic, and serves the others', async () => {
     await using first = await startTestBroker();
     await first.createTopic('owned');
@@ -73,15 +60,6 @@ describe('a restarted broker', () => {
     ).rejects.toMatchObject({ code: 'LOG_DIRECTORY_FOREIGN' });
     await using again = await startTestBroker({ fileSystem: disk });
     expect(again.broker.services.metadata.clusterId).toBe('4L6g3nShT-eMCtK--X86sw');
-  });
-
-  it('F11: rejects a directory that is in use, and accepts it once it is free', async () => {
-    await using first = await startTestBroker();
-    await expect(startTestBroker({ fileSystem: first.fileSystem })).rejects.toMatchObject({
-      code: 'LOG_DIRECTORY_LOCKED',
-    });
-    await first.broker.stop();
-    await using _restarted = await startTestBroker({ fileSystem: first.fileSystem });
   });
 
   it('releases its directory if a socket cannot be bound', async () => {

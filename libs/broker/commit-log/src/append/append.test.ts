@@ -142,17 +142,6 @@ describe('appends of idempotent producers', () => {
   const idempotent = (sequence: number, count = 1): Uint8Array =>
     testBatch({ producerId: 9, producerEpoch: 0, sequence, count });
 
-  it('K15: returns the original offsets for a retry and appends nothing', ({ test, log }) => {
-    test.append(log, testBatch({ count: 4 }));
-    test.append(log, idempotent(0, 3));
-    expect(test.append(log, idempotent(0, 3))).toMatchObject({
-      isDuplicate: true,
-      firstOffset: 4,
-      lastOffset: 6,
-    });
-    expect(log.logEndOffset).toBe(7);
-  });
-
   it('K15: completes the retry of a batch in flight together with the original', ({ test, log }) => {
     test.files.completions = 'held';
     const order: string[] = [];

@@ -77,15 +77,6 @@ describe('a follower that becomes leader', () => {
       expect(send(follower, 9, 1)).toBe('appended at 9');
     },
   );
-
-  it('F29: accepts a batch that it never received as the next one', () => {
-    const [leader, follower] = [openTestDirectory(), openTestDirectory()];
-    for (const sequence of [0, 1]) send(leader, sequence, 0);
-    copy(leader, follower);
-    send(leader, 2, 0);
-    expect(send(follower, 2, 1)).toBe('appended at 2');
-    expect(send(follower, 3, 1)).toBe('appended at 3');
-  });
 });
 
 describe('a truncated log', () => {

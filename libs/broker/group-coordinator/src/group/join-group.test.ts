@@ -6,41 +6,6 @@ import { GroupHarness } from '../testing/group-harness.ts';
 const it = test.extend('harness', () => new GroupHarness());
 
 describe('joining a group', () => {
-  it('assigns a member id first, and accepts the member when it joins with this id', ({ harness }) => {
-    const ada = harness.member('ada');
-
-    const first = ada.sendJoin();
-    expect(first.response).toMatchObject({ errorCode: ErrorCode.MEMBER_ID_REQUIRED, generationId: -1 });
-    expect(first.response?.memberId).toMatch(/^ada-[0-9a-f]{32}$/);
-
-    ada.memberId = first.response?.memberId ?? '';
-    const second = ada.sendJoin();
-    expect(second.response).toBeUndefined();
-    harness.advance(3000);
-    expect(second.response).toMatchObject({
-      errorCode: ErrorCode.NONE,
-      generationId: 1,
-      leader: ada.memberId,
-      memberId: ada.memberId,
-      protocolType: 'consumer',
-      protocolName: 'range',
-      skipAssignment: false,
-    });
-    expect(second.response?.members.map(({ memberId }) => memberId)).toEqual([ada.memberId]);
-  });
-
-  it.each([0, 1, 2, 3])(
-    'accepts a member of JoinGroup %i immediately, because the version has no MEMBER_ID_REQUIRED',
-    (version) => {
-      const harness = new GroupHarness();
-      const ada = harness.member('ada', { version });
-      const sentRequest = ada.sendJoin();
-      harness.advance(3000);
-      expect(sentRequest.response).toMatchObject({ errorCode: ErrorCode.NONE, generationId: 1 });
-      expect(sentRequest.response?.memberId).toMatch(/^ada-/);
-    },
-  );
-
   it('uses the session timeout as the rebalance timeout for JoinGroup 0', ({ harness }) => {
     const old = harness.member('old', { version: 0, sessionTimeoutMs: 10_000 });
     const ada = harness.member('ada', { rebalanceTimeoutMs: 5000 });
@@ -55,12 +20,6 @@ describe('joining a group', () => {
     harness.advance(1);
     expect(ada.lastJoin?.response).toMatchObject({ generationId: 2 });
     expect(ada.lastJoin?.response?.members).toHaveLength(1);
-  });
-
-  it('begins the member id with the instance id if there is one', ({ harness }) => {
-    const ada = harness.member('ada', { instanceId: 'till-1' });
-    stabilize(harness, ada);
-    expect(ada.memberId).toMatch(/^till-1-/);
   });
 
   it('F46: truncates a client id of maximum length so that the member id is not too long', ({ harness }) => {

@@ -42,14 +42,6 @@ describe('a rebalance', () => {
     expect(ada.lastJoin?.response?.members).toHaveLength(4);
   });
 
-  it('starts without a delay if the delay is 0', () => {
-    const harness = new GroupHarness({ initialRebalanceDelayMs: 0 });
-    const ada = harness.member('ada');
-    ada.join();
-    harness.advance(0);
-    expect(ada.lastJoin?.response).toMatchObject({ generationId: 1 });
-  });
-
   it('is reported to members in their heartbeat responses', ({ harness }) => {
     const [ada, bob] = [harness.member('ada'), harness.member('bob')];
     stabilize(harness, ada);

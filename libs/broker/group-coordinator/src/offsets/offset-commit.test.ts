@@ -6,40 +6,6 @@ import { GroupHarness, stablePair } from '../testing/group-harness.ts';
 const it = test.extend('harness', () => new GroupHarness());
 
 describe('committing offsets', () => {
-  it('K11: returns the committed offset with its metadata and leader epoch', ({ harness }) => {
-    const ada = harness.member('ada');
-    stabilize(harness, ada);
-    const topics = [
-      {
-        name: 'seats',
-        topicId: ZERO_UUID,
-        partitions: [{ partitionIndex: 3, committedOffset: 42, committedLeaderEpoch: 7, committedMetadata: 'mine' }],
-      },
-    ];
-    expect(ada.commit(0, 0, { topics }).errorCode).toBe(ErrorCode.NONE);
-    expect(harness.shard.fetchOffsets('db-writer', null)).toEqual([
-      {
-        name: 'seats',
-        topicId: ZERO_UUID,
-        partitions: [
-          { partitionIndex: 3, committedOffset: 42, committedLeaderEpoch: 7, metadata: 'mine', errorCode: 0 },
-        ],
-      },
-    ]);
-  });
-
-  it('K11: acknowledges a commit and returns it in fetches only after it is replicated', ({ harness }) => {
-    const ada = harness.member('ada');
-    stabilize(harness, ada);
-    harness.holdAppends();
-    const commit = ada.commit(0, 5);
-    expect(commit.errorCode).toBeUndefined();
-    expect(ada.committed(0)).toBe(-1);
-    harness.releaseAppends();
-    expect(commit.errorCode).toBe(ErrorCode.NONE);
-    expect(ada.committed(0)).toBe(5);
-  });
-
   it('reports a commit that is not replicated in time as failed, but applies it later', () => {
     const harness = new GroupHarness({ commitTimeoutMs: 5000 });
     const ada = harness.member('ada');

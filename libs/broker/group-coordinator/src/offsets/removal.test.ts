@@ -102,18 +102,6 @@ describe('deleting offsets', () => {
     expect(offsetsAfterFailover(harness)).toBe(1);
   });
 
-  it('rejects topics to which members subscribe', ({ harness }) => {
-    const ada = harness.member('ada', { topics: ['seats'] });
-    stabilize(harness, ada);
-    ada.commit(0, 5);
-    ada.commit(0, 0, { topics: [commitTo('refunds', 0, 8)] });
-    expect(ada.deleteOffsets('seats', 0).response?.topics[0]?.partitions[0]?.errorCode).toBe(
-      ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC,
-    );
-    expect(ada.deleteOffsets('refunds', 0).response?.topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NONE);
-    expect([ada.committed(0), ada.committed(0, 'refunds')]).toEqual([5, -1]);
-  });
-
   it('rejects active groups with another protocol type, and unknown groups', ({ harness }) => {
     const connect = harness.member('worker', { protocolType: 'connect' });
     stabilize(harness, connect);

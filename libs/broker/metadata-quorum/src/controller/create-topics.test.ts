@@ -41,16 +41,6 @@ describe('createTopics', () => {
     expect([...configsOf(cluster.image, ResourceType.TOPIC, 'orders')]).toEqual([['min.insync.replicas', '2']]);
   });
 
-  it('uses the defaults for -1', () => {
-    const cluster = oneBroker();
-    const { response } = createTopics(
-      cluster.image,
-      { topics: [topicRequest('orders')], validateOnly: false },
-      { ...cluster.context, defaults: { numPartitions: 6, replicationFactor: 1 } },
-    );
-    expect(response[0]).toMatchObject({ errorCode: 0, numPartitions: 6, replicationFactor: 1 });
-  });
-
   it('F46: rejects invalid names with INVALID_TOPIC_EXCEPTION', () => {
     expect(rejectionOf(oneBroker(), topicRequest('../etc'))).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
   });

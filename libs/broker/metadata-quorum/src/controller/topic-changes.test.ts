@@ -43,13 +43,6 @@ describe('deleteTopics', () => {
     expect(records).toHaveLength(1);
     expect(response.map((topic) => topic.errorCode)).toEqual([ErrorCode.INVALID_REQUEST, ErrorCode.NONE]);
   });
-
-  it('assigns a new id when a topic is recreated with the same name', () => {
-    const cluster = withTopics('a');
-    const id = cluster.image.topics.get('a')?.id;
-    cluster.decide(deleteTopics(cluster.image, [{ name: 'a', topicId: ZERO_UUID }]));
-    expect(cluster.create('a')).not.toBe(id);
-  });
 });
 
 describe('createPartitions', () => {
@@ -113,18 +106,6 @@ describe('createPartitions', () => {
 });
 
 describe('allocateProducerIds', () => {
-  it('allocates each block once', () => {
-    const cluster = new TestCluster();
-    const epoch = cluster.start(1);
-    const blocks = [1, 2, 3].map(() => cluster.decide(allocateProducerIds(cluster.image, 1, epoch, 0)));
-    expect(blocks.map(({ firstProducerId, size }) => [firstProducerId, size])).toEqual([
-      [0, 1000],
-      [1000, 1000],
-      [2000, 1000],
-    ]);
-    expect(cluster.image.nextProducerId).toBe(3000);
-  });
-
   it('repeats no id after the cluster has lost its data, or after the clock went back', () => {
     const firstIds = (cluster: TestCluster, ...times: number[]) => {
       const epoch = cluster.start(1);

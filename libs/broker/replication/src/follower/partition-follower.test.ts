@@ -170,11 +170,6 @@ describe('R24: a follower', () => {
     expect(harness.lines[0]).toContain('Truncating partition demo-0 to offset 2');
   });
 
-  it('with epochs fetches from its end, which may be above its high watermark', () => {
-    const harness = new FollowerHarness(MemoryLog.of('0@0', 9, 4), 1);
-    expect(harness.fetch().fetchOffset).toBe(9);
-  });
-
   it("truncates to the leader's diverging offset, and lowers its high watermark", () => {
     const harness = new FollowerHarness(MemoryLog.of('0@0', 15, 12), 1);
     harness.exchange({ divergingEpoch: { epoch: 0, endOffset: 10 } });

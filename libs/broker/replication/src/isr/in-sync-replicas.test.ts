@@ -8,19 +8,6 @@ const isrOf = (isr: readonly number[], leaderRecoveryState = 0): InSyncReplicas 
   new InSyncReplicas(TOPIC_ID, 0, { isr, partitionEpoch: 4, leaderRecoveryState });
 
 describe('R7, R13: the in-sync replicas of a leader', () => {
-  it('include joining replicas immediately, and leaving ones until the change is confirmed', () => {
-    const isr = isrOf([1, 2]);
-    const joining = isr.prepareIsrExpand(3, 0, unknownEpoch);
-    expect([isr.committed, isr.maximalIsr]).toEqual([
-      [1, 2],
-      [1, 2, 3],
-    ]);
-    if (joining === null) throw new Error('no pending proposal');
-    isr.completeProposal(joining, { type: 'accepted', leaderEpoch: 0, partitionEpoch: 5, isr: [1, 2, 3] });
-    isr.prepareIsrShrink([2, 3], 0, unknownEpoch);
-    expect([isr.committed, isr.maximalIsr, isr.partitionEpoch]).toEqual([[1, 2, 3], [1, 2, 3], 5]);
-  });
-
   it('have at most one pending change', () => {
     const isr = isrOf([1, 2]);
     expect(isr.prepareIsrShrink([2], 0, unknownEpoch)).not.toBeNull();

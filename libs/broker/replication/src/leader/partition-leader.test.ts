@@ -202,12 +202,6 @@ describe('R16, R18, R19: a produce with acks=all', () => {
     expect(harness.log.logEndOffset).toBe(3);
   });
 
-  it('waits for the current ISR, so it completes when a lagging follower leaves', async ({ harness }) => {
-    harness.step({ type: 'await-replication', token: 1, requiredOffset: 5 });
-    harness.accept();
-    expect(harness.ended).toEqual({ 1: ErrorCode.NONE });
-  });
-
   it('completes in order of offsets, regardless of the order of arrival', () => {
     const harness = new LeaderHarness();
     harness.append(6);

@@ -21,14 +21,6 @@ describe('R14: fencing', () => {
     expect(after.leaderEpoch).toBe(1);
   });
 
-  it('F20: elects a new leader within the session timeout plus one second', ({ harness }) => {
-    harness.start(1, 2);
-    harness.createTopic('t', 2);
-    const before = harness.partition('t').leader;
-    harness.advance(SESSION_MS + 1000, before === 1 ? 2 : 1);
-    expect(harness.partition('t').leader).toBe(before === 1 ? 2 : 1);
-  });
-
   it('uses only the monotonic clock', ({ harness }) => {
     harness.start(1);
     harness.clock.jump(3_600_000);

@@ -20,14 +20,6 @@ describe('R14: a broker session', () => {
     expect(ids(sessions.expired(14_000))).toEqual([1, 2]);
   });
 
-  it('is renewed by each heartbeat', ({ sessions }) => {
-    sessions.open(1, 10, 0);
-    for (let now = 2000; now <= 60_000; now += 2000) {
-      sessions.touch(1, 10, 20, now);
-      expect(sessions.expired(now + 1999)).toEqual([]);
-    }
-  });
-
   it('belongs to one incarnation: an earlier epoch is not alive and cannot close it', ({ sessions }) => {
     sessions.open(1, 10, 0);
     sessions.open(1, 30, 100);

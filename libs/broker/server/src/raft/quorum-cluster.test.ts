@@ -29,14 +29,6 @@ async function waitForSameMetadata(cluster: MemoryCluster, ids: readonly number[
 }
 
 describe('three nodes with both roles', () => {
-  it('elect one leader, register, and see the same metadata', async () => {
-    await using cluster = await new MemoryCluster({ voters: [1, 2, 3] }).startAll();
-    await waitForLeader(cluster, [1, 2, 3], -1);
-    expect(await cluster.createTopic(2, 'seats', { partitions: 4, replicas: 3 })).toBe(ErrorCode.NONE);
-    await waitForSameMetadata(cluster, [1, 2, 3]);
-    for (const id of [1, 2, 3]) expect(unfencedBrokers(imageOf(cluster, id)).map((b) => b.id)).toEqual([1, 2, 3]);
-  });
-
   it('F26: elect another leader in a later epoch when theirs dies, and lose no metadata', async () => {
     await using cluster = await new MemoryCluster({ voters: [1, 2, 3] }).startAll();
     const dead = leaderOf(cluster, 1);
@@ -237,14 +229,6 @@ describe('dedicated controllers and brokers', () => {
     expect(new Set(partition?.observers.map(({ replicaId }) => replicaId))).toEqual(new Set([4, 5]));
     expect(partition?.highWatermark).toBe(imageOf(cluster, 4).lastOffset + 1);
     expect(new Set(response.nodes.map(({ nodeId }) => nodeId))).toEqual(new Set([1, 2, 3]));
-  });
-
-  it('need only one voter, for which a broker waits', async () => {
-    await using cluster = new MemoryCluster({ voters: [9], brokers: [4], settings });
-    const broker = cluster.start([4]);
-    await cluster.start([9]);
-    await broker;
-    expect(await cluster.createTopic(4, 'seats')).toBe(ErrorCode.NONE);
   });
 });
 

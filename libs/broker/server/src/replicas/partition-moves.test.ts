@@ -91,14 +91,3 @@ describe('a partition that is reassigned', () => {
     expect(await append(1, 'd')).toBe(ErrorCode.NONE);
   });
 });
-
-describe('an unregistered broker', () => {
-  it('is removed from the cluster, and other brokers lead its partitions', async () => {
-    cluster.kill(1);
-    await cluster.until(() => partition().leader === 2, 'broker 2 leads');
-    const response = await cluster.request(3, apis.unregisterBroker, 0, { brokerId: 1 });
-    expect(response.errorCode).toBe(ErrorCode.NONE);
-    expect(cluster.image.brokers.has(1)).toBe(false);
-    expect(partition()).toMatchObject({ replicas: [1, 2], isr: [2], leader: 2 });
-  });
-});

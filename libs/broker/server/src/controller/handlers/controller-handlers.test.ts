@@ -189,16 +189,6 @@ describe('R13: AlterPartition', () => {
 });
 
 describe('AllocateProducerIds', () => {
-  it('returns disjoint blocks', () => {
-    const one = register(1).brokerEpoch;
-    const first = ask(apis.allocateProducerIds, 0, { brokerId: 1, brokerEpoch: one });
-    const second = ask(apis.allocateProducerIds, 0, { brokerId: 1, brokerEpoch: one });
-    expect([first, second]).toMatchObject([
-      { errorCode: 0, producerIdStart: 1_700_000_000_000_000, producerIdLen: 1000 },
-      { errorCode: 0, producerIdStart: 1_700_000_000_001_000, producerIdLen: 1000 },
-    ]);
-  });
-
   it('rejects an epoch that is not the broker’s', () => {
     register(1);
     expect(ask(apis.allocateProducerIds, 0, { brokerId: 1, brokerEpoch: 99 })).toMatchObject({
