@@ -1,5 +1,5 @@
 /** The broker as a process: exit codes, the exit of the parent process, and resource limits. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -83,6 +83,9 @@ async function start(
   return { child, lines, port, exited };
 }
 
+const runToExit = (...given: readonly string[]): SpawnSyncReturns<string> =>
+  spawnSync(process.execPath, [MAIN, ...given], { encoding: 'utf8', env: ENVIRONMENT, timeout: DEADLINE_MS });
+
 async function servesNewConnection(port: number): Promise<boolean> {
   await using client = await WireClient.open(port);
   return (await client.request(apis.apiVersions, 0, {})).errorCode === 0;
@@ -120,21 +123,13 @@ describe('the broker command', () => {
     [['--config', '/no/such/file'], '/no/such/file'],
     [['--wrong'], 'unknown argument "--wrong"'],
   ])('reports what is wrong with %j and exits with 2', (given, message) => {
-    const { status, stderr } = spawnSync(process.execPath, [MAIN, ...given], {
-      encoding: 'utf8',
-      env: ENVIRONMENT,
-      timeout: DEADLINE_MS,
-    });
+    const { status, stderr } = runToExit(...given);
     expect(status).toBe(2);
     expect(stderr).toContain(message);
   });
 
   it('reports that a new node of several needs a cluster id, and exits with 2', () => {
-    const { status, stderr } = spawnSync(process.execPath, [MAIN, ...settings('one-of-three'), ...ofThree], {
-      encoding: 'utf8',
-      env: ENVIRONMENT,
-      timeout: DEADLINE_MS,
-    });
+    const { status, stderr } = runToExit(...settings('one-of-three'), ...ofThree);
     expect(status).toBe(2);
     expect(stderr).toMatch(/^cluster\.id: /);
   });
@@ -155,13 +150,11 @@ describe('the broker command', () => {
 
   it('F11: exits immediately with a clear message if the log directory is in use, and ignores a stale lock', async () => {
     const first = await start([process.execPath, MAIN, ...settings('shared')]);
-    const second = spawnSync(process.execPath, [MAIN, ...settings('shared')], {
-      encoding: 'utf8',
-      env: ENVIRONMENT,
-      timeout: DEADLINE_MS,
-    });
+    const second = runToExit(...settings('shared'));
     expect(second.status).toBe(1);
     expect(second.stdout).toContain('LOG_DIRECTORY_LOCKED');
+    expect(second.stdout).toContain(`${directory}/shared is in use`);
+    expect(await servesNewConnection(first.port)).toBe(true);
     first.child.kill('SIGKILL');
     await first.exited;
     await start([process.execPath, MAIN, ...settings('shared')]);
@@ -189,12 +182,7 @@ describe('the broker command', () => {
     expect((await served?.request(apis.apiVersions, 0, {}))?.errorCode).toBe(0);
     await Promise.all(clients.slice(60).map((client) => client.closed()));
     for (const client of clients.slice(1)) client.socket.destroy();
-    const deadline = performance.now() + DEADLINE_MS;
-    let isServed = false;
-    while (!isServed && performance.now() < deadline) {
-      isServed = await servesNewConnection(broker.port).catch(() => false);
-    }
-    expect(isServed).toBe(true);
+    await expect.poll(() => servesNewConnection(broker.port), { timeout: DEADLINE_MS }).toBe(true);
     served?.socket.destroy();
   });
 });

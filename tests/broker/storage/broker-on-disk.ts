@@ -1,16 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { batchSizeInBytes } from '@seatlog/kafka-protocol';
-import {
-  type LocalBrokerPorts,
-  type BrokerServer,
-  childEnvironment,
-  programFile,
-  startBroker,
-} from '@seatlog/local-stack';
+import { type LocalBrokerPorts, type BrokerServer, programFile, startBroker } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
@@ -108,20 +100,6 @@ export function batchPositions(bytes: Uint8Array): readonly number[] {
 /** Returns the command of a broker, for tests that do not use `startBroker`. */
 export function brokerCommand(propertiesFile: string): readonly [string, ...string[]] {
   return [process.execPath, programFile('broker'), '--config', propertiesFile];
-}
-
-/** Runs a broker that is expected to exit, for example because of an error. */
-export async function runBroker(propertiesFile: string): Promise<{ code: number | null; output: string }> {
-  const [command, ...args] = brokerCommand(propertiesFile);
-  const child = spawn(command, args, {
-    env: childEnvironment({ SEATLOG_PARENT_PID: String(process.pid) }),
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)));
-  await once(child, 'close');
-  return { code: child.exitCode, output };
 }
 
 const FLUSH_EACH_RECORD = { 'flush.messages': '1' } as const;

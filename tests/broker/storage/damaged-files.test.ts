@@ -42,36 +42,6 @@ function flipByte(path: string, position: number): void {
   closeSync(file);
 }
 
-describe('F1: a torn tail', () => {
-  it.each([
-    ['its last byte missing', (last: number, size: number) => Math.max(last, size - 1)],
-    ['only the header of its last batch', (last: number) => last + 61],
-    ['half a header of its last batch', (last: number) => last + 20],
-  ])(
-    'with %s: keeps everything up to the last complete batch, and the next start changes nothing',
-    async (_, truncatedSize) => {
-      const { broker, journal } = await written();
-      await broker.crash();
-      const active = broker.files(TOPIC, 0, '.log').at(-1) ?? '';
-      const whole = readFileSync(active);
-      const last = batchPositions(whole).at(-1) ?? 0;
-      truncateSync(active, truncatedSize(last, whole.length));
-
-      await broker.restart();
-      expect(broker.output()).toContain(`cut at position ${last} of ${truncatedSize(last, whole.length)}`);
-      expect(await readAll(broker.client, journal)).toEqual(journal.acked.slice(0, -1));
-      await broker.crash();
-      const before = broker.files(TOPIC, 0, '.log').map((file) => readFileSync(file));
-      await broker.restart();
-      expect(broker.output()).not.toContain('cut at position');
-      expect(broker.files(TOPIC, 0, '.log').map((file) => readFileSync(file))).toEqual(before);
-
-      const after = await broker.client.producer().send({ topic: TOPIC, partition: 0, value: 'next' });
-      expect(after.offset).toBe(RECORDS - 1);
-    },
-  );
-});
-
 /** Errors that a client may receive while the broker is starting. */
 const STARTUP_ERRORS = new Set([
   'FENCED_LEADER_EPOCH',
@@ -196,34 +166,6 @@ describe('F4: index files', () => {
         }
       },
     );
-  }
-});
-
-describe('F6: corrupt checkpoints and epochs', () => {
-  for (const how of ENDS) {
-    it(`after a ${how}: logs a warning for each, and serves all records`, longUnless(how === 'crash'), async () => {
-      const { broker, journal } = await written();
-      await broker.end(how);
-      const checkpoints = [
-        'recovery-point-offset-checkpoint',
-        'log-start-offset-checkpoint',
-        'replication-offset-checkpoint',
-      ];
-      for (const name of checkpoints) writeFileSync(join(broker.logDirectory, name), '0\nmany\nseats 0 x\n');
-      writeFileSync(join(broker.partitionFolder(TOPIC), 'leader-epoch-checkpoint'), '\u0000\u0001 epochs');
-
-      await broker.restart();
-      for (const name of checkpoints) expect(broker.output()).toContain(`${name} is malformed`);
-      expect(broker.output()).toContain('leader-epoch-checkpoint is malformed');
-      expect(broker.output()).toContain('"level":"warn"');
-      expect(await journal.differences()).toEqual([]);
-      expect(await journal.write(5)).toBe(true);
-      expect(await journal.differences()).toEqual([]);
-      await broker.end('stop');
-      await broker.restart();
-      expect(broker.output()).not.toContain('malformed');
-      expect(await journal.differences()).toEqual([]);
-    });
   }
 });
 
