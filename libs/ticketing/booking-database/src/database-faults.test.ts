@@ -6,7 +6,7 @@ import { isTransientDatabaseError } from './database-error.ts';
 import { openDatabase, type BookingDatabase } from './database.ts';
 import { migrate } from './migrate.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
-import { audit } from './testing/audit.ts';
+import { CONSISTENT, countSale } from './testing/sale-counts.ts';
 import { seedEvent } from './statements/seed-event.ts';
 import { created, EVENT, NOW, orderOf, PRICE, until } from './testing/database-fixture.ts';
 import { inTransaction } from './transaction.ts';
@@ -67,8 +67,8 @@ describe('F67: PostgreSQL failures', () => {
   }
 
   async function soldSeats(): Promise<number> {
-    const { violations, totals } = await audit(database);
-    expect(violations).toMatchObject({ doubledSeats: 0, pendingOrders: 0, brokenOrders: 0 });
+    const totals = await countSale(database);
+    expect(totals).toMatchObject(CONSISTENT);
     return totals.sold;
   }
 

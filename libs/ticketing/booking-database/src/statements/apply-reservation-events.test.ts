@@ -2,7 +2,7 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { cancelled, created, databaseFixture, NOW, orderOf, PRICE, seat } from '../testing/database-fixture.ts';
-import { audit } from '../testing/audit.ts';
+import { CONSISTENT, countSale } from '../testing/sale-counts.ts';
 import { applyReservationEvents } from './apply-reservation-events.ts';
 import { readOrder } from './read-order.ts';
 import { findPendingOrders, rejectIncompleteOrders } from './reject-incomplete-orders.ts';
@@ -175,8 +175,8 @@ describe('applying reservation events', () => {
       for (const part of list) await applyReservationEvents(fixture.database, part, { now: NOW });
     };
     await Promise.all([run(chunk(forwards)), run(chunk(backwards)), run(chunk(backwards))]);
-    const { violations, totals } = await audit(fixture.database);
-    expect(violations).toMatchObject({ doubledSeats: 0, staleSales: 0, pendingOrders: 0, brokenOrders: 0 });
+    const totals = await countSale(fixture.database);
+    expect(totals).toMatchObject(CONSISTENT);
     // All orders include seat 42, so at most one of them can be confirmed.
     expect(totals.confirmedOrders).toBeLessThanOrEqual(1);
     expect(totals.confirmedOrders + totals.rejectedOrders).toBe(40);
