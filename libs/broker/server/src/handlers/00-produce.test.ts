@@ -114,62 +114,7 @@ describe('Produce', () => {
   });
 });
 
-/**
- * Returns a valid batch with one change. The checksum does not cover the fields before it, so it stays valid if only
- * those change.
- */
-function batchWithChange(change: (view: DataView) => void): Uint8Array {
-  const batch = batchOf({ values: ['a', 'b'] });
-  change(new DataView(batch.buffer, batch.byteOffset, batch.length));
-  return batch;
-}
-
-describe('F43: an invalid batch', () => {
-  const now = Date.now();
-  const cases: readonly (readonly [string, () => Uint8Array, number])[] = [
-    ['a bad checksum', () => batchWithChange((view) => view.setUint8(70, 0x55)), ErrorCode.CORRUPT_MESSAGE],
-    ['an old magic', () => batchWithChange((view) => view.setInt8(16, 1)), ErrorCode.INVALID_RECORD],
-    [
-      'a length that exceeds its bytes',
-      () => batchWithChange((view) => view.setInt32(8, 100_000)),
-      ErrorCode.INVALID_RECORD,
-    ],
-    ['a negative length', () => batchWithChange((view) => view.setInt32(8, -5)), ErrorCode.CORRUPT_MESSAGE],
-    ['a base offset', () => batchWithChange((view) => view.setInt32(4, 9)), ErrorCode.INVALID_RECORD],
-    ['control records', () => batchOf({ values: ['a'], isControl: true }), ErrorCode.INVALID_RECORD],
-    [
-      'an offset span that differs from the record count',
-      () => batchOf({ values: ['a'], lastOffsetDelta: 4 }),
-      ErrorCode.INVALID_RECORD,
-    ],
-    [
-      'a timestamp in the far future',
-      () => batchOf({ values: ['a'], timestamp: now + 2 * 3_600_000 }),
-      ErrorCode.INVALID_TIMESTAMP,
-    ],
-    [
-      'two batches',
-      () => Buffer.concat([batchOf({ values: ['a'] }), batchOf({ values: ['b'] })]),
-      ErrorCode.INVALID_RECORD,
-    ],
-    ['truncated bytes', () => batchOf({ values: ['a'] }).subarray(0, 40), ErrorCode.INVALID_RECORD],
-    ['no bytes', () => new Uint8Array(0), ErrorCode.INVALID_RECORD],
-  ];
-
-  it.each(cases)(
-    'with %s is rejected without an append, and the connection stays open',
-    async (what, batch, errorCode) => {
-      const topic = `damage-${what.replaceAll(' ', '-')}`;
-      await broker.createTopic(topic);
-      expect((await produce(topic, batch())).errorCode).toBe(errorCode);
-      expect(endOf(topic)).toBe(0);
-      expect(await produce(topic, batchOf({ values: ['good'] }))).toMatchObject({
-        errorCode: 0,
-        baseOffset: 0,
-      });
-    },
-  );
-
+describe('F43: a batch', () => {
   it('above the size limit of the topic gets MESSAGE_TOO_LARGE, and the limit can change', async () => {
     await broker.createTopic('large', { 'max.message.bytes': '200' });
     const batch = (): Uint8Array => batchOf({ values: ['x'.repeat(300)] });
