@@ -2,9 +2,9 @@
  * Groups of three third-party members, which join, leave, crash and return. The broker crashes as well. All records
  * are handled between two changes, so each value must be handled exactly once.
  */
-import { type BrokerServer, startBroker, until } from '@seatlog/local-stack';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startBroker, until } from '@seatlog/local-stack';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { reportLogTails } from '../log-tails.ts';
 import { longUnless } from '../long-run.ts';
 import { GroupMemberProcess, writeToTopic } from './group-members.ts';
@@ -16,19 +16,12 @@ const TEST_TIMEOUT_MS = 480_000;
 const STATIC_SESSION_TIMEOUT_MS = 60_000;
 
 const directory = folderOfSuite();
-let broker: BrokerServer;
-
-beforeAll(async () => {
-  broker = await startBroker({
+const broker = fixtureOfSuite(() =>
+  startBroker({
     dataDirectory: directory,
     properties: { 'group.min.session.timeout.ms': '1000', 'group.initial.rebalance.delay.ms': '500' },
-  });
-});
-
-afterAll(async () => {
-  await broker?.stop();
-});
-
+  }),
+);
 beforeEach(() => reportLogTails(() => [broker.process]));
 
 class Group {

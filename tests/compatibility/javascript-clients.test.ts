@@ -1,6 +1,6 @@
-import { type BrokerServer, startBroker } from '@seatlog/local-stack';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startBroker } from '@seatlog/local-stack';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { reportLogTails } from '../log-tails.ts';
 import { longUnless } from '../long-run.ts';
 import { keyOf, type ScenarioArguments, type ScenarioOutcome, runClientScenario, valueOf } from './client-scenario.ts';
@@ -9,16 +9,7 @@ const RECORDS = 300;
 const PARTITIONS = 3;
 
 const directory = folderOfSuite();
-let broker: BrokerServer;
-
-beforeAll(async () => {
-  broker = await startBroker({ dataDirectory: directory });
-});
-
-afterAll(async () => {
-  await broker?.stop();
-});
-
+const broker = fixtureOfSuite(() => startBroker({ dataDirectory: directory }));
 beforeEach(() => reportLogTails(() => [broker.process]));
 
 function checkOutcome({ consumed, committed, ends }: ScenarioOutcome): void {

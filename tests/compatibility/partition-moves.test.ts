@@ -1,23 +1,15 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { type LocalCluster, combinedNodes, startCluster } from '@seatlog/local-stack';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { combinedNodes, startCluster } from '@seatlog/local-stack';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
 import type { MovedPartition } from './clients/kafkajs-moves.ts';
 
 const RECORDS = 50;
 const SCRIPT_TIMEOUT_MS = 120_000;
 
 const folder = folderOfSuite();
-let cluster: LocalCluster;
-
-beforeAll(async () => {
-  cluster = await startCluster({ dataDirectory: folder, nodes: combinedNodes(3) });
-});
-
-afterAll(async () => {
-  await cluster?.stop();
-});
+const cluster = fixtureOfSuite(() => startCluster({ dataDirectory: folder, nodes: combinedNodes(3) }));
 
 describe('kafkajs 2.2.4', () => {
   it('moves a partition to another broker and reads its records there', async () => {

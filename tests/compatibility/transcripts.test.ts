@@ -3,9 +3,9 @@
  * compares the responses with the recorded ones (transcripts/recorded). Each known difference must still exist. With
  * `BROKERS`, the test uses those brokers and expects no differences, so that it can run against Apache Kafka.
  */
-import { type BrokerServer, startBroker } from '@seatlog/local-stack';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startBroker } from '@seatlog/local-stack';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
+import { describe, expect, it } from 'vitest';
 import { knownDifferences } from './transcripts/known-differences.ts';
 import { readRecording } from './transcripts/recording.ts';
 import { scenarios } from './transcripts/scenarios/index.ts';
@@ -21,17 +21,10 @@ const PROPERTIES = {
 };
 
 const directory = folderOfSuite();
-let broker: BrokerServer | null = null;
-
-beforeAll(async () => {
-  if (EXTERNAL_BROKERS !== '') return;
-  broker = await startBroker({ dataDirectory: directory, properties: PROPERTIES });
-});
-
-afterAll(async () => {
-  if (broker === null) return;
-  await broker.stop();
-});
+const broker =
+  EXTERNAL_BROKERS === ''
+    ? fixtureOfSuite(() => startBroker({ dataDirectory: directory, properties: PROPERTIES }))
+    : null;
 
 describe('responses equal those of Apache Kafka', () => {
   it.each(scenarios)('$name', async ({ name, run }) => {

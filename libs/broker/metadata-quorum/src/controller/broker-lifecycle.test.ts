@@ -19,15 +19,8 @@ function threeBrokers(configs: Readonly<Record<string, string>> = {}): TestClust
   return cluster;
 }
 
-const epochOf = (cluster: TestCluster, id: number): number => cluster.image.brokers.get(id)?.epoch ?? -1;
-const fence = (cluster: TestCluster, id: number): void => {
-  cluster.decide(fenceBroker(cluster.image, id, epochOf(cluster, id), testSchema));
-};
-const unfence = (cluster: TestCluster, id: number): void => {
-  cluster.decide(unfenceBroker(cluster.image, id, epochOf(cluster, id), testSchema));
-};
 const stop = (cluster: TestCluster, id: number): void => {
-  cluster.decide(beginControlledShutdown(cluster.image, id, epochOf(cluster, id), testSchema));
+  cluster.decide(beginControlledShutdown(cluster.image, id, cluster.epochOf(id), testSchema));
 };
 
 describe('registerBroker', () => {
@@ -81,7 +74,7 @@ describe('registerBroker', () => {
 describe('leadership and ISR', () => {
   it('R14: removes a fenced broker from the ISR and elects the next member in assignment order', () => {
     const cluster = threeBrokers();
-    fence(cluster, 1);
+    cluster.fence(1);
     expect(cluster.partition('a')).toMatchObject({
       leader: 2,
       leaderEpoch: 1,
@@ -92,7 +85,7 @@ describe('leadership and ISR', () => {
 
   it('R20: only increments the partition epoch when a follower leaves', () => {
     const cluster = threeBrokers();
-    fence(cluster, 3);
+    cluster.fence(3);
     expect(cluster.partition('a')).toMatchObject({
       leader: 1,
       leaderEpoch: 0,
@@ -116,12 +109,12 @@ describe('leadership and ISR', () => {
 
   it('R20: keeps the last member as an eligible leader, and elects it with itself as ISR when it returns', () => {
     const cluster = threeBrokers();
-    for (const id of [3, 2, 1]) fence(cluster, id);
+    for (const id of [3, 2, 1]) cluster.fence(id);
     expect(cluster.partition('a')).toMatchObject({ leader: -1, isr: [], elr: [1], lastKnownElr: [1] });
     const { leaderEpoch } = cluster.partition('a');
-    unfence(cluster, 3);
+    cluster.unfence(3);
     expect(cluster.partition('a')).toMatchObject({ leader: -1, isr: [] });
-    unfence(cluster, 1);
+    cluster.unfence(1);
     expect(cluster.partition('a')).toMatchObject({
       leader: 1,
       leaderEpoch: leaderEpoch + 1,
@@ -134,8 +127,8 @@ describe('leadership and ISR', () => {
 
   it('R20: elects the last known leader after an unclean shutdown and marks the partition as RECOVERING', () => {
     const cluster = threeBrokers();
-    fence(cluster, 3);
-    fence(cluster, 2);
+    cluster.fence(3);
+    cluster.fence(2);
     cluster.start(1);
     expect(cluster.partition('a')).toMatchObject({
       leader: 1,
@@ -147,10 +140,10 @@ describe('leadership and ISR', () => {
 
   it('R20: does not mark the partition as RECOVERING after a clean shutdown', () => {
     const cluster = threeBrokers();
-    fence(cluster, 3);
-    fence(cluster, 2);
+    cluster.fence(3);
+    cluster.fence(2);
     stop(cluster, 1);
-    cluster.start(1, null, epochOf(cluster, 1));
+    cluster.start(1, null, cluster.epochOf(1));
     expect(cluster.partition('a')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 0 });
   });
 
@@ -164,8 +157,8 @@ describe('leadership and ISR', () => {
   it('R20: elects any active replica only if unclean elections are enabled', () => {
     for (const allowed of ['false', 'true', ' True']) {
       const cluster = threeBrokers({ 'unclean.leader.election.enable': allowed });
-      for (const id of [3, 2, 1]) fence(cluster, id);
-      unfence(cluster, 2);
+      for (const id of [3, 2, 1]) cluster.fence(id);
+      cluster.unfence(2);
       expect(cluster.partition('a')).toMatchObject(
         allowed !== 'false' ? { leader: 2, isr: [2], leaderRecoveryState: 1 } : { leader: -1, isr: [] },
       );
@@ -175,16 +168,16 @@ describe('leadership and ISR', () => {
   it('R14: keeps a broker in controlled shutdown fenced until it registers again', () => {
     const cluster = threeBrokers();
     stop(cluster, 1);
-    fence(cluster, 1);
-    unfence(cluster, 1);
+    cluster.fence(1);
+    cluster.unfence(1);
     expect(cluster.image.brokers.get(1)?.fenced).toBe(true);
-    cluster.start(1, null, epochOf(cluster, 1));
+    cluster.start(1, null, cluster.epochOf(1));
     expect(cluster.image.brokers.get(1)).toMatchObject({ fenced: false, inControlledShutdown: false });
   });
 
   it('F24: does not elect a broker with a wiped disk because of the replicas of its predecessor', () => {
     const cluster = threeBrokers();
-    for (const id of [3, 2, 1]) fence(cluster, id);
+    for (const id of [3, 2, 1]) cluster.fence(id);
     cluster.decide(unregisterBroker(cluster.image, 1, testSchema));
     cluster.register(1);
     expect(cluster.partition('a')).toMatchObject({ leader: -1, isr: [], elr: [] });
@@ -204,9 +197,9 @@ describe('without eligible leader replicas', () => {
     cluster.append([{ type: 'FeatureLevelRecord', name: 'eligible.leader.replicas.version', featureLevel: 0 }]);
     cluster.start(1);
     cluster.create('a');
-    fence(cluster, 1);
+    cluster.fence(1);
     expect(cluster.partition('a')).toMatchObject({ leader: -1, isr: [1], elr: [] });
-    unfence(cluster, 1);
+    cluster.unfence(1);
     expect(cluster.partition('a')).toMatchObject({ leader: 1, leaderEpoch: 2, isr: [1] });
   });
 });

@@ -112,13 +112,13 @@ describe('finding a coordinator', () => {
         reason: 'The target replication factor of 2 cannot be reached because only 1 broker(s) are registered.',
       }),
     ]);
-    broker.broker.startBroker(2);
+    broker.startBroker(2);
     expect(findCoordinator(broker)?.errorCode).toBe(ErrorCode.NONE);
   });
 
   it('reports that the controller rejected the change', () => {
     const broker = new GroupBroker();
-    broker.broker.metadata.failWith = { errorCode: ErrorCode.NOT_CONTROLLER, message: 'elsewhere' };
+    broker.metadata.failWith = { errorCode: ErrorCode.NOT_CONTROLLER, message: 'elsewhere' };
     expect(findCoordinator(broker)).toMatchObject({
       errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
       errorMessage: 'elsewhere',
@@ -127,7 +127,7 @@ describe('finding a coordinator', () => {
 
   it('reports that the partition has no leader', () => {
     const { broker } = setUp();
-    broker.broker.fenceBroker(1);
+    broker.fenceBroker(1);
     expect(findCoordinator(broker)?.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   });
 });

@@ -1,59 +1,18 @@
 import type { LogDirectory } from '@seatlog/commit-log';
-import {
-  type MetadataImage,
-  createTopics,
-  type ControllerResult,
-  deleteTopics,
-  emptyImage,
-  applyRecords,
-  registerBroker,
-  unfenceBroker,
-} from '@seatlog/metadata-quorum';
+import { type MetadataImage } from '@seatlog/metadata-quorum';
 import { ManualClock, ManualTurns, MemoryFileSystem, MemoryNetwork, SeededRandom } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';
 import { openNodeDirectory } from '../lifecycle/node-directory.ts';
-import { controllerSchema } from '../config/controller-schema.ts';
 import { loadConfig } from '../config/load.ts';
 import { silentLogger } from '../logger.ts';
+import { MemoryBroker } from '../metadata/testing/memory-broker.ts';
 import { createMetrics } from '../metrics.ts';
-import { registrationOf } from '../testing/requests.ts';
 import { BrokerMetadataPublisher } from './broker-metadata-publisher.ts';
 import { ReplicaManager } from './replica-manager.ts';
 
 const { config } = loadConfig({ overrides: new Map([['log.dir', '/logs']]) });
-const schema = controllerSchema(config);
 const random = new SeededRandom(1);
 const NODE = 1;
-
-/** The metadata and replicas of one broker. */
-class Metadata {
-  image: MetadataImage = emptyImage;
-
-  constructor() {
-    const request = registrationOf(NODE, 'AAAAAAAAAAAAAAAAAAAABQ');
-    const { brokerEpoch } = this.decide(registerBroker(this.image, request, { schema, hasActiveSession: false }));
-    this.decide(unfenceBroker(this.image, NODE, brokerEpoch, schema));
-  }
-
-  decide<Response>({ records, response }: ControllerResult<Response>): Response {
-    this.image = applyRecords(this.image, records, this.image.lastOffset + records.length, 1);
-    return response;
-  }
-
-  create(name: string, numPartitions = 2): string {
-    const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }];
-    const defaults = { numPartitions: 1, replicationFactor: 1 };
-    const [created] = this.decide(
-      createTopics(this.image, { topics, validateOnly: false }, { defaults, schema, random }),
-    );
-    return created?.topicId ?? '';
-  }
-
-  delete(name: string): void {
-    const topicId = this.image.topics.get(name)?.id ?? '';
-    this.decide(deleteTopics(this.image, [{ name: null, topicId }]));
-  }
-}
 
 class Process {
   readonly turns = new ManualTurns();
@@ -91,26 +50,28 @@ class Process {
 
 it('applies changes from the time of loading: deleted topics, and new topics with the same names', async () => {
   const files = new MemoryFileSystem();
-  const metadata = new Metadata();
-  const [kept, , again] = ['kept', 'gone', 'again'].map((name) => metadata.create(name));
+  const controller = new MemoryBroker();
+  const [kept, , again] = ['kept', 'gone', 'again'].map((name) =>
+    controller.createTopic(name, { partitions: 2, replicas: 1 }),
+  );
   const first = new Process(files);
-  await first.load(metadata.image);
-  first.application.apply(metadata.image);
+  await first.load(controller.metadata.image);
+  first.application.apply(controller.metadata.image);
   expect(first.topicIds).toHaveLength(6);
   files.crash({ type: 'process' });
 
   const second = new Process(files);
   expect(second.application.progress).toBe(null);
   let other = '';
-  await second.load(metadata.image, () => {
+  await second.load(controller.metadata.image, () => {
     expect(second.application.progress).toEqual({ partitions: 6, loaded: 0 });
-    metadata.delete('gone');
-    metadata.delete('again');
-    other = metadata.create('again');
+    controller.deleteTopic('gone');
+    controller.deleteTopic('again');
+    other = controller.createTopic('again', { partitions: 2, replicas: 1 });
   });
   expect(second.application.progress).toBe(null);
   expect(second.directory.get('gone', 0)).toBeDefined();
-  second.application.apply(metadata.image);
+  second.application.apply(controller.metadata.image);
   expect([second.topicIds.length, new Set(second.topicIds)]).toEqual([4, new Set([kept, other])]);
   expect(second.directory.get('gone', 0)).toBeUndefined();
   expect(other).not.toBe(again);
@@ -118,27 +79,27 @@ it('applies changes from the time of loading: deleted topics, and new topics wit
 
 it('creates and deletes the logs of a large topic over several turns of the event loop', async () => {
   const files = new MemoryFileSystem();
-  const metadata = new Metadata();
+  const controller = new MemoryBroker();
   const broker = new Process(files);
-  await broker.load(metadata.image);
+  await broker.load(controller.metadata.image);
   files.fault = () => {
     broker.clock.advance(1);
     return undefined;
   };
   const existing = (): number => broker.topicIds.length;
-  const deleted = metadata.create('seats', 100);
-  broker.application.apply(metadata.image);
+  const deleted = controller.createTopic('seats', { partitions: 100, replicas: 1 });
+  broker.application.apply(controller.metadata.image);
   expect(existing()).toBe(16);
   expect(new Set(broker.topicIds)).toEqual(new Set([deleted]));
 
-  metadata.delete('seats');
-  const recreated = metadata.create('seats', 50);
-  broker.application.apply(metadata.image);
+  controller.deleteTopic('seats');
+  const recreated = controller.createTopic('seats', { partitions: 50, replicas: 1 });
+  broker.application.apply(controller.metadata.image);
   broker.turns.endAll();
   expect([existing(), new Set(broker.topicIds)]).toEqual([50, new Set([recreated])]);
 
-  metadata.delete('seats');
-  broker.application.apply(metadata.image);
+  controller.deleteTopic('seats');
+  broker.application.apply(controller.metadata.image);
   expect(existing()).toBe(34);
   broker.turns.endAll();
   expect(existing()).toBe(0);

@@ -7,55 +7,24 @@ import {
   type ResponseOf,
   ZERO_UUID,
 } from '@seatlog/kafka-protocol';
-import { createTopics, partitionOf, supportedFeatures } from '@seatlog/metadata-quorum';
-import { ManualClock, SeededRandom } from '@seatlog/runtime/testing';
+import { partitionOf, supportedFeatures } from '@seatlog/metadata-quorum';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { controllerSchema } from '../../config/controller-schema.ts';
-import { loadConfig } from '../../config/load.ts';
-import { silentLogger } from '../../logger.ts';
-import { createMetrics } from '../../metrics.ts';
-import type { ControllerServices } from '../../raft/controller-services.ts';
 import { newTopic } from '../../testing/requests.ts';
-import { ActiveControllerService } from '../active-controller-service.ts';
 import { LocalController } from '../local-controller.ts';
-import { CLUSTER_ID, MemoryQuorum } from '../testing/memory-quorum.ts';
+import { ControllerHarness } from '../testing/controller-harness.ts';
+import { CLUSTER_ID, type MemoryQuorum } from '../testing/memory-quorum.ts';
 
-const CONTROLLER = 100;
 const SIZE_BYTES = 4;
 const INCARNATION = 'AAAAAAAAAAAAAAAAAAAABQ';
 
 let quorum: MemoryQuorum;
 let controller: LocalController;
-let services: ControllerServices;
+let harness: ControllerHarness;
 
 beforeEach(() => {
-  quorum = new MemoryQuorum(CONTROLLER);
-  const { config } = loadConfig({});
-  const clock = new ManualClock();
-  const schema = controllerSchema(config);
-  const options = {
-    quorum,
-    config,
-    schema,
-    clock,
-    timers: clock,
-    random: new SeededRandom(5),
-    log: silentLogger,
-    metrics: createMetrics(),
-  };
-  const topicCreation = {
-    defaults: { numPartitions: 1, replicationFactor: 1 },
-    schema,
-    random: options.random,
-  };
-  // The tested handlers use only these services.
-  services = {
-    ...options,
-    metadata: quorum,
-    controller: new ActiveControllerService(options),
-    topicCreation,
-  } as unknown as ControllerServices;
-  controller = new LocalController(services);
+  harness = new ControllerHarness();
+  quorum = harness.quorum;
+  controller = new LocalController(harness.services);
 });
 
 function ask<Response, RequestIn>(
@@ -101,9 +70,8 @@ function heartbeat(brokerId: number, brokerEpoch: number, version: number = apis
 
 /** Registers the live brokers 1 and 2, and creates topic `t` on both. Returns the topic id. */
 function withTopic(): string {
-  for (const id of [1, 2]) heartbeat(id, register(id).brokerEpoch);
-  const topic = { name: 't', numPartitions: 1, replicationFactor: 2, assignments: [], configs: [] };
-  quorum.decide((image) => createTopics(image, { topics: [topic], validateOnly: false }, services.topicCreation));
+  harness.start(1, 2);
+  harness.createTopic('t', 2);
   return quorum.image.topics.get('t')?.id ?? ZERO_UUID;
 }
 

@@ -8,6 +8,7 @@ import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
 import { silentLogger } from '../../logger.ts';
 import { createMetrics } from '../../metrics.ts';
+import type { ControllerServices } from '../../raft/controller-services.ts';
 import { registrationOf } from '../../testing/requests.ts';
 import { ActiveControllerService } from '../active-controller-service.ts';
 import type { HeartbeatResponse } from '../heartbeat-decision.ts';
@@ -32,6 +33,8 @@ export class ControllerHarness {
   readonly random = new SeededRandom(3);
   readonly quorum: MemoryQuorum;
   readonly service: ActiveControllerService;
+  /** Only those that the handlers of a controller use. */
+  readonly services: ControllerServices;
   readonly schema;
   readonly epochs = new Map<number, number>();
 
@@ -39,16 +42,21 @@ export class ControllerHarness {
     this.quorum = new MemoryQuorum(nodeId);
     const { config } = loadConfig({});
     this.schema = controllerSchema(config);
-    this.service = new ActiveControllerService({
-      quorum: this.quorum,
+    const { quorum, schema, clock, random } = this;
+    const options = {
+      quorum,
       config,
-      schema: this.schema,
-      clock: this.clock,
-      timers: this.clock,
-      random: this.random,
+      schema,
+      clock,
+      timers: clock,
+      random,
       log: silentLogger,
       metrics: createMetrics(),
-    });
+    };
+    this.service = new ActiveControllerService(options);
+    const topicCreation = { defaults: { numPartitions: 1, replicationFactor: 1 }, schema, random };
+    const services = { ...options, metadata: quorum, controller: this.service, topicCreation };
+    this.services = services as unknown as ControllerServices;
   }
 
   register(brokerId: number, incarnationId = randomUuid(this.random), previousBrokerEpoch = -1) {
@@ -102,11 +110,7 @@ export class ControllerHarness {
 
   createTopic(name: string, replicationFactor: number): void {
     const topics = [{ name, numPartitions: 1, replicationFactor, assignments: [], configs: [] }];
-    const context = {
-      defaults: { numPartitions: 1, replicationFactor: 1 },
-      schema: this.schema,
-      random: this.random,
-    };
+    const context = this.services.topicCreation;
     const [created] = responseOf<readonly { errorCode: number }[]>((done) =>
       this.quorum.change((image) => createTopics(image, { topics, validateOnly: false }, context), done),
     );

@@ -1,13 +1,6 @@
-/**
- * A broker for group tests: the real coordinator and handlers, real metadata decisions, in-memory offsets partitions,
- * and a clock that only the test advances. Deferred actions run after each request, unless loading is held back.
- */
-import { type Api, ZERO_UUID } from '@seatlog/kafka-protocol';
-import { deleteTopics, GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
-import { ManualClock, ManualTurns } from '@seatlog/runtime/testing';
-import type { HandlerDefinition } from '../../requests/handler.ts';
+import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
+import { ManualTurns } from '@seatlog/runtime/testing';
 import { createLogger } from '../../logger.ts';
-import type { MetadataService } from '../../metadata/metadata-service.ts';
 import { MemoryBroker } from '../../metadata/testing/memory-broker.ts';
 import { GroupCoordinator } from '../group-coordinator.ts';
 import { MemoryReplicas } from './memory-replicas.ts';
@@ -23,19 +16,14 @@ export interface LogLine {
   readonly [field: string]: unknown;
 }
 
-export class GroupBroker {
-  readonly broker: MemoryBroker;
-  readonly replicas: MemoryReplicas;
-  readonly clock = new ManualClock();
+export class GroupBroker extends MemoryBroker {
+  readonly replicas = new MemoryReplicas(this.services.config);
   readonly turns = new ManualTurns();
   readonly lines: LogLine[] = [];
-  readonly metadata: MetadataService;
   groups: GroupCoordinator;
 
   constructor(overrides: Readonly<Record<string, string>> = {}) {
-    this.broker = new MemoryBroker({ ...ONE_REPLICA, ...overrides });
-    this.replicas = new MemoryReplicas(this.broker.services.config);
-    this.metadata = this.broker.metadata;
+    super({ ...ONE_REPLICA, ...overrides });
     // Replicas, then listeners, then the response, in the same order as on a real broker.
     this.metadata.subscribe((image) => this.replicas.apply(image));
     this.groups = this.#start();
@@ -51,13 +39,10 @@ export class GroupBroker {
     this.turns.endAll();
   }
 
-  createTopic(name: string, partitions = 3): void {
-    this.broker.createTopic(name, { partitions, replicas: 1 });
+  override createTopic(name: string): string {
+    const id = super.createTopic(name, { partitions: 3, replicas: 1 });
     this.endTurns();
-  }
-
-  deleteTopic(name: string): void {
-    this.broker.metadata.decide((image) => deleteTopics(image, [{ name, topicId: ZERO_UUID }]));
+    return id;
   }
 
   /** Creates `__consumer_offsets`. */
@@ -66,20 +51,13 @@ export class GroupBroker {
     this.endTurns();
   }
 
-  client<Request, Response, RequestIn, ResponseIn>(
-    api: Api<Request, Response, RequestIn, ResponseIn>,
-    definition: HandlerDefinition,
-  ) {
-    return this.broker.client(api, definition);
-  }
-
   offsetsPartition(index: number) {
     return this.replicas.memory(GROUP_OFFSETS_TOPIC, index);
   }
 
   #start(): GroupCoordinator {
     const log = createLogger(this.clock, 'debug', (line) => this.lines.push(JSON.parse(line) as LogLine));
-    const { config, autoTopicCreationManager } = this.broker.services;
+    const { config, autoTopicCreationManager } = this.services;
     const { clock, turns, replicas, metadata } = this;
     const options = {
       config,
@@ -92,7 +70,7 @@ export class GroupBroker {
       autoTopicCreationManager,
     };
     const groups = new GroupCoordinator(options);
-    Object.assign(this.broker.services, { ...options, groups });
+    Object.assign(this.services, { ...options, groups });
     groups.start();
     return groups;
   }

@@ -3,10 +3,11 @@
  * immediately or when the test requests it. Requests and responses go through their codecs, so that a test sends and
  * receives the same as a client of that version.
  */
-import { type Api, ByteReader, ByteWriter } from '@seatlog/kafka-protocol';
+import { type Api, ByteReader, ByteWriter, ZERO_UUID } from '@seatlog/kafka-protocol';
 import {
   bootstrapRecords,
   createTopics,
+  deleteTopics,
   fenceBroker,
   randomUuid,
   registerBroker,
@@ -119,6 +120,10 @@ export class MemoryBroker {
     const request = { topics: [newTopic(...topic)], validateOnly: false };
     this.metadata.decide((image) => createTopics(image, request, this.services.topicCreation));
     return this.metadata.image.topics.get(topic[0])?.id ?? '';
+  }
+
+  deleteTopic(name: string): void {
+    this.metadata.decide((image) => deleteTopics(image, [{ name, topicId: ZERO_UUID }]));
   }
 
   /** Returns a client that calls one handler in one version. `responses` receives each response. */
