@@ -6,7 +6,8 @@
  * Frame rates depend on the machine, so the report contains the rate of the same page at rest. Prints a table and a
  * JSON line.
  */
-import { buildPages, createPlan, galaPlan } from '@seatlog/web/testing';
+import { buildApps } from '@seatlog/local-stack';
+import { createPlan, galaPlan } from '@seatlog/web/testing';
 import { launchChromium } from '@seatlog/test-services/chromium';
 import { median, percent, printReport, table } from './report.ts';
 import { type ChangesMeasurement, measureChanges, measureFirstPaint, measureZoom } from './web/pages.ts';
@@ -20,7 +21,7 @@ interface Round extends ChangesMeasurement {
 
 const [repeats = 5, seconds = 5] = process.argv.slice(2).map(Number);
 
-buildPages();
+await buildApps(AbortSignal.timeout(600_000), () => {});
 const browser = await launchChromium();
 const large = createPlan('arena', 20, 25, 40);
 const medium = createPlan('hall', 5, 10, 40);

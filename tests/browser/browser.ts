@@ -1,5 +1,5 @@
 /** Runs tests in Chromium. They need the tag `chromium`, which skips them on a machine without it. */
-import { buildPages, occupyHall, ShopServer, type ShopServerOptions } from '@seatlog/web/testing';
+import { occupyHall, ShopServer, type ShopServerOptions } from '@seatlog/web/testing';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import { launchChromium } from '@seatlog/test-services/chromium';
@@ -9,10 +9,9 @@ const TIMEOUT_MS = 60_000;
 
 let browser: Browser | undefined;
 
-/** Starts one browser for all tests of a `describe`. */
+/** Starts one browser for all tests of a `describe`. They show the pages of the last `npm run build`. */
 export function useBrowser(): void {
   beforeAll(async () => {
-    buildPages();
     browser = await launchChromium();
   });
   afterAll(() => browser?.close());

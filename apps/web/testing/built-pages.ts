@@ -1,11 +1,8 @@
-/** Serves the built pages as the shop does: compressed at build time, HTML only for the paths of pages. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import path from 'node:path';
 
-const APP = path.resolve(import.meta.dirname, '..');
-const FOLDER = path.join(APP, 'dist/shop');
+const FOLDER = path.resolve(import.meta.dirname, '../dist/shop');
 const PAGES = /^\/($|hall\/[^/]+(\/payment\/[^/]+)?$|tickets($|\/[^/]+$))/;
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -14,16 +11,6 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
   '.woff2': 'font/woff2',
 };
-
-/** Builds the pages if a source has changed since the last build. */
-export function buildPages(): void {
-  // `npm test` has built them. Files from the cache of Nx look old, and a build would delete pages that other tests use.
-  if (process.env['TEST_BUNDLES'] === 'true') return;
-  const changedAt = (file: string) => statSync(path.join(APP, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const sources = globSync(['src/**/*.*', '*.*'], { cwd: APP });
-  if (sources.every((file) => changedAt(file) < changedAt('dist/shop/index.html.gz'))) return;
-  execFileSync(process.execPath, ['build.mjs'], { cwd: APP, stdio: 'pipe' });
-}
 
 export function serveBuiltPages(request: IncomingMessage, response: ServerResponse): void {
   const { pathname } = new URL(request.url ?? '/', 'http://localhost');

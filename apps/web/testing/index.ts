@@ -1,6 +1,5 @@
 /** The shop with simulated servers, for tests in a browser. */
 export { BookingError } from './booking-simulation.ts';
-export { buildPages } from './built-pages.ts';
 export { occupyHall } from './occupied-hall.ts';
 export { createPlan, galaPlan } from './plans.ts';
 export { ShopServer, type ShopServerOptions } from './shop-server.ts';
