@@ -11,6 +11,7 @@ import { NodeFaults } from '../testing/node-faults.ts';
 import { SeatsCluster } from '../testing/seats-cluster.ts';
 
 const NODES = [1, 2, 3, 4];
+const SEEDS = Number(process.env['HISTORY_SEEDS'] ?? 2);
 const STEPS = 100;
 const SETTINGS = {
   'log.flush.interval.messages': '1',
@@ -19,7 +20,7 @@ const SETTINGS = {
 };
 
 describe('a partition that is reassigned in an unstable cluster', () => {
-  it.each(process.env['LONG_TESTS'] === 'true' ? [1, 2, 3, 4] : [1, 2])(
+  it.each(Array.from({ length: SEEDS }, (_, index) => 1 + index))(
     'F20: loses no acknowledged record (seed %i)',
     async (seed) => {
       await using cluster = new SeatsCluster({ voters: [1, 2, 3], brokers: NODES, seed, settings: SETTINGS });

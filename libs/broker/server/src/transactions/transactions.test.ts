@@ -29,12 +29,10 @@ const titles: Record<ScenarioName, string> = {
 describe('transactions on three brokers', () => {
   it.each(Object.entries(titles).map(([name, title]) => [title, name]))('%s', (_, name) => scenarioNamed(name)?.());
 
-  it.each(process.env['LONG_TESTS'] === 'true' ? [1, 2, 3, 4, 911_994] : [1, 911_994])(
-    'F30: process each input exactly once under the faults of seed %i',
-    async (seed) => {
-      expect(await simulate({ seed })).toMatchObject({ failure: null });
-    },
-  );
+  const seeds = Array.from({ length: Number(process.env['HISTORY_SEEDS'] ?? 1) }, (_, index) => 1 + index);
+  it.each([...seeds, 911_994])('F30: process each input exactly once under the faults of seed %i', async (seed) => {
+    expect(await simulate({ seed })).toMatchObject({ failure: null });
+  });
 
   it('X10: count as late when they are open for much longer than any timeout', async () => {
     await using cluster = await TransactionCluster.create();
