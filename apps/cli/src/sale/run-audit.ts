@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import {
   checkExternalServices,
   externalServices,
@@ -70,6 +71,8 @@ export async function auditEndpoints(
   }: Omit<AuditOptions, 'journal'> & { readonly journal?: ReturnType<typeof readJournal> | null },
 ): Promise<number> {
   const options = { journal, eventId: event, timeoutMs: IDLE_TIMEOUT_MS };
+  // By default, V8 lets the heap grow to four times the live data, so it would keep the facts of audited events.
+  setFlagsFromString('--heap-growing-percent=30');
   const report = await withoutGhostBuyers(endpoints, () => auditShop(endpoints, options));
   await context.write(`${json ? JSON.stringify(auditOutput(report)) : formatReport(report)}\n`);
   return report.ok ? 0 : 1;

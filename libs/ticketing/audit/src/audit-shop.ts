@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import { audit, type AuditFigures, type AuditReport } from './audit.ts';
 import type { AuditedShop } from './collect/collect-facts.ts';
 import { collectWhenIdle, IDLE_TIMEOUT_MS } from './collect/idle.ts';
@@ -16,8 +15,6 @@ export async function auditShop(shop: AuditedShop, options: ShopAuditOptions = {
   const { journal = null, timeoutMs = IDLE_TIMEOUT_MS, ...scopeOptions } = options;
   const expectedIds = (journal ?? []).map(({ eventId }) => eventId);
   const scopes = (await planScopes(shop.databaseUrl, { ...scopeOptions, expectedIds })) ?? [undefined];
-  // By default, V8 lets the heap grow to four times the live data, so it would keep the facts of finished scopes.
-  if (scopes.length > 1) setFlagsFromString('--heap-growing-percent=30');
   const reports: AuditReport[] = [];
   let waitMs = timeoutMs;
   for (const scope of scopes) {
