@@ -2,8 +2,11 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Journal } from '@seatlog/audit';
+import { SeededRandom } from '@seatlog/runtime/testing';
 import { BookingApi } from './booking-api.ts';
 import { Buyer, type Order, type Purchase } from './buyer.ts';
+import { SeatMap } from './seat-map.ts';
+import { Visit } from './visit.ts';
 
 type Reply = 'hang up' | { readonly status: number; readonly body: object; readonly retryAfter?: number };
 
@@ -154,4 +157,17 @@ describe('a buyer', () => {
     const unknown = await scriptedApi([problem(404, 'NOT_FOUND')]);
     expect(await unknown.buyer.cancel(order)).toBe(false);
   });
+});
+
+it.each([
+  ['s.', 'bought'],
+  ['ss', 'sold-out'],
+])('a visitor who is offered no best seats looks at the map %s, and ends as %s', async (states, type) => {
+  const place = { status: 200, body: { state: 'not-needed', queue: {} } };
+  const map = { status: 200, body: { rows: [{ section: 'Floor', row: '1', from: 1, states }] } };
+  const basket = { status: 200, body: { seats: [{ seatId: 'gala:Floor-1-2' }], refused: [] } };
+  const { buyer } = await scriptedApi([place, map, map, problem(409, 'NO_SEATS_AVAILABLE'), basket, accepted]);
+  const wish = { count: 1, choice: 'best', thinkMs: 0, leaves: false, isDeclined: false } as const;
+  const seatMap = new SeatMap(buyer.api, 'gala', new SeededRandom(1));
+  expect(await new Visit({ buyer, eventId: 'gala', userId: 'ada', wish, seatMap }).run()).toMatchObject({ type });
 });

@@ -50,7 +50,7 @@ export interface VisitOptions {
   /** Unique, because the idempotency keys are derived from it. */
   readonly userId: string;
   readonly wish: Wish;
-  /** Only needed for an own choice. */
+  /** For an own choice, and for when the shop has no best seats left. */
   readonly seatMap?: SeatMap;
   /** Returns true if the buyer should leave instead of paying. */
   readonly isCalledOff?: () => boolean;
@@ -135,9 +135,13 @@ export class Visit {
     // The buyers share the parsed list, but each causes the load of reading it.
     await Promise.all([api.downloadSeats(eventId), seatMap?.refresh()]);
     const { choice, count } = wish;
-    if (choice === 'best' || (choice === 'own' && !seatMap?.rows.length))
-      return buyer.retry(() => api.holdBest(session, eventId, count));
-    const seatIds = choice === 'own' ? (seatMap?.choose(count) ?? []) : choice;
+    const hasMap = seatMap !== undefined && seatMap.rows.length > 0;
+    if (choice === 'best' || (choice === 'own' && !hasMap)) {
+      const response = await buyer.retry(() => api.holdBest(session, eventId, count));
+      // The best seats leave out some places, such as standing room, so only the map shows that all are sold.
+      if (!hasMap || reasonOf(response) !== 'NO_SEATS_AVAILABLE') return response;
+    }
+    const seatIds = typeof choice === 'string' ? (seatMap?.choose(count) ?? []) : choice;
     return seatIds.length === 0 ? null : buyer.retry(() => api.putBasket(session, eventId, seatIds));
   }
 
