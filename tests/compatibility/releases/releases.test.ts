@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { type DefinitionOutcome, migrate, putEventsOnSale } from '@seatlog/booking-database';
+import { type EventOutcome, migrate, putEventsOnSale } from '@seatlog/booking-database';
 import { readDemoEvents, readEventFile } from '@seatlog/event-files';
 import { createClient } from '@seatlog/kafka-client';
 import { readCalibration, RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
@@ -77,7 +77,7 @@ function testRelease(release: string): void {
   let expected: Expected;
   let dump: DatabaseDump;
   let missingRows: readonly string[];
-  let reapplied: readonly DefinitionOutcome[];
+  let reapplied: readonly EventOutcome[];
   let stack: Stack;
   let api: string;
   let facts: AuditFacts;

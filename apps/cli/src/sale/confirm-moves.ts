@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import type { DefinitionOutcome } from '@seatlog/booking-database';
+import type { EventOutcome } from '@seatlog/booking-database';
 import { terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
@@ -8,7 +8,7 @@ import { OperationError } from '../failures.ts';
  * Asks before events with orders are moved, and throws unless the answer is yes. Without a terminal it asks nothing,
  * because scripts that apply files must keep working.
  */
-export async function confirmMoves(context: Context, dryRun: () => Promise<DefinitionOutcome[]>): Promise<void> {
+export async function confirmMoves(context: Context, dryRun: () => Promise<EventOutcome[]>): Promise<void> {
   const { stdin, stdout, stderr } = context.terminal;
   if (stdin.isTTY !== true || stdout.isTTY !== true) return;
   const outcomes = await dryRun();

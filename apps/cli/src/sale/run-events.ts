@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { eventIdSchema } from '@seatlog/booking';
 import {
-  type DefinitionOutcome,
+  type EventOutcome,
   applyEventDefinitions,
   type CatalogueEvent,
   countSeats,
@@ -38,7 +38,7 @@ interface Options {
 
 interface EventsApplyOutput {
   readonly dryRun: boolean;
-  readonly events: readonly DefinitionOutcome[];
+  readonly events: readonly EventOutcome[];
 }
 
 interface ListedEvent extends Omit<CatalogueEvent, 'sections'> {
@@ -132,7 +132,7 @@ function findShopIfAny(context: Context): Shop | null {
   }
 }
 
-function asNew(event: ParsedEvent): DefinitionOutcome {
+function asNew(event: ParsedEvent): EventOutcome {
   const seats = event.hall.seats.filter(({ blocked }) => !blocked).length;
   return {
     eventId: event.details.eventId,

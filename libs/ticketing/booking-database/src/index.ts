@@ -42,7 +42,8 @@ export {
   ticketingTopics,
 } from './provisioning.ts';
 export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './statements/after-log-loss.ts';
-export { type DefinitionOutcome, applyEventDefinitions } from './statements/apply-event-definitions.ts';
+export type { EventOutcome } from '@seatlog/contracts';
+export { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
 export type { ReservationRecord } from './statements/audit-event.ts';
 export { compareSchedules, type Schedule, scheduleOf } from './statements/event-moves.ts';

@@ -11,15 +11,12 @@ import {
   simulatedPayments,
   waitingRoom,
 } from '@seatlog/booking';
+import type { EventOutcome } from '@seatlog/contracts';
 import { createClient, type NewTopic, securityFromEnvironment } from '@seatlog/kafka-client';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { createTopic } from './create-topic.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
-import {
-  type DefinitionOutcome,
-  applyEventDefinitions,
-  type DefinitionOptions,
-} from './statements/apply-event-definitions.ts';
+import { applyEventDefinitions, type DefinitionOptions } from './statements/apply-event-definitions.ts';
 import { type EventToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
 
 /** Partitions of the event topics. Also the maximum number of workers in a group that can share the work. */
@@ -87,7 +84,7 @@ export async function putEventsOnSale(
   databaseUrl: string,
   events: readonly EventDefinition[],
   options: DefinitionOptions = {},
-): Promise<DefinitionOutcome[]> {
+): Promise<EventOutcome[]> {
   if (events.length === 0) return [];
   await using database = openForSeeding(databaseUrl);
   const results = await applyEventDefinitions(database, events, options);

@@ -84,8 +84,6 @@ export type CancelResult = { readonly type: 'cancelled' } | Failure;
 /** A `pending` refund succeeds or fails later. In rare cases, so does one that was `refunded`. */
 export type RefundResult = { readonly type: 'refunded' | 'pending' } | Failure;
 
-export type ProviderRefund = RefundAtProvider;
-
 /** The buyer has asked the bank to take the money back. */
 export type ProviderDispute = Omit<PaymentDispute, 'since'>;
 
@@ -93,7 +91,7 @@ export type ProviderDispute = Omit<PaymentDispute, 'since'>;
 export interface ProviderChange {
   readonly reference: string;
   readonly id: string;
-  readonly status: ProviderRefund['status'] | ProviderDispute['status'];
+  readonly status: RefundAtProvider['status'] | ProviderDispute['status'];
 }
 
 export type PaymentStatus = 'action-required' | 'processing' | 'declined' | 'authorized' | 'captured' | 'cancelled';
@@ -113,7 +111,7 @@ export interface ProviderPayment {
   readonly currency: string;
   readonly capturedAmount: number;
   /** Oldest first, including failed ones. */
-  readonly refunds: readonly ProviderRefund[];
+  readonly refunds: readonly RefundAtProvider[];
   /** Oldest first. Missing if there is none. */
   readonly disputes?: readonly ProviderDispute[];
   readonly challengeUrl: string | null;
@@ -203,7 +201,7 @@ export abstract class PaymentGateway {
   abstract find(lookup: PaymentLookup): Promise<ProviderPayment | null>;
 
   /** The refunds of a captured payment. A provider may need fewer requests for them than for `find`. */
-  async refundsOf(reference: string): Promise<readonly ProviderRefund[]> {
+  async refundsOf(reference: string): Promise<readonly RefundAtProvider[]> {
     return (await this.find({ reference }))?.refunds ?? [];
   }
 

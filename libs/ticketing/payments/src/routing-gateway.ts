@@ -1,3 +1,4 @@
+import type { RefundAtProvider } from '@seatlog/booking';
 import { type PaymentConfiguration, providerFor } from './payment-fields.ts';
 import {
   type CancelRequest,
@@ -14,7 +15,6 @@ import {
   type ProviderChange,
   type ProviderName,
   type ProviderPayment,
-  type ProviderRefund,
   type RefundRequest,
   type RefundResult,
 } from './payment-gateway.ts';
@@ -51,7 +51,7 @@ export class RoutingGateway extends PaymentGateway {
     return this.#gatewayOf(lookup).find(lookup);
   }
 
-  override async refundsOf(reference: string): Promise<readonly ProviderRefund[]> {
+  override async refundsOf(reference: string): Promise<readonly RefundAtProvider[]> {
     return this.#gatewayOf({ reference }).refundsOf(reference);
   }
 

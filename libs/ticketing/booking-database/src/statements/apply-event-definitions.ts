@@ -31,8 +31,6 @@ export interface DefinitionOptions {
   readonly onlyNew?: boolean | undefined;
 }
 
-export type DefinitionOutcome = EventOutcome;
-
 interface Plan extends EventChanges {
   /** With the ids of the stored seats. */
   readonly event: EventDefinition;
@@ -45,7 +43,7 @@ export function applyEventDefinitions(
   database: BookingDatabase,
   events: readonly EventDefinition[],
   options: DefinitionOptions = {},
-): Promise<DefinitionOutcome[]> {
+): Promise<EventOutcome[]> {
   return inTransaction(database, async (transaction) => {
     if (options.dryRun !== true) await sql`SELECT pg_advisory_xact_lock(${EVENTS_LOCK})`.execute(transaction);
     let room =
@@ -196,7 +194,7 @@ async function writeSeats(transaction: BookingTransaction, { details, hall }: Ev
 function toResult(
   wanted: EventDefinition,
   { event: { details, hall }, stored, changes, refusals, isCancelled, moving }: Plan,
-): DefinitionOutcome {
+): EventOutcome {
   const ids = new Map(hall.sections.map((section) => [labelOf(section), section.name]));
   const derived = sectionIdsOf(wanted.hall.sections.map((section) => ({ title: labelOf(section) })));
   const notes = wanted.hall.sections.flatMap((section, index) => {

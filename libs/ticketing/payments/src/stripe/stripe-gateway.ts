@@ -4,7 +4,7 @@
  * Stripe's search lags by up to a minute, and is not available in India. It is used only if the idempotency key cannot
  * be repeated.
  */
-import { orderNumberOf } from '@seatlog/booking';
+import { type RefundAtProvider, orderNumberOf } from '@seatlog/booking';
 import { abortable, errorMessage } from '@seatlog/runtime';
 import { Stripe } from 'stripe';
 import {
@@ -24,7 +24,6 @@ import {
   type ProviderChange,
   type ProviderDispute,
   type ProviderPayment,
-  type ProviderRefund,
   type RefundRequest,
   type RefundResult,
   UnknownPaymentError,
@@ -142,7 +141,7 @@ export class StripeGateway extends PaymentGateway {
     return toPayment(intent, refunds, disputes.get(intent.id));
   }
 
-  override async refundsOf(reference: string): Promise<readonly ProviderRefund[]> {
+  override async refundsOf(reference: string): Promise<readonly RefundAtProvider[]> {
     return (await this.#refunds({ payment_intent: reference })).get(reference) ?? [];
   }
 
@@ -230,7 +229,7 @@ export class StripeGateway extends PaymentGateway {
     return found === undefined ? null : this.#retrieve(found.id);
   }
 
-  #refunds(filter: Stripe.RefundListParams): Promise<ByPayment<ProviderRefund>> {
+  #refunds(filter: Stripe.RefundListParams): Promise<ByPayment<RefundAtProvider>> {
     return groupByPayment(this.#listRefunds(filter), toRefund);
   }
 

@@ -1,4 +1,5 @@
 /** Translates Stripe's objects into those of the port. */
+import type { RefundAtProvider } from '@seatlog/booking';
 import type { Stripe } from 'stripe';
 import {
   type PaymentNotification,
@@ -6,7 +7,6 @@ import {
   type PaymentStatus,
   type ProviderDispute,
   type ProviderPayment,
-  type ProviderRefund,
   ProviderUnavailableError,
   StillProcessingError,
 } from '../payment-gateway.ts';
@@ -56,7 +56,7 @@ export function isOurs(intent: Stripe.PaymentIntent): boolean {
 
 export function toPayment(
   intent: Stripe.PaymentIntent,
-  refunds: readonly ProviderRefund[] = [],
+  refunds: readonly RefundAtProvider[] = [],
   disputes: readonly ProviderDispute[] = [],
 ): ProviderPayment {
   const { metadata, currency, payment_method: method } = intent;
@@ -97,7 +97,7 @@ export function toPaymentResult(payment: ProviderPayment): PaymentResult {
   throw new ProviderUnavailableError(message, { isFinal: true });
 }
 
-export function toRefund(refund: Stripe.Refund): ProviderRefund {
+export function toRefund(refund: Stripe.Refund): RefundAtProvider {
   const isFailed = refund.status === 'failed' || refund.status === 'canceled';
   return {
     id: refund.id,
