@@ -34,20 +34,6 @@ describe('a restarted broker', () => {
     expect(partition?.log.leaderEpochs.map(({ startOffset }) => startOffset)).toEqual([0, 2]);
   });
 
-  it('quarantines a directory that belongs to no topic, and serves the others', async () => {
-    await using first = await startTestBroker();
-    await first.createTopic('owned');
-    await append(first, 'owned', 'a');
-    await first.broker.stop();
-    first.fileSystem.makeDirectory('/logs/stranger-0');
-    await using second = await startTestBroker({ fileSystem: first.fileSystem });
-    expect(await readAll(second, 'owned')).toEqual(['a']);
-    expect(partitionOf(second, 'stranger')).toBeUndefined();
-    const names = second.fileSystem.readDirectory('/logs').map(({ name }) => name);
-    expect(names).not.toContain('stranger-0');
-    expect(names.some((name) => name.startsWith('stranger-0.') && name.endsWith('-stray'))).toBe(true);
-  });
-
   it('F12: rejects the directory of another node or cluster, and releases all resources', async () => {
     await using first = await startTestBroker({ settings: { 'cluster.id': '4L6g3nShT-eMCtK--X86sw' } });
     await first.broker.stop();

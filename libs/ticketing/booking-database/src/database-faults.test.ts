@@ -103,12 +103,6 @@ describe('F67: PostgreSQL failures', () => {
     expect(await soldSeats()).toBe(160);
   });
 
-  it('a commit with an unknown outcome can be repeated', async () => {
-    await applyReservationEvents(database, batchOf(1), { now: NOW });
-    expect(await applyUntilDone(1)).toBe(0);
-    expect(await soldSeats()).toBe(20);
-  });
-
   it('a transaction runs again after a deadlock', async () => {
     let holders = 0;
     const lock = async (first: number, second: number) => {

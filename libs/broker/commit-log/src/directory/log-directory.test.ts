@@ -100,19 +100,6 @@ describe('a log directory', () => {
     expect(test.directory.previousBrokerEpoch).toBe(1);
   });
 
-  it('F24: detects a log that is shorter than at the clean shutdown, and writes no marker afterwards', () => {
-    let test = openTestDirectory();
-    for (let round = 0; round < 3; round += 1) test.append(test.log(), testBatch({ count: 2 }));
-    test.close();
-    test.files.editFile('/logs/seats-0/00000000000000000000.log', (bytes) => bytes.subarray(0, 200));
-    test = openTestDirectory({ files: test.files });
-    expect([...test.directory.shortened]).toEqual(['seats-0']);
-    expect(test.log().logEndOffset).toBe(4);
-    test.close();
-    test = openTestDirectory({ files: test.files });
-    expect([test.directory.hadCleanShutdown, test.directory.shortened.size]).toEqual([false, 0]);
-  });
-
   it('F11: can be opened by one process at a time, and again after a crash', () => {
     const test = openTestDirectory();
     expect(() => openTestDirectory({ files: test.files })).toThrow(

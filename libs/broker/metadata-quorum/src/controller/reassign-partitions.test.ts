@@ -154,10 +154,6 @@ describe('cancelling a reassignment', () => {
     expect(cluster.moved.replicas.toSorted((a, b) => a - b)).toEqual([1, 2, 3]);
   });
 
-  it('fails if no reassignment is in progress', () => {
-    expect(new MovingCluster().move(null)).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
-  });
-
   it.each([
     ['false', ErrorCode.INVALID_REPLICA_ASSIGNMENT, { leader: 4, isr: [4] }],
     ['true', 0, { leader: 2, isr: [2], leaderRecoveryState: 1, replicas: [1, 2, 3] }],

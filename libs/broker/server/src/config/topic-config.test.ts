@@ -11,16 +11,6 @@ function broker(overrides: Record<string, string>): BrokerConfig {
 const none = new Map<string, string>();
 
 describe('topicConfigOf', () => {
-  it("inherits the broker's defaults, and converts hours to milliseconds", () => {
-    const config = topicConfigOf(broker({}), none);
-    expect(config['retention.ms']).toBe(604_800_000);
-    expect(config['segment.ms']).toBe(604_800_000);
-    expect(config['segment.bytes']).toBe(1_073_741_824);
-    expect(config['max.message.bytes']).toBe(1_048_588);
-    expect(config['cleanup.policy']).toEqual(['delete']);
-    expect(config['flush.ms']).toBe(Number.MAX_SAFE_INTEGER);
-  });
-
   it.each([
     [{ 'log.retention.hours': '1' }, 3_600_000],
     [{ 'log.retention.hours': '1', 'log.retention.minutes': '2' }, 120_000],

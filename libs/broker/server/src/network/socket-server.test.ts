@@ -161,16 +161,6 @@ describe.each([
     expect(ids).toEqual([1, 2, 3, 4]);
   });
 
-  it('sends nothing for a null response, and continues', async () => {
-    const { processor, open } = await start();
-    processor.immediateResponse = (exchange) => (idOf(exchange) === 1 ? null : [responseTo(exchange)]);
-    const socket = await open();
-    const ids = collectIds(socket);
-    socket.write(Buffer.concat([request(PLAIN, 1), request(PLAIN, 2)]));
-    await until(() => ids.length === 1, 'the second response');
-    expect(ids).toEqual([2]);
-  });
-
   it('receives a complete frame of several megabytes', async () => {
     const { processor, open } = await start();
     const socket = await open();

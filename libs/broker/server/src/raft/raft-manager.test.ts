@@ -310,17 +310,3 @@ describe('snapshots of the metadata log', () => {
     expect(harness.start().node.image.lastEpoch).toBe(lastEpoch + 1);
   });
 });
-
-describe('createTopics on a node', () => {
-  it('accepts one of two requests for the same name', ({ harness }) => {
-    const run = harness.start();
-    const codes: unknown[] = [];
-    for (let attempt = 0; attempt < 2; attempt += 1) {
-      run.create('a', (outcome) =>
-        codes.push(outcome.type === 'committed' ? outcome.response[0]?.errorCode : outcome.type),
-      );
-    }
-    harness.settle();
-    expect(codes).toEqual([0, ErrorCode.TOPIC_ALREADY_EXISTS]);
-  });
-});

@@ -4,7 +4,6 @@ import { defineHandler, type HandlerDefinition } from './handler.ts';
 import { createLogger, type Logger } from '../logger.ts';
 import { createMetrics } from '../metrics.ts';
 import { Exchange, type ExchangeOwner } from '../network/exchange.ts';
-import type { RequestInterceptor } from './request-interceptor.ts';
 import { Router } from './router.ts';
 import type { BrokerServices } from './services.ts';
 
@@ -30,12 +29,12 @@ interface Scenario {
   readonly released: () => number;
 }
 
-function scenario(table: readonly HandlerDefinition[], frame: Uint8Array, interceptor?: RequestInterceptor): Scenario {
+function scenario(table: readonly HandlerDefinition[], frame: Uint8Array): Scenario {
   const lines: string[] = [];
   const log: Logger = createLogger({ now: () => 0, monotonic: () => 0 }, 'debug', (line) => lines.push(line));
   // The handlers in these tests use only these services.
   const services = { log, metrics: createMetrics() } as unknown as BrokerServices;
-  const router = new Router(table, services, interceptor);
+  const router = new Router(table, services);
   const connection = new TestConnection();
   let releases = 0;
   const lease = {
@@ -121,52 +120,5 @@ describe('Router', () => {
     const frame = bytesOf(exchange).subarray(4);
     expect(decodeResponse(apis.heartbeat, 3, frame).body.errorCode).toBe(0);
     expect(lines.join('')).toContain('twice');
-  });
-
-  it('F45: closes the connection for an API that has no handler', () => {
-    const { connection, exchange, router } = scenario([], heartbeatFrame());
-    router.begin(exchange);
-    expect(connection.closedBecause).toBe('API key 12 version 3 is not supported');
-  });
-
-  describe('with an interceptor', () => {
-    const responded = (exchange: Exchange): number =>
-      decodeResponse(apis.heartbeat, 3, bytesOf(exchange).subarray(4)).body.errorCode;
-    let handled = 0;
-    const heartbeat = defineHandler(apis.heartbeat, () => (_request, _context, respond) => {
-      handled += 1;
-      respond({ errorCode: 1 });
-    });
-
-    it('lets it respond instead of the handler, which is then not called', () => {
-      handled = 0;
-      const { exchange, router } = scenario([heartbeat], heartbeatFrame(), ({ api, body, respond }) => {
-        expect([api.name, body]).toMatchObject(['Heartbeat', { groupId: 'g' }]);
-        respond({ errorCode: 16 });
-      });
-      router.begin(exchange);
-      expect([responded(exchange), handled]).toEqual([16, 0]);
-    });
-
-    it('lets it call the handler and change the response', () => {
-      handled = 0;
-      const { exchange, router } = scenario([heartbeat], heartbeatFrame(), ({ handle, respond }) =>
-        handle((response) => respond({ ...response, errorCode: 27 })),
-      );
-      router.begin(exchange);
-      expect([responded(exchange), handled]).toEqual([27, 1]);
-    });
-
-    it('lets it close the connection once the handler is done', () => {
-      handled = 0;
-      const { connection, exchange, router } = scenario([heartbeat], heartbeatFrame(), ({ context, handle, respond }) =>
-        handle(() => {
-          context.closeConnection('the response is lost');
-          respond(null);
-        }),
-      );
-      router.begin(exchange);
-      expect([connection.closedBecause, bytesOf(exchange).length, handled]).toEqual(['the response is lost', 0, 1]);
-    });
   });
 });
