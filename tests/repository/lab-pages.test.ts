@@ -47,7 +47,8 @@ ${NOTE}
 
 \`seatlog lab run NAME\` repeats an experiment. Each page shows a kept run, whose full report is
 \`seatlog lab report docs/reference/experiments/NAME\`. Figures are medians, with their range in brackets. A table omits the
-kinds of damage that never occurred. Read [the limits of the lab](../../experiments.md#limits) before you quote a figure.
+kinds of damage that never occurred. Read [the limits of the lab](../../experiments.md#limits) and
+[what each experiment leaves out](../not-measured.md) before you quote a figure.
 
 | name | question |
 | --- | --- |

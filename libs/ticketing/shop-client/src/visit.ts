@@ -1,6 +1,7 @@
 /**
  * What a simulated person does in the shop, with the requests of its pages: session, waiting room, seat map, best
- * available or own choice, basket, thinking, and then paying or leaving.
+ * available or own choice, basket, thinking, and then paying or leaving. Ghost buyers, the smoke sale and the load
+ * profile `page` all behave like this.
  */
 import type { Random } from '@seatlog/runtime';
 import type { Basket, Place } from '@seatlog/contracts';
