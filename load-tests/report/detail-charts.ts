@@ -259,7 +259,7 @@ export function partitionShares({ cells }: RunSummary): Content {
       marginTop: 12,
       marginBottom: 10,
       x: { type: 'band', axis: null },
-      y: { domain: [0, max], ticks: 3, tickFormat: (share: number) => formatValue('Share', share) },
+      y: { domain: [0, max], tickFormat: (share: number) => formatValue('Share', share) },
       marks: [
         Plot.barY(spread(shares, MAX_PARTITION_BARS), { fill: colour(0) }),
         Plot.ruleY([1 / shares.length], { strokeDasharray: '4 3' }),

@@ -6,12 +6,14 @@ import type { Attempt, ConfirmationPoint, SeriesPoint } from '../engine/run-fold
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { MAX_POINTS } from './detail-charts.ts';
-import { capitalize, optional } from './labels.ts';
+import { capitalize, formatMs, optional } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, stepTable } from './load-answer.ts';
 import { attemptTable, valuesOf } from './load-values.ts';
 import { type Content, foldedTable, html, htmlTable, type Markup, section, tableSection } from './markup.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
 import { stageSection } from './stage-charts.ts';
+
+const MIN_AXIS_END = 10;
 
 /** Confirmations can go on after the last buyer, and buyers can come after the last confirmation. */
 type Second = Partial<SeriesPoint & ConfirmationPoint> & { readonly second: number };
@@ -72,10 +74,10 @@ function seconds(attempt: Attempt): Markup {
     if (points.flat().every(([, value]) => !value)) return null;
     const x = { domain: [0, end], ticks: Math.min(end, 6), tickFormat: (second: number) => `${second} s`, label: null };
     const marks = [fault && Plot.ruleX([fault.atMs / 1000], { stroke: 'var(--bad)' }), ...lines(points)];
-    return [
-      legend(Object.keys(readers)),
-      plot(label, { x, y: { zero: true, label }, marks, height: 170, marginBottom: 24 }),
-    ];
+    // A backlog of one order must not fill its chart.
+    const max = Math.max(MIN_AXIS_END, ...points.flat().map(([, value]) => value || 0));
+    const y = { domain: [0, max], ...(label === 'time' ? { label: null, tickFormat: formatMs } : { label }) };
+    return [legend(Object.keys(readers)), plot(label, { x, y, marks, height: 170, marginBottom: 24, marginLeft: 52 })];
   };
   const failed: Reader = ({ failures }) => failures && sum(Object.values(failures));
   // Workers confirm in batches, so single seconds cannot be compared.
@@ -93,7 +95,7 @@ function seconds(attempt: Attempt): Markup {
         'confirmed orders (mean of 3 s)': smoothed,
       }),
     ],
-    ['Latency of accepted orders', chart('ms', { p50: ({ p50Ms }) => p50Ms, p99: ({ p99Ms }) => p99Ms })],
+    ['Latency of accepted orders', chart('time', { p50: ({ p50Ms }) => p50Ms, p99: ({ p99Ms }) => p99Ms })],
     [
       'Backlog',
       chart('count', {
@@ -101,7 +103,7 @@ function seconds(attempt: Attempt): Markup {
         'records that no worker has read': ({ lag }) => lag,
       }),
     ],
-    ['From the order to its confirmation', chart('ms', { 'longest of the second': ({ longestMs }) => longestMs })],
+    ['From the order to its confirmation', chart('time', { 'longest of the second': ({ longestMs }) => longestMs })],
   ] as const;
   const rows = groups
     .flatMap((group) => group.slice(0, 1))

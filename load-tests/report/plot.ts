@@ -58,7 +58,7 @@ export function plot(label: string, options: Plot.PlotOptions): Markup {
     className: 'plot',
     ...options,
     x: { tickSize: 0, tickPadding: 7, labelArrow: 'none', ...options.x },
-    y: { grid: true, ticks: 4, tickSize: 0, nice: true, tickFormat: formatTick, labelArrow: 'none', ...options.y },
+    y: { grid: true, ticks: 4, tickSize: 0, nice: 4, tickFormat: formatTick, labelArrow: 'none', ...options.y },
   });
   svg.querySelector('style')?.remove();
   // Plot labels groups that have no role, which ARIA forbids.
