@@ -95,8 +95,8 @@ export interface Remedy {
   readonly text: string;
   /** Options of `seatlog load`. Empty if no setting helps. */
   readonly flags: string;
-  /** What a test with these options should measure. */
-  readonly expected?: { readonly figure: 'confirmedPerSecond' | 'ratePerSecond' | 'p50Ms'; readonly value: number };
+  /** What a test with these options should measure. `savedMs` is the decrease of its p50. */
+  readonly expected?: { readonly figure: 'confirmedPerSecond' | 'ratePerSecond' | 'savedMs'; readonly value: number };
 }
 
 export interface Cause {

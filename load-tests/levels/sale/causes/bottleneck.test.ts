@@ -115,7 +115,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ ...slow, key: 'event', stallMs: 2000, stallAt: 17_700 }, {}, 'hot-key', /--key seat/],
   [{ stallMs: 1700, maxBatch: 500, noiseMs: 90, payment: 900 }, {}, 'cpu provider', /this machine/],
   [{ batchMs: 350, maxBatch: 500, noiseMs: 200, payment: 900 }, {}, 'cpu provider', /this machine/],
-  [{ publish: 100 }, {}, 'replication', /`--acks 1`: expect a response in about 1\d ms.*loses .* about 4 orders/],
+  [{ publish: 100 }, {}, 'replication', /`--acks 1`: expect .* about 10\d ms faster.*loses .* about 4 orders/],
   [{ publish: 100 }, { replicas: 1 }, 'brokers', /^[^-]*$/],
   [{ lock: 60, noiseMs: 10 }, {}, 'redis', /seat lock in Redis/],
   [{ payment: 800 }, { missed: 'p99Ms' }, 'provider', /took 800 ms of the 8\d\d ms/],

@@ -121,14 +121,15 @@ function serviceCause(sale: MeasuredSale, stage: StageId, mean: (stage?: StageId
   const text = `the brokers, which wait for their followers with acks=all and took ${time}`;
   if (whose !== 'a typical order') return causeOf('slow', 'brokers', text);
   // The leader alone needs one round trip, which is half of the seat lock's two.
-  const value = mean() - mean('publish') + Math.min(mean('lock'), mean('publish'));
+  // Only the saving can be foreseen, because the few milliseconds that remain vary with the load of the machine.
+  const value = Math.max(0, mean('publish') - mean('lock') / 2);
   const atRisk = plural(Math.ceil((offeredRate(sale) * mean('publish')) / 1000), 'order');
-  const outcome = `a response in about ${formatMs(Math.round(value))} instead of ${formatMs(mean())}. But a leader that fails then loses the accepted orders that its followers lack: about ${atRisk}, and more if they lag`;
+  const outcome = `responses to be about ${formatMs(Math.round(value))} faster. But a leader that fails then loses the accepted orders that its followers lack: about ${atRisk}, and more if they lag`;
   return causeOf(
     'slow',
     'replication',
     text,
-    remedyOf(sale, [['acks', 1, 'acks=1']], outcome, { figure: 'p50Ms', value }),
+    remedyOf(sale, [['acks', 1, 'acks=1']], outcome, { figure: 'savedMs', value }),
   );
 }
 
