@@ -58,10 +58,14 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     { TOKEN_SECRET: 's', ...settings } as never,
     logger,
   );
-  const stop = () => Promise.all([service.onApplicationShutdown(), pass(2000)]);
+  const stop = async () => {
+    process.exitCode = 0;
+    await Promise.all([service.onApplicationShutdown(), pass(2000)]);
+    expect(process.exitCode).toBe(0);
+  };
   const run = (ms: number) => {
     service.onApplicationBootstrap();
-    onTestFinished(async () => void (await stop()));
+    onTestFinished(stop);
     return pass(ms);
   };
   const outcomes = () => mails.saveOutcome.mock.calls.map(([, outcome]) => outcome);
@@ -74,6 +78,12 @@ const SCHEDULE = JSON.stringify({ startsAt: event.startsAt, timeZone: 'UTC', ven
 
 it.each<[string, object, (delivery: Delivery) => unknown, string]>([
   ['a new mail', { kind: 'links' }, () => {}, 'SENT: send, add'],
+  [
+    'a mail to a buyer who knows of no move',
+    { kind: 'links' },
+    (d) => d.sent.readSchedule.mockReturnValue(null),
+    'SENT: send, add',
+  ],
   ['a move', MOVED, () => {}, 'SENT: send, add, saveSchedule'],
   ['a mail that Redis knows', MOVED, (d) => d.sent.has.mockReturnValue(true), 'SENT: '],
   ['a schedule that the buyer knows', MOVED, (d) => d.sent.readSchedule.mockReturnValue(SCHEDULE), 'SENT: '],
@@ -102,13 +112,14 @@ it.each<[string, object, (delivery: Delivery) => unknown, string]>([
 });
 
 it('E10: keeps the mails without a mail server, and counts them', async () => {
-  const { run, outcomes, registry } = deliveryOf([MOVED, ENDED], {});
+  const { run, outcomes, registry, sent } = deliveryOf([MOVED, ENDED], {});
   await run(10);
   expect(outcomes()).toMatchObject([
     { status: 'KEPT', message: { subject: 'New date for Jazz' } },
     { status: 'SKIPPED' },
   ]);
   expect(await registry.metrics()).toContain('seatlog_mail_attempts_total{outcome="kept"} 1');
+  expect(sent.add).not.toHaveBeenCalled();
 });
 
 it('T15, T20: sends nothing during a replay, and reports that', async () => {
@@ -130,6 +141,8 @@ it('E10: has ten slow mails in flight, renews their leases, and stores no outcom
   await pass(5000);
   expect([mails.renew.mock.calls.length, send.mock.calls.length, outcomes().length]).toEqual([20, 11, 10]);
   expect(mails.claim).toHaveBeenLastCalledWith(9, 30_000, [10]);
+  await pass(30_000);
+  expect(outcomes()).toHaveLength(11);
 });
 
 it('polls ten times quickly after a mail has had to wait for its capture', async () => {

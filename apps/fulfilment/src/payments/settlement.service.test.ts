@@ -60,10 +60,17 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     configuration as never,
     logger,
   );
-  const stop = () => Promise.all([service.onModuleDestroy(), pass(3000)]);
+  /** Returns the exit code, and clears it, because test files share a process. */
+  const stop = async () => {
+    process.exitCode = 0;
+    await Promise.all([service.onModuleDestroy(), pass(3000)]);
+    const { exitCode } = process;
+    process.exitCode = undefined;
+    return exitCode;
+  };
   const run = (ms: number) => {
     service.onApplicationBootstrap();
-    onTestFinished(async () => void (await stop()));
+    onTestFinished(async () => expect(await stop()).toBe(0));
     return pass(ms);
   };
   return { service, due, stored, payments, gateway, isCurrent, report, run, stop };
@@ -91,6 +98,8 @@ it('P3: limits its concurrent steps, renews each claim three times per lease, an
   await pass(1000);
   expect(payments.claimPayments).toHaveBeenLastCalledWith({ limit: 2, leaseMs: 9000, ownClaims: ['c3'] });
   expect(stored).toEqual(['c0', 'c1', 'c2']);
+  await pass(10_000);
+  expect(stored).toHaveLength(4);
 });
 
 it.each([
@@ -145,8 +154,8 @@ it.each([2000, 60_000])('stores the finished steps at the shutdown, while anothe
   const { run, stop, gateway, stored } = settlementOf(2);
   gateway.cancel.mockImplementationOnce(after(ms, {}));
   await run(41);
-  await stop();
-  expect(stored).toEqual(ms < 3000 ? ['c1', 'c0'] : ['c1']);
+  expect([await stop(), stored]).toEqual(ms < 3000 ? [0, ['c1', 'c0']] : [1, ['c1']]);
+  await pass(ms);
 });
 
 it('P3: spaces calls by their number of requests, and refuses one that would wait too long', async () => {
@@ -158,6 +167,19 @@ it('P3: spaces calls by their number of requests, and refuses one that would wai
   expect(times).toEqual([0, 'PAYMENT_RATE_LIMITED', 300, 1700]);
   await expect(budget.spend(() => Promise.reject(OUTAGE))).rejects.toBe(OUTAGE);
   expect([budget.available, new RateBudget(0).available]).toEqual([4, Infinity]);
+});
+
+it('P3: offers no call while the provider asks for a pause', async () => {
+  const [budget, limited] = [new RateBudget(0), new RateLimitedError(600)];
+  await expect(budget.spend(() => Promise.reject(limited))).rejects.toBe(limited);
+  for (const [ms, available] of [
+    [0, 0],
+    [100, 0],
+    [1, Infinity],
+  ] as const) {
+    await pass(ms);
+    expect(budget.available).toBe(available);
+  }
 });
 
 it('counts each change of a payment once, and reports the backlog', async () => {
