@@ -1,4 +1,5 @@
 /** What the three consumers store with their positions, for new records and in a replay. */
+import { SeatLockError } from '@seatlog/seat-lock';
 import { createLogger } from '@seatlog/service';
 import { expect, it, vi } from 'vitest';
 import { MailService } from './mail/mail.service.ts';
@@ -108,4 +109,11 @@ it('T15: a replay of refunds cancels their event again, if that was their reason
     ['cancelEvent', 'gala'],
     ['commit', 'replayed'],
   ]);
+});
+
+it('E10: the mail waits for Redis and the database, and skips only a record that is invalid', () => {
+  const [{ options }] = Reflect.getOwnMetadata('kafka:handler', MailService.prototype, 'requestMails');
+  const ofDatabase = ['ECONNREFUSED', '22003'].map((code) => Object.assign(new Error(''), { code }));
+  const errors = [new SeatLockError('REDIS_REFUSED', '', ''), ...ofDatabase];
+  expect([errors.map(options.retry.isTransient), options.retry.retries]).toEqual([[true, true, false], Infinity]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isFinal } from './mail-server.ts';
+import { delayAfter, isFinal } from './mail-server.ts';
 
 const refusal = (command: string, response: string) => ({
   command,
@@ -38,4 +38,19 @@ it.each([
   ['DATA', '552 5.3.4 Message too big'],
 ])('E10: gives up if the response to %s is about this mail: %s', (command, response) => {
   expect(isFinal(refusal(command, response), 1)).toBe(true);
+});
+
+it.each([
+  [{ code: 'EENVELOPE' }, 1, true],
+  [{ code: 'ECONNECTION' }, 1000, false],
+  [refusal('DATA', '500 no'), 1, true],
+  [refusal('RCPT TO', '452 full'), 99, false],
+  [refusal('RCPT TO', '452 full'), 100, true],
+  [refusal('RCPT TO', '550 no sender.a@a.auth.example'), 1, true],
+])('E10: gives up a postponed mail after a day, and none in an outage: %j, attempt %i', (error, attempts, expected) => {
+  expect(isFinal(error, attempts)).toBe(expected);
+});
+
+it('E10: doubles the delay up to 15 minutes', () => {
+  expect([1, 2, 50].map(delayAfter)).toEqual([2000, 4000, 900_000]);
 });

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type PlacedOrder, reservationIdOf, signStatusToken, verifyTicketCode } from '@seatlog/booking';
 import { ContactRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { cancelled, until } from '@seatlog/booking-database/testing';
+import { SentMails } from '@seatlog/seat-lock';
 import { Registry } from '@seatlog/service';
 import jsqr from 'jsqr';
 import { PNG } from 'pngjs';
@@ -51,6 +52,7 @@ it('E9, E10: sends the codes, the link and a calendar entry once, and markup sta
   await consume(record);
   expect(await statusesOf(order)).toBe('SENT');
   const [{ to, bcc, html, text, attachments }] = received as [Email];
+  expect(received[0]?.messageId).toBe(`<${record.messageId}@seatlog>`);
   expect([to, bcc]).toEqual([[{ name, address: 'anna@example.org' }], undefined]);
   expect(html).not.toMatch(/<script|<img src=x/);
   expect(text).toContain(`Hello ${name},`);
@@ -61,6 +63,8 @@ it('E9, E10: sends the codes, the link and a calendar entry once, and markup sta
     .filter(({ mimeType }) => mimeType === 'image/png')
     .map(({ bytes }) => {
       const { data, width, height } = PNG.sync.read(bytes);
+      // Scanners need a white border of four modules.
+      expect(data.indexOf(0) / 4).toBe(32 * width + 32);
       return verifyTicketCode(jsqr.default(new Uint8ClampedArray(data), width, height)?.data ?? '', TOKEN_SECRET);
     });
   expect(codes).toEqual(order.seats.map(({ seatId }) => reservationIdOf(order.orderId, seatId)));
@@ -195,7 +199,9 @@ it('E10: gives nothing up while the server refuses the shop itself', async () =>
 
 it('E10: keeps the mails of a test event in the mailbox', async () => {
   await changeEvent({ test: true });
-  await hasStatus((await buy('anna@example.org')).order, 'KEPT');
+  const { order, record } = await buy('anna@example.org');
+  await hasStatus(order, 'KEPT');
+  expect(await new SentMails(redis).has(record.messageId)).toBe(true);
   expect(await mails.readMailbox()).toMatchObject([{ to: { address: 'anna@example.org' } }]);
   expect(received).toEqual([]);
 });
@@ -251,6 +257,10 @@ it('E10: reports failed mails in a gauge, and sends them again together', async 
   refusals.clear();
   expect(await mails.retryFailed()).toBe(2);
   for (const order of orders) await hasStatus(order, 'SENT');
+  expect(await registry.metrics()).toContain('\nseatlog_mails_failed 0\n');
+  using oldest = vi.spyOn(mails, 'oldestDueSeconds').mockResolvedValue(7);
+  expect(await registry.metrics()).toContain('\nseatlog_mails_due_oldest_seconds 7\n');
+  oldest.mockRejectedValue(new Error('down'));
   expect(await registry.metrics()).toContain('\nseatlog_mails_failed 0\n');
 });
 

@@ -24,6 +24,7 @@ const states = {
   ended: { live: '' },
   simulated: { live: '', payment: { reference: 'sim_1' } },
   free: { live: '', payment: { amount: 0 } },
+  gift: { live: 'ab', payment: { amount: 0 } },
   half: { live: 'a', payment: { status: 'CAPTURED', refunds: [refundOf('REQUESTED')] } },
   whole: {
     live: '',
@@ -93,6 +94,7 @@ it.each<[keyof typeof states, number, object, string]>([
   ['ended', 0, { cancel: REFUSED, find: PAID }, 'cancel-pi_1-0, find: CAPTURED'],
   ['ended', 0, { cancel: REFUSED }, 'cancel-pi_1-0, find: AUTHORIZED'],
   ['simulated', 0, {}, 'find, cancel-sim_1-0: CANCELLED'],
+  ['gift', 0, {}, ': CAPTURED'],
   ['free', 1, {}, ': CANCELLED'],
   ['nothing', 0, {}, ': CAPTURED SUCCEEDED'],
   ['half', 0, {}, 'refundsOf, refund-r-2-0 500: CAPTURED SUCCEEDED'],

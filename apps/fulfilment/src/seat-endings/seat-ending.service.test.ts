@@ -7,7 +7,7 @@ import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { SeatEndingMetrics } from './seat-ending-metrics.ts';
 import { MissingEndingsService } from './missing-endings.service.ts';
 import { SeatEndingService } from './seat-ending.service.ts';
@@ -54,10 +54,10 @@ async function startFulfilment(cluster: TestCluster, repository: object) {
 }
 
 it('T14: has a refund requested again whose record was deleted before it was read', async () => {
-  await using cluster = await createTestCluster({ topics: [{ name: refundEvents.name }] });
+  await using cluster = await createTestCluster({ topics: [{ name: refundEvents.name, partitions: 2 }] });
   await using client = createClient(cluster.clientOptions);
   const producer = client.producer();
-  const request = () => producer.send({ topic: refundEvents, key: 'gala:A-1-1', value: refundOf(1) });
+  const request = () => producer.send({ topic: refundEvents, partition: 0, key: 'gala:A-1-1', value: refundOf(1) });
   await request();
   await client.admin().deleteRecords([{ topic: refundEvents.name, partition: 0, offset: 1 }]);
   const recorded: string[] = [];
@@ -94,6 +94,7 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
   const parked: unknown[] = [];
   let hasFailed = false;
   const repository = {
+    requestMissingRefunds: vi.fn(),
     async recordRefunds(_inbox: string, refunds: readonly RefundRequested[]) {
       if (!hasFailed) {
         hasFailed = true;
@@ -125,6 +126,7 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
     expect(metrics).toContain('seatlog_refund_notices_total 3');
     expect(metrics).toContain('seatlog_refund_duplicates_total 1');
     expect(metrics).toContain('seatlog_refund_parked_total 2');
+    expect(repository.requestMissingRefunds).not.toHaveBeenCalled();
   } finally {
     await app.close();
   }

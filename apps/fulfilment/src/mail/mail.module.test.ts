@@ -1,0 +1,28 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { mailSchema } from './configuration.ts';
+import { MailModule } from './mail.module.ts';
+import { MailService } from './mail.service.ts';
+
+const complete = { REDIS_URL: 'redis://unused', TOKEN_SECRET: 's'.repeat(32), SHOP_URL: 'https://shop.example' };
+
+it.each([
+  [{}, true, []],
+  [{ SHOP_URL: undefined }, false, [{ missing: ['SHOP_URL'] }]],
+  [{ SHOP_URL: undefined, SEND_MAIL: 'false' }, false, []],
+])('E10: sends mail only with all its variables, and names a missing one: %o', (changes, sends, warnings) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const [name, value] of Object.entries({ ...complete, ...changes })) vi.stubEnv(name, value);
+  const [missing, ...services] = MailModule.fromEnvironment().providers ?? [];
+  const warn = vi.fn();
+  void new MailModule((missing as { useValue: string[] }).useValue, { warn } as never);
+  expect(services).toEqual(sends ? expect.arrayContaining([MailService]) : []);
+  expect(warn.mock.calls.map(([fields]) => fields)).toEqual(warnings);
+});
+
+it.each([undefined, 'Blue Room', 'a@example.org, b@example.org', 'Club: a@example.org;'])(
+  'refuses a mail server with the sender %s',
+  (MAIL_FROM) => {
+    const { error } = mailSchema.safeParse({ SMTP_URL: 'smtp://unused', MAIL_FROM });
+    expect(error?.issues).toMatchObject([{ path: ['MAIL_FROM'] }]);
+  },
+);
