@@ -124,6 +124,12 @@ it('P17: checks an approved order after 5 s, and no longer lets it expire', asyn
   expect(await checksAt(4, 5)).toEqual([5]);
 });
 
+it('P17: stores the reference of an approval, and only the first outcome', async () => {
+  await store.approve({ ...challenge, isUnpublished: false }, 'late');
+  for (const body of ['first', 'second']) await store.end(challenge, { body });
+  expect(await store.read('o')).toMatchObject({ reference: 'late', outcome: { body: 'first' } });
+});
+
 it("P17: keeps the attempt's first command, and does not mix up the attempts of an order", async () => {
   const slow = await store.open(order({ type: 'joined', attempt: { token: 'b' } }), null, true);
   const retry = order({ challenge: slow, attempt: { token: 'b' }, request: { command: { name: 'Bob' } } });

@@ -248,6 +248,12 @@ describe('POST /events/:id/reservations', () => {
     await fixture.redis.hset((await fixture.redis.keys('*request*'))[0] ?? '', 'lease', '0');
     const { body } = await reserve(fixture.app, { body: { ...order, name: 'Anna', email: 'anna@example.org' } });
     expect(put).toHaveBeenLastCalledWith(body['orderId'], expect.objectContaining({ name: 'Anna' }));
+    await reserve(fixture.app, { seats: [seat(2)], key: 'key-2' });
+    expect(put).toHaveBeenCalledTimes(2);
+    expect(fixture.publisher.written.map((event) => JSON.stringify(event).includes('"hasEmail":true'))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it('recognises the request and the response that an earlier release has stored', async () => {

@@ -22,6 +22,7 @@ it.each([
   ['a parked seat', { seats: [PARKED] }, {}, true, 'SEAT_TAKEN', 'BASKET_GONE'],
   ['too many seats', { seats: [SEAT, PARKED] }, {}, false, 'VALIDATION', 'VALIDATION'],
   ['a missing contact', { name: 'Ann' }, { requireContact: true }, false, 'VALIDATION', 'VALIDATION'],
+  ['a whole contact', { name: 'Ann', email: 'a@b.test' }, { requireContact: true }, true, undefined, 'BASKET_GONE'],
   ['an order after 3-D Secure', { resumption: 'complete' }, { requireContact: true }, false, undefined, 'BASKET_GONE'],
 ])('T10, F68: refuses only a new attempt, and no retry: %s', (_, command, event, mayStart, refusal, withoutAttempt) => {
   const request = check(command, event);
@@ -32,6 +33,15 @@ it.each([
 
 it('T10: locks nothing before the sale starts', () => {
   expect(() => check({}, { saleStartsAt: FUTURE })).toThrow(expect.objectContaining({ code: 'SALE_NOT_STARTED' }));
+});
+
+it('P9: refuses the expected amount in another currency', () => {
+  const request = check({ expectedTotal: { amount: 0, currency: 'USD' } }, { currency: 'EUR' });
+  expect(refusalOf(request, [], false)?.code).toBe('TOTAL_CHANGED');
+});
+
+it("asks for a place if it is not the buyer's turn", () => {
+  expect(lockProblem({ type: 'basket-gone' }, { ...check({}), mayStart: false }).code).toBe('PLACE_REQUIRED');
 });
 
 it('names the field or the seat that is refused', () => {
