@@ -242,6 +242,14 @@ it.each(['stopped', 'running'])(
   },
 );
 
+it('T7: parks a change that cannot be decoded', async () => {
+  await using sale = await startSale();
+  await sale.client.producer().send({ topic: 'shop-changes', value: '{' });
+  await sale.startWorker();
+  await sale.changesKnown();
+  expect((await sale.rows()).parked).toMatchObject([{ code: 'DECODE_FAILED' }]);
+});
+
 it('T14: continues after records that were deleted unread, and after the markers of transactions', async () => {
   await using sale = await startSale();
   const stop = await sale.startWorker();

@@ -15,7 +15,9 @@ describe('overdue orders', () => {
   let client: KafkaClient;
   let service: IncompleteOrdersService;
   let overdue: Set<string>;
+  /** The orders whose seats the seat lock was told to free. */
   let rejected: string[];
+  let rejectedWith: object;
   let now: number;
 
   beforeEach(async () => {
@@ -24,18 +26,18 @@ describe('overdue orders', () => {
     client = resources.use(createClient(cluster.clientOptions));
     [overdue, rejected, now] = [new Set(), [], 0];
     const orders = {
-      findPendingOrders: async () => [...overdue],
-      async rejectIncompleteOrders(candidates: readonly string[]) {
+      findPendingOrders: async ({ limit }: { limit: number }) => [...overdue].slice(0, limit),
+      async rejectIncompleteOrders(candidates: readonly string[], options: object) {
         if (candidates.includes('bad')) throw Object.assign(new Error('violates a constraint'), { code: '23514' });
         const orderIds = candidates.filter((orderId) => overdue.delete(orderId));
-        rejected.push(...orderIds);
-        return { orderIds, seatUpdates: [] };
+        rejectedWith = options;
+        return { orderIds, seatUpdates: orderIds };
       },
     };
     service = new IncompleteOrdersService(
       orders as never,
       new GroupProgressService(client, { CONSUMER_GROUP: GROUP }),
-      { updateSeats: async () => {} } as never,
+      { updateSeats: async (updates: string[]) => rejected.push(...updates) } as never,
       { ORDER_COMPLETION_TIMEOUT_MS: 120_000, PARTITION_KEY: 'seat' },
       createLogger({ service: 'test', level: 'silent' }),
     );
@@ -75,6 +77,7 @@ describe('overdue orders', () => {
     overdue.add('bob');
     await commit(0, 1);
     expect(await pass(20_000)).toEqual(['ann']);
+    expect(rejectedWith).toEqual({ readUntil: 30_000, now: 35_000, keyType: 'seat' });
   });
 
   it('T21: are rejected although the database refuses an older one', async () => {
@@ -82,6 +85,8 @@ describe('overdue orders', () => {
     expect(await pass()).toEqual(['ann']);
     overdue.add('bob');
     expect([await pass(), service.failing.size]).toEqual([['ann', 'bob'], 1]);
+    for (let order = 0; order < 501; order += 1) overdue.add(`${order}`);
+    expect(await pass()).toHaveLength(2 + 500);
   });
 
   it('T13: wait for partitions that were added', async () => {

@@ -119,6 +119,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   expect(await positions.readLosses()).toMatchObject([{ repairedAt: null }]);
   expect(await orders.readOrder(half.orderId)).toMatchObject({ status: 'REJECTED' });
   expect(await payments.readPayment(unmailed.orderId)).not.toBeNull();
+  await expect(service.repair(AbortSignal.abort())).rejects.toThrow('aborted');
   await allow();
   await repair();
 
@@ -160,5 +161,15 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
     'refunded RefundRequested',
     'unmailed CaptureRequested',
     'waiting CaptureRequested',
+  ]);
+
+  const repaired = await positions.readLosses();
+  await positions.addLoss(topic);
+  const isCurrent = vi.spyOn(position.progress, 'isCurrent').mockResolvedValueOnce(false);
+  await repair();
+  expect(isCurrent).toHaveBeenCalledTimes(2);
+  expect(await positions.readLosses()).toMatchObject([
+    ...repaired,
+    { repairedAt: expect.any(Date), rejectedOrders: 0 },
   ]);
 });

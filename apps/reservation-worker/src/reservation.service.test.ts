@@ -11,6 +11,7 @@ import { DeadLetterRepository, OrderRepository, parkedKeyOf, StoredPosition } fr
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
+import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -31,6 +32,8 @@ class FakeRepository {
   readonly keys = new Set<string>();
   /** Offsets of events whose orders were rejected, because their key is parked. */
   readonly rejected: number[] = [];
+  /** What the seat lock has been told. */
+  readonly seatUpdates: string[] = [];
   /** Called before a record is parked. Throw an error to reject it. */
   beforePark: () => void = () => {};
   /** Called before each transaction. Throw an error to reject it. */
@@ -40,11 +43,11 @@ class FakeRepository {
   async applyReservationEvents(events: Applied, { rejectNew = false }: { readonly rejectNew?: boolean }) {
     if (rejectNew) {
       this.rejected.push(...events.map(({ source }) => source.offset));
-      return { decisions: [], seatUpdates: [] };
+      return { decisions: [], seatUpdates: ['freed'] };
     }
     this.beforeApply(events.map(({ event }) => event.seatId.split('-').at(-1) ?? ''));
     this.applied.push(events.map(({ source }) => source.offset));
-    return { decisions: events.map(({ event }) => this.decide(event)), seatUpdates: [] };
+    return { decisions: events.map(({ event }) => this.decide(event)), seatUpdates: ['sold'] };
   }
 
   async parkedKeys() {
@@ -87,7 +90,7 @@ describe('reservation events', () => {
     }
   }
 
-  async function startWorker(logger = createLogger({ service: 'test', level: 'silent' }), batches = {}) {
+  async function startWorker(logger = createLogger({ service: 'test', level: 'silent' })) {
     const app = await Test.createTestingModule({
       imports: [
         KafkaModule.forRoot({
@@ -109,8 +112,11 @@ describe('reservation events', () => {
               work({ orders: repository, deadLetters: repository }),
           },
         },
-        { provide: SeatLockSyncService, useValue: { updateSeats: async () => {} } },
-        { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat', CONSUMER_GROUP: GROUP, ...batches } },
+        {
+          provide: SeatLockSyncService,
+          useValue: { updateSeats: async (updates: string[]) => repository.seatUpdates.push(...updates) },
+        },
+        { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat', CONSUMER_GROUP: GROUP } },
         { provide: LOGGER, useValue: logger },
       ],
     })
@@ -140,10 +146,37 @@ describe('reservation events', () => {
     expect(repository.applied).toEqual([[0], [1, 2]]);
   });
 
-  it('do not wait for more events after a full poll', async () => {
+  it('are counted by decision, and logged unless that is routine', async () => {
+    const types = ['confirm', 'duplicate', 'reject'];
+    repository.decide = () => ({ type: types.shift() }) as Decision;
     await write(1, 2, 3);
-    await startWorker(undefined, { BATCH_MAX_RECORDS: 1, BATCH_INTERVAL_MS: 3_600_000 });
+    const logger = createLogger({ service: 'test', level: 'silent' });
+    const info = vi.spyOn(logger, 'info');
+    const app = await startWorker(logger);
     await committed(3);
+    expect(await app.get(Registry).metrics()).toMatch(
+      /"reject"} 1\n.*late_rejections_total 1\n.*apply_seconds_count [1-3]\n.*apply_events_sum 3\n/s,
+    );
+    expect(info.mock.calls).toMatchObject([[{ seatId: 'gala:A-1-3', offset: 2 }, 'event processed']]);
+  });
+
+  it.each([
+    ['after an outage', 'ECONNREFUSED', [1]],
+    ['or left to the operator if the database refuses that', '22003', []],
+  ])('F68: with a parked key have their orders rejected, %s', async (_, code, rejected) => {
+    vi.spyOn(repository, 'applyReservationEvents').mockRejectedValueOnce(Object.assign(new Error('no'), { code }));
+    await write('poison', 1);
+    await startWorker();
+    await committed(2);
+    expect(repository.rejected).toEqual(rejected);
+  });
+
+  it('F68: are checked for parked keys anywhere in a batch, and a record without a key parks none', async () => {
+    await write('poison', 2, 3, 4, 5, 1, 6);
+    await client.producer().send({ topic: reservationEvents.name, value: '{' });
+    await startWorker();
+    await committed(8);
+    expect(deadLetters()).toEqual(['0 DECODE_FAILED', '5 KEY_PARKED', '7 DECODE_FAILED']);
   });
 
   it.each([
@@ -168,9 +201,10 @@ describe('reservation events', () => {
       failures -= 1;
       if (failures >= 0) throw Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
     };
-    await startWorker();
+    const app = await startWorker();
     await committed(1);
     expect([repository.applied, deadLetters()]).toEqual([[[0]], []]);
+    expect(await app.get(Registry).metrics()).toContain('retries_total{what="apply"} 2');
   });
 
   it('F68: with a parked key become dead letters as well, but not those with other keys', async () => {
@@ -224,6 +258,7 @@ describe('reservation events', () => {
     await write(1);
     await committed(3);
     expect([repository.rejected, repository.applied]).toEqual([[1], [[2]]]);
+    expect(repository.seatUpdates).toEqual(['freed', 'sold']);
   });
 
   it('F68: use the parked keys that are stored when partitions are assigned again', async () => {
@@ -242,4 +277,32 @@ describe('reservation events', () => {
     await committed(2);
     expect(deadLetters()).toEqual(['1 KEY_PARKED']);
   });
+});
+
+describe('the worker', () => {
+  const { pass, after } = useVirtualTime();
+
+  it.each([
+    [99, 500, 50],
+    [100, 500, 20],
+    [10, 10, 20],
+  ])(
+    'lets events accumulate unless it has a backlog: %i of at most %i take %i ms',
+    async (length, BATCH_MAX_RECORDS, expectedMs) => {
+      const service = new ReservationService(
+        new FakeRepository() as never,
+        {} as never,
+        { advance: after(20, { decisions: [], seatUpdates: [] }) } as never,
+        { updateSeats: async () => {} } as never,
+        {} as never,
+        new ReservationMetrics(new Registry(), {} as never),
+        { BATCH_INTERVAL_MS: 50, BATCH_MAX_RECORDS, PARTITION_KEY: 'seat' },
+        {} as never,
+      );
+      const [records, begin] = [Array.from({ length }, () => ({ headers: [] })), Date.now()];
+      const elapsedMs = service.apply(records as never, {} as never).then(() => Date.now() - begin);
+      await pass(100);
+      expect(await elapsedMs).toBe(expectedMs);
+    },
+  );
 });
