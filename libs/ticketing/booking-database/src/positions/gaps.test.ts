@@ -24,6 +24,8 @@ it.each([
   ['is of an earlier release, whose last order has left the log', at(2, null), logOf(5, 5, 9), 5, null],
   ['is of an earlier release, and had no order in the partition', at(2, null, 1), logOf(5, 5, 9), 5, null],
   ['has outlived the topic', at(70, 'former'), logOf(0, null, 9), 0, null],
+  ['has outlived the topic, whose successor the group has read', at(70, 'former'), logOf(0, 5, 9), 0, [0, 5, 0]],
+  ['is at the end of a log that is shorter than the committed offset', at(9), logOf(0, 12, 9), 9, null],
   ['names a record of the log', named(5, 'kept'), logOf(0, 5, 9), 5, null],
   ['names a record whose offset was used again', named(5, 'lost'), logOf(1, 5, 9), 1, [1, 5, 0]],
   ['names a record beyond the end of the log', named(12, 'lost'), logOf(0, 7, 9), 0, [0, 7, 0]],
@@ -67,4 +69,19 @@ it.each([
 ])('T15: decides whether a consumer can apply a batch that %s', (_, positions, first, committed, expected) => {
   const known = [{ recordId: 'seen' }, { recordId: 'lost' }];
   expect(canContinue(positions, logOf(0, committed, 9), new Map([[0, first]]), known)).toBe(expected);
+});
+
+it('T15, T17: judges each partition by its own position', () => {
+  const log = logOf(0, 5, 9);
+  log.partitions.push({ partition: 1, start: 0, committed: 2, end: 3 });
+  const both = (offset: number, topicId = 'id') => [...at(5), ...at(offset, topicId, 1)];
+  expect([both(3), both(4), both(3, 'former'), at(99, 'id', 2)].map((each) => hasLostRecords(each, log))).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
+  expect([2, 3].map((first) => canContinue(both(2), log, new Map([5, first].entries()), []))).toEqual([true, false]);
+  expect(correctedPositions(both(3), log)).toEqual([]);
+  expect(gapsBetween([...at(2, null, 1), ...at(2, 'id', 2)], logOf(5, 5, 9))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { GroupProgress } from '../group-progress.ts';
 import { databaseFixture } from '../testing/database-fixture.ts';
 import { PositionRepository } from './position-repository.ts';
-import { skipMissingRecords } from './skip-records.ts';
+import { databaseConsumers, skipMissingRecords } from './skip-records.ts';
 
 const stored = fixtureOfSuite(databaseFixture);
 const consumer = { name: 'own', topic: 't', group: 'g' };
@@ -61,4 +61,8 @@ it.each([
   onTestFinished(() => readLog.mockRestore());
   await skipMissingRecords(positions, { admin() {} } as never, consumer, which);
   expect([await read(), (await positions.readLosses()).length]).toEqual([expected, losses]);
+});
+
+it('knows all consumers that store a position', () => {
+  expect(databaseConsumers.map(({ name }) => name)).toEqual(['reservations', 'changes', 'refunds', 'payments', 'mail']);
 });

@@ -32,7 +32,7 @@ it.each([
   ['another partition', at('1/1/1', 1), false],
   ['no record', at(null), false],
 ])('T15: knows whether a position has gone back: %s', (_, position, expected) => {
-  expect(hasGoneBack([at('4/70/1')], [position])).toBe(expected);
+  expect(hasGoneBack([at(null, 2), at('4/70/1')], [at('1/1/1', 2), position])).toBe(expected);
 });
 
 it('T17: reads a record from the middle of a compressed batch, unless the ACLs forbid that', async () => {

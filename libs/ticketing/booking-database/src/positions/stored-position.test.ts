@@ -1,4 +1,5 @@
 /** A position in virtual time. The log has two partitions, whose records alternate in time, and the database is an array. */
+import { KafkaClientError } from '@seatlog/kafka-client';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, Registry } from '@seatlog/service';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -11,6 +12,7 @@ import { StoredPositions } from './stored-positions.ts';
 
 const { pass, after } = useVirtualTime();
 const OUTAGE = Object.assign(new Error('down'), { code: 'ECONNREFUSED' });
+const clientError = (retriable: boolean) => new KafkaClientError('DECODE_FAILED', '', { retriable, hint: '' });
 const recordAt = (partition: number, offset: number) => ({
   partition,
   offset,
@@ -148,6 +150,8 @@ it('T15: notices a restore by itself, reports its progress, and stops after a tr
 it.each([
   ['parks a record that is invalid', Object.assign(new Error(''), { code: '23505' }), 'a1 b1 23505 b2: 3,3', 0],
   ['parks a record that its code cannot handle', new TypeError(''), 'a1 b1 Error b2: 3,3', 0],
+  ['parks a record that cannot be decoded', clientError(false), 'a1 b1 DECODE_FAILED b2: 3,3', 0],
+  ['skips nothing after a transient error of the client', clientError(true), 'a1: 2,1', 1],
   ['skips nothing during an outage', OUTAGE, 'a1: 2,1', 1],
 ])('T7, T15: a replay %s', async (_, error, expected, complaints) => {
   const { position, write, applied, state, logger } = positionAt(1);
@@ -156,6 +160,38 @@ it.each([
   );
   await position.catchUp();
   expect([state(), logger.warn.mock.calls.filter(([fields]) => fields.error).length]).toEqual([expected, complaints]);
+});
+
+it('T15: replays a long gap once and in order, and reports every two seconds', async () => {
+  const { position, log, applied, write, logger } = positionAt(3);
+  Object.assign(log.partitions[0]!, { committed: 2503, end: 2503 });
+  write.mockImplementationOnce((records) => after(10, applied.push(...namesOf(records)))());
+  write.mockImplementationOnce((records) => after(2000, applied.push(...namesOf(records)))());
+  await Promise.all([position.catchUp(), position.catchUp(), pass(3000)]);
+  expect(applied).toEqual(Array.from({ length: 2500 }, (_, at) => `a${at + 3}`));
+  expect(logger.warn.mock.calls.map(([fields]) => 'replayed' in fields)).toEqual([true, true, false]);
+});
+
+it('T15: passes on an error of the work, and stops waiting for a replay when its partition is revoked', async () => {
+  const { position, rows, readLog, logger } = positionAt(3);
+  await expect(position.advance([recordAt(0, 3)], () => Promise.reject(OUTAGE))).rejects.toBe(OUTAGE);
+  rows[0] = { partition: 0, topicId: 'id', offset: 1 };
+  readLog.mockClear().mockRejectedValue(OUTAGE);
+  const revoked = new AbortController();
+  const outcome = position.advance([recordAt(0, 3)], async () => 'applied', revoked.signal).catch(() => 'ended');
+  await pass(2000);
+  revoked.abort();
+  expect([await outcome, readLog.mock.calls.length, logger.warn.mock.calls]).toEqual(['ended', 3, []]);
+});
+
+it('T17: continues without a second comparison after a record that it has found in the log, and not after another', async () => {
+  const { rows, advance, readLog } = positionAt(3);
+  Object.assign(rows[0]!, { recordId: '2/4/0' });
+  await advance(recordAt(0, 3));
+  expect(readLog).toHaveBeenCalledOnce();
+  Object.assign(rows[0]!, { recordId: '3/6/1' });
+  await advance(recordAt(0, 4));
+  expect(readLog).toHaveBeenCalledTimes(2);
 });
 
 it('T15: leaves a replay to the instance that is ahead', async () => {
