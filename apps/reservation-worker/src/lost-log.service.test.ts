@@ -121,9 +121,11 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   expect(await payments.readPayment(unmailed.orderId)).not.toBeNull();
   await expect(service.repair(AbortSignal.abort())).rejects.toThrow('aborted');
   await allow();
+  using warn = vi.spyOn(logger, 'warn');
   await repair();
 
   expect(await positions.readLosses()).toMatchObject([{ topic, repairedAt: expect.any(Date), rejectedOrders: 2 }]);
+  expect(warn).toHaveBeenCalledWith({ orderIds: [lost.orderId] }, expect.any(String));
   const rows = await database.selectFrom('orders').select(['id', 'user_id', 'status']).execute();
   expect(Object.fromEntries(rows.map(({ user_id, status }) => [user_id, status]))).toEqual({
     lost: 'REJECTED',

@@ -17,7 +17,7 @@ import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { SeatLock, SeatLockError } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { MAX_MISSED_UPDATES, SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const EVENT = 'gala';
@@ -184,3 +184,19 @@ async function openFixture() {
   };
   return fixture;
 }
+
+it('F62: repeats a missed update once, and keeps a later one that was missed meanwhile', async () => {
+  const [sold, freed] = ['sold', 'freed'].map((type) => [{ type, seatId: 'gala:A-1-1', reservationId: 'r' }]);
+  const updateSeats = vi.fn().mockRejectedValueOnce(new Error('down'));
+  const service = new SeatLockSyncService(
+    { updateSeats, reconcile: vi.fn() },
+    { readSeats: async () => [] } as never,
+    createLogger({ service: 'test', level: 'silent' }),
+  );
+  await service.updateSeats(sold as never);
+  updateSeats
+    .mockImplementationOnce(() => service.updateSeats(freed as never))
+    .mockRejectedValueOnce(new Error('down'));
+  for (let run = 0; run < 3; run += 1) await service.catchUp();
+  expect(updateSeats.mock.calls.flat()).toEqual([sold, sold, freed, freed]);
+});

@@ -103,6 +103,15 @@ describe('orders with a provider that has state, on two instances of the API', (
     },
   );
 
+  it('P7: ends the challenge when a retry of the order completes it', async () => {
+    const { orderId, challengeUrl } = await startChallenge();
+    await answerChallenge(challengeUrl, 'pass');
+    const { body } = await reserve(second.app, { key, cardToken: 'tok_3ds' });
+    expect(await first.app.get(ChallengeStore).read(orderId)).toMatchObject({
+      outcome: { body: JSON.stringify(body) },
+    });
+  });
+
   it('T21: completes the order although the check of another one always fails', async () => {
     const { orderId, challengeUrl } = await startChallenge();
     await answerChallenge(challengeUrl, 'pass');

@@ -1,7 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { CheckStep } from './1-check.ts';
+import { LockStep } from './2-lock.ts';
 import { holdLimitProblem, lockProblem, refusalOf } from './lock-problems.ts';
 import { BuyerQueue } from './ports.ts';
+import { StepTimer } from './step-timer.ts';
 
 const [SEAT, PARKED] = ['gala:A-1-1', 'gala:A-1-2'];
 const [PAST, FUTURE] = [new Date('2001'), new Date('2999')];
@@ -33,6 +35,16 @@ it.each([
 
 it('T10: locks nothing before the sale starts', () => {
   expect(() => check({}, { saleStartsAt: FUTURE })).toThrow(expect.objectContaining({ code: 'SALE_NOT_STARTED' }));
+});
+
+it.each([
+  ['not-loaded', 'SEAT_MAP_WARMING', 1],
+  ['in-flight', 'IDEMPOTENCY_IN_FLIGHT', 0],
+])('T1, F60: refreshes the catalogue only if Redis lacks the seats: %s', async (type, code, refreshes) => {
+  const [refresh, none] = [vi.fn(async () => {}), {} as never];
+  const step = new LockStep({ acquire: async () => ({ type }) } as never, none, { refresh } as never, none, none, none);
+  await expect(step.lock(check({ timer: new StepTimer() }))).rejects.toMatchObject({ code });
+  expect(refresh).toHaveBeenCalledTimes(refreshes);
 });
 
 it('P9: refuses the expected amount in another currency', () => {

@@ -145,6 +145,13 @@ it('E10: has ten slow mails in flight, renews their leases, and stores no outcom
   expect(outcomes()).toHaveLength(11);
 });
 
+it('sends the next mail as soon as one has ended', async () => {
+  const { run, send, outcomes } = deliveryOf(Array.from({ length: 11 }, () => ({ kind: 'links' })));
+  send.mockImplementation(after(100, SENT));
+  await run(300);
+  expect(outcomes()).toHaveLength(11);
+});
+
 it('polls ten times quickly after a mail has had to wait for its capture', async () => {
   const { run, mails } = deliveryOf([]);
   mails.claim.mockResolvedValueOnce({ due: [], postponed: 1 });
@@ -218,6 +225,10 @@ it('E20: answers all waiting requests for links, with one mail per address, minu
     await pass(ms);
     expect(added.size).toBe(count);
   }
+  const warn = vi.spyOn(logger, 'warn');
+  vi.spyOn(queue, 'read').mockRejectedValueOnce(OUTAGE);
+  await pass(1000);
+  expect(warn).toHaveBeenCalledWith({ cause: 'down' }, expect.any(String));
   service.onModuleDestroy();
   waiting.push({ email: 'b@x', address: null });
   await pass(5000);

@@ -49,12 +49,18 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   expect(orders.findOrdersOfCancelledEvents.mock.lastCall).toMatchObject([
     { since: new Date(Date.now() - 2 * MINUTE) },
   ]);
+  const info = vi.spyOn(logger, 'info');
   await pass(MINUTE);
-  await service.onModuleDestroy();
-  await pass(MINUTE);
-  expect([counts(), wake.mock.lastCall?.[0].after]).toEqual([[2, 2, 2, 3], 'next']);
+  expect([counts(), wake.mock.lastCall?.[0].after, info.mock.calls]).toEqual([[2, 2, 2, 3], 'next', []]);
   const daysBack = wake.mock.calls.map(([{ changedSince }]) => Math.round((Date.now() - changedSince) / 86_400_000));
   expect(daysBack).toEqual([30, 1]);
+  // The last search of the first hour is at 59:05. Without a payment, the next one follows an hour later.
+  await pass(112 * MINUTE);
+  orphans.mockClear();
+  await pass(MINUTE);
+  await service.onModuleDestroy();
+  await pass(120 * MINUTE);
+  expect(orphans).toHaveBeenCalledOnce();
 });
 
 describe('the search for authorizations without an order', () => {

@@ -192,7 +192,7 @@ it('counts each change of a payment once, and reports the backlog', async () => 
   const [refunds, disputes] = [
     ['SUCCEEDED', 'FAILED', 'PENDING'],
     ['open', 'won'],
-  ].map((all) => all.map((status, id) => ({ id, status })));
+  ].map((all) => all.map((status, id) => ({ id, status, reason: status })));
   const providerRefunds = [null, null, 'own'].map((refundId, id) => ({ id, refundId }));
   const changed = { ...payment, status: 'CAPTURED', captureFailure: 'no', refunds, disputes, providerRefunds };
   const earlier = {
@@ -200,11 +200,13 @@ it('counts each change of a payment once, and reports the backlog', async () => 
     disputes: [0, 1].map((id) => ({ id, status: id === 0 ? 'won' : 'inquiry' })),
     providerRefunds: [{ id: 0 }],
   };
+  const warn = vi.spyOn(logger, 'warn');
   for (const before of [payment, changed, earlier])
     metrics.report(before as never, { payment: changed, error: null } as never);
   metrics.report(payment as never, { payment, error: 'lost' } as never);
   expect(await counts()).toBe(
     'capture-failed 1,refund-failed 1,dispute-inquiry 0,dispute-open 2,captured 1,refunded 1,dispute-won 2,refunded-elsewhere 3,unknown 1',
   );
+  expect(warn.mock.calls).toMatchObject(['no', 'open', 'open', 'lost'].map((cause) => [{ cause }, expect.any(String)]));
   expect(await registry.metrics()).toMatch(/oldest_seconds 1.5\n.*payments_due 7\n/s);
 });

@@ -12,6 +12,7 @@ import { SeatEndingMetrics } from './seat-ending-metrics.ts';
 import { MissingEndingsService } from './missing-endings.service.ts';
 import { SeatEndingService } from './seat-ending.service.ts';
 
+const logger = createLogger({ service: 'test', level: 'silent' });
 const idOf = (number: number) => `00000000-0000-4000-8000-00000000000${number}`;
 
 function refundOf(number: number): RefundRequested {
@@ -45,7 +46,7 @@ async function startFulfilment(cluster: TestCluster, repository: object) {
       { provide: OrderRepository, useValue: repository },
       { provide: StoredPositions, useValue: { create: () => ({ advance }) } },
       { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat' } },
-      { provide: LOGGER, useValue: createLogger({ service: 'test', level: 'silent' }) },
+      { provide: LOGGER, useValue: logger },
     ],
   })
     .setLogger(new ConsoleLogger({ logLevels: [] }))
@@ -62,6 +63,7 @@ it('T14: has a refund requested again whose record was deleted before it was rea
   await client.admin().deleteRecords([{ topic: refundEvents.name, partition: 0, offset: 1 }]);
   const recorded: string[] = [];
   let failures = 1;
+  using warn = vi.spyOn(logger, 'warn');
   const app = await startFulfilment(cluster, {
     async requestMissingRefunds() {
       failures -= 1;
@@ -76,6 +78,7 @@ it('T14: has a refund requested again whose record was deleted before it was rea
   });
   try {
     await expect.poll(() => recorded).toEqual([idOf(1)]);
+    await expect.poll(() => warn).toHaveBeenCalledWith({ refunds: 1 }, expect.any(String));
   } finally {
     await app.close();
   }

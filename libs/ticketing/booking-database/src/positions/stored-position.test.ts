@@ -55,7 +55,8 @@ function positionAt(offset: number, options = {}) {
       assign: ([assigned]: Records) => (first = assigned!),
       async *batches() {
         const { partition, offset: from } = first;
-        const { end } = log.partitions[partition]!;
+        const { start, end } = log.partitions[partition]!;
+        if (from < start) throw new Error('offset out of range');
         yield {
           records: Array.from({ length: end - from }, (_, at) => recordAt(partition, from + at)),
           nextOffset: end,
@@ -214,6 +215,26 @@ it.each([
   expect(readLog.mock.calls.length).toBeLessThan(35);
 });
 
+it('T15: does not read a gap that retention has deleted as a whole', async () => {
+  const { position, log, state } = positionAt(1, { onDeleted: 'skip' });
+  log.partitions[0]!.start = 4;
+  await position.catchUp();
+  expect(state()).toBe('b1 b2: 3,3');
+});
+
+it('T15: leaves out the comparison while nothing happens, unless the database fails', async () => {
+  const { positions, position, repository } = positionAt(3);
+  vi.spyOn(GroupProgress.prototype, 'hasOffsetsOf').mockResolvedValue(true);
+  positions.onApplicationBootstrap();
+  await pass(20_000);
+  const compare = vi.spyOn(position.progress, 'compare');
+  await pass(60_000);
+  expect(compare).not.toHaveBeenCalled();
+  repository.read.mockRejectedValueOnce(OUTAGE);
+  await pass(60_000);
+  expect(compare).toHaveBeenCalledOnce();
+});
+
 it('T17: records a loss, and reads the partition again, if the log has lost its record', async () => {
   const { position, rows, repository, state, logger } = positionAt(3);
   rows[0] = { partition: 0, topicId: 'id', offset: 8, recordId: '7/0/0' };
@@ -237,6 +258,9 @@ it('T19: reads ahead without moving, and lets its dependency read ahead at the s
   advance(recordAt(0, 3)).catch(() => {});
   await pass(5000);
   expect(state()).toBe('ahead ahead a2 b2 a3 b3 a4 b4: 3,3');
+  dependency.progress.log = log;
+  await pass(2000);
+  expect(state()).toMatch(/ new: 4,3$/);
 });
 
 it('T15: judges the database by a log of the last second, or by the last one while the brokers are down', async () => {
