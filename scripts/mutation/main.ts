@@ -95,6 +95,8 @@ async function testMutants(stryker: string, { targets, tests, count, seed }: Sam
     // In addition to the duration of the tests without changes.
     timeoutMS: 10_000,
     inPlace: true,
+    // Nothing checks types here, and Stryker would rewrite every file of the repository to switch that off.
+    disableTypeChecks: false,
     logLevel: 'warn',
     allowConsoleColors: false,
   };
