@@ -80,7 +80,7 @@ function createSample() {
   };
 }
 
-/** Prints a dot for each killed mutant, the change of each that survives, and the totals. */
+/** Prints a dot for each killed mutant, the change of each that survives or times out, and the totals. */
 function createReporter() {
   const counts = { all: 0, killed: 0, timedOut: 0, survived: 0 };
   /** Read at the start, because files of the repository can change during the run. */
@@ -102,28 +102,29 @@ function createReporter() {
       if (status !== 'Ignored') counts.all += 1;
       if (statusReason === KILLED_BEFORE) counts.killed += 1;
       // A runtime error, such as an unhandled rejection, fails a run of Vitest too.
-      if (status === 'Killed' || status === 'Timeout' || status === 'RuntimeError') {
+      if (status === 'Killed' || status === 'RuntimeError') {
         fs.appendFileSync(MUTATION_KILLED, `${keyOf(mutant)}\n`);
         counts.killed += 1;
-        if (status === 'Timeout') counts.timedOut += 1;
         process.stdout.write('.');
       }
-      if (status !== 'Survived' && status !== 'NoCoverage') return;
-      counts.survived += 1;
-      print(`\n${describeSurvivor(mutant, sources.get(mutant.fileName) ?? '')}`);
+      if (status !== 'Survived' && status !== 'NoCoverage' && status !== 'Timeout') return;
+      counts[status === 'Timeout' ? 'timedOut' : 'survived'] += 1;
+      print(`\n${status}: ${describeMutant(mutant, sources.get(mutant.fileName) ?? '')}`);
     },
     onMutationTestReportReady(): void {
-      const total = counts.killed + counts.survived;
+      const total = counts.killed + counts.timedOut + counts.survived;
       const share = total === 0 ? 0 : (100 * counts.killed) / total;
       print(
         `\n${total} of ${counts.all} mutants: ${counts.killed} killed (${share.toFixed(1)} %), ${counts.survived} survived`,
       );
-      print(`${counts.timedOut} were killed by a timeout, which a busy machine can cause as well`);
+      print(
+        `${counts.timedOut} timed out, because they hang or because the machine is busy. --resume tries them again.`,
+      );
     },
   };
 }
 
-function describeSurvivor({ fileName, location, mutatorName, replacement }: Mutant, source: string): string {
+function describeMutant({ fileName, location, mutatorName, replacement }: Mutant, source: string): string {
   const { start, end } = location;
   const lines = source.split('\n');
   const original = lines.slice(start.line - 1, end.line).join('\n');
