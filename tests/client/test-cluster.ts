@@ -4,6 +4,7 @@
  *
  * If `BROKERS` is set, uses those brokers and never stops them. Topics and groups get names that are unique for each
  * run. Tests that need to stop a broker are skipped and print a message.
+ * The tests run faster if those brokers have `group.initial.rebalance.delay.ms=0`.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -110,6 +110,7 @@ async function measure(context: Context, producer: Producer, topic: string, opti
       window.record(now - sentAt, value.length);
       if (index < warmupRecords) return;
       steadyState?.record(now - sentAt, value.length);
+      // Kafka's figure starts at the actual send, so it omits the time that a blocked producer falls behind.
       fromSchedule.record(now - scheduledAt);
     };
     while (!producer.trySend({ topic, value }, onDelivery)) await producer.whenReady(topic);

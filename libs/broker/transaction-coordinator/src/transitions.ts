@@ -41,7 +41,7 @@ export function rejectDuringWrite(current: TransactionMetadata | null, request: 
   return validateProducer(current, request) ?? CONCURRENT;
 }
 
-/** X21, X22. */
+/** X21, X22. A producer that has used up its epochs gets a new producer id. */
 export function initProducer(
   current: TransactionMetadata | null,
   request: InitProducerRequest,

@@ -8,6 +8,7 @@
  *
  * A line of a trace has the virtual time in milliseconds, the node and the event. Brokers have ids from 1, controllers
  * from 101 and clients from 201. `grep -E 'FAULT|LEADS|leading|following|high'` omits the messages.
+ * `LEADS` shows the committed state of a partition, where `epoch 1.2` means leader epoch 1 and partition epoch 2.
  */
 export { DEFAULT_EVENTS, simulate, type SimulationOptions, type SimulationResult } from './simulation.ts';
 export { ScenarioCluster } from './scenario-cluster.ts';

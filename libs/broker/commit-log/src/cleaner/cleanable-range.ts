@@ -1,7 +1,7 @@
 import type { LogSegment } from '../segments/log-segment.ts';
 import type { CleanableLog } from './cleanable-log.ts';
 
-/** About 7,500 offset commits. */
+/** About 7,500 offset commits. Kafka waits for `segment.bytes`, so its coordinator may load 100 MiB of old ones. */
 const MIN_EAGER_ROLL_BYTES = 512 * 1024;
 
 export interface CleanableRange {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 const DIGEST_WORDS = 4;
-/** 128 bits of the key's digest, and an offset. */
+/** 128 bits of the key's digest, and an offset. The default of 128 MiB holds about 5 million keys per pass. */
 const BYTES_PER_ENTRY = 24;
 const INITIAL_SLOTS = 1024;
 const SLOTS_PER_STEP = 4096;

@@ -15,6 +15,7 @@ export function validateMarker(
   { transactionVersion = 0 }: AppendOptions,
 ): LogError | 'retry' | null {
   if (entry === undefined) return null;
+  // In version 2, a marker has a higher epoch than its data. One with the current epoch is late or a retry (KIP-1228).
   const lacksBump = transactionVersion >= EPOCH_BUMP_FROM && marker.producerEpoch === entry.producerEpoch;
   if (marker.producerEpoch < entry.producerEpoch || (lacksBump && entry.currentTransactionFirstOffset >= 0)) {
     return new LogError(

@@ -102,6 +102,7 @@ export class InSyncReplicas {
 
   /**
    * Proposes that the leader has recovered. Returns null if that is already confirmed or another proposal is pending.
+   * Unlike Kafka, this is a proposal of its own, and the ISR does not change until the controller has accepted it.
    */
   confirmRecovery(leaderEpoch: number, epochOf: (brokerId: number) => number): IsrProposal | null {
     const state = this.#state;

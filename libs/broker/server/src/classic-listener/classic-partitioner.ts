@@ -1,6 +1,9 @@
 import type { TopicImage } from '@seatlog/metadata-quorum';
 
-/** Selects a partition with Java's `Arrays.hashCode` of the key, or round-robin without a key (H2). */
+/**
+ * Selects a partition with Java's `Arrays.hashCode` of a batch's first key, or round-robin without a key (H2). Kafka's
+ * clients use another hash function, so a key that is written through both ports can end up in two partitions.
+ */
 export class ClassicPartitioner {
   /** An entry disappears when the metadata of its topic changes. */
   readonly #nextPartitions = new WeakMap<TopicImage, number>();

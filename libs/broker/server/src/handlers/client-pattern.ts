@@ -5,7 +5,7 @@
 const MAX_LENGTH = 1000;
 const MAX_EXPANDED_LENGTH = 10_000;
 const MAX_INSTRUCTIONS = 1200;
-/** Instructions times characters of one match. Topic names are too short to reach it. */
+/** Instructions times characters of one match. Topic names are too short to reach it, but transactional ids are not. */
 const MAX_STEPS = 1_000_000;
 
 /**

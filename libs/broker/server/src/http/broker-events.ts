@@ -33,6 +33,7 @@ export class BrokerEvents {
     this.#watch.stream.connect(response, after);
   }
 
+  /** The times of a record are known only if events were being collected when it was appended and committed. */
   timesOf(partition: ReadablePartition, offset: number): RecordTimes {
     return (
       this.#watch?.reporter.timesOf(partition, offset) ?? { appendedAt: null, committedAt: null, wasLeader: false }
