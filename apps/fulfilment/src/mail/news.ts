@@ -112,6 +112,7 @@ function refundNews(
   const lastKind = delivered.findLast((mail) => mail.request.kind !== 'cancellation' && hasSeats(mail.request))?.request
     .kind;
   const refund = payment?.refunds.find(hasSeats);
+  // The buyer hears only of a change, so a retry that fails again causes no second mail.
   if (lastKind === request.kind || (refund !== undefined && isOutdated(request, refund))) return null;
   const tickets = ticketsOf(order, seatIds);
   const untold = except(tickets, delivered);

@@ -5,6 +5,7 @@ import { paymentReferenceSchema } from './reservation-events.ts';
 import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
 const paymentFields = {
+  // A new optional field does not change the version.
   version: z.literal(1),
   messageId: z.uuid().describe('The same in every copy of a record'),
   orderId: z.uuid(),

@@ -67,8 +67,11 @@ export const scanResultSchema = z
       'ADMITTED',
       'ALREADY_ADMITTED',
       'CANCELLED',
+      // The ticket has ended, and its seat has a newer one.
       'RESOLD',
+      // Other seats of the order are not decided yet.
       'NOT_CONFIRMED',
+      // The scan does not use the ticket up.
       'OTHER_EVENT',
       'UNKNOWN_CODE',
       'DISPUTED',

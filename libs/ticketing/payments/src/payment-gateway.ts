@@ -6,6 +6,9 @@
  * - It rejects with any other error: the outcome is unknown. Repeat an authorization with the same request (P17). Call
  *   `find` before you repeat another call (P4).
  *
+ * The capture is a call of its own, so that a buyer who loses a seat is never charged. It can also wait until the peak
+ * of a sale is over.
+ *
  * Amounts are in the minor unit of ISO 4217.
  */
 import type { PaymentDispute, RefundAtProvider } from '@seatlog/booking';

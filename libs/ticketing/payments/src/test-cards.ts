@@ -8,9 +8,11 @@
 const KINDS = [
   'declined',
   'insufficient_funds',
+  // The provider fails instead of deciding.
   'unavailable',
   '3ds',
   'capture_fails',
+  // The first refund is pending, and then fails.
   'refund_fails',
   // Refunds are pending, and then succeed.
   'refund_pending',

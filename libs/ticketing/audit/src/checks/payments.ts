@@ -50,6 +50,7 @@ export function checkPayments({ journal, database, log }: AuditFacts): readonly 
 /** Orders of which every request was rejected. */
 function rejectedOrders(journal: readonly JournalEntry[]): ReadonlySet<string> {
   const requests = journal.filter((entry) => entry.request === 'reserve');
+  // This misses an order without a session, because only the API can derive its id.
   const byOrder = Map.groupBy(requests, (entry) => orderIdOf(entry));
   return new Set(
     [...byOrder]

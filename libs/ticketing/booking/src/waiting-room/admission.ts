@@ -21,6 +21,7 @@ const TARGET_LATENCY_MS = 125;
  * idle afterwards, because admitted buyers take seconds to order.
  */
 const PAYMENT_DELAY = { fullPaceMs: ROUND_MS, stopMs: 2500 };
+/** A queue closes when nobody has to wait, and it has admitted fewer buyers than the threshold in this time. */
 const CALM_MS = 60_000;
 /** For this long, returned tickets go to the buyers in the queue. */
 const SOLD_OUT_MS = 15 * 60_000;
@@ -123,6 +124,7 @@ function classify(queue: Queue, facts: RoundFacts): { readonly phase: Round['pha
 
 /** Each admitted buyer gets one payment of the limit. If the buyer does not order, it goes to the next one. */
 function paymentAllowance(queue: Queue, { now, paymentsPerSecond, paymentDelayMs }: RoundFacts): number {
+  // Without a known limit, orders wait only after the provider has responded with 429.
   if (paymentsPerSecond === Infinity) return paymentDelayMs > PAYMENT_DELAY.fullPaceMs ? 0 : Infinity;
   // Rounds are not exactly a second apart, and the rate has a fraction.
   const paymentsUntil = (time: number): number => Math.floor((paymentsPerSecond * (time - queue.id)) / 1000);

@@ -27,7 +27,7 @@ const settingsSchema = z.strictObject({
   lostResponseShare: share,
   /** Changes that fail with a 500, which is replayed for their idempotency key. */
   serverErrorShare: share,
-  /** Every request to the API gets a 503. */
+  /** Every request to the API gets a 503, and webhooks wait. */
   outage: z.boolean(),
   /** Also sends webhooks for the changes that a request causes, as Stripe does. */
   webhooksForRequests: z.boolean(),
