@@ -6,6 +6,7 @@
  * Three brokers with default settings replicate one topic without any writes, so each follows two thirds of the
  * partitions and serves two followers for the rest. A second cluster with three partitions runs at the same time. The
  * difference of their CPU times is an upper bound of what sessions could save. Requires Linux.
+ * The cost grows with the rate of fetches, so it is higher if a few of many partitions are busy.
  */
 import { mkdtempDisposableSync } from 'node:fs';
 import os from 'node:os';

@@ -52,6 +52,7 @@ function latencyParts(calibration: Calibration, seconds: readonly LoadedSecond[]
     return seconds.map(({ accepted, utilization }) => ({ accepted, latency: latencyAt(direct, utilization) }));
   }
   // The load behind a queue is never steady, so whole sales are compared. Beyond the largest one, overload dominates.
+  // The mean load understates the p99 of a small sale, which comes from a peak of a few seconds.
   const overloaded = direct.filter(
     ({ utilization }) => utilization >= Math.max(1, queueLatencies.at(-1)?.utilization ?? 0),
   );

@@ -6,7 +6,8 @@
  *
  * With at least one order per round trip, no fetch ever waits: each follower comes back once per round trip. A record then
  * first waits for that, for a uniformly distributed share of a round trip. Both followers have come within the share x
- * with the probability x², which is ½ at x = √½.
+ * with the probability x², which is ½ at x = √½. Followers that happen to fetch in step lower that share to ½.
+ * The CPU time of the replication is left out.
  */
 
 /** The producer's `maxInFlightRequestsPerConnection`. Further orders queue in the booking API. */

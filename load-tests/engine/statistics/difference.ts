@@ -10,7 +10,7 @@ export function distanceFromOne(ratio: number): number {
   return Math.max(ratio, 1 / ratio) - 1;
 }
 
-/** `noise` is the largest distance between the baseline and its twin. */
+/** A cell must differ in every round. `noise` is the largest distance between the baseline and its twin. */
 export function classifyRatios([middle, low, high]: NonNullable<Figure['toBaseline']>, noise: number): Word {
   if (distanceFromOne(middle) > noise) {
     if (low > 1) return 'higher';

@@ -1,4 +1,7 @@
-/** Readers fetch the same inactive segment over and over. They only count its bytes, so that the broker is measured. */
+/**
+ * Readers fetch the same inactive segment over and over. They only count its bytes, so that the broker is measured.
+ * On loopback, the CPU time of the sender still includes a part of the receiver's work.
+ */
 import { randomBytes } from 'node:crypto';
 import {
   apis,

@@ -1,4 +1,7 @@
-/** Ten groups commit offsets of 100 partitions. Then the broker is killed, and its coordinator has to load them. */
+/**
+ * Ten groups commit offsets of 100 partitions. Then the broker is killed, and its coordinator has to load them. A clean
+ * shutdown would hide the time of the recovery.
+ */
 import { readFileSync } from 'node:fs';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { until } from '@seatlog/local-stack';

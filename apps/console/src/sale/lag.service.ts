@@ -41,6 +41,7 @@ export class LagService {
     const admin = this.kafka.admin();
     const known = new Map((await admin.listGroups({ signal })).map(({ groupId, state }) => [groupId, state]));
     const ranges = await this.#ranges(signal);
+    // An optional group that runs under another name than its default is not watched.
     const readers = this.#readers().filter(({ group, isOptional }) => !isOptional || known.has(group));
     const lags = await Promise.all(
       readers.map(async (reader): Promise<ServiceLag> => {

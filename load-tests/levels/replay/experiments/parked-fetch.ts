@@ -45,7 +45,8 @@ async function run(harness: LabHarness, { writeAfterMs }: Pace): Promise<ParkedF
   await harness.send(one, 'warm-up', 'acks=1');
   let survived = 0;
   for (let index = 0; index < TRIES; index += 1) {
-    // The pauses are spread evenly over the time for which a fetch waits.
+    // The pauses are spread evenly over the time for which a fetch waits. The expected share of survivors is thus
+    // 1 - writeAfterMs / fetchWaitMs, and lower on a busy machine, where the write comes late.
     const idleMs = Math.round((fetchWaitMs * (index + 0.5)) / TRIES);
     harness.reporter.step(`after ${idleMs} ms without records, pause the followers, wait ${writeAfterMs} ms and write`);
     await harness.send(all, 'replicated', 'acks=all');
