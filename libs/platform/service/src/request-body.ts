@@ -1,4 +1,4 @@
-/** Reads the bodies of requests in the same way on all HTTP servers. */
+/** Reads the bodies of requests in the same way on all HTTP servers. Their limit is 1 MiB, unless a server sets one. */
 import { parse as parseForm } from 'node:querystring';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
 import { decodeCharacters, errorMessage, formatSize, parseJson, quoted } from '@seatlog/runtime';

@@ -36,7 +36,8 @@ export function join(step: StepContext, group: ClassicGroup, event: JoinEvent): 
 
 /**
  * Returns whether the group has capacity for the member. During PreparingRebalance only delayed joins are counted, so
- * that a group above its limit rejects the members that join last.
+ * that a group above its limit rejects the members that join last. A returning static member fits into a full group,
+ * because it replaces itself.
  */
 function hasCapacityFor(step: StepContext, group: ClassicGroup, event: JoinEvent): boolean {
   const memberId = event.memberId === '' ? staticMemberIdOf(group, event) : event.memberId;
