@@ -99,7 +99,7 @@ export class DatabaseProgress {
    */
   async countLosses(): Promise<number> {
     const log = await this.#recentLog();
-    const isUnnoticed = isOfAnotherLog(await this.#readPositions(), log);
+    const isUnnoticed = isOfAnotherLog(await this.#positions.read(this.#name), log);
     return (await this.#positions.readLosses()).length + Number(isUnnoticed);
   }
 
