@@ -2,6 +2,7 @@
  * Bundles the programs of the `seatlog` package into dist/seatlog, from the built apps. JavaScript dependencies are
  * included, which fixes their versions and saves each process the loading of hundreds of files. The `dependencies` of
  * the root manifest are the packages with native code. Its `files` list the data files.
+ * The package contains no build tools, tests or benchmarks, and must write nothing into its own folder.
  */
 import fs from 'node:fs';
 import { createRequire } from 'node:module';

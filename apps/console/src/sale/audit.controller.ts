@@ -27,6 +27,8 @@ export class AuditController {
     stream: StreamService,
   ) {
     // The live audit leaves out the rows of events that are over, so that old sales do not slow it down.
+    // It starts from the log, so it learns of orders that the log has lost only from the control room. Unlike
+    // `seatlog audit`, it does not compare the payments with the provider.
     const currentIds = async (): Promise<string[]> => (await catalogue.readEvents()).map(({ eventId }) => eventId);
     stream.poll('audit', MAX_AGE_MS, async () => this.#run(null, await currentIds()));
   }

@@ -1,3 +1,5 @@
+// A first visit loads the events and the hall with at most 8 requests and 40 kB of compressed scripts, which
+// tests/browser/first-visit.test.ts checks. The other pages therefore load only when they open.
 import '@fontsource-variable/atkinson-hyperlegible-next/wght.css';
 import '../theme/layers.css';
 import { type FunctionComponent, render } from 'preact';

@@ -1,4 +1,7 @@
-/** Machines as Linux network namespaces on one bridge. Needs root and iproute2. */
+/**
+ * Machines as Linux network namespaces on one bridge. Needs root and iproute2. They share the cores and the clock, so
+ * they show correctness and not throughput.
+ */
 import { execFileSync } from 'node:child_process';
 
 export interface Machine {

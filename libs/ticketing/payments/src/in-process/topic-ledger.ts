@@ -3,6 +3,7 @@ import type { KafkaClient } from '@seatlog/kafka-client';
 import type { Logger } from '@seatlog/service';
 import type { DatedEntry, Ledger } from './ledger.ts';
 
+/** Nobody waits for a noted entry, so a killed process loses those of this time. */
 const LINGER_MS = 100;
 /** For each batch, because the ledger can have any length. */
 const READ_TIMEOUT_MS = 60_000;
