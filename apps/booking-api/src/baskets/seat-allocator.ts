@@ -38,6 +38,8 @@ export class SeatAllocator {
   readonly #locks: Pick<SeatLock, 'readSeats'>;
   readonly #seatIds: readonly string[];
   readonly #taken: Uint8Array;
+  /** When a hold last showed the state of each seat. A read that began before that time knows less about the seat. */
+  readonly #learnedAt: Float64Array;
   /** Seats whose hold is in flight. The promises never reject. */
   readonly #pending = new Map<number, Promise<unknown>>();
   readonly #lookaheads = new Map<string, Promise<void>>();
@@ -51,6 +53,7 @@ export class SeatAllocator {
     this.#locks = locks;
     this.#seatIds = Array.from({ length: layout.plan.seats }, (_, seat) => layout.seatIdOf(seat));
     this.#taken = new Uint8Array(layout.plan.seats);
+    this.#learnedAt = new Float64Array(layout.plan.seats);
   }
 
   /** Throws `NO_SEATS_AVAILABLE` if too few seats are free. */
@@ -62,7 +65,10 @@ export class SeatAllocator {
     const [own, excluded] = [this.#toSeats(allocation.own), this.#toSeats(allocation.excluded)];
     const isUnsold = (seat: number) => (this.#taken[seat] === 0 || own.has(seat)) && !excluded.has(seat);
     const isFree = (seat: number) => isUnsold(seat) && !this.#pending.has(seat);
-    await this.#readAll(start - Math.max(MIN_AGE_MS, 2 * ageMs));
+    // Reading a large hall takes many round trips, which add up to seconds on a busy machine. So only the buyer who
+    // starts a read waits for it, and the others pick from what is known.
+    if (this.#reading === null || this.#readAt === -Infinity)
+      await this.#readAll(start - Math.max(MIN_AGE_MS, 2 * ageMs));
     for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
       const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
       const picked = this.#picker.pick(wish, isFree, skip);
@@ -84,9 +90,9 @@ export class SeatAllocator {
     try {
       const held = await allocation.hold(seats.map((seat) => this.#seatIds[seat] ?? ''));
       const refused = this.#toSeats(held.refused.map(({ seatId }) => seatId));
-      if (refused.size === 0) for (const seat of own) this.#taken[seat] = 0;
+      if (refused.size === 0) for (const seat of own) this.#learn(seat, false);
       for (const seat of refused.size === 0 ? seats : refused) {
-        this.#taken[seat] = 1;
+        this.#learn(seat, true);
         own.delete(seat);
       }
       return held;
@@ -94,6 +100,11 @@ export class SeatAllocator {
       for (const seat of seats) this.#pending.delete(seat);
       resolve();
     }
+  }
+
+  #learn(seat: number, isTaken: boolean): void {
+    this.#taken[seat] = Number(isTaken);
+    this.#learnedAt[seat] = performance.now();
   }
 
   /** The holds of other buyers can fail, for example at their limits. */
@@ -127,8 +138,11 @@ export class SeatAllocator {
   }
 
   async #read(seats: readonly number[]): Promise<void> {
+    const at = performance.now();
     const states = await this.#locks.readSeats(seats.map((seat) => this.#seatIds[seat] ?? ''));
-    seats.forEach((seat, index) => (this.#taken[seat] = states[index]?.state === 'FREE' ? 0 : 1));
+    seats.forEach((seat, index) => {
+      if ((this.#learnedAt[seat] ?? 0) <= at) this.#taken[seat] = states[index]?.state === 'FREE' ? 0 : 1;
+    });
   }
 
   #toSeats(seatIds: Iterable<string>): Set<number> {
