@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c, crc32cImplementation } from './crc32c.ts';
@@ -48,4 +49,14 @@ describe.each([
 
 it('uses the native package if it has a binary for this platform', () => {
   expect(crc32cImplementation).toBe('native');
+});
+
+it('does not load the native package on a processor without SSE 4.2', () => {
+  const script = `
+    const read = fs.readFileSync;
+    fs.readFileSync = (file, options) => (file === '/proc/cpuinfo' ? 'flags: sse sse2' : read(file, options));
+    require('node:module').syncBuiltinESMExports();
+    Object.defineProperties(process, { platform: { value: 'linux' }, arch: { value: 'x64' } });
+    require('./crc32c.ts').crc32cImplementation`;
+  expect(String(execFileSync(process.execPath, ['--print', script], { cwd: import.meta.dirname }))).toBe('tables\n');
 });
