@@ -41,7 +41,7 @@ interface SeatSet {
 @Injectable()
 export class HallService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #loop = new BackgroundLoop();
-  /** Sleeps until a seat changes. */
+  /** Sleeps until a seat changes or a hold expires. */
   readonly #publishing = new BackgroundLoop();
   readonly #halls = new Map<string, LiveHall>();
   readonly #pastPlans: PastEvents<EncodedPlan>;
@@ -83,7 +83,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   onApplicationBootstrap(): void {
     this.#publishing.start({
       name: 'seat changes',
-      run: async () => (this.#publishChanges() ? COLLECT_MS : IDLE_MS),
+      run: async () => this.#publishChanges(),
       pauseMs: COLLECT_MS,
       minPauseMs: COLLECT_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot publish the changed seats'),
@@ -206,9 +206,9 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     return { ...hall.snapshot(Date.now(), true), isOver: true };
   }
 
-  /** Returns whether another round is needed even if no seat changes: holds expire, and crowded halls skip rounds. */
-  #publishChanges(): boolean {
-    if (this.#progress !== null) return false;
+  /** Returns the pause until a round is needed even if no seat changes: holds expire, and crowded halls skip rounds. */
+  #publishChanges(): number {
+    if (this.#progress !== null) return IDLE_MS;
     const now = Date.now();
     this.#ticks += 1;
     for (const { hall, holds, stream } of this.#halls.values()) {
@@ -217,9 +217,10 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
       const data = holds.areAvailable === null ? null : hall.takeChange(now);
       if (data !== null) stream.publish({ type: 'change', data });
     }
-    return this.#halls
+    const pauses = this.#halls
       .values()
-      .some(({ holds, stream }) => holds.size > 0 || stream.clientCount > MAX_VIEWERS_AT_FULL_RATE);
+      .map(({ holds, stream }) => (stream.clientCount > MAX_VIEWERS_AT_FULL_RATE ? 0 : holds.nextDeadline - now));
+    return Math.max(COLLECT_MS, Math.min(IDLE_MS, ...pauses));
   }
 
   async #loadEvents(): Promise<void> {

@@ -10,8 +10,9 @@ export class Holds {
     return this.#areAvailable;
   }
 
-  get size(): number {
-    return this.#heldUntil.size;
+  /** Infinity if no seat is held. */
+  get nextDeadline(): number {
+    return this.#heldUntil.values().reduce((next, heldUntil) => Math.min(next, heldUntil), Infinity);
   }
 
   has(seatId: string): boolean {
