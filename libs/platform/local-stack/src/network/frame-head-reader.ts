@@ -5,20 +5,20 @@
 const SIZE_BYTES = 4;
 
 export class FrameHeadReader {
-  readonly #headBytes: number;
   readonly #onHead: (head: Uint8Array, frameEnd: number) => void;
-  readonly #size = new Uint8Array(SIZE_BYTES);
+  readonly #size = Buffer.alloc(SIZE_BYTES);
   #sizeFilled = 0;
   #remaining = 0;
-  #head: number[] = [];
+  readonly #head: Buffer;
+  #headFilled = 0;
   #isReported = true;
 
   /**
    * `onHead` receives the first `headBytes` bytes after the size, or the whole frame if it is shorter. `frameEnd` is
-   * relative to the start of the current chunk, and can be beyond its end.
+   * relative to the start of the current chunk, and can be beyond its end. The bytes are valid only during the call.
    */
   constructor(headBytes: number, onHead: (head: Uint8Array, frameEnd: number) => void) {
-    this.#headBytes = headBytes;
+    this.#head = Buffer.alloc(headBytes);
     this.#onHead = onHead;
   }
 
@@ -34,9 +34,9 @@ export class FrameHeadReader {
     this.#size[this.#sizeFilled] = chunk[position] ?? 0;
     this.#sizeFilled += 1;
     if (this.#sizeFilled === SIZE_BYTES) {
-      this.#remaining = Math.max(0, new DataView(this.#size.buffer).getInt32(0));
+      this.#remaining = Math.max(0, this.#size.readInt32BE());
       this.#sizeFilled = 0;
-      this.#head = [];
+      this.#headFilled = 0;
       this.#isReported = false;
     }
     return position + 1;
@@ -45,13 +45,14 @@ export class FrameHeadReader {
   #takeBody(chunk: Uint8Array, position: number): number {
     const take = Math.min(this.#remaining, chunk.length - position);
     if (!this.#isReported) {
-      const missing = Math.min(take, this.#headBytes - this.#head.length);
-      this.#head.push(...chunk.subarray(position, position + missing));
+      const missing = Math.min(take, this.#head.length - this.#headFilled);
+      this.#head.set(chunk.subarray(position, position + missing), this.#headFilled);
+      this.#headFilled += missing;
     }
     this.#remaining -= take;
-    if (!this.#isReported && (this.#head.length === this.#headBytes || this.#remaining === 0)) {
+    if (!this.#isReported && (this.#headFilled === this.#head.length || this.#remaining === 0)) {
       this.#isReported = true;
-      this.#onHead(Uint8Array.from(this.#head), position + take + this.#remaining);
+      this.#onHead(this.#head.subarray(0, this.#headFilled), position + take + this.#remaining);
     }
     return position + take;
   }
@@ -69,11 +70,13 @@ const MAX_CLIENT_ID_BYTES = 256;
 export const REQUEST_HEAD_BYTES = FIXED_BYTES + MAX_CLIENT_ID_BYTES;
 export const RESPONSE_HEAD_BYTES = 4;
 
+const decoder = new TextDecoder();
+
 export function parseRequestHead(head: Uint8Array): RequestHead {
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
   if (head.length < FIXED_BYTES) return { apiKey: -1, correlationId: -1, clientId: '' };
   const length = Math.max(0, view.getInt16(8));
-  const clientId = new TextDecoder().decode(head.subarray(FIXED_BYTES, FIXED_BYTES + length));
+  const clientId = decoder.decode(head.subarray(FIXED_BYTES, FIXED_BYTES + length));
   return { apiKey: view.getInt16(0), correlationId: view.getInt32(4), clientId };
 }
 
