@@ -17,10 +17,11 @@ x-process: &process
 # `up` fails as soon as one container is unhealthy, so these limits allow for a very busy machine. They do not slow down
 # a start, because the first successful check ends the start period.
 # To give up earlier, add `--wait-timeout SECONDS` to `up`.
+# Later checks are rare, because Docker needs far more CPU time to start one than a service needs to respond.
 x-health: &health
-  interval: 10s
+  interval: 60s
   timeout: 30s
-  retries: 12
+  retries: 3
   start_period: 10m
   start_interval: 2s
 

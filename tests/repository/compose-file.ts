@@ -11,6 +11,8 @@ export const repository = path.resolve(import.meta.dirname, '..', '..');
 export interface ComposeHealthCheck {
   readonly test?: readonly string[];
   readonly disable?: boolean;
+  readonly interval?: string;
+  readonly start_interval?: string;
   readonly timeout?: string;
   readonly retries?: number;
   readonly start_period?: string;

@@ -240,6 +240,7 @@ describe('a service', () => {
   it.each(services.filter(([, one]) => !isOneShot(one)))('%s has a restart policy and a health check', (_, one) => {
     expect(one.restart).toBe('unless-stopped');
     expect(one.healthcheck?.test?.length).toBeGreaterThan(1);
+    expect(one.healthcheck).toMatchObject({ start_interval: '2s', interval: '60s' });
   });
 
   it.each([COMPOSE, 'infra/kafka/compose.yml'])('of %s starts on a busy machine with few open files', (file) => {
@@ -249,7 +250,7 @@ describe('a service', () => {
       expect(one.healthcheck.test.join(' ')).toMatch(/^CMD (bash|pg_isready) |^CMD-SHELL test "\$\(redis-cli /);
       // An overlay is merged into the service.
       const { timeout, retries, start_period } = { ...service(name).healthcheck, ...one.healthcheck };
-      expect([name, timeout, retries, start_period]).toEqual([name, '30s', 12, '10m']);
+      expect([name, timeout, retries, start_period]).toEqual([name, '30s', 3, '10m']);
     }
   });
 
