@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { createLogger, Progress } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { RelayService } from './relay.service.ts';
 
 const logger = createLogger({ service: 'test', level: 'silent' });
@@ -32,4 +33,23 @@ it('T6: relays without a pause while batches are full, then waits for a notifica
   relay.wake();
   await expect.poll(() => relayed).toEqual([10, 10, 3, 1]);
   await relay.onApplicationShutdown();
+});
+
+it('T6: is woken by the first order after the outbox has been empty for a while', async () => {
+  await using fixture = await databaseFixture();
+  const isEmpty = vi.fn(async () => true);
+  const relay = new RelayService(
+    { relayBatch: vi.fn(), isEmpty, finish: async () => {}, progress: new Progress('') },
+    new Shutdown(logger),
+    { POLL_INTERVAL_MS: 5, DATABASE_URL: fixture.url },
+    logger,
+  );
+  const wake = vi.spyOn(relay, 'wake');
+  relay.onApplicationBootstrap();
+  await using _ = { [Symbol.asyncDispose]: () => relay.onApplicationShutdown() };
+  // The listener wakes the relay once when it has connected.
+  await expect.poll(() => wake).toHaveBeenCalledOnce();
+  await expect.poll(() => isEmpty.mock.calls.length).toBeGreaterThan(10);
+  await fixture.apply(...created(orderOf('ann', 1, 1)));
+  await expect.poll(() => wake).toHaveBeenCalledTimes(2);
 });

@@ -30,3 +30,19 @@ it('runs a task beside one that hangs, and reports no round that its stop has ab
   await loop.stop();
   expect(onError).not.toHaveBeenCalled();
 });
+
+it('pauses a quiet task for longer, until it is woken', async () => {
+  const loop = new BackgroundLoop();
+  const quiet = vi.fn();
+  const thirdRound = Promise.withResolvers<void>();
+  let rounds = 0;
+  const count = async () => void (++rounds === 3 && thirdRound.resolve());
+  loop.start({ name: 'quiet', run: quiet, pauseMs: 1, isQuiet: () => true, onError: vi.fn() });
+  loop.start({ name: 'busy', run: count, pauseMs: 1, isQuiet: () => false, onError: vi.fn() });
+  await thirdRound.promise;
+  expect(quiet).toHaveBeenCalledOnce();
+  loop.wake();
+  await new Promise(setImmediate);
+  expect(quiet).toHaveBeenCalledTimes(2);
+  await loop.stop();
+});
