@@ -6,6 +6,9 @@
  *
  * A request is rejected immediately above the fixed limit, while the worker is too far behind, and if more requests wait than
  * can be served in half a second.
+ *
+ * While few requests arrive, only the fixed limit applies. If those are slow, the cause is elsewhere, such as a busy
+ * machine, and refusing them would only add their retries.
  */
 import { BookingProblem } from '@seatlog/booking';
 import { systemTimers, systemTurns, type Timers, type Turns } from '@seatlog/runtime';
@@ -34,6 +37,8 @@ export const MAX_WAIT_MS = 1000;
 const MAX_WAITING = { requests: 10_000, workMs: 500 };
 /** Requests that have waited too long are rejected together, because that is cheaper than a timer for each. */
 const SWEEP_INTERVAL_MS = 100;
+/** Up to this rate, the requests count as few. It is an average, in which a request fades over `memoryMs`. */
+const FEW_REQUESTS = { perSecond: 80, memoryMs: 5000 };
 const MAX_RETRY_AFTER_SECONDS = 30;
 /** Shared, because creating an error costs more than the rest of a rejection. */
 const OVERLOADED = new BookingProblem('OVERLOADED');
@@ -46,6 +51,8 @@ export class Gate {
   readonly #waiting: { readonly since: number; readonly decide: Decide }[] = [];
   #inFlight = 0;
   #finished = 0;
+  /** The rate of requests that were served or rejected, and the time of the latest one. */
+  readonly #demand = { perSecond: 0, at: 0 };
   /** Time since which all slots have been in use; null while there is a free slot. */
   #fullSince: number | null = null;
   #isWakeScheduled = false;
@@ -63,7 +70,7 @@ export class Gate {
   }
 
   get limit(): number {
-    return this.#limit.value;
+    return this.#demand.perSecond <= FEW_REQUESTS.perSecond ? this.#options.limit : this.#limit.value;
   }
 
   get waiting(): number {
@@ -85,6 +92,7 @@ export class Gate {
   /** Calls `decide` once, synchronously unless the request has to wait. Takes no slot. */
   request(decide: Decide): void {
     const rejection = this.rejection();
+    if (rejection !== null) this.#addDemand(1);
     if (rejection !== null || this.#inFlight < this.limit) return decide(rejection);
     this.#waiting.push({ since: this.#monotonic(), decide });
     this.#scheduleSweep();
@@ -113,6 +121,7 @@ export class Gate {
 
   leave(): void {
     this.#finished += 1;
+    this.#addDemand(1);
     this.#change(-1, true);
   }
 
@@ -133,6 +142,13 @@ export class Gate {
     if (fullForMs <= stuckAfterMs) return;
     const seconds = Math.floor(fullForMs / 1000);
     throw new Error(`all ${this.limit} slots have been in use for ${seconds} s and no request has finished`);
+  }
+
+  #addDemand(requests: number): void {
+    const [demand, now] = [this.#demand, this.#monotonic()];
+    const { memoryMs } = FEW_REQUESTS;
+    demand.perSecond = demand.perSecond * Math.exp((demand.at - now) / memoryMs) + (1000 * requests) / memoryMs;
+    demand.at = now;
   }
 
   #change(by: 1 | -1, hasFinished: boolean): void {
@@ -168,6 +184,7 @@ export class Gate {
       this.#isSweepScheduled = false;
       const overdue = this.#monotonic() - (MAX_WAIT_MS - SWEEP_INTERVAL_MS);
       const count = this.#waiting.findLastIndex(({ since }) => since <= overdue) + 1;
+      this.#addDemand(count);
       for (const { decide } of this.#waiting.splice(0, count)) decide(OVERLOADED);
       this.#scheduleSweep();
     });

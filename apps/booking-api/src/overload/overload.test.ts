@@ -36,7 +36,8 @@ function shop({ workMs = 5, storeMs = 0 }) {
     const p99Ms = latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length * 0.99)];
     return { acceptedPerSecond: latencies.length / seconds, p99Ms, refusals: [...refusals] };
   };
-  return { gate, offer };
+  const stall = (ms: number) => (busyUntil = clock.monotonic() + ms);
+  return { gate, offer, stall };
 }
 
 describe('a gate in front of a process that handles 200 orders per second', () => {
@@ -59,6 +60,14 @@ describe('a gate in front of a process that handles 200 orders per second', () =
     const { offer } = shop({ storeMs: 600 });
     offer(150, 15);
     expect(offer(150, 20).refusals).toEqual([]);
+  });
+
+  it('F70: refuses none of a few requests on a machine that keeps stalling', () => {
+    const { offer, stall } = shop({});
+    for (let round = 0; round < 10; round += 1) {
+      stall(2500);
+      expect(offer(40, 3).refusals).toEqual([]);
+    }
   });
 
   it('P11: has no slot in use while orders wait for the provider, and does not count that as latency', async () => {
