@@ -10,6 +10,8 @@ x-process: &process
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
+  # The usual share. It is stated, because some engines weigh a container without one higher than one with this value.
+  cpu_shares: 1024
   logging: &logging
     driver: json-file
     options: { max-size: 10m, max-file: '3' }
@@ -150,6 +152,9 @@ x-after-set-up: &after-set-up
 services:
   booking-api:
     <<: *ticketing
+    # Three times the usual share of a busy machine. The other services work in batches, which get cheaper per order when
+    # they fall behind. With an equal share, they would leave the API so little CPU time that it refuses a small spike.
+    cpu_shares: 3072
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
     environment:
       <<: [*environment, *payments, *sale]
@@ -269,6 +274,8 @@ services:
   # Runs the spikes and experiments of the control room, and the workers that it adds. No other service needs it.
   stage:
     <<: *ticketing
+    # All replication passes through this container, and it also runs the buyers of a spike.
+    cpu_shares: 2048
     image: seatlog-tools:0.5.0
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
     command: [node, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/demo/src/compose/main.ts]
@@ -389,6 +396,7 @@ services:
     shm_size: 128m
     deploy: { resources: { limits: { memory: 1g, pids: 512 } } }
     stop_grace_period: 60s
+    cpu_shares: 1024
     logging: *logging
     healthcheck:
       <<: *health
@@ -404,6 +412,7 @@ services:
     volumes: ['redis-data:/data']
     deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     stop_grace_period: 30s
+    cpu_shares: 1024
     logging: *logging
     healthcheck:
       <<: *health
