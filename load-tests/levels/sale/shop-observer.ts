@@ -24,14 +24,16 @@ type Sample = ReturnType<typeof sampleOf>;
 
 export class ShopObserver implements AsyncDisposable {
   readonly #url: string;
+  readonly #isLocal: boolean;
   readonly #database: pg.Pool | undefined;
   readonly #samples: Sample[] = [];
   /** A count is null if the database did not respond. */
   readonly #transactions: { readonly at: number; readonly count: number | null }[] = [];
   readonly #stopping = new AbortController();
 
-  constructor(url: string, databaseUrl: string | undefined) {
+  constructor(url: string, databaseUrl: string | undefined, sharesMachine = false) {
     this.#url = url;
+    this.#isLocal = sharesMachine || /^(127\.|localhost$|\[::1\])/.test(new URL(url).hostname);
     if (databaseUrl === undefined) return;
     const timeouts = { connectionTimeoutMillis: TIMEOUT_MS, query_timeout: TIMEOUT_MS };
     // A fault may stop PostgreSQL. The next query opens a new connection.
@@ -83,7 +85,6 @@ export class ShopObserver implements AsyncDisposable {
 
   /** Of the selling between two times. */
   signs(from: number, to: number): ShopSigns {
-    const isLocal = /^(127\.|localhost$|\[::1\])/.test(new URL(this.#url).hostname);
     const samples = this.#samples.filter(({ at }) => at >= from - INTERVAL_MS && at <= to + INTERVAL_MS);
     const [first, last] = [samples[0], samples.findLast(({ at }) => at <= to)];
     const { acks, replicas, workers, owners } = samples.findLast((one) => one.acks !== undefined) ?? {};
@@ -99,7 +100,7 @@ export class ShopObserver implements AsyncDisposable {
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
       lastLag: lags.at(-1),
       machineShare:
-        isLocal && first && last && last.cpuMs > first.cpuMs
+        this.#isLocal && first && last && last.cpuMs > first.cpuMs
           ? 1 - (last.idleMs - first.idleMs) / (last.cpuMs - first.cpuMs)
           : undefined,
     };

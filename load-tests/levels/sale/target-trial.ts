@@ -39,6 +39,8 @@ export interface ShopAccess {
   /** To see whether the workers wait for the database, also without an audit. */
   readonly databaseUrl?: string | undefined;
   readonly simulated?: (() => Simulated) | undefined;
+  /** Whether the shop runs on this machine although its address is not loopback, as in Compose. */
+  readonly sharesMachine?: boolean | undefined;
   /** By name, if the shop runs on this machine. */
   readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
 }
@@ -74,7 +76,7 @@ export class TargetTrial implements Trial {
     this.#api = new BookingApi(load.target, CHECK_CONNECTIONS);
     this.#round = round;
     this.#watcher = new OrderWatcher(this.#api);
-    this.#observer = new ShopObserver(load.target, access.databaseUrl);
+    this.#observer = new ShopObserver(load.target, access.databaseUrl, access.sharesMachine);
     this.#load = new SaleLoad(context, settings, this.#watcher, this.#observer);
   }
 

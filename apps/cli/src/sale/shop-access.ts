@@ -20,6 +20,8 @@ export function accessTo(target: string, check: 'outside' | 'full' | undefined, 
     stores: check === 'outside' ? undefined : stores,
     databaseUrl: demo?.endpoints.databaseUrl ?? (check === 'outside' ? undefined : stores?.endpoints.databaseUrl),
     simulated: stageFolder ? () => readSimulated(stageFolder) : undefined,
+    // In Compose, this variable is set, and the target is the name of a service.
+    sharesMachine: Boolean(env['STAGE_FOLDER']) && /^[\w-]+$/.test(URL.parse(target)?.hostname ?? ''),
     pids: demo && (() => readRunningStack(demo.dataDirectory)?.processes ?? {}),
   };
 }
