@@ -1,19 +1,21 @@
 /**
  * Compares three brokers with three nodes of Apache Kafka, with Kafka's own perf tools:
  *
- *     npm run bench -- kafka [--rows acks-all,acks-1,lz4,transactions,fixed-rate,consume] [--rounds 5]
+ *     npm run bench -- kafka [--rows acks-all,acks-1,lz4,transactions,fixed-rate,consume,kcat] [--rounds 5]
  *                            [--max-warm-up 200] [--against CHECKOUT] [--zero-copy]
  *
  * The topic has six partitions with three replicas, and both systems acknowledge from the page cache. They take turns,
  * in alternating order. Before that, Kafka repeats each row until its compilers are idle, but at most `--max-warm-up`
  * times. The report has the medians and the best round of each system. The compilers can become active again after
- * the warm-up, so it also has their share of the CPU time in the measured rounds. CPU time and memory are sums of three brokers.
+ * the warm-up, so it also has their share of the CPU time in the measured rounds.
+ * CPU time and memory are sums of three brokers. At the maximum rate, the p99 is mostly the producer's own queue.
  * `--against` compares with another installed checkout of Seatlog instead. `--zero-copy` lets Seatlog use sendfile.
  *
+ * The row `kcat` reads with that program, and runs only if it is named.
  * Uses the newest JDK. Needs Maven for the first run, and 4 GB of disk space. A run of all benchmarks leaves this one out.
  *
  * Kafka sends records to consumers with sendfile, while Seatlog reads them and verifies their checksums. `--zero-copy`
- * narrows that gap, but only from the second read of a record. With the tools in separate JVMs, Seatlog's lead in
+ * removes those copies, but only from the second read of a record. With the tools in separate JVMs, Seatlog's lead in
  * writing can vanish.
  */
 import { mkdtempDisposableSync } from 'node:fs';
@@ -42,7 +44,7 @@ interface Figure {
 
 const { values } = parseArgs({
   options: {
-    rows: { type: 'string', default: Object.keys(WORKLOADS).join(',') },
+    rows: { type: 'string', default: 'acks-all,acks-1,lz4,transactions,fixed-rate,consume' },
     rounds: { type: 'string', default: '5' },
     'max-warm-up': { type: 'string', default: '200' },
     against: { type: 'string' },

@@ -1,7 +1,9 @@
-/** The rows of the comparison, as calls of kafka-producer-perf-test and kafka-consumer-perf-test. */
+/** The rows of the comparison, as calls of kafka-producer-perf-test and kafka-consumer-perf-test, or of kcat. */
+import { execFile } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import type { KafkaTools } from './kafka-tools.ts';
 
 export interface Workload {
@@ -10,6 +12,8 @@ export interface Workload {
   readonly recordBytes: number;
   /** Options of the producer. Without them, the row consumes. */
   readonly producer?: readonly string[];
+  /** Reads with kcat instead of Kafka's tool. */
+  readonly usesKcat?: boolean;
 }
 
 const UNTHROTTLED = ['--throughput', '-1', '--command-property'];
@@ -30,6 +34,7 @@ export const WORKLOADS = {
     producer: ['--throughput', '1000', '--warmup-records', '500', '--command-property', 'acks=all'],
   },
   consume: { records: 200_000, recordBytes: 1024 },
+  kcat: { records: 400_000, recordBytes: 1024, usesKcat: true },
 } as const satisfies Record<string, Workload>;
 
 export interface Target {
@@ -47,6 +52,7 @@ export interface ToolResult {
 }
 
 export function runWorkload(workload: Workload, target: Target): Promise<ToolResult> {
+  if (workload.usesKcat === true) return consumeWithKcat(workload, target);
   return workload.producer === undefined ? consume(workload, target) : produce(workload, target);
 }
 
@@ -72,6 +78,19 @@ async function consume({ records }: Workload, { tools, bootstrap, topic }: Targe
   const columns = output.trim().split('\n').at(-1)?.split(', ') ?? [];
   if (!(Number(columns[4]) >= records)) throw new Error(`Not all records were consumed:\n${output}`);
   return { recordsPerSecond: Number(columns[9]), p99Ms: null };
+}
+
+/** kcat prints nothing, and exits after that number of records. The rate includes its start. */
+async function consumeWithKcat({ records }: Workload, { bootstrap, topic }: Target): Promise<ToolResult> {
+  // By default, kcat pauses for a second when its queue is full, and at its end it waits for a fetch of half a second.
+  const properties = ['queued.min.messages=1000000', 'queued.max.messages.kbytes=1000000', 'fetch.wait.max.ms=10'];
+  const args = ['-C', '-q', '-b', bootstrap, '-t', topic, '-o', 'beginning', '-c', String(records), '-f', ''];
+  const start = performance.now();
+  await promisify(execFile)('kcat', [...args, ...properties.flatMap((property) => ['-X', property])], {
+    timeout: 60_000,
+    killSignal: 'SIGKILL',
+  });
+  return { recordsPerSecond: (1000 * records) / (performance.now() - start), p99Ms: null };
 }
 
 /** Text with random ids. The tool's own payloads cost more CPU time than sending them, and lz4 cannot compress them. */
