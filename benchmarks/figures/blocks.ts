@@ -14,11 +14,14 @@ interface DrillReport {
   readonly failoverMs: Readonly<Record<'leader' | 'controller', { readonly p50: number; readonly max: number } | null>>;
 }
 
+type Pair = Readonly<Record<'own' | 'peer', number>>;
+
 interface KafkaReport {
   readonly peer: string;
   readonly results: readonly {
     readonly row: string;
-    readonly bestRecordsPerSecond: Readonly<Record<'own' | 'peer' | 'ratio', number>>;
+    readonly bestRecordsPerSecond: Pair;
+    readonly bestCpuMicros: Pair;
   }[];
 }
 
@@ -27,13 +30,18 @@ const OVERLOAD = '--brokers 3 --seconds 15 --rate 2000';
 const OVERLOAD_RUNS = 7;
 const LOADS = [
   '--brokers 3 --seconds 15 --rate 100',
-  '--brokers 3 --seconds 15 --rate 500',
+  '--brokers 3 --seconds 15 --rate 200',
   OVERLOAD,
   '--brokers 3 --seconds 12 --rate 200 --kill broker-1@4',
 ];
 const DRILL = '--faults kill-leader --rounds 10 --session-timeout 3000';
-const ORDER_COST = 'order-cost --seconds 5 --rounds 5';
-const KAFKA = 'kafka --rows acks-all,consume';
+const ORDER_COST = 'order-cost --rate 200 --seconds 5 --rounds 5';
+const KAFKA_ROWS: Readonly<Record<string, string>> = {
+  'acks-all': 'writing with acks=all',
+  consume: "reading with Kafka's tool",
+  kcat: 'reading with kcat',
+};
+const KAFKA = `kafka --rows ${Object.keys(KAFKA_ROWS).join()}`;
 
 function markdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
@@ -85,17 +93,23 @@ function failover(commands: Commands): string {
   return markdownTable(header, [[`\`${DRILL}\``, thousands(acked), ...cells]]);
 }
 
+/** The ratio is that of the rounded figures, so that a reader gets it by division. */
+function withRatio({ own, peer }: Pair, digits: number): string[] {
+  const format = (value: number): string => (digits === 0 ? thousands(value) : value.toFixed(digits));
+  return [`${format(own)} / ${format(peer)}`, times(Number(own.toFixed(digits)) / Number(peer.toFixed(digits)))];
+}
+
 function kafkaSummary(commands: Commands): string {
   const { peer, results } = commands.bench<KafkaReport>(KAFKA).report;
-  return markdownTable(
-    ['best rounds, records per second', 'Seatlog', peer, 'ratio'],
-    results.map(({ row, bestRecordsPerSecond: best }) => [
-      row === 'consume' ? 'reading' : 'writing with acks=all',
-      thousands(best.own),
-      thousands(best.peer),
-      times(best.ratio),
+  const table = markdownTable(
+    [`Seatlog / ${peer}`, 'records per second', 'ratio', 'CPU µs per record', 'ratio'],
+    results.map(({ row, bestRecordsPerSecond, bestCpuMicros }) => [
+      KAFKA_ROWS[row] ?? row,
+      ...withRatio(bestRecordsPerSecond, 0),
+      ...withRatio(bestCpuMicros, 2),
     ]),
   );
+  return `${table}\n\nThe command is \`npm run bench -- ${KAFKA}\`.`;
 }
 
 export const PAGES: Readonly<Record<string, Readonly<Record<string, (commands: Commands) => string>>>> = {
@@ -109,12 +123,12 @@ export const PAGES: Readonly<Record<string, Readonly<Record<string, (commands: C
   },
   'docs/reference/benchmarks.md': {
     'order-cost': printed(ORDER_COST),
+    idle: printed('idle --warm-up 35 --seconds 10'),
     'old-sales': printed('old-sales'),
     backlog: printed('backlog --seconds 5 --rounds 2'),
     sdk: printed('sdk 3 0.5'),
     footprint: printed('footprint 3'),
     followers: printed('followers 10'),
-    kafka: printed(KAFKA),
   },
 };
 
