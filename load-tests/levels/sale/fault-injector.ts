@@ -10,6 +10,7 @@ import type { Settings } from '../../engine/plan/settings.ts';
 import type { FaultRecord } from '../../engine/run-folder/attempt.ts';
 import { type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
 
+/** How long the faults `stop-postgres` and `provider-outage` last. */
 const STOPPED_MS = 2000;
 /** Lets a restarted process get back to work before it is killed again. */
 const MIN_UPTIME_MS = 1000;
