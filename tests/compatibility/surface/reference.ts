@@ -12,8 +12,8 @@ export const UPDATE_REFERENCE = 'UPDATE_SURFACE=true npx vitest run tests/compat
 const OF_TOOLS: Readonly<Record<string, string>> = {
   BROKERS:
     'Cluster of the Kafka commands (default `localhost:9092`). `demo`, `load` and `audit` use it instead of their own.',
-  DATABASE_URL: 'PostgreSQL that `demo`, `load`, `audit` and `dead-letters` use instead of their own.',
-  REDIS_URL: 'Redis that `demo`, `load` and `audit` use instead of their own.',
+  DATABASE_URL: 'PostgreSQL that `demo`, `load`, `lab`, `audit` and `dead-letters` use instead of their own.',
+  REDIS_URL: 'Redis that `demo`, `load`, `lab` and `audit` use instead of their own.',
   ALLOW_OTHER_TABLES: 'Allows creating tables in a `DATABASE_URL` that has tables of other applications.',
   PRODUCER_ACKS: 'The demo passes it to the booking API (default `all`).',
   WAITING_ROOM: 'The demo passes it to the booking API (default `auto`).',
