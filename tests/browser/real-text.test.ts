@@ -102,7 +102,9 @@ async function prepareOrders(page: Page, plans: readonly SeatingPlan[]): Promise
 describe('real text', { tags: 'chromium' }, () => {
   useBrowser();
 
-  it('W27, E17: neither overlaps nor is cut off on a ticket, at any width or in print', async () => {
+  it('W27, E17: neither overlaps nor is cut off on a ticket, at any width or in print', {
+    timeout: 600_000,
+  }, async () => {
     const plans = Array.from({ length: isLongRun ? 40 : 4 }, (_, number) => generatedPlan(number));
     const shop = await startShop({ plans, hasConsole: false });
     const page = await openPage('about:blank');

@@ -14,7 +14,7 @@ const MINUTES = 60_000;
 
 describe('brokers and controllers under simulated faults', () => {
   it(`F1, F2, F20 to F26, R1 to R30: keep all invariants in ${SEEDS} seeds`, {
-    timeout: 20 * MINUTES,
+    timeout: 20 * MINUTES + 1000 * SEEDS,
   }, async ({ signal }) => {
     const report = await runSeeds({ from: 1, seeds: SEEDS, events: DEFAULT_EVENTS, jobs: JOBS, signal });
     expect(report.failures.map(({ seed, invariant }) => ({ seed, invariant }))).toEqual([]);

@@ -1,4 +1,4 @@
-/** `MOVED_ORDERS=5000` moves an event of that size. It starts a whole shop, so only the long run includes it. */
+/** `MOVED_ORDERS=5000` moves an event of that size. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';

@@ -5,12 +5,14 @@ import { CompactionModel } from '../testing/compaction-model.ts';
 const RUNS = Number(process.env['COMPACTION_RUNS'] ?? 20);
 
 describe('a compacted log', () => {
-  it('K10, C3, C5, C12: has the last committed value of each key and the same producers, whatever was written', () => {
+  it('K10, C3, C5, C12: has the last committed value of each key and the same producers, whatever was written', {
+    timeout: 120_000 + 2000 * RUNS,
+  }, () => {
     fc.assert(
       fc.property(fc.noShrink(fc.nat()), (seed) => new CompactionModel(seed).run()),
       { numRuns: RUNS },
     );
-  }, 600_000);
+  });
 
   for (const type of ['power', 'process'] as const) {
     const options = { tags: type === 'power' ? [] : ['long'], timeout: 600_000 };

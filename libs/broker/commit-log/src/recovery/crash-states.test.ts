@@ -211,7 +211,9 @@ function appendAfterRecovery(test: TestDirectory, topic: string, model: CrashMod
 }
 
 describe('a log after a crash', () => {
-  it('F1, F5: is a contiguous prefix of the appended batches, contains all acknowledged ones, and stays the same', () => {
+  it('F1, F5: is a contiguous prefix of the appended batches, contains all acknowledged ones, and stays the same', {
+    timeout: 120_000 + 200 * CRASH_STATES,
+  }, () => {
     fc.assert(fc.property(scenario, expectLogSurvives), { numRuns: CRASH_STATES });
-  }, 600_000);
+  });
 });
