@@ -212,7 +212,9 @@ describe('inside the broker', { tags: 'chromium' }, () => {
     await expectAccessible(page);
   });
 
-  it('W22: lists the records that a failover has lost with acks=1, and shows their truncation', async () => {
+  it('W22: lists the records that a failover has lost with acks=1, and shows their truncation', {
+    tags: 'long',
+  }, async () => {
     const { page, leader, start } = await openPartition(0);
     await click(page, 'Send, then kill the leader');
     await see(page, 'is the new leader, and 5 acknowledged records are lost');

@@ -1,5 +1,9 @@
-// Runs the services with the environment, users and ACLs of the manifests in infra/kafka. A secured Seatlog broker
-// replaces Strimzi's cluster.
+/**
+ * Runs the services with the environment, users and ACLs of the manifests in infra/kafka. A secured Seatlog broker
+ * replaces Strimzi's cluster.
+ *
+ * @module-tag long
+ */
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -86,7 +86,7 @@ describe('the set-up', () => {
     expect(log.at(-1)).toMatchObject({ level: 'fatal', fields: ['BROKERS', 'REPLICATION_FACTOR'] });
   });
 
-  it('fails if the database is unreachable, and logs the reason', async () => {
+  it('fails if the database is unreachable, and logs the reason', { tags: 'long' }, async () => {
     const unreachableUrl = `postgres://127.0.0.1:${await freePort()}/seatlog`;
     const { code, log } = await runSetUp({ ...validEnvironment(), DATABASE_URL: unreachableUrl });
     expect(code).toBe(1);

@@ -93,7 +93,7 @@ it.each(['nest', 'testkit'])('kafka-%s does not make npm ask a registry for the 
   expect(manifest.peerDependenciesMeta).toEqual({ '@seatlog/kafka-client': { optional: true } });
 });
 
-it('runs the examples of release c6ecf27 unchanged', async () => {
+it('runs the examples of release c6ecf27 unchanged', { tags: 'long' }, async () => {
   await using client = createClient({ brokers: broker.address });
   await client.admin().createTopics([{ name: 'reservations' }, { name: 'refunds' }]);
   let output = '';

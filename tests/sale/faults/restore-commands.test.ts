@@ -80,7 +80,9 @@ describe('T15: the commands of the guide', { tags: 'pg-dump' }, () => {
     expect(await migrate(url)).toEqual(later);
   });
 
-  it('change nothing if the backup is of another database, cut off or missing, or if a view needs a table', async () => {
+  it('change nothing if the backup is of another database, cut off or missing, or if a view needs a table', {
+    tags: 'long',
+  }, async () => {
     const { url, run, file, addEvent, dump } = await startDatabase();
     const expectRefusal = () => {
       const before = dump();

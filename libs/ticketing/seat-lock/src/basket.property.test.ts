@@ -36,7 +36,9 @@ describe.each(topologies)(
       for (const step of taken) expect(await model.take(step)).toEqual([]);
     });
 
-    it('T8: every seat belongs to the buyer who held it first, until it is released, expired or cancelled', async () => {
+    it('T8: every seat belongs to the buyer who held it first, until it is released, expired or cancelled', {
+      tags: topology === 'cluster' ? ['long'] : [],
+    }, async () => {
       await fc.assert(sale, { numRuns: 100 });
     });
 

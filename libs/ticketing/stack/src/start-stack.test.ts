@@ -135,7 +135,7 @@ describe('startStack', () => {
     await expect(startStack(options)).rejects.toMatchObject({ code: 'FOLDER_NOT_WRITABLE' });
   });
 
-  it('rejects data of a different number of brokers', async () => {
+  it('rejects data of a different number of brokers', { tags: 'long' }, async () => {
     const folder = folderOfTest();
     const dataDirectory = join(folder, 'stack');
     const options = { ...withSteps(dataDirectory, { migrate: abortStart }), external: {} };
@@ -143,7 +143,7 @@ describe('startStack', () => {
     await expect(startStack({ ...options, brokers: 3 })).rejects.toMatchObject({ code: 'LAYOUT_MISMATCH' });
   });
 
-  it('ends what a killed owner left running on the folder', async () => {
+  it('ends what a killed owner left running on the folder', { tags: 'long' }, async () => {
     const folder = folderOfTest();
     const dataDirectory = join(folder, 'stack');
     await expect(startStack(withSteps(dataDirectory, { migrate: abortStart }))).rejects.toThrow('aborted by the test');
