@@ -1,6 +1,7 @@
 /** The calls to a scripted provider, in virtual time. A request waits for one second. */
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { ProviderUnavailableError, RateLimitedError, StillProcessingError } from '@seatlog/payments';
+import { peerTimers } from '@seatlog/runtime';
 import { createLogger } from '@seatlog/service';
 import { expect, it, vi } from 'vitest';
 import type { EarlierRequests } from './authorization.ts';
@@ -116,7 +117,15 @@ it('P17: announces a late decision eight times, or until a request takes it', as
 it('does not count the wait for the rate limit against the time of a request', async () => {
   const { authorize, gate } = providerWith([after(1500, APPROVED)]);
   vi.spyOn(gate, 'delayMs', 'get').mockReturnValue(600);
-  expect([await authorize(null, 'a', 1500), vi.getTimerCount()]).toEqual([APPROVED, 0]);
+  expect(await authorize(null, 'a', 1500)).toEqual(APPROVED);
+});
+
+it('cancels the timeout of a request when its decision arrives', async () => {
+  // Counting the fake timers would also count the timeouts that other test files have left in this process.
+  const cancel = vi.fn();
+  vi.spyOn(peerTimers, 'schedule').mockReturnValueOnce(cancel);
+  expect(await providerWith([APPROVED]).authorize()).toEqual(APPROVED);
+  expect(cancel).toHaveBeenCalledOnce();
 });
 
 it.each([
