@@ -168,6 +168,19 @@ describe('truncateTo', () => {
     expect([truncated, log.logEndOffset, outcomes]).toEqual([true, 8, ['LOG_TRUNCATED']]);
   });
 
+  it('is given up if the log closes first, so that the next start finds what the shutdown recorded', ({ test }) => {
+    const outcomes: unknown[] = [];
+    test.files.completions = 'held';
+    // The checkpoints of the truncation and of the shutdown both wait for this one, and become one write.
+    test.directory.checkpoint();
+    test.log().truncateTo(8, (error) => outcomes.push(error?.code));
+    test.directory.close({ brokerEpoch: 1 }, (error) => outcomes.push(error));
+    test.files.deliverAll();
+    const { directory } = openTestDirectory({ files: test.files });
+    expect([directory.previousBrokerEpoch, [...directory.shortened]]).toEqual([1, []]);
+    expect([outcomes, directory.get('seats', 0)?.logEndOffset]).toEqual([['LOG_CLOSED', null], 20]);
+  });
+
   it('lowers the recovery point on disk before it removes data', ({ test }) => {
     test.log().flush(() => undefined);
     test.directory.checkpoint();

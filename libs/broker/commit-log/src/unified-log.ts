@@ -353,7 +353,8 @@ export class UnifiedLog implements CleanableLog {
    * recovery point on disk is lowered to `endOffsetAfter`, the end of the data that stays unchanged.
    */
   #runExclusively(endOffsetAfter: () => number, done: FlushCallback, change: () => void): void {
-    if (this.#isClosed) return done(new LogError('LOG_CLOSED', `${this.topic}-${this.partition} is closed`));
+    const giveUp = (): void => done(new LogError('LOG_CLOSED', `${this.topic}-${this.partition} is closed`));
+    if (this.#isClosed) return giveUp();
     this.cleaning.isInProgress = false;
     const truncated = new LogError('LOG_TRUNCATED', 'the log is being truncated');
     const complete = (failure: LogError | null): void => {
@@ -365,7 +366,11 @@ export class UnifiedLog implements CleanableLog {
       let end = this.logEndOffset;
       const earlierFailure = this.failure ?? catchLogError(() => this.#lowerCheckpoints((end = endOffsetAfter())));
       if (earlierFailure !== null) return complete(earlierFailure);
-      return this.#saveRecoveryPoints((error) => complete(error ?? this.failure ?? this.#tryChange(change, end)));
+      return this.#saveRecoveryPoints((error) => {
+        // A shutdown records the end of the log. If the log were shorter, the next start would assume lost records.
+        if (this.#isClosed) giveUp();
+        else complete(error ?? this.failure ?? this.#tryChange(change, end));
+      });
     });
   }
 
