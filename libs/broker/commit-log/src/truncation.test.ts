@@ -197,6 +197,26 @@ describe('truncateTo', () => {
   });
 });
 
+describe('an epoch that a start has removed because it has no records', () => {
+  const restarts = {
+    'a clean shutdown': (test: TestDirectory) => test.restart(),
+    'a crash': (test: TestDirectory) => test.crash('process'),
+    'a checkpoint and a crash': (test: TestDirectory) => {
+      test.log().flush(() => undefined);
+      test.directory.checkpoint();
+      return test.crash('power');
+    },
+  };
+
+  it.for(Object.entries(restarts))('R24: does not claim later records after %s', ([, restart], { test }) => {
+    test.log().assignLeaderEpoch(7, 20);
+    const follower = test.restart();
+    follower.log().appendAsFollower(testBatch({ baseOffset: 20, leaderEpoch: 2 }), () => undefined);
+    follower.turns.endAll();
+    expect(stateOf(restart(follower).log())).toMatchObject({ end: 21, epochs: ['0@0', '1@8', '2@16'] });
+  });
+});
+
 describe('truncateFullyAndStartAt', () => {
   it('R26: deletes everything and restarts the log at the offset', () => {
     let test = filled();

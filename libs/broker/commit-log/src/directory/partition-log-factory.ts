@@ -53,5 +53,6 @@ export function* openPartitionLog(
     saveRecoveryPoints,
   );
   if (loaded.hasChangedEpochs) epochs.save();
+  else if (loaded.hasRemovedEmptyEpoch) epochs.markUnsaved();
   return log;
 }

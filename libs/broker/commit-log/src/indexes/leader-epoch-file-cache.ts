@@ -45,6 +45,11 @@ export class LeaderEpochFileCache {
     return !this.#isDirty && !this.#isWriting;
   }
 
+  /** The file differs from `cache`. It is written at the next sync of the log, or when the log closes. */
+  markUnsaved(): void {
+    this.#isDirty = true;
+  }
+
   /** Must be called after each change of `cache`. */
   saveInBackground(): void {
     this.#isDirty = true;

@@ -47,6 +47,8 @@ export interface LoadedLog {
   readonly snapshots: ProducerSnapshots;
   readonly epochs: readonly LeaderEpochEntry[];
   readonly hasChangedEpochs: boolean;
+  /** Whether the file of the epochs ends with one that has no records, and that `epochs` therefore leaves out. */
+  readonly hasRemovedEmptyEpoch: boolean;
 }
 
 /**
@@ -94,6 +96,8 @@ class LogLoader {
     const stored = readLeaderEpochs(files, directory);
     const storedEntries = typeof stored === 'string' ? [] : stored;
     for (const { epoch, startOffset } of storedEntries) this.#epochs.assign(epoch, startOffset);
+    // The file is written in the background, so it may still have a removed epoch. Recovery asks the batches instead.
+    this.#epochs.truncateFromEnd(this.#trustedEnd);
     const wasKilled = !this.#options.hadCleanShutdown && !this.#isLastIndexPreallocated();
     const found = yield* this.#loadSegments();
     if (typeof stored === 'string') yield* this.#rebuildEpochs(found, stored);
@@ -122,6 +126,7 @@ class LogLoader {
       snapshots: this.#snapshots,
       epochs: [],
       hasChangedEpochs: false,
+      hasRemovedEmptyEpoch: false,
     };
   }
 
@@ -143,8 +148,8 @@ class LogLoader {
     yield* this.#finishProducers(segments, active.nextOffset);
     if (this.#isRepaired || !this.#options.hadCleanShutdown) yield* this.#sync(segments);
     active.loadFirstTimestamp();
-    // Epochs without records are removed at every start. Ignore them, so that an idle partition does not cause a file
-    // write.
+    // Epochs without records are removed at every start. They do not count as a change, so that the start does not wait
+    // for a file write for each idle partition.
     const epochsWithRecords = storedEpochs.filter((entry) => entry.startOffset < active.nextOffset);
     return {
       segments,
@@ -153,6 +158,7 @@ class LogLoader {
       snapshots: this.#snapshots,
       epochs: this.#epochs.entries,
       hasChangedEpochs: JSON.stringify(epochsWithRecords) !== JSON.stringify(this.#epochs.entries),
+      hasRemovedEmptyEpoch: epochsWithRecords.length < storedEpochs.length,
     };
   }
 
