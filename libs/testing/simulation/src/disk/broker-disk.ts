@@ -131,7 +131,7 @@ export class BrokerDisk {
     this.#removed.clear();
     directory.loadAll(() => this.#config);
     this.#directory = directory;
-    const known = new Map(Array.from(this.logs, ([partition, { batches }]) => [partition, batches]));
+    const known = new Map(Array.from(this.logs, ([partition, { knownBatches }]) => [partition, knownBatches]));
     this.logs.clear();
     for (const log of directory.partitions()) this.#addLog(log.partition, log, known.get(log.partition));
     const hasCorruptLogs = this.#moveCorruptAside(directory);

@@ -24,6 +24,8 @@ export class BrokerLog implements ReplicaLog {
   readonly #log: PartitionLog;
   readonly #schedule: ScheduleEvent;
   readonly #batches: StoredBatch[] = [];
+  /** The batches directly before `#batches`. They are deleted, but reappear if a crash loses the log start offset. */
+  #deleted: StoredBatch[] = [];
   readonly #lineage: BatchLineage | undefined;
   #nextReadOffset: number;
   #truncations = 0;
@@ -93,6 +95,12 @@ export class BrokerLog implements ReplicaLog {
   get batches(): readonly StoredBatch[] {
     this.#readNewBatches();
     return this.#batches;
+  }
+
+  /** All batches that the next process may find in the files. */
+  get knownBatches(): readonly StoredBatch[] {
+    this.#readNewBatches();
+    return [...this.#deleted, ...this.#batches];
   }
 
   /** Stops reading from the log, because the process ends. `batches` stays available. */
@@ -177,6 +185,7 @@ export class BrokerLog implements ReplicaLog {
     this.#truncations += 1;
     // Do not read the remaining batches again, because that could find corruption.
     while ((this.#batches.at(-1)?.lastOffset ?? -1) >= this.#log.logEndOffset) this.#batches.pop();
+    if (this.#batches.length === 0) this.#deleted = [];
     this.#nextReadOffset = (this.#batches.at(-1)?.lastOffset ?? this.#log.logStartOffset - 1) + 1;
     this.#complete('truncated', error, done);
   }
@@ -190,8 +199,13 @@ export class BrokerLog implements ReplicaLog {
 
   #readNewBatches(): void {
     const { logStartOffset, logEndOffset } = this.#log;
-    if (this.#nextReadOffset < logStartOffset) this.#nextReadOffset = logStartOffset;
-    while ((this.#batches[0]?.lastOffset ?? logStartOffset) < logStartOffset) this.#batches.shift();
+    while ((this.#batches[0]?.lastOffset ?? logStartOffset) < logStartOffset) {
+      this.#deleted.push(...this.#batches.splice(0, 1));
+    }
+    if (this.#nextReadOffset < logStartOffset) {
+      this.#nextReadOffset = logStartOffset;
+      this.#deleted = [];
+    }
     if (this.#nextReadOffset < logEndOffset && !this.#hasEnded) this.#readUntil(logEndOffset);
   }
 

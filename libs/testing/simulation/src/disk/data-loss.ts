@@ -56,10 +56,10 @@ export class DataLoss {
     for (const [partition, { failure }] of this.#logs) if (failure !== null) this.#suspected.add(partition);
   }
 
-  /** Recovery may truncate a log at its corrupt batch. */
+  /** Recovery may truncate a log at its corrupt batch, also at a deleted one that is still in a file. */
   beforeRecovery(): void {
-    for (const partition of this.#logs.keys()) {
-      if (this.corruptBatch(partition) !== null) this.#suspected.add(partition);
+    for (const [partition, corrupted] of this.#corrupted) {
+      if (this.#logs.get(partition)?.knownBatches.includes(corrupted) === true) this.#suspected.add(partition);
     }
   }
 
