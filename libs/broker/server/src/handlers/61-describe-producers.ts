@@ -1,6 +1,6 @@
 /**
- * DescribeProducers 0: the producers that a partition's leader knows, with the last batch of each. Other replicas
- * respond with NOT_LEADER_OR_FOLLOWER.
+ * DescribeProducers 0: the producers that a replica knows, with the last batch of each. Followers also respond,
+ * because Kafka's search for hanging transactions asks a broker about all its replicas.
  */
 import { apis, ErrorCode, errorByCode, type ResponseInput } from '@seatlog/kafka-protocol';
 import { validateTopicName } from '@seatlog/metadata-quorum';
@@ -35,10 +35,10 @@ function describePartition(
 ): PartitionProducers {
   if (validateTopicName(topic) !== null) return failedPartition(partitionIndex, ErrorCode.INVALID_TOPIC_EXCEPTION);
   const { partition, errorCode } = replicas.leaderPartition(topic, partitionIndex);
-  if (partition === undefined || errorCode !== ErrorCode.NONE) return failedPartition(partitionIndex, errorCode);
+  if (partition === undefined) return failedPartition(partitionIndex, errorCode);
   return {
     partitionIndex,
-    errorCode,
+    errorCode: ErrorCode.NONE,
     activeProducers: partition.log.producers.map((producer) => ({
       producerId: producer.producerId,
       producerEpoch: producer.producerEpoch,

@@ -1,5 +1,7 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { describe, expect, test } from 'vitest';
+import { produceRequest } from '../testing/requests.ts';
+import { batchOf } from '../testing/test-broker.ts';
 import { ReplicatedCluster } from './testing/replicated-cluster.ts';
 
 const LAG_MS = 10_000;
@@ -22,6 +24,18 @@ describe('three brokers', () => {
     for (const id of [2, 3]) {
       expect(cluster.logBytes(id, 'seats')).toEqual(cluster.logBytes(1, 'seats'));
       expect(cluster.replica(id, 'seats').log.leaderEpochs).toEqual([{ epoch: 0, startOffset: 0 }]);
+    }
+  });
+
+  it('X10: all describe the producers, also as followers', async ({ cluster }) => {
+    const timestamp = cluster.clock.now();
+    const batch = batchOf({ values: ['a', 'b'], timestamp, producerId: 7, producerEpoch: 0, baseSequence: 0 });
+    await cluster.ask(1, apis.produce, 9, produceRequest('seats', batch));
+    const partitions = [{ errorCode: 0, activeProducers: [{ producerId: 7, lastSequence: 1 }] }];
+    for (const id of [1, 2, 3]) {
+      const topics = [{ name: 'seats', partitionIndexes: [0] }];
+      const { result } = await cluster.ask(id, apis.describeProducers, 0, { topics });
+      expect(result).toMatchObject({ response: { topics: [{ partitions }] } });
     }
   });
 
