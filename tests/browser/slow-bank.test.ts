@@ -12,12 +12,22 @@ const PATIENCE = { timeout: 130_000 };
 
 const BANK_IS_WORKING = 'Your bank is working on the payment.';
 const bankIsWorking = (page: Page) => page.getByText(BANK_IS_WORKING).waitFor();
+const myTickets = (page: Page) => page.getByRole('link', { name: 'My tickets (1)' });
+
+/** A page that loads after the bank has answered has no payment to continue. It offers the ticket in its header. */
+async function openTicket(page: Page): Promise<void> {
+  await myTickets(page).click();
+  await page.locator('main a[href^="/tickets/"]').click();
+}
 
 /** What a buyer does while the bank works. Each returns the page that shows the ticket. */
 const habits: Readonly<Record<string, (page: Page) => Promise<Page>>> = {
   waits: async (page) => page,
   async reloads(page) {
     await page.reload();
+    // The answer can reach the old page while the new one loads.
+    await page.getByText(BANK_IS_WORKING).or(myTickets(page)).first().waitFor(PATIENCE);
+    if (page.url().includes('/hall/') && !(await page.getByText(BANK_IS_WORKING).isVisible())) await openTicket(page);
     return page;
   },
   async 'opens another tab'(page) {
@@ -25,15 +35,9 @@ const habits: Readonly<Record<string, (page: Page) => Promise<Page>>> = {
     await other.goto(page.url());
     await page.close();
     const link = other.getByRole('link', { name: 'Continue the payment' });
-    await link
-      .or(other.getByRole('link', { name: 'My tickets (1)' }))
-      .first()
-      .waitFor();
+    await link.or(myTickets(other)).first().waitFor();
     if (await link.isVisible()) await link.click();
-    else {
-      await other.getByRole('link', { name: 'My tickets (1)' }).click();
-      await other.locator('main a[href^="/tickets/"]').click();
-    }
+    else await openTicket(other);
     return other;
   },
   async authenticates(page) {
