@@ -152,6 +152,11 @@ async function moneyViolations(): Promise<readonly string[]> {
   return violations.map(({ rule }) => rule).filter((rule) => rule === 'money-differs' || rule === 'authorization-open');
 }
 
+async function countRefunds(): Promise<number> {
+  const { provider } = await collectFacts(stack.endpoints, null);
+  return provider?.payments.flatMap(({ refunds }) => refunds).length ?? 0;
+}
+
 async function openShop() {
   const eventId = await stack.putOnSale();
   const buyers = new CardBuyers(stack.endpoints.bookingApiUrl, eventId);
@@ -172,14 +177,15 @@ it('P13: negative control: without a capture, the audit fails', { tags: 'long' }
 
 /** The negative control is last, because its violation stays. */
 it.for([
-  ['a refund that is executed after its lookup and its repetition is made once', 86_400_000, []],
-  ['negative control: without idempotency keys, it is made twice, and the audit fails', 0, ['money-differs']],
-] as const)('P4, P13: %s', { tags: 'long' }, async ([, keyLifetimeMs, expected]) => {
+  ['a refund that is executed after its lookup and its repetition is made once', 86_400_000, 1, []],
+  ['negative control: without idempotency keys, it is made twice, and the audit fails', 0, 2, ['money-differs']],
+] as const)('P4, P13: %s', { tags: 'long' }, async ([, keyLifetimeMs, refunds, expected]) => {
   const { buyers, seats, buy } = await openShop();
   const { statusUrl } = await buy();
   await waitUntilIdle(stack.endpoints);
   const simulator = stack.endpoints.paymentSimulatorUrl ?? '';
   const served = async () => (await readSimulator(simulator)).requests.served;
+  const refundsBefore = await countRefunds();
   const before = await served();
   await stack.configureProvider({ keyLifetimeMs, latencyMs: 3 * PAYMENT_TIMEOUT_MS });
   await buyers.returnSeats(String(statusUrl), seats.slice(0, 1));
@@ -187,6 +193,8 @@ it.for([
   await until('a timeout', async () => (await stack.queryNumber(timedOut)) > 0, { intervalMs: 10 });
   await stack.configureProvider({ latencyMs: 0 });
   await until('both refunds, and the lookups before them', async () => (await served()) >= before + 5);
+  // That count includes the requests of the reconciliation, so the delayed refund may still be on its way.
+  await until('the delayed refund', async () => (await countRefunds()) >= refundsBefore + refunds, { intervalMs: 200 });
   await waitUntilIdle(stack.endpoints);
   expect(await moneyViolations()).toEqual(expected);
 });
