@@ -1,7 +1,7 @@
 /** The real system with a slow and strict provider. It takes minutes, so it is part of the long run. */
 import { audit, collectWhenIdle } from '@seatlog/audit';
 import type { Page } from 'playwright-core';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../log-tails.ts';
 import { openPage } from './browser.ts';
 import { useConsoleStack } from './console-stack.ts';
@@ -9,6 +9,12 @@ import { chooseSeats, confirmation, pay } from './shop-page.ts';
 
 const STRICT = { lostResponseShare: 0.1, rateLimit: 100, endpointRateLimit: 25 };
 const PATIENCE = { timeout: 130_000 };
+/**
+ * Responses are lost only for this long. Each loss costs its buyer another call to the bank, so no patience would be
+ * enough for every streak of bad luck. After this time, a decision takes three calls at most: the one that is under way,
+ * its repetition and a lookup.
+ */
+const LOSSES_MS = 40_000;
 
 const BANK_IS_WORKING = 'Your bank is working on the payment.';
 const bankIsWorking = (page: Page) => page.getByText(BANK_IS_WORKING).waitFor();
@@ -72,6 +78,8 @@ describe('a slow bank', { tags: ['chromium', 'long'] }, () => {
         buyers.push({ page, habit });
       }
       await stack.configureProvider({ ...STRICT, latencyMs });
+      const endOfLosses = setTimeout(() => stack.configureProvider({ lostResponseShare: 0 }), LOSSES_MS);
+      onTestFinished(() => clearTimeout(endOfLosses));
       const pages = buyers.map(async ({ page, habit }) => {
         await pay(page);
         await bankIsWorking(page);
