@@ -78,7 +78,7 @@ describe('a slow bank', { tags: ['chromium', 'long'] }, () => {
         buyers.push({ page, habit });
       }
       await stack.configureProvider({ ...STRICT, latencyMs });
-      const endOfLosses = setTimeout(() => stack.configureProvider({ lostResponseShare: 0 }), LOSSES_MS);
+      const endOfLosses = setTimeout(() => void stack.configureProvider({ lostResponseShare: 0 }), LOSSES_MS);
       onTestFinished(() => clearTimeout(endOfLosses));
       const pages = buyers.map(async ({ page, habit }) => {
         await pay(page);
