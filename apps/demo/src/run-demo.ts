@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { join, relative } from 'node:path';
-import { CommandError, isPortFree, print, supervise, type SupervisedProcess } from '@seatlog/local-stack';
+import { claimPort, CommandError, print, supervise, type SupervisedProcess } from '@seatlog/local-stack';
 import {
   externalServices,
   printProgress,
@@ -152,7 +152,7 @@ async function usualPorts(): Promise<StackPorts> {
     PORTS.paymentSimulator,
     ...BROKER_PORTS,
   ];
-  const free = ports.map(async (port) => ((await isPortFree(port)) ? port : null));
+  const free = ports.map(async (port) => ((await claimPort(port)) ? port : null));
   const [
     bookingApi = null,
     console = null,

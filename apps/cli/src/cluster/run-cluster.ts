@@ -5,8 +5,8 @@ import { createClient, type NewTopic } from '@seatlog/kafka-client';
 import {
   type AppServer,
   buildApps,
+  claimPort,
   combinedNodes,
-  isPortFree,
   freePort,
   startApp,
   isLock,
@@ -65,7 +65,7 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
 }
 
 async function startConsole(cluster: LocalCluster, dataDirectory: string, signal: AbortSignal): Promise<AppServer> {
-  const port = (await isPortFree(CONSOLE_PORT)) ? CONSOLE_PORT : await freePort();
+  const port = (await claimPort(CONSOLE_PORT)) ? CONSOLE_PORT : await freePort();
   const environment = {
     BROKERS: cluster.bootstrap,
     BROKER_HTTP_URLS: cluster.nodes.map(({ httpUrl }) => httpUrl).join(','),

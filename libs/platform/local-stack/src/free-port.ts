@@ -2,6 +2,7 @@
  * Finds free loopback ports. They are below the kernel's range for outgoing connections, so that no connection can
  * take a port between the check and its use. Two processes may still select the same port, but this is rare.
  */
+import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { randomInt } from 'node:crypto';
 import { LocalStackError } from './local-stack-error.ts';
@@ -35,6 +36,22 @@ export async function portOrFree(requested: number | undefined, server: string):
   throw new LocalStackError('PORT_IN_USE', `Port ${requested} for ${server} is already in use`, {
     hint: 'Stop the process that uses it, or specify another port.',
   });
+}
+
+/**
+ * Claims a usual port, such as 9092, until this process ends. Returns false if it is in use or claimed already.
+ *
+ * A port looks free while its server starts or restarts, so two demos could both select it. The claim is the UDP port
+ * with the same number, which only one process can bind, and which the kernel releases even after a crash.
+ */
+export async function claimPort(port: number): Promise<boolean> {
+  const claim = createSocket('udp4').unref();
+  const isBound = await new Promise<boolean>((resolve) => {
+    claim.on('error', () => resolve(false)).bind(port, '127.0.0.1', () => resolve(true));
+  });
+  if (isBound && (await isPortFree(port))) return true;
+  claim.close();
+  return false;
 }
 
 export function isPortFree(port: number): Promise<boolean> {

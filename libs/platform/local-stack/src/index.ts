@@ -16,7 +16,7 @@ export { createClusterSecurity } from './security/cluster-security.ts';
 export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-process.ts';
 export { isLock, lockHolder, tryLock, acquireLock, type FolderLock } from './folder-lock.ts';
 export { endOrphans, requestStop } from './process-file.ts';
-export { freePort, isPortFree } from './free-port.ts';
+export { claimPort, freePort } from './free-port.ts';
 export { query, startPostgres, type PostgresServer } from './postgres/start-postgres.ts';
 export { wipeDataDirectory } from './wipe-data-directory.ts';
 export { isDebianLike } from './redis/debian-redis.ts';
