@@ -14,7 +14,8 @@ import {
   type PartitionLag,
   type PolledBatches,
 } from '@seatlog/kafka-client';
-import { BatchSizer, systemSleep, withTimeout } from '@seatlog/runtime';
+import { BatchSizer, withTimeout } from '@seatlog/runtime';
+import type { ClientTime } from './client-time.ts';
 import { HandlerTransactions } from './handler-transactions.ts';
 import type { HandlerConsumerOptions } from './kafka-handler.ts';
 import type { ConsumerInterceptor, KafkaModuleOptions } from './kafka-options.ts';
@@ -51,6 +52,7 @@ export class HandlerSubscription {
   readonly #client: KafkaClient;
   readonly #handler: BoundHandler;
   readonly #processor: RecordProcessor;
+  readonly #time: ClientTime;
   readonly #options: HandlerConsumerOptions;
   readonly #intercept: ConsumerInterceptor;
   readonly #sizer: BatchSizer;
@@ -68,6 +70,7 @@ export class HandlerSubscription {
     client: KafkaClient,
     handler: BoundHandler,
     processor: RecordProcessor,
+    time: ClientTime,
     {
       consumer: defaults,
       targetBatchMs: defaultTargetMs = Infinity,
@@ -77,6 +80,7 @@ export class HandlerSubscription {
     this.#client = client;
     this.#handler = handler;
     this.#processor = processor;
+    this.#time = time;
     this.#intercept = interceptor;
     // The consumer rejects the options of the handler itself.
     const {
@@ -155,7 +159,7 @@ export class HandlerSubscription {
         if (!(error instanceof PartitionsLostError || isTransientCommitError(error))) this.#failures += 1;
         if (error instanceof HandlerCrashError || this.#failures === MAX_FAILURES) throw error;
         this.#logger.error('consumer failed, restarting', { error, handler: this.#handler.name });
-        await systemSleep(RESTART_PAUSE_MS, signal).catch(() => {});
+        await this.#time.sleep(RESTART_PAUSE_MS, signal).catch(() => {});
       }
     }
   }

@@ -2,6 +2,7 @@ import { type BeforeApplicationShutdown, Dependencies, Logger, type OnApplicatio
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import type { KafkaClient, PartitionLag, Producer } from '@seatlog/kafka-client';
 import { ApplicationPhaseModule } from './application-phase.module.ts';
+import { clientTime } from './client-time.ts';
 import { HandlerFinder } from './handler-finder.ts';
 import { type HandlerProgress, HandlerSubscription } from './handler-subscription.ts';
 import { KAFKA_CLIENT, KAFKA_OPTIONS, KAFKA_PRODUCER, type KafkaModuleOptions } from './kafka-options.ts';
@@ -80,11 +81,10 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
       this.#problems.add(problem);
       this.#logger.error(problem);
     }
-    const clock = this.#options.client.ports?.clock;
-    const now = (): number => clock?.monotonic() ?? performance.now();
+    const time = clientTime(this.#options.client);
     const subscriptions = handlers.map((handler) => {
-      const processor = new RecordProcessor(handler, this.#producer, now, () => application.phase === 'running');
-      return new HandlerSubscription(this.#client, handler, processor, this.#options);
+      const processor = new RecordProcessor(handler, this.#producer, time, () => application.phase === 'running');
+      return new HandlerSubscription(this.#client, handler, processor, time, this.#options);
     });
     this.#subscriptions.push(...subscriptions);
     for (const subscription of subscriptions) subscription.start(onFatalError);

@@ -5,7 +5,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
 import { KafkaClientError, type Producer, type TopicPartition } from '@seatlog/kafka-client';
-import { type BatchSizer, errorMessage, retry, systemSleep } from '@seatlog/runtime';
+import { type BatchSizer, errorMessage, retry } from '@seatlog/runtime';
+import type { ClientTime } from './client-time.ts';
 import { publishDeadLetter } from './dead-letter-topic.ts';
 import type { HandlerTransactions } from './handler-transactions.ts';
 import {
@@ -68,18 +69,18 @@ export class RecordProcessor {
   readonly #logger = new Logger('KafkaHandler');
   readonly #handler: BoundHandler;
   readonly #producer: Producer;
-  readonly #now: () => number;
+  readonly #time: ClientTime;
   readonly #isRunning: () => boolean;
   readonly #actions = new Set<Wait>();
   /** By partition. */
   readonly #paused = new Map<number, Wait>();
   #turnAt = 0;
 
-  /** `now` returns monotonic milliseconds. `isRunning` returns false while the application starts or shuts down. */
-  constructor(handler: BoundHandler, producer: Producer, now: () => number, isRunning: () => boolean) {
+  /** `isRunning` returns false while the application starts or shuts down. */
+  constructor(handler: BoundHandler, producer: Producer, time: ClientTime, isRunning: () => boolean) {
     this.#handler = handler;
     this.#producer = producer;
-    this.#now = now;
+    this.#time = time;
     this.#isRunning = isRunning;
   }
 
@@ -87,14 +88,14 @@ export class RecordProcessor {
   get retryingMs(): number {
     return Math.max(
       0,
-      ...Array.from(this.#actions, ({ failedAt }) => (failedAt === undefined ? 0 : this.#now() - failedAt)),
+      ...Array.from(this.#actions, ({ failedAt }) => (failedAt === undefined ? 0 : this.#time.now() - failedAt)),
     );
   }
 
   longestWait(assignment: readonly TopicPartition[]): { readonly waitingMs: number; readonly reason: string } {
     const paused = assignment.flatMap(({ partition }) => this.#paused.get(partition) ?? []);
     const [oldest] = [...this.#actions, ...paused].sort((one, other) => one.since - other.since);
-    return { waitingMs: oldest === undefined ? 0 : this.#now() - oldest.since, reason: oldest?.reason ?? '' };
+    return { waitingMs: oldest === undefined ? 0 : this.#time.now() - oldest.since, reason: oldest?.reason ?? '' };
   }
 
   /** A new assignment ends the pause of a partition. */
@@ -155,7 +156,7 @@ export class RecordProcessor {
     if (first === undefined) return;
     const input = type === 'batch' ? records : first;
     const context = { signal, attempt, seek: progress.seek };
-    const begin = this.#now();
+    const begin = this.#time.now();
     try {
       if (transactions === null) await call(input, context);
       else {
@@ -165,11 +166,11 @@ export class RecordProcessor {
     } catch (error) {
       if (records.length === 1 || signal.aborted || options.retry?.isTimeout?.(error) !== true) throw error;
       // The next polls return the same records in smaller parts.
-      sizer.onTimeout(records.length, this.#now() - begin);
+      sizer.onTimeout(records.length, this.#time.now() - begin);
       progress.end();
       return this.#reportRetry('timeout, retrying in smaller parts', { error, attempt, backoffMs: 0 });
     }
-    if (type === 'batch') sizer.onFinished(records.length, this.#now() - begin);
+    if (type === 'batch') sizer.onFinished(records.length, this.#time.now() - begin);
     progress.markProcessed(records);
   }
 
@@ -178,7 +179,7 @@ export class RecordProcessor {
     progress.end();
     const fields = { error, attempt, handler: this.#handler.name };
     this.#logger.warn('failure during the start or the shutdown, the records will be consumed again', fields);
-    await systemSleep(POSTPONE_MS, signal);
+    await this.#time.sleep(POSTPONE_MS, signal);
   }
 
   async #giveUp(failed: FailedRecord, { progress, signal }: Poll): Promise<void> {
@@ -194,7 +195,7 @@ export class RecordProcessor {
     if (options.onFailure === 'pause') {
       progress.pause(record);
       const reason = `partition ${partition} of ${topic} is paused at offset ${offset}: ${failed.message}`;
-      this.#paused.set(partition, { since: this.#now(), reason });
+      this.#paused.set(partition, { since: this.#time.now(), reason });
     } else {
       await this.#retry(signal, options.retry, () => emit('failed', failed));
       progress.markProcessed([record]);
@@ -211,7 +212,7 @@ export class RecordProcessor {
     isInterrupted: () => boolean = () => false,
   ): Promise<void> {
     const { isTransient = () => true, isTimeout, retries = DEFAULT_RETRIES, backoffMs, maxBackoffMs } = options;
-    const wait: Wait = { since: this.#now(), reason: 'its handler does not return' };
+    const wait: Wait = { since: this.#time.now(), reason: 'its handler does not return' };
     this.#actions.add(wait);
     let failures = 0;
     try {
@@ -219,14 +220,14 @@ export class RecordProcessor {
         isTransient: (error) =>
           (failures += 1) <= retries && !isPermanent(error) && (isTimeout?.(error) === true || isTransient(error)),
         onRetry: (error, attempt, pauseMs) => {
-          wait.failedAt ??= this.#now();
+          wait.failedAt ??= this.#time.now();
           wait.reason = errorMessage(error);
           this.#reportRetry('transient failure, retrying', { error, attempt, backoffMs: pauseMs });
         },
         signal,
         sleep: async (pauseMs) => {
           for (let leftMs = pauseMs; leftMs >= 0 && !isInterrupted(); leftMs -= INTERRUPT_CHECK_MS)
-            await systemSleep(Math.min(leftMs, INTERRUPT_CHECK_MS), signal);
+            await this.#time.sleep(Math.min(leftMs, INTERRUPT_CHECK_MS), signal);
         },
         random: () => Math.random(),
         backoffMs,

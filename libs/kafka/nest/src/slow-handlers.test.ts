@@ -63,7 +63,6 @@ async function committed(partition = 0) {
   return (await cluster.waitFor(offsets))[0]?.offset ?? 0;
 }
 
-/** Also lets real time pass, for the pauses before retries. */
 async function until(condition: () => unknown) {
   await expect.poll(() => cluster.advance(1000).then(condition), { interval: 1, timeout: 60_000 }).toBeTruthy();
 }
@@ -136,6 +135,54 @@ describe('@KafkaBatch', () => {
     consumers.checkHealth();
     await cluster.advance(61_000);
     expect(() => consumers.checkHealth()).toThrow('consumer of Service.process is stalled');
+  });
+});
+
+describe('on a virtual clock', () => {
+  it('pauses before a retry in virtual time, and a shutdown ends the pause', async () => {
+    const times: number[] = [];
+    class Service {
+      @KafkaHandler({ topic, onFailure: 'crash', retry: { backoffMs: 60_000, maxBackoffMs: 60_000 } })
+      process() {
+        times.push(cluster.now());
+        throw outage;
+      }
+    }
+    await write(1);
+    const app = await startApp(Service);
+    await until(() => times.length === 1);
+    await cluster.advance(60_000);
+    expect(times[1]! - times[0]!).toBeGreaterThanOrEqual(30_000);
+    await cluster.waitFor(app.close(), { timeoutMs: 1000 });
+  });
+
+  it('shuts down although the running call fails', async () => {
+    const started = Promise.withResolvers<void>();
+    class Service {
+      @KafkaHandler({ topic, onFailure: 'skip', retry: { retries: 0 } })
+      async process() {
+        started.resolve();
+        await work(500);
+        throw outage;
+      }
+    }
+    await write(1);
+    const app = await startApp(Service);
+    await cluster.waitFor(started.promise);
+    await cluster.waitFor(app.close(), { timeoutMs: 1000 });
+    expect(await committed()).toBe(0);
+  });
+
+  it('replaces a failed consumer', async () => {
+    class Service {
+      @KafkaHandler({ topic, onFailure: 'crash' })
+      process() {}
+    }
+    await write(1);
+    cluster.onRequest('joinGroup', { fail: 'GROUP_AUTHORIZATION_FAILED', times: 1 });
+    await startApp(Service);
+    await cluster.advance(10_000);
+    expect(await committed()).toBe(1);
   });
 });
 

@@ -1,0 +1,28 @@
+import type { ClientOptions } from '@seatlog/kafka-client';
+import { systemTimers } from '@seatlog/runtime';
+
+/** The time of the client, which a test can make virtual. Pauses follow it, because virtual time waits for no real timer. */
+export interface ClientTime {
+  /** Returns monotonic milliseconds. */
+  now(): number;
+  /** Rejects if the signal aborts. */
+  sleep(ms: number, signal: AbortSignal): Promise<void>;
+}
+
+export function clientTime({ ports }: ClientOptions): ClientTime {
+  const timers = ports?.timers ?? systemTimers;
+  return {
+    now: () => ports?.clock?.monotonic() ?? performance.now(),
+    async sleep(ms, signal) {
+      signal.throwIfAborted();
+      const ended = Promise.withResolvers<void>();
+      const end = (): void => ended.resolve();
+      const cancel = timers.schedule(ms, end);
+      signal.addEventListener('abort', end);
+      await ended.promise;
+      cancel();
+      signal.removeEventListener('abort', end);
+      signal.throwIfAborted();
+    },
+  };
+}
