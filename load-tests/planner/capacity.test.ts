@@ -90,6 +90,19 @@ describe('the calibration', () => {
     expect(await calibrate(slowAtFirst, machine, 3)).toEqual(calibration);
   });
 
+  it('learns how far the waiting room slows down on this machine', async () => {
+    // Orders per second behind the queue, by the buyers who arrive per second.
+    const measured: Record<string, number> = { 100: 54, 200: 59, 400: 75, 600: 85 };
+    const slowRoom = await calibrate(async (settings) => {
+      const attempt = await measure(settings);
+      const rate = settings.profile === 'crowd' && measured[settings.rate];
+      return rate ? { ...attempt, figures: { lastRowMs: (1000 * attempt.counts.acked) / rate } } : attempt;
+    }, machine);
+    const { sale } = labSale({ ...stadium, buyers: 6000, seats: 5000, seconds: 30 });
+    expect(forecastSale(sale, slowRoom).ordersPerSecond).toSatisfy((rate: number) => rate > 60 && rate < 85);
+    expect(forecastSale(sale, calibration).ordersPerSecond).toBeGreaterThan(100);
+  });
+
   it('warns about a busy machine', async () => {
     const busy = await calibrate(async (settings) => ({ ...(await measure(settings)), signs: ['others'] }), machine);
     expect(busy.warnings).toEqual([expect.stringContaining('Other processes')]);

@@ -8,6 +8,12 @@ import { labSystem } from './system.ts';
 
 export type Forecast = ReturnType<typeof forecastSale>;
 
+/** Returns the mean rate until the last order. */
+export function ordersPerSecond(timeline: readonly Second[]): number {
+  const seconds = timeline.findLastIndex(({ accepted }) => accepted > 0) + 1;
+  return sum(timeline.map(({ accepted }) => accepted)) / Math.max(1, seconds);
+}
+
 export function forecastSale(sale: Sale, calibration: Calibration, system = labSystem(calibration), outage?: Outage) {
   const timeline = simulateSale(sale, system, outage);
   type Count = Exclude<keyof Second, 'demand' | 'hasQueue'>;
@@ -20,11 +26,9 @@ export function forecastSale(sale: Sale, calibration: Calibration, system = labS
   };
   // The queue is first in, first out.
   const waitOf = (place: number) => (reaches('admitted', place) ?? 0) - (reaches('joined', place) ?? 0);
-  const orders = total('accepted');
   return {
-    orders,
-    /** Until the last order. */
-    ordersPerSecond: orders / (reaches('accepted', orders) ?? 1),
+    orders: total('accepted'),
+    ordersPerSecond: ordersPerSecond(timeline),
     peakOrdersPerSecond: peak('accepted'),
     p50Ms: latencyQuantileMs(calibration, timeline, 0.5),
     p99Ms: latencyQuantileMs(calibration, timeline, 0.99),

@@ -204,6 +204,7 @@ class SaleSimulation {
       maxShoppers: this.#sale.maxShoppers,
       freeSeats: this.#free * this.#sale.seatsPerOrder,
       ordersPerSecond: this.#recentRate('accepted'),
+      latencyMs: this.#system.admissionLatencyMs ?? null,
     });
     this.#waiting -= count;
     return count;
