@@ -217,15 +217,23 @@ export async function claimPayments(
   const { rows } = await executeAlone(database, statement);
   if (rows.length === 0) return [];
   // A statement of its own, so that it sees every change whose message has woken the payment before the claim.
-  const orders = await sql<PaidOrder & { id: string; reference: string | null }>`
-    SELECT o.id, payment_reference AS reference, status, seats,
-           to_json(ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL)) AS "liveSeatIds"
-    FROM unnest(${rows.map(({ orderId }) => orderId)}::uuid[]) AS requested (id)
-    CROSS JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o`.execute(database);
-  const byId = new Map(orders.rows.map((order) => [order.id, order]));
-  return rows.map(({ attempts, isClosed, ...payment }) => {
-    const order = byId.get(payment.orderId);
-    return { payment, order: order?.reference === payment.reference ? order : null, claim, attempts, isClosed };
+  // A restore or a failover between the two removes claims and orders alike. Such a payment is left out, because it would
+  // be cancelled as an orphan.
+  const keys = rows.map(({ orderId, reference }, index) => ({ orderId, reference, index }));
+  const held = await sql<{ index: number; order: PaidOrder | null }>`
+    SELECT index, (
+      SELECT json_build_object('status', status, 'seats', seats, 'liveSeatIds',
+                               ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL))
+      FROM (SELECT * FROM orders WHERE id = key."orderId" OFFSET 0) AS o WHERE payment_reference = key.reference
+    ) AS "order"
+    FROM jsonb_to_recordset(${JSON.stringify(keys)}::jsonb) AS key ("orderId" uuid, reference text, index integer)
+    WHERE ${claim} = (SELECT claim FROM payments WHERE reference = key.reference AND order_id = key."orderId")`.execute(
+    database,
+  );
+  const orders = new Map(held.rows.map(({ index, order }) => [index, order]));
+  return rows.flatMap(({ attempts, isClosed, ...payment }, index) => {
+    const order = orders.get(index);
+    return order === undefined ? [] : { payment, order, claim, attempts, isClosed };
   });
 }
 
@@ -297,8 +305,9 @@ export async function postponePayment(
 }
 
 /**
- * The rows exist. ON CONFLICT finds them by their key and in order, whatever the planner knows about the table. The mails
- * that have waited for a capture become due, also if it has failed, so that they are dropped.
+ * ON CONFLICT finds the rows by their key and in order, whatever the planner knows about the table. A row that a restore has
+ * removed is not inserted, because it must come back after its order. The mails that have waited for a capture become due,
+ * also if it has failed, so that they are dropped.
  */
 async function updatePayments(
   database: BookingDatabase | BookingTransaction,
@@ -332,6 +341,7 @@ async function updatePayments(
       "orderId" uuid, reference text, "eventId" text, amount bigint, currency text, status text, "captureFailure" text,
       refunds jsonb, "providerRefunds" jsonb, disputes jsonb, refunded bigint, claim uuid, attempts integer,
       error text, "errorCode" text, "dueInMs" float8)
+    WHERE EXISTS (SELECT FROM payments WHERE reference = settled.reference AND order_id = settled."orderId" OFFSET 0)
     ORDER BY 1, 2
     ON CONFLICT (order_id, reference) DO UPDATE SET
       amount = excluded.amount, status = excluded.status, capture_failure = excluded.capture_failure,

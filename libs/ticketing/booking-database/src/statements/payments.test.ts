@@ -1,0 +1,64 @@
+/** A restore removes an order while its payment is being settled. The settlement cancels a payment that has no order. */
+import { reservationCreatedEvents } from '@seatlog/booking';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import {
+  type DatabaseFixture,
+  databaseFixture,
+  EVENT,
+  orderOf,
+  PRICE,
+  snapshotOf,
+} from '../testing/database-fixture.ts';
+import { claimPayments, savePayments, wakePayments } from './payments.ts';
+
+const options = { limit: 10, leaseMs: 60_000, ownClaims: [] };
+const order = orderOf('ann', 1, 1);
+const due = { orderId: order.orderId, reference: 'pi_1', eventId: EVENT, amount: PRICE, currency: order.currency };
+let fixture: DatabaseFixture;
+let backup: Awaited<ReturnType<typeof snapshotOf>>;
+
+async function confirmOrder() {
+  const details = { paymentReference: due.reference, lockedUntil: 1, occurredAt: 1 };
+  await fixture.apply(...reservationCreatedEvents(order, details));
+  await wakePayments(fixture.database, [due]);
+}
+
+beforeAll(async () => {
+  fixture = await databaseFixture();
+  backup = await snapshotOf(fixture.database);
+});
+beforeEach(confirmOrder);
+afterEach(() => backup.restore());
+afterAll(() => fixture[Symbol.asyncDispose]());
+
+it('T15: does not take a payment for an orphan if the database is restored right after the claim', async () => {
+  const restoring = fixture.database.withPlugin({
+    transformQuery: ({ node }) => node,
+    transformResult: ({ result }) => backup.restore().then(() => result),
+  });
+  expect(await claimPayments(restoring, options)).toEqual([]);
+  await confirmOrder();
+  expect(await claimPayments(fixture.database, options)).toMatchObject([{ order: { status: 'CONFIRMED' } }]);
+});
+
+it('T15: does not bring a payment back without its order if the database is restored during a step', async () => {
+  const [claimed] = await claimPayments(fixture.database, options);
+  await backup.restore();
+  await savePayments(
+    fixture.database,
+    [{ ...claimed!, dueInMs: 0, error: 'timeout', messages: [], mails: [] }],
+    'seat',
+  );
+  expect(await claimPayments(fixture.database, options)).toEqual([]);
+});
+
+it('P4: claims authorizations that no order uses as orphans', async () => {
+  const unknownOrder = { ...due, orderId: orderOf('bob', 1, 2).orderId, reference: 'pi_3' };
+  await wakePayments(fixture.database, [{ ...due, reference: 'pi_2' }, unknownOrder]);
+  const claimed = await claimPayments(fixture.database, options);
+  expect(Object.fromEntries(claimed.map((each) => [each.payment.reference, each.order]))).toMatchObject({
+    pi_1: { status: 'CONFIRMED' },
+    pi_2: null,
+    pi_3: null,
+  });
+});
