@@ -139,8 +139,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   }
 
   /** Waits for the database, because a mail whose outcome is not stored is due again. */
-  async #save(mailId: number, outcome: MailOutcome): Promise<void> {
-    await retry(() => this.#saves.forEach([mailId], () => this.mails.saveOutcome(mailId, outcome)), {
+  async #save(messageId: string, outcome: MailOutcome): Promise<void> {
+    await retry(() => this.#saves.forEach([messageId], () => this.mails.saveOutcome(messageId, outcome)), {
       isTransient: (error) => isOutage(error) && !this.#loop.signal.aborted,
       onRetry: (error) =>
         this.logger.warn({ cause: errorMessage(error) }, 'cannot store the outcome of a mail, retrying'),
@@ -152,14 +152,14 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   }
 
   async #deliver(mail: DueMail): Promise<void> {
-    const { mailId, orderId, attempts } = mail;
+    const { messageId, orderId, attempts } = mail;
     this.#progress.begin();
     let outcome = await this.#whileLeased(mail, () => this.#send(mail)).catch((error) => postponed(mail, error));
     try {
-      await this.#save(mailId, outcome).catch((error: unknown) => {
+      await this.#save(messageId, outcome).catch((error: unknown) => {
         if (isOutage(error)) throw error;
         outcome = postponed(mail, error);
-        return this.#save(mailId, outcome);
+        return this.#save(messageId, outcome);
       });
       this.#attempts.inc({ outcome: outcome.status.toLowerCase() });
       // The response of the server is only stored with the order, because it can contain the address.

@@ -5,6 +5,7 @@ import { cancelled, until } from '@seatlog/booking-database/testing';
 import { SentMails } from '@seatlog/seat-lock';
 import { Registry } from '@seatlog/service';
 import jsqr from 'jsqr';
+import { sql } from 'kysely';
 import { PNG } from 'pngjs';
 import type { Email } from 'postal-mime';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -103,12 +104,25 @@ it('E17: names the organiser and a restricted view, and their markup stays text'
 });
 
 it('T15: does not send a mail again that is due in a restored database', async () => {
-  const { order } = await buy('anna@example.org');
+  const { order, record } = await buy('anna@example.org');
   await hasStatus(order, 'SENT');
-  const { mailId } = (await mails.ofOrder(order.orderId))[0]!;
-  await mails.saveOutcome(mailId, { status: 'DUE', error: 'before the backup', delayMs: 0 });
+  await mails.saveOutcome(record.messageId, { status: 'DUE', error: 'before the backup', delayMs: 0 });
   await hasStatus(order, 'SENT');
   expect(received).toHaveLength(1);
+});
+
+it('T15: sends a mail to which a restored database has given the id of one in flight', async () => {
+  const response = Promise.withResolvers<void>();
+  delays.set('first@example.org', response.promise);
+  const first = await buy('first@example.org');
+  await until(() => received.length === 1);
+  const { mailId } = (await mails.ofOrder(first.order.orderId))[0]!;
+  await sql`DELETE FROM mails WHERE id = ${mailId}`.execute(stored.database);
+  await sql`SELECT setval('mails_id_seq', ${mailId}, false)`.execute(stored.database);
+  const second = await buy('second@example.org');
+  response.resolve();
+  await hasStatus(second.order, 'SENT');
+  expect(received.map(({ to }) => to?.[0]?.address)).toEqual(['first@example.org', 'second@example.org']);
 });
 
 it.each([

@@ -174,14 +174,15 @@ export class MailRepository {
       WHERE id = ${mailId} AND attempts = ${attempts}`.execute(this.#database);
   }
 
-  async saveOutcome(mailId: number, outcome: MailOutcome): Promise<void> {
+  /** Takes the message id, because a restore during the delivery can give the id of the row to another mail (T15). */
+  async saveOutcome(messageId: string, outcome: MailOutcome): Promise<void> {
     const statement = sql`
       UPDATE mails SET
         status = ${outcome.status},
         error = ${'error' in outcome ? outcome.error.replaceAll('\0', '') : null},
         message = ${'message' in outcome ? JSON.stringify(outcome.message) : null}::jsonb,
         next_attempt_at = now() + ${'delayMs' in outcome ? outcome.delayMs : 0} * interval '1 millisecond'
-      WHERE id = ${mailId}`;
+      WHERE message_id = ${messageId}`;
     await executeAlone(this.#database, statement);
     if (outcome.status !== 'KEPT') return;
     await sql`
