@@ -92,7 +92,7 @@ export async function waitForCrashPoint(point: CrashPoint, stack: SaleStack, sal
     await arrivals[point]({ stack, sale, pause, resume });
   } catch (error) {
     resumeAll();
-    throw new Error(`crash point "${point}" was not reached`, { cause: error });
+    throw new Error(`crash point "${point}" was not reached: ${String(error)}`, { cause: error });
   }
   return resumeAll;
 }

@@ -18,7 +18,6 @@ import {
   audit,
   type AuditReport,
   collectFacts,
-  collectLags,
   collectWhenIdle,
   type JournalEntry,
   waitUntilIdle,
@@ -53,6 +52,9 @@ const SECTIONS = [
   { name: 'A', rows: 10, seatsPerRow: 20, price: 9_500 },
   { name: 'B', rows: 10, seatsPerRow: 20, price: 4_500 },
 ];
+
+const sumOfOffsets = (positions: readonly { readonly offset: number | null }[]): number =>
+  positions.reduce((sum, { offset }) => sum + (offset ?? 0), 0);
 
 export class SaleStack implements AsyncDisposable {
   readonly #folder: string;
@@ -159,9 +161,13 @@ export class SaleStack implements AsyncDisposable {
     return this.#pool.connect();
   }
 
+  /** Returns the number of reservation records that a group has not committed: all of them before its first commit. */
   async groupLag(group: string): Promise<number> {
-    const lags = await collectLags(this.client);
-    return lags.filter((one) => one.group === group).reduce((sum, { lag }) => sum + lag, 0);
+    await using admin = this.client.admin();
+    const [topic] = await admin.describeTopics([reservationEvents.name]);
+    const partitions = (topic?.partitions ?? []).map(({ partition }) => ({ topic: reservationEvents.name, partition }));
+    const committed = await admin.fetchOffsets(group, { partitions });
+    return sumOfOffsets(await admin.listOffsets(partitions, 'latest')) - sumOfOffsets(committed);
   }
 
   /** Returns the number of reservations whose records the group of the worker has not committed yet. */

@@ -6,7 +6,6 @@ export { checkRedis } from './checks/redis.ts';
 export { collectFacts } from './collect/collect-facts.ts';
 export { collectDatabase } from './collect/database-facts.ts';
 export { collectWhenIdle, waitUntilIdle } from './collect/idle.ts';
-export { collectLags } from './collect/lag-facts.ts';
 export { collectLocks } from './collect/lock-facts.ts';
 export { collectLog } from './collect/log-facts.ts';
 export type { AuditFacts } from './facts.ts';
