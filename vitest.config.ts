@@ -33,6 +33,15 @@ const shared = {
   },
 };
 
+/** Some tests wait for servers, and the additional worker uses that time. */
+const unitWorkers = availableParallelism() + 1;
+const systemTimeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
+/**
+ * System tests that add network interfaces. Chromium aborts its requests whenever an address of the machine changes, so
+ * these run beside the unit tests, before any browser starts.
+ */
+const networkTests = ['tests/sale/scaling/machines.test.ts'];
+
 export default defineConfig({
   test: {
     reporters: ['default', './scripts/closing-line-reporter.ts'],
@@ -51,19 +60,18 @@ export default defineConfig({
           setupFiles: ['./tests/property-seed.ts'],
           testTimeout: 120_000,
           hookTimeout: 180_000,
-          // Some tests wait for servers, and the additional worker uses that time.
-          maxWorkers: availableParallelism() + 1,
+          maxWorkers: unitWorkers,
         },
       },
+      { test: { ...shared, ...systemTimeouts, name: 'network', include: networkTests, maxWorkers: unitWorkers } },
       {
         // Tests of whole processes: other clients, injected faults, and the system from end to end.
         test: {
           ...shared,
           name: 'system',
           include: ['tests/**/*.test.ts'],
-          exclude: [...shared.exclude, 'tests/repository/**'],
-          testTimeout: 240_000,
-          hookTimeout: 240_000,
+          exclude: [...shared.exclude, 'tests/repository/**', ...networkTests],
+          ...systemTimeouts,
           // Three keep two CPUs busy. A fourth adds only idle shops, each of which takes a quarter of a CPU.
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
