@@ -80,11 +80,15 @@ describe('a slow bank', { tags: ['chromium', 'long'] }, () => {
       await stack.configureProvider({ ...STRICT, latencyMs });
       const endOfLosses = setTimeout(() => void stack.configureProvider({ lostResponseShare: 0 }), LOSSES_MS);
       onTestFinished(() => clearTimeout(endOfLosses));
-      const pages = buyers.map(async ({ page, habit }) => {
-        await pay(page);
-        await bankIsWorking(page);
-        return (await habits[habit]?.(page)) ?? page;
-      });
+      // The bank stands still until every page says that it is working. A slow browser could miss that otherwise.
+      const bank = stack.process('payment-simulator');
+      bank.kill('SIGSTOP');
+      try {
+        await Promise.all(buyers.map(({ page }) => pay(page).then(() => bankIsWorking(page))));
+      } finally {
+        bank.kill('SIGCONT');
+      }
+      const pages = buyers.map(async ({ page, habit }) => (await habits[habit]?.(page)) ?? page);
       if (isKilled) {
         // The API also serves the pages, so it is killed when those that wait for the bank have loaded.
         for (const page of await Promise.all(pages.filter((_, index) => buyers[index]?.habit !== 'authenticates'))) {
