@@ -44,7 +44,15 @@ export async function openPage(url: string, options: BrowserContextOptions = {},
   page.on('console', (message) => {
     if (message.text().includes('Content Security Policy')) errors.push(message.text());
   });
-  onTestFinished(async () => {
+  // A missing script or response shows only as a timeout, so the error of a failed test names the last failed request.
+  let lastFailure = '';
+  context.on('requestfailed', (request) => {
+    const cause = request.failure()?.errorText;
+    if (cause !== 'net::ERR_ABORTED') lastFailure = `\n${cause} for ${request.url()}`;
+  });
+  onTestFinished(async ({ task }) => {
+    const [error] = task.result?.errors ?? [];
+    if (error !== undefined) error.message += lastFailure;
     await context.close();
     expect(errors).toEqual([]);
   });
