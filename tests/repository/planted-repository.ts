@@ -81,7 +81,8 @@ export class PlantedRepository implements Disposable {
     const result = spawnSync(path.join(repository, 'node_modules', '.bin', tool), [...parameters], {
       cwd: this.#root,
       encoding: 'utf8',
-      env: { ...process.env, NO_COLOR: '1' },
+      // Nx sets FORCE_COLOR, which overrides NO_COLOR.
+      env: { ...process.env, FORCE_COLOR: undefined, NO_COLOR: '1' },
     });
     return { exitCode: result.status ?? -1, output: result.stdout + result.stderr };
   }
