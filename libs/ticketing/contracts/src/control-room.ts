@@ -261,7 +261,7 @@ export interface ControlRoom extends StagedSale {
   readonly mapUrl: string | null;
   readonly events: readonly { readonly eventId: string; readonly name: string }[];
   readonly lagSamples: readonly LagSample[];
-  /** Null while the brokers do not respond. */
+  /** Null while the brokers do not respond, or a partition has no leader. */
   readonly lag: readonly ServiceLag[] | null;
   readonly attention: readonly StuckItem[];
 }
