@@ -6,7 +6,8 @@ import { repositoryRoot } from '@seatlog/local-stack';
 
 export function runIn(cwd: string, program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   // `npm test` sets variables that would make npm install into the repository, and Seatlog resolve paths against it.
-  const inherited = { ...process.env, npm_config_local_prefix: undefined, INIT_CWD: undefined };
+  // Nx sets one that would colour the output.
+  const inherited = { ...process.env, npm_config_local_prefix: undefined, INIT_CWD: undefined, FORCE_COLOR: undefined };
   return promisify(execFile)(program, args, { cwd, env: { ...inherited, ...env } });
 }
 
