@@ -180,7 +180,7 @@ describe('the broker command', () => {
     for (let index = 0; index < 120; index += 1) clients.push(await WireClient.open(broker.port));
     const served = clients[0];
     expect((await served?.request(apis.apiVersions, 0, {}))?.errorCode).toBe(0);
-    await Promise.all(clients.slice(60).map((client) => client.closed()));
+    await clients.at(-1)?.closed();
     for (const client of clients.slice(1)) client.socket.destroy();
     await expect.poll(() => servesNewConnection(broker.port), { timeout: DEADLINE_MS }).toBe(true);
     served?.socket.destroy();

@@ -12,7 +12,6 @@ import {
   loadConfig,
   type LoadedConfig,
   type Logger,
-  maxConnectionsFor,
   NodeCleanerThread,
   nodePorts,
   parseCommandLine,
@@ -52,9 +51,8 @@ function loadSettingsOrExit(): LoadedConfig {
   }
 }
 
-function connectionLimit(): number {
-  const limit = existsSync(PROCESS_LIMITS) ? parseOpenFilesLimit(readFileSync(PROCESS_LIMITS, 'utf8')) : null;
-  return maxConnectionsFor(limit);
+function readOpenFilesLimit(): number | null {
+  return existsSync(PROCESS_LIMITS) ? parseOpenFilesLimit(readFileSync(PROCESS_LIMITS, 'utf8')) : null;
 }
 
 /**
@@ -124,7 +122,8 @@ try {
     config,
     log,
     ports: { ...nodePorts, cleanerThread: new NodeCleanerThread() },
-    connectionsWithinDescriptors: connectionLimit(),
+    readOpenFilesLimit,
+    reservesDiskSpace: true,
     onFatal: onFatalError,
     startSignal: stopRequests.startSignal,
   });

@@ -27,7 +27,7 @@ export interface TaskRunOptions {
 
 /**
  * Runs the task in several turns of the event loop and syncs its files in the background. `done` is called when the
- * task is complete, and never if it is cancelled.
+ * task is complete, and never if it is cancelled. A cancelled task runs its `finally` blocks.
  */
 export function runCooperatively(task: CooperativeTask<void>, options: TaskRunOptions, done: () => void): void {
   const runTurn = (failure: Error | null): void => {
@@ -44,7 +44,8 @@ export function runCooperatively(task: CooperativeTask<void>, options: TaskRunOp
   };
   const scheduleTurn = (failure: Error | null): void =>
     options.turns.defer(() => {
-      if (!options.isCancelled()) runTurn(failure);
+      if (options.isCancelled()) task.return();
+      else runTurn(failure);
     });
   scheduleTurn(null);
 }

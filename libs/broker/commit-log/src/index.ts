@@ -10,6 +10,7 @@ export { type CleanupPolicy, DEFAULT_LOG_CONFIG, type LogConfig } from './log-co
 export { type CleanerStats, type LogDirectory, type LogListener } from './directory/log-directory.ts';
 export { openLogDirectory } from './directory/disk-log-directory.ts';
 export { LogError } from './log-error.ts';
+export { type Shortage, shortageOf } from './log-error-conversion.ts';
 export type {
   AbortedTransaction,
   AppendCallback,

@@ -65,6 +65,11 @@ const ERROR_DETAILS = {
     kafka: KAFKA_STORAGE_ERROR,
     hint: 'free space in the log directory, or lower the retention',
   },
+  /** A file could not be opened. The operation can be retried when others have been closed. */
+  LOG_OUT_OF_FILES: {
+    kafka: KAFKA_STORAGE_ERROR,
+    hint: 'raise the limit of open files, or delete a topic',
+  },
   /** A write or a sync failed, or an invariant was violated. The log rejects appends until it is reopened. */
   LOG_FENCED: { kafka: KAFKA_STORAGE_ERROR, hint: 'check the disk, then restart the broker' },
   LOG_CLOSED: { kafka: KAFKA_STORAGE_ERROR, hint: 'the broker is stopping or the partition was removed' },

@@ -1,7 +1,7 @@
 import type { CleanableLog, CleaningState } from './cleaner/cleanable-log.ts';
 import type { CleanedSegment } from './cleaner/cleaned-segment.ts';
 import { LogAppender } from './append/log-appender.ts';
-import { catchLogError } from './log-error-conversion.ts';
+import { catchLogError, shortageOf } from './log-error-conversion.ts';
 import type { LogConfig } from './log-config.ts';
 import { LogError } from './log-error.ts';
 import type { LogComponents } from './log-components.ts';
@@ -357,19 +357,25 @@ export class UnifiedLog implements CleanableLog {
     if (this.#isClosed) return giveUp();
     this.cleaning.isInProgress = false;
     const truncated = new LogError('LOG_TRUNCATED', 'the log is being truncated');
-    const complete = (failure: LogError | null): void => {
-      if (failure !== null) this.#appender.fence(failure);
+    const resume = (failure: LogError | null): void => {
       if (!this.#isClosed) this.#appender.resumeAppends();
       done(failure);
     };
+    const complete = (failure: LogError | null): void => {
+      if (failure !== null) this.#appender.fence(failure);
+      resume(failure);
+    };
+    // Nothing has changed before the checkpoint is written, so the caller can retry after a shortage.
+    const refuse = (failure: LogError): void => (shortageOf(failure) === null ? complete(failure) : resume(failure));
     return this.#appender.quiesce('LOG_TRUNCATED', truncated, () => {
       let end = this.logEndOffset;
       const earlierFailure = this.failure ?? catchLogError(() => this.#lowerCheckpoints((end = endOffsetAfter())));
-      if (earlierFailure !== null) return complete(earlierFailure);
+      if (earlierFailure !== null) return refuse(earlierFailure);
       return this.#saveRecoveryPoints((error) => {
         // A shutdown records the end of the log. If the log were shorter, the next start would assume lost records.
         if (this.#isClosed) giveUp();
-        else complete(error ?? this.failure ?? this.#tryChange(change, end));
+        else if (error !== null) refuse(error);
+        else complete(this.failure ?? this.#tryChange(change, end));
       });
     });
   }

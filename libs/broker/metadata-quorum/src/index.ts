@@ -16,6 +16,7 @@ export * from './controller/assign-replicas-to-dirs.ts';
 export * from './controller/broker-lifecycle.ts';
 export type { ConfigSchema } from './controller/config-schema.ts';
 export * from './controller/create-partitions.ts';
+export type { BrokerCapacities, BrokerCapacity } from './controller/broker-capacity.ts';
 export * from './controller/create-topics.ts';
 export type { ControllerResult } from './controller/controller-result.ts';
 export * from './controller/delete-topics.ts';

@@ -85,8 +85,7 @@ describe('a broker with a failing disk', () => {
     ];
     await broker.createTopic('full');
     await append(broker, 'full', 'a');
-    broker.fileSystem.fault = ({ name, path }) =>
-      name === 'write' && path.includes('full-0') ? { code: 'ENOSPC' } : undefined;
+    broker.fileSystem.fault = ({ name }) => (name === 'write' ? { code: 'ENOSPC' } : undefined);
     expect((await append(broker, 'full', 'b'))?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     expect(await probes()).toEqual([503, 200, '1']);
     broker.fileSystem.fault = () => undefined;

@@ -10,12 +10,12 @@
  * quorum once no other broker waits for its controlled shutdown; flush the logs; write the clean-shutdown marker.
  */
 import type { LogDirectory } from '@seatlog/commit-log';
-import { unfencedBrokers } from '@seatlog/metadata-quorum';
+import { type BrokerCapacity, unfencedBrokers } from '@seatlog/metadata-quorum';
 import { abortable } from '@seatlog/runtime';
 import { ClassicListener } from './classic-listener/classic-listener.ts';
 import { advertisedListeners } from './config/advertised-listeners.ts';
 import { SECURITY_PROTOCOLS, securityProtocolOf } from './config/security-protocol.ts';
-import { closeDirectory, openNodeDirectory, assertCompleteLogs } from './lifecycle/node-directory.ts';
+import { closeDirectory, type NodeStorage, openNodeStorage, assertCompleteLogs } from './lifecycle/node-directory.ts';
 import { type BrokerPorts, nodePorts } from './broker-ports.ts';
 import { nodeRoles } from './config/node-roles.ts';
 import { AutoTopicCreationManager } from './controller/auto-topic-creation-manager.ts';
@@ -25,6 +25,7 @@ import { handlerTable } from './handlers/index.ts';
 import { brokerMetricsText } from './http/broker-metrics-text.ts';
 import { BrokerEvents } from './http/broker-events.ts';
 import { brokerState, type BrokerStatus } from './http/broker-state.ts';
+import { type Health, shortageHealth } from './http/http-endpoints.ts';
 import { nodeReport } from './http/node-report.ts';
 import { partitionReply } from './http/partition-routes.ts';
 import { listenHttp, type NodeHttp } from './http/node-http.ts';
@@ -42,6 +43,7 @@ import { BrokerMetadataPublisher, type LoadProgress } from './replicas/broker-me
 import { ReplicaManager } from './replicas/replica-manager.ts';
 import { Router } from './requests/router.ts';
 import type { AdvertisedListener, BrokerServices } from './requests/services.ts';
+import type { OpenFilesBudget } from './resources/open-files-budget.ts';
 import { topicCreationContext } from './controller/topic-creation.ts';
 import { ProducerIdManager } from './metadata/producer-id-manager.ts';
 import { TransactionCoordinator } from './transactions/transaction-coordinator.ts';
@@ -62,10 +64,11 @@ export async function startBroker(options: BrokerOptions): Promise<RunningBroker
   const metrics = createMetrics();
   const network = interBrokerNetwork(config, ports.network);
   const replicas = new ReplicaManager({ ...ports, network, config, log, metrics });
-  const directory = openNodeDirectory(config, ports, replicas, log);
+  const storage = openNodeStorage(options, replicas, () => replicas.disk.reportFull());
+  const { directory } = storage;
   let broker: Broker | null = null;
   try {
-    broker = new Broker({ ...options, ports }, directory, replicas, metrics);
+    broker = new Broker({ ...options, ...storage }, replicas, metrics);
     await broker.start();
     return broker;
   } catch (error) {
@@ -97,13 +100,8 @@ class Broker implements RunningBroker {
   #state: NodeState = 'starting';
   #stopping: Promise<void> | null = null;
 
-  constructor(
-    options: BrokerOptions & { readonly ports: BrokerPorts },
-    directory: LogDirectory,
-    replicas: ReplicaManager,
-    metrics: BrokerMetrics,
-  ) {
-    const { config, log, ports } = options;
+  constructor(options: BrokerOptions & NodeStorage, replicas: ReplicaManager, metrics: BrokerMetrics) {
+    const { config, log, ports, directory, openFiles } = options;
     const { directoryId, previousBrokerEpoch } = directory;
     this.#options = options;
     this.#ports = ports;
@@ -113,7 +111,6 @@ class Broker implements RunningBroker {
     const topicCreation = topicCreationContext(config, ports.random);
     this.#member = new QuorumMember({
       ...options,
-      directory,
       metrics,
       topicCreation,
       fatal: (error) => {
@@ -136,6 +133,7 @@ class Broker implements RunningBroker {
       log,
       directoryId,
       previousBrokerEpoch,
+      capacity: () => this.#capacity(openFiles),
     });
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     replicas.connect({ metadata: quorum, controller: proposals, brokerEpoch });
@@ -171,7 +169,7 @@ class Broker implements RunningBroker {
     };
     const groups = new GroupCoordinator(baseServices);
     this.services = { ...baseServices, groups, transactions: new TransactionCoordinator({ ...baseServices, groups }) };
-    const limits = serverLimits(config.values, options.connectionsWithinDescriptors);
+    const limits = serverLimits(config.values, () => openFiles.maxConnections(directory.logCount));
     this.#classic =
       config.values['seatlog.classic.listener'] === '' ? null : new ClassicListener(this.services, ports, limits);
     this.#server = new SocketServer({
@@ -297,6 +295,7 @@ class Broker implements RunningBroker {
     await this.#metadataPublisher.load(quorum.image);
     assertCompleteLogs(this.#directory);
     quorum.attach(this.#metadataPublisher.apply);
+    this.#replicas.disk.start(this.#directory, () => this.#lifecycle.capacityChanged());
     this.services.groups.start();
     this.services.transactions.start();
     await this.#lifecycle.unfence();
@@ -320,18 +319,29 @@ class Broker implements RunningBroker {
     const { quorum } = this.#member;
     const events = new BrokerEvents(this.services, () => nodeReport(this.services, this.#member, this.#status()));
     return {
-      health: () => ({
-        ready: this.#state === 'running' && this.#isUnfenced() && !this.#replicas.isDiskFull,
-        state: this.#state,
-        ...this.#loading(),
-        ...(this.#replicas.isDiskFull ? { diskFull: true } : {}),
-      }),
-      refresh: (done: () => void) => this.#replicas.checkDisk(done),
+      health: () => this.#health(),
+      refresh: (done: () => void) => this.#replicas.disk.refresh(done),
       metrics: () => brokerMetricsText(this.services, quorum, this.#processMetrics(), this.#directory.cleanerStats),
       state: () => brokerState(this.services, quorum, this.#status()),
       events,
       partitions: (url: URL) => partitionReply(this.services, events, url),
     };
+  }
+
+  #health(): Health {
+    const lacking = shortageHealth([
+      this.#replicas.isDiskFull ? 'LOG_OUT_OF_SPACE' : null,
+      this.#member.quorum.shortage,
+      ...this.#metadataPublisher.shortages,
+    ]);
+    const ready = this.#state === 'running' && this.#isUnfenced() && Object.keys(lacking).length === 0;
+    return { ready, state: this.#state, ...this.#loading(), ...lacking };
+  }
+
+  #capacity(openFiles: OpenFilesBudget): BrokerCapacity {
+    // The metadata log is one of the logs.
+    const maxReplicas = openFiles.maxLogs(this.#server.connectionCount) - 1;
+    return { maxReplicas: maxReplicas < 2 ** 31 ? maxReplicas : -1, isDiskFull: this.#replicas.isDiskFull };
   }
 
   #status(): BrokerStatus {

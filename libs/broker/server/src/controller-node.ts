@@ -3,9 +3,10 @@
  * ready once it knows the leader of the quorum.
  */
 import type { LogDirectory } from '@seatlog/commit-log';
-import { closeDirectory, ignoreLogEvents, openNodeDirectory } from './lifecycle/node-directory.ts';
-import { type BrokerPorts, nodePorts } from './broker-ports.ts';
+import { closeDirectory, ignoreLogEvents, type NodeStorage, openNodeStorage } from './lifecycle/node-directory.ts';
+import type { BrokerPorts } from './broker-ports.ts';
 import { controllerMetricsText } from './http/controller-metrics-text.ts';
+import { shortageHealth } from './http/http-endpoints.ts';
 import { listenHttp, type NodeHttp } from './http/node-http.ts';
 import { readProcessMetrics } from './http/process-metrics.ts';
 import { controllerState } from './http/quorum-state.ts';
@@ -21,16 +22,18 @@ import { topicCreationContext } from './controller/topic-creation.ts';
 const NO_BROKER_EPOCH = -1;
 
 export async function startController(options: NodeOptions): Promise<RunningNode> {
-  const { config, log, ports = nodePorts } = options;
-  const directory = openNodeDirectory(config, ports, ignoreLogEvents, log);
+  const { log } = options;
+  const storage = openNodeStorage(options, ignoreLogEvents, () =>
+    log.error('The disk is full; the metadata log is using the reserved space'),
+  );
   let controller: Controller | null = null;
   try {
-    controller = new Controller({ ...options, ports }, directory);
+    controller = new Controller({ ...options, ...storage });
     await controller.start();
     return controller;
   } catch (error) {
     controller?.abandon();
-    await closeDirectory(directory, NO_BROKER_EPOCH, log);
+    await closeDirectory(storage.directory, NO_BROKER_EPOCH, log);
     throw error;
   }
 }
@@ -48,15 +51,14 @@ class Controller implements RunningNode {
   #state: NodeState = 'starting';
   #stopping: Promise<void> | null = null;
 
-  constructor(options: NodeOptions & { readonly ports: BrokerPorts }, directory: LogDirectory) {
+  constructor(options: NodeOptions & NodeStorage) {
     this.#options = options;
     this.#ports = options.ports;
-    this.#directory = directory;
+    this.#directory = options.directory;
     this.#startedAt = options.ports.clock.monotonic();
     const { config, log, ports, onFatal } = options;
     this.#member = new QuorumMember({
       ...options,
-      directory,
       metrics: this.#metrics,
       topicCreation: topicCreationContext(config, ports.random),
       fatal: (error) => onFatal?.(error),
@@ -77,7 +79,11 @@ class Controller implements RunningNode {
     const { quorum } = this.#member;
     this.#boundListeners = await this.#member.start();
     const handlers = {
-      health: () => ({ ready: this.#state === 'running' && quorum.leader.id !== -1, state: this.#state }),
+      health: () => ({
+        ready: this.#state === 'running' && quorum.leader.id !== -1 && quorum.shortage === null,
+        state: this.#state,
+        ...shortageHealth([quorum.shortage]),
+      }),
       metrics: () => controllerMetricsText(quorum, this.#metrics, this.#processMetrics()),
       state: () => controllerState(quorum, this.#state, this.#boundListeners),
     };

@@ -2,7 +2,9 @@ import { startBroker } from './broker.ts';
 import { nodeRoles } from './config/node-roles.ts';
 import { startController } from './controller-node.ts';
 import type { NodeOptions, RunningNode } from './config/node-options.ts';
+import { startWhenPossible } from './resources/start-when-possible.ts';
 
 export function startNode(options: NodeOptions): Promise<RunningNode> {
-  return nodeRoles(options.config.values).isBroker ? startBroker(options) : startController(options);
+  const start = nodeRoles(options.config.values).isBroker ? startBroker : startController;
+  return startWhenPossible(options, () => start(options));
 }

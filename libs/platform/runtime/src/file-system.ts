@@ -120,3 +120,8 @@ export function readFileIfExists(files: FileSystem, path: string): Uint8Array | 
 export function isOutOfSpace(error: FileSystemError): boolean {
   return error.code === 'ENOSPC' || error.code === 'EDQUOT';
 }
+
+/** Returns whether the process or the system has reached its limit of open files. That is transient too. */
+export function isOutOfFiles(error: FileSystemError): boolean {
+  return error.code === 'EMFILE' || error.code === 'ENFILE';
+}

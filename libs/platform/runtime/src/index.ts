@@ -7,6 +7,7 @@ export {
   type FileLock,
   type FileSystem,
   FileSystemError,
+  isOutOfFiles,
   isOutOfSpace,
   readFileIfExists,
 } from './file-system.ts';

@@ -3,7 +3,7 @@ import type { Cancel } from '@seatlog/runtime';
 import { checkContinuity, validateBatches, queueBatches, checkProducers, stampBatches } from './append-validation.ts';
 import { PendingAppends, failAll } from './pending-appends.ts';
 import { LogError, type LogErrorCode } from '../log-error.ts';
-import { catchLogError, toLogError } from '../log-error-conversion.ts';
+import { catchLogError, shortageOf, toLogError } from '../log-error-conversion.ts';
 import type { LogComponents } from '../log-components.ts';
 import type { LogSegment } from '../segments/log-segment.ts';
 import { LogSyncer } from './log-syncer.ts';
@@ -60,7 +60,7 @@ export class LogAppender {
       onWriteFailed: (batches, error) => this.#onWriteFailed(batches, error),
     });
     this.#syncer = new LogSyncer(
-      environment.files,
+      environment,
       local.identity.directory,
       { onSynced: () => this.#onSynced(), onSyncFailed: (error) => this.fence(error) },
       recoveryPoint,
@@ -364,7 +364,7 @@ export class LogAppender {
     if (this.#failure === null && error.code !== 'LOG_FENCED') this.#advanceTo(endOffset);
     if (error.code === 'LOG_FENCED') this.fence(error);
     // The disk is full or no segment could be created. Only these appends are lost, and the failure may be transient.
-    else if (error.code === 'LOG_OUT_OF_SPACE' || error.code === 'LOG_IO_FAILED') this.#listener.failed(error);
+    else if (shortageOf(error) !== null || error.code === 'LOG_IO_FAILED') this.#listener.failed(error);
     failAll(failedAppends, error);
   }
 }

@@ -1,7 +1,10 @@
-import type { FileSystem, FileSystemError } from '@seatlog/runtime';
+import { type FileSystem, type FileSystemError, isOutOfFiles, type Timers } from '@seatlog/runtime';
+import type { LogEnvironment } from '../log-environment.ts';
 import { LogError } from '../log-error.ts';
 import type { LogSegment } from '../segments/log-segment.ts';
 import type { FlushCallback } from '../partition-log.ts';
+
+const OUT_OF_FILES_RETRY_MS = 1000;
 
 export interface LogSyncerListener {
   onSynced(offset: number): void;
@@ -20,6 +23,7 @@ interface PendingFlush {
  */
 export class LogSyncer {
   readonly #files: FileSystem;
+  readonly #timers: Timers;
   readonly #directory: string;
   readonly #changedDirectories = new Set<string>();
   readonly #listener: LogSyncerListener;
@@ -33,8 +37,14 @@ export class LogSyncer {
   #pendingFlushes: PendingFlush[] = [];
   #idleCallbacks: (() => void)[] = [];
 
-  constructor(files: FileSystem, directory: string, listener: LogSyncerListener, syncedOffset: number) {
+  constructor(
+    { files, timers }: Pick<LogEnvironment, 'files' | 'timers'>,
+    directory: string,
+    listener: LogSyncerListener,
+    syncedOffset: number,
+  ) {
     this.#files = files;
+    this.#timers = timers;
     this.#directory = directory;
     this.#listener = listener;
     this.#syncedOffset = syncedOffset;
@@ -135,7 +145,7 @@ export class LogSyncer {
     segment.pin();
     return segment.sync((error) => {
       segment.unpin();
-      if (error !== null) this.#fail(error);
+      if (error !== null) this.#fail(error, () => this.markDirty(segment));
       else if (this.#failure !== null) this.#stop();
       else this.#syncNext(segments, index + 1, target);
     });
@@ -146,7 +156,7 @@ export class LogSyncer {
     if (directory === undefined) return this.#finish(target);
     this.#changedDirectories.delete(directory);
     return this.#files.syncDirectoryInBackground(directory, (error) => {
-      if (error !== null) this.#fail(error);
+      if (error !== null) this.#fail(error, () => this.#changedDirectories.add(directory));
       else if (this.#failure !== null) this.#stop();
       else this.#syncDirectories(rest, target);
     });
@@ -161,13 +171,19 @@ export class LogSyncer {
     else this.#run();
   }
 
-  #fail(cause: FileSystemError): void {
+  /** A file that could not be opened has not been synced at all, so that case alone is safe to retry. */
+  #fail(cause: FileSystemError, markUnsynced: () => void): void {
+    if (isOutOfFiles(cause)) {
+      markUnsynced();
+      this.#timers.schedule(OUT_OF_FILES_RETRY_MS, () => this.#stop());
+      return;
+    }
     this.#isRunning = false;
     this.#listener.onSyncFailed(new LogError('LOG_FENCED', `a sync failed: ${cause.message}`, { cause }));
     this.#runIdle();
   }
 
-  /** The log failed or was removed during the sync, so the remaining files may not exist. */
+  /** Ends a sync without a result. It starts again, unless the log has failed or was removed. */
   #stop(): void {
     this.#isRunning = false;
     this.#runIdle();

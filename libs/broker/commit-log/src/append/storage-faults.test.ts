@@ -188,7 +188,7 @@ describe('F8: an I/O error', () => {
   it('F10: on the creation of a segment fails only the current appends', () => {
     const test = opened({ segmentBytes: 150 });
     test.files.fault = ({ name }) => (name === 'create' ? { code: 'EMFILE' } : undefined);
-    expect(outcomesOf(test, 1)).toEqual(['LOG_IO_FAILED']);
+    expect(outcomesOf(test, 1)).toEqual(['LOG_OUT_OF_FILES']);
     test.files.fault = () => undefined;
     expect([test.log().failure, test.failures.length, test.append(test.log(), testBatch()).firstOffset]).toEqual([
       null,

@@ -1,7 +1,7 @@
 import { type Cancel, errorMessage } from '@seatlog/runtime';
 import type { CleanerConfig, CleanerStats } from '../directory/log-directory.ts';
 import type { LogPorts } from '../log-environment.ts';
-import { toLogError } from '../log-error-conversion.ts';
+import { shortageOf } from '../log-error-conversion.ts';
 import type { FlushCallback } from '../partition-log.ts';
 import type { CleanableLog } from './cleanable-log.ts';
 import { type CleanableRange, cleanableRange, shouldRoll } from './cleanable-range.ts';
@@ -39,7 +39,7 @@ export class LogCleaner {
   readonly #config: CleanerConfig;
   readonly #ports: LogPorts;
   readonly #source: CleanerSource;
-  /** Logs for which the disk was too full. They are retried after the backoff. */
+  /** Logs that lacked disk space or open files. They are retried after the backoff. */
   readonly #postponed = new Set<CleanableLog>();
   readonly #idleCallbacks: (() => void)[] = [];
   #run: CleaningRun<CleaningResult> | null = null;
@@ -140,9 +140,12 @@ export class LogCleaner {
 
   #onFailed(log: CleanableLog, cause: unknown): void {
     const { local } = log.components;
-    if (toLogError(cause).code === 'LOG_OUT_OF_SPACE') {
+    if (shortageOf(cause) !== null) {
       this.#postponed.add(log);
-      local.report('warn', `Compaction needs free space for one segment and will be retried: ${errorMessage(cause)}`);
+      local.report(
+        'warn',
+        `Compaction needs open files and free space for one segment, and will be retried: ${errorMessage(cause)}`,
+      );
     } else {
       log.cleaning.isUncleanable = true;
       local.report('error', `The partition is uncleanable until the broker restarts: ${errorMessage(cause)}`);

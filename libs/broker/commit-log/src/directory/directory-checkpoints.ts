@@ -68,6 +68,15 @@ export class DirectoryCheckpoints {
     return [...recoveryPoints].filter(([name, end]) => end > this.of(name).logStartOffset).map(([name]) => name);
   }
 
+  /** Keeps the offsets of a log that is closed while the directory stays open. */
+  keep(name: string, log: CleanableLog): void {
+    this.#stored.get(this.#recoveryPoints)?.set(name, log.recoveryPoint);
+    this.#stored.get(this.#logStartOffsets)?.set(name, log.logStartOffset);
+    this.#stored.get(this.#highWatermarks)?.set(name, log.highWatermark);
+    const { cleanedOffset } = log.cleaning;
+    if (cleanedOffset !== null) this.#stored.get(this.#cleanedOffsets)?.set(name, cleanedOffset);
+  }
+
   remove(name: string): void {
     for (const offsets of this.#stored.values()) offsets.delete(name);
     // A new partition with this name must not count as cleaned. After a failure, the periodic write removes the entry.

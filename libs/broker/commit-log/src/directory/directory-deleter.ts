@@ -1,11 +1,13 @@
-import { type Cancel, type FileSystem, FileSystemError, type Timers } from '@seatlog/runtime';
+import { type Cancel, type FileSystem, FileSystemError, isOutOfFiles, type Timers } from '@seatlog/runtime';
 import type { LogListener } from './log-directory.ts';
+
+const OUT_OF_FILES_RETRY_MS = 1000;
 
 export class DirectoryDeleter {
   readonly #files: FileSystem;
   readonly #timers: Timers;
   readonly #listener: LogListener;
-  readonly #scheduled = new Set<Cancel>();
+  readonly #scheduled = new Map<string, Cancel>();
 
   constructor(files: FileSystem, timers: Timers, listener: LogListener) {
     this.#files = files;
@@ -16,15 +18,22 @@ export class DirectoryDeleter {
   /** `directory` must already be renamed to its `-delete` name. */
   scheduleRemoval(directory: string, delayMs: number): void {
     const cancel = this.#timers.schedule(delayMs, () => {
-      this.#scheduled.delete(cancel);
+      this.#scheduled.delete(directory);
       this.#remove(directory);
     });
-    this.#scheduled.add(cancel);
+    this.#scheduled.set(directory, cancel);
+  }
+
+  /** Starts the scheduled removals without their delay. */
+  removePending(): void {
+    const directories = [...this.#scheduled.keys()];
+    this.stop();
+    for (const directory of directories) this.#remove(directory);
   }
 
   /** Cancels the scheduled removals. They resume at the next start. */
   stop(): void {
-    for (const cancel of this.#scheduled) cancel();
+    for (const cancel of this.#scheduled.values()) cancel();
     this.#scheduled.clear();
   }
 
@@ -54,6 +63,7 @@ export class DirectoryDeleter {
 
   #reportFailure(directory: string, error: unknown): void {
     if (!(error instanceof FileSystemError)) throw error;
+    if (isOutOfFiles(error)) return this.scheduleRemoval(directory, OUT_OF_FILES_RETRY_MS);
     const message = `Cannot remove ${directory}; retrying at the next start: ${error.message}`;
     this.#listener.report?.({ level: 'warn', message });
   }

@@ -9,7 +9,8 @@ import { LogCleaner } from '../cleaner/log-cleaner.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import { DirectoryDeleter } from './directory-deleter.ts';
 import { hasGapMarker } from '../segments/gap-marker.ts';
-import { toLogError, withLogErrors, catchLogError } from '../log-error-conversion.ts';
+import { checkFreeSpace } from './free-space-check.ts';
+import { shortageOf, toLogError, withLogErrors, catchLogError } from '../log-error-conversion.ts';
 import type { LogConfig } from '../log-config.ts';
 import {
   type CleanerStats,
@@ -78,6 +79,15 @@ function acquireLock({ fileSystem, path }: LogDirectoryOptions): FileLock {
   }
 }
 
+/** What is known of a log that is not open. */
+interface ClosedLog {
+  readonly found: PartitionOnDisk;
+  /** Whether it was closed by a clean shutdown, so that it needs no recovery. */
+  readonly isClean: boolean;
+  /** Offset up to which it is expected to have records. */
+  readonly endOffset: number;
+}
+
 class DiskLogDirectory implements LogDirectory {
   readonly path: string;
   readonly clusterId: string;
@@ -96,6 +106,7 @@ class DiskLogDirectory implements LogDirectory {
   readonly #cleaner: LogCleaner;
   readonly #logs = new Map<string, UnifiedLog>();
   readonly #onDisk = new Map<string, PartitionOnDisk>();
+  readonly #failedLogs = new Map<string, ClosedLog>();
   #periodicTasks: Cancel[] = [];
   #isClosed = false;
 
@@ -139,6 +150,10 @@ class DiskLogDirectory implements LogDirectory {
     return total;
   }
 
+  get logCount(): number {
+    return this.#logs.size;
+  }
+
   unloadedPartitions(): readonly PartitionOnDisk[] {
     return [...this.#onDisk.values()];
   }
@@ -147,7 +162,7 @@ class DiskLogDirectory implements LogDirectory {
     const name = validPartitionName(topic, partition);
     const found = this.#onDisk.get(name);
     if (found === undefined) return this.#logs.get(name) ?? null;
-    return runSync(this.#load(name, found, config));
+    return runSync(this.#load(name, this.#atStart(found), config));
   }
 
   loadAll(configOf: (found: PartitionOnDisk) => LogConfig): void {
@@ -159,27 +174,95 @@ class DiskLogDirectory implements LogDirectory {
     runCooperatively(this.#loadEach(configOf), { turns, clock, isCancelled: () => this.#isClosed }, done);
   }
 
-  /** The partition counts as unloaded until this ends, so that a shutdown in between leaves it as it was. */
-  *#load(name: string, found: PartitionOnDisk, config: LogConfig): CooperativeTask<PartitionLog> {
+  reopen(topic: string, partition: number, config: LogConfig, done: (result: PartitionLog | LogError) => void): void {
+    const name = validPartitionName(topic, partition);
+    const fenced = this.#logs.get(name);
+    if (fenced?.failure != null) {
+      this.#checkpoints.keep(name, fenced);
+      this.#logs.delete(name);
+      this.failures.set(name, fenced.failure);
+      const found = { topic, partition, topicId: fenced.topicId };
+      this.#failedLogs.set(name, { found, isClean: false, endOffset: fenced.logEndOffset });
+    }
+    const failed = this.#failedLogs.get(name);
+    if (failed === undefined) throw new Error(`${name} has not failed`);
+    const isCancelled = (): boolean => this.#isClosed || this.#failedLogs.get(name) !== failed;
+    const { turns, clock } = this.#options;
+    const load = (error: LogError | null): void => {
+      if (isCancelled()) return;
+      if (error !== null) done(error);
+      else runCooperatively(this.#loadAgain(name, failed, config, done), { turns, clock, isCancelled }, () => {});
+    };
+    // The recovery may cut the log, and the next start must not trust what is written there afterwards.
+    const saveAndLoad = (): void =>
+      failed.isClean || isCancelled() ? load(null) : this.#checkpoints.saveRecoveryPoints(load);
+    if (fenced === undefined) saveAndLoad();
+    else fenced.close(saveAndLoad);
+  }
+
+  *#loadAgain(
+    name: string,
+    failed: ClosedLog,
+    config: LogConfig,
+    done: (result: PartitionLog | LogError) => void,
+  ): CooperativeTask<void> {
+    let log: UnifiedLog;
     try {
-      const checkpointed = this.#checkpoints.of(name);
-      const log = yield* this.#open(found, config, {
-        hadCleanShutdown: this.hadCleanShutdown,
+      log = yield* this.#load(name, failed, config);
+    } catch (error) {
+      return done(toLogError(error));
+    }
+    if (!failed.isClean || !this.shortened.has(name)) return done(log);
+    // The broker is already serving, and has registered with the promise that its logs are complete (F24).
+    log.abandon();
+    this.#logs.delete(name);
+    const failure = new LogError(
+      'LOG_CORRUPT',
+      `${name} is shorter than at the last clean shutdown; restart the broker`,
+    );
+    this.failures.set(name, failure);
+    return done(failure);
+  }
+
+  #atStart(found: PartitionOnDisk): ClosedLog {
+    // A clean shutdown syncs everything, so its recovery point was the log end offset.
+    const { recoveryPoint } = this.#checkpoints.of(partitionName(found.topic, found.partition));
+    return { found, isClean: this.hadCleanShutdown, endOffset: this.hadCleanShutdown ? recoveryPoint : 0 };
+  }
+
+  /** The partition counts as unloaded until this ends, so that a shutdown in between leaves it as it was. */
+  *#load(name: string, closed: ClosedLog, config: LogConfig): CooperativeTask<UnifiedLog> {
+    try {
+      this.#assertBelowMaxLogs();
+      const log = yield* this.#open(closed.found, config, {
+        hadCleanShutdown: closed.isClean,
         mayHaveGaps:
           this.#checkpoints.mayHaveGaps(name, config) ||
           hasGapMarker(this.#options.fileSystem, this.#directoryOf(name)),
-        ...checkpointed,
+        ...this.#checkpoints.of(name),
       });
-      // A clean shutdown syncs everything, so its recovery point was the log end offset.
-      if (this.hadCleanShutdown && log.logEndOffset < checkpointed.recoveryPoint) this.shortened.add(name);
+      if (log.logEndOffset < closed.endOffset) this.shortened.add(name);
+      this.#forget(name);
       return log;
     } catch (cause) {
       const failure = toLogError(cause);
-      this.failures.set(name, failure);
-      throw failure;
-    } finally {
       this.#onDisk.delete(name);
+      this.failures.set(name, failure);
+      this.#failedLogs.set(name, closed);
+      throw failure;
     }
+  }
+
+  #forget(name: string): void {
+    this.#onDisk.delete(name);
+    this.failures.delete(name);
+    this.#failedLogs.delete(name);
+  }
+
+  #assertBelowMaxLogs(): void {
+    const maxLogs = this.#options.maxLogs?.() ?? Number.POSITIVE_INFINITY;
+    if (this.#logs.size < maxLogs) return;
+    throw new LogError('LOG_OUT_OF_FILES', `the limit of open files allows no more than ${maxLogs} logs`);
   }
 
   *#loadEach(configOf: (found: PartitionOnDisk) => LogConfig): CooperativeTask<void> {
@@ -187,9 +270,11 @@ class DiskLogDirectory implements LogDirectory {
       yield null;
       const name = partitionName(found.topic, found.partition);
       try {
-        yield* this.#load(name, found, configOf(found));
+        yield* this.#load(name, this.#atStart(found), configOf(found));
       } catch (error) {
         if (!(error instanceof LogError)) throw error;
+        // The owner retries these, and there can be thousands.
+        if (shortageOf(error) !== null) continue;
         this.#environment.listener.report?.({
           level: 'error',
           partition: name,
@@ -214,6 +299,7 @@ class DiskLogDirectory implements LogDirectory {
     }
     return withLogErrors(() => {
       const { fileSystem: files } = this.#options;
+      this.#assertBelowMaxLogs();
       files.makeDirectory(this.#directoryOf(name));
       if (topicId !== null) writeTopicId(files, this.#directoryOf(name), topicId);
       this.#checkpoints.remove(name);
@@ -240,6 +326,15 @@ class DiskLogDirectory implements LogDirectory {
 
   markStray(topic: string, partition: number): void {
     this.#detach(validPartitionName(topic, partition), 'stray');
+  }
+
+  checkFreeSpace(done: FlushCallback): void {
+    checkFreeSpace(this.#options.fileSystem, this.path, done);
+  }
+
+  removeDeletedFiles(): void {
+    this.#environment.removal.unlinkPending();
+    this.#removal.removePending();
   }
 
   checkpoint(done: FlushCallback = () => undefined): void {
@@ -305,8 +400,7 @@ class DiskLogDirectory implements LogDirectory {
     const directory = this.#directoryOf(name);
     this.#logs.get(name)?.abandon();
     this.#logs.delete(name);
-    this.#onDisk.delete(name);
-    this.failures.delete(name);
+    this.#forget(name);
     this.#checkpoints.remove(name);
     const { fileSystem: files, random } = this.#options;
     return withLogErrors(() => {

@@ -1,6 +1,6 @@
 /**
  * Checks the free disk space by writing a temporary file, because no other way is reliable. If a crash leaves the
- * file, the next start removes it.
+ * file, the next start or check removes it.
  */
 import type { FileHandle, FileSystem } from '@seatlog/runtime';
 import { toLogError } from '../log-error-conversion.ts';

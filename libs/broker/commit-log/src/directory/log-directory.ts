@@ -24,7 +24,7 @@ export interface LogDirectory {
    * at that shutdown: a broker that registers with this epoch claims that it has lost no data (F24).
    */
   readonly previousBrokerEpoch: number | null;
-  /** Names of the partitions that ended at a lower offset after a clean shutdown than before it. */
+  /** Names of the partitions that ended at a lower offset after a clean shutdown or `reopen` than before it. */
   readonly shortened: ReadonlySet<string>;
 
   /** Returns the partitions on disk that are neither loaded nor failed. */
@@ -40,6 +40,14 @@ export interface LogDirectory {
   loadAllCooperatively(configOf: (found: PartitionOnDisk) => LogConfig, done: () => void): void;
   /** Why a partition could not be loaded, by `<topic>-<partition>`. */
   readonly failures: ReadonlyMap<string, LogError>;
+  /**
+   * Loads a partition that is in `failures`, or closes its fenced log and recovers it as a start after a crash would.
+   * The partition is in `failures` until that has succeeded. `done` is not called if the partition is deleted or the
+   * directory is closed meanwhile. Only one call per partition may be in progress.
+   */
+  reopen(topic: string, partition: number, config: LogConfig, done: (result: PartitionLog | LogError) => void): void;
+  /** Number of open logs. Each of them keeps its active segment open. */
+  readonly logCount: number;
 
   get(topic: string, partition: number): PartitionLog | undefined;
   partitions(): Iterable<PartitionLog>;
@@ -55,6 +63,11 @@ export interface LogDirectory {
   delete(topic: string, partition: number): void;
   /** Renames the directory of a partition that is not in the metadata to `…-stray`. Its data is kept. */
   markStray(topic: string, partition: number): void;
+
+  /** Checks with a temporary file whether the disk has space for an append. Reports LOG_OUT_OF_SPACE if not. */
+  checkFreeSpace(done: FlushCallback): void;
+  /** Unlinks the files of deleted partitions and segments without waiting for `file.delete.delay.ms`. */
+  removeDeletedFiles(): void;
 
   /** Bytes that are queued for writing, over all partitions. */
   readonly queuedBytes: number;
@@ -100,6 +113,8 @@ export interface LogDirectoryOptions {
   readonly turns: Turns;
   readonly random: Random;
   readonly listener?: LogListener;
+  /** Returns how many logs may be open. Further ones fail with LOG_OUT_OF_FILES. Default: no limit. */
+  readonly maxLogs?: () => number;
   readonly limits?: Partial<LogLimits>;
   readonly intervals?: Partial<LogIntervals>;
   readonly cleaner?: Partial<CleanerConfig>;

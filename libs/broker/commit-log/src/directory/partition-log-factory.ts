@@ -2,6 +2,7 @@ import { LocalLog, type LogIdentity } from '../segments/local-log.ts';
 import { LeaderEpochFileCache } from '../indexes/leader-epoch-file-cache.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
+import { catchLogError } from '../log-error-conversion.ts';
 import { loadLog } from '../recovery/log-loader.ts';
 import type { LogComponents } from '../log-components.ts';
 import { type SaveRecoveryPoints, UnifiedLog } from '../unified-log.ts';
@@ -46,13 +47,19 @@ export function* openPartitionLog(
   // A checkpoint beyond the trusted data may describe records that have been replaced since (C1).
   if (cleanedOffset !== null && cleanedOffset > Math.min(local.endOffset, initialState.recoveryPoint))
     cleanedOffset = logStartOffset;
-  // Everything is synced: by the recovery, or by the clean shutdown.
+  const failure = loaded.hasChangedEpochs ? catchLogError(() => epochs.save()) : null;
+  // A full disk must not keep the records from being read.
+  if (failure !== null && failure.code !== 'LOG_OUT_OF_SPACE') {
+    local.closeFiles();
+    throw failure;
+  }
+  if (failure !== null || (loaded.hasRemovedEmptyEpoch && !loaded.hasChangedEpochs)) epochs.markUnsaved();
+  // Everything is synced: by the recovery, or by the clean shutdown. But the recovery point waits for the epochs.
+  const recoveryPoint = failure === null ? local.endOffset : Math.min(local.endOffset, initialState.recoveryPoint);
   const log: UnifiedLog = new UnifiedLog(
     components,
-    { logStartOffset, highWatermark, recoveryPoint: local.endOffset, cleanedOffset },
+    { logStartOffset, highWatermark, recoveryPoint, cleanedOffset },
     saveRecoveryPoints,
   );
-  if (loaded.hasChangedEpochs) epochs.save();
-  else if (loaded.hasRemovedEmptyEpoch) epochs.markUnsaved();
   return log;
 }

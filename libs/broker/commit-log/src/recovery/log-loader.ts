@@ -5,6 +5,7 @@ import { readLeaderEpochs } from '../indexes/leader-epoch-file-cache.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { LogError } from '../log-error.ts';
+import { shortageOf } from '../log-error-conversion.ts';
 import { LogSegment, MAX_RELATIVE_OFFSET } from '../segments/log-segment.ts';
 import { OffsetIndex } from '../indexes/offset-index.ts';
 import type { LeaderEpochEntry } from '../partition-log.ts';
@@ -76,6 +77,7 @@ class LogLoader {
   readonly #epochs = new LeaderEpochCache();
   /** Data below this offset is trusted. */
   readonly #trustedEnd: number;
+  readonly #opened: LogSegment[] = [];
   #isRepaired = false;
   #isReplaying = false;
   #hasScannedMarker = false;
@@ -88,7 +90,27 @@ class LogLoader {
     this.#trustedEnd = options.hadCleanShutdown ? Number.POSITIVE_INFINITY : options.recoveryPoint;
   }
 
+  /** A load that fails or is cancelled leaves no file open, because it may be retried many times. */
   *load(): CooperativeTask<LoadedLog> {
+    let loaded: LoadedLog | null = null;
+    try {
+      loaded = yield* this.#load();
+      for (const segment of loaded.segments.slice(0, -1)) this.#allowClosing(segment, loaded.segments);
+      return loaded;
+    } finally {
+      for (const segment of loaded === null ? this.#opened : []) {
+        this.#environment.openSegments.remove(segment);
+        segment.close();
+      }
+    }
+  }
+
+  /** Counts an inactive segment against the limit of open ones. */
+  #allowClosing(segment: LogSegment, segments: readonly LogSegment[]): void {
+    if (segment.isOpen && segment !== segments.at(-1)) this.#environment.openSegments.touch(segment);
+  }
+
+  *#load(): CooperativeTask<LoadedLog> {
     const { files } = this.#environment;
     const { directory } = this.#identity;
     if (this.#options.isNew === true) return this.#createEmpty();
@@ -132,7 +154,9 @@ class LogLoader {
 
   #createSegment(baseOffset: number): LogSegment {
     const { files, clock } = this.#environment;
-    return LogSegment.create(files, this.#identity.directory, baseOffset, clock.now());
+    const segment = LogSegment.create(files, this.#identity.directory, baseOffset, clock.now());
+    this.#opened.push(segment);
+    return segment;
   }
 
   *#finishLoading(
@@ -198,6 +222,7 @@ class LogLoader {
       const { files, clock, openSegments } = this.#environment;
       const segment = new LogSegment(files, this.#identity.directory, baseOffset, clock.now());
       segments.push(segment);
+      this.#opened.push(segment);
       const nextBaseOffset = baseOffsets[index + 1];
       yield null;
       const isComplete = yield* this.#loadSegment(segment, nextBaseOffset, segments);
@@ -322,9 +347,19 @@ class LogLoader {
     }
     segment.transactionIndex.truncate(scan.nextOffset);
     segment.transactionIndex.syncNow();
-    if (isLast) segment.indexes.save();
-    else segment.onBecomeInactiveSegment();
+    this.#saveIndexes(segment, isLast);
     return corruption === null;
+  }
+
+  /** A full disk must not keep the records from being read. The indexes then stay in memory. */
+  #saveIndexes(segment: LogSegment, isLast: boolean): void {
+    try {
+      if (isLast) segment.indexes.save();
+      else segment.onBecomeInactiveSegment();
+    } catch (error) {
+      if (shortageOf(error) !== 'LOG_OUT_OF_SPACE') throw error;
+      this.#report('warn', `Cannot save the indexes of ${segment.path}, because the disk is full`);
+    }
   }
 
   #assertRecoverable(segment: LogSegment, scan: SegmentScan, corruption: BatchCorruption, isLast: boolean): void {
@@ -396,6 +431,7 @@ class LogLoader {
           return true;
         },
       );
+      this.#allowClosing(segment, segments);
     }
   }
 
@@ -412,6 +448,7 @@ class LogLoader {
       if (segment.nextOffset < this.#options.recoveryPoint) continue;
       yield* this.#rewriteTail(segment);
       yield segment.file;
+      this.#allowClosing(segment, segments);
     }
     this.#environment.files.syncDirectory(this.#identity.directory);
   }

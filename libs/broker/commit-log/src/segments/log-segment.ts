@@ -3,6 +3,7 @@ import type { Clock, FileHandle, FileSystem, FileSystemError } from '@seatlog/ru
 import { type BatchCorruption, walkBatches } from './batch-walk.ts';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config.ts';
 import { LogError } from '../log-error.ts';
+import { shortageOf } from '../log-error-conversion.ts';
 import { segmentFilePath } from './segment-files.ts';
 import { SegmentIndexes } from '../indexes/segment-indexes.ts';
 import { TransactionIndex } from '../indexes/transaction-index.ts';
@@ -66,11 +67,19 @@ export class LogSegment implements SegmentState {
 
   static create(files: FileSystem, directory: string, baseOffset: number, createdAt: number): LogSegment {
     const segment = new LogSegment(files, directory, baseOffset, createdAt);
-    segment.file.truncate(0);
-    segment.transactionIndex.truncate(baseOffset);
-    segment.replaceIndexes(SegmentIndexes.empty(files, directory, baseOffset));
-    segment.indexes.save();
-    return segment;
+    try {
+      segment.file.truncate(0);
+      segment.transactionIndex.truncate(baseOffset);
+      segment.replaceIndexes(SegmentIndexes.empty(files, directory, baseOffset));
+      segment.indexes.save();
+      return segment;
+    } catch (error) {
+      const isCreated = segment.isOpen;
+      segment.close();
+      // The previous segment may still grow beyond this base offset, and the next start would then find an overlap.
+      if (isCreated && shortageOf(error) !== null) files.unlink(segment.path);
+      throw error;
+    }
   }
 
   get path(): string {

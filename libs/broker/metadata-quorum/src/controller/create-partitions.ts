@@ -2,6 +2,7 @@ import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { Random } from '@seatlog/runtime';
 import type { MetadataImage, TopicImage } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
+import { type BrokerCapacities, CapacityCheck } from './broker-capacity.ts';
 import { MAX_PARTITIONS_PER_REQUEST } from './create-topics.ts';
 import type { ControllerResult, ItemError } from './controller-result.ts';
 import { ApiError, findDuplicates, runForItem } from './controller-result.ts';
@@ -30,9 +31,11 @@ export function createPartitions(
   image: MetadataImage,
   request: CreatePartitionsRequest,
   random: Random,
+  capacities?: BrokerCapacities,
 ): ControllerResult<readonly CreatePartitionsTopicResult[]> {
   const duplicates = findDuplicates(request.topics.map((topic) => topic.name));
   const topics = new Map(request.topics.map((topic) => [topic.name, topic]));
+  const capacity = new CapacityCheck(image, capacities);
   const records: MetadataRecord[] = [];
   const response = Array.from(topics, ([name, topic]) => ({
     name,
@@ -40,7 +43,7 @@ export function createPartitions(
       if (duplicates.has(name)) {
         throw new ApiError(ErrorCode.INVALID_REQUEST, `The request contains topic ${name} more than once.`);
       }
-      records.push(...addPartitions(image, topic, MAX_PARTITIONS_PER_REQUEST - records.length, random));
+      records.push(...addPartitions(image, topic, MAX_PARTITIONS_PER_REQUEST - records.length, random, capacity));
     }),
   }));
   return { records: request.validateOnly ? [] : records, response };
@@ -51,6 +54,7 @@ function addPartitions(
   request: CreatePartitionsTopic,
   limit: number,
   random: Random,
+  capacity: CapacityCheck,
 ): readonly MetadataRecord[] {
   const topic = image.topics.get(request.name);
   if (topic === undefined) {
@@ -75,6 +79,7 @@ function addPartitions(
     request.assignments === null
       ? placeReplicas(image, { partitions: added, replicationFactor, firstPartition: currentCount }, random)
       : manualPlacement(image, topic, added, request.assignments);
+  capacity.admit(topic.name, placement);
   return placement.map((replicas, index) => newPartitionRecord(image, topic.id, currentCount + index, replicas));
 }
 

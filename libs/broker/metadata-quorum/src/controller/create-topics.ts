@@ -9,6 +9,7 @@ import type { Random } from '@seatlog/runtime';
 import type { MetadataImage, ConfigMap } from '../image/metadata-image.ts';
 import { ResourceType } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
+import { type BrokerCapacities, CapacityCheck } from './broker-capacity.ts';
 import type { ConfigSchema } from './config-schema.ts';
 import type { ControllerResult } from './controller-result.ts';
 import { catchApiError, ApiError, findDuplicates } from './controller-result.ts';
@@ -63,17 +64,24 @@ interface RequestTotals {
   partitions: number;
   replicas: number;
   readonly names: CollisionIndex;
+  readonly capacity: CapacityCheck;
 }
 
 export function createTopics(
   image: MetadataImage,
   request: CreateTopicsRequest,
   context: CreateTopicsContext,
+  capacities?: BrokerCapacities,
 ): ControllerResult<readonly CreatableTopicResult[]> {
   const duplicates = findDuplicates(request.topics.map((topic) => topic.name));
   const response = new Map<string, CreatableTopicResult>();
   const records: MetadataRecord[] = [];
-  const totals: RequestTotals = { partitions: 0, replicas: 0, names: new CollisionIndex(image) };
+  const totals: RequestTotals = {
+    partitions: 0,
+    replicas: 0,
+    names: new CollisionIndex(image),
+    capacity: new CapacityCheck(image, capacities),
+  };
   for (const topic of request.topics) {
     if (response.has(topic.name)) continue;
     const result = catchApiError(
@@ -103,7 +111,7 @@ function createTopic(
   const configs = topicConfigs(topic, context.schema);
   const placement =
     topic.assignments.length === 0 ? automaticPlacement(image, topic, context) : manualPlacement(image, topic);
-  addToTotals(totals, placement);
+  addToTotals(totals, topic.name, placement);
   const topicId = randomUuid(context.random);
   return {
     records: [
@@ -203,10 +211,11 @@ function manualPlacement(image: MetadataImage, topic: CreatableTopic): readonly 
   return placement;
 }
 
-function addToTotals(totals: RequestTotals, placement: readonly (readonly number[])[]): void {
+function addToTotals(totals: RequestTotals, topic: string, placement: readonly (readonly number[])[]): void {
   const partitions = totals.partitions + placement.length;
   const replicas = totals.replicas + placement.length * (placement[0]?.length ?? 0);
   if (partitions > MAX_PARTITIONS_PER_REQUEST || replicas > MAX_REPLICAS_PER_REQUEST) throw requestTooLarge();
+  totals.capacity.admit(topic, placement);
   totals.partitions = partitions;
   totals.replicas = replicas;
 }

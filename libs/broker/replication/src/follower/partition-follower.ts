@@ -96,6 +96,11 @@ export class PartitionFollower {
     return Math.max(0, this.#leaderHighWatermark - this.#log.logEndOffset);
   }
 
+  /** Whether a leader has responded, and this replica has all records that the leader had committed by then. */
+  get hasCaughtUp(): boolean {
+    return this.#leaderHighWatermark > 0 && this.lag === 0;
+  }
+
   /** Time of the next fetch: -Infinity if it can be fetched now, +Infinity if it must wait for an event. */
   get dueAtMs(): number {
     // A fetch implies that this replica can keep up, but a failed log cannot append the next record.

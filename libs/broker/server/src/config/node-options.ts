@@ -4,13 +4,16 @@ import type { Logger } from '../logger.ts';
 import type { DescribedQuorum } from '../raft/metadata-quorum.ts';
 import type { RequestInterceptor } from '../requests/request-interceptor.ts';
 import type { AdvertisedListener } from '../requests/services.ts';
+import type { ReadOpenFilesLimit } from '../resources/open-files-budget.ts';
 
 export interface NodeOptions {
   readonly config: BrokerConfig;
   readonly log: Logger;
   readonly ports?: BrokerPorts;
-  /** Maximum number of connections within the limit of open files. Default: unlimited. */
-  readonly connectionsWithinDescriptors?: number;
+  /** Default: no limit. */
+  readonly readOpenFilesLimit?: ReadOpenFilesLimit;
+  /** Whether disk space is held back for the metadata log; see `DiskReserve`. Default false. */
+  readonly reservesDiskSpace?: boolean;
   /** Called between the router and the handlers of a broker. For test kits. */
   readonly interceptor?: RequestInterceptor;
   /** Called at most once, when the node cannot continue, for example because its metadata log failed. */

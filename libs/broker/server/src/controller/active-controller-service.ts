@@ -12,6 +12,8 @@
  */
 import {
   bootstrapRecords,
+  type BrokerCapacities,
+  type BrokerCapacity,
   type BrokerResponse,
   type BrokerRegistrationRequest,
   type WriteOutcome,
@@ -76,6 +78,11 @@ export class ActiveControllerService {
     return this.#active?.sessions.lastContacts;
   }
 
+  /** What the brokers with a session have reported to this controller. */
+  get capacities(): BrokerCapacities {
+    return this.#active?.sessions.capacities ?? new Map();
+  }
+
   stop(): void {
     this.#unsubscribe();
     this.#end();
@@ -105,12 +112,16 @@ export class ActiveControllerService {
     }, done);
   }
 
-  heartbeat(heartbeat: Heartbeat, done: (outcome: WriteOutcome<HeartbeatResponse>) => void): void {
+  heartbeat(
+    heartbeat: Heartbeat & Partial<BrokerCapacity>,
+    done: (outcome: WriteOutcome<HeartbeatResponse>) => void,
+  ): void {
     const { schema, clock, log } = this.#options;
-    const { brokerId, brokerEpoch, currentMetadataOffset } = heartbeat;
+    const { brokerId, brokerEpoch, currentMetadataOffset, maxReplicas = -1, isDiskFull = false } = heartbeat;
     this.#change(({ sessions }, image) => {
       if (image.brokers.get(brokerId)?.epoch === brokerEpoch) {
         sessions.touch(brokerId, brokerEpoch, currentMetadataOffset, clock.monotonic());
+        sessions.setCapacity(brokerId, { maxReplicas, isDiskFull });
       }
       const decision = decideHeartbeat(image, heartbeat, sessions, schema);
       if (decision.records.length > 0) {

@@ -3,7 +3,7 @@
  * forward the requests with `forwarded`.
  */
 import type { AnyApi, RequestOf, ResponseInput } from '@seatlog/kafka-protocol';
-import type { ControllerFeatures, CreateTopicsContext } from '@seatlog/metadata-quorum';
+import type { BrokerCapacities, ControllerFeatures, CreateTopicsContext } from '@seatlog/metadata-quorum';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { Handler, HandlerDefinition } from '../requests/handler.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
@@ -12,6 +12,8 @@ export interface AdministrationServices {
   readonly config: BrokerConfig;
   readonly metadata: MetadataService;
   readonly topicCreation: CreateTopicsContext;
+  /** Only controllers have it. */
+  readonly controller?: { readonly capacities: BrokerCapacities };
   /** Only controllers have it. */
   readonly readControllerFeatures?: (done: (features: ControllerFeatures) => void) => void;
 }

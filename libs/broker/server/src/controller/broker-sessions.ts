@@ -9,6 +9,8 @@
  *
  * A session belongs to one broker epoch, so that requests of an earlier incarnation cannot keep a later one alive.
  */
+import type { BrokerCapacities, BrokerCapacity } from '@seatlog/metadata-quorum';
+
 export interface ExpiredSession {
   readonly brokerId: number;
   readonly brokerEpoch: number;
@@ -21,6 +23,7 @@ interface Session {
   metadataOffset: number;
   /** End offset of the metadata log when the controlled shutdown began; null if none is in progress. */
   shutdownOffset: number | null;
+  capacity?: BrokerCapacity;
 }
 
 export class BrokerSessions {
@@ -49,6 +52,17 @@ export class BrokerSessions {
     this.open(brokerId, brokerEpoch, now);
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, metadataOffset);
+  }
+
+  setCapacity(brokerId: number, capacity: BrokerCapacity): void {
+    const session = this.#sessions.get(brokerId);
+    if (session !== undefined) session.capacity = capacity;
+  }
+
+  get capacities(): BrokerCapacities {
+    return new Map(
+      [...this.#sessions].flatMap(([id, { capacity }]) => (capacity === undefined ? [] : [[id, capacity]])),
+    );
   }
 
   close(brokerId: number, brokerEpoch: number): void {

@@ -5,6 +5,7 @@
  * Events are processed one at a time. If an effect triggers an event synchronously, such as a rejected append, that
  * event waits until all effects of the current step are executed.
  */
+import { shortageOf } from '@seatlog/commit-log';
 import type { AppendOptions } from '@seatlog/commit-log';
 import { type BuildOptions, type CoordinatorRecord, ErrorCode, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
 import type { Cancel, Clock, ClockReading, Timers, Turns } from '@seatlog/runtime';
@@ -22,6 +23,10 @@ export interface CoordinatedPartitionOptions {
   readonly log: Logger;
   readonly replicas: ReplicaService;
 }
+
+/** The timer after which a load continues that could not open a segment. */
+const RETRY_LOAD = 'retry-load';
+const RETRY_LOAD_MS = 1000;
 
 type LifecycleEvent = { readonly type: 'loaded' } | { readonly type: 'resigned' };
 
@@ -85,6 +90,13 @@ export abstract class CoordinatedPartition<Shard extends CoordinatorShard<Event,
         this.#processEvents();
       },
       failed: (error) => {
+        if (shortageOf(error) !== null) {
+          this.#timers.set(
+            RETRY_LOAD,
+            this.options.timers.schedule(RETRY_LOAD_MS, () => this.#loader?.retry()),
+          );
+          return;
+        }
         this.#hasFailed = true;
         this.log.error('Failed to load the partition; its coordinator is unavailable', { error });
       },

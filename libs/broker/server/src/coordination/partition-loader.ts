@@ -48,6 +48,12 @@ export class PartitionLoader {
     this.#partition.delayedFetches.unwatch(this.#watcher);
   }
 
+  /** Continues after `failed`, with the slice that could not be read. */
+  retry(): void {
+    this.#isStopped = false;
+    this.start();
+  }
+
   #loadNextSlice(): void {
     if (this.#isStopped) return;
     try {

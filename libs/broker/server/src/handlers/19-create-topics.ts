@@ -14,7 +14,7 @@ type CreateTopicsResult = ResponseInput<typeof apis.createTopics>['topics'][numb
 
 export const createTopics = defineAdministration(apis.createTopics, (services) => (request, _context, respond) => {
   services.metadata.change(
-    (image) => decideTopics(image, request, services.topicCreation),
+    (image) => decideTopics(image, request, services.topicCreation, services.controller?.capacities),
     (outcome) => {
       if (outcome.type === 'committed') {
         const dynamic = dynamicConfigsOf(services.metadata.image, null);

@@ -7,7 +7,7 @@ export const createPartitions = defineAdministration(
   apis.createPartitions,
   (services) => (request, _context, respond) => {
     services.metadata.change(
-      (image) => decidePartitions(image, request, services.topicCreation.random),
+      (image) => decidePartitions(image, request, services.topicCreation.random, services.controller?.capacities),
       (outcome) => {
         if (outcome.type === 'committed') {
           respond({ throttleTimeMs: 0, results: outcome.response });

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import type { Logger } from '../logger.ts';
 import type { NodeState } from '../config/node-options.ts';
 import type { LoadProgress } from '../replicas/broker-metadata-publisher.ts';
+import type { Shortage } from '@seatlog/commit-log';
 import type { BrokerEvents } from './broker-events.ts';
 
 const MAX_CONNECTIONS = 64;
@@ -16,11 +17,20 @@ const MAX_HEADER_BYTES = 8192;
 const LOOPBACK = '127.0.0.1';
 
 export interface Health {
-  /** True from the end of the startup until the shutdown begins, except while the disk is full. */
+  /** True from the end of the startup until the shutdown begins, except while disk space or open files are lacking. */
   readonly ready: boolean;
   readonly state: NodeState;
   readonly loading?: LoadProgress;
   readonly diskFull?: boolean;
+  readonly outOfFiles?: boolean;
+}
+
+/** Returns the fields of `Health` that name the shortages. */
+export function shortageHealth(shortages: readonly (Shortage | null)[]): Pick<Health, 'diskFull' | 'outOfFiles'> {
+  return {
+    ...(shortages.includes('LOG_OUT_OF_SPACE') ? { diskFull: true } : {}),
+    ...(shortages.includes('LOG_OUT_OF_FILES') ? { outOfFiles: true } : {}),
+  };
 }
 
 export interface HttpHandlers {

@@ -7,7 +7,12 @@
  * from the registration until `stop`.
  */
 import { apis } from '@seatlog/kafka-protocol';
-import { type BrokerRegistrationRequest, randomUuid, supportedFeatures } from '@seatlog/metadata-quorum';
+import {
+  type BrokerCapacity,
+  type BrokerRegistrationRequest,
+  randomUuid,
+  supportedFeatures,
+} from '@seatlog/metadata-quorum';
 import type { Cancel, Clock, Random, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
@@ -37,6 +42,8 @@ export interface BrokerLifecycleOptions {
   readonly directoryId: string;
   /** Broker epoch in the clean-shutdown marker; null without a marker. */
   readonly previousBrokerEpoch: number | null;
+  /** Sent with each heartbeat, so that the controller can refuse partitions that do not fit. */
+  readonly capacity?: () => BrokerCapacity;
 }
 
 interface PendingCall<Value> {
@@ -118,6 +125,11 @@ export class BrokerLifecycle {
       this.#resolveShutdown = resolve;
       this.#step({ type: 'stop' });
     });
+  }
+
+  /** Sends the next heartbeat early. */
+  capacityChanged(): void {
+    this.#step({ type: 'capacity-changed' });
   }
 
   stop(): void {
@@ -208,6 +220,7 @@ export class BrokerLifecycle {
       wantFence,
       wantShutDown,
       offlineLogDirs: [],
+      ...this.#options.capacity?.(),
     };
     channel.send(apis.brokerHeartbeat, apis.brokerHeartbeat.maxVersion, request, this.#requestOptions(), (outcome) =>
       this.#step(

@@ -33,6 +33,7 @@ export type LifecycleEvent =
   | { readonly type: 'metadata-applied'; readonly offset: number }
   /** Another node became the controller and has not received a heartbeat of this broker yet. */
   | { readonly type: 'controller-changed' }
+  | { readonly type: 'capacity-changed' }
   | { readonly type: 'ready' }
   | { readonly type: 'stop' }
   | { readonly type: 'timer-due' }
@@ -140,6 +141,9 @@ export class LifecycleMachine {
       case 'controller-changed':
         // The channel resends an in-flight request to the new controller.
         if (this.#inFlight === null && this.#hasStarted) this.#armTimer(0);
+        return;
+      case 'capacity-changed':
+        if (this.#isReady && this.state !== 'stopped') this.#sendSoon();
         return;
       case 'ready':
         this.#isReady = true;

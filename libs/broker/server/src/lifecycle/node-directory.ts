@@ -1,9 +1,12 @@
 import { type LogDirectory, LogError, type LogListener, openLogDirectory } from '@seatlog/commit-log';
 import { isInternalTopic } from '@seatlog/metadata-quorum';
-import type { BrokerPorts } from '../broker-ports.ts';
+import { type BrokerPorts, nodePorts } from '../broker-ports.ts';
 import { resolveClusterId } from '../config/cluster-id.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import type { NodeOptions } from '../config/node-options.ts';
 import type { Logger } from '../logger.ts';
+import { DiskReserve } from '../resources/disk-reserve.ts';
+import { OpenFilesBudget } from '../resources/open-files-budget.ts';
 
 const MAX_LISTED_PARTITIONS = 10;
 
@@ -17,13 +20,41 @@ export const ignoreLogEvents: ReplicaLogListener = {
   failed: () => {},
 };
 
+/** The log directory of a node, and what protects it against a lack of resources. */
+export interface NodeStorage {
+  readonly directory: LogDirectory;
+  /** With the file system through which the directory must be written. */
+  readonly ports: BrokerPorts;
+  readonly openFiles: OpenFilesBudget;
+}
+
+/** `onDiskFull` is called when a write has needed the reserved space. */
+export function openNodeStorage(
+  options: NodeOptions,
+  listener: ReplicaLogListener,
+  onDiskFull: () => void,
+): NodeStorage {
+  const { config, log, ports: given = nodePorts } = options;
+  const reserve = options.reservesDiskSpace === true ? new DiskReserve(logDirectoryOf(config.values), given) : null;
+  const ports = { ...given, fileSystem: reserve?.fileSystem ?? given.fileSystem };
+  const openFiles = new OpenFilesBudget(ports.clock, options.readOpenFilesLimit);
+  const directory = openNodeDirectory(config, ports, listener, log, openFiles);
+  reserve?.open(onDiskFull);
+  return { directory, ports, openFiles };
+}
+
+function logDirectoryOf(values: BrokerConfig['values']): string {
+  return values['log.dirs'] ?? values['log.dir'];
+}
+
 export function openNodeDirectory(
   { values }: BrokerConfig,
   { fileSystem, random, clock, timers, turns, cleanerThread }: BrokerPorts,
   replicaListener: ReplicaLogListener,
   log: Logger,
+  openFiles = new OpenFilesBudget(clock),
 ): LogDirectory {
-  const path = values['log.dirs'] ?? values['log.dir'];
+  const path = logDirectoryOf(values);
   return openLogDirectory({
     path,
     clusterId: resolveClusterId(values, path, fileSystem, random),
@@ -44,7 +75,8 @@ export function openNodeDirectory(
       },
       report: ({ level, message, partition }) => log[level](message, partition === undefined ? {} : { partition }),
     },
-    limits: { tailCacheBytes: values['seatlog.log.tail.cache.bytes'] },
+    maxLogs: () => openFiles.maxLogs(),
+    limits: { tailCacheBytes: values['seatlog.log.tail.cache.bytes'], openSegments: openFiles.maxInactiveSegments },
     cleaner: {
       backoffMs: values['log.cleaner.enable'] ? values['log.cleaner.backoff.ms'] : Number.POSITIVE_INFINITY,
       dedupeBufferBytes: values['log.cleaner.dedupe.buffer.size'],

@@ -177,6 +177,11 @@ export class Connection implements ByteReceiver {
     this.#flush();
   }
 
+  /** Returns the time since the last byte in either direction; 0 while a request waits for its response. */
+  idleMs(now: number): number {
+    return this.#inFlight.length > 0 ? 0 : now - this.#lastActivity;
+  }
+
   /** Closes the connection if it has exceeded a timeout. The owner calls this periodically. */
   sweep(now: number): void {
     const { maxIdleMs, frameTimeoutMs } = this.#owner.limits;

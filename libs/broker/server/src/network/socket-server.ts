@@ -13,6 +13,8 @@ import { RateLimitedLog } from './rate-limited-log.ts';
 
 export interface ServerLimits extends ConnectionLimits {
   readonly maxConnections: number;
+  /** Returns how many connections the limit of open files allows. Default: any number. */
+  readonly maxConnectionsByFiles?: () => number;
   readonly maxConnectionsPerHost: number;
   readonly backlog: number;
 }
@@ -42,6 +44,9 @@ export interface BoundListener {
 /** Size of the shared receive buffer in bytes. The kernel buffers at most a few times this much per socket. */
 const RECEIVE_BYTES = 65_536;
 const MAX_SWEEP_INTERVAL_MS = 1000;
+/** When files are lacking, connections that have been idle this long make room for this many new ones (F10). */
+const MIN_IDLE_MS_OF_EVICTED = 5000;
+const PLACES_PER_EVICTION = 8;
 
 export class SocketServer implements ConnectionOwner {
   readonly #options: SocketServerOptions;
@@ -51,6 +56,8 @@ export class SocketServer implements ConnectionOwner {
   readonly #warnings: RateLimitedLog;
   #cancelSweep: Cancel | null = null;
   #unsentBytes = 0;
+  /** Whether a connection has been refused for lack of files since the last sweep. */
+  #lacksFiles = false;
   /** Connections that were accepted before the broker can serve them; null after `serve`. */
   #waiting: { readonly listener: ServerListener; readonly accepted: IncomingStream }[] | null = [];
   #onDrained: (() => void) | null = null;
@@ -164,7 +171,7 @@ export class SocketServer implements ConnectionOwner {
   #accept(listener: ServerListener, accepted: IncomingStream): void {
     if (this.#waiting === null) {
       this.#open(listener, accepted);
-    } else if (this.#waiting.length < this.limits.maxConnections) {
+    } else if (this.#waiting.length < Math.min(this.limits.maxConnections, this.#maxConnectionsByFiles)) {
       this.#waiting.push({ listener, accepted });
     } else {
       accepted.destroy();
@@ -191,12 +198,29 @@ export class SocketServer implements ConnectionOwner {
   #refusalReason(host: string): string | null {
     const { maxConnections, maxConnectionsPerHost } = this.limits;
     if (this.#connections.size >= maxConnections) {
-      return `${maxConnections} connections are already open (max.connections, or the limit of open files)`;
+      return `${maxConnections} connections are already open (max.connections)`;
+    }
+    if (this.#connections.size >= this.#maxConnectionsByFiles) {
+      this.#lacksFiles = true;
+      return `${this.#connections.size} connections are already open, and the limit of open files allows no more`;
     }
     if ((this.#perHost.get(host) ?? 0) >= maxConnectionsPerHost) {
       return `${maxConnectionsPerHost} connections from this address are already open (max.connections.per.ip)`;
     }
     return null;
+  }
+
+  get #maxConnectionsByFiles(): number {
+    return this.limits.maxConnectionsByFiles?.() ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Clients connect again when they need to, so idle ones must not keep an operator out. */
+  #evictIdleConnections(now: number): void {
+    this.#lacksFiles = false;
+    const count = this.#connections.size - this.#maxConnectionsByFiles + PLACES_PER_EVICTION;
+    const idle = [...this.#connections].filter((connection) => connection.idleMs(now) >= MIN_IDLE_MS_OF_EVICTED);
+    idle.sort((one, other) => other.idleMs(now) - one.idleMs(now));
+    for (const connection of idle.slice(0, Math.max(0, count))) connection.close();
   }
 
   #scheduleSweep(): void {
@@ -205,6 +229,7 @@ export class SocketServer implements ConnectionOwner {
     this.#cancelSweep = this.#options.timers.schedule(interval, () => {
       const now = this.clock.monotonic();
       for (const connection of this.#connections) connection.sweep(now);
+      if (this.#lacksFiles) this.#evictIdleConnections(now);
       this.#scheduleSweep();
     });
   }

@@ -2,9 +2,11 @@
  * Runs this node's quorum replica: executes its effects on the disk and the network, and its timeouts.
  *
  * Events are processed one at a time. The effects of an event are executed in order before the next event. The quorum
- * state is on disk before any effect that depends on it. While the disk is full, all effects wait; any other write
- * error is fatal for the node. The owner is notified of leader, high watermark and term changes during these steps.
+ * state is on disk before any effect that depends on it. While disk space or open files are lacking, all effects wait.
+ * Any other write error is fatal for the node. The owner is notified of leader, high watermark and term changes during
+ * these steps.
  */
+import { type Shortage, shortageOf } from '@seatlog/commit-log';
 import type { apis, RequestOf, ResponseInput } from '@seatlog/kafka-protocol';
 import {
   type LeaderAndEpoch,
@@ -23,7 +25,7 @@ import {
   type SnapshotEffect,
   type QuorumStateEffect,
 } from '@seatlog/metadata-quorum';
-import { type Cancel, type Clock, FileSystemError, isOutOfSpace, type Random, type Timers } from '@seatlog/runtime';
+import type { Cancel, Clock, Random, Timers } from '@seatlog/runtime';
 import type { Logger } from '../logger.ts';
 import { fetchedBatches } from './fetched-batches.ts';
 import type { EncodedBatch, MetadataLog } from './metadata-log.ts';
@@ -31,8 +33,14 @@ import type { QuorumConnections } from './quorum-connections.ts';
 import { type ReadyResponse, withRecords } from './quorum-records.ts';
 import type { QuorumStateFile } from './quorum-state-file.ts';
 
-/** Retry interval for writing the quorum state to a full disk. */
-const FULL_DISK_RETRY_MS = 1000;
+const SHORTAGE_RETRY_MS = 1000;
+/** Effects that use files, and that can be executed again if they have thrown. */
+const REPEATABLE_EFFECTS: ReadonlySet<Effect['type']> = new Set([
+  'persist-state',
+  'begin-snapshot',
+  'write-snapshot',
+  'respond',
+]);
 
 export interface QuorumDriverOwner {
   leaderChanged(leader: LeaderAndEpoch): void;
@@ -79,7 +87,7 @@ export class QuorumDriver {
   #cancelTick: Cancel | null = null;
   #tickDueAtMs = Number.POSITIVE_INFINITY;
   #cancelRetry: Cancel | null = null;
-  #isDiskFull = false;
+  #shortage: Shortage | null = null;
   /**
    * Total time that this node was blocked while it wrote its quorum state. The replica's clock does not include it.
    */
@@ -110,6 +118,10 @@ export class QuorumDriver {
     return before === null ? null : { ...before, lastContactMs: before.lastContactMs + this.#stalledMs };
   }
 
+  get shortage(): Shortage | null {
+    return this.#shortage;
+  }
+
   get description(): QuorumDescription {
     return this.#replica.description;
   }
@@ -117,7 +129,7 @@ export class QuorumDriver {
   start(): void {
     this.#options.metadataLog.prepare((error) => {
       if (this.#isClosed) return;
-      if (error !== null) return this.#fail(error);
+      if (error !== null) return this.#retryAfterShortage(error, () => this.start()) ? undefined : this.#fail(error);
       // `prepare` may have reset the log, so the replica must read it again.
       this.#replica = this.#createReplica();
       this.#isStarted = true;
@@ -207,40 +219,46 @@ export class QuorumDriver {
   /** Returns false if an effect must wait; all later effects wait too. */
   #executeAll(): boolean {
     for (let effect = this.#effects[0]; effect !== undefined; effect = this.#effects[0]) {
-      if (effect.type === 'persist-state' && !this.#hasPersisted(effect.state)) return false;
+      try {
+        this.#execute(effect);
+      } catch (error) {
+        if (!REPEATABLE_EFFECTS.has(effect.type) || !this.#retryAfterShortage(error, () => this.#run())) throw error;
+        return false;
+      }
       this.#effects.shift();
-      this.#execute(effect);
+      if (this.#cancelRetry === null) this.#shortage = null;
     }
     return !this.#isClosed;
   }
 
-  #hasPersisted(state: ElectionState): boolean {
-    const startedAt = this.#monotonic;
-    try {
-      this.#options.stateFile.write(state);
-      this.#stalledMs += this.#monotonic - startedAt;
-      this.#isDiskFull = false;
-      return true;
-    } catch (error) {
-      if (!(error instanceof FileSystemError) || !isOutOfSpace(error)) throw error;
-      const { log, timers } = this.#options;
-      if (!this.#isDiskFull) {
-        log.error('Cannot write the quorum state: the disk is full. Waiting for free space', { error });
-      }
-      this.#isDiskFull = true;
-      this.#cancelRetry = timers.schedule(FULL_DISK_RETRY_MS, () => {
-        this.#cancelRetry = null;
-        this.#run();
-      });
-      return false;
+  /** Schedules `retry` and returns true if the error comes from a lack of disk space or of open files. */
+  #retryAfterShortage(error: unknown, retry: () => void): boolean {
+    const { log, timers, metadataLog } = this.#options;
+    const shortage = shortageOf(error);
+    if (shortage === null || metadataLog.failure !== null) return false;
+    if (this.#shortage === null) {
+      const cause = shortage === 'LOG_OUT_OF_SPACE' ? 'the disk is full' : 'too many files are open';
+      log.error(`Cannot write the quorum state: ${cause}. Waiting until that has passed`, { error });
     }
+    this.#shortage = shortage;
+    this.#cancelRetry = timers.schedule(SHORTAGE_RETRY_MS, () => {
+      this.#cancelRetry = null;
+      retry();
+    });
+    return true;
+  }
+
+  #persist(state: ElectionState): void {
+    const startedAt = this.#monotonic;
+    this.#options.stateFile.write(state);
+    this.#stalledMs += this.#monotonic - startedAt;
   }
 
   #execute(effect: Effect): void {
     const { metadataLog, log } = this.#options;
     switch (effect.type) {
       case 'persist-state':
-        return;
+        return this.#persist(effect.state);
       case 'send':
         return this.#send(effect);
       case 'respond':
@@ -252,7 +270,7 @@ export class QuorumDriver {
         return metadataLog.appendLeaderChange(record, baseOffset, epoch, (error) => this.#appended(error));
       }
       case 'truncate':
-        return metadataLog.truncateTo(effect.endOffset, (error) => this.#truncated(error));
+        return this.#truncate(effect.endOffset);
       case 'append-rejected':
         log.warn('Dropped a metadata change: this node no longer leads the metadata quorum', {
           baseOffset: effect.batch.baseOffset,
@@ -302,8 +320,10 @@ export class QuorumDriver {
 
   #respond(effect: RespondEffect): void {
     const respond = this.#pendingResponses.get(effect.token);
+    if (respond === undefined) return;
+    const { body } = withRecords(effect, this.#options.metadataLog);
     this.#pendingResponses.delete(effect.token);
-    respond?.(withRecords(effect, this.#options.metadataLog).body);
+    respond(body);
   }
 
   #appended(error: Error | null): void {
@@ -315,9 +335,12 @@ export class QuorumDriver {
   }
 
   /** If truncation fails, the log contains records that the leader does not have, so the node cannot continue. */
-  #truncated(error: Error | null): void {
-    if (error === null) this.enqueue({ type: 'log-changed' });
-    else this.#fail(error);
+  #truncate(endOffset: number): void {
+    this.#options.metadataLog.truncateTo(endOffset, (error) => {
+      if (this.#isClosed) return;
+      if (error === null) this.enqueue({ type: 'log-changed' });
+      else if (!this.#retryAfterShortage(error, () => this.#truncate(endOffset))) this.#fail(error);
+    });
   }
 
   #installSnapshot(id: { readonly endOffset: number; readonly epoch: number }): void {

@@ -27,6 +27,7 @@ import { serverLimits } from '../network/server-limits.ts';
 import { type BoundListener, SocketServer } from '../network/socket-server.ts';
 import { peerChannel } from '../network/peer-connections.ts';
 import { Router } from '../requests/router.ts';
+import type { OpenFilesBudget } from '../resources/open-files-budget.ts';
 import { controllerNetwork, securedListener } from '../security/channel-builders.ts';
 import { controllerAuthorizer } from '../security/request-authorizer.ts';
 import type { ControllerServices } from './controller-services.ts';
@@ -44,7 +45,7 @@ export interface QuorumMemberOptions {
   readonly log: Logger;
   readonly metrics: BrokerMetrics;
   readonly topicCreation: CreateTopicsContext;
-  readonly connectionsWithinDescriptors?: number;
+  readonly openFiles: OpenFilesBudget;
   readonly fatal: (error: Error) => void;
 }
 
@@ -105,7 +106,7 @@ export class QuorumMember {
     this.#server = new SocketServer({
       ...ports,
       listeners: controllerListeners.map((listener) => securedListener(listener, services)),
-      limits: serverLimits(values, options.connectionsWithinDescriptors),
+      limits: serverLimits(values, () => options.openFiles.maxConnections(directory.logCount)),
       log,
       metrics,
       processor: new Router(handlers, services, undefined, controllerAuthorizer(services)),

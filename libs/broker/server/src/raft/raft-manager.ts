@@ -10,7 +10,7 @@
  * - `stop` resigns the leadership and closes; `abandon` closes immediately. Neither closes the log directory, which
  *   belongs to the caller.
  */
-import type { LogDirectory } from '@seatlog/commit-log';
+import type { LogDirectory, Shortage } from '@seatlog/commit-log';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type {
   WriteOutcome,
@@ -124,6 +124,11 @@ export class RaftManager implements MetadataQuorum {
 
   get description(): QuorumDescription {
     return this.#driver.description;
+  }
+
+  /** What keeps this node from taking part in the quorum; null if nothing does. */
+  get shortage(): Shortage | null {
+    return this.#driver.shortage;
   }
 
   /** Handles the requests of other nodes. */

@@ -3,7 +3,14 @@
  * replicas that moved to other brokers, updates leaders and followers, and applies changed topic configs. Logs that
  * are not in the metadata at startup are quarantined as stray logs, not deleted.
  */
-import { type LogDirectory, LogError, type PartitionLog } from '@seatlog/commit-log';
+import {
+  type LogConfig,
+  type LogDirectory,
+  LogError,
+  type PartitionLog,
+  type Shortage,
+  shortageOf,
+} from '@seatlog/commit-log';
 import {
   computeDelta,
   type MetadataImage,
@@ -13,12 +20,13 @@ import {
   ResourceType,
   type TopicImage,
 } from '@seatlog/metadata-quorum';
-import type { Clock, Turns } from '@seatlog/runtime';
+import type { Clock, Timers, Turns } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { dynamicConfigsOf } from '../config/dynamic-config.ts';
 import { logConfigOf } from '../config/log-config.ts';
 import { type TopicConfig, topicConfigOf } from '../config/topic-config.ts';
 import type { Logger } from '../logger.ts';
+import { LogReopener, type ReplicaId } from './log-reopener.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 
 export interface BrokerMetadataPublisherOptions {
@@ -27,6 +35,7 @@ export interface BrokerMetadataPublisherOptions {
   readonly replicas: ReplicaManager;
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly turns: Turns;
   readonly log: Logger;
 }
@@ -38,9 +47,7 @@ export interface LoadProgress {
 }
 
 /** A log to delete, create, or first delete and then create for a new topic of the same name. */
-interface LogChange {
-  readonly topic: string;
-  readonly index: number;
+interface LogChange extends ReplicaId {
   readonly isDeleted: boolean;
 }
 
@@ -53,6 +60,7 @@ const PROGRESS_INTERVAL_MS = 5000;
 
 export class BrokerMetadataPublisher {
   readonly #options: BrokerMetadataPublisherOptions;
+  readonly #reopener: LogReopener;
 
   /** The last image that was applied to the replicas. */
   #appliedImage: MetadataImage = emptyImage;
@@ -69,6 +77,17 @@ export class BrokerMetadataPublisher {
 
   constructor(options: BrokerMetadataPublisherOptions) {
     this.#options = options;
+    this.#reopener = new LogReopener(options, {
+      configOf: (topic) => this.#logConfig(topic),
+      createLog: (replica) => this.#createLog(replica),
+      attach: (replica, partitionLog, formerEndOffset) => this.#attach(replica, partitionLog, formerEndOffset),
+    });
+    options.replicas.onFenced = (partition) => this.#reopener.onFenced(partition, partition.log.failure);
+  }
+
+  /** What keeps logs from being opened. */
+  get shortages(): readonly (Shortage | null)[] {
+    return this.#reopener.shortages;
   }
 
   /**
@@ -102,6 +121,7 @@ export class BrokerMetadataPublisher {
     }
     this.#partitionsToLoad = null;
     for (const [name, error] of directory.failures) {
+      if (shortageOf(error) !== null) continue;
       log.error('Cannot load partition; it stays offline', {
         partition: name,
         code: error.code,
@@ -171,6 +191,7 @@ export class BrokerMetadataPublisher {
   /** Stops the changes that are still scheduled. The next start creates missing logs and quarantines deleted ones. */
   stop(): void {
     this.#isStopped = true;
+    this.#reopener.stop();
   }
 
   #scheduleLogChange(topic: string, index: number, isDeleted: boolean): void {
@@ -205,27 +226,50 @@ export class BrokerMetadataPublisher {
    * Deletes the log if necessary, and opens or creates one if the latest image assigns the partition to this broker. If
    * that fails, only this partition is offline.
    */
-  #changeLog({ topic: name, index, isDeleted }: LogChange): void {
-    const { directory, replicas, nodeId, log } = this.#options;
-    const topic = this.#appliedImage.topics.get(name);
-    const partitionImage = topic?.partitions[index];
-    const isAssigned = partitionImage?.replicas.includes(nodeId) === true;
-    const config = this.#topicConfig(this.#appliedImage, name);
+  #changeLog(change: LogChange): void {
+    const { directory, nodeId, log } = this.#options;
+    const { topic, index, isDeleted } = change;
+    // It gets the latest metadata when it is open.
+    if (this.#reopener.has(change)) return this.#attach(change, undefined);
+    const isAssigned = this.#appliedImage.topics.get(topic)?.partitions[index]?.replicas.includes(nodeId) === true;
     let partitionLog: PartitionLog | undefined;
     try {
-      if (isDeleted) directory.delete(name, index);
-      partitionLog = directory.get(name, index);
-      if (isAssigned && !directory.failures.has(`${name}-${index}`)) {
-        partitionLog ??= directory.create(name, index, { topicId: topic?.id ?? null, config: logConfigOf(config) });
-      }
+      if (isDeleted) directory.delete(topic, index);
+      if (!isAssigned) return;
+      const failure = directory.failures.get(`${topic}-${index}`);
+      if (failure === undefined) partitionLog = directory.get(topic, index) ?? this.#createLog(change);
+      else this.#reopener.onUnopened(change, failure);
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
-      const action = isAssigned ? 'create' : 'delete';
-      log.error(`Cannot ${action} partition`, { topic: name, partition: index, hint: error.hint, error });
+      if (!isAssigned || !this.#reopener.onUnopened(change, error)) {
+        const action = isAssigned ? 'create' : 'delete';
+        log.error(`Cannot ${action} partition`, { topic, partition: index, hint: error.hint, error });
+      }
     }
-    if (topic === undefined || partitionImage === undefined || !isAssigned) return;
-    if (partitionLog === undefined) replicas.reportUnopened(topic, partitionImage);
-    else replicas.open(topic.id, partitionLog, config).applyMetadata(partitionImage, config);
+    this.#attach(change, partitionLog);
+  }
+
+  #createLog({ topic, index }: ReplicaId): PartitionLog {
+    const topicId = this.#appliedImage.topics.get(topic)?.id ?? null;
+    return this.#options.directory.create(topic, index, { topicId, config: this.#logConfig(topic) });
+  }
+
+  #attach({ topic: name, index }: ReplicaId, partitionLog: PartitionLog | undefined, formerEndOffset = 0): void {
+    const { replicas, nodeId } = this.#options;
+    const topic = this.#appliedImage.topics.get(name);
+    const partitionImage = topic?.partitions[index];
+    if (topic === undefined || partitionImage?.replicas.includes(nodeId) !== true) return;
+    if (partitionLog === undefined) return replicas.reportUnopened(topic, partitionImage);
+    const config = this.#topicConfig(this.#appliedImage, name);
+    // The config may have changed while the log was loading.
+    partitionLog.updateConfig(logConfigOf(config));
+    const partition = replicas.open(topic.id, partitionLog, config);
+    partition.formerEndOffset = formerEndOffset;
+    return partition.applyMetadata(partitionImage, config);
+  }
+
+  #logConfig(topic: string): LogConfig {
+    return logConfigOf(this.#topicConfig(this.#appliedImage, topic));
   }
 
   #deleteTopic(topic: TopicImage): void {
@@ -239,7 +283,11 @@ export class BrokerMetadataPublisher {
     const { directory, replicas } = this.#options;
     const partition = replicas.partition(topic, index);
     if (partition !== undefined) replicas.remove(partition);
-    const hasLog = directory.get(topic, index) !== undefined || directory.failures.has(`${topic}-${index}`);
+    const hasLog =
+      directory.get(topic, index) !== undefined ||
+      directory.failures.has(`${topic}-${index}`) ||
+      this.#reopener.has({ topic, index });
+    this.#reopener.remove({ topic, index });
     if (hasLog) this.#scheduleLogChange(topic, index, true);
   }
 

@@ -188,11 +188,7 @@ describe('a leader with corrupt batches on its disk', () => {
       isr: [2, 3],
     });
     expect(await cluster.values(2, 'seats')).toEqual(['a', 'b']);
-    cluster.kill(1);
-    cluster.fence(1);
-    await cluster.restart(1);
-    cluster.unfence(1);
-    await cluster.advance(3000);
+    await cluster.advance(5000);
     expect(new Set(cluster.isr('seats'))).toEqual(new Set([1, 2, 3]));
     expect(cluster.logBytes(1, 'seats')).toEqual(sound);
   });
@@ -210,4 +206,56 @@ describe('a replica that cannot be opened', () => {
     expect(cluster.broker(3).replicas.partition('seats', 0)).toBeUndefined();
     expect(cluster.isr('seats')).toEqual([1, 2]);
   });
+});
+
+describe.for(['ENOSPC', 'EMFILE'] as const)('a replica that lacks a resource (%s)', (code) => {
+  const inSeats = (name: MemoryOperation['name']) => (operation: MemoryOperation) =>
+    operation.name === name && operation.path.startsWith('/logs/seats-0') ? { code } : undefined;
+
+  it('F7, F10: is created later, and joins the ISR', async () => {
+    const cluster = await ReplicatedCluster.start(3);
+    cluster.disk(3).fault = inSeats('create');
+    await cluster.assignTopic('seats', [[1, 2, 3]]);
+    await cluster.produce(1, 'seats', ['a']);
+    await cluster.advance(3000);
+    expect(cluster.isr('seats')).toEqual([1, 2]);
+    cluster.disk(3).fault = () => undefined;
+    await cluster.advance(4000);
+    expect(cluster.isr('seats')).toEqual([1, 2, 3]);
+    expect(cluster.logBytes(3, 'seats')).toEqual(cluster.logBytes(1, 'seats'));
+  });
+
+  it('F7, F10: is loaded later, with all its records', async () => {
+    const cluster = await threeBrokers({}, [1], { 'controlled.shutdown.enable': 'false' });
+    await cluster.stop(1);
+    cluster.disk(1).fault = (operation) => (SEGMENT.test(operation.path) ? inSeats('read')(operation) : undefined);
+    await cluster.restart(1);
+    await cluster.advance(3000);
+    expect(cluster.broker(1).replicas.partition('seats', 0)).toBeUndefined();
+    cluster.disk(1).fault = () => undefined;
+    await cluster.advance(2000);
+    expect(await cluster.values(1, 'seats')).toEqual(['a', 'b']);
+    expect((await cluster.produce(1, 'seats', ['c']))()).toMatchObject({ errorCode: 0, baseOffset: 2 });
+  });
+
+  it('F7, F10: acknowledges nothing while it cannot sync, and takes records again afterwards', async () => {
+    const cluster = await threeBrokers({ 'flush.messages': '1' }, [1]);
+    cluster.disk(1).fault = inSeats('sync');
+    const unsynced = await cluster.produce(1, 'seats', ['c']);
+    await cluster.advance(2500);
+    expect(unsynced()?.errorCode).not.toBe(ErrorCode.NONE);
+    cluster.disk(1).fault = () => undefined;
+    await cluster.advance(4000);
+    const taken = await cluster.produce(1, 'seats', ['d']);
+    await cluster.advance(100);
+    expect(taken()?.errorCode).toBe(ErrorCode.NONE);
+    expect((await cluster.values(1, 'seats')).filter((value) => value !== 'c')).toEqual(['a', 'b', 'd']);
+  });
+});
+
+it('F10: a read that cannot open its segment fails alone', async () => {
+  const cluster = await threeBrokers({}, [1], { 'seatlog.log.tail.cache.bytes': '0' });
+  cluster.disk(1).fault = failing('read', 'EMFILE');
+  expect((await cluster.fetch(1, 'seats'))()?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect(cluster.replica(1, 'seats').log.failure).toBeNull();
 });

@@ -48,6 +48,11 @@ export class Partition implements ReadablePartition, AssignedReplica {
   readonly log: PartitionLog;
   readonly delayedFetches = new DelayedFetches();
   lastTruncation: Truncation | null = null;
+  /**
+   * Set if the log has lost records while this broker was running: the offset at which it ended. The replica stays
+   * offline until it has them again, because the controller and the leader may still count on them.
+   */
+  formerEndOffset = 0;
   readonly #context: PartitionContext;
   readonly #replica: PartitionReplica;
   readonly #delayedOperations = new DelayedOperations();
@@ -231,7 +236,12 @@ export class Partition implements ReadablePartition, AssignedReplica {
   }
 
   get isFailing(): boolean {
-    return this.#hasFailed || this.isFenced;
+    return this.#hasFailed || this.isFenced || (this.isOffline && this.#lacksFormerRecords);
+  }
+
+  /** The former end may have been beyond that of the new leader, so catching up is enough. */
+  get #lacksFormerRecords(): boolean {
+    return this.logEndOffset < this.formerEndOffset && this.#replica.follower?.hasCaughtUp !== true;
   }
 
   get isFenced(): boolean {

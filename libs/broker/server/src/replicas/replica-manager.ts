@@ -5,7 +5,13 @@
  * The broker creates it before it opens its logs, because they report their events here. `connect` connects it to the
  * cluster. `stop` completes all waiting requests and closes all connections.
  */
-import { type AppendOptions, type LogError, type PartitionLog, readProducerSequence } from '@seatlog/commit-log';
+import {
+  type AppendOptions,
+  type LogError,
+  type PartitionLog,
+  readProducerSequence,
+  shortageOf,
+} from '@seatlog/commit-log';
 import { batchIsTransactional, batchRecordCount, ErrorCode } from '@seatlog/kafka-protocol';
 import {
   type MetadataImage,
@@ -18,6 +24,7 @@ import { DelayedProduce, type ProduceOutcome } from '@seatlog/replication';
 import type { Cancel } from '@seatlog/runtime';
 import type { TopicConfig } from '../config/topic-config.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
+import { DiskWatch } from '../resources/disk-watch.ts';
 import { inTopicCodec, validateClientBatch, validateLeader } from './append-validation.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
 import { Partition } from './partition.ts';
@@ -47,12 +54,14 @@ export interface ClusterServices {
 }
 
 export class ReplicaManager implements ReplicaService {
+  readonly disk: DiskWatch;
+  /** Called when the log of a replica rejects all appends until it is reopened. */
+  onFenced: (partition: Partition) => void = () => {};
   readonly #options: ReplicationOptions;
   readonly #replication: Replication;
   readonly #partitionContext: PartitionContext;
   readonly #byTopic = new Map<string, (Partition | undefined)[]>();
   readonly #byLog = new Map<PartitionLog, Partition>();
-  #logWithoutSpace: PartitionLog | null = null;
   readonly #listeners = new Set<(change: LeadershipChange) => void>();
   #metadata: MetadataService | null = null;
   #cancelLagCheck: Cancel | null = null;
@@ -60,6 +69,7 @@ export class ReplicaManager implements ReplicaService {
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
+    this.disk = new DiskWatch(options);
     this.#replication = createReplication(options, (topicId, index) => this.#byId(topicId, index));
     this.#partitionContext = {
       ...this.#replication.partitionContext,
@@ -218,22 +228,14 @@ export class ReplicaManager implements ReplicaService {
   }
 
   failed(log: PartitionLog, error: LogError): void {
-    if (error.code === 'LOG_OUT_OF_SPACE') this.#logWithoutSpace = log;
-    this.#byLog.get(log)?.logFailed();
+    if (shortageOf(error) === 'LOG_OUT_OF_SPACE') this.disk.reportFull();
+    const partition = this.#byLog.get(log);
+    partition?.logFailed();
+    if (partition?.isFenced) this.onFenced(partition);
   }
 
-  /** True from an append that has failed for lack of space, until `checkDisk` finds some. */
   get isDiskFull(): boolean {
-    return this.#logWithoutSpace !== null;
-  }
-
-  /** Writes a test file if the disk was full. Waiting for an append is not enough, because an unready broker may get none. */
-  checkDisk(done: () => void): void {
-    if (this.#logWithoutSpace === null) return done();
-    this.#logWithoutSpace.checkFreeSpace((error) => {
-      if (error?.code !== 'LOG_OUT_OF_SPACE') this.#logWithoutSpace = null;
-      done();
-    });
+    return this.disk.isFull;
   }
 
   logStartOffsetRaised(log: PartitionLog): void {
@@ -249,6 +251,7 @@ export class ReplicaManager implements ReplicaService {
   stop(): void {
     this.#cancelLagCheck?.();
     this.#cancelLagCheck = null;
+    this.disk.stop();
     for (const partition of this.partitions()) partition.stop();
     this.#replication.fetchers.stop();
     this.#replication.alterPartitionSender.stop();

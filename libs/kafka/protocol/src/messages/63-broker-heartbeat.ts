@@ -14,6 +14,9 @@ export const brokerHeartbeat = defineApi({
     wantShutDown: boolean('0+'),
     offlineLogDirs: array('1+', 'uuid', { tag: 0 }),
     cordonedLogDirs: array('2+', 'uuid', { tag: 1, nullable: '2+', default: null }),
+    // Seatlog's own fields. Their tags are far from Kafka's, and a controller that does not know them skips them.
+    maxReplicas: int32('2+', { tag: 10_000, default: -1 }),
+    isDiskFull: boolean('2+', { tag: 10_001, default: false }),
   },
   response: {
     throttleTimeMs: int32('0+'),
