@@ -113,31 +113,17 @@ x-environment: &environment
 # With STRIPE_SECRET_KEY, Stripe takes the payments of all events except test events. See docs/payments.md.
 x-payments: &payments
   PAYMENT_SIMULATOR_URL: http://payment-simulator:8080
-  PAYMENT_RATE_LIMIT: &rate-limit ${PAYMENT_RATE_LIMIT:-0}
-  STRIPE_SECRET_KEY:
-  STRIPE_WEBHOOK_SECRET:
 
 # `seatlog doctor` checks these too.
 x-sale: &sale
-  STRIPE_PUBLISHABLE_KEY:
-  PRODUCER_ACKS: ${PRODUCER_ACKS:-all}
   MAX_HELD_SEATS_PER_ADDRESS: ${MAX_HELD_SEATS_PER_ADDRESS:-48}
   MAX_SEATS_PER_SESSION: ${MAX_SEATS_PER_SESSION:-12}
-  MAX_FREE_SEATS_PER_ADDRESS:
-  SEATLOG_LAB: 'true'
-
-x-mail: &mail
-  # Without these two, mails stay in the mailbox of the console.
-  SMTP_URL:
-  MAIL_FROM:
-  MAX_MAILS_PER_RECIPIENT:
-  MAX_MAILS_PER_ADDRESS:
+  SEATLOG_LAB: &lab ${SEATLOG_LAB:-true}
 
 x-tools: &tools
   <<: *stores
   REDIS_URL: &redis-url ${REDIS_URL:-redis://redis:6379}
   PAYMENT_SIMULATOR_URL: http://payment-simulator:8080
-  OPERATOR_SECRET:
   SEATLOG_TARGET: http://booking-api:8080
   SEATLOG_COMMAND: docker compose run --rm seatlog
   STAGE_FOLDER: /var/lib/seatlog/stage
@@ -149,22 +135,71 @@ x-after-set-up: &after-set-up
   broker-3: { condition: service_healthy }
   postgres: { condition: service_healthy }
 
+# The variables that each service takes from the shell or from .env.
+# Generated from their schemas. Update with UPDATE_SURFACE=true npx vitest run tests/compatibility/surface/reference
+x-variables:
+  tracing: &tracing {
+    OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, OTEL_EXPORTER_OTLP_PROTOCOL,
+    OTEL_EXPORTER_OTLP_HEADERS, OTEL_TRACES_EXPORTER, OTEL_TRACES_SAMPLER, OTEL_TRACES_SAMPLER_ARG,
+    OTEL_SERVICE_NAME, OTEL_SDK_DISABLED
+    }
+  booking-api: &of-booking-api {
+    <<: *tracing, BASKET_HOLD_MS, BOOKING_MODE, CATALOGUE_REFRESH_MS, CLIENT_ADDRESS_HEADER, DATABASE_POOL_SIZE,
+    DOOR_SECRET, FEATURED_EVENTS, FORMER_TOKEN_SECRETS, LOG_LEVEL, MAX_CONCURRENT_READS,
+    MAX_CONCURRENT_RESERVATIONS, MAX_DRAWN_PLACES_PER_ADDRESS, MAX_FREE_SEATS_PER_ADDRESS,
+    MAX_HELD_SEATS_PER_ADDRESS, MAX_HELD_SEATS_PER_CARD, MAX_HELD_SEATS_PER_SESSION, MAX_SEATS_PER_CARD,
+    MAX_SEATS_PER_SESSION, METADATA_MAX_AGE_MS, OPERATOR_SECRET, PARTITION_KEY, PAYMENT_RATE_LIMIT,
+    PAYMENT_SIMULATOR_SECRET, PAYMENT_TIMEOUT_MS, PRODUCER_ACKS, PUBLIC_SHOP, PUBLISH_LINGER_MS, PUBLISH_TIMEOUT_MS,
+    RECONCILE_INTERVAL_MS, REQUEST_LEASE_MS, REQUIRE_SESSION, SEATLOG_LAB, SEAT_LIST_CACHE_MS, SEAT_LOCK_TTL_MS,
+    STRIPE_PUBLISHABLE_KEY, STRIPE_SECRET_KEY, STRIPE_WEBHOOK_SECRET, TOKEN_SECRET, WAITING_ROOM,
+    WAITING_ROOM_MAX_SHOPPERS, WAITING_ROOM_THRESHOLD
+    }
+  console: &of-console {
+    <<: *tracing, CONSOLE_KEY, DOOR_SECRET, FEATURED_EVENTS, LOG_LEVEL, OPERATOR_SECRET, PARTITION_KEY,
+    PROTECT_CONSOLE, PUBLIC_SHOP, SEATLOG_LAB, SEAT_LOCK_TTL_MS
+    }
+  event-statistics: &of-event-statistics {
+    <<: *tracing, LOG_LEVEL, SESSION_TIMEOUT_MS
+    }
+  outbox-relay: &of-outbox-relay {
+    <<: *tracing, BATCH_MAX_MESSAGES, LEASE_MS, LOG_LEVEL, METADATA_MAX_AGE_MS, POLL_INTERVAL_MS
+    }
+  payment-simulator: &of-payment-simulator {
+    <<: *tracing, LOG_LEVEL, PAYMENT_RATE_LIMIT, PAYMENT_SIMULATOR_SECRET
+    }
+  provision: &of-provision {
+    ALLOW_OTHER_TABLES, DOOR_SECRET, LOG_LEVEL, OPERATOR_SECRET, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT
+    }
+  refund-notifier: &of-refund-notifier {
+    <<: *tracing, ERASE_CONTACTS_AFTER_MS, LOG_LEVEL, MAIL_FROM, MAX_MAILS_PER_ADDRESS, MAX_MAILS_PER_RECIPIENT,
+    METADATA_MAX_AGE_MS, PARTITION_KEY, PAYMENT_CONCURRENCY, PAYMENT_ORPHAN_AGE_MS, PAYMENT_RATE_LIMIT,
+    PAYMENT_RECONCILE_INTERVAL_MS, PAYMENT_SETTLEMENT_PERCENT, PAYMENT_SIMULATOR_SECRET, PAYMENT_TIMEOUT_MS,
+    PUBLIC_SHOP, SEND_MAIL, SESSION_TIMEOUT_MS, SMTP_URL, STRIPE_SECRET_KEY, STRIPE_WEBHOOK_SECRET, TOKEN_SECRET
+    }
+  reservation-worker: &of-reservation-worker {
+    <<: *tracing, BATCH_INTERVAL_MS, BATCH_MAX_RECORDS, LOG_LEVEL, METADATA_MAX_AGE_MS, ORDER_COMPLETION_TIMEOUT_MS,
+    PARTITION_KEY, SEAT_LOCK_TTL_MS, SESSION_TIMEOUT_MS
+    }
+  seat-projector: &of-seat-projector {
+    <<: *tracing, CATALOGUE_REFRESH_MS, CONSOLE_KEY, LOG_LEVEL, MAX_VIEWERS, PARTITION_KEY
+    }
+  all: &of-all { <<: [
+    *of-booking-api, *of-console, *of-event-statistics, *of-outbox-relay, *of-payment-simulator, *of-provision,
+    *of-refund-notifier, *of-reservation-worker, *of-seat-projector
+    ] }
+# End of the generated lists.
+
 services:
   booking-api:
     <<: *ticketing
     # Three times the usual share of a busy machine. The other services work in batches, which get cheaper per order when
     # they fall behind. With an equal share, they would leave the API so little CPU time that it refuses a small spike.
     cpu_shares: 3072
+    # The files contain generated secrets, for those that are not set.
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
     environment:
-      <<: [*environment, *payments, *sale]
+      <<: [*environment, *payments, *sale, *of-booking-api]
       REDIS_URL: *redis-url
-      # Taken from the environment of Docker Compose. If it is not set there, token.env contains a generated secret.
-      TOKEN_SECRET:
-      FORMER_TOKEN_SECRETS:
-      OPERATOR_SECRET:
-      DOOR_SECRET:
-      WAITING_ROOM: ${WAITING_ROOM:-auto}
       MAP_URL: http://localhost:${SEAT_MAP_PORT:-8082}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
     ports: ['127.0.0.1:${BOOKING_API_PORT:-8080}:8080']
@@ -182,7 +217,7 @@ services:
     <<: *ticketing
     command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', reservation-worker, --enable-source-maps, apps/reservation-worker/dist/main.js]
     environment:
-      <<: *environment
+      <<: [*environment, *of-reservation-worker]
       REDIS_URL: *redis-url
     scale: 2
     depends_on:
@@ -192,18 +227,17 @@ services:
   outbox-relay:
     <<: *ticketing
     command: [node, --enable-source-maps, apps/outbox-relay/dist/main.js]
-    environment: *environment
+    environment:
+      <<: [*environment, *of-outbox-relay]
     depends_on: *after-set-up
 
   refund-notifier:
     <<: *ticketing
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, apps/fulfilment/dist/main.js]
     environment:
-      <<: [*environment, *payments, *mail]
+      <<: [*environment, *payments, *of-refund-notifier]
       REDIS_URL: *redis-url
-      TOKEN_SECRET:
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
-      ERASE_CONTACTS_AFTER_MS:
     volumes: ['secrets:/var/lib/seatlog/secrets:ro']
     depends_on:
       <<: *after-set-up
@@ -214,9 +248,9 @@ services:
     <<: *ticketing
     command: [node, apps/payment-simulator/src/main.ts]
     environment:
+      <<: *of-payment-simulator
       HTTP_HOST: 0.0.0.0
       HTTP_PORT: '8080'
-      PAYMENT_RATE_LIMIT: *rate-limit
       PAYMENT_SIMULATOR_FOLDER: /var/lib/seatlog/payments
       PAYMENT_SIMULATOR_SETTINGS: '{"latencyMs": ${PAYMENT_LATENCY_MS:-0}}'
       PAYMENT_SIMULATOR_PUBLIC_URL: http://localhost:${PAYMENT_SIMULATOR_PORT:-8084}
@@ -229,7 +263,8 @@ services:
   event-statistics:
     <<: *ticketing
     command: [node, --enable-source-maps, apps/event-statistics/dist/main.js]
-    environment: *environment
+    environment:
+      <<: [*environment, *of-event-statistics]
     ports: ['127.0.0.1:${STATISTICS_PORT:-8083}:8080']
     depends_on: *after-set-up
 
@@ -239,7 +274,7 @@ services:
     deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
     command: [node, --enable-source-maps, apps/seat-projector/dist/main.js]
     environment:
-      <<: *environment
+      <<: [*environment, *of-seat-projector]
       REDIS_URL: *redis-url
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
     ports: ['127.0.0.1:${SEAT_MAP_PORT:-8082}:8080']
@@ -251,11 +286,8 @@ services:
     <<: *ticketing
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, apps/console/dist/main.js]
     environment:
-      <<: *environment
-      OPERATOR_SECRET:
-      DOOR_SECRET:
-      PROTECT_CONSOLE: ${PROTECT_CONSOLE:-false}
-      SEATLOG_LAB: 'true'
+      <<: [*environment, *of-console]
+      SEATLOG_LAB: *lab
       STAGE_URL: http://stage:8080
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
@@ -280,7 +312,10 @@ services:
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
     command: [node, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/demo/src/compose/main.ts]
     environment:
-      <<: *tools
+      # It starts further workers, and controls the simulated provider.
+      <<: [*tools, *of-reservation-worker]
+      OPERATOR_SECRET:
+      PAYMENT_SIMULATOR_SECRET:
       SEATLOG_LAB_DIR: /var/lib/seatlog/stage/lab
     volumes: ['secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage']
     deploy: { resources: { limits: { memory: 3g, pids: 512 } } }
@@ -308,10 +343,9 @@ services:
     cap_add: [DAC_OVERRIDE, SETGID, SETUID]
     working_dir: /checkout
     environment:
-      <<: [*tools, *payments, *sale, *mail]
-      PROTECT_CONSOLE: ${PROTECT_CONSOLE:-false}
+      <<: [*tools, *payments, *sale, *of-all]
       STAGE_URL: http://stage:8080
-      SEATLOG_LAB_DIR: .data/lab
+      SEATLOG_LAB_DIR: ${SEATLOG_LAB_DIR:-.data/lab}
     volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage:ro']
 
   # Runs once and creates the schema, the topics, the demo events and the secrets. Idempotent.
@@ -322,8 +356,9 @@ services:
     command: [node, apps/provision/src/main.ts]
     restart: 'no'
     healthcheck: { disable: true }
+    env_file: infra/docker/ignored-variables.env
     environment:
-      <<: *stores
+      <<: [*stores, *of-provision]
       REDIS_URL: *redis-url
       # Only a variable together with its overlay selects another server. The set-up refuses one that is set by accident.
       OWN_POSTGRES: ${DATABASE_URL:+without-overlay}
@@ -336,8 +371,6 @@ services:
       TOKEN_SECRET_FILE: /var/lib/seatlog/secrets/token.env
       OPERATOR_SECRET_FILE: /var/lib/seatlog/secrets/operator.env
       DOOR_SECRET_FILE: /var/lib/seatlog/secrets/door.env
-      OPERATOR_SECRET:
-      DOOR_SECRET:
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
     volumes: ['secrets:/var/lib/seatlog/secrets', './events:/var/lib/seatlog/events:ro']

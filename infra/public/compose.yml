@@ -82,6 +82,10 @@ services:
       <<: *public
       CONSOLE_URL: *console-url
       SEED_DEMO_EVENT: 'false'
+      # The set-up warns if one of the variables that this file overrides is set.
+      IGNORED_BY_OVERLAY: >-
+        ${CLIENT_ADDRESS_HEADER:+CLIENT_ADDRESS_HEADER} ${PROTECT_CONSOLE:+PROTECT_CONSOLE}
+        ${SEATLOG_LAB:+SEATLOG_LAB} ${SEED_DEMO_EVENT:+SEED_DEMO_EVENT}
 
 volumes:
   certificates:

@@ -29,6 +29,7 @@ export interface Service {
   readonly command?: readonly string[];
   /** Null: taken from the environment of Docker Compose, if it is set there. */
   readonly environment?: Readonly<Record<string, string | null>>;
+  readonly env_file?: string;
   readonly ports?: readonly string[];
   readonly volumes?: readonly string[];
   readonly restart?: string;
@@ -54,6 +55,9 @@ export const OVERLAY_VARIABLES = {
   CA_FILE: './ca.pem',
 };
 
+/** The lists of variables use more aliases than the parser allows by default. */
+export const YAML_OPTIONS = { merge: true, maxAliasCount: 10_000 };
+
 export function readText(file: string): string {
   return readFileSync(path.join(repository, file), 'utf8');
 }
@@ -61,7 +65,7 @@ export function readText(file: string): string {
 export function readCompose(file: string, variables: Readonly<Record<string, string>> = {}): ComposeFile {
   // These two tags only affect how files are merged.
   const text = readText(file).replaceAll(/^.*!reset .*$|!override /gm, '');
-  return parse(interpolate(text, variables), environmentAsText, { merge: true }) as ComposeFile;
+  return parse(interpolate(text, variables), environmentAsText, YAML_OPTIONS) as ComposeFile;
 }
 
 /** A container gets `48` as text. */

@@ -22,6 +22,7 @@ import {
   repository,
   type Service,
   servicesOf,
+  YAML_OPTIONS,
 } from './compose-file.ts';
 import type { Probe } from './configuration-probe.ts';
 
@@ -47,29 +48,16 @@ const brokers = ['broker-1', 'broker-2', 'broker-3'] as const;
 
 const isOneShot = (candidate: Service): boolean => candidate.restart === 'no';
 
-const OUTSIDE: Readonly<Record<string, string>> = {
-  STRIPE_SECRET_KEY: 'sk_test_x',
-  STRIPE_PUBLISHABLE_KEY: 'pk_test_x',
-  SMTP_URL: 'smtp://127.0.0.1:2525',
-  MAIL_FROM: 'tickets@example.org',
-  MAX_FREE_SEATS_PER_ADDRESS: '4',
-  MAX_MAILS_PER_RECIPIENT: '10',
-  MAX_MAILS_PER_ADDRESS: '50',
-  ERASE_CONTACTS_AFTER_MS: '30d',
-};
-
 /**
- * Returns the environment of a container if its variables without a value are set from outside. Empty variables count as
- * not set, and the client itself reads those for its security.
+ * Returns the environment of a container if only the token secret is set from outside. Empty variables count as not
+ * set.
  */
 const environmentOf = (name: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    Object.entries(service(name).environment ?? {})
-      .filter(([variable, value]) => value !== '' && !/^KAFKA_(SECURITY|SASL|SSL)_/.test(variable))
-      .map(([variable, value]) => [
-        variable,
-        value ?? OUTSIDE[variable] ?? 'handed-in-from-outside-with-enough-characters',
-      ]),
+    Object.entries(service(name).environment ?? {}).flatMap(([variable, value]) => {
+      const text = variable === 'TOKEN_SECRET' ? 'handed-in-from-outside-with-enough-characters' : value;
+      return text ? [[variable, text]] : [];
+    }),
   );
 
 function probeConfiguration(app: string, environment: Readonly<Record<string, string>>): Probe {
@@ -152,7 +140,7 @@ describe('the environment', () => {
 
   it('contains no secrets', () => {
     // Reads the file without variables, because a default value would be a public secret.
-    const { services: written } = parse(readText(COMPOSE), { merge: true }) as typeof compose;
+    const { services: written } = parse(readText(COMPOSE), YAML_OPTIONS) as typeof compose;
     const variables = Object.values(written).flatMap(({ environment = {} }) => Object.entries(environment));
     const secrets = variables.filter(([name]) => /SECRET|PASSWORD|TOKEN|_KEY$/.test(name) && !name.endsWith('_FILE'));
     expect(secrets.map(([name]) => name)).toContain('TOKEN_SECRET');

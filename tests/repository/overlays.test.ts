@@ -1,15 +1,16 @@
+import { parseEnv } from 'node:util';
 import { shopServices } from '@seatlog/contracts';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { describe, expect, it } from 'vitest';
 import { isScalar, parseDocument } from 'yaml';
-import { OVERLAY_VARIABLES, readCompose, readText, servicesOf } from './compose-file.ts';
+import { interpolate, OVERLAY_VARIABLES, readCompose, readText, type Service, servicesOf } from './compose-file.ts';
 
 const services = servicesOf(readCompose('docker-compose.yml'));
 
 /** Returns the services as Compose merges them, as far as their scalars, commands and variables are concerned. */
-function withOverlay(file: string) {
+function withOverlay(file: string, variables = {}) {
   const document = parseDocument(readText(file));
-  const changes = readCompose(file, OVERLAY_VARIABLES).services;
+  const changes = readCompose(file, { ...OVERLAY_VARIABLES, ...variables }).services;
   const withoutReset = (fields: object, ...path: string[]) =>
     Object.fromEntries(
       Object.entries(fields).filter(([key]) => {
@@ -18,7 +19,7 @@ function withOverlay(file: string) {
       }),
     );
   return Object.fromEntries(
-    services.map(([name, service]) => {
+    servicesOf(readCompose('docker-compose.yml', variables)).map(([name, service]) => {
       const environment = withoutReset({ ...service.environment, ...changes[name]?.environment }, name, 'environment');
       return [name, withoutReset({ ...service, ...changes[name], environment }, name)];
     }),
@@ -88,6 +89,45 @@ describe('servers of your own', () => {
 
   it('all clients trust the private authority', () => {
     expect(namesWith(withOverlay('infra/own/authority.yml'), /NODE_EXTRA_CA_CERTS/)).toEqual(clients);
+  });
+});
+
+describe('a variable of the reference takes effect, or the start says that it is ignored', () => {
+  const [ofServices = '', ofTools = ''] = readText('docs/reference/variables.md').split('## Commands');
+  const rows = Array.from(ofServices.matchAll(/^\| `(\w+)` \| [^|]+ \| ([^|]+) \|/gm), ([, name = '', users = '']) => ({
+    name,
+    users: users === 'all' ? [...shopServices.map((service) => service.name), 'provision'] : users.split(', '),
+  })).filter(({ name }) => !name.startsWith('IGNORED_'));
+  const tracing = (ofTools.match(/(?<=^\| `)OTEL_\w+/gm) ?? []).map((name) => ({ name, users: ['booking-api'] }));
+  const values = Object.fromEntries(rows.map(({ name }) => [name, `my-${name}`]));
+
+  it.each([
+    'infra/docker/published-stores.yml',
+    'infra/public/compose.yml',
+    'infra/own/kafka.yml',
+    'infra/kafka/compose.yml',
+  ])('in Compose with %s', (file) => {
+    const project = withOverlay(file, values) as Record<string, Service>;
+    const { IGNORED_BY_OVERLAY } = project['set-up']?.environment ?? {};
+    const { IGNORED_VARIABLES } = parseEnv(interpolate(readText(project['set-up']?.env_file ?? ''), values));
+    const reported = new Set(`${IGNORED_VARIABLES} ${IGNORED_BY_OVERLAY}`.split(/\s+/));
+    const reaches = (name: string, user: string) => {
+      const value = project[user === 'provision' ? 'set-up' : user]?.environment?.[name];
+      return value === null || value === `my-${name}`;
+    };
+    const all = [...rows, ...tracing];
+    expect(all.map(({ name }) => name)).toEqual(expect.arrayContaining(['REQUIRE_SESSION', 'OTEL_TRACES_SAMPLER']));
+    const wrong = all.filter(({ name, users }) => users.every((user) => reaches(name, user)) === reported.has(name));
+    expect(wrong).toEqual([]);
+  });
+
+  it('in the demo', () => {
+    const { passed, ignored } = JSON.parse(readText('apps/demo/src/variables.json'));
+    const others = new Set(
+      rows.map(({ name }) => name).filter((name) => passed.includes(name) === ignored.includes(name)),
+    );
+    // The demo reads these itself.
+    expect([...others]).toEqual(['ALLOW_OTHER_TABLES', 'BROKERS', 'DATABASE_URL', 'REDIS_URL']);
   });
 });
 

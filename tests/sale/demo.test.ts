@@ -17,6 +17,12 @@ import { stillRunning } from '../processes-of.ts';
 const START_TIMEOUT_MS = 180_000;
 const BROKERS = isLongRun ? [] : ['--brokers', '1'];
 const EVENT_ID = 'spring-gala';
+const SETTINGS = {
+  REQUIRE_SESSION: 'true',
+  PAYMENT_SIMULATOR_SECRET: 'sk_test_of_my_own',
+  PAYMENT_RATE_LIMIT: '700',
+  HTTP_PORT: '1',
+};
 const WAIT = { timeout: 60_000, interval: 100 };
 
 async function getJson<T = unknown>(url: string): Promise<T> {
@@ -107,12 +113,35 @@ describe('the demo', () => {
     await running.exited;
     expect((await audit()).code).toBe(2);
 
+    // For the next test.
+    for (const [name, value] of Object.entries(SETTINGS)) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
     running = await start();
     await expect.poll(() => stillRunning(before)).toEqual([]);
     expect(await readOrder()).toMatchObject({ status: 'CONFIRMED' });
     const report = await audit();
     expect(report.output).toContain('✓ no violations');
     expect(report.code).toBe(0);
+  });
+
+  it('takes the settings of the shell, and names the one that it ignores', async () => {
+    const { apps, bookingApiUrl, operatorSecret } = runningStack().endpoints;
+    expect(running.output).toContain('Ignoring HTTP_PORT:');
+    const withoutSession = await fetch(`${bookingApiUrl}/events/${EVENT_ID}/reservations`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'idempotency-key': 'second' },
+      body: JSON.stringify({
+        userId: 'bob',
+        seats: [`${EVENT_ID}:C-6-2`],
+        payment: { method: 'card', cardToken: 'tok_ok' },
+      }),
+    });
+    expect(await withoutSession.json()).toMatchObject({ code: 'SESSION_REQUIRED' });
+    // The control room reads the limit from the provider, which needs the new secret.
+    const room = await fetch(`${apps['console']}/api/control`, {
+      headers: { authorization: `Bearer ${operatorSecret}` },
+    });
+    expect(await room.json()).toMatchObject({ settings: { providerLimit: 700 } });
   });
 
   it('leaves no processes behind after Ctrl-C', async () => {

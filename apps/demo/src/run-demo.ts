@@ -18,6 +18,7 @@ import { ControlRoom } from './control-room/control-room.ts';
 import { SaleControls } from './control-room/sale-controls.ts';
 import { GhostBuyers } from './ghosts/ghost-buyers.ts';
 import { recordDemo } from './running-demo.ts';
+import { demoSettings } from './settings.ts';
 import { Stage } from './stage.ts';
 
 export interface DemoOptions {
@@ -49,16 +50,21 @@ const PORTS = {
   eventStatistics: 8083,
   paymentSimulator: 8084,
 } as const;
-/** The demo listens on loopback, so it can trust the header with the addresses of the ghost buyers. */
-const HOLD_LIMITS = {
-  MAX_HELD_SEATS_PER_ADDRESS: process.env['MAX_HELD_SEATS_PER_ADDRESS'] ?? '48',
-  MAX_SEATS_PER_SESSION: process.env['MAX_SEATS_PER_SESSION'] ?? '12',
+/** For the variables that the user has not set. */
+const DEFAULT_SETTINGS = {
+  MAX_HELD_SEATS_PER_ADDRESS: '48',
+  MAX_SEATS_PER_SESSION: '12',
+  // The demo listens on loopback, so it can trust the header with the addresses of the ghost buyers.
   CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
+  SEND_MAIL: 'true',
+  WAITING_ROOM: 'auto',
 };
 
 /** Runs until `signal` aborts. */
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
   const ownIds = (options.ownEvents ?? []).map(({ details }) => details.eventId);
+  const { settings, warnings } = demoSettings({ ...options, eventIds: ownIds });
+  for (const warning of warnings) print(`  ! ${warning}`);
   await using stage = options.console ? await Stage.open() : null;
   const stack = await startTicketing({
     fresh: options.fresh,
@@ -70,19 +76,12 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     simulated: options.simulated,
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
-    paymentSimulator: { latencyMs: options.providerLatency ?? 0, rateLimit: options.providerLimit ?? 0 },
+    paymentSimulator: { latencyMs: options.providerLatency ?? 0 },
     ...stage?.stackOptions,
     appEnvironment: {
-      ...HOLD_LIMITS,
-      ...(options.stripe === true ? stripeVariables() : {}),
-      ...(ownIds.length > 0 ? { FEATURED_EVENTS: ownIds.join(',') } : {}),
-      SEND_MAIL: 'true',
-      SMTP_URL: process.env['SMTP_URL'] ?? '',
-      MAIL_FROM: process.env['MAIL_FROM'] ?? '',
-      PROTECT_CONSOLE: process.env['PROTECT_CONSOLE'] ?? 'false',
-      WAITING_ROOM: process.env['WAITING_ROOM'] ?? 'auto',
-      PRODUCER_ACKS: options.acks ?? process.env['PRODUCER_ACKS'] ?? 'all',
+      ...DEFAULT_SETTINGS,
       SEATLOG_LAB: String(stage !== null || (options.key ?? options.partitions) !== undefined),
+      ...settings,
     },
     external: externalServices(),
     signal,
@@ -133,13 +132,6 @@ function openStage(stack: Stack, stage: Stage, processes: SupervisedProcess[], s
   const controlRoom = new ControlRoom({ stack, brokers: named('broker-'), workers, ghostBuyers });
   stage.attach({ processes, controlRoom, dataDirectory, ghostBuyers });
   return { controlRoom, ghostBuyers };
-}
-
-function stripeVariables(): Readonly<Record<string, string>> {
-  const names = ['STRIPE_SECRET_KEY', 'STRIPE_PUBLISHABLE_KEY', 'STRIPE_WEBHOOK_SECRET'];
-  const missing = names.filter((name) => !process.env[name]);
-  if (missing.length > 0) throw new CommandError(`--stripe needs these variables: ${missing.join(', ')}`);
-  return Object.fromEntries(names.map((name) => [name, process.env[name] ?? '']));
 }
 
 /** Ports that are in use are null, so that the stack selects free ones. */

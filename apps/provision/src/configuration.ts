@@ -24,6 +24,8 @@ export const configurationSchema = z.object({
   OWN_POSTGRES: ownServer.describe('Set by Compose if DATABASE_URL is set. `without-overlay` is refused.'),
   OWN_REDIS: ownServer.describe('Like OWN_POSTGRES, for REDIS_URL.'),
   OWN_KAFKA: ownServer.describe('Like OWN_POSTGRES, for BROKERS.'),
+  IGNORED_VARIABLES: z.string().optional().describe('Set by Compose to the variables that it ignores, for a warning.'),
+  IGNORED_BY_OVERLAY: z.string().optional().describe('Like IGNORED_VARIABLES, for the overlay of a public shop.'),
   REDIS_URL: z.string().optional().describe('Only checked, together with OWN_REDIS.'),
   OPERATOR_SECRET_FILE: field.path.optional().describe('Like TOKEN_SECRET_FILE, for OPERATOR_SECRET.'),
   DOOR_SECRET_FILE: field.path.optional().describe('Like TOKEN_SECRET_FILE, for DOOR_SECRET.'),

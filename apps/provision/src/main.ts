@@ -43,6 +43,11 @@ function withRetries<Result>(step: () => Promise<Result>): Promise<Result> {
 const createTopics = (): Promise<void> =>
   createTicketingTopics(BROKERS, REPLICATION_FACTOR, DEFAULT_PARTITIONS, (message) => logger.warn(message));
 
+const ignored = [configuration.IGNORED_VARIABLES, configuration.IGNORED_BY_OVERLAY].join(' ').match(/\w+/g);
+if (ignored !== null) {
+  logger.warn(`Ignoring ${ignored.join(', ')} of the shell or .env. Only the Compose files can set these variables.`);
+}
+
 try {
   checkOwnServers(configuration);
   const own =

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import type { Command } from 'commander';
+import type { z } from 'zod';
 import { shopServices } from '@seatlog/contracts';
 import { repositoryRoot } from '@seatlog/local-stack';
 
@@ -108,4 +109,16 @@ export function configurationSchemas(): ReadonlyMap<string, EnvironmentSchema> {
     return [nameOf(/([^/]+)\/src\//.exec(file)?.[1]), configurationSchema] as const;
   });
   return new Map(schemas.sort(([a], [b]) => a.localeCompare(b)));
+}
+
+/** Returns the fields of an object schema, also if a transformation follows it. */
+export function fieldsOf(schema: unknown): Readonly<Record<string, z.ZodType>> {
+  const { in: input, shape } = schema as { readonly in?: unknown } & z.ZodObject;
+  return input === undefined ? shape : fieldsOf(input);
+}
+
+/** By the name of the config. */
+export function brokerDefinitions(): Readonly<Record<string, unknown>> {
+  const definitions = load('libs/broker/server/src/config/definitions.ts');
+  return (definitions as { readonly brokerDefinitions: Readonly<Record<string, unknown>> }).brokerDefinitions;
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { asyncApiDocument } from './asyncapi.ts';
+import { composeFile, demoVariables, ignoredByCompose } from './passed-variables.ts';
 import { commandsPage, eventFilePage, routesPage, UPDATE_REFERENCE, variablesPage } from './reference.ts';
 
 it.each([
@@ -11,6 +12,9 @@ it.each([
   ['docs/reference/event-file.md', eventFilePage],
   ['docs/reference/routes.md', routesPage],
   ['docs/reference/variables.md', variablesPage],
+  ['apps/demo/src/variables.json', demoVariables],
+  ['docker-compose.yml', composeFile],
+  ['infra/docker/ignored-variables.env', ignoredByCompose],
 ])('%s agrees with the code', async (path, generate) => {
   const [file, text] = [join(repositoryRoot, path), await generate()];
   if (process.env['UPDATE_SURFACE'] === 'true') writeFileSync(file, text);

@@ -2,7 +2,7 @@
 import { eventJsonSchema } from '@seatlog/event-files';
 import { repositoryRoot } from '@seatlog/local-stack';
 import type { z } from 'zod';
-import { commandTree, type CommandTree, configurationSchemas } from './programs.ts';
+import { commandTree, type CommandTree, configurationSchemas, fieldsOf } from './programs.ts';
 import { controllerRoutes, shopRoutes } from './routes.ts';
 import { direct, ofClient } from './variables.ts';
 
@@ -15,13 +15,6 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   DATABASE_URL: 'PostgreSQL that `demo`, `load`, `lab`, `audit` and `dead-letters` use instead of their own.',
   REDIS_URL: 'Redis that `demo`, `load`, `lab` and `audit` use instead of their own.',
   ALLOW_OTHER_TABLES: 'Allows creating tables in a `DATABASE_URL` that has tables of other applications.',
-  PRODUCER_ACKS: 'The demo passes it to the booking API (default `all`).',
-  WAITING_ROOM: 'The demo passes it to the booking API (default `auto`).',
-  MAX_HELD_SEATS_PER_ADDRESS: 'The demo passes it to the booking API (default 48).',
-  MAX_SEATS_PER_SESSION: 'The demo passes it to the booking API (default 12).',
-  SMTP_URL: 'The demo passes it to the fulfilment service. Without it, mails go to the mailbox of the console.',
-  MAIL_FROM: 'The demo passes it to the fulfilment service.',
-  PROTECT_CONSOLE: 'The demo passes it to the console.',
   OPERATOR_SECRET: 'With it, `load --target` is exempt from the limits per address.',
   SEATLOG_LAB_DIR: 'Folder of the runs of `lab` and `load` (default `.data/lab`).',
   XDG_CACHE_HOME: 'Parent of the folder `seatlog`, to which an installed package downloads (default `~/.cache`).',
@@ -37,11 +30,16 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   STAGE_FOLDER: 'Its data, from which a load test learns what is simulated.',
   OTEL_EXPORTER_OTLP_ENDPOINT: 'Collector to which the services send traces. Setting it turns tracing on.',
   OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: 'The same for traces alone, with the full path.',
+  OTEL_EXPORTER_OTLP_PROTOCOL: '`http/protobuf` (default), `http/json` or `grpc`.',
+  OTEL_EXPORTER_OTLP_HEADERS: 'Headers for the collector, such as `api-key=secret`.',
   OTEL_TRACES_EXPORTER: 'Default: `otlp` if an endpoint is set, else `none`.',
   OTEL_TRACES_SAMPLER: 'Default: `parentbased_always_off`.',
+  OTEL_TRACES_SAMPLER_ARG: 'Share of the requests that a ratio sampler traces, such as 0.01.',
   OTEL_SERVICE_NAME: 'Default: the name of the service.',
   OTEL_SDK_DISABLED: '`true` turns tracing off.',
 };
+
+export const TRACING_VARIABLES = Object.keys(OF_TOOLS).filter((name) => name.startsWith('OTEL_'));
 
 /** Variables of tests, and those that a program sets only for its own children. */
 const INTERNAL = /^(LAB_|TEST_|SEATLOG_TEST_|SEATLOG_BOOTSTRAP_|DOCKER_HOST)/;
@@ -107,10 +105,11 @@ export function variablesPage(): string {
   return page('Environment variables', [
     'Values follow the [rules of the command line](../cluster.md#the-command-line). Durations are in milliseconds unless they\nhave a unit. A service exits with 78 if a value is invalid.',
     '## Services',
-    'A default of – means that the variable is optional.',
+    'The demo passes these variables on from the shell, and Compose also from `.env`. Both choose addresses, groups, files and\nbroker configs themselves. If you set such a variable, the demo says at its start that it is ignored, and Compose says so\nin `docker compose logs set-up`.',
+    'A default of – means that the variable is optional. The demo and Compose have other defaults for a few:\n`MAX_HELD_SEATS_PER_ADDRESS=48`, `MAX_SEATS_PER_SESSION=12` and `SEATLOG_LAB=true`.',
     ...table(['variable', 'default', 'services', 'meaning'], serviceRows()),
     '## Commands, brokers and tracing',
-    'The demo passes only these settings, `OTEL_*` and those of TLS and SASL to the services. A broker reads each of its\nconfigs from a variable such as `KAFKA_LOG_DIRS`.',
+    'A broker reads each of its configs from a variable such as `KAFKA_LOG_DIRS`.',
     ...table(
       ['variable', 'meaning'],
       Object.entries(OF_TOOLS).map(([name, meaning]) => [`\`${name}\``, meaning]),
@@ -128,7 +127,7 @@ export function variablesPage(): string {
 function serviceRows(): string[][] {
   const schemas = configurationSchemas();
   const uses = [...schemas].flatMap(([service, schema]) =>
-    Object.entries(fieldsOf(schema as z.ZodType)).map(([name, field]) => {
+    Object.entries(fieldsOf(schema)).map(([name, field]) => {
       if (field.description === undefined) throw new Error(`Describe ${name} in the schema of ${service}`);
       return { service, name, initial: defaultOf(field), meaning: field.description };
     }),
@@ -141,10 +140,6 @@ function serviceRows(): string[][] {
       const services = group.length === schemas.size ? 'all' : group.map(({ service }) => service).join(', ');
       return [`\`${name}\``, initial, services, meaning];
     });
-}
-
-function fieldsOf(schema: z.ZodType): Readonly<Record<string, z.ZodType>> {
-  return 'in' in schema ? fieldsOf(schema.in as z.ZodType) : (schema as z.ZodObject).shape;
 }
 
 function defaultOf(field: z.ZodType): string {

@@ -8,6 +8,7 @@ import { parseAddresses } from '@seatlog/runtime';
 import { simulatedFile, writeSimulated } from '@seatlog/ticketing-stack';
 import { ControlRoom } from '../control-room/control-room.ts';
 import { GhostBuyers } from '../ghosts/ghost-buyers.ts';
+import { serviceSettings } from '../settings.ts';
 import { Stage } from '../stage.ts';
 import type { StagedProcess, StagedShop } from '../staged-process.ts';
 import { Containers, WORKER } from './containers.ts';
@@ -57,6 +58,7 @@ function shopOf(containers: Containers, dataDirectory: string): StagedShop {
 /** The stage cannot start containers, so further workers are processes in its own. */
 async function startWorker(name: string, dataDirectory: string, signal: AbortSignal): Promise<StagedProcess> {
   const environment = {
+    ...serviceSettings(),
     ...Object.fromEntries(['BROKERS', 'DATABASE_URL', 'REDIS_URL'].map((variable) => [variable, required(variable)])),
     ...securityVariables(),
     CLIENT_ID: name,

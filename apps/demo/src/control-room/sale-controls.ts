@@ -12,12 +12,14 @@ import { LocalStackError } from '@seatlog/local-stack';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import type { Simulated } from '@seatlog/view-contracts';
 import type { ApiSwitches, SaleSettings } from '@seatlog/contracts';
+import { secretSetting } from '../settings.ts';
 import type { StagedProcess, StagedShop } from '../staged-process.ts';
 import { describePartitions } from './order-log.ts';
 
 const TOPIC = { type: 'topic', name: reservationEvents.name } as const;
 const MIN_ISR = 'min.insync.replicas';
 const OPTIONS = { timeoutMs: 5000 } as const;
+const SIMULATOR_SECRET = secretSetting('PAYMENT_SIMULATOR_SECRET');
 
 export interface Workers {
   readonly all: () => readonly StagedProcess[];
@@ -83,8 +85,12 @@ export class SaleControls {
     await apply(work, (workPerSeatMs) => this.#simulate({ workPerSeatMs }), workText);
     await apply(distance, (replicaDistanceMs) => this.#simulate({ replicaDistanceMs }), distanceText);
     await apply(workers, (count) => this.#scale(count), plural(workers ?? 0, 'worker'));
-    await apply(latency, (latencyMs) => configureSimulator(provider, { latencyMs }), `Provider latency ${latency} ms`);
-    await apply(limit, (rateLimit) => configureSimulator(provider, { rateLimit }), limitText);
+    await apply(
+      latency,
+      (latencyMs) => configureSimulator(provider, { latencyMs }, SIMULATOR_SECRET),
+      `Provider latency ${latency} ms`,
+    );
+    await apply(limit, (rateLimit) => configureSimulator(provider, { rateLimit }, SIMULATOR_SECRET), limitText);
   }
 
   /** Returns all switches of the booking API. */
@@ -122,7 +128,7 @@ export class SaleControls {
   }
 
   async #readProvider(): Promise<SaleSettings> {
-    const { settings } = await readSimulator(this.#stack.endpoints.paymentSimulatorUrl ?? '');
+    const { settings } = await readSimulator(this.#stack.endpoints.paymentSimulatorUrl ?? '', SIMULATOR_SECRET);
     return { providerLatencyMs: settings.latencyMs, providerLimit: settings.rateLimit };
   }
 

@@ -51,6 +51,8 @@ export default function consumer(tree, { name }) {
   }
   insert(SERVICES, '];\n\n/** Returns the folder', render('row.template'));
   insert(COMPOSE, '  payment-simulator:\n', render('compose.template'));
+  // The update of the reference adds the other variables of its schema.
+  insert(COMPOSE, '  all: &of-all', `  ${name}: &of-${name} { LOG_LEVEL }\n`);
   insert('infra/own/authority.yml', '  console:', `  ${name}: *trusting\n`);
   insert('infra/monitoring/prometheus.yml', '          - console:8080\n', `          - ${name}:8080\n`);
   append('infra/kafka/ticketing/deployments.yaml', 'deployment.template');
@@ -60,7 +62,7 @@ export default function consumer(tree, { name }) {
   return () => {
     process.stdout.write(`
 Write your code in apps/${name}/src/orders.service.ts, and run it with npm start.
-Before npm test, add the service to the pins and the reference:
+Before npm test, and after each new variable, update the pins and the lists of variables:
   npm run build && UPDATE_SURFACE=true npx vitest run tests/compatibility/surface
 `);
   };
