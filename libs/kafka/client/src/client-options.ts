@@ -17,11 +17,15 @@ export interface ClientOptions extends SecurityOptions {
   readonly retryBackoffMs?: number;
   /** Maximum pause between retries in milliseconds. Default 1000. */
   readonly retryBackoffMaxMs?: number;
-  /** Age in milliseconds at which metadata is refreshed even without an error. Default 300000 (5 minutes). */
+  /**
+   * Age in milliseconds at which metadata is refreshed even without an error. A refresh leaves out the topics that have
+   * not been used for 5 minutes. Default 300000 (5 minutes).
+   */
   readonly metadataMaxAgeMs?: number;
   /**
-   * Whether the broker may create an unknown topic when the client first uses it. Also requires
-   * `auto.create.topics.enable` on the broker. Default true.
+   * Whether the broker may create an unknown topic when a producer sends to it or a consumer starts with it. A refresh
+   * of the metadata and the admin client never create one. Also requires `auto.create.topics.enable` on the broker.
+   * Default true.
    */
   readonly allowAutoTopicCreation?: boolean;
   /** Maximum size of a response in bytes. A larger response closes the connection. Default 104857600 (100 MiB). */

@@ -11,6 +11,7 @@ import type { BrokerAddress } from './broker-addresses.ts';
 import { ManagedConnection, type ManagedConnectionListener } from './managed-connection.ts';
 import { MetadataCache, type TopicMetadata } from './metadata-cache.ts';
 import { MetadataRefresher, type MetadataListener, type RefresherSettings } from './metadata-refresher.ts';
+import { TopicUsage } from './topic-usage.ts';
 
 /** If a broker has not connected after this time, the next one is tried in parallel. */
 const CONNECT_STAGGER_MS = 1000;
@@ -23,6 +24,7 @@ export interface ClusterSettings extends ConnectionSettings, RefresherSettings {
 export class Cluster {
   readonly settings: ClusterSettings;
   readonly metadata = new MetadataCache();
+  readonly topics = new TopicUsage(this.metadata);
   readonly #refresher: MetadataRefresher;
   readonly #connections = new Map<string, ManagedConnection>();
   readonly #bootstrap: readonly ManagedConnection[];
@@ -31,7 +33,7 @@ export class Cluster {
   constructor(settings: ClusterSettings) {
     this.settings = settings;
     this.#bootstrap = settings.bootstrap.map((address) => new ManagedConnection(() => address, settings));
-    this.#refresher = new MetadataRefresher(this.metadata, settings, () => this.anyConnection());
+    this.#refresher = new MetadataRefresher(this.metadata, this.topics, settings, () => this.anyConnection());
   }
 
   /** Returns the connection to a broker for a purpose. `listener` is used only if this call creates it. */
@@ -102,22 +104,36 @@ export class Cluster {
     return this.#refresher.listen(listener);
   }
 
-  /** Returns the topic if its partitions are known. Otherwise requests a metadata refresh and returns null. */
+  /**
+   * Returns the topic if its partitions are known. Otherwise requests a metadata refresh, which may create the topic,
+   * and returns null.
+   */
   usableTopic(name: string): TopicMetadata | null {
+    const topic = this.trackTopic(name);
+    if (topic?.errorCode === ErrorCode.NONE || this.metadata.exists(name)) return topic;
+    if (this.topics.allowCreation(name)) this.requestRefresh();
+    return topic;
+  }
+
+  /** Like `usableTopic`, but never creates the topic. */
+  trackTopic(name: string): TopicMetadata | null {
+    const isNew = this.topics.use(name, this.settings.ports.clock.monotonic());
     const topic = this.metadata.topic(name);
     if (topic !== undefined && topic.partitions.length > 0) return topic;
     // After a denial or a timeout no refresh is in progress, and the topic may have been allowed or created since.
-    if (this.#refresher.addTopics([name]) || topic !== undefined) this.requestRefresh();
+    if (isNew || topic !== undefined) this.requestRefresh();
     return null;
   }
 
   /**
-   * Waits until all these topics are known. Rejects at the deadline, or earlier if a topic has an error that is not
-   * retriable.
+   * Waits until all these topics are known, and creates none. Rejects at the deadline, or earlier if a topic has an
+   * error that is not retriable.
    */
   async awaitTopics(names: readonly string[], limit: TimeLimit): Promise<void> {
-    if (this.#refresher.addTopics(names) || names.some((name) => this.#topicError(name) !== null)) {
-      await this.#awaitMetadata(() => names.every((name) => this.#isResolved(name)), limit, names);
+    for (const name of names) this.topics.use(name, this.settings.ports.clock.monotonic());
+    if (names.some((name) => this.#topicError(name) !== null)) {
+      const release = this.topics.hold({ topics: () => names, createsTopics: false });
+      await this.#awaitMetadata(() => names.every((name) => this.#isResolved(name)), limit, names).finally(release);
     }
     for (const name of names) {
       const problem = this.#topicError(name);

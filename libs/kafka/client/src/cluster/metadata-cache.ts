@@ -37,6 +37,12 @@ export interface TopicMetadata {
   readonly available: readonly number[];
 }
 
+/** Errors that mean that the topic does not exist. With any other error its known partitions remain valid. */
+const MISSING_TOPIC_ERRORS: ReadonlySet<number> = new Set([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+]);
+
 const NO_PARTITION: PartitionMetadata = {
   leader: -1,
   leaderEpoch: -1,
@@ -65,6 +71,16 @@ export class MetadataCache {
 
   topic(name: string): TopicMetadata | undefined {
     return this.#topics.get(name);
+  }
+
+  /** Returns false if the topic has never had partitions, or if the last response has called it unknown. */
+  exists(name: string): boolean {
+    const topic = this.#topics.get(name);
+    return topic !== undefined && topic.partitions.length > 0 && !MISSING_TOPIC_ERRORS.has(topic.errorCode);
+  }
+
+  forget(name: string): void {
+    this.#topics.delete(name);
   }
 
   /** Returns -1 if the partition is unknown or has no leader. */

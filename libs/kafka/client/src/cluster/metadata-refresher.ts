@@ -8,16 +8,14 @@ import { publishRetry } from '../diagnostics.ts';
 import { asClientError, type KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel, Ports } from '../ports.ts';
-import type { MetadataCache } from './metadata-cache.ts';
+import type { MetadataCache, MetadataResponse } from './metadata-cache.ts';
+import type { TopicUsage } from './topic-usage.ts';
 
 /**
  * Time limit per broker in milliseconds. After it another broker is tried, which is safe because the request only
  * reads.
  */
 const ATTEMPT_TIMEOUT_MS = 5000;
-
-/** No topic can have a longer name. Brokers reject the whole request if a name is much longer. */
-const MAX_TOPIC_NAME_LENGTH = 249;
 
 export interface RefresherSettings {
   readonly clientId: string;
@@ -33,7 +31,7 @@ export class MetadataRefresher {
   readonly #cache: MetadataCache;
   readonly #settings: RefresherSettings;
   readonly #anyConnection: () => Promise<BrokerConnection>;
-  readonly #topics = new Set<string>();
+  readonly #usage: TopicUsage;
   readonly #listeners = new Set<MetadataListener>();
   #isRequested = false;
   #isRunning = false;
@@ -43,17 +41,16 @@ export class MetadataRefresher {
   #cancelPause: Cancel | null = null;
   #cancelMaxAge: Cancel | null = null;
 
-  constructor(cache: MetadataCache, settings: RefresherSettings, anyConnection: () => Promise<BrokerConnection>) {
+  constructor(
+    cache: MetadataCache,
+    usage: TopicUsage,
+    settings: RefresherSettings,
+    anyConnection: () => Promise<BrokerConnection>,
+  ) {
     this.#cache = cache;
+    this.#usage = usage;
     this.#settings = settings;
     this.#anyConnection = anyConnection;
-  }
-
-  /** Adds topics to all following requests. Returns whether any of them is new. */
-  addTopics(names: Iterable<string>): boolean {
-    const before = this.#topics.size;
-    for (const name of names) if (name.length <= MAX_TOPIC_NAME_LENGTH) this.#topics.add(name);
-    return this.#topics.size > before;
   }
 
   listen(listener: MetadataListener): () => void {
@@ -92,17 +89,21 @@ export class MetadataRefresher {
   }
 
   async #attempt(): Promise<KafkaClientError | null> {
-    const { clientId, allowAutoTopicCreation } = this.#settings;
-    const topics = [...this.#topics].map((name) => ({ name }));
+    const { clientId, allowAutoTopicCreation, ports } = this.#settings;
     try {
       const connection = await this.#anyConnection();
-      const response = await connection.request(
-        apis.metadata,
-        (version) => ({ topics, ...(version >= 4 ? { allowAutoTopicCreation } : {}) }),
-        { timeoutMs: ATTEMPT_TIMEOUT_MS },
-      );
+      const { creatable, others } = this.#usage.nextRequest(ports.clock.monotonic());
+      // The permission to create covers all topics of a request, so the others need a request of their own.
+      const requests =
+        allowAutoTopicCreation && creatable.length > 0
+          ? [
+              requestTopics(connection, creatable, true),
+              ...(others.length > 0 ? [requestTopics(connection, others, false)] : []),
+            ]
+          : [requestTopics(connection, [...others, ...creatable], false)];
+      for (const response of await Promise.all(requests)) this.#cache.apply(response);
+      this.#usage.onCreationRequested(creatable);
       this.#failures = 0;
-      this.#cache.apply(response);
       this.#armMaxAge();
       return null;
     } catch (cause) {
@@ -131,4 +132,17 @@ export class MetadataRefresher {
     this.#cancelMaxAge?.();
     this.#cancelMaxAge = this.#settings.ports.timers.schedule(this.#settings.metadataMaxAgeMs, () => this.request());
   }
+}
+
+function requestTopics(
+  connection: BrokerConnection,
+  names: readonly string[],
+  allowAutoTopicCreation: boolean,
+): Promise<MetadataResponse> {
+  const topics = names.map((name) => ({ name }));
+  return connection.request(
+    apis.metadata,
+    (version) => ({ topics, ...(version >= 4 ? { allowAutoTopicCreation } : {}) }),
+    { timeoutMs: ATTEMPT_TIMEOUT_MS },
+  );
 }

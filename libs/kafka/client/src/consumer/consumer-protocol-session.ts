@@ -61,7 +61,6 @@ export class ConsumerProtocolSession extends MemberSession {
     const { random } = this.cluster.settings.ports;
     this.#memberId = uuidFromBytes(Uint8Array.from({ length: 16 }, () => random.fraction() * 256));
     this.#phase = 'active';
-    for (const name of this.topics) this.cluster.usableTopic(name);
     this.#advance();
   }
 

@@ -86,7 +86,7 @@ export class Fetcher {
 
   add(reader: PartitionReader): void {
     this.#readers.set(partitionKey(reader), reader);
-    this.#cluster.usableTopic(reader.topic);
+    this.#cluster.trackTopic(reader.topic);
     this.wake();
   }
 

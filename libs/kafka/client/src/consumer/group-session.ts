@@ -44,6 +44,7 @@ export class GroupSession extends MemberSession {
     cooperative: this.settings.cooperative,
   });
   readonly #counts = new PartitionCounts(this.cluster);
+  readonly #releaseTopics = this.cluster.topics.hold({ topics: () => this.#counts.topics, createsTopics: false });
   #cancelHeartbeat: Cancel | null = null;
   #cancelRetry: Cancel | null = null;
   #isHeartbeatInFlight = false;
@@ -61,6 +62,7 @@ export class GroupSession extends MemberSession {
 
   override stop(): void {
     super.stop();
+    this.#releaseTopics();
     for (const cancel of [this.#cancelHeartbeat, this.#cancelRetry]) cancel?.();
   }
 

@@ -61,6 +61,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   readonly #commits: OffsetCommits;
   readonly #progress: ProgressMonitor;
   readonly #polled = new PolledOffsets();
+  readonly #releaseTopics: () => void;
   #state: 'idle' | 'running' | 'closing' | 'closed' | 'failed' = 'idle';
   #lastError: KafkaClientError | null = null;
   #onLeft: () => void = () => undefined;
@@ -100,6 +101,10 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
       onPositionsNeeded: () => this.#offsetFetcher.wake(),
       onTopicRecreated: (reader) => this.#restart(reader),
       onError: (error) => this.#fail(error),
+    });
+    this.#releaseTopics = cluster.topics.hold({
+      topics: () => [...this.#declarations.keys(), ...this.#fetcher.readers.map(({ topic }) => topic)],
+      createsTopics: false,
     });
     const { groupId } = settings;
     const coordinator = groupId === null ? null : new Coordinator(cluster, groupId);
@@ -203,8 +208,10 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     for (const partition of partitions) {
       const start = this.#startingPoint(partition.offset);
       const existing = this.#fetcher.reader(partition);
-      if (existing === undefined) this.#fetcher.add(this.#newReader(partition, start));
-      else if (partition.offset !== undefined) this.#seek(existing, start);
+      if (existing === undefined) {
+        this.#cluster.usableTopic(partition.topic);
+        this.#fetcher.add(this.#newReader(partition, start));
+      } else if (partition.offset !== undefined) this.#seek(existing, start);
     }
     this.#fetcher.wake();
   }
@@ -354,8 +361,10 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     );
     if (this.#state !== 'idle') return;
     this.#state = 'running';
-    if (this.#session !== null) this.#session.start();
-    else if (this.#fetcher.readers.length === 0 && this.#settings.groupId !== null) {
+    if (this.#session !== null) {
+      for (const name of this.#declarations.keys()) this.#cluster.usableTopic(name);
+      this.#session.start();
+    } else if (this.#fetcher.readers.length === 0 && this.#settings.groupId !== null) {
       throw invalidArgument('there are no topics or partitions to consume', 'set `topics`, or call assign()');
     }
     this.#fetcher.wake();
@@ -388,6 +397,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     this.#commits.close();
     this.#offsetFetcher.close();
     this.#fetcher.close(reason);
+    this.#releaseTopics();
     for (const part of ['group', 'offsets']) this.#cluster.closeConnections(`${this.#purpose}-${part}`, reason);
     if (this.#state !== 'failed') this.#state = 'closed';
     this.#onClosed(this);

@@ -1,23 +1,23 @@
 /**
  * Partition counts of the subscribed topics at the last assignment. Used by the group leader to detect new partitions.
  */
-import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { TopicPartition } from './types.ts';
 
-/** Errors that mean that the topic does not exist. With any other error the last known count remains valid. */
-const MISSING_TOPIC_ERRORS: ReadonlySet<number> = new Set([
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  ErrorCode.UNKNOWN_TOPIC_ID,
-]);
 const METADATA_TIMEOUT_MS = 10_000;
 
 export class PartitionCounts {
   readonly #cluster: Cluster;
   #assignedCounts: ReadonlyMap<string, number> = new Map();
+  #topics: readonly string[] = [];
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+  }
+
+  /** The topics of all members, as of the last refresh. */
+  get topics(): readonly string[] {
+    return this.#topics;
   }
 
   /**
@@ -27,7 +27,8 @@ export class PartitionCounts {
   async refresh(topics: readonly string[]): Promise<ReadonlyMap<string, number>> {
     const names = [...new Set(topics)];
     const deadline = this.#cluster.settings.ports.clock.monotonic() + METADATA_TIMEOUT_MS;
-    for (const name of names) this.#cluster.usableTopic(name);
+    this.#topics = names;
+    for (const name of names) this.#cluster.trackTopic(name);
     await this.#cluster.refresh({ deadline });
     const counts = new Map<string, number>();
     for (const name of names) {
@@ -53,7 +54,7 @@ export class PartitionCounts {
   }
 
   #countOf(name: string): number {
-    const state = this.#cluster.metadata.topic(name);
-    return state === undefined || MISSING_TOPIC_ERRORS.has(state.errorCode) ? 0 : state.partitions.length;
+    const { metadata } = this.#cluster;
+    return metadata.exists(name) ? (metadata.topic(name)?.partitions.length ?? 0) : 0;
   }
 }

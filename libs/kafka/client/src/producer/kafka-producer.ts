@@ -62,6 +62,7 @@ export class KafkaProducer extends ProducerAliases implements Producer {
   };
   /** Resolves when all transactions so far have ended. */
   #transactionsEnded: Promise<unknown> = Promise.resolve();
+  readonly #releaseTopics: () => void;
   #closing: Promise<void> | null = null;
   readonly #onClosed: (producer: KafkaProducer) => void;
 
@@ -91,6 +92,10 @@ export class KafkaProducer extends ProducerAliases implements Producer {
     this.#sender = new Sender(cluster, this.#accumulator, settings, purpose, () => this.#resumeBlocked());
     this.#blockedSends = new BlockedSends(ports.timers, settings.maxBlockMs, (topic) => this.#blockTimeoutError(topic));
     this.#stopListening = cluster.onMetadata((failure) => this.#metadataChanged(failure));
+    this.#releaseTopics = cluster.topics.hold({
+      topics: () => [...this.#blockedSends.topics, ...Array.from(this.#accumulator.activeQueues, ({ topic }) => topic)],
+      createsTopics: true,
+    });
   }
 
   get bufferedBytes(): number {
@@ -153,12 +158,21 @@ export class KafkaProducer extends ProducerAliases implements Producer {
     return true;
   }
 
-  whenReady(topic: string | AnyTopic, options: SendOptions = NO_OPTIONS): Promise<void> {
+  whenReady(
+    topic: string | AnyTopic,
+    options: SendOptions & { readonly connect?: boolean } = NO_OPTIONS,
+  ): Promise<void> {
     return new Promise((resolve, reject) => {
-      const signal = this.#validSignal(options);
+      rejectUnknownOptions('whenReady', options, ['signal', 'connect']);
+      const signal = this.#validSignal(options.signal === undefined ? NO_OPTIONS : { signal: options.signal });
       const name = nameOfTopic(topic);
-      if (this.#topicIfReady(name) !== null) resolve();
-      else this.#enqueue(name, () => resolve(), reject, signal);
+      const onReady = (state: TopicMetadata): void => {
+        if (options.connect === true) this.#sender.connect(state);
+        resolve();
+      };
+      const state = this.#topicIfReady(name);
+      if (state !== null) onReady(state);
+      else this.#enqueue(name, onReady, reject, signal);
     });
   }
 
@@ -221,6 +235,7 @@ export class KafkaProducer extends ProducerAliases implements Producer {
       // The remaining records fail below, each with its own error.
     }
     this.#stopListening();
+    this.#releaseTopics();
     const reason = producerClosed();
     for (const topic of this.#blockedSends.topics) this.#blockedSends.failTopic(topic, reason);
     this.#sender.close();

@@ -8,6 +8,7 @@
  */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import type { ManagedConnection } from '../cluster/managed-connection.ts';
+import type { TopicMetadata } from '../cluster/metadata-cache.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { publishRetry } from '../diagnostics.ts';
 import { brokerError } from '../broker-error.ts';
@@ -90,6 +91,17 @@ export class Sender {
     });
   }
 
+  /** Starts what the first batch for this topic would have to wait for. Failures are left to that batch. */
+  connect({ partitions }: TopicMetadata): void {
+    if (this.#settings.enableIdempotence && this.#identity.current === null) this.#identity.request();
+    for (const leader of new Set(partitions.map((partition) => partition.leader))) {
+      if (leader >= 0)
+        this.#connectionTo(leader)
+          .open()
+          .catch(() => undefined);
+    }
+  }
+
   /** Closes all open batches and sends them immediately. */
   flush(): void {
     this.#closeAndSend(0);
@@ -169,11 +181,15 @@ export class Sender {
     this.pump();
   }
 
-  #sendTo(leader: number, queues: readonly PartitionQueue[], now: number): void {
-    const managedConnection = this.#cluster.managedConnection(this.#purpose, leader, {
+  #connectionTo(leader: number): ManagedConnection {
+    return this.#cluster.managedConnection(this.#purpose, leader, {
       drained: () => this.pump(),
       closed: () => this.#cluster.requestRefresh(),
     });
+  }
+
+  #sendTo(leader: number, queues: readonly PartitionQueue[], now: number): void {
+    const managedConnection = this.#connectionTo(leader);
     const { connection } = managedConnection;
     if (connection === null) {
       this.#open(managedConnection, queues);

@@ -201,8 +201,11 @@ export interface Producer extends AsyncDisposable, DeprecatedProducerMethods {
   /**
    * Resolves when `trySend` can buffer a record for this topic. Rejects after `maxBlockMs` with `BUFFER_EXHAUSTED` or
    * `METADATA_TIMEOUT`.
+   *
+   * With `connect`, it also starts to obtain the producer id and to connect to the leaders of the topic, so that the
+   * first records need not wait for that. It does not wait for either.
    */
-  whenReady(topic: string | AnyTopic, options?: SendOptions): Promise<void>;
+  whenReady(topic: string | AnyTopic, options?: SendOptions & { readonly connect?: boolean }): Promise<void>;
 
   /**
    * Sends all open batches and waits until every record so far has been written or has failed. Rejects with the first
