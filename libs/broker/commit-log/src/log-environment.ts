@@ -29,6 +29,7 @@ export interface LogPorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly turns: Turns;
+  readonly maxInactiveSegments?: () => number;
 }
 
 export function createLogEnvironment(ports: LogPorts, limits: LogLimits, listener: LogListener): LogEnvironment {
@@ -39,7 +40,10 @@ export function createLogEnvironment(ports: LogPorts, limits: LogLimits, listene
     limits,
     listener,
     tailCache: new TailCache(limits.tailCacheBytes),
-    openSegments: new OpenSegmentCache(limits.openSegments, limits.indexBytes),
+    openSegments: new OpenSegmentCache(
+      () => Math.min(limits.openSegments, ports.maxInactiveSegments?.() ?? Infinity),
+      limits.indexBytes,
+    ),
     readBuffers: new BufferPool(limits.pooledReadBytes),
     removal: new SegmentDeleter(ports.fileSystem, ports.timers, listener),
     schedule: new WriteSchedule(ports.turns),

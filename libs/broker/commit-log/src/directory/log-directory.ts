@@ -115,6 +115,8 @@ export interface LogDirectoryOptions {
   readonly listener?: LogListener;
   /** Returns how many logs may be open. Further ones fail with LOG_OUT_OF_FILES. Default: no limit. */
   readonly maxLogs?: () => number;
+  /** Returns a limit that applies beside `limits.openSegments`. */
+  readonly maxInactiveSegments?: () => number;
   readonly limits?: Partial<LogLimits>;
   readonly intervals?: Partial<LogIntervals>;
   readonly cleaner?: Partial<CleanerConfig>;

@@ -5,12 +5,12 @@ import type { LogSegment } from './log-segment.ts';
  * Active segments are not counted.
  */
 export class OpenSegmentCache {
-  readonly #maxCount: number;
+  readonly #maxCount: () => number;
   readonly #maxIndexBytes: number;
   readonly #open = new Map<LogSegment, number>();
   #indexBytes = 0;
 
-  constructor(maxCount: number, maxIndexBytes: number) {
+  constructor(maxCount: () => number, maxIndexBytes: number) {
     this.#maxCount = maxCount;
     this.#maxIndexBytes = maxIndexBytes;
   }
@@ -25,7 +25,7 @@ export class OpenSegmentCache {
     const bytes = segment.memoryBytes;
     this.#open.set(segment, bytes);
     this.#indexBytes += bytes;
-    if (this.#open.size > this.#maxCount || this.#indexBytes > this.#maxIndexBytes) this.#evict(segment);
+    if (this.#open.size > this.#maxCount() || this.#indexBytes > this.#maxIndexBytes) this.#evict(segment);
   }
 
   remove(segment: LogSegment): void {
@@ -37,7 +37,7 @@ export class OpenSegmentCache {
 
   #evict(inUse: LogSegment): void {
     for (const segment of this.#open.keys()) {
-      if (this.#open.size <= this.#maxCount && this.#indexBytes <= this.#maxIndexBytes) return;
+      if (this.#open.size <= this.#maxCount() && this.#indexBytes <= this.#maxIndexBytes) return;
       if (segment !== inUse && segment.closeIfUnused()) this.remove(segment);
     }
   }

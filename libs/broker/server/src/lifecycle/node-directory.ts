@@ -76,7 +76,8 @@ export function openNodeDirectory(
       report: ({ level, message, partition }) => log[level](message, partition === undefined ? {} : { partition }),
     },
     maxLogs: () => openFiles.maxLogs(),
-    limits: { tailCacheBytes: values['seatlog.log.tail.cache.bytes'], openSegments: openFiles.maxInactiveSegments },
+    maxInactiveSegments: () => openFiles.maxInactiveSegments,
+    limits: { tailCacheBytes: values['seatlog.log.tail.cache.bytes'] },
     cleaner: {
       backoffMs: values['log.cleaner.enable'] ? values['log.cleaner.backoff.ms'] : Number.POSITIVE_INFINITY,
       dedupeBufferBytes: values['log.cleaner.dedupe.buffer.size'],

@@ -21,6 +21,7 @@ it('follows a changed limit, and keeps the last one while it cannot be read', ()
   const clock = new ManualClock();
   let read = (): number => 1024;
   const budget = new OpenFilesBudget(clock, () => read());
+  expect(budget.maxLogs()).toBe(704);
   read = () => {
     throw new Error('EMFILE');
   };
@@ -28,7 +29,7 @@ it('follows a changed limit, and keeps the last one while it cannot be read', ()
   expect(budget.maxLogs()).toBe(704);
   read = () => 2048;
   clock.advance(1000);
-  expect(budget.maxLogs()).toBe(1472);
+  expect(budget.maxLogs()).toBe(1408);
 });
 
 it('parses the soft limit', () => {

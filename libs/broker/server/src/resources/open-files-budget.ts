@@ -15,8 +15,6 @@ const MAX_FILES_BESIDE_CONNECTIONS = 1024;
 export type ReadOpenFilesLimit = () => number | null;
 
 export class OpenFilesBudget {
-  /** Fixed at the start. */
-  readonly maxInactiveSegments: number;
   readonly #readLimit: ReadOpenFilesLimit;
   readonly #clock: Clock;
   #lastLimit = Number.POSITIVE_INFINITY;
@@ -25,7 +23,10 @@ export class OpenFilesBudget {
   constructor(clock: Clock, readLimit: ReadOpenFilesLimit = () => null) {
     this.#clock = clock;
     this.#readLimit = readLimit;
-    this.maxInactiveSegments = this.#share(16, 4, 512);
+  }
+
+  get maxInactiveSegments(): number {
+    return this.#share(16, 4, 512);
   }
 
   /** Returns how many logs can be open beside these connections; Infinity without a limit. */
