@@ -18,7 +18,6 @@ import { StoredStatistics } from './stored-statistics.service.ts';
 import type { Countable } from './tally.ts';
 
 const CHECK_INTERVAL_MS = 5000;
-const RETRY_MS = 5000;
 const TRANSACTION_TIMEOUT_MS = 10_000;
 
 /**
@@ -57,7 +56,6 @@ export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
       name: 'recount',
       run: (signal, round) => abortable(this.#recountIfDue(database, signal, round), signal),
       pauseMs: CHECK_INTERVAL_MS,
-      retryMs: RETRY_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot compare the statistics with the database, retrying'),
     });
   }

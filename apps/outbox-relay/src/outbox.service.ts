@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { OutboxRepository, DatabaseBatches, type OutboxMessage } from '@seatlog/booking-database';
 import { KafkaClientError, type Producer } from '@seatlog/kafka-client';
 import { InjectKafkaProducer } from '@seatlog/kafka-nest';
-import { errorMessage, withTimeout } from '@seatlog/runtime';
+import { backoffMs, errorMessage, withTimeout } from '@seatlog/runtime';
 import { type Logger, Progress, toReason } from '@seatlog/service';
 import { traceSend } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
@@ -134,7 +134,7 @@ export class OutboxService {
           'cannot publish message, retrying later',
         );
         const error = toReason(`topic ${topic}: ${errorMessage(cause)}`);
-        const delayMs = Math.min(FIRST_DELAY_MS * 2 ** attempts, MAX_DELAY_MS);
+        const delayMs = backoffMs(attempts, FIRST_DELAY_MS, MAX_DELAY_MS);
         this.progress.fail(error, delayMs);
         return { published: index, failure: { error, code: codeOf(cause), delayMs } };
       }

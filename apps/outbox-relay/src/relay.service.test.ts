@@ -49,7 +49,7 @@ it('T6: is woken by the first order after the outbox has been empty for a while'
   await using _ = { [Symbol.asyncDispose]: () => relay.onApplicationShutdown() };
   // The listener wakes the relay once when it has connected.
   await expect.poll(() => wake).toHaveBeenCalledOnce();
-  await expect.poll(() => isEmpty.mock.calls.length).toBeGreaterThan(10);
+  await expect.poll(() => isEmpty.mock.calls.length).toBeGreaterThan(13);
   await fixture.apply(...created(orderOf('ann', 1, 1)));
   await expect.poll(() => wake).toHaveBeenCalledTimes(2);
 });

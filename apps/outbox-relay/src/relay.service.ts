@@ -9,9 +9,8 @@ import { OutboxService } from './outbox.service.ts';
 const MIN_PAUSE_MS = 200;
 /** After a batch of this size, the relay waits twice as long. Each batch also costs the consumers several transactions. */
 const BUSY_BATCH = 25;
-/** After this many polls of an empty outbox, the relay sleeps for as many poll intervals, or until it is notified. */
-const IDLE_POLLS = 8;
-const RETRY_MS = 1000;
+/** A quiet relay sleeps for this many poll intervals, or until it is notified. */
+const QUIET_POLLS = 8;
 
 /**
  * Relays batches in a loop. The next batch starts immediately if the last one was full, otherwise after a notification
@@ -21,7 +20,6 @@ const RETRY_MS = 1000;
 export class RelayService implements OnApplicationBootstrap, OnApplicationShutdown {
   readonly #loop = new BackgroundLoop();
   #listener: OutboxListener | null = null;
-  #emptyPolls = 0;
 
   constructor(
     @Inject(OutboxService)
@@ -38,21 +36,20 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
     this.#loop.start({
       name: 'outbox',
       run: async () => {
-        if (await this.outbox.isEmpty()) return ++this.#emptyPolls > IDLE_POLLS ? IDLE_POLLS * pauseMs : pauseMs;
-        this.#emptyPolls = 0;
+        if (await this.outbox.isEmpty()) return 'idle';
         const { claimed, isFull } = await this.outbox.relayBatch();
         if (isFull) return 0;
         return claimed >= BUSY_BATCH ? 2 * pauseMs : pauseMs;
       },
       pauseMs,
       minPauseMs: MIN_PAUSE_MS,
-      retryMs: RETRY_MS,
+      quietPauseMs: QUIET_POLLS * pauseMs,
       onError: (error) => this.logger.warn({ error }, 'relay batch failed, retrying'),
     });
     this.#listener = listenForOutbox({
       url: this.configuration.DATABASE_URL,
       onNotification: (isUrgent) => {
-        if (isUrgent || this.#emptyPolls >= IDLE_POLLS) this.wake();
+        if (isUrgent || this.#loop.isQuiet) this.wake();
       },
       onError: (error) => this.logger.warn({ error }, 'LISTEN connection lost, polling only'),
     });

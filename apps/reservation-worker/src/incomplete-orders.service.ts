@@ -11,7 +11,7 @@
  */
 import { Inject, Injectable } from '@nestjs/common';
 import { OrderRepository, DatabaseBatches, isOutage, type Offsets } from '@seatlog/booking-database';
-import { FailingItems, type Logger } from '@seatlog/service';
+import { FailingItems, type Logger, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { GroupProgressService } from './group-progress.service.ts';
@@ -51,7 +51,7 @@ export class IncompleteOrdersService {
   ) {}
 
   /** Executes the steps that are possible now. Call it about once per second, with the current time. */
-  async advance(now: number, signal?: AbortSignal): Promise<void> {
+  async advance(now: number, signal?: AbortSignal): Promise<RoundResult> {
     const { ORDER_COMPLETION_TIMEOUT_MS: olderThanMs } = this.configuration;
     const orderIds = await this.orders.findPendingOrders({
       olderThanMs,
@@ -62,7 +62,7 @@ export class IncompleteOrdersService {
     this.#reachedAt = now;
     if (orderIds.length === 0 || now - this.#reachableSince < Math.min(RETRY_GRACE_MS, olderThanMs)) {
       this.#sweep = null;
-      return;
+      return orderIds.length === 0 ? 'idle' : undefined;
     }
     // A sweep keeps its offsets, because a busy group may never reach the latest ones.
     this.#sweep ??= { orderIds, endOffsets, startedAt: now };

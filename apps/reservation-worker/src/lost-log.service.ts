@@ -21,7 +21,7 @@ import {
 } from '@seatlog/booking-database';
 import { systemSleep } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
-import type { Logger } from '@seatlog/service';
+import type { Logger, RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { GroupProgressService } from './group-progress.service.ts';
@@ -50,9 +50,9 @@ export class LostLogService {
   ) {}
 
   /** Does nothing unless a consumer has recorded a loss. */
-  async repair(signal: AbortSignal): Promise<void> {
+  async repair(signal: AbortSignal): Promise<RoundResult> {
     const losses = (await this.positions.readLosses()).filter(({ repairedAt }) => repairedAt === null);
-    if (losses[0] === undefined) return;
+    if (losses[0] === undefined) return 'idle';
     const sweep = new Sweep(MAX_ORDERS_PER_TRANSACTION);
     await this.#rejectLostOrders(losses[0].noticedAt, sweep, signal);
     const payments = await sweep.include(this.payments.wakeUnsettledPayments(signal));

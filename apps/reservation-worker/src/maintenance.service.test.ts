@@ -1,4 +1,3 @@
-import { FailedItemsError } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
@@ -31,7 +30,7 @@ it('T15, T20: frees no seat during a replay, and then runs each task whether or 
   ]);
   isCurrent.mockResolvedValue(true);
   catchUp.mockRejectedValue(new Error('Redis is down'));
-  repair.mockRejectedValue(new FailedItemsError('one order fails'));
+  repair.mockRejectedValue(new Error('one order fails'));
   await pass(10_000);
   await service.onApplicationShutdown();
   await pass(10_000);

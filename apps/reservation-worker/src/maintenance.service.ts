@@ -1,6 +1,6 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { FailedItemsError, StoredPosition } from '@seatlog/booking-database';
-import { BackgroundLoop, type Logger } from '@seatlog/service';
+import { StoredPosition } from '@seatlog/booking-database';
+import { BackgroundLoop, type Logger, type RoundResult } from '@seatlog/service';
 import { LOGGER, Shutdown } from '@seatlog/service/nest';
 import { IncompleteOrdersService } from './incomplete-orders.service.ts';
 import { LostLogService } from './lost-log.service.ts';
@@ -9,7 +9,7 @@ import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const RUN_INTERVAL_MS = 1000;
 /** The repair of a lost log reads all orders, so it is repeated less often for a few that keep failing. */
-const MAX_SWEEP_RETRY_MS = 60_000;
+const MAX_REPAIR_RETRY_MS = 15_000;
 const STOP_TIMEOUT_MS = 1000;
 
 /** Rejects incomplete and lost orders, and repeats missed seat lock updates, once per second. */
@@ -32,22 +32,21 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
     // Separate loops, so that an outage of Redis does not delay one task, nor an outage of the brokers the other.
     this.#repeat('seat locks', () => this.seatLockSync.catchUp());
     this.#repeat('incomplete orders', (signal) => this.incompleteOrders.advance(Date.now(), signal));
-    this.#repeat('lost log', (signal) => this.lostLog.repair(signal));
+    this.#repeat('lost log', (signal) => this.lostLog.repair(signal), MAX_REPAIR_RETRY_MS);
   }
 
   onApplicationShutdown(): Promise<void> {
     return this.shutdown.step('maintenance', STOP_TIMEOUT_MS, () => this.#loop.stop());
   }
 
-  #repeat(task: string, run: (signal: AbortSignal) => Promise<void>): void {
+  #repeat(task: string, run: (signal: AbortSignal) => Promise<RoundResult>, maxRetryMs = RUN_INTERVAL_MS): void {
     this.#loop.start({
       name: task,
       // All tasks free seats according to the database, so they wait while it is behind the log (T15).
       run: async (signal, round) =>
         (await this.position.progress.isCurrent(signal)) ? run(signal) : round.waitFor('the replay of the log'),
       pauseMs: RUN_INTERVAL_MS,
-      isQuiet: () => this.position.progress.isQuiet && this.seatLockSync.staleEventCount === 0,
-      maxRetryMs: (error) => (error instanceof FailedItemsError ? MAX_SWEEP_RETRY_MS : RUN_INTERVAL_MS),
+      maxRetryMs,
       onError: (error) => this.logger.warn({ error, task }, 'maintenance run failed'),
     });
   }

@@ -10,7 +10,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { eventIdOf, type SeatUpdate } from '@seatlog/booking';
 import { CatalogueRepository, isOutage } from '@seatlog/booking-database';
 import { SeatLock, SeatLockError } from '@seatlog/seat-lock';
-import { FailingItems, type Logger } from '@seatlog/service';
+import { FailingItems, type Logger, type RoundResult } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 
 /** Above this limit, the oldest updates are dropped. Their seats become free when the locks expire. */
@@ -60,7 +60,8 @@ export class SeatLockSyncService {
   }
 
   /** Repeats the missed updates and reconciles the affected events with the database. Rejects during an outage. */
-  async catchUp(): Promise<void> {
+  async catchUp(): Promise<RoundResult> {
+    if (this.#missed.size + this.#staleEvents.size === 0) return 'idle';
     const reservationIds = [...this.#missed.keys()];
     while (reservationIds.length > 0) {
       await this.failing.run(reservationIds.splice(0, UPDATES_PER_CALL), (part) => this.#retryMissed(part));

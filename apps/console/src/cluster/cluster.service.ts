@@ -74,9 +74,8 @@ export class ClusterService implements OnApplicationBootstrap, BeforeApplication
     if (this.configuration.STAGE_URL !== undefined)
       this.#loop.start({
         name: 'stage',
-        run: () => this.#readStage(),
+        run: () => this.#readStage().then(() => (this.#isWatched ? undefined : 'idle')),
         pauseMs: STAGE_POLL_MS,
-        isQuiet: () => !this.#isWatched,
         onError,
       });
   }

@@ -60,10 +60,12 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
     if (this.configuration.MAP_URL === undefined) return;
     this.#loop.start({
       name: 'seat map',
-      run: (signal, round) => this.#followEvents(signal, round),
+      run: async (signal, round) => {
+        await this.#followEvents(signal, round);
+        return this.#halls.size > 0 && this.#halls.size === this.#followed.size ? 'idle' : undefined;
+      },
       pauseMs: RETRY_MS,
       minPauseMs: RETRY_MS,
-      isQuiet: () => this.#halls.size > 0 && this.#halls.size === this.#followed.size,
       // The back office shows that the seat map is not available.
       onError: () => {},
     });

@@ -50,7 +50,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
     private readonly mails: MailRepository,
     private readonly tickets: TicketRepository,
     @Inject(DatabaseProgress)
-    private readonly workers: Pick<DatabaseProgress, 'isCurrent'> & { readonly isQuiet?: boolean },
+    private readonly workers: Pick<DatabaseProgress, 'isCurrent'>,
     @Inject(SecretWatch) private readonly secret: Pick<SecretWatch, 'isShared'>,
     private readonly redis: MailRedis,
     private readonly shutdown: Shutdown,
@@ -75,10 +75,10 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
       name: 'mails',
       run: async (_signal, round) => {
         if ((await this.#startDeliveries(round)) > 0) return 0;
-        return this.#quickPolls-- > 0 ? QUICK_POLLS.intervalMs : undefined;
+        if (this.#quickPolls-- > 0) return QUICK_POLLS.intervalMs;
+        return this.#progress.hasWork ? undefined : 'idle';
       },
       pauseMs: POLL_INTERVAL_MS,
-      isQuiet: () => this.#progress.isQuiet && this.workers.isQuiet === true,
       onError: (error) => this.logger.warn({ cause: errorMessage(error) }, 'cannot read the due mails'),
     });
   }

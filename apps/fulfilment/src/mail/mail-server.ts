@@ -1,6 +1,6 @@
 import { domainToASCII } from 'node:url';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
-import { errorMessage } from '@seatlog/runtime';
+import { backoffMs, errorMessage } from '@seatlog/runtime';
 import type { MailMessage } from '@seatlog/contracts';
 import { createTransport, type Transporter } from 'nodemailer';
 
@@ -68,7 +68,7 @@ export class MailServer {
 }
 
 export function delayAfter(attempts: number): number {
-  return Math.min(FIRST_DELAY_MS * 2 ** (attempts - 1), MAX_DELAY_MS);
+  return backoffMs(attempts - 1, FIRST_DELAY_MS, MAX_DELAY_MS);
 }
 
 /** Only a failure of this recipient or this text is final. Any other affects all mails, until the operator mends it. */

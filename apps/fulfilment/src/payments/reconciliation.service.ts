@@ -7,7 +7,7 @@ import {
   DatabaseProgress,
   isOutage,
 } from '@seatlog/booking-database';
-import { BackgroundLoop, FailingItems, type Logger, type Round } from '@seatlog/service';
+import { BackgroundLoop, FailingItems, type Logger, type Round, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { OrphansService } from './orphans.service.ts';
@@ -22,14 +22,13 @@ const ORDERS_PER_TRANSACTION = 500;
 const FIRST_SEARCH_MS = 30 * 24 * 3_600_000;
 /** Later searches overlap by this much, because an order with several seats can be decided long after it was stored. */
 const OVERLAP_MS = 24 * 3_600_000;
-const RETRY_MS = 5000;
 /** A search reads all recent orders, or long lists of the provider. */
 const SEARCH_STALL_MS = 5 * 60_000;
 /**
  * After this long without a payment, the provider is searched only at this interval. That takes about 2,200 reads a
  * month, and Stripe allows 10,000 to a shop that sells nothing.
  */
-const QUIET_MS = 3_600_000;
+const NO_SALES_MS = 3_600_000;
 const STOP_TIMEOUT_MS = 1000;
 
 /** Periodic work that no message announces. It stores nothing of its own, so a restart only repeats it. */
@@ -76,7 +75,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   }
 
   /** Cancels the orders of events that were cancelled since then (P15). */
-  async #cancelOrders(since: number, round: Round): Promise<void> {
+  async #cancelOrders(since: number, round: Round): Promise<RoundResult> {
     const cancel = async (orderIds: readonly string[]): Promise<void> => {
       const cancelled = await this.orders.cancelOrders(orderIds, 'EVENT_CANCELLED', this.configuration.PARTITION_KEY);
       this.logger.info({ orders: cancelled.length }, 'orders of a cancelled event cancelled');
@@ -88,7 +87,12 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
         cancel,
       );
     };
-    while (!this.#loop.signal.aborted && (await this.#batches.run(cancelBatch)) > 0) round.advance();
+    let result: RoundResult = 'idle';
+    while (!this.#loop.signal.aborted && (await this.#batches.run(cancelBatch)) > 0) {
+      round.advance();
+      result = undefined;
+    }
+    return result;
   }
 
   async #reconcileOrders(round: Round): Promise<void> {
@@ -107,27 +111,20 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
     let searchedAt = -Infinity;
     this.#repeat(task, this.configuration.PAYMENT_RECONCILE_INTERVAL_MS, async () => {
       const now = performance.now();
-      if (now - this.settlement.settledAt > QUIET_MS && now - searchedAt < QUIET_MS) return;
+      if (now - this.settlement.settledAt > NO_SALES_MS && now - searchedAt < NO_SALES_MS) return;
       searchedAt = -Infinity;
       await search.sweep(Date.now(), this.#loop.signal);
       searchedAt = now;
     });
   }
 
-  #repeat(task: string, pauseMs: number, run: (round: Round) => Promise<number | void>): void {
-    const retryMs = Math.min(pauseMs, RETRY_MS);
+  #repeat(task: string, pauseMs: number, run: (round: Round) => Promise<RoundResult>): void {
     this.#loop.start({
       name: task,
-      run: async (signal, round) => {
-        if (await this.workers.isCurrent(signal)) return run(round);
-        round.waitFor('the replay of the log');
-        return retryMs;
-      },
+      run: async (signal, round) =>
+        (await this.workers.isCurrent(signal)) ? run(round) : round.waitFor('the replay of the log'),
       stallMs: SEARCH_STALL_MS,
       pauseMs,
-      isQuiet: () => this.workers.isQuiet,
-      retryMs,
-      maxRetryMs: () => pauseMs,
       onError: (error) => this.logger.warn({ error, task }, 'reconciliation failed, retrying'),
     });
   }

@@ -13,7 +13,7 @@ import {
 } from '@seatlog/booking';
 import { type ClaimedPayment, refundMailsBetween, type SettledPayment } from '@seatlog/booking-database';
 import { type PaymentGateway, providerOf, RateLimitedError, UnknownPaymentError } from '@seatlog/payments';
-import { errorMessage } from '@seatlog/runtime';
+import { backoffMs, errorMessage } from '@seatlog/runtime';
 import { toReason } from '@seatlog/service';
 
 const FIRST_PAUSE_MS = 500;
@@ -65,10 +65,7 @@ export async function settlePayment(
       return { ...outcome({ attempts, dueInMs: error.retryAfterMs, error: null }), isRateLimited: true };
     }
     const errorCode = error instanceof UnknownPaymentError ? error.code : null;
-    const dueInMs = Math.min(
-      FIRST_PAUSE_MS * 2 ** attempts,
-      errorCode === null ? MAX_PAUSE_MS : MAX_NOT_FOUND_PAUSE_MS,
-    );
+    const dueInMs = backoffMs(attempts, FIRST_PAUSE_MS, errorCode === null ? MAX_PAUSE_MS : MAX_NOT_FOUND_PAUSE_MS);
     return outcome({ attempts: attempts + 1, dueInMs, error: toReason(errorMessage(error)), errorCode });
   }
 }

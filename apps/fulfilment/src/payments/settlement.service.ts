@@ -84,9 +84,9 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
         await this.#renew();
         if (await this.workers.isCurrent(signal)) await this.#startSteps();
         else round.waitFor('the replay of the log');
+        return this.#progress.hasWork ? undefined : 'idle';
       },
       pauseMs: MAX_ROUND_MS,
-      isQuiet: () => this.#progress.isQuiet && this.workers.isQuiet,
       minPauseMs: MIN_ROUND_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot read or write payments, retrying'),
     });

@@ -8,7 +8,6 @@ import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 
 const HOUR_MS = 60 * 60 * 1000;
-const RETRY_MS = 60_000;
 /** Until then, a retry of an order can still get its stored response. */
 const KEEP_IN_REDIS_MS = 24 * HOUR_MS;
 const MAX_CONTACTS_PER_BATCH = 1000;
@@ -93,7 +92,6 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
       run,
       stallMs: STALL_MS,
       pauseMs: HOUR_MS,
-      retryMs: RETRY_MS,
       onError: (error) => this.logger.warn({ cause: errorMessage(error), task }, 'retention run failed'),
     });
   }

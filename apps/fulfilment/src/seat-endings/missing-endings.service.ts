@@ -7,8 +7,7 @@ import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 
-const RETRY_MS = 1000;
-const MAX_RETRY_MS = 60_000;
+const PAUSE_MS = 60_000;
 
 /** Requests refunds again whose records retention may have deleted while this service was away (T14). */
 @Injectable()
@@ -30,9 +29,7 @@ export class MissingEndingsService implements OnApplicationBootstrap, OnModuleDe
         if (this.#isDue) await this.#recoverOnce(signal);
         this.#isDue = false;
       },
-      pauseMs: MAX_RETRY_MS,
-      retryMs: RETRY_MS,
-      maxRetryMs: () => MAX_RETRY_MS,
+      pauseMs: PAUSE_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot look for missing refunds, retrying'),
     });
   }

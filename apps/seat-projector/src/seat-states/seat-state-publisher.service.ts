@@ -63,10 +63,9 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     this.#loop.start({
       name: 'seat state maintenance',
       stallMs: MAINTENANCE_STALL_MS,
-      run: (signal) => this.#maintainIfDue(signal),
+      run: (signal) => this.#maintainIfDue(signal).then(() => 'idle'),
       pauseMs: LOSS_CHECK_INTERVAL_MS,
-      isQuiet: () => this.database.isQuiet,
-      retryMs: HOUR_MS / 100,
+      maxRetryMs: HOUR_MS / 100,
       onError: (error) => this.logger.warn({ error }, 'cannot maintain seat states, retrying'),
     });
   }

@@ -3,7 +3,15 @@ import { NewerRecordError, refundEvents, reservationDeadLetters, reservationEven
 import { CatalogueRepository, DatabaseProgress, listPartitions, OrderRepository } from '@seatlog/booking-database';
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { addGauge, BackgroundLoop, HealthRegistry, type Logger, Registry, type Round } from '@seatlog/service';
+import {
+  addGauge,
+  BackgroundLoop,
+  HealthRegistry,
+  type Logger,
+  Registry,
+  type Round,
+  type RoundResult,
+} from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { HallService } from '../halls/hall.service.ts';
@@ -14,7 +22,6 @@ import { type PartitionRange, TopicPositions } from './topic-positions.ts';
 import { UnverifiedReservations } from './unverified-reservations.ts';
 
 const TOPICS = [reservationEvents.name, refundEvents.name, reservationDeadLetters.name];
-const RETRY_MS = 1000;
 const PROGRESS_INTERVAL_MS = 250;
 const COMMIT_INTERVAL_MS = 1000;
 /** The offsets of a group without members expire, also while the projector runs. */
@@ -77,7 +84,6 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       name: 'seat map',
       run: (stopped, round) => this.#readUntilRebuild(stopped, round),
       pauseMs: 0,
-      retryMs: RETRY_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot read the topics, retrying from the start'),
     });
   }
@@ -127,12 +133,16 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       droppedEvents: new Set(),
     };
     const chores = new BackgroundLoop();
-    const isQuiet = (): boolean => this.database.isQuiet && positions.uncommitted.length === 0;
     const repeat = (name: string, pauseMs: number, action: () => unknown): void => {
       // The first round would only repeat what has just been read.
       let rounds = 0;
       const onError = (error: unknown): void => this.logger.debug({ error }, `cannot ${name}, retrying`);
-      chores.start({ name, run: async () => void (rounds++ > 0 && (await action())), pauseMs, isQuiet, onError });
+      const run = async (): Promise<RoundResult> => {
+        const hasRead = positions.uncommitted.length > 0;
+        if (rounds++ > 0) await action();
+        return hasRead ? undefined : 'idle';
+      };
+      chores.start({ name, run, pauseMs, onError });
     };
     repeat('commit offsets', COMMIT_INTERVAL_MS, () => commit(reading));
     repeat('renew offsets', RECOMMIT_INTERVAL_MS, () => positions.forgetCommits());

@@ -29,7 +29,7 @@ export { watchParent } from './parent-watch.ts';
 export { peerTimeout, peerTimers } from './peer-timeouts.ts';
 export * from './text.ts';
 export { checkInputFile, readInputFile, readTextFile } from './text-file.ts';
-export { retry } from './retry.ts';
+export { backoffMs, retry } from './retry.ts';
 export { type Random, systemRandom } from './random.ts';
 export { systemSleep } from './system-sleep.ts';
 export { type Cancel, systemTimers, type Timers } from './timers.ts';

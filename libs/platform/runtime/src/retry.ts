@@ -29,16 +29,21 @@ export async function retry<T>(action: () => Promise<T>, policy: RetryPolicy): P
       return await action();
     } catch (error) {
       if (!policy.isTransient(error)) throw error;
-      const backoffMs = computeBackoffMs(attempt, policy);
-      policy.onRetry(error, attempt, backoffMs);
-      await policy.sleep(backoffMs, policy.signal);
+      const pauseMs = jitteredBackoffMs(attempt, policy);
+      policy.onRetry(error, attempt, pauseMs);
+      await policy.sleep(pauseMs, policy.signal);
     }
   }
 }
 
+/** The pause after a failure. It is `firstMs` after the first one, and doubles with each earlier one up to `maxMs`. */
+export function backoffMs(earlierFailures: number, firstMs: number, maxMs: number): number {
+  return Math.min(firstMs * 2 ** earlierFailures, maxMs);
+}
+
 /** Half of the backoff is random, so that several workers do not retry at the same time. */
-function computeBackoffMs(attempt: number, policy: RetryPolicy): number {
-  const { random, backoffMs = INITIAL_BACKOFF_MS, maxBackoffMs = MAX_BACKOFF_MS } = policy;
-  const maxMs = Math.min(backoffMs * 2 ** (attempt - 1), maxBackoffMs);
+function jitteredBackoffMs(attempt: number, policy: RetryPolicy): number {
+  const { random, backoffMs: firstMs = INITIAL_BACKOFF_MS, maxBackoffMs = MAX_BACKOFF_MS } = policy;
+  const maxMs = backoffMs(attempt - 1, firstMs, maxBackoffMs);
   return Math.round(maxMs / 2 + (maxMs / 2) * random());
 }

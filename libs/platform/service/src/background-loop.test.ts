@@ -9,7 +9,7 @@ it('continues after a failure, and does not miss a wake-up during a round', asyn
   const run = vi.fn().mockRejectedValueOnce('down').mockResolvedValueOnce(0);
   run.mockImplementationOnce(async () => loop.wake());
   const onError = vi.fn();
-  loop.start({ name: 'task', run, pauseMs: HOUR_MS, retryMs: 1, onError });
+  loop.start({ name: 'task', run, pauseMs: HOUR_MS, maxRetryMs: 1, onError });
   await expect.poll(() => run).toHaveBeenCalledTimes(4);
   await loop.stop();
   expect([run.mock.calls.length, onError.mock.calls]).toEqual([4, [['down']]]);
@@ -31,18 +31,15 @@ it('runs a task beside one that hangs, and reports no round that its stop has ab
   expect(onError).not.toHaveBeenCalled();
 });
 
-it('pauses a quiet task for longer, until it is woken', async () => {
+it('pauses for longer after twelve idle rounds, until it is woken', async () => {
   const loop = new BackgroundLoop();
-  const quiet = vi.fn();
-  const thirdRound = Promise.withResolvers<void>();
-  let rounds = 0;
-  const count = async () => void (++rounds === 3 && thirdRound.resolve());
-  loop.start({ name: 'quiet', run: quiet, pauseMs: 1, isQuiet: () => true, onError: vi.fn() });
-  loop.start({ name: 'busy', run: count, pauseMs: 1, isQuiet: () => false, onError: vi.fn() });
-  await thirdRound.promise;
-  expect(quiet).toHaveBeenCalledOnce();
+  const [idle, busy] = [vi.fn().mockResolvedValue('idle'), vi.fn()];
+  loop.start({ name: 'idle', run: idle, pauseMs: 1, quietPauseMs: HOUR_MS, onError: vi.fn() });
+  loop.start({ name: 'busy', run: busy, pauseMs: 1, quietPauseMs: HOUR_MS, onError: vi.fn() });
+  await expect.poll(() => busy.mock.calls.length).toBeGreaterThan(40);
+  expect([idle.mock.calls.length, loop.isQuiet]).toEqual([12, true]);
   loop.wake();
-  await new Promise(setImmediate);
-  expect(quiet).toHaveBeenCalledTimes(2);
+  expect(loop.isQuiet).toBe(false);
+  await expect.poll(() => idle).toHaveBeenCalledTimes(24);
   await loop.stop();
 });

@@ -1,28 +1,48 @@
-import { errorMessage, systemSleep } from '@seatlog/runtime';
+/**
+ * How every loop of the shop pauses. The outcome of a round decides when the next one starts:
+ *
+ * | the round            | the next one starts                                                        |
+ * | -------------------- | -------------------------------------------------------------------------- |
+ * | returns nothing      | after `pauseMs`                                                            |
+ * | returns a number     | after that many milliseconds, because it knows when more work is due       |
+ * | returns `'idle'`     | after `pauseMs`, or after `quietPauseMs` once the task is quiet            |
+ * | calls `waitFor`      | after `pauseMs`, but within `MAX_WAIT_MS`                                  |
+ * | throws               | after a backoff, which doubles up to `maxRetryMs` and which `wake` cannot skip |
+ *
+ * A task is *quiet* if its last `QUIET_AFTER_ROUNDS` rounds were idle, and nothing has woken it since.
+ */
+import { backoffMs, errorMessage, systemSleep } from '@seatlog/runtime';
 import { Progress, type ProgressSource } from './progress.ts';
 
+const QUIET_AFTER_ROUNDS = 12;
 const QUIET_PAUSE_MS = 5000;
+const MAX_WAIT_MS = 5000;
+/** The first backoff, unless the task's usual pause is shorter. */
+const RETRY_MS = 1000;
+const MAX_RETRY_MS = 5 * 60_000;
 
 /** What a round can report besides its end. A round that ends without an error counts as progress. */
-export interface Round extends Pick<Progress, 'advance' | 'follow'> {
+export interface Round extends Pick<Progress, 'advance'> {
   /** Reports that this round cannot do its work yet. */
   waitFor(what: string): void;
+  /** For a round that reads an endless stream. Only the handling of an item is work, and the wait for one is not. */
+  follow<T>(stream: AsyncIterable<T>): AsyncGenerator<T>;
 }
+
+/** `idle`: the round has found nothing to do. A number replaces the next pause. */
+export type RoundResult = 'idle' | number | void;
 
 export interface BackgroundTask {
   /** Names the task if it stalls. */
   readonly name: string;
-  /** One round of work. A number that it returns replaces the next pause, and 0 starts the next round at once. */
-  readonly run: (signal: AbortSignal, round: Round) => Promise<number | void>;
+  readonly run: (signal: AbortSignal, round: Round) => Promise<RoundResult>;
   readonly pauseMs: number;
-  /** While this returns true, the pause is at least `QUIET_PAUSE_MS`. It suits work that is not urgent, or that calls `wake`. */
-  readonly isQuiet?: () => boolean;
   /** The part of a pause that `wake` cannot skip. Work accumulates meanwhile, so that one round does more. Default 0. */
   readonly minPauseMs?: number;
-  /** The pause after a failed round, which `wake` cannot skip. Default: `pauseMs`. */
-  readonly retryMs?: number;
-  /** Returns up to which length that pause doubles while rounds fail with such an error. By default it stays the same. */
-  readonly maxRetryMs?: (error: unknown) => number;
+  /** Default: five seconds, or `pauseMs` if that is longer. */
+  readonly quietPauseMs?: number;
+  /** Default: `pauseMs`, but between one second and five minutes. */
+  readonly maxRetryMs?: number;
   /** The task has stalled if its rounds fail, wait or hang for this long. Default: one minute. */
   readonly stallMs?: number;
   /** Is not called for a round that fails because the loop stops. */
@@ -41,6 +61,8 @@ export class BackgroundLoop {
   readonly #tasks: Promise<void>[] = [];
   readonly #wakeUps = new Map<BackgroundTask, AbortController>();
   readonly #sources: ProgressSource[] = [];
+  /** How many rounds in a row each task has been idle since the last wake-up. */
+  readonly #idleRounds = new Map<BackgroundTask, number>();
 
   /** The tasks of all running loops, and what those loops watch. */
   static get sources(): readonly ProgressSource[] {
@@ -50,6 +72,11 @@ export class BackgroundLoop {
   /** Aborts when the loop stops. */
   get signal(): AbortSignal {
     return this.#stopping.signal;
+  }
+
+  /** Whether the next pause of a task may be a quiet one. */
+  get isQuiet(): boolean {
+    return [...this.#idleRounds.values()].some((rounds) => rounds >= QUIET_AFTER_ROUNDS - 1);
   }
 
   /** Starts the first round at once. */
@@ -66,6 +93,7 @@ export class BackgroundLoop {
 
   /** Ends the current pause. During a round it skips the next one, because the round may have missed the new work. */
   wake(): void {
+    this.#idleRounds.clear();
     // Without a reason, each call would create an error with a stack trace.
     for (const wakeUp of this.#wakeUps.values()) wakeUp.abort(null);
   }
@@ -80,40 +108,63 @@ export class BackgroundLoop {
 
   async #repeat(task: BackgroundTask, progress: Progress): Promise<void> {
     const { signal } = this;
-    let retryMs = 0;
+    let failures = 0;
     while (!signal.aborted) {
       const wakeUp = new AbortController();
       this.#wakeUps.set(task, wakeUp);
       try {
-        const pauseMs = await runRound(task, progress, signal);
-        retryMs = 0;
+        const pauseMs = await this.#runRound(task, progress);
+        failures = 0;
         const minPauseMs = Math.min(pauseMs, task.minPauseMs ?? 0);
         await pause(minPauseMs, signal);
         await pause(pauseMs - minPauseMs, wakeUp.signal);
       } catch (error) {
-        retryMs = Math.max(task.retryMs ?? task.pauseMs, Math.min(2 * retryMs, task.maxRetryMs?.(error) ?? 0));
+        this.#idleRounds.delete(task);
+        const { pauseMs, maxRetryMs = Math.min(Math.max(pauseMs, RETRY_MS), MAX_RETRY_MS) } = task;
+        const retryMs = backoffMs(failures++, Math.min(pauseMs || RETRY_MS, RETRY_MS), maxRetryMs);
         progress.fail(errorMessage(error), retryMs);
         if (!signal.aborted) task.onError(error);
         await pause(retryMs, signal);
       }
     }
   }
+
+  /** Returns the next pause. If it throws, the caller must end the attempt in `progress`. */
+  async #runRound(task: BackgroundTask, progress: Progress): Promise<number> {
+    const awaited: string[] = [];
+    progress.begin();
+    const result = await task.run(this.signal, {
+      advance: () => progress.advance(),
+      follow: (stream) => follow(stream, progress),
+      waitFor: (what) => void awaited.push(what),
+    });
+    const idleRounds = result === 'idle' && awaited.length === 0 ? (this.#idleRounds.get(task) ?? 0) + 1 : 0;
+    this.#idleRounds.set(task, idleRounds);
+    let { pauseMs } = task;
+    if (awaited.length > 0) pauseMs = Math.min(pauseMs, MAX_WAIT_MS);
+    if (idleRounds >= QUIET_AFTER_ROUNDS) pauseMs = task.quietPauseMs ?? Math.max(pauseMs, QUIET_PAUSE_MS);
+    pauseMs = typeof result === 'number' ? result : alignedPause(pauseMs);
+    if (awaited.length === 0) progress.finish();
+    else progress.fail(`it waits for ${awaited.join(' and ')}`, pauseMs);
+    return pauseMs;
+  }
 }
 
-/** Returns the next pause. If it throws, the caller must end the attempt in `progress`. */
-async function runRound(task: BackgroundTask, progress: Progress, signal: AbortSignal): Promise<number> {
-  const awaited: string[] = [];
-  const round: Round = {
-    advance: () => progress.advance(),
-    follow: (stream) => progress.follow(stream),
-    waitFor: (what) => void awaited.push(what),
-  };
-  progress.begin();
-  const pauseMs =
-    (await task.run(signal, round)) ?? alignedPause(Math.max(task.pauseMs, task.isQuiet?.() ? QUIET_PAUSE_MS : 0));
-  if (awaited.length === 0) progress.finish();
-  else progress.fail(`it waits for ${awaited.join(' and ')}`, pauseMs);
-  return pauseMs;
+/** The round is an attempt in `progress`, which is suspended while the stream has no item. */
+async function* follow<T>(stream: AsyncIterable<T>, progress: Progress): AsyncGenerator<T> {
+  let isHandling = false;
+  progress.suspend();
+  try {
+    for await (const item of stream) {
+      progress.begin();
+      isHandling = true;
+      yield item;
+      isHandling = false;
+      progress.finish();
+    }
+  } finally {
+    if (!isHandling) progress.begin();
+  }
 }
 
 /**

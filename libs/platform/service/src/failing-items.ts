@@ -1,4 +1,4 @@
-import { errorMessage } from '@seatlog/runtime';
+import { backoffMs, errorMessage } from '@seatlog/runtime';
 import { type ProgressSource, RETRY_GRACE_MS, type Stall, STALL_MS, toReason } from './progress.ts';
 
 const FIRST_DELAY_MS = 1000;
@@ -38,7 +38,7 @@ export interface FailingItemsOptions {
 
 interface Failure {
   readonly since: number;
-  readonly delayMs: number;
+  readonly failures: number;
   readonly retryAt: number;
   readonly reason: string;
 }
@@ -92,9 +92,10 @@ export class FailingItems implements ProgressSource {
   #fail(id: string, error: unknown): void {
     const [known, now] = [this.#failures.get(id), performance.now()];
     if (known === undefined && this.size >= MAX_ITEMS) throw error;
-    const delayMs = known === undefined ? FIRST_DELAY_MS : Math.min(2 * known.delayMs, MAX_DELAY_MS);
+    const earlier = known?.failures ?? 0;
+    const retryAt = now + backoffMs(earlier, FIRST_DELAY_MS, MAX_DELAY_MS);
     const reason = errorMessage(error);
-    this.#failures.set(id, { since: known?.since ?? now, delayMs, retryAt: now + delayMs, reason });
+    this.#failures.set(id, { since: known?.since ?? now, failures: earlier + 1, retryAt, reason });
     this.#options.onError(error, id);
   }
 

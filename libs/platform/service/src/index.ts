@@ -2,7 +2,7 @@
  * Configuration, logs, metrics and health checks of the ticketing processes. `@seatlog/service/nest` builds a Nest
  * application on them.
  */
-export { alignedPause, BackgroundLoop, type Round } from './background-loop.ts';
+export { alignedPause, BackgroundLoop, type Round, type RoundResult } from './background-loop.ts';
 export { bearerSecretField, hasBearerSecret, linkWithSecret } from './bearer-secret.ts';
 export { exitCodeOf, readConfiguration, readConfigurationOrExit } from './configuration.ts';
 export {

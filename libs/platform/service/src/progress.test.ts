@@ -18,7 +18,7 @@ describe('a loop', () => {
   async function start(run: BackgroundTask['run']) {
     const loop = new BackgroundLoop();
     onTestFinished(() => loop.stop());
-    loop.start({ name: 'tested', run, pauseMs: 3_600_000, onError: () => {} });
+    loop.start({ name: 'tested', run, pauseMs: 3_600_000, stallMs: 10_000, onError: () => {} });
     await nextTurn();
     return loop;
   }
@@ -27,14 +27,14 @@ describe('a loop', () => {
     ['hangs', (signal) => once(signal, 'abort').then(() => {}), 'its current work does not end'],
     ['fails', () => Promise.reject(new Error('no database')), 'no database'],
     ['waits', async (_signal, round) => round.waitFor('the replay'), 'it waits for the replay'],
-  ])('T20: is reported after a minute if it %s, and its service stays ready', async (_, run, reason) => {
+  ])('T20: is reported after its limit if it %s, and its service stays ready', async (_, run, reason) => {
     const loop = await start(run);
-    now += 59_999;
+    now += 9999;
     expect(stall()).toBeUndefined();
     now += 1;
     expect(await health.ready()).toMatchObject({
       status: 'ok',
-      stalled: expect.arrayContaining([{ name: 'tested', sinceMs: 60_000, reason }]),
+      stalled: expect.arrayContaining([{ name: 'tested', sinceMs: 10_000, reason }]),
     });
     await loop.stop();
     expect(stall()).toBeUndefined();
@@ -45,14 +45,14 @@ describe('a loop', () => {
     onTestFinished(() => loop.stop());
     let rounds = 0;
     const run = async () => ((rounds += 1) === 5 ? 0 : Promise.reject(new Error('no')));
-    loop.start({ name: 'tested', run, pauseMs: 1, maxRetryMs: () => 5, onError: () => {} });
+    loop.start({ name: 'tested', run, pauseMs: 1, maxRetryMs: 5, onError: () => {} });
     await expect.poll(() => fail.mock.calls.slice(0, 6).map(([, retryMs]) => retryMs)).toEqual([1, 2, 4, 5, 1, 2]);
   });
 
   it('T20: is not reported while it pauses, or after a round has succeeded again', async () => {
     let isBlocked = true;
     const loop = await start(async (_signal, round) => (isBlocked ? round.waitFor('it') : undefined));
-    now += 60_000;
+    now += 10_000;
     expect(stall()).toBeDefined();
     isBlocked = false;
     loop.wake();
@@ -61,7 +61,7 @@ describe('a loop', () => {
     expect(stall()).toBeUndefined();
   });
 
-  it('T20: that reads a stream is reported if an item hangs, but not while the stream is quiet', async () => {
+  it('T20: that reads a stream is reported if an item hangs, but not while the stream has none', async () => {
     const stream = new PassThrough({ objectMode: true });
     await start(async (signal, round) => {
       for await (const item of round.follow(stream)) if (item === 'hang') return void (await once(signal, 'abort'));

@@ -27,7 +27,7 @@ export function toReason(text: string): string {
     .toWellFormed();
 }
 
-/** Follows attempts, which may overlap. Each `begin` needs one `finish` or `fail`. */
+/** Follows attempts, which may overlap. Each `begin` needs one `finish`, `fail` or `suspend`. */
 export class Progress implements ProgressSource {
   readonly name: string;
   readonly #stallMs: number;
@@ -43,7 +43,7 @@ export class Progress implements ProgressSource {
   }
 
   begin(): void {
-    if (!this.#hasWork) this.advance();
+    if (!this.hasWork) this.advance();
     this.#attempts += 1;
   }
 
@@ -63,35 +63,19 @@ export class Progress implements ProgressSource {
     [this.#since, this.#failure, this.#retryUntil] = [performance.now(), null, -Infinity];
   }
 
-  /** For an attempt that reads an endless stream. Only the handling of an item is work, and the wait for one is not. */
-  async *follow<T>(stream: AsyncIterable<T>): AsyncGenerator<T> {
-    let isHandling = false;
+  /** Ends an attempt that has neither finished work nor failed. */
+  suspend(): void {
     this.#attempts -= 1;
-    try {
-      for await (const item of stream) {
-        this.begin();
-        isHandling = true;
-        yield item;
-        isHandling = false;
-        this.finish();
-      }
-    } finally {
-      if (!isHandling) this.begin();
-    }
   }
 
-  /** Whether no attempt is running or waits for its retry, and none has ended recently. */
-  get isQuiet(): boolean {
-    return !this.#hasWork && performance.now() - this.#since >= RETRY_GRACE_MS;
+  /** Whether an attempt is running, or waits for its retry. */
+  get hasWork(): boolean {
+    return this.#attempts > 0 || performance.now() < this.#retryUntil;
   }
 
   stall(): Stall | null {
     const sinceMs = Math.round(performance.now() - this.#since);
-    if (!this.#hasWork || sinceMs < this.#stallMs) return null;
+    if (!this.hasWork || sinceMs < this.#stallMs) return null;
     return { name: this.name, sinceMs, reason: this.#failure ?? 'its current work does not end' };
-  }
-
-  get #hasWork(): boolean {
-    return this.#attempts > 0 || performance.now() < this.#retryUntil;
   }
 }

@@ -19,7 +19,7 @@ export {
 export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
 export { DatabaseBatches } from './database-batches.ts';
-export { FailedItemsError, Sweep } from './sweep.ts';
+export { Sweep } from './sweep.ts';
 export { isConflict, isOutage, isTransientDatabaseError } from './database-error.ts';
 export { GroupProgress, listPartitions, type Offsets } from './group-progress.ts';
 export { summarizeEvent } from './event-changes.ts';

@@ -110,9 +110,9 @@ export class StoredPosition<T extends AnyTopic> {
         this.#round = round;
         if (!(await this.#staysQuiet())) await this.catchUp();
         if (this.#remaining > 0) round.waitFor('the replay of the log');
+        return this.progress.isQuiet ? 'idle' : undefined;
       },
       pauseMs: CHECK_INTERVAL_MS,
-      isQuiet: () => this.progress.isQuiet,
       onError: (error) => this.#complain(error),
     });
   }
