@@ -32,8 +32,8 @@ export function loadFacts(load: LoadPlan, attempt: Attempt): Fact[] {
   return [
     {
       label: 'Offered',
-      value: `${formatNumber(held?.offeredPerSecond ?? counts.offered / seconds)} buyers/s`,
-      remark: `${formatNumber(counts.offered)} in ${held ? 'all steps' : `${formatNumber(seconds)} s`}${peak('offered')}`,
+      value: `${formatNumber(held?.offeredPerSecond ?? (counts.offered - counts.dropped) / seconds)} buyers/s`,
+      remark: `${formatNumber(counts.offered - counts.dropped)} in ${held ? 'all steps' : `${formatNumber(seconds)} s`}${peak('offered')}${counts.dropped > 0 ? `; ${formatNumber(counts.dropped)} more were never sent` : ''}`,
     },
     {
       label: 'Accepted',
@@ -53,8 +53,18 @@ export function loadFacts(load: LoadPlan, attempt: Attempt): Fact[] {
       value: plural(loadReaders.failedBuyers(attempt), 'buyer'),
       remark: `${formatNumber(failed)} of ${plural((figures['requests'] ?? 0) + counts.dropped, 'request')}${held ? ' in all steps' : ''}`,
     },
+    ...noResponseFacts(attempt),
     ...confirmationFacts(attempt),
   ];
+}
+
+function noResponseFacts(attempt: Attempt): Fact[] {
+  const { noResponseBuyers = 0, acceptedAfterLeaving = 0 } = attempt.figures;
+  if (noResponseBuyers === 0) return [];
+  const late =
+    acceptedAfterLeaving > 0 ? `; ${plural(acceptedAfterLeaving, 'order')} accepted after the buyer had left` : '';
+  const remark = `${formatPercent(loadReaders.noResponseShare(attempt))} of all${late}`;
+  return [{ label: 'No response', value: plural(noResponseBuyers, 'buyer'), remark }];
 }
 
 /** Runs of earlier releases do not have them. */
@@ -107,6 +117,8 @@ export function loadFindings(
       : check === 'full'
         ? `full audit of ${orders} in PostgreSQL, Redis and the log`
         : `from outside only: the final state of ${orders}, their seats, and the seat map`;
+  const late = figures['acceptedAfterLeaving'] ?? 0;
+  const ofLate = check === 'full' && late > 0 ? `, including ${formatNumber(late)} whose buyers got no response` : '';
   const problems = failedChecks(attempt);
   const others = [
     [figures['queuedBuyers'], 'waited in the queue'],
@@ -124,7 +136,15 @@ export function loadFindings(
   const thresholds = load.findsLimit ? [] : judgeThresholds(load.thresholds, attempt);
   return [
     ['Shop', shopText(load, settings, attempt)],
-    ['Checked', scope],
+    ...(settings.crowd === 'on'
+      ? [
+          [
+            'Crowd',
+            `each buyer has a connection of their own, and waits ${settings.patience} s for a response`,
+          ] as const,
+        ]
+      : []),
+    ['Checked', `${scope}${ofLate}`],
     // The headline has the first one.
     ...problems.slice(1).map((text) => ['Check', `✗ ${text}`] as const),
     ...thresholds.map((one) => ['Threshold', `${one.held ? '✓' : '✗'} ${thresholdText(one)}`] as const),

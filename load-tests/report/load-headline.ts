@@ -18,6 +18,9 @@ import type { Headline } from './sentences.ts';
 /** Below this share of failed buyers or requests, a test still counts as clean. */
 const NOTABLE_FAILED_SHARE = 0.01;
 
+/** Below this share of buyers who had to wait for a connection, the shop still had the planned load. */
+const NOTABLE_HELD_BACK_SHARE = 0.01;
+
 const BROKEN = 'That is a broken guarantee, which no load and no busy machine may cause.';
 
 const lossCauses: Readonly<Record<string, string>> = {
@@ -57,8 +60,16 @@ function refusalSentence(attempt: Attempt): string {
     ? 'the waiting room did not admit them in time'
     : 'other buyers kept taking the seats that they chose';
   const share = formatPercent(loadReaders.failedBuyerShare(attempt));
+  const unanswered = attempt.figures['noResponseBuyers'] ?? 0;
+  const ofUnanswered =
+    unanswered === 0
+      ? ''
+      : `${unanswered === buyers ? 'They' : `${formatNumber(unanswered)} of them (${formatPercent(loadReaders.noResponseShare(attempt))} of all)`} got no response.`;
   if (buyers > 0)
-    return `${formatNumber(buyers)} of ${plural(attempt.counts.offered, 'buyer')} (${share}) failed: ${main?.explanation ?? otherReason}.`;
+    return join(
+      `${formatNumber(buyers)} of ${plural(attempt.counts.offered, 'buyer')} (${share}) failed: ${main?.explanation ?? otherReason}.`,
+      ofUnanswered,
+    );
   return main === undefined ? '' : `${plural(loadReaders.failed(attempt), 'request')} failed: ${main.explanation}.`;
 }
 
@@ -82,8 +93,30 @@ function rateSentence(attempt: Attempt): string {
   return `${accepted} ${buyers}, ${p99}${confirmed === undefined ? '' : `, and confirmed ${formatNumber(confirmed)} per second`}.`;
 }
 
+/** Empty unless the generator offered the shop less than the plan says. */
+function offerSentence({ counts, figures, seconds }: Attempt, isCrowd: boolean): string {
+  const { heldBackBuyers: heldBack = 0, connectionLimit = 0 } = figures;
+  if (heldBack === 0 || (counts.dropped === 0 && heldBack < NOTABLE_HELD_BACK_SHARE * counts.offered)) return '';
+  const effect =
+    counts.dropped === 0
+      ? 'so they reached the shop late'
+      : `so the shop was offered only ${formatNumber(counts.started / seconds)} of ${plural(counts.offered / seconds, 'buyer')} per second`;
+  const remedy = isCrowd ? 'raise `ulimit -n`, or use several machines with `--shard`' : '`--crowd` removes that limit';
+  return `The limit of ${plural(connectionLimit, 'connection')} held back ${formatNumber(heldBack)} of ${plural(counts.offered, 'buyer')}, ${effect} (${remedy}).`;
+}
+
 export function loadHeadline(load: LoadPlan, summary: Pick<Run, 'plan' | 'attempts'>): Headline {
   const attempt = mainAttempt(summary);
+  const headline = resultHeadline(load, attempt);
+  const isCrowd = summary.plan.cells.find(({ cell }) => cell === attempt?.cell)?.settings.crowd === 'on';
+  const offer = attempt === undefined ? '' : offerSentence(attempt, isCrowd);
+  if (attempt === undefined || offer === '') return headline;
+  // Damage matters more than speed, and the counts of a search also include the steps above its limit.
+  if (load.findsLimit || failedChecks(attempt).length > 0) return { ...headline, detail: join(offer, headline.detail) };
+  return { ...headline, type: headline.type === 'clean' ? 'unknown' : headline.type, text: join(offer, headline.text) };
+}
+
+function resultHeadline(load: LoadPlan, attempt: Attempt | undefined): Headline {
   if (attempt === undefined)
     return {
       type: 'unknown',

@@ -32,6 +32,12 @@ it.each<[Partial<Attempt>, number, RegExp]>([
     /^The shop accepted.* 3 of 10,000 buyers .* it is full\.\n/,
   ],
   [{ failures, bottleneck }, 0, /^Orders waited.* 3 requests failed: it is full\.\n/],
+  [
+    { figures: { connectionLimit: 512, heldBackBuyers: 900 } },
+    0,
+    /^The limit of 512 connections held back 900 of 10,000 buyers, so they reached the shop late \(`--crowd` removes/,
+  ],
+  [{ figures: { connectionLimit: 512, heldBackBuyers: 9 } }, 0, /^The shop accepted/],
   [{ fault: { ...fault, noEffect: 'why' } }, 2, /^The test is inconclusive/],
 ])('L8 the headline hides no failure: %#', (attempt, exitCode, expected) => {
   const summary = summarizeRun(loadTest(attempt));

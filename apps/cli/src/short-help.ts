@@ -35,7 +35,8 @@ Send buyers to a shop, check the sale, and say where the time went.
 Buyers:
   --rate <n>                 buyers per second
   --seconds <n>              duration of the test
-  --find-limit               instead of both: raise the rate until it is too high
+  --crowd                    a spike: each buyer has a connection of their own
+  --find-limit               raise the rate until it is too high
   --threshold <rule>         fail the test above a limit, such as 'p99Ms<250'
 
 A temporary shop, in which a list such as 1,2,4 compares its values:
@@ -52,6 +53,7 @@ A running shop:
   --event <id>               one of its test events
 
 Examples:
+  seatlog load --crowd --rate 500 --seconds 10
   seatlog load --rate 20 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 1,2,4
   seatlog load --rate 20 --seconds 6 --replica-distance two-regions --acks 1,all
   seatlog load compare       (judges the latest two tests)

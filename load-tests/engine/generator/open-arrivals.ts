@@ -37,6 +37,9 @@ export class OpenArrivals {
   #next: Arrival | null = null;
   #startedAt: number | null = null;
   #inFlight = 0;
+  #heldBack = 0;
+  /** The index after the last arrival that `#heldBack` counts. */
+  #heldBackEnd = 0;
   #timer: { readonly at: number; readonly cancel: Cancel } | null = null;
 
   constructor(options: OpenArrivalsOptions) {
@@ -49,6 +52,11 @@ export class OpenArrivals {
 
   get waiting(): number {
     return this.#due.length - this.#first;
+  }
+
+  /** The arrivals that had to wait because of `maxInFlight`, whether they started later or were dropped. */
+  get heldBack(): number {
+    return this.#heldBack;
   }
 
   run(): Promise<void> {
@@ -89,8 +97,16 @@ export class OpenArrivals {
         void start(arrival).then(this.#onEnded);
       }
     }
+    this.#countHeldBack();
     if (this.#first > this.waiting) [this.#due, this.#first] = [this.#due.slice(this.#first), 0];
     this.#scheduleTurn();
+  }
+
+  #countHeldBack(): void {
+    const [first, last] = [this.#due[this.#first], this.#due.at(-1)];
+    if (first === undefined || last === undefined) return;
+    this.#heldBack += last.index + 1 - Math.max(first.index, this.#heldBackEnd);
+    this.#heldBackEnd = last.index + 1;
   }
 
   readonly #onEnded = (): void => {

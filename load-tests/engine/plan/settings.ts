@@ -199,6 +199,12 @@ export const settingDefinitions = {
   ),
   connections: setting(TICKETING, 'maximum number of concurrent requests', integer(512, 1, 4096)),
   'keep-alive': setting(TICKETING, 'whether buyers reuse connections', onOrOff('on')),
+  crowd: setting(
+    TICKETING,
+    'whether each buyer has a connection of their own, and the whole shop runs',
+    onOrOff('off'),
+  ),
+  patience: setting(TICKETING, 'how long a buyer of a crowd waits for a response, in s', time('s', 10, 1, 300)),
   web: setting(TICKETING, 'whether the seat projector and the console run', onOrOff('off')),
   guards: setting(TICKETING, 'what prevents a second sale of a seat', oneOf('all', 'index', 'none')),
   provider: setting(

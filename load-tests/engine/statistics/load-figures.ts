@@ -35,6 +35,7 @@ export const loadReaders = {
   failedShare: (load: Load) => failed(load) / Math.max(1, (load.figures['requests'] ?? 0) + load.counts.dropped),
   failedBuyers,
   failedBuyerShare: (load: Load) => failedBuyers(load) / Math.max(1, load.counts.offered),
+  noResponseShare: ({ counts, figures }: Load) => (figures['noResponseBuyers'] ?? 0) / Math.max(1, counts.offered),
   soldOutShare: ({ counts, figures }: Load) => (figures['soldOutBuyers'] ?? 0) / Math.max(1, counts.offered),
   queuedShare: ({ counts, figures }: Load) => (figures['queuedBuyers'] ?? 0) / Math.max(1, counts.offered),
   dropped: ({ counts }: Load) => counts.dropped,

@@ -19,7 +19,9 @@ export interface OrderTimes {
   /** Of each seat, if the shop names them. */
   readonly partitions?: readonly number[] | undefined;
   /** The stages before the response, as far as the generator and the shop have measured them. */
-  readonly stepsMs?: Readonly<Partial<Record<'generator' | 'gate' | 'lock' | 'payment' | 'publish', number>>>;
+  readonly stepsMs?: Readonly<
+    Partial<Record<'generator' | 'arrival' | 'gate' | 'lock' | 'payment' | 'publish', number>>
+  >;
 }
 
 export interface Decision {

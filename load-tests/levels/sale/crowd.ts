@@ -73,20 +73,27 @@ export class Crowd {
     };
   }
 
-  /** The request only determines the number of seats and the first card. */
-  async visit(userId: string, number: number, scheduledAt: number, request: SeatRequest): Promise<void> {
-    const buyer = await this.#arrive(userId);
+  /** The request only determines the number of seats and the first card. Returns whether the buyer has failed. */
+  async visit(
+    api: BookingApi,
+    userId: string,
+    number: number,
+    scheduledAt: number,
+    request: SeatRequest,
+  ): Promise<boolean> {
+    const buyer = await this.#arrive(api, userId);
     const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
     if (end === 'error') this.#counts.errorPages += 1;
-    if (end !== 'sold-out') return;
+    if (end !== 'sold-out') return end === 'error';
     const now = this.#options.clock.monotonic();
     this.#counts.soldOutBuyers += 1;
     this.#soldOutAt ??= now;
     if (scheduledAt < this.#soldOutAt) this.#soldOutSpreadMs = now - this.#soldOutAt;
+    return false;
   }
 
-  async #arrive(userId: string): Promise<Buyer | null> {
-    const { api, clock, timers, eventId, journal } = this.#options;
+  async #arrive(api: BookingApi, userId: string): Promise<Buyer | null> {
+    const { clock, timers, eventId, journal } = this.#options;
     const arrivedAt = clock.now();
     const pause = (ms: number) =>
       new Promise<boolean>((resolve) => timers.schedule(ms, () => resolve(clock.now() - arrivedAt < PATIENCE_MS)));
@@ -103,7 +110,7 @@ export class Crowd {
   }
 
   async #queueAndBuy(buyer: Buyer, habit: number, scheduledAt: number, request: SeatRequest): Promise<End> {
-    const { api, clock, isPatient } = this.#options;
+    const { clock, isPatient } = this.#options;
     let place = await takePlace(buyer);
     const placeMs = clock.monotonic() - scheduledAt;
     this.#placeMs.record(placeMs);
@@ -115,7 +122,7 @@ export class Crowd {
     }
     if (place === null) return 'error';
     this.#counts.queuedBuyers += 1;
-    if (!isPatient) return api.place('DELETE', buyer.session, buyer.eventId).then(() => 'left');
+    if (!isPatient) return buyer.api.place('DELETE', buyer.session, buyer.eventId).then(() => 'left');
     if (habit === JUMPS_QUEUE && (await this.#cheat(buyer))) return 'bought';
 
     place = await waitForTurn(buyer, place);
@@ -156,8 +163,8 @@ export class Crowd {
 
   /** Returns null if no seat is free. */
   async #order(buyer: Buyer, count: number, card: Card): Promise<ReservationOutcome | null> {
-    const { userId, session, pause } = buyer;
-    const { api, clock, eventId, seats, journal, onOrder } = this.#options;
+    const { api, userId, session, pause } = buyer;
+    const { clock, eventId, seats, journal, onOrder } = this.#options;
     const seatIds = seats.take(count);
     if (seatIds.length === 0) return null;
     this.#orders += 1;

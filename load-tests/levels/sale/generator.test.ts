@@ -67,7 +67,8 @@ async function startGenerator(
   const clock = new ManualClock();
   const messages: GeneratorEvent[] = [];
   const venues = { 'warm-up': createVenue('rehearsal', 100), measurement: createVenue('gala', 100) };
-  const job = { settings: { ...defaultSettings, ...change }, bookingApiUrl, venues, sessions: 10, seed: 7 };
+  const sessions = change.crowd === 'on' ? 0 : 10;
+  const job = { settings: { ...defaultSettings, ...change }, bookingApiUrl, venues, sessions, seed: 7 };
   const generator = await Generator.prepare(job, { clock, timers: clock, emit: (event) => messages.push(event) });
   return { clock, messages, generator, run: generator.offer(phase, rate, 1) };
 }
@@ -163,6 +164,34 @@ describe('the generator', () => {
       expect((await run).counts.acked).toBe(10);
       expect(connections()).toBe(keepAlive ? 1 : 10);
     }
+  });
+
+  it('counts the buyers whom the limit of connections holds back', async () => {
+    const { url, held } = await scriptedApi(['accept later']);
+    const { clock, run } = await startGenerator(url, { connections: 2 });
+    clock.advance(3000);
+    await expect.poll(() => held.length).toBe(2);
+    for (const respond of held) respond();
+    expect(await run).toMatchObject({ connectionLimit: 2, otherRequests: { heldBackBuyers: 8 } });
+  });
+
+  it('sends each buyer of a crowd on its own connection, and counts those who get no response', async () => {
+    const { url, connections } = await scriptedApi(['accept', 'accept', 'hang up', 'accept later']);
+    const { clock, run, generator } = await startGenerator(url, { crowd: 'on', patience: 1, connections: 2 });
+    clock.advance(1000);
+    const { counts, otherRequests, failures } = await run;
+    expect([connections(), counts.started, counts.dropped, otherRequests.heldBackBuyers]).toEqual([10, 10, 0, 0]);
+    expect(otherRequests.noResponseBuyers).toBe(10 - counts.acked);
+    expect(failures[0]).toMatchObject({ reason: 'TIMEOUT' });
+    expect(generator.journal).toHaveLength(10);
+  });
+
+  it('lets the buyers of a crowd create sessions once the shop asks for them', async () => {
+    const { url } = await scriptedApi([{ status: 401, code: 'SESSION_REQUIRED' }, 'accept']);
+    const { clock, run, generator } = await startGenerator(url, { crowd: 'on', rate: 1 });
+    clock.advance(1000);
+    expect(await run).toMatchObject({ counts: { acked: 1 }, failures: [] });
+    expect(generator.journal).toMatchObject([{ sessionId: 'id' }]);
   });
 
   it('samples a few of the accepted orders', async () => {

@@ -4,14 +4,16 @@
  */
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { JournalEntry } from '@seatlog/audit';
-import { BookingApi, createSession, interpretResponse, type Order, outcomeOf, sessionIdOf } from '@seatlog/shop-client';
+import { BookingApi, createSession, type Order, outcomeOf } from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../engine/generator/arrival-schedule.ts';
 import { type Arrival, OpenArrivals } from '../../engine/generator/open-arrivals.ts';
 import type { Shard } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import { parseSteps } from './causes/order-stages.ts';
 import type { OrderTimes } from './confirmations.ts';
+import { crowdConnectionLimit } from './connection-limit.ts';
 import { Crowd, FreeSeats } from './crowd.ts';
+import { DirectBuyers } from './direct-buyers.ts';
 import { parseMix, profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
 import { Shoppers, type VisitOptions } from './shoppers.ts';
@@ -32,10 +34,13 @@ const ORDERING_SHARE = 0.7;
 export type Phase = 'warm-up' | 'measurement';
 
 export interface GeneratorJob {
-  readonly settings: Pick<Settings, 'profile' | 'mix' | 'connections' | 'keep-alive' | 'warm-up' | 'think'>;
+  readonly settings: Pick<
+    Settings,
+    'profile' | 'mix' | 'connections' | 'keep-alive' | 'crowd' | 'patience' | 'warm-up' | 'think'
+  >;
   readonly bookingApiUrl: string;
   readonly venues: Readonly<Record<Phase, SeatsOnSale>>;
-  /** Later buyers reuse the sessions in the same order. */
+  /** Later buyers reuse the sessions in the same order. Without any, a buyer who needs one creates it. */
   readonly sessions: number;
   readonly seed: number;
   /** Replaces the rate of the measurement. */
@@ -74,6 +79,7 @@ export interface GeneratorPorts {
 export interface LoadResult extends TallyResult {
   /** As planned, unless the load was stopped. */
   readonly seconds: number;
+  readonly connectionLimit: number;
   readonly orders: readonly OrderTimes[];
   /** The numbers of its first and last `second` event. They continue through the steps of a search. */
   readonly firstSecond: number;
@@ -96,6 +102,7 @@ export class Generator {
   readonly #api: BookingApi;
   readonly #requests: Readonly<Record<Phase, SeatRequests>>;
   readonly #sessions: readonly string[];
+  readonly #connectionLimit: number;
   readonly #freeSeats: Partial<Record<Phase, FreeSeats>> = {};
   readonly #stopped = Promise.withResolvers<void>();
   #stoppedAt: number | null = null;
@@ -124,10 +131,11 @@ export class Generator {
     this.#job = job;
     this.#ports = ports;
     this.#sessions = sessions;
+    this.#connectionLimit = settings.crowd === 'on' ? crowdConnectionLimit() : settings.connections;
     this.#api = new BookingApi(job.bookingApiUrl, settings.connections, {
       keepAlive: settings['keep-alive'] === 'on',
       operatorSecret: job.operatorSecret,
-      onResponse: (response) => this.#tally.request(response, behaviour.queues === true),
+      onResponse: (response) => void this.#tally.request(response, behaviour.queues === true),
     });
     this.#requests = {
       'warm-up': new SeatRequests(venues['warm-up'].seatIds, behaviour, seed),
@@ -151,29 +159,37 @@ export class Generator {
       phase === 'warm-up'
         ? arrivalSchedule('constant', rate, plannedSeconds)
         : shardOf(curve === undefined ? arrivalSchedule(ramp, rate, plannedSeconds) : curveSchedule(curve), shard);
-    // Generated in advance, so that they use no CPU time during the measurement.
-    const requests = shops ? [] : this.#requests[phase].take(schedule.count, rate / (shard?.count ?? 1));
     const tally = (this.#tally = new Tally());
     const shoppers = shops && this.#createShoppers(phase);
     const crowd = queues && !shops ? this.#createCrowd(phase) : undefined;
+    // Generated in advance, so that they use no CPU time during the measurement.
+    const requests = shops ? [] : this.#requests[phase].take(schedule.count, rate / (shard?.count ?? 1));
+    const direct = this.#createDirectBuyers(phase);
+    const visit = (api: BookingApi, { index, scheduledAt }: Arrival): Promise<boolean> => {
+      const [userId, number] = [this.#buyerName(phase, index), this.#earlierBuyers + index];
+      if (shoppers) return shoppers.visit(api, userId);
+      const request = requests[index] as SeatRequest;
+      if (crowd) return crowd.visit(api, userId, number, scheduledAt, request);
+      const session = this.#sessions[number % this.#sessions.length] ?? '';
+      return direct.visit(api, { userId, session, scheduledAt, ...request });
+    };
+    // Buyers who queue or think need no shared connection between their requests.
+    const takeTurns = settings.crowd === 'off' && (crowd ?? shoppers) !== undefined;
     let lastStartAt = clock.now();
     const arrivals = new OpenArrivals({
       clock,
       timers,
       schedule,
-      // Buyers who queue or think need no connection between their requests.
-      maxInFlight: (crowd ?? shoppers) ? schedule.count : settings.connections,
+      maxInFlight: takeTurns ? schedule.count : this.#connectionLimit,
       onDue: (_, delayMs) => tally.due(delayMs),
       onDropped: () => tally.dropped(),
       start: (arrival) => {
-        const { index, scheduledAt } = arrival;
-        if (shoppers && this.#api.waitingRequests > settings.connections) return Promise.resolve(tally.dropped());
-        tally.started(clock.monotonic() - scheduledAt);
+        const waiting = takeTurns ? this.#api.waitingRequests : 0;
+        if (waiting > 0) tally.count('heldBackBuyers');
+        if (shoppers && waiting > settings.connections) return Promise.resolve(tally.dropped());
+        tally.started(clock.monotonic() - arrival.scheduledAt);
         lastStartAt = clock.now();
-        if (shoppers) return shoppers.visit(this.#buyerName(phase, index));
-        const request = requests[index] as SeatRequest;
-        if (crowd) return crowd.visit(this.#buyerName(phase, index), this.#earlierBuyers + index, scheduledAt, request);
-        return this.#visit(phase, arrival, request);
+        return this.#withClient(tally, (api) => visit(api, arrival));
       },
     });
     const [beganAt, firstSecond] = [clock.now(), this.#reportedSeconds + 1];
@@ -184,6 +200,7 @@ export class Generator {
     const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping);
     await Promise.race([Promise.all([running, reporting]), this.#stopped.promise]);
     this.#reportOrders();
+    tally.count('heldBackBuyers', arrivals.heldBack);
     const seconds = Math.min(plannedSeconds, Math.max(1, (this.#stoppedAt ?? Infinity) - beganAt) / 1000);
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
@@ -191,7 +208,34 @@ export class Generator {
     const sellingMs = Math.max(seconds * 1000, this.#acceptedAt - beganAt - (shops ? 2 * settings.think : 0));
     const times = { seconds, sellingMs, beganAt, lastStartAt, endedAt: clock.now() };
     const reported = { orders: this.#times, firstSecond, lastSecond: this.#reportedSeconds };
-    return { ...times, ...reported, ...figures, ...tally.result() };
+    return { ...times, ...reported, ...figures, ...tally.result(), connectionLimit: this.#connectionLimit };
+  }
+
+  /** `visit` returns whether its buyer has failed. */
+  async #withClient(tally: Tally, visit: (api: BookingApi) => Promise<boolean>): Promise<void> {
+    const { crowd, patience, profile } = this.#job.settings;
+    const queues = profiles[profile].queues === true;
+    let wasUnanswered = false;
+    const api = this.#api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response) => {
+      // That is how a buyer without a session learns that this shop needs one.
+      if (!queues && this.#sessions.length === 0 && response.body['code'] === 'SESSION_REQUIRED') return;
+      if (tally.request(response, queues)) wasUnanswered = response.status === null;
+    });
+    if ((await visit(api)) && wasUnanswered) tally.count('noResponseBuyers');
+    if (crowd === 'on') void api.destroy();
+  }
+
+  #createDirectBuyers(phase: Phase): DirectBuyers {
+    const { venues, settings } = this.#job;
+    return new DirectBuyers({
+      clock: this.#ports.clock,
+      eventId: venues[phase].event.eventId,
+      readEventId: venues.measurement.event.eventId,
+      profile: profiles[settings.profile],
+      journal: this.journal,
+      tally: this.#tally,
+      onAccepted: (...accepted) => this.#accepted(phase, ...accepted),
+    });
   }
 
   #buyerName(phase: Phase, index: number): string {
@@ -203,7 +247,7 @@ export class Generator {
       this.#tally.responded(outcomeOf(result), tookMs, tookMs);
       if (result.type === 'accepted') this.#accepted(phase, result.order, tookMs);
     };
-    return { api: this.#api, eventId: this.#job.venues[phase].event.eventId, journal: this.journal, onOrder };
+    return { eventId: this.#job.venues[phase].event.eventId, journal: this.journal, onOrder };
   }
 
   /** Buyers of the warm-up do not think, because each of its steps should take a second. */
@@ -211,6 +255,7 @@ export class Generator {
     const { settings, seed } = this.#job;
     return new Shoppers({
       ...this.#visitOptions(phase),
+      api: this.#api,
       habits: { ...parseMix(settings.mix), thinkMs: phase === 'warm-up' ? 0 : settings.think },
       seed: seed + this.#earlierBuyers,
       isCalledOff: () => this.#stoppedAt !== null || this.#hasSaleStalled(),
@@ -259,7 +304,7 @@ export class Generator {
       seatIds,
       partitions,
       stepsMs: Object.assign(
-        parseSteps(order.timing),
+        parseSteps(order.timing, order.requestMs),
         waitedMs === undefined ? {} : { generator: Math.round(waitedMs * 10) / 10 },
       ),
     };
@@ -272,53 +317,5 @@ export class Generator {
       this.#sampledAt = order.acceptedAt;
       emit({ type: 'orders', orders: [accepted] });
     }
-  }
-
-  #visit(phase: Phase, arrival: Arrival, request: SeatRequest): Promise<void> {
-    const { readers, polls } = profiles[this.#job.settings.profile];
-    const ordering = this.#order(phase, arrival, request);
-    return readers + polls === 0 ? ordering : this.#read(ordering, readers, polls);
-  }
-
-  async #read(ordering: Promise<void>, readers: number, polls: number): Promise<void> {
-    const [api, tally, { eventId }] = [this.#api, this.#tally, this.#job.venues.measurement.event];
-    const readSeats = async (): Promise<void> => tally.otherResponse('seatListReads', await api.downloadSeats(eventId));
-    await Promise.all([ordering, ...Array.from({ length: readers }, readSeats)]);
-    for (let poll = 0; poll < polls; poll += 1)
-      tally.otherResponse('queuePolls', (await api.queueStatus(eventId)).status === 200);
-  }
-
-  async #order(
-    phase: Phase,
-    { index, scheduledAt }: Arrival,
-    { type, seatIds, card, isLate }: SeatRequest,
-  ): Promise<void> {
-    const [{ clock }, tally, { eventId }] = [this.#ports, this.#tally, this.#job.venues[phase].event];
-    const session = this.#sessions[(this.#earlierBuyers + index) % this.#sessions.length] ?? '';
-    if (type === 'abandon') {
-      const response = await this.#api.putBasket(session, eventId, seatIds);
-      tally.buyerEnded(response);
-      return tally.otherResponse('abandonedHolds', response.status === 200);
-    }
-    const userId = this.#buyerName(phase, index);
-    const purchase = { userId, idempotencyKey: userId, eventId };
-    const request = { ...purchase, session, seatIds, card };
-    const sentAt = clock.monotonic();
-    const response = await this.#api.reserveAndWait(request);
-    const respondedAt = clock.monotonic();
-    const result = interpretResponse(request, response, respondedAt);
-    const outcome = outcomeOf(result);
-    tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
-    tally.buyerEnded(response, isLate);
-    const [at, sessionId] = [clock.now(), sessionIdOf(session)];
-    this.journal.push({ ...purchase, at, sessionId, request: 'reserve', seatIds, outcome });
-    if (result.type !== 'accepted') return;
-    if (type !== 'cancel') return this.#accepted(phase, result.order, respondedAt - scheduledAt, sentAt - scheduledAt);
-
-    const { orderId, token } = result.order;
-    const accepted = (await this.#api.cancel(token)).status === 202;
-    tally.otherResponse('cancellations', accepted);
-    this.journal.push({ ...purchase, at: clock.now(), request: 'cancel', orderId, accepted });
-    this.#accepted(phase, result.order, clock.monotonic() - scheduledAt, sentAt - scheduledAt, accepted);
   }
 }

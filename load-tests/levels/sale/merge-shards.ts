@@ -50,7 +50,7 @@ export async function mergeShards(
   const ofOrders = outsideVerdict(orders);
   const ofSeatMaps = shards.flatMap(({ details }) => details.seatMapViolations);
   const outside = { ...ofOrders, violations: [...ofOrders.violations, ...ofSeatMaps] };
-  const { lostOrderIds, ...checked } =
+  const { lostOrderIds, acceptedAfterLeaving, ...checked } =
     stores === undefined
       ? outside
       : await withFullAudit(outside, stores, {
@@ -72,7 +72,12 @@ export async function mergeShards(
       fromSend: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSend)),
       ...(confirmations && { toConfirmation: confirmations.latency }),
     },
-    figures: { ...addFigures(attempts), ...confirmations?.figures, seatsSold },
+    figures: {
+      ...addFigures(attempts),
+      ...confirmations?.figures,
+      seatsSold,
+      ...(acceptedAfterLeaving !== undefined && { acceptedAfterLeaving }),
+    },
     confirmations: confirmations?.timeline,
     failures: addFailures(attempts.flatMap(({ failures = [] }) => failures)),
     saturated: attempts.some(({ saturated }) => saturated),

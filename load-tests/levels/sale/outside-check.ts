@@ -1,10 +1,12 @@
 /** Checks a sale with nothing but the public API of the shop. */
+import type { JournalEntry } from '@seatlog/audit';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
 import { MAX_EXAMPLES, type Outcome } from '../../engine/verdict.ts';
 import type { Decisions } from './confirmations.ts';
 import { explain, reasonOf } from './failures.ts';
 import type { AcceptedOrder } from './generator.ts';
+import { lateOrdersInSeatMap } from './late-orders.ts';
 import type { Checked } from './sale-verdict.ts';
 
 export const CHECK_CONNECTIONS = 32;
@@ -101,6 +103,18 @@ export async function checkSeatMap(
     await systemSleep(POLL_INTERVAL_MS, signal);
   }
   return [];
+}
+
+/** Counts the orders whose buyers got no response, but whose seats are sold. */
+export async function countLateOrders(
+  eventId: string,
+  orders: readonly CheckedOrder[],
+  journal: readonly JournalEntry[],
+  api: BookingApi,
+): Promise<number> {
+  const rows = ((await api.seats(eventId)).body['rows'] ?? []) as readonly ListedRow[];
+  const known = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds));
+  return lateOrdersInSeatMap(journal, new Set(seatIdsIn(eventId, rows, 's')).difference(known));
 }
 
 /** Pure. Never finds a lost order, because from outside it looks like one that is waiting in the log. */

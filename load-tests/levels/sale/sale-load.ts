@@ -94,7 +94,9 @@ export class SaleLoad implements AsyncDisposable {
     const warning =
       plan.load && rate !== 'auto' && sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
     if (warning) onProgress(warning);
-    return this.generator.call('prepare', { ...job, settings: this.#settings, curve, shard, patienceMs });
+    // Creating sessions would warm the shop up.
+    const sessions = this.#settings.crowd === 'on' ? 0 : job.sessions;
+    return this.generator.call('prepare', { ...job, sessions, settings: this.#settings, curve, shard, patienceMs });
   }
 
   async rehearse(offeredPerSecond: number, seconds: number): Promise<CapacityStep> {
@@ -247,6 +249,7 @@ function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMea
     latencyMs: { fromSchedule, fromSend, ...(confirmations && { toConfirmation: confirmations.latency }) },
     figures: {
       sellingMs: load.sellingMs,
+      connectionLimit: load.connectionLimit,
       ...load.otherRequests,
       ...load.crowd,
       ...load.shoppers,

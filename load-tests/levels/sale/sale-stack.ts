@@ -108,6 +108,7 @@ export function startSaleStack(
         : {}),
     },
     ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
+    ...(settings.crowd === 'on' ? { ports: { eventStatistics: null } } : {}),
     ...(settings.provider === 'simulated' ? { paymentSimulator: simulatorSettingsOf(settings) } : {}),
     appEnvironment: {
       SEATLOG_LAB: '1',

@@ -187,7 +187,10 @@ export class SaleTrial implements Trial {
     const rows = rowTimes(load, observed.decisions);
     const reconciled =
       this.#settings.guards === 'all' && isIdle ? await afterReconciliation(facts, endpoints.redisUrl, signal) : facts;
-    const { verdict, violations, unfinished, lostOrderIds } = saleVerdict(reconciled, this.#settings);
+    const { verdict, violations, unfinished, lostOrderIds, acceptedAfterLeaving } = saleVerdict(
+      reconciled,
+      this.#settings,
+    );
     const measurement = this.#load.summarize(load, { ...observed, lostOrderIds });
     const harm = { failedRequests: loadReaders.failed(measurement), lost: verdict.lost?.found ?? 0 };
     const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
@@ -198,6 +201,7 @@ export class SaleTrial implements Trial {
       faults: fault?.killed.length,
       ...(this.#context.plan.load?.findsLimit ? {} : theoryOf(this.#settings, load, recordsByPartition)),
       beforeFaultP50Ms: fault === null ? undefined : latencyBefore(load, fault),
+      acceptedAfterLeaving,
       staleSeatLocks: checkRedis(facts).length,
     }).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
     return {
@@ -261,7 +265,7 @@ export class SaleTrial implements Trial {
     const buyers = sharing === 'none' ? plannedBuyers(settings, settings.seconds) : ofOneSecond;
     const sessions = profiles[settings.profile].queues ? CROWD_SESSIONS : Math.min(MAX_SESSIONS, Math.ceil(buyers));
     await this.#load.prepare({ bookingApiUrl, venues, sessions, seed: this.#seed });
-    this.#context.onProgress('warming up');
+    if (settings['warm-up'] > 0 || sharing === 'first') this.#context.onProgress('warming up');
     if (sharing === 'first') await this.#rehearse(FIRST_WARM_UP.rate, FIRST_WARM_UP.seconds);
     await this.#shop.applySettings();
     this.#faults.supervise();

@@ -8,12 +8,15 @@ import { expectedOutcome } from '../checks/expected-outcome.ts';
 import { type Expectation, MAX_EXAMPLES, type Outcome, type VerdictName } from '../../engine/verdict.ts';
 import type { NamedFault } from '../faults/index.ts';
 import type { Decisions, OrderTimes } from './confirmations.ts';
+import { lateOrdersInStores } from './late-orders.ts';
 import { saleFaults, victimOf } from './sale-faults.ts';
 import type { Venue } from './venue.ts';
 
 /** The result of a check of a sale. */
 export interface Checked extends Pick<Measurement, 'verdict' | 'violations' | 'check' | 'unfinished'> {
   readonly lostOrderIds?: ReadonlySet<string> | undefined;
+  /** Orders that the shop accepted although their buyers got no response. */
+  readonly acceptedAfterLeaving?: number | undefined;
 }
 
 type Damage = Exclude<VerdictName, 'undecided'>;
@@ -80,7 +83,8 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
   const isDamage = (one: Violation, damage: Damage): boolean =>
     damageRules[damage].includes(one.rule) && !lacksOnlyRow(one);
   const outcomes = (facts.journal ?? []).flatMap((entry) => (entry.request === 'reserve' ? entry.outcome : []));
-  const examined = outcomes.filter(({ type }) => type === 'accepted').length;
+  const acceptedAfterLeaving = lateOrdersInStores(facts).size;
+  const examined = outcomes.filter(({ type }) => type === 'accepted').length + acceptedAfterLeaving;
   const outcomeOf = (damage: Damage): Outcome => {
     const own = found.filter((one) => isDamage(one, damage));
     // The first id is the order or the seat, which several rules may report.
@@ -100,6 +104,7 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
   return {
     check: 'full',
     lostOrderIds,
+    acceptedAfterLeaving,
     unfinished: { waiting: waiting.size, notConfirmed: 0 },
     verdict: {
       lost: outcomeOf('lost'),

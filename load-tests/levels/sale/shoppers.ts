@@ -12,13 +12,14 @@ const PATIENCE_MS = 5000;
 
 /** What all buyers need who send more than a single request. */
 export interface VisitOptions {
-  readonly api: BookingApi;
   readonly eventId: string;
   readonly journal: JournalEntry[];
   readonly onOrder: (result: PurchaseResult, tookMs: number) => void;
 }
 
 export interface ShoppersOptions extends VisitOptions {
+  /** Reads the seat map that all buyers share. */
+  readonly api: BookingApi;
   readonly habits: Habits;
   readonly seed: number;
   /** Once it returns true, buyers who wait give up, and those who think leave. */
@@ -29,24 +30,26 @@ export class Shoppers {
   readonly figures = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0 };
   readonly #options: ShoppersOptions;
   readonly #random: SeededRandom;
-  readonly #buyer: Buyer;
   readonly #seatMap: SeatMap;
 
   constructor(options: ShoppersOptions) {
-    const { api, eventId, seed, journal, isCalledOff } = options;
+    const { api, eventId, seed } = options;
     this.#options = options;
     this.#random = new SeededRandom(seed);
-    const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
-    this.#buyer = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS, pause });
     this.#seatMap = new SeatMap(api, eventId, new SeededRandom(seed + 1));
   }
 
-  async visit(userId: string): Promise<void> {
+  /** Returns whether the buyer has failed. */
+  async visit(api: BookingApi, userId: string): Promise<boolean> {
+    const { journal, isCalledOff } = this.#options;
+    const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
+    const buyer = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS, pause });
     const wish = wishOf(this.#options.habits, this.#random);
-    const visit = new Visit({ ...this.#options, buyer: this.#buyer, seatMap: this.#seatMap, userId, wish });
+    const visit = new Visit({ ...this.#options, buyer, seatMap: this.#seatMap, userId, wish });
     const end = await visit.run();
     if (visit.hasQueued) this.figures.queuedBuyers += 1;
-    if (end.type === 'bought') return;
+    if (end.type === 'bought') return false;
     this.figures[({ left: 'leftBuyers', 'sold-out': 'soldOutBuyers', failed: 'failedBuyers' } as const)[end.type]] += 1;
+    return end.type === 'failed';
   }
 }

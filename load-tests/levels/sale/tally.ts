@@ -36,6 +36,10 @@ export class Tally {
     seatListReads: 0,
     queuePolls: 0,
     otherFailures: 0,
+    /** They failed, and their last failure was a request without a response. */
+    noResponseBuyers: 0,
+    /** They found all connections in use. */
+    heldBackBuyers: 0,
     // Only for buyers who send a single order. The others count these themselves.
     failedBuyers: 0,
     soldOutBuyers: 0,
@@ -52,11 +56,12 @@ export class Tally {
     this.#failed(NOT_SENT);
   }
 
-  /** Call it for every request, including retries. */
-  request(response: ApiResponse | NoResponse, queues: boolean): void {
+  /** Call it for every request, including retries. Returns whether it has failed. */
+  request(response: ApiResponse | NoResponse, queues: boolean): boolean {
     this.otherRequests.requests += 1;
     const reason = reasonOf(response, queues);
     if (reason !== null) this.#failed(reason, response);
+    return reason !== null;
   }
 
   due(delayMs: number): void {
@@ -84,14 +89,12 @@ export class Tally {
     }
   }
 
-  /** Call it for a buyer who sends a single request. `isLate`: earlier buyers have requested all seats. */
-  buyerEnded(response: ApiResponse | NoResponse, isLate = false): void {
-    if (reasonOf(response) !== null) this.otherRequests.failedBuyers += 1;
-    else if (isLate && response.status === 409) this.otherRequests.soldOutBuyers += 1;
+  count(name: keyof Tally['otherRequests'], count = 1): void {
+    this.otherRequests[name] += count;
   }
 
   otherResponse(name: keyof Tally['otherRequests'], hasSucceeded: boolean): void {
-    this.otherRequests[hasSucceeded ? name : 'otherFailures'] += 1;
+    this.count(hasSucceeded ? name : 'otherFailures');
   }
 
   /** Returns what has happened since the previous call. */

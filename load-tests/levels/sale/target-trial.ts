@@ -19,7 +19,14 @@ import { addFailures, explain } from './failures.ts';
 import { type Stores, withFullAudit } from './full-audit.ts';
 import type { AcceptedOrder, LoadResult } from './generator.ts';
 import { OrderWatcher } from './order-watcher.ts';
-import { CHECK_CONNECTIONS, checkSeatMap, decisionsOf, outsideVerdict, readOrders } from './outside-check.ts';
+import {
+  CHECK_CONNECTIONS,
+  checkSeatMap,
+  countLateOrders,
+  decisionsOf,
+  outsideVerdict,
+  readOrders,
+} from './outside-check.ts';
 import { profiles } from './profiles.ts';
 import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
 import { ShopObserver } from './shop-observer.ts';
@@ -138,7 +145,13 @@ export class TargetTrial implements Trial {
     const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
     if (stores !== undefined) onProgress('auditing the stores');
     const sale = { journal, settings: this.#settings, settleMs, signal };
-    const { lostOrderIds, ...checked } = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
+    const {
+      lostOrderIds,
+      acceptedAfterLeaving: inStores,
+      ...checked
+    } = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
+    const acceptedAfterLeaving =
+      inStores ?? (result.counts.undecided === 0 ? 0 : await countLateOrders(event, orders, journal, this.#api));
     const observed = { decisions: decisionsOf(orders), observedUntil, peakCores };
     const load = this.#load.summarize(result, { ...observed, lostOrderIds, unfinished: checked.unfinished });
     const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
@@ -149,7 +162,7 @@ export class TargetTrial implements Trial {
       ...checked,
       shop: { ...shop, acksOfLost },
       counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
-      figures: { ...load.figures, seatsSold, lateRejections: count('REJECTED') },
+      figures: { ...load.figures, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
       violations: [...checkAccepted(load), ...checked.violations],
       saturated: !hasKeptUp(result),
       details: {

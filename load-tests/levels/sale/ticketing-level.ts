@@ -30,6 +30,7 @@ const figures = [
   ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
   ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'queuedOrderP99Ms', 'soldOutSpreadMs'],
   ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
+  ...['noResponseBuyers', 'heldBackBuyers', 'acceptedAfterLeaving'],
   ...[
     'theoryPerSecond',
     'oneWorkerPerSecond',
@@ -87,10 +88,12 @@ function sharedOverheadSeconds(settings: Settings, cells: readonly Settings[]): 
 }
 
 function normalize(requested: Settings, external: ExternalServices): Settings {
-  const { brokers, guards, profile, rate, seconds, key } = requested;
+  const { brokers, crowd, guards, profile, rate, seconds, key } = requested;
   const settings: Settings = {
     ...requested,
-    provider: providerOf(requested),
+    // An external database would keep the payments of a provider that is gone.
+    provider: crowd === 'on' && external.databaseUrl === undefined ? 'simulated' : providerOf(requested),
+    web: crowd === 'on' ? 'on' : requested.web,
     replicas: brokers,
     'min-isr': Math.max(1, brokers - 1),
     mode: guards === 'all' ? requested.mode : 'sync',

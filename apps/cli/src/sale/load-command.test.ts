@@ -42,6 +42,8 @@ it.each([
   ['--target http://127.0.0.1:1 --rate max --seconds 2', '--rate must be a number above 0'],
   ['--rate 0.1 --duration 2s', 'no buyer would arrive'],
   ['--rate 1 --duration 2s --seconds 2', 'they mean the same'],
+  ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
+  ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
   ['--stages 5s:0', 'no buyer would arrive'],
   ['--stages 1h:1000', 'at most 300000 buyers'],
   ['--stages 5s:5 --threshold p99<5', 'Did you mean p99Ms?'],
@@ -61,6 +63,15 @@ it('L4 plans stages that ramp and hold, for buyers who behave like the page', ()
   ]);
   expect(cells[0]?.settings).toMatchObject({ profile: 'page', seconds: 80 });
   expect(parse('--rate 5 --seconds 5').cells[0]?.settings.profile).toBe('constant');
+});
+
+it('a crowd orders single seats from the whole shop, without a warm-up', () => {
+  const crowd = { crowd: 'on', profile: 'constant', mix: 'pairs=0', 'warm-up': 0 };
+  expect(parse('--crowd --rate 5 --seconds 5 --patience 3s').cells[0]?.settings).toMatchObject({
+    ...crowd,
+    ...{ patience: 3, web: 'on', provider: 'simulated' },
+  });
+  expect(parse('--crowd --stages 5s:5 --target http://127.0.0.1:1').cells[0]?.settings).toMatchObject(crowd);
 });
 
 it('a list has one attempt for each value, and a list of acks has three brokers', () => {

@@ -6,7 +6,7 @@ import { UsageError } from '../failures.ts';
 
 const NOTES = `
 Examples:
-  seatlog load --rate 500 --seconds 20
+  seatlog load --crowd --rate 500 --seconds 20
   seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:0 --threshold 'confirmP99Ms<2s'
   seatlog load --rate 200 --duration 20s --repeats 3 --name after && seatlog load compare before after
 
@@ -79,7 +79,7 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--find-limit', 'raise the rate until a threshold breaks, from --rate (100) in steps of --seconds (10)')
     .option(
       '--profile <name>',
-      'page, constant, spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls (default: page; constant for --rate and --seconds without --target and --event)',
+      'page, constant, spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls (default: constant; without --crowd, page for --target, --event, --stages, --arrivals, --find-limit or --think)',
     )
     .option('--think <time>', 'mean time from the basket to the payment in the profile page (default: 2s)')
     .option('--seats <n>', 'seats on sale (default: as in the profile, or enough for all buyers and at least 20000)')
@@ -87,8 +87,13 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--mix <shares>',
       'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, and who leave (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1)',
     )
-    .option('--connections <n>', 'maximum number of concurrent requests (default: 512)')
-    .option('--no-keep-alive', 'use a new connection for each request, like a real crowd')
+    .option(
+      '--crowd',
+      'a spike: each buyer orders one seat on a connection of their own, from the whole shop, without a warm-up',
+    )
+    .option('--patience <time>', 'how long a buyer of --crowd waits for a response (default: 10s)')
+    .option('--connections <n>', 'connections that the buyers share without --crowd (default: 512)')
+    .option('--no-keep-alive', 'open each of these connections again for every request')
     .option('--seed <n>', 'random seed; the same seed repeats the same requests')
     .option('--name <name>', 'name of the test, for seatlog load compare (default: spike)')
     .option('--repeats <n>', 'run the test this many times; each one must pass (default: 1)')
@@ -122,7 +127,7 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--provider-limit <n>', 'requests per second that the provider allows')
     .option('--provider-faults <shares>', 'as in lost=0.05,challenged=0.1; see seatlog lab run --help-all')
     .option('--web', 'also run the seat projector and the console')
-    .option('--warm-up <n>', 'minimum seconds at half the rate before the measurement (default: 5)')
+    .option('--warm-up <n>', 'minimum seconds at half the rate before the measurement (default: 5, and 0 with --crowd)')
     .option('--fsync', 'make the brokers flush records to disk before they acknowledge them')
     .option('--kill <name@n>', 'kill a process n seconds into the measurement; it is restarted (repeatable)', kill)
     .option('--fault <name>', 'any fault of seatlog lab run, such as flush-redis@5s (repeatable)', repeated)

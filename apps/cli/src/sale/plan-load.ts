@@ -88,22 +88,29 @@ export function planLoad(options: LoadOptions, args: readonly string[], note: (l
 
 function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string | number | undefined> {
   const { curve, target } = load;
-  const { kill = [], fault = [], warmUp = '5', brokers = options.replicaDistance === undefined ? '1' : '3' } = options;
-  const { partitions, acks, workers, seats, mix, connections, seed, think } = options;
+  const { crowd = false, patience, mix = crowd ? 'pairs=0' : undefined } = options;
+  const {
+    kill = [],
+    fault = [],
+    warmUp = crowd ? '0' : '5',
+    brokers = options.replicaDistance === undefined ? '1' : '3',
+  } = options;
+  const { partitions, acks, workers, seats, connections, seed, think } = options;
   // Commands that earlier releases accepted keep their buyers.
   const isPlain = [curve, target, load.event, load.findsLimit, think].every((value) => value === undefined);
   const duration = curve === undefined ? 0 : Math.ceil(curveSeconds(curve));
   return {
-    ...{ partitions, acks, workers, seats, mix, connections, seed, think, brokers },
+    ...{ partitions, acks, workers, seats, mix, connections, seed, think, brokers, patience },
     level: 'ticketing',
     repeats: options.repeats ?? 1,
-    profile: options.profile ?? (isPlain ? 'constant' : 'page'),
+    profile: options.profile ?? (isPlain || (crowd && think === undefined) ? 'constant' : 'page'),
     rate: curve === undefined ? (options.rate ?? SEARCH.rate) : Math.ceil(curveSchedule(curve).count / duration),
     seconds: curve === undefined ? (options.seconds ?? options.duration ?? SEARCH.seconds) : duration,
     'warm-up': target === undefined ? warmUp : 0,
     fault: [...fault, ...kill].join('+') || 'none',
     durability: options.fsync ? 'synced' : 'page-cache',
     'keep-alive': options.keepAlive ? 'on' : 'off',
+    crowd: crowd ? 'on' : 'off',
     key: options.key,
     'work-per-seat': options.workPerSeat,
     'replica-distance': options.replicaDistance,
@@ -187,7 +194,7 @@ function checkCombination(options: LoadOptions): void {
       throw new UsageError(`${first} cannot be used with ${second}`, hint);
   };
   const need = ([first]: readonly string[], name: keyof LoadOptions, hint: string): void => {
-    if (first !== undefined && options[name] === undefined) throw new UsageError(`${first} needs ${flag(name)}`, hint);
+    if (first !== undefined && given(name).length === 0) throw new UsageError(`${first} needs ${flag(name)}`, hint);
   };
   exclude(
     given(...OWN_SHOP),
@@ -204,6 +211,12 @@ function checkCombination(options: LoadOptions): void {
   );
   exclude(given('findLimit'), given('shard', 'fault', 'kill'), 'find the limit first, and then use --rate instead');
   if (options.target === undefined) exclude(given('seats'), given('event'), 'the event file has the seats');
+  exclude(
+    given('crowd'),
+    [...given('connections'), ...(options.keepAlive ? [] : ['--no-keep-alive'])],
+    'the buyers of a crowd share no connections',
+  );
+  need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
   need(given('speed'), 'arrivals', 'it changes the speed of a recording');
   need(
     given('shard', 'check', 'settle'),

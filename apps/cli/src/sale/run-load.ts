@@ -142,6 +142,7 @@ function loadOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
       lost: verdict.lost?.found ?? null,
       waiting: attempt.unfinished?.waiting ?? null,
       notConfirmed: attempt.unfinished?.notConfirmed ?? 0,
+      acceptedAfterLeaving: figures['acceptedAfterLeaving'] ?? 0,
     },
     shop: attempt.shop ?? null,
     /** The simulated waiting in words, or null. */

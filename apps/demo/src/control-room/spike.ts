@@ -16,7 +16,8 @@ const DIRECT_BUYERS = ['--profile', 'constant', '--mix', 'pairs=0'];
 const CHECK = ['--check', 'outside', '--settle', '10s'];
 const MAX_ERROR_LENGTH = 2000;
 
-export interface SpikeRequest extends Pick<SpikeStatus, 'eventId' | 'rate' | 'seconds' | 'waitingRoom'> {
+export interface SpikeRequest
+  extends Pick<SpikeStatus, 'eventId' | 'rate' | 'seconds' | 'waitingRoom' | 'ownConnections'> {
   /** Buyers skip the page, so they can neither queue nor retry. */
   readonly isDirect?: boolean;
 }
@@ -35,6 +36,12 @@ type OutputLine =
   | LabEvent
   | { readonly type?: undefined; readonly headline: string; readonly orders?: { readonly notConfirmed: number } };
 
+/** Only the buyers of the page can wait for their turn. */
+function buyersOf({ isDirect, ownConnections, waitingRoom }: SpikeRequest): readonly string[] {
+  if (ownConnections === true) return ['--crowd', ...(waitingRoom ? BUYERS : [])];
+  return isDirect === true ? DIRECT_BUYERS : BUYERS;
+}
+
 /** A run of `seatlog load` against the demo itself (L11). */
 export class Spike {
   status: SpikeStatus;
@@ -49,12 +56,22 @@ export class Spike {
 
   constructor({ endpoints, dataDirectory }: StagedShop, request: SpikeRequest, listener: Listener) {
     const { bookingApiUrl, operatorSecret } = endpoints;
-    const { eventId, rate, seconds, waitingRoom } = request;
+    const { eventId, rate, seconds, waitingRoom, ownConnections = false } = request;
     this.#listener = listener;
     const load = ['--target', bookingApiUrl, `--event=${eventId}`, '--rate', `${rate}`, '--seconds', `${seconds}`];
-    const args = [...load, ...(request.isDirect === true ? DIRECT_BUYERS : BUYERS), ...CHECK];
+    const args = [...load, ...buyersOf(request), ...CHECK];
     const command = commandLine('load', args);
-    this.status = { state: 'starting', eventId, rate, seconds, waitingRoom, command, run: null, outcome: null };
+    this.status = {
+      state: 'starting',
+      eventId,
+      rate,
+      seconds,
+      waitingRoom,
+      ownConnections,
+      command,
+      run: null,
+      outcome: null,
+    };
     const child = spawn(process.execPath, [programFile('seatlog'), 'load', ...args, '--json'], {
       // Without the folder, the load test would know this shop only as long as no other demo has started after it.
       env: { ...process.env, OPERATOR_SECRET: operatorSecret, STAGE_FOLDER: dataDirectory },

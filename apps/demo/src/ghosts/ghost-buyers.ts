@@ -4,7 +4,7 @@
  * the seats is sold, they return a ticket for each order, so that the hall keeps changing and visitors always find
  * seats.
  */
-import { setMaxListeners } from 'node:events';
+import { addAbortListener, setMaxListeners } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Random, systemRandom, systemSleep } from '@seatlog/runtime';
 import type { GhostBuyers as Settings, GhostCrowd, Place } from '@seatlog/contracts';
@@ -52,7 +52,6 @@ export class GhostBuyers {
   readonly #options: GhostBuyersOptions;
   readonly #random: Random;
   readonly #api: BookingApi;
-  readonly #buyer: Buyer;
   readonly #stopping = new AbortController();
   readonly #halls = new Map<string, Hall>();
   readonly #runId = Date.now().toString(36);
@@ -65,7 +64,6 @@ export class GhostBuyers {
     this.#options = options;
     this.#random = options.random ?? systemRandom;
     this.#api = new BookingApi(options.bookingApiUrl, CONNECTIONS, { operatorSecret: options.operatorSecret });
-    this.#buyer = new Buyer(this.#api, null, { patienceMs: PATIENCE_MS, pause: (ms) => this.#pause(ms) });
     this.#hall = this.#hallOf(options.eventId);
     setMaxListeners(0, this.#stopping.signal);
     void this.#admitVisitors();
@@ -139,25 +137,32 @@ export class GhostBuyers {
     this.#visitors -= 1;
   }
 
-  /** The buyers ask for a place twice, because the first ones arrive before the queue opens. */
+  /**
+   * Each buyer has a connection of their own, as in a real crowd. They ask for a place twice, because the first ones
+   * arrive before the queue opens.
+   */
   async #runCrowd(): Promise<void> {
     this.#crowd = 'arriving';
-    const visits = Array.from({ length: CROWD_SIZE }, () => this.#arrive());
+    const clients = Array.from({ length: CROWD_SIZE }, () => this.#api.forBuyer(PATIENCE_MS));
+    const leave = (): void => clients.forEach((api) => void api.destroy());
+    using _stop = addAbortListener(this.#stopping.signal, leave);
+    const visits = clients.map((api) => this.#arrive(api));
     await Promise.all(visits.map((visit) => visit.enter()));
     await this.#pause(QUEUE_OPENING_MS);
     const places = await Promise.all(visits.map((visit) => visit.enter()));
     this.#crowd = 'arrived';
     await Promise.all(visits.map((visit, index) => this.#shop(visit, places[index] ?? null)));
+    leave();
     this.#crowd = 'absent';
   }
 
-  #arrive(): Visit {
+  #arrive(api = this.#api): Visit {
     const { perMinute, pairs, abandon } = this.#settings;
     const thinkMs = Math.min(MEAN_DECISION_MS, (AVERAGE_VISITORS * 60_000) / Math.max(1, perMinute));
     const habits = { pairs, best: BEST_AVAILABLE, leaving: abandon, declined: DECLINED_CARDS, thinkMs };
     this.#arrivals += 1;
     return new Visit({
-      buyer: this.#buyer,
+      buyer: new Buyer(api, null, { patienceMs: PATIENCE_MS, pause: (ms) => this.#pause(ms) }),
       eventId: this.eventId,
       userId: `ghost-${this.#runId}-${this.#arrivals}`,
       wish: wishOf(habits, this.#random),

@@ -57,6 +57,8 @@ export const controlActionSchema = z.discriminatedUnion('action', [
     seconds: z.int().min(1).max(600),
     /** A queue stores its places with acks=all, which would hide what the acks of orders do. */
     waitingRoom: z.boolean().default(false),
+    /** Each buyer has a connection of their own, as with `seatlog load --crowd`. */
+    ownConnections: z.boolean().default(false),
   }),
   z.object({ action: z.literal('reset-sale'), eventId }),
   z.object({ action: z.literal('start-experiment'), experiment: experimentId }),
@@ -67,7 +69,7 @@ export type ControlAction = z.infer<typeof controlActionSchema>;
 
 /** One part of the way of an order. The stages of an order add up to its time until the confirmation. */
 export interface OrderStage {
-  readonly id: 'generator' | 'gate' | 'lock' | 'payment' | 'publish' | 'unknown' | 'partition' | 'worker';
+  readonly id: 'generator' | 'arrival' | 'gate' | 'lock' | 'payment' | 'publish' | 'unknown' | 'partition' | 'worker';
   readonly name: string;
   /** The mean of the fifth of the orders around the median. */
   readonly typicalMs: number;
@@ -175,6 +177,7 @@ export interface SpikeStatus {
   readonly rate: number;
   readonly seconds: number;
   readonly waitingRoom: boolean;
+  readonly ownConnections?: boolean;
   readonly command: string;
   /** The lab's run that has the report. */
   readonly run: string | null;

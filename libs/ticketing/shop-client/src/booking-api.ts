@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { passChallenge } from './pass-challenge.ts';
-import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse } from './http-client.ts';
+import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse, type Transport } from './http-client.ts';
+import { Destination, OwnConnections } from './own-connections.ts';
 
 export type { ApiResponse, NoResponse };
 
@@ -34,6 +35,7 @@ function lacksContact({ status, body }: ApiResponse | NoResponse): boolean {
 
 export interface ReservationRequest {
   readonly userId: string;
+  /** Empty for an order without a session. */
   readonly session: string;
   readonly eventId: string;
   readonly idempotencyKey: string;
@@ -46,22 +48,42 @@ export interface ReservationRequest {
 }
 
 export interface BookingApiOptions {
-  /** If false, each request uses a new connection, like the requests of a real crowd. */
+  /** If false, each request uses a new connection. */
   readonly keepAlive?: boolean;
   /** Lifts the limits per address, which all buyers of one machine would share. */
   readonly operatorSecret?: string | undefined;
-  readonly onResponse?: (response: ApiResponse | NoResponse) => void;
+  readonly onResponse?: ((response: ApiResponse | NoResponse) => void) | undefined;
+}
+
+/** What the clients of all buyers know about their shop. */
+interface Shop {
+  readonly destination: Destination;
+  /** Ids of the events that have refused an order without a name and an address. */
+  readonly requireContact: Set<string>;
 }
 
 export class BookingApi {
-  readonly #client: HttpClient;
+  readonly #client: Transport;
   readonly #options: BookingApiOptions;
-  /** Ids of the events that have refused an order without a name and an address. */
-  readonly #requireContact = new Set<string>();
+  readonly #shop: Shop;
 
-  constructor(url: string, connections: number, options: BookingApiOptions = {}) {
-    this.#client = new HttpClient(url, connections, options.keepAlive ?? true);
+  /** `connections` is the size of its pool. Only `forBuyer` passes the other types. */
+  constructor(url: string | Shop, connections: number | Transport, options: BookingApiOptions = {}) {
+    this.#shop = typeof url === 'string' ? { destination: new Destination(url), requireContact: new Set() } : url;
+    this.#client =
+      typeof connections === 'number'
+        ? new HttpClient(this.#shop.destination.url, connections, options.keepAlive ?? true)
+        : connections;
     this.#options = options;
+  }
+
+  /**
+   * Returns a client for one buyer. With `patienceMs`, it has connections of its own, which `destroy` closes, and waits
+   * that long for each response. Without it, it shares the pool of this client, and must not be closed.
+   */
+  forBuyer(patienceMs: number | undefined, onResponse = this.#options.onResponse): BookingApi {
+    const client = patienceMs === undefined ? this.#client : new OwnConnections(this.#shop.destination, patienceMs);
+    return new BookingApi(this.#shop, client, { operatorSecret: this.#options.operatorSecret, onResponse });
   }
 
   /** Requests that wait for a connection. */
@@ -81,7 +103,7 @@ export class BookingApi {
   async reserve(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
     let response = await this.#order(request);
     if (lacksContact(response)) {
-      this.#requireContact.add(request.eventId);
+      this.#shop.requireContact.add(request.eventId);
       response = await this.#order(request);
     }
     const isPassed = response.status === 402 && (await passChallenge(response.body['challengeUrl']));
@@ -104,7 +126,7 @@ export class BookingApi {
 
   #order(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
     const { userId, session, seatIds, card, eventId, idempotencyKey, basketToken, expectedTotal } = request;
-    const headers = this.#headersOf(session);
+    const headers = this.#headersOf(session, userId);
     headers['idempotency-key'] = idempotencyKey;
     return this.send({
       method: 'POST',
@@ -115,7 +137,7 @@ export class BookingApi {
         seats: seatIds,
         basketToken,
         expectedTotal,
-        ...(this.#requireContact.has(eventId) && { name: userId, email: 'buyer@example.invalid' }),
+        ...(this.#shop.requireContact.has(eventId) && { name: userId, email: 'buyer@example.invalid' }),
         payment: { method: 'card', cardToken: CARD_TOKENS[card] },
       }),
     });
@@ -179,14 +201,14 @@ export class BookingApi {
   }
 
   /** Each buyer has an address of its own, like the buyers behind the proxy of a real shop. */
-  #headersOf(session: string): Record<string, string> {
-    const hash = crc32(session);
+  #headersOf(session: string, userId = ''): Record<string, string> {
+    const hash = crc32(session || userId);
     const address = `10.${hash & 0xff}.${(hash >>> 8) & 0xff}.${(hash >>> 16) & 0xff}`;
     const headers: Record<string, string> = {
       'content-type': 'application/json',
-      authorization: `Bearer ${session}`,
       'x-forwarded-for': address,
     };
+    if (session !== '') headers['authorization'] = `Bearer ${session}`;
     if (this.#options.operatorSecret !== undefined) headers['x-operator-secret'] = this.#options.operatorSecret;
     return headers;
   }

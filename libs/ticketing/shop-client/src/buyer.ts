@@ -37,9 +37,11 @@ export interface Order {
   readonly token: string;
   readonly statusUrl: string;
   /** The partition of each seat's record, if the shop names them. */
-  readonly partitions?: readonly number[];
+  readonly partitions?: readonly number[] | undefined;
   /** The header `Server-Timing` of the response. */
   readonly timing?: string | undefined;
+  /** How long that response took, without earlier attempts. */
+  readonly requestMs?: number | undefined;
   readonly request: Purchase;
   readonly acceptedAt: number;
 }
@@ -201,14 +203,16 @@ export function interpretResponse(
   ) {
     return { type: 'gave-up', reason: `202 response with missing fields: ${JSON.stringify(response.body)}` };
   }
-  const order = { orderId, reservationIds, token, statusUrl, request, acceptedAt, ...partitionsOf(response, request) };
-  return { type: 'accepted', order: { ...order, timing: response.timing } };
+  const { timing, tookMs: requestMs } = response;
+  const partitions = partitionsOf(response, request);
+  const order = { orderId, reservationIds, token, statusUrl, request, acceptedAt, partitions, timing, requestMs };
+  return { type: 'accepted', order };
 }
 
-function partitionsOf({ body: { records } }: ApiResponse, { seatIds }: Purchase): Pick<Order, 'partitions'> {
-  if (!Array.isArray(records)) return {};
+function partitionsOf({ body: { records } }: ApiResponse, { seatIds }: Purchase): Order['partitions'] {
+  if (!Array.isArray(records)) return undefined;
   const named = records as readonly ({ readonly seatId?: unknown; readonly partition?: unknown } | null)[];
-  return { partitions: seatIds.map((seatId) => Number(named.find((one) => one?.seatId === seatId)?.partition)) };
+  return seatIds.map((seatId) => Number(named.find((one) => one?.seatId === seatId)?.partition));
 }
 
 export function isTerminal(status: string): boolean {

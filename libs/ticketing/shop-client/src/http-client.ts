@@ -22,6 +22,8 @@ export interface ApiResponse {
   readonly location?: string | undefined;
   /** The header `Server-Timing`. */
   readonly timing?: string | undefined;
+  /** From the start of the request to the end of the response, without a wait for a shared connection. */
+  readonly tookMs?: number;
 }
 
 export interface NoResponse {
@@ -32,7 +34,16 @@ export interface NoResponse {
   readonly code?: string | undefined;
 }
 
-export class HttpClient {
+export interface Transport {
+  /** Requests that wait for a connection. */
+  readonly waiting: number;
+  send(request: ApiRequest): Promise<ApiResponse | NoResponse>;
+  close(): Promise<void>;
+  destroy(): Promise<void>;
+}
+
+/** A pool of connections that many buyers share. */
+export class HttpClient implements Transport {
   readonly #pool: Pool;
   readonly #prefix: string;
 
@@ -47,7 +58,6 @@ export class HttpClient {
     });
   }
 
-  /** Requests that wait for a connection. */
   get waiting(): number {
     return this.#pool.stats.queued;
   }
@@ -75,6 +85,7 @@ class Reader implements Dispatcher.DispatchHandler {
   readonly #resolve: (response: ApiResponse | NoResponse) => void;
   readonly #discards: boolean;
   readonly #chunks: Buffer[] = [];
+  #sentAt = 0;
   #status = 0;
   #headers: Readonly<Record<string, unknown>> = {};
 
@@ -84,7 +95,7 @@ class Reader implements Dispatcher.DispatchHandler {
   }
 
   onRequestStart(): void {
-    // undici recognizes the version of a handler by this method.
+    this.#sentAt = performance.now();
   }
 
   onResponseStart(_: unknown, status: number, headers: Readonly<Record<string, unknown>>): void {
@@ -98,25 +109,39 @@ class Reader implements Dispatcher.DispatchHandler {
 
   onResponseEnd(): void {
     const bytes = this.#chunks.length === 1 ? this.#chunks[0] : Buffer.concat(this.#chunks);
-    const {
-      'retry-after': retryAfter,
-      'server-timing': timing,
-      location,
-    } = this.#headers as Record<string, string | string[] | undefined>;
-    const [status, seconds] = [this.#status, Number(retryAfter ?? Number.NaN)];
-    this.#resolve({
-      status,
-      body: parseBody(String(bytes)),
-      retryAfterMs: Number.isFinite(seconds) ? seconds * 1000 : null,
-      location: status >= 300 && status < 400 ? location?.toString() : undefined,
-      timing: timing?.toString(),
-    });
+    this.#resolve(apiResponse(this.#status, this.#headers, String(bytes), this.#sentAt));
   }
 
-  onResponseError(_: unknown, { message, code }: NodeJS.ErrnoException): void {
-    // The error for a host with several addresses has no message.
-    this.#resolve({ status: null, body: {}, reason: message || String(code), code });
+  onResponseError(_: unknown, error: NodeJS.ErrnoException): void {
+    this.#resolve(noResponse(error));
   }
+}
+
+export function apiResponse(
+  status: number,
+  headers: Readonly<Record<string, unknown>>,
+  body: string,
+  sentAt: number,
+): ApiResponse {
+  const {
+    'retry-after': retryAfter,
+    'server-timing': timing,
+    location,
+  } = headers as Record<string, string | string[] | undefined>;
+  const seconds = Number(retryAfter ?? Number.NaN);
+  return {
+    status,
+    body: parseBody(body),
+    retryAfterMs: Number.isFinite(seconds) ? seconds * 1000 : null,
+    location: status >= 300 && status < 400 ? location?.toString() : undefined,
+    timing: timing?.toString(),
+    tookMs: performance.now() - sentAt,
+  };
+}
+
+export function noResponse({ message, code }: Pick<NodeJS.ErrnoException, 'message' | 'code'>): NoResponse {
+  // The error for a host with several addresses has no message.
+  return { status: null, body: {}, reason: message || String(code), code };
 }
 
 function parseBody(text: string): ApiResponse['body'] {

@@ -85,7 +85,7 @@ function failingService(sale: MeasuredSale): Cause | null {
 
 /** Between two quantiles. It is the fastest of three different ones, so no single slow service raises it. */
 const roundTripMs = (ways: readonly Way[], from: number, to: number): number =>
-  Math.min(...(['lock', 'publish', 'unknown'] as const).map((stage) => meanBetween(ways, stage, from, to)()));
+  Math.min(...(['lock', 'publish', 'outside'] as const).map((stage) => meanBetween(ways, stage, from, to)()));
 
 /** A lack of CPU time slows all services alike, and spares some orders. A slow service delays them all. */
 function slowServices(sale: MeasuredSale, ways: readonly Way[]): Cause[] {
@@ -173,7 +173,7 @@ function overload(sale: MeasuredSale, ways: readonly Way[], isExplained: boolean
   }
   const isTypical = !isSlow || sale.missed === undefined || sale.missed === 'p50Ms';
   const mean = isTypical ? typical : meanBetween(ways, 'response', 0.95, 1);
-  const [stage = 'unknown'] = (['generator', 'gate', ...SERVICES, 'unknown'] as const).toSorted(
+  const [stage = 'unknown'] = (['generator', 'arrival', 'gate', ...SERVICES, 'unknown'] as const).toSorted(
     (a, b) => mean(b) - mean(a),
   );
   const ofStage = serviceCause(sale, stage, mean, isTypical ? 'an order' : 'the slowest orders');

@@ -6,7 +6,7 @@ import { Dialog } from '../../theme/dialog.tsx';
 import styles from './control.module.css';
 
 export const ACTIONS = '/api/control/actions';
-const DEFAULT_SPIKE = { rate: 30, seconds: 120, waitingRoom: false } as const;
+const DEFAULT_SPIKE = { rate: 30, seconds: 120, waitingRoom: false, ownConnections: false } as const;
 
 interface SpikeFormProps {
   readonly room: ControlRoom;
@@ -26,10 +26,12 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
     const [rate, seconds] = ['rate', 'seconds'].map((field) => Number(form.get(field)));
-    const waitingRoom = form.has('waitingRoom');
+    const [waitingRoom, ownConnections] = [form.has('waitingRoom'), form.has('ownConnections')];
     void post(
       ACTIONS,
-      isBusy ? { action: 'stop-spike' } : { action: 'start-spike', eventId, rate, seconds, waitingRoom },
+      isBusy
+        ? { action: 'stop-spike' }
+        : { action: 'start-spike', eventId, rate, seconds, waitingRoom, ownConnections },
     );
   };
   const reset = () => {
@@ -64,6 +66,18 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
         >
           <input name="waitingRoom" type="checkbox" defaultChecked={shown.waitingRoom} disabled={isBusy} />
           with waiting room
+        </label>
+        <label
+          key={`crowd ${isBusy} ${shown.ownConnections}`}
+          title="Each buyer has a connection of their own, and leaves after 10 seconds without a response."
+        >
+          <input
+            name="ownConnections"
+            type="checkbox"
+            defaultChecked={shown.ownConnections === true}
+            disabled={isBusy}
+          />
+          as a real crowd
         </label>
         <button type="button" class="button small" aria-disabled={isBusy} onClick={() => setResetting(!isBusy)}>
           Reset the sale…

@@ -1,0 +1,177 @@
+/**
+ * The connections of one buyer, which no other buyer shares. Like a browser, the buyer opens one when it has no idle
+ * one. It uses plain sockets, because a client of undici costs more CPU time to create than the shop needs to refuse an
+ * order, so a load generator would fall behind before the shop.
+ */
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
+import { connect as connectTls, createSecureContext } from 'node:tls';
+import {
+  type ApiRequest,
+  type ApiResponse,
+  apiResponse,
+  type NoResponse,
+  noResponse,
+  type Transport,
+} from './http-client.ts';
+import { type ParsedResponse, ResponseParser } from './response-parser.ts';
+
+/** All sockets read into it, and copy what they got. That is cheaper than a stream for each. */
+const READ_BUFFER = Buffer.allocUnsafe(65_536);
+
+/** What the buyers of one shop have in common: its addresses, and the certificates that they trust. */
+export class Destination {
+  readonly url: string;
+  readonly #url: URL;
+  readonly #prefix: string;
+  readonly #tls;
+  #addresses: Promise<LookupAddress[]> | null = null;
+
+  constructor(url: string) {
+    this.url = url;
+    this.#url = new URL(url);
+    this.#prefix = this.#url.pathname.replace(/\/$/, '');
+    this.#tls = this.#url.protocol === 'https:' ? createSecureContext() : null;
+  }
+
+  connect(onBytes: (bytes: Buffer) => void): Socket {
+    const host = this.#url.hostname.replace(/^\[|\]$/g, '');
+    const port = Number(this.#url.port || (this.#tls === null ? 80 : 443));
+    const callback = (length: number): true => {
+      onBytes(Buffer.from(READ_BUFFER.subarray(0, length)));
+      return true;
+    };
+    const options = { host, port, lookup: this.#lookup, onread: { buffer: READ_BUFFER, callback } };
+    if (this.#tls === null) return connect(options);
+    return connectTls({ ...options, secureContext: this.#tls, ...(isIP(host) === 0 && { servername: host }) });
+  }
+
+  /** A reset frees the port at once. After an orderly close, it stays in use for a minute, and a crowd runs out of ports. */
+  close(socket: Socket): void {
+    if (this.#tls === null && !socket.connecting && !socket.destroyed) socket.resetAndDestroy();
+    else socket.destroy();
+  }
+
+  format({ method, path, headers = {}, body = '' }: ApiRequest): string {
+    let head = `${method} ${this.#prefix}${path} HTTP/1.1\r\nhost: ${this.#url.host}\r\n`;
+    for (const name in headers) head += `${name}: ${headers[name]}\r\n`;
+    return method === 'GET' ? `${head}\r\n` : `${head}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+  }
+
+  /** Asks the resolver once, because its four threads would otherwise be a queue in front of the shop. */
+  readonly #lookup: LookupFunction = (host, { all }, done) => {
+    this.#addresses ??= lookup(host, { all: true });
+    this.#addresses.then(
+      (found) => (all === true ? done(null, found) : done(null, found[0]?.address ?? '', found[0]?.family)),
+      (error: NodeJS.ErrnoException) => {
+        this.#addresses = null;
+        done(error, '');
+      },
+    );
+  };
+}
+
+export class OwnConnections implements Transport {
+  readonly waiting = 0;
+  readonly #destination: Destination;
+  readonly #patienceMs: number;
+  readonly #connections: Connection[] = [];
+
+  /** A request fails with `ETIMEDOUT` if its response is not complete after `patienceMs`, including the time to connect. */
+  constructor(destination: Destination, patienceMs: number) {
+    this.#destination = destination;
+    this.#patienceMs = patienceMs;
+  }
+
+  send(request: ApiRequest): Promise<ApiResponse | NoResponse> {
+    const sentAt = performance.now();
+    const index = this.#connections.findIndex(({ state }) => state !== 'busy');
+    const found = this.#connections[index];
+    const connection = found?.state === 'idle' ? found : new Connection(this.#destination);
+    this.#connections[index < 0 ? this.#connections.length : index] = connection;
+    return connection.send(request, sentAt, this.#patienceMs);
+  }
+
+  destroy(): Promise<void> {
+    for (const connection of this.#connections) connection.fail({ message: 'the buyer has left' });
+    return Promise.resolve();
+  }
+
+  close(): Promise<void> {
+    return this.destroy();
+  }
+}
+
+interface Exchange {
+  readonly parser: ResponseParser;
+  readonly request: ApiRequest;
+  readonly sentAt: number;
+  readonly timer: NodeJS.Timeout;
+  readonly resolve: (response: ApiResponse | NoResponse) => void;
+}
+
+/** Has one request in flight at a time. */
+class Connection {
+  readonly #destination: Destination;
+  readonly #socket: Socket;
+  #exchange: Exchange | null = null;
+  #isClosed = false;
+
+  constructor(destination: Destination) {
+    this.#destination = destination;
+    this.#socket = destination.connect((bytes) => this.#read(bytes));
+    this.#socket.on('error', (error) => this.fail(error));
+    this.#socket.on('end', () => {
+      this.#respond(this.#exchange?.parser.end() ?? null);
+      this.fail({ message: 'other side closed', code: 'ECONNRESET' });
+    });
+  }
+
+  get state(): 'idle' | 'busy' | 'closed' {
+    return this.#isClosed ? 'closed' : this.#exchange === null ? 'idle' : 'busy';
+  }
+
+  send(request: ApiRequest, sentAt: number, patienceMs: number): Promise<ApiResponse | NoResponse> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(
+        () => this.fail({ message: 'the buyer stopped waiting', code: 'ETIMEDOUT' }),
+        patienceMs,
+      );
+      this.#exchange = { parser: new ResponseParser(), request, sentAt, timer, resolve };
+      this.#socket.write(this.#destination.format(request));
+    });
+  }
+
+  /** Closes the connection. */
+  fail(error: Parameters<typeof noResponse>[0]): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#finish(noResponse(error));
+    this.#destination.close(this.#socket);
+  }
+
+  #read(bytes: Buffer): void {
+    try {
+      // A server may send an error before it closes an idle connection.
+      if (this.#exchange === null) throw new Error('the response has no request');
+      this.#respond(this.#exchange.parser.add(bytes));
+    } catch (error) {
+      this.fail(error as Error);
+    }
+  }
+
+  #respond(response: ParsedResponse | null): void {
+    if (response === null || this.#exchange === null) return;
+    const { status, headers, body } = response;
+    const { request, sentAt } = this.#exchange;
+    this.#finish(apiResponse(status, headers, request.discards && status < 400 ? '' : String(body), sentAt));
+    if (headers['connection']?.toLowerCase() === 'close') this.fail({ message: 'other side closed' });
+  }
+
+  #finish(response: ApiResponse | NoResponse): void {
+    clearTimeout(this.#exchange?.timer);
+    this.#exchange?.resolve(response);
+    this.#exchange = null;
+  }
+}
