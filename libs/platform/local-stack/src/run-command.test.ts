@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -49,6 +50,27 @@ describe('a command', () => {
   it('exits with its result, or with the failure code', async () => {
     expect(await run('async () => 5')).toEqual({ code: 5, output: '' });
     expect(await run('async () => { throw new Error("a bug") }')).toMatchObject({ code: 2 });
+  });
+
+  it('finishes its work if one signal arrives twice, and the readers of its output have gone', async () => {
+    const program = `
+      import { once } from 'node:events';
+      import { runCommand } from ${JSON.stringify(join(import.meta.dirname, 'run-command.ts'))};
+      await runCommand(async (signal) => {
+        setInterval(() => {}, 1000);
+        signal.addEventListener('abort', () => process.kill(process.pid, 'SIGINT'));
+        process.stdout.write('started');
+        await once(signal, 'abort');
+        await once(process, 'SIGINT');
+        for (const stream of [process.stdout, process.stderr]) await new Promise((done) => stream.write('x', done));
+        await new Promise(setImmediate);
+        return 7;
+      });`;
+    const child = spawn(process.execPath, ['--input-type=module', '-e', program], { stdio: 'pipe' });
+    await once(child.stdout, 'data');
+    await Promise.all([child.stdout, child.stderr].map((stream) => once(stream.destroy(), 'close')));
+    child.kill('SIGINT');
+    expect(await once(child, 'exit')).toEqual([7, null]);
   });
 
   it('prints no stack trace if it is stopped before it has finished', async () => {

@@ -6,6 +6,9 @@ export class CommandError extends Error {
   override readonly name = 'CommandError';
 }
 
+/** A signal to the process group also reaches npm and the bootstrap script, which forward it, so it arrives several times. */
+const SAME_SIGNAL_MS = 1000;
+
 export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 /**
@@ -15,6 +18,11 @@ export const print = (line: string): void => void process.stdout.write(`${line}\
  */
 export async function runCommand(main: (signal: AbortSignal) => Promise<number>, failureCode = 1): Promise<never> {
   const signal = shutdownSignal();
+  // Ctrl-C also ends a `tee` that reads the output, and a terminal can close. The command must still finish its work.
+  for (const stream of [process.stdout, process.stderr])
+    stream.on('error', (error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
+    });
   try {
     process.exitCode = await main(signal);
   } catch (error) {
@@ -27,11 +35,13 @@ export async function runCommand(main: (signal: AbortSignal) => Promise<number>,
 
 function shutdownSignal(): AbortSignal {
   const controller = new AbortController();
+  let requestedAt = 0;
   const request = (reason: string): void => {
     if (controller.signal.aborted) {
-      if (reason === 'SIGINT') process.exit(130);
+      if (reason === 'SIGINT' && performance.now() - requestedAt > SAME_SIGNAL_MS) process.exit(130);
       return;
     }
+    requestedAt = performance.now();
     process.stderr.write(`\nStopping (${reason}). Press Ctrl-C again to exit immediately.\n`);
     controller.abort(new CommandError(`stopped: ${reason}`));
   };
