@@ -8,12 +8,13 @@ import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { appOf, shopServices } from '@seatlog/contracts';
-import { programFile, PROGRAMS } from '@seatlog/local-stack';
+import { PROGRAMS, unbundledFile } from '@seatlog/local-stack';
 import { build, type Plugin } from 'rolldown';
 import manifest from '../../package.json' with { type: 'json' };
 import { root } from '../steps.ts';
 
-const FOLDER = path.join(root, 'dist', 'seatlog');
+/** A checkout names another folder for the bundles that it starts itself. */
+const FOLDER = process.argv[2] ?? path.join(root, 'dist', 'seatlog');
 /** The broker finds its thread beside its own file. */
 const THREADS = { 'cleaner-worker': 'libs/broker/server/src/cleaner/cleaner-worker.ts' };
 /** NestJS imports these on demand, for features that Seatlog does not use. */
@@ -75,7 +76,7 @@ function licenseOf(folder: string): string {
 const programs = [...shopServices.map(({ name }) => appOf(name)), ...PROGRAMS];
 await build({
   cwd: root,
-  input: { ...Object.fromEntries(programs.map((name) => [name, programFile(name)])), ...THREADS },
+  input: { ...Object.fromEntries(programs.map((name) => [name, unbundledFile(name)])), ...THREADS },
   platform: 'node',
   external: [UNUSED, ...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })],
   plugins: [keepLocations, copySwaggerUi, collectLicenses],

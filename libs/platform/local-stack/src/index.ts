@@ -10,7 +10,7 @@ export { childEnvironment, securityVariables } from './child-environment.ts';
 export { CommandError, print, runCommand } from './run-command.ts';
 export { until } from './until.ts';
 export { isCheckout, layoutDirectory, repositoryRoot } from './repository.ts';
-export { programFile, PROGRAMS } from './programs.ts';
+export { programFile, PROGRAMS, unbundledFile } from './programs.ts';
 export { issueCertificate } from './security/certificates.ts';
 export { createClusterSecurity } from './security/cluster-security.ts';
 export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-process.ts';

@@ -31,7 +31,8 @@ export interface ProcessExit {
 export interface ProcessSpecification {
   readonly name: string;
   readonly command: string;
-  readonly args: readonly string[];
+  /** A function is called for each start. */
+  readonly args: readonly string[] | (() => readonly string[]);
   /** Complete environment of the child. Only SEATLOG_PARENT_PID is added. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Contains the log `logs/<name>.log` and the process file `processes/<name>.json`. */
@@ -165,7 +166,8 @@ export class StackProcess implements ManagedProcess {
     const log = openLogFile(this.logFile);
     let child: ChildProcess;
     try {
-      child = spawn(specification.command, specification.args, {
+      const { command, args } = specification;
+      child = spawn(command, typeof args === 'function' ? args() : args, {
         env: { ...specification.environment, SEATLOG_PARENT_PID: String(process.pid) },
         cwd: specification.workingDirectory ?? specification.dataDirectory,
         stdio: ['ignore', log, log],

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { currentBundles } from './bundles.ts';
 import { isCheckout, repositoryRoot } from './repository.ts';
 
 /** The programs other than the services, which a checkout runs without a build. */
@@ -16,12 +17,30 @@ const SOURCES: Readonly<Record<string, string>> = {
 /** They run as a process or are preloaded into one. The package has a bundle of each, and of each service. */
 export const PROGRAMS = Object.keys(SOURCES);
 
-/** `name` is one of `PROGRAMS`, or a folder in apps/. An app is compiled if it has a tsconfig.json. */
+/** Checking all sources takes a tenth of a second, so the programs that start together share one check. */
+const RECHECK_MS = 1000;
+let latest: { readonly folder: string | null; readonly at: number } = { folder: null, at: -Infinity };
+
+/** `name` is one of `PROGRAMS`, or a folder in apps/. Returns its bundle if that is up to date. */
 export function programFile(name: string): string {
-  // `npm test` starts hundreds of processes, and a bundle starts with a quarter of the CPU time. The command line is
-  // left out, because its bundle behaves like the installed package.
-  const isBundled = !isCheckout || (process.env['TEST_BUNDLES'] === 'true' && name !== 'seatlog');
-  if (isBundled) return join(repositoryRoot, 'dist/seatlog', `${name}.js`);
+  const bundles = bundlesFor(name);
+  return bundles === null ? unbundledFile(name) : join(bundles, `${name}.js`);
+}
+
+/** An app is compiled if it has a tsconfig.json. */
+export function unbundledFile(name: string): string {
   const main = existsSync(join(repositoryRoot, 'apps', name, 'tsconfig.json')) ? 'dist/main.js' : 'src/main.ts';
   return join(repositoryRoot, SOURCES[name] ?? `apps/${name}/${main}`);
+}
+
+function bundlesFor(name: string): string | null {
+  const [ofPackage, inTests] = [join(repositoryRoot, 'dist/seatlog'), process.env['TEST_BUNDLES']];
+  if (!isCheckout) return ofPackage;
+  // The bundle of the command line behaves like the installed package.
+  if (name === 'seatlog' || inTests === 'false') return null;
+  // `npm test` has built the bundles of the package.
+  if (inTests === 'true') return ofPackage;
+  if (performance.now() - latest.at > RECHECK_MS) latest = { folder: currentBundles(), at: performance.now() };
+  const { folder } = latest;
+  return folder !== null && existsSync(join(folder, `${name}.js`)) ? folder : null;
 }

@@ -49,9 +49,12 @@ export async function startApp(options: AppOptions): Promise<AppServer> {
   const port = await portOrFree(options.port, name);
   const host = options.machine?.address ?? '127.0.0.1';
   const url = `http://${host}:${port}`;
+  // A restart must not use a bundle whose sources have changed since.
+  const commandLine = () => onMachine(options.machine, process.execPath, ['--enable-source-maps', programFile(app)]);
   const child = new StackProcess({
     name,
-    ...onMachine(options.machine, process.execPath, ['--enable-source-maps', program]),
+    command: commandLine().command,
+    args: () => commandLine().args,
     environment: childEnvironment({
       NODE_ENV: 'production',
       ...options.environment,
