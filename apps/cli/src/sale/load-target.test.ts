@@ -47,7 +47,7 @@ it('L3 finds a seat that was sold twice, an order that is not confirmed and a wr
   const { url } = await fakeShop({ losesFirstOrder: true, forgetsSeatMap: true });
   const { code, beginning, stdout, result } = await load(`--target ${url} ${SECOND} --profile hot-seat`);
   expect([code, beginning]).toEqual([1, expect.stringMatching(/^✗ 1 seat was sold twice.*gala:A-1-1 is in 9 /s)]);
-  expect(result.orders).toEqual({ accepted: 10, lost: null, waiting: null, notConfirmed: 1 });
+  expect(result.orders).toEqual({ accepted: 10, lost: null, waiting: null, notConfirmed: 1, acceptedAfterLeaving: 0 });
   expect(result.violations).toEqual([
     expect.stringMatching(/^1 order was not confirmed after \d+ s\.$/),
     expect.stringContaining('The seat map does not show 1 '),

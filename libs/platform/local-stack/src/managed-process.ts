@@ -31,8 +31,8 @@ export interface ProcessExit {
 export interface ProcessSpecification {
   readonly name: string;
   readonly command: string;
-  /** A function is called for each start. */
-  readonly args: readonly string[] | (() => readonly string[]);
+  /** Read again for each start. */
+  readonly args: readonly string[];
   /** Complete environment of the child. Only SEATLOG_PARENT_PID is added. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Contains the log `logs/<name>.log` and the process file `processes/<name>.json`. */
@@ -166,8 +166,7 @@ export class StackProcess implements ManagedProcess {
     const log = openLogFile(this.logFile);
     let child: ChildProcess;
     try {
-      const { command, args } = specification;
-      child = spawn(command, typeof args === 'function' ? args() : args, {
+      child = spawn(specification.command, specification.args, {
         env: { ...specification.environment, SEATLOG_PARENT_PID: String(process.pid) },
         cwd: specification.workingDirectory ?? specification.dataDirectory,
         stdio: ['ignore', log, log],

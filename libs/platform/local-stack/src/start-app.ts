@@ -54,7 +54,9 @@ export async function startApp(options: AppOptions): Promise<AppServer> {
   const child = new StackProcess({
     name,
     command: commandLine().command,
-    args: () => commandLine().args,
+    get args() {
+      return commandLine().args;
+    },
     environment: childEnvironment({
       NODE_ENV: 'production',
       ...options.environment,

@@ -88,7 +88,9 @@ export async function startBroker(options: LocalBrokerOptions): Promise<BrokerSe
   const child = new StackProcess({
     name,
     command: process.execPath,
-    args: () => [...(options.nodeArguments ?? []), programFile('broker'), '--config', file],
+    get args() {
+      return [...(options.nodeArguments ?? []), programFile('broker'), '--config', file];
+    },
     environment: childEnvironment({}),
     dataDirectory,
     ready: (_, signal) => untilHttpOk(`${httpUrl}/healthz`, signal),
