@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { Authorization } from './authorization.ts';
 import { ChallengeStore, isOpen } from './challenge-store.ts';
-import { isUnpublished, StepFailure } from './failures.ts';
+import { type Failure, isUnpublished, StepFailure } from './failures.ts';
 import { type LockedOrder, totalOf } from './order.ts';
 import { SeatLimits } from './ports.ts';
 import { paymentRequestOf, ProviderCalls } from './provider-calls.ts';
@@ -9,6 +9,8 @@ import { paymentRequestOf, ProviderCalls } from './provider-calls.ts';
 export interface Payment {
   readonly reference: string;
 }
+
+type Approval = Extract<Authorization, { readonly type: 'approved' }>;
 
 const NO_PAYMENT: Payment = { reference: 'free' };
 
@@ -36,11 +38,11 @@ export class PayStep {
   }
 
   /** P17: a later request of the attempt repeats the first one's call, with the same card token. */
-  async #authorizeOnce(order: LockedOrder): Promise<Authorization> {
+  async #authorizeOnce(order: LockedOrder): Promise<Approval | Failure> {
     const { type, challenge, request } = order;
     if (challenge !== null && !isOpen(challenge) && 'code' in challenge.outcome) {
       const { reason } = challenge.outcome.members;
-      return { type: 'ended', reason: typeof reason === 'string' ? reason : 'cancelled' };
+      return { type: 'declined', reason: typeof reason === 'string' ? reason : 'cancelled' };
     }
     const { command, hadOtherCard = false } = isOpen(challenge)
       ? challenge
@@ -48,8 +50,8 @@ export class PayStep {
     const call = paymentRequestOf({ ...request, command }, { ...order, attemptId: order.attempt.token });
     const earlier = type === 'acquired' ? null : { reference: challenge?.reference, hadOtherCard };
     const result = await this.provider.authorize(call, earlier);
-    // A decline is that of the attempt, unless the card was another than the attempt's first.
-    return result.type === 'declined' && !hadOtherCard ? { type: 'ended', reason: result.reason } : result;
+    if (result.type === 'declined' && hadOtherCard) return { type: 'second-card-declined' };
+    return result.type === 'ended' ? { type: 'declined', reason: result.reason } : result;
   }
 
   /** The tokens of a real card differ with each use, so only the provider can tell which card this is. */

@@ -36,7 +36,8 @@ const failures = {
   approved: { type: 'approved', reference: 'pi', cardFingerprint: 'card' },
   declined: { type: 'declined', reason: 'funds' },
   ended: { type: 'ended', reason: 'funds' },
-  cancelled: { type: 'ended', reason: 'cancelled' },
+  'second card': { type: 'second-card-declined' },
+  cancelled: { type: 'declined', reason: 'cancelled' },
   processing: { type: 'processing' },
   '3-D Secure': { type: 'action-required', reference: 'pi', challengeUrl: 'url', cardFingerprint: 'card' },
   'rate-limited': { type: 'rate-limited', retryAfterMs: 2100 },
@@ -94,14 +95,14 @@ describe('an order that has stopped', () => {
   }
 
   it.each<Case>([
-    ['new', 'ended', 'PAYMENT_DECLINED funds: release funds'],
-    ['resumed', 'ended', 'PAYMENT_DECLINED funds: release funds'],
+    ['new', 'declined', 'PAYMENT_DECLINED funds: release funds'],
+    ['resumed', 'declined', 'PAYMENT_DECLINED funds: release funds'],
     ['placed again', 'cancelled', 'PAYMENT_DECLINED cancelled: release cancelled, end PAYMENT_DECLINED'],
-    ['authenticated', 'ended', 'PAYMENT_DECLINED funds: release funds, end PAYMENT_DECLINED'],
+    ['authenticated', 'declined', 'PAYMENT_DECLINED funds: release funds, end PAYMENT_DECLINED'],
     // These payments are those of an earlier request, so they say nothing about this card.
-    ['joined', 'ended', 'PAYMENT_UNAVAILABLE: release'],
+    ['joined', 'declined', 'PAYMENT_UNAVAILABLE: release'],
     ['resumed', 'cancelled', 'PAYMENT_UNAVAILABLE: release'],
-    ['other card', 'ended', 'PAYMENT_UNAVAILABLE: release, end PAYMENT_DECLINED'],
+    ['other card', 'declined', 'PAYMENT_UNAVAILABLE: release, end PAYMENT_DECLINED'],
     ['new', 'rate-limited', 'PAYMENT_RATE_LIMITED: release'],
     ['new', 'unavailable', 'PAYMENT_UNAVAILABLE: release'],
     ['approved', 'unavailable', 'PAYMENT_UNAVAILABLE: release'],
@@ -115,7 +116,7 @@ describe('an order that has stopped', () => {
   });
 
   it.each<Case>([
-    ['joined', 'declined', 'RESERVATION_UNKNOWN: withdraw'],
+    ['joined', 'second card', 'RESERVATION_UNKNOWN: withdraw'],
     ['joined', 'unavailable', 'RESERVATION_UNKNOWN: withdraw'],
     ['resumed', 'rate-limited', 'RESERVATION_UNKNOWN: withdraw'],
     ['resumed', 'refused', 'PLACE_REQUIRED: withdraw'],
@@ -173,16 +174,17 @@ describe('the payment of an order', () => {
   it.each<Case>([
     ['new', 'approved', 'tok_ok null, limit: paid'],
     ['new', '3-D Secure', 'tok_ok null, limit: action-required'],
-    ['new', 'declined', 'tok_ok null: ended funds'],
+    ['new', 'declined', 'tok_ok null: declined funds'],
+    ['resumed', 'ended', 'tok_ok {"hadOtherCard":false}: declined funds'],
     ['resumed', 'approved', 'tok_ok {"hadOtherCard":false}: paid'],
-    ['joined', 'declined', 'tok_ok {"hadOtherCard":true}: declined funds'],
+    ['joined', 'declined', 'tok_ok {"hadOtherCard":true}: second-card-declined'],
     ['waiting', 'approved', 'tok_first {"hadOtherCard":false}, limit, pin: paid'],
-    ['other card', 'declined', 'tok_first {"hadOtherCard":true}: declined funds'],
+    ['other card', 'declined', 'tok_first {"hadOtherCard":true}: second-card-declined'],
     ['abandoned 3-D Secure', 'approved', 'tok_first {"reference":"pi","hadOtherCard":false}, pin: paid'],
     ['approved', 'approved', 'tok_first {"reference":"pi","hadOtherCard":false}: paid'],
     ['completed', 'approved', 'tok_ok {"reference":"pi","hadOtherCard":false}: paid'],
-    ['ended', 'approved', ': ended expired'],
-    ['ended by a limit', 'approved', ': ended cancelled'],
+    ['ended', 'approved', ': declined expired'],
+    ['ended by a limit', 'approved', ': declined cancelled'],
   ])('P17: uses the first card of its attempt, and counts it once: %s, %s', async (order, result, expected) => {
     const { effects, provider, pay } = checkoutOf(order);
     provider.authorize.mockImplementation(async ({ cardToken }, earlier) => {

@@ -12,7 +12,9 @@ import { ProviderCalls } from './provider-calls.ts';
 
 /** What can stop an order after its seats are locked. */
 export type Failure =
-  | Exclude<Authorization, { readonly type: 'approved' }>
+  | Exclude<Authorization, { readonly type: 'approved' | 'ended' }>
+  /** The request has joined an attempt that began with another card, which may have paid. */
+  | { readonly type: 'second-card-declined' }
   /** A rule refuses the order after its payment, such as the limit of its card. */
   | { readonly type: 'refused'; readonly problem: BookingProblem }
   /** No event is in the log, and none will be. */
@@ -59,10 +61,9 @@ export class CheckoutFailures {
     const isNew = order.type === 'acquired';
     switch (failure.type) {
       case 'declined':
-        // The request that started a joined attempt may have paid with another card.
-        return this.#keep(order, 'withdraw');
-      case 'ended':
         return this.#decline(order, failure.reason);
+      case 'second-card-declined':
+        return this.#keep(order, 'withdraw');
       case 'processing':
         return this.#awaitPayment(order, null);
       case 'action-required':
@@ -93,7 +94,7 @@ export class CheckoutFailures {
   }
 
   async #decline(order: LockedOrder, reason: string): Promise<BookingProblem> {
-    const problem = paymentProblem({ type: 'ended', reason });
+    const problem = paymentProblem({ type: 'declined', reason });
     const isOwn = !isOfEarlierRequest(order, reason);
     await this.#release(order, problem, isOwn);
     if (!isOwn) return new BookingProblem('PAYMENT_UNAVAILABLE');
@@ -112,7 +113,7 @@ export class CheckoutFailures {
     const isAbandoned = needsBuyer && order.request.command.resumption === 'abandon';
     if ((leftMs <= 0 || isAbandoned) && (action !== null || challenge.isUnpublished === true)) {
       const expired = needsBuyer ? 'authentication_expired' : 'expired';
-      const problem = paymentProblem({ type: 'ended', reason: isAbandoned ? 'authentication_abandoned' : expired });
+      const problem = paymentProblem({ type: 'declined', reason: isAbandoned ? 'authentication_abandoned' : expired });
       return this.#undo({ ...order, challenge }, problem, challenge.reference);
     }
     if (leftMs <= 0) return this.#keep(order, 'withdraw');
