@@ -11,7 +11,7 @@ import {
   RateLimitedError,
   StillProcessingError,
 } from '@seatlog/payments';
-import { systemSleep } from '@seatlog/runtime';
+import { backoffMs, systemSleep } from '@seatlog/runtime';
 
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 4000;
@@ -77,7 +77,7 @@ export async function authorizeUntilDecided(
       }
       if (error instanceof ProviderUnavailableError && (error.isFinal || isFirstCall)) return { type: 'unavailable' };
     }
-    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** tries, MAX_PAUSE_MS) * (1 + Math.random() / 4);
+    const pauseMs = backoffMs(tries, FIRST_PAUSE_MS, MAX_PAUSE_MS) * (1 + Math.random() / 4);
     await systemSleep(pauseMs, signal).catch(() => {});
   }
   return { type: 'processing' };

@@ -1,5 +1,6 @@
 /** Webhooks are stored with the change that causes them, and sent until the shop accepts them. */
 import { createHmac } from 'node:crypto';
+import { backoffMs } from '@seatlog/runtime';
 import { newId } from './objects.ts';
 import type { SimulatorSettings } from './settings.ts';
 import type { Store } from './store.ts';
@@ -80,7 +81,7 @@ export class Webhooks {
       .catch(() => false);
     this.#inFlight.delete(id);
     if (this.#stopped.signal.aborted) return;
-    const dueAt = Date.now() + Math.min(FIRST_RETRY_MS * 2 ** tries, MAX_RETRY_MS);
+    const dueAt = Date.now() + backoffMs(tries, FIRST_RETRY_MS, MAX_RETRY_MS);
     if (isAccepted || dueAt > createdAt + GIVE_UP_AFTER_MS) store.run('DELETE FROM webhooks WHERE id = ?', id);
     else store.run('UPDATE webhooks SET tries = ?, dueAt = ? WHERE id = ?', tries + 1, dueAt, id);
     // More may be due than one sweep sends.
