@@ -28,6 +28,10 @@ export function responseOf(action: () => object): ApiResponse {
   }
 }
 
+export function errorResponse(status: number, message: string, fields?: object): ApiResponse {
+  return { status, body: JSON.stringify(new StripeApiError(status, message, fields).body) };
+}
+
 export function storedResponse(store: Store, key: string, lifetimeMs: number): StoredResponse | undefined {
   const sql = 'SELECT * FROM responses WHERE key = ? AND createdAt > ?';
   return store.all<StoredResponse>(sql, key, Date.now() - lifetimeMs)[0];
@@ -41,12 +45,12 @@ export function executeOnce(
 ): ApiResponse {
   const { key, lifetimeMs } = call;
   if (key.length > MAX_KEY_LENGTH)
-    throw new StripeApiError(400, `An idempotency key has at most ${MAX_KEY_LENGTH} characters.`);
+    return errorResponse(400, `An idempotency key has at most ${MAX_KEY_LENGTH} characters.`);
   const request = hash('sha256', call.request, 'base64');
   const stored = storedResponse(store, key, lifetimeMs);
   if (stored?.request === request) return { ...stored, headers: { 'idempotent-replayed': 'true' } };
   if (stored !== undefined) {
-    throw new StripeApiError(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
+    return errorResponse(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
   }
   const response = responseOf(action);
   store.insert<StoredResponse>('responses', { key, createdAt: Date.now(), request, ...response });

@@ -4,7 +4,14 @@ import { testCardOf } from '../test-cards.ts';
 import { Account } from './account.ts';
 import type { RequestOutcome, SimulatorState } from './control.ts';
 import type { Call, Endpoint } from './endpoints.ts';
-import { type ApiResponse, executeOnce, forgetOldKeys, responseOf, storedResponse } from './idempotency.ts';
+import {
+  type ApiResponse,
+  errorResponse,
+  executeOnce,
+  forgetOldKeys,
+  responseOf,
+  storedResponse,
+} from './idempotency.ts';
 import { StripeApiError, type Payment } from './objects.ts';
 import { DEFAULT_SETTINGS, type SimulatorSettings } from './settings.ts';
 import { Store } from './store.ts';
@@ -85,7 +92,7 @@ export class Simulator {
     this.#wake();
   }
 
-  /** Returns null if the connection is to be reset. Throws a `StripeApiError` for a misused idempotency key. */
+  /** Returns null if the connection is to be reset. */
   async handle(endpoint: Endpoint, request: ApiRequest): Promise<ApiResponse | null> {
     const settings = this.#settings;
     this.#wake();
@@ -100,7 +107,7 @@ export class Simulator {
     if (this.#isClosed) return null;
     const execute = (): object => endpoint(this.#account, request);
     if (request.change === null) return this.#count('served', responseOf(execute));
-    const response = this.#change(request.change, execute);
+    const response = await this.#change(request.change, execute);
     if (this.#random() < settings.lostResponseShare)
       return this.#count('lost', this.#random() < 0.5 ? null : TIMED_OUT);
     return this.#count(response.status >= 500 ? 'failed' : 'served', response);
@@ -129,13 +136,13 @@ export class Simulator {
     this.#store.close();
   }
 
-  #change({ key, text }: NonNullable<ApiRequest['change']>, execute: () => object): ApiResponse {
+  #change({ key, text }: NonNullable<ApiRequest['change']>, execute: () => object): Promise<ApiResponse> {
     const { serverErrorShare, keyLifetimeMs: lifetimeMs } = this.#settings;
     const action = (): object => {
       if (this.#random() < serverErrorShare) throw new StripeApiError(500, 'The request failed.');
       return execute();
     };
-    return this.#store.transaction(() =>
+    return this.#store.inNextTransaction(() =>
       key === undefined ? responseOf(action) : executeOnce(this.#store, { key, request: text, lifetimeMs }, action),
     );
   }
@@ -183,8 +190,4 @@ export class Simulator {
     });
     if (!this.#settings.outage) this.#webhooks.sendDue();
   }
-}
-
-function errorResponse(status: number, message: string, fields?: object): ApiResponse {
-  return { status, body: JSON.stringify(new StripeApiError(status, message, fields).body) };
 }

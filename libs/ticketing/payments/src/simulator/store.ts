@@ -4,6 +4,7 @@
  * per order.
  */
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 const FORMAT_VERSION = 1;
 const SCHEMA = `
@@ -43,6 +44,7 @@ const ADDITIONS = `
 export class Store {
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
+  #next: { readonly actions: (() => unknown)[]; readonly results: Promise<readonly unknown[]> } | null = null;
 
   constructor(file: string) {
     this.#database = new DatabaseSync(file);
@@ -85,8 +87,25 @@ export class Store {
     }
   }
 
+  /**
+   * Runs `action` at the end of this turn of the event loop, in one transaction with the other actions of the turn. They
+   * then share the pages that a commit writes. If one of them throws, all are rolled back and reject.
+   */
+  async inNextTransaction<T>(action: () => T): Promise<T> {
+    this.#next ??= { actions: [], results: nextTurn().then(() => this.#runNext()) };
+    const { actions, results } = this.#next;
+    const index = actions.push(action) - 1;
+    return (await results)[index] as T;
+  }
+
   close(): void {
     this.#database.close();
+  }
+
+  #runNext(): readonly unknown[] {
+    const actions = this.#next?.actions ?? [];
+    this.#next = null;
+    return this.transaction(() => actions.map((action) => action()));
   }
 
   #prepare(sql: string): StatementSync {
