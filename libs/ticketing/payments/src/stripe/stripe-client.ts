@@ -75,6 +75,17 @@ export function isRefusal(outcome: unknown): outcome is Refusal {
   return outcome instanceof StripeCardError || outcome instanceof StripeInvalidRequestError;
 }
 
+/** The SDK formats a stack trace for each request, in case it fails. That is a quarter of the CPU time of a request. */
+export function withoutStackTrace<T>(startRequest: () => T): T {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return startRequest();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
 /** Rejects as the port specifies. */
 export function send<T>(request: Promise<T>): Promise<T> {
   return request.catch((error: unknown) => {

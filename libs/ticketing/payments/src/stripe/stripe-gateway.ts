@@ -39,6 +39,7 @@ import {
   send,
   sendOrRefusal,
   type StripeConnection,
+  withoutStackTrace,
 } from './stripe-client.ts';
 import {
   declineReasonOf,
@@ -86,7 +87,9 @@ export class StripeGateway extends PaymentGateway {
   async capture({ reference, currency, idempotencyKey, ...request }: CaptureRequest): Promise<CaptureResult> {
     const amount = toStripeAmount(request.amount, currency);
     if (amount === null) return { type: 'failed', reason: INVALID_AMOUNT };
-    const call = this.#stripe.paymentIntents.capture(reference, { amount_to_capture: amount }, { idempotencyKey });
+    const call = withoutStackTrace(() =>
+      this.#stripe.paymentIntents.capture(reference, { amount_to_capture: amount }, { idempotencyKey }),
+    );
     const { payment, refusal } = await this.#change(reference, call);
     if (payment.status === 'captured') return { type: 'captured' };
     // A failed capture cancels its order, so only the bank's refusal or the end of the payment counts as one.
@@ -190,7 +193,8 @@ export class StripeGateway extends PaymentGateway {
     if (amount === null) return { type: 'declined', reason: INVALID_AMOUNT };
     const options = { idempotencyKey: `authorize-${request.attemptId}` };
     try {
-      const intent = await send(this.#stripe.paymentIntents.create(toIntentParameters(request, amount), options));
+      const parameters = toIntentParameters(request, amount);
+      const intent = await send(withoutStackTrace(() => this.#stripe.paymentIntents.create(parameters, options)));
       return toPaymentResult(toPayment(intent));
     } catch (error) {
       const reason = isRefusal(error) ? refusalReasonOf(error) : null;
