@@ -21,7 +21,8 @@ services:
     # IPv4 only. Unless its network has IPv6, Docker would replace the addresses of those buyers by one of its own.
     ports: ['0.0.0.0:80:80', '0.0.0.0:443:443', '0.0.0.0:8443:8443']
     volumes: ['./infra/public/Caddyfile:/etc/caddy/Caddyfile:ro', 'certificates:/data']
-    deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
+    # A connection takes about 45 KiB, and a request in flight 65 KiB more.
+    deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: '3' }
