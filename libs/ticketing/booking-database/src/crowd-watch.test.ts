@@ -1,0 +1,67 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { ManualClock } from '@seatlog/runtime/testing';
+import { expect, it } from 'vitest';
+import { CrowdWatch, MAX_GIVE_WAY_MS } from './crowd-watch.ts';
+
+const CROWD = { rate: 400, busy: 1 };
+
+function machine(countOrders?: () => Promise<number>) {
+  const clock = new ManualClock();
+  const totals = { orders: 0, busy: 0, total: 0, counts: 0 };
+  const count = async () => {
+    totals.counts += 1;
+    return totals.orders;
+  };
+  const watch = new CrowdWatch({ clock, readCpu: () => ({ ...totals }), countOrders: countOrders ?? count });
+  /** Returns for how many of these seconds the work gave way. */
+  const pass = async (seconds: number, { rate, busy }: typeof CROWD) => {
+    let givenWay = 0;
+    for (let step = 0; step < 2 * seconds; step += 1) {
+      clock.advance(500);
+      Object.assign(totals, { orders: totals.orders + rate / 2, busy: totals.busy + busy, total: totals.total + 1 });
+      watch.measure();
+      await nextTurn();
+      if (watch.shouldGiveWay()) givenWay += 0.5;
+    }
+    return givenWay;
+  };
+  return { watch, pass, totals, clock };
+}
+
+it('F72: work gives way to a crowd on a busy machine, and continues when the crowd has gone', async () => {
+  const { watch, pass } = machine();
+  expect(await pass(10, CROWD)).toBe(9);
+  // The machine is less busy because the work gives way.
+  expect(await pass(5, { rate: 400, busy: 0.7 })).toBe(5);
+  expect(watch.delayMs).toBe(14_000);
+  expect(await pass(20, { rate: 5, busy: 1 })).toBe(0);
+  expect(watch.delayMs).toBe(0);
+});
+
+it('F72: does not give way on a machine with room, and does not ask the brokers there', async () => {
+  const { pass, totals } = machine();
+  expect([await pass(10, { rate: 2000, busy: 0.7 }), totals.counts]).toEqual([0, 0]);
+});
+
+it('F72: gives way for a limited time, which a short lull does not renew', async () => {
+  const { pass } = machine();
+  expect(await pass(600, CROWD)).toBeCloseTo(MAX_GIVE_WAY_MS / 1000, -1);
+  await pass(3, { rate: 0, busy: 1 });
+  expect(await pass(60, CROWD)).toBeLessThanOrEqual(3);
+  await pass(MAX_GIVE_WAY_MS / 1000, { rate: 0, busy: 0 });
+  expect(await pass(60, CROWD)).toBeGreaterThan(58);
+});
+
+it.each([
+  ['fail', () => Promise.reject(new Error('down'))],
+  ['do not respond', () => new Promise<number>(() => {})],
+])('does not give way if the brokers %s', async (_, countOrders) => {
+  expect(await machine(countOrders).pass(10, CROWD)).toBe(0);
+});
+
+it('does not give way because of an old measurement', async () => {
+  const { watch, pass, clock } = machine();
+  await pass(5, CROWD);
+  clock.advance(6000);
+  expect([watch.shouldGiveWay(), watch.delayMs]).toEqual([false, 0]);
+});
