@@ -88,7 +88,7 @@ export const configurationSchema = z
       .integer({ min: 0, max: 100 })
       .default(20)
       .describe(
-        'How long orders wait to be published together, if at least three are expected in that time. This saves CPU time in all processes.',
+        'How long orders wait to be published together, if at least three are expected in that time, and six times as long in a crowd. This saves CPU time in all processes.',
       ),
     PARTITION_KEY: field
       .choice(partitionKeyTypes)
@@ -121,9 +121,17 @@ export const configurationSchema = z
       .default(5000)
       .describe('Maximum time until the service notices new partitions.'),
     MAX_CONCURRENT_RESERVATIONS: count(256).describe(
-      'Number of orders, basket changes and cancellations in flight above which further ones get 503.',
+      'Number of orders, basket changes and cancellations in flight above which further ones wait for up to a second, and then get 503.',
     ),
-    MAX_CONCURRENT_READS: count(256).describe('Number of reads in flight above which further ones get 503.'),
+    MAX_CONCURRENT_READS: count(256).describe(
+      'Number of reads in flight above which further ones wait for up to a second, and then get 503.',
+    ),
+    MAX_CONNECTIONS: count(10_000).describe(
+      'Number of open connections above which idle ones are closed, and requests get 503 if none is idle.',
+    ),
+    WARM_UP_ORDERS: limit(1500).describe(
+      'Number of orders that the service rehearses before it is ready, without storing them, or 0 for no warm-up.',
+    ),
     WAITING_ROOM: field
       .choice(['auto', 'off'])
       .default('auto')

@@ -22,7 +22,7 @@ import { RecoveryService } from '../recovery/recovery.service.ts';
 import { PublicEvents } from './public-events.ts';
 
 const STOP_TIMEOUT_MS = 500;
-/** Comparing a stadium costs as much as hundreds of orders, so it is this much rarer while orders wait for a slot. */
+/** Comparing a stadium costs as much as hundreds of orders, so it is this much rarer in a crowd. */
 const INTERVALS_WHILE_OVERLOADED = 4;
 
 type SaleTimes = Pick<CatalogueEvent, 'saleStartsAt' | 'saleEndsAt'>;
@@ -223,7 +223,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
         seats.values().map(({ seatId }) => seatId),
       );
     const last = this.#reconciledAt.get(eventId) ?? -Infinity;
-    const intervals = this.gates.reservations.waiting > 0 ? INTERVALS_WHILE_OVERLOADED : 1;
+    const intervals = this.gates.isCrowded ? INTERVALS_WHILE_OVERLOADED : 1;
     const isDue = performance.now() - last >= intervals * this.configuration.RECONCILE_INTERVAL_MS;
     if (!isDue && (await isLoaded())) return;
     // A restored database does not know the seats that were sold or returned since its backup (T15).

@@ -25,7 +25,7 @@ it('counts orders by outcome, and times them by step and without the provider', 
   }
   const text = await registry.metrics();
   const counts = Object.fromEntries(
-    Array.from(text.matchAll(/outcome="(.+)"\} (\d+)/g), ([, name, n]) => [name, Number(n)]),
+    Array.from(text.matchAll(/outcome="(.+)"\} ([1-9]\d*)/g), ([, name, n]) => [name, Number(n)]),
   );
   expect(counts).toEqual({
     'payment-processing': 1,
@@ -35,6 +35,7 @@ it('counts orders by outcome, and times them by step and without the provider', 
     accepted: 4,
     replayed: 2,
   });
+  expect(text).toContain('booking_reservation_requests_total{outcome="OVERLOADED"} 0\n');
   expect(text).toContain('booking_reservation_step_seconds_sum{step="lock"} 2.5\n');
   expect([metrics.totals, metrics.latency.p95(0)]).toEqual([{ accepted: 4, failed: 2 }, 253]);
 });

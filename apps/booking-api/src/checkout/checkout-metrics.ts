@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { BookingProblem } from '@seatlog/booking';
+import { BookingProblem, problems } from '@seatlog/booking';
 import { Counter, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
 import { RecentLatency } from './recent-latency.ts';
 import { isProcessing } from './challenge-store.ts';
@@ -15,10 +15,13 @@ const FAILURES = new Set([
   'RESERVATION_UNKNOWN',
 ]);
 
+const OTHER_OUTCOMES = ['accepted', 'replayed', 'payment-processing', 'abandoned', 'failed'];
+const STEPS = ['lock', 'payment', 'publish', 'store', 'total'];
+
 @Injectable()
 export class CheckoutMetrics {
   readonly totals = { accepted: 0, failed: 0 };
-  /** Of orders, without the time of the payment provider. */
+  /** Of orders, including their wait in the line, but not the time of the payment provider. */
   readonly latency = new RecentLatency();
   readonly #reservations: Counter<'outcome'>;
   readonly #durations: Histogram<'step'>;
@@ -27,7 +30,7 @@ export class CheckoutMetrics {
     const registers = [registry];
     this.#reservations = new Counter({
       name: 'booking_reservation_requests_total',
-      help: 'Reservation requests by outcome: accepted, replayed, payment-processing, or the problem code',
+      help: 'Reservation requests by outcome: accepted, replayed, payment-processing, abandoned, or the problem code',
       labelNames: ['outcome'],
       registers,
     });
@@ -38,10 +41,13 @@ export class CheckoutMetrics {
       buckets: LATENCY_BUCKETS,
       registers,
     });
+    // Prometheus cannot see the increase of a series before its first scrape.
+    for (const outcome of [...OTHER_OUTCOMES, ...Object.keys(problems)]) this.#reservations.inc({ outcome }, 0);
+    for (const step of STEPS) this.#durations.zero({ step });
   }
 
   /** Records the outcome and the durations of an order, and passes its response on. */
-  async observe(timer: StepTimer, order: Promise<CheckoutResponse>): Promise<CheckoutResponse> {
+  async observe(timer: StepTimer, order: Promise<CheckoutResponse>, gateMs = 0): Promise<CheckoutResponse> {
     try {
       const response = await order;
       this.countOutcome(response.isReplayed ? 'replayed' : 'accepted');
@@ -54,7 +60,7 @@ export class CheckoutMetrics {
     } finally {
       const durations = timer.end();
       for (const [step, ms] of durations) this.#durations.observe({ step }, ms / 1000);
-      this.latency.add(performance.now(), (durations.get('total') ?? 0) - (durations.get('payment') ?? 0));
+      this.latency.add(performance.now(), gateMs + (durations.get('total') ?? 0) - (durations.get('payment') ?? 0));
     }
   }
 

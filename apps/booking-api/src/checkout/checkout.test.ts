@@ -23,7 +23,7 @@ describe('POST /events/:id/reservations', () => {
     const response = await reserve(fixture.app, { seats: [seat(2), seat(1)] });
     expect(response.status).toBe(202);
     expect(response.headers['server-timing']).toMatch(
-      /^lock;dur=[\d.]+, payment;dur=[\d.]+, publish;dur=[\d.]+, store;dur=[\d.]+, total;dur=[\d.]+, gate;dur=[\d.]+$/,
+      /^lock;dur=[\d.]+, payment;dur=[\d.]+, publish;dur=[\d.]+, store;dur=[\d.]+, total;dur=[\d.]+, gate;dur=[\d.]+, api;desc="\w{8}"$/,
     );
     const { reservationId, token } = response.body as { reservationId: string; token: string };
     const order = verifyStatusToken(token, TOKEN_SECRET);

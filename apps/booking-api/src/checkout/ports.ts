@@ -39,6 +39,13 @@ export class BuyerQueue {
   }
 }
 
+/** Tells whether more orders arrive than this process can serve. By default, that is never the case. */
+export class Crowding {
+  get isCrowded(): boolean {
+    return false;
+  }
+}
+
 /** Limits the seats of a buyer. By default, there are no limits. */
 @Injectable()
 export class SeatLimits {

@@ -1,19 +1,23 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';
-import { PublishGroups } from './publish-groups.ts';
+import { LINGERS_IN_CROWD, PublishGroups } from './publish-groups.ts';
 
 /** Publishes 200 orders at a constant rate. Returns the longest wait, and at how many moments the last 100 were sent. */
-async function publish({ gapMs, brokerMs, lingerMs = 20 }: { gapMs: number; brokerMs: number; lingerMs?: number }) {
+async function publish({ gapMs = 2, brokerMs = 5, lingerMs = 20, isCrowded = false }) {
   const clock = new ManualClock();
   const groups = new PublishGroups(lingerMs, clock);
   const sends: { at: number; waitMs: number }[] = [];
-  for (let ms = 0; ms < 200 * gapMs + lingerMs; ms += 1) {
+  for (let ms = 0; ms < 200 * gapMs + LINGERS_IN_CROWD * lingerMs; ms += 1) {
     if (ms % gapMs === 0 && ms < 200 * gapMs) {
-      void groups.join(ms, () => {
-        sends.push({ at: clock.monotonic(), waitMs: clock.monotonic() - ms });
-        return new Promise<void>((resolve) => clock.schedule(brokerMs, resolve));
-      });
+      void groups.join(
+        ms,
+        () => {
+          sends.push({ at: clock.monotonic(), waitMs: clock.monotonic() - ms });
+          return new Promise<void>((resolve) => clock.schedule(brokerMs, resolve));
+        },
+        isCrowded,
+      );
     }
     clock.advance(1);
     await nextTurn();
@@ -31,7 +35,12 @@ it('publishes the orders of a busy shop in groups, and none waits longer than th
   expect(requests).toBeLessThanOrEqual(11);
 });
 
+it('publishes larger groups in a crowd', async () => {
+  expect(await publish({ isCrowded: true })).toEqual({ maxWaitMs: LINGERS_IN_CROWD * 20, requests: 3 });
+});
+
 it.each([
+  ['a crowded shop without a linger', { lingerMs: 0, isCrowded: true }],
   ['a quiet shop with slow brokers', { gapMs: 25, brokerMs: 100 }],
   ['a client that waits for each response', { gapMs: 3, brokerMs: 2 }],
   ['a shop without a linger', { gapMs: 2, brokerMs: 5, lingerMs: 0 }],

@@ -4,6 +4,8 @@ import type { Timers } from '@seatlog/runtime';
 const MIN_EXPECTED_ORDERS = 3;
 /** Weight of the latest gap between two orders in their moving average. */
 const SMOOTHING = 0.1;
+/** In a crowd, orders wait this many lingers. Every consumer then gets large batches, and leaves CPU time to the orders. */
+export const LINGERS_IN_CROWD = 6;
 
 /**
  * Lets the orders of a busy shop write their records together. A request costs the brokers far more than a record, because
@@ -24,12 +26,13 @@ export class PublishGroups {
     this.#meanGapMs = lingerMs;
   }
 
-  /** Calls `publish` at once, or within `lingerMs` and in the same turn as those of the other waiting orders. */
-  async join<T>(now: number, publish: () => Promise<T>): Promise<T> {
+  /** Calls `publish` at once, or after the linger and in the same turn as those of the other waiting orders. */
+  async join<T>(now: number, publish: () => Promise<T>, isCrowded = false): Promise<T> {
     this.#meanGapMs += SMOOTHING * (Math.min(now - this.#arrivedAt, this.#lingerMs) - this.#meanGapMs);
     this.#arrivedAt = now;
-    if (this.#publishing > 0 && this.#meanGapMs * MIN_EXPECTED_ORDERS < this.#lingerMs)
-      this.#waiting ??= this.#linger();
+    const isBusy = this.#publishing > 0 && this.#meanGapMs * MIN_EXPECTED_ORDERS < this.#lingerMs;
+    const lingerMs = this.#lingerMs * (isCrowded ? LINGERS_IN_CROWD : Number(isBusy));
+    if (lingerMs > 0) this.#waiting ??= this.#linger(lingerMs);
     this.#publishing += 1;
     try {
       if (this.#waiting !== null) await this.#waiting;
@@ -39,9 +42,9 @@ export class PublishGroups {
     }
   }
 
-  #linger(): Promise<void> {
+  #linger(lingerMs: number): Promise<void> {
     return new Promise((resolve) =>
-      this.#timers.schedule(this.#lingerMs, () => {
+      this.#timers.schedule(lingerMs, () => {
         this.#waiting = null;
         resolve();
       }),

@@ -1,22 +1,24 @@
 /**
- * Listens on one port with several sockets that feed one HTTP server. Node accepts one pending connection per
- * listening socket and event loop iteration. A burst of buyers arrives on as many connections, and iterations are long
- * at that time: with a single socket, the last of 500 connections was accepted only after seconds, although the
- * overload gate would have responded immediately.
+ * Listens on one port with several sockets that feed one HTTP server. Node.js accepts only one connection per listening
+ * socket and turn of the event loop, and each buyer of a crowd brings a connection.
  *
  * The kernel distributes connections over the sockets (SO_REUSEPORT, Linux only); other systems use one socket.
  * `listen` fails if another process uses the port, even if that process also sets SO_REUSEPORT.
  */
 import { once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { callbackify } from 'node:util';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { MAX_TOKEN_LENGTH } from '@seatlog/booking';
+import { systemClock, systemTurns } from '@seatlog/runtime';
 import type { Shutdown } from '@seatlog/service/nest';
+import { AcceptQueues, TICK_MS } from './accept-queues.ts';
+import { Connections } from './connections.ts';
 import { rejectConnection, rejectMethod, rejectUrl } from './rejected-requests.ts';
 
 export const LISTENING_SOCKET_COUNT = 16;
+/** The kernel drops a connection above this limit, and its client tries again only after a second. */
+const LISTEN_BACKLOG = 4096;
 
 /** The largest order takes less than 3 KiB. */
 const MAX_BODY_BYTES = 8 * 1024;
@@ -35,13 +37,16 @@ interface ListenAddress {
 }
 
 export class HttpAdapter extends FastifyAdapter {
+  readonly connections = new Connections();
+  readonly acceptQueues = new AcceptQueues(systemClock, systemTurns);
   readonly #shutdown: Shutdown;
   /** Methods of each route, by its path. */
   readonly #methods = new Map<string, readonly string[]>();
   /** Sockets in addition to the one of Fastify. */
   readonly #extraServers: Server[] = [];
-  /** With their latest response. */
-  readonly #connections = new Map<Socket, ServerResponse | null>();
+  /** The socket whose connection is being passed to the HTTP server, or null for the one of Fastify. */
+  #acceptingServer: Server | null = null;
+  #ticker: NodeJS.Timeout | undefined;
 
   constructor(shutdown: Shutdown, requestTimeoutMs = REQUEST_TIMEOUT_MS) {
     super({
@@ -64,7 +69,10 @@ export class HttpAdapter extends FastifyAdapter {
       clientErrorHandler: rejectConnection,
     });
     this.#shutdown = shutdown;
-    this.#trackConnections();
+    const { server } = this.getInstance();
+    server.on('connection', (socket: Socket) =>
+      this.connections.add(socket, this.acceptQueues.accept(this.#acceptingServer ?? server)),
+    );
     this.getInstance().addHook('onRoute', (route) => {
       const { url, method, config } = route;
       if (config?.rawBodyLimit !== undefined) route.bodyLimit = config.rawBodyLimit;
@@ -94,39 +102,28 @@ export class HttpAdapter extends FastifyAdapter {
   /** Stops accepting connections, and resolves when all requests in flight have been served. */
   override close(): Promise<void> {
     const closeAll = () => Promise.all([...this.#extraServers.map(closeServer), super.close()]);
-    const timer = setTimeout(() => this.#closeUnservedConnections(), SEND_GRACE_MS);
+    clearInterval(this.#ticker);
+    // A closing server does not check its request timeout, so it would wait for every client that stops sending.
+    const timer = setTimeout(() => this.connections.closeIdle(), SEND_GRACE_MS);
     return this.#shutdown.step('HTTP', CLOSE_TIMEOUT_MS, closeAll).finally(() => clearTimeout(timer));
-  }
-
-  #trackConnections(): void {
-    const { server } = this.getInstance();
-    server.on('connection', (socket: Socket) => {
-      this.#connections.set(socket, null);
-      socket.once('close', () => this.#connections.delete(socket));
-    });
-    server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
-      if (this.#connections.has(socket)) this.#connections.set(socket, response);
-    });
-  }
-
-  /** A closing server no longer checks its request timeout, so it would wait for every client that stops sending. */
-  #closeUnservedConnections(): void {
-    for (const [socket, response] of this.#connections) {
-      if (response === null || response.writableFinished || !response.req.complete) socket.destroy();
-    }
   }
 
   async #listen(address: ListenAddress): Promise<void> {
     const reusePort = process.platform === 'linux';
     if (reusePort) await assertPortIsFree(address);
-    const options = { ...address, reusePort };
+    const options = { ...address, reusePort, backlog: LISTEN_BACKLOG };
     await this.getInstance().listen(options);
+    this.#ticker = setInterval(() => this.acceptQueues.tick(), TICK_MS).unref();
     if (!reusePort) return;
     const http = this.getHttpServer();
     const { port } = http.address() as AddressInfo;
     while (this.#extraServers.length + 1 < LISTENING_SOCKET_COUNT) {
       // The same options as Node's HTTP server uses.
-      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => http.emit('connection', socket));
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+        this.#acceptingServer = server;
+        http.emit('connection', socket);
+        this.#acceptingServer = null;
+      });
       server.listen({ ...options, port });
       await once(server, 'listening');
       this.#extraServers.push(server);

@@ -2,6 +2,7 @@
 import { Module, type Provider } from '@nestjs/common';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import { Crowding } from '../checkout/ports.ts';
 import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import type { Configuration } from '../configuration.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
@@ -14,15 +15,17 @@ export const publisherOfBookingMode: readonly Provider[] = [
   DirectReservationWriter,
   {
     provide: ReservationPublisher,
-    inject: [CONFIGURATION, LOGGER, ProducerSwitches, DirectReservationWriter],
+    inject: [CONFIGURATION, LOGGER, ProducerSwitches, DirectReservationWriter, Crowding],
     useFactory(
       configuration: Configuration,
       logger: Logger,
       switches: ProducerSwitches,
       direct: DirectReservationWriter,
+      crowding: Crowding,
     ) {
       if (configuration.BOOKING_MODE !== 'async') return direct;
-      return new ReservationPublisher(configuration.SEATLOG_LAB ? switches : switches.producer, configuration, logger);
+      const producer = configuration.SEATLOG_LAB ? switches : switches.producer;
+      return new ReservationPublisher(producer, configuration, logger, crowding);
     },
   },
 ];

@@ -1,35 +1,27 @@
-import type { BookingProblem } from '@seatlog/booking';
 import { describe, expect, it, vi } from 'vitest';
 import { apiFixture, EVENT, get, reserve, seat, until } from '../testing/api-fixture.ts';
 import { Gate } from './gate.ts';
 import { BacklogEstimator } from './backlog-estimator.ts';
 
-function enter(gate: Gate) {
-  const decisions: (BookingProblem | null)[] = [];
-  gate.request((decision) => decisions.push(decision));
-  if (decisions[0] === null) gate.enter();
-  return decisions[0];
-}
-
 describe('admission gate', () => {
   it('admits requests up to its limit, and further ones after some have left', () => {
     const gate = new Gate({ limit: 2 });
-    expect([enter(gate), enter(gate), enter(gate)?.code]).toEqual([null, null, 'OVERLOADED']);
+    expect([gate.tryEnter(), gate.tryEnter(), gate.tryEnter()?.code]).toEqual([null, null, 'OVERLOADED']);
     gate.leave();
-    expect(enter(gate)).toBeNull();
+    expect(gate.tryEnter()).toBeNull();
     expect(gate.inFlight).toBe(2);
   });
 
   it('rejects requests while the worker is too far behind, with a retry delay', () => {
     let drainMs: number | null = null;
     const gate = new Gate({ limit: 9, estimatedDrainMs: () => drainMs, maxDrainMs: 10_000 });
-    expect(enter(gate)).toBeNull();
+    expect(gate.tryEnter()).toBeNull();
     drainMs = 10_000;
-    expect(enter(gate)).toBeNull();
+    expect(gate.tryEnter()).toBeNull();
     drainMs = 14_500;
-    expect(enter(gate)).toMatchObject({ code: 'OVERLOADED', retryAfterSeconds: 5 });
+    expect(gate.tryEnter()).toMatchObject({ code: 'OVERLOADED', retryAfterSeconds: 5 });
     drainMs = 9_999_999;
-    expect(enter(gate)?.retryAfterSeconds).toBe(30);
+    expect(gate.tryEnter()?.retryAfterSeconds).toBe(30);
   });
 });
 
@@ -117,7 +109,7 @@ describe('backlog estimate', () => {
 });
 
 describe('admission over HTTP', () => {
-  it('F70: responds 503 immediately above the limit without locking seats, and recovers below it', async () => {
+  it('F70: responds 503 above the limit without locking seats, and recovers below it', async () => {
     await using fixture = await apiFixture({ maxReservations: 2 });
     let proceed = () => {};
     fixture.publisher.hold = new Promise((resolve) => (proceed = resolve));
@@ -171,13 +163,13 @@ describe('admission over HTTP', () => {
   });
 });
 
-it('F70: compares the seats less often while orders wait for a slot, unless Redis has lost them', async () => {
+it('F70: compares the seats less often in a crowd, unless Redis has lost them', async () => {
   await using api = await apiFixture();
   const { gates, catalogue, redis, seatLock } = api;
   const now = performance.now.bind(performance);
   let aheadMs = 0;
   using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
-  const waiting = vi.spyOn(gates.reservations, 'waiting', 'get');
+  const isCrowded = vi.spyOn(gates, 'isCrowded', 'get');
   const reconcile = vi.spyOn(seatLock, 'reconcile');
   const comparesAfter = async (minutes: number) => {
     reconcile.mockClear();
@@ -186,7 +178,7 @@ it('F70: compares the seats less often while orders wait for a slot, unless Redi
     return reconcile.mock.calls.length > 0;
   };
   expect(await comparesAfter(1)).toBe(true);
-  waiting.mockReturnValue(1);
+  isCrowded.mockReturnValue(true);
   expect([await comparesAfter(2), await comparesAfter(2)]).toEqual([false, true]);
   await redis.flushdb();
   expect(await comparesAfter(0)).toBe(true);

@@ -1,8 +1,11 @@
-import { Global, Module, type NestModule } from '@nestjs/common';
+import { Global, Inject, Module, type NestModule } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { HealthRegistry } from '@seatlog/service';
+import { HealthRegistry, type Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
 import { CheckoutStateModule } from '../checkout/checkout.module.ts';
+import type { Configuration } from '../configuration.ts';
+import { connectionLimit } from '../http/connections.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { BacklogService } from './backlog.service.ts';
 import { Gates } from './gates.ts';
@@ -22,13 +25,16 @@ export class OverloadModule implements NestModule {
     private readonly gates: Gates,
     private readonly health: HealthRegistry,
     private readonly metrics: CheckoutMetrics,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'MAX_CONNECTIONS'>,
+    @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
   /** Nest calls this before it adds the routes. */
   configure(): void {
-    shedLoad(this.adapterHost.httpAdapter, {
-      reservations: this.gates.reservations,
-      reads: this.gates.reads,
+    const adapter = this.adapterHost.httpAdapter;
+    adapter.connections.limit = connectionLimit(this.configuration.MAX_CONNECTIONS, this.logger);
+    shedLoad(adapter, {
+      gates: this.gates,
       health: this.health,
       onRejected: (code) => this.metrics.countOutcome(code),
     });

@@ -1,138 +1,141 @@
 import { RateLimitedError } from '@seatlog/payments';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { Gate, MAX_WAIT_MS } from './gate.ts';
-import { CrowdLane, MAX_DEFERRED, REQUESTS_PER_TURN } from './crowd-lane.ts';
+import { AcceptQueues } from '../http/accept-queues.ts';
+import { Gate } from './gate.ts';
+import { BUYER_PATIENCE } from './gates.ts';
+import { FEW_REQUESTS, Line, MAX_WAITING } from './line.ts';
 import { ProviderPacer } from './provider-pacer.ts';
-import { MAX_DELAY_MS, MAX_DELAYED, RejectionPacer } from './rejection-pacer.ts';
 
-function gateOn(clock: ManualClock, limit = 256) {
-  const turns = { defer: (action: () => void) => void clock.schedule(1, action) };
-  return new Gate({ limit, monotonic: () => clock.monotonic(), timers: clock, turns });
-}
-
-/** A process that handles one order at a time in `workMs`, after which a store takes `storeMs`. */
-function shop({ workMs = 5, storeMs = 0 }) {
+/**
+ * A process with the event loop of Node.js. In each turn it accepts up to 16 connections, for `acceptMs` each, and then
+ * runs its deferred work. An order takes `workMs` of its time, and holds its slot for another `storeMs`.
+ */
+function shop({ workMs = 4, acceptMs = 0.2, storeMs = 0, limit = 256, hasLine = true }) {
   const clock = new ManualClock();
-  const gate = gateOn(clock);
-  let busyUntil = 0;
-  const offer = (rate: number, seconds: number) => {
-    const latencies: number[] = [];
-    const refusals: number[] = [];
-    for (let index = 0; index < rate * seconds; index += 1) {
-      const arrivedAt = clock.monotonic();
-      gate.request((rejection) => {
-        const now = clock.monotonic();
-        if (rejection !== null) return void refusals.push(now - arrivedAt);
-        gate.enter();
-        busyUntil = Math.max(busyUntil, now) + workMs;
-        clock.schedule(busyUntil + storeMs - now, () => {
-          gate.leave();
-          latencies.push(clock.monotonic() - arrivedAt);
-        });
-      });
-      clock.advance(1000 / rate);
+  const deferred: (() => void)[] = [];
+  const turns = { defer: (action: () => void) => void deferred.push(action) };
+  const endTurn = () => deferred.splice(0).map((action) => action());
+  const gate = new Gate({ limit });
+  const queues = new AcceptQueues(clock, turns);
+  const options = { freeSlots: () => gate.freeSlots, acceptDelayMs: () => queues.delayMs, clock, timers: clock, turns };
+  const line = new Line({ ...BUYER_PATIENCE, ...options });
+  const listeners = Array.from({ length: 16 }, () => ({}));
+  const offer = (arrivals: readonly number[], { patienceMs = Infinity, stallMs = 0 } = {}) => {
+    const kernel = arrivals.map((ms) => clock.monotonic() + ms);
+    const waits = { start: [] as number[], refuse: [] as number[], left: [] as number[] };
+    queues.tick();
+    endTurn();
+    clock.advance(stallMs);
+    for (let next = 0; next < kernel.length || line.length > 0; clock.advance(0.1)) {
+      for (const listener of listeners) {
+        const arrivedAt = kernel[next] ?? Infinity;
+        if (arrivedAt > clock.monotonic()) break;
+        next += 1;
+        const since = clock.monotonic() - queues.accept(listener);
+        clock.advance(acceptMs);
+        const decide = (decision: keyof typeof waits) => {
+          waits[decision].push(clock.monotonic() - arrivedAt);
+          if (decision !== 'start') return;
+          gate.enter();
+          clock.schedule(workMs + storeMs, () => gate.leave());
+          clock.advance(workMs);
+        };
+        if (hasLine) line.join({ since, hasLeft: () => clock.monotonic() - arrivedAt > patienceMs, decide });
+        else decide('start');
+      }
+      queues.tick();
+      endTurn();
     }
-    const p99Ms = latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length * 0.99)];
-    return { acceptedPerSecond: latencies.length / seconds, p99Ms, refusals: [...refusals] };
+    endTurn();
+    return { ...waits, longestMs: Math.max(...waits.start, ...waits.refuse) };
   };
-  const stall = (ms: number) => (busyUntil = clock.monotonic() + ms);
-  return { gate, offer, stall };
+  return { line, offer, clock };
 }
 
-describe('a gate in front of a process that handles 200 orders per second', () => {
-  it.each([2, 10])('F70: keeps the rate and the latency at %i times that, and recovers', (factor) => {
-    const { gate, offer } = shop({});
-    offer(200 * factor, 4);
-    const overloaded = offer(200 * factor, 20);
-    expect(overloaded.acceptedPerSecond).toBeGreaterThan(190);
-    // 256 orders in flight would take 1,280 ms.
-    expect(overloaded.p99Ms).toBeLessThan(350);
-    expect(Math.max(...overloaded.refusals)).toBeLessThanOrEqual(MAX_WAIT_MS + 1);
-    // Each waiting request holds a connection.
-    expect(gate.waiting).toBeLessThan(150);
-    offer(80, 3);
-    expect(offer(80, 10)).toMatchObject({ refusals: [], p99Ms: expect.closeTo(5) });
-    expect(gate.limit).toBe(256);
+const steady = (rate: number, seconds: number) => Array.from({ length: rate * seconds }, (_, n) => (1000 * n) / rate);
+const burst = (count: number) => Array.from({ length: count }, () => 0);
+
+describe('the line of a process that serves 250 orders or refuses 5,000 per second', () => {
+  it.each([
+    [500, 210],
+    [2000, 140],
+  ])('F70: at %i buyers per second, responds to all in time and sells %i', (rate, sold) => {
+    const { offer, line, clock } = shop({});
+    const { start, refuse, longestMs } = offer(steady(rate, 10));
+    expect(start.length + refuse.length).toBe(10 * rate);
+    expect(start.length / 10).toBeGreaterThan(sold);
+    expect(longestMs).toBeLessThan(BUYER_PATIENCE.burstMs + 150);
+    // After the first refusal, a long wait would serve nobody.
+    expect(start.toSorted((a, b) => a - b)[Math.floor(start.length / 2)]).toBeLessThan(400);
+    expect(line.isCrowded).toBe(true);
+    clock.advance(5000);
+    expect(offer(steady(100, 5))).toMatchObject({ refuse: [], longestMs: expect.closeTo(0, -1) });
+    expect(line.isCrowded).toBe(false);
+  });
+
+  it('would leave the buyers waiting in the kernel without the line', () => {
+    expect(shop({ hasLine: false }).offer(steady(500, 10)).longestMs).toBeGreaterThan(10_000);
+  });
+
+  it('F70: serves a burst in the order of its arrival, without a refusal', () => {
+    const { start, refuse } = shop({}).offer(burst(220));
+    expect([start, refuse]).toEqual([start.toSorted((a, b) => a - b), []]);
+  });
+
+  it('F70: responds to 10,000 buyers who arrive at once in little more than the time that their refusals take', () => {
+    expect(shop({}).offer(burst(10_000)).longestMs).toBeLessThan(5000);
+  });
+
+  it('F70: still sells to a crowd that it cannot even refuse in time', () => {
+    expect(shop({}).offer(steady(6000, 3)).start.length).toBeGreaterThan(3 * 100);
+  });
+
+  it('F70: counts the time before a connection was accepted', () => {
+    const { start, refuse } = shop({}).offer(burst(220), { stallMs: 3000 });
+    expect(refuse.length).toBeGreaterThan(50);
+    expect(start.length).toBeGreaterThanOrEqual(FEW_REQUESTS);
+  });
+
+  it('F70: refuses none of a few requests on a machine that stalls', () => {
+    expect(shop({}).offer(steady(40, 3), { stallMs: 2500 }).refuse).toEqual([]);
+  });
+
+  it('F70: starts no work for buyers who have left', () => {
+    const { start, left } = shop({}).offer(burst(100), { stallMs: 3000, patienceMs: 2000 });
+    expect([start.length, left.length]).toEqual([0, 100]);
   });
 
   it('F70: does not lower the rate for a store that is slow at any load', () => {
-    const { offer } = shop({ storeMs: 600 });
-    offer(150, 15);
-    expect(offer(150, 20).refusals).toEqual([]);
+    expect(shop({ storeMs: 600 }).offer(steady(150, 10)).refuse).toEqual([]);
   });
 
-  it('F70: refuses none of a few requests on a machine that keeps stalling', () => {
-    const { offer, stall } = shop({});
-    for (let round = 0; round < 10; round += 1) {
-      stall(2500);
-      expect(offer(40, 3).refusals).toEqual([]);
-    }
+  it('F70: refuses even a few requests after a second if no slot becomes free', () => {
+    const { start, refuse, longestMs } = shop({ storeMs: 60_000, limit: 2 }).offer(burst(5));
+    expect([start.length, refuse.length, longestMs]).toEqual([2, 3, expect.closeTo(BUYER_PATIENCE.burstMs, -2)]);
   });
 
-  it('P11: has no slot in use while orders wait for the provider, and does not count that as latency', async () => {
-    const clock = new ManualClock();
-    const gate = gateOn(clock, 64);
-    const provider = Promise.withResolvers<void>();
-    const orders = Array.from({ length: 1000 }, async () => {
-      gate.request((rejection) => expect(rejection).toBeNull());
-      gate.enter();
-      await gate.outside(() => provider.promise);
-      gate.leave();
-    });
-    expect(gate.inFlight).toBe(0);
-    clock.advance(2000);
-    provider.resolve();
-    await Promise.all(orders);
-    expect([gate.inFlight, gate.limit]).toEqual([0, 64]);
+  it('refuses at once above its length', () => {
+    const { line } = shop({});
+    const decisions: string[] = [];
+    for (let count = 0; count <= MAX_WAITING; count += 1)
+      line.join({ since: 0, hasLeft: () => false, decide: (decision) => decisions.push(decision) });
+    expect([line.length, decisions]).toEqual([MAX_WAITING, ['refuse']]);
   });
 });
 
-describe('rejections of an overloaded gate', () => {
-  function delayed(count: number) {
-    const clock = new ManualClock();
-    const gate = { finished: 0, waiting: 50 };
-    const pacer = new RejectionPacer(gate, clock, clock);
-    let sent = 0;
-    for (let index = 0; index < count; index += 1) pacer.add(() => (sent += 1));
-    const sentAfter = (ms: number, finishedPerSecond = 0): number => {
-      for (let passed = 0; passed < ms; passed += 100) {
-        gate.finished += finishedPerSecond / 10;
-        clock.advance(100);
-      }
-      return sent;
-    };
-    return { gate, sentAfter };
-  }
-
-  it('F70: are sent no faster than requests finish, and quickly when the overload ends', () => {
-    const { gate, sentAfter } = delayed(4000);
-    expect([sentAfter(900, 300), sentAfter(2000, 300)]).toEqual([0, 600]);
-    gate.waiting = 0;
-    expect(sentAfter(700)).toBe(4000);
+it('P11: no slot is in use while orders wait for the provider', async () => {
+  const gate = new Gate({ limit: 64 });
+  const provider = Promise.withResolvers<void>();
+  const orders = Array.from({ length: 1000 }, async () => {
+    expect(gate.tryEnter()).toBeNull();
+    await gate.outside(() => provider.promise);
+    gate.leave();
   });
-
-  it('are limited in number and in their delay, even if no request finishes', () => {
-    const { sentAfter } = delayed(MAX_DELAYED + 7);
-    expect([sentAfter(0), sentAfter(MAX_DELAY_MS)]).toEqual([7, MAX_DELAYED + 7]);
-  });
-});
-
-it.each([
-  [3, 3],
-  [100, REQUESTS_PER_TURN],
-  [MAX_DEFERRED + 50, 50],
-])('L18: of %i requests of the crowd, %i start at once, and the others in later turns', (count, atOnce) => {
-  const turns: (() => void)[] = [];
-  const lane = new CrowdLane({ defer: (action) => void turns.push(action) });
-  const numbers = Array.from({ length: count }, (_, number) => number);
-  const started: number[] = [];
-  for (const number of numbers) lane.add(() => started.push(number));
-  expect(started).toHaveLength(atOnce);
-  turns.shift()?.();
-  expect(started).toHaveLength(Math.min(count, atOnce + REQUESTS_PER_TURN));
-  while (turns.length > 0) turns.shift()?.();
-  expect(started).toEqual(numbers);
+  expect(gate.inFlight).toBe(0);
+  provider.resolve();
+  await Promise.all(orders);
+  expect(gate.inFlight).toBe(0);
 });
 
 describe('authorizations', () => {

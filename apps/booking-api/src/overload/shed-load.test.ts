@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
-import { describe, expect, it } from 'vitest';
+import { text as readAll } from 'node:stream/consumers';
+import { describe, expect, it, vi } from 'vitest';
 import {
   apiFixture,
   EVENT,
@@ -130,6 +131,36 @@ describe('admission of requests over sockets', () => {
       socket.write(reservation(2));
       expect(await firstLine(socket)).toBe('HTTP/1.1 503 Service Unavailable');
       expect((await app.inject('/metrics')).body).toMatch(/outcome="OVERLOADED".*} 2$/m);
+    });
+  });
+
+  it('F70: starts no order whose buyer has closed or reset the connection', async () => {
+    await withServer({}, async ({ app, publisher, payments }, { send }) => {
+      const [closed, reset] = [send(reservation(1)), send(reservation(2))];
+      closed.once('connect', () => closed.end());
+      reset.once('connect', () => reset.resetAndDestroy());
+      await expect.poll(async () => (await app.inject('/metrics')).body).toMatch(/outcome="abandoned".*} [12]$/m);
+      expect(await firstLine(send(reservation(3)))).toBe('HTTP/1.1 202 Accepted');
+      expect([publisher.written.map(({ seatId }) => seatId), payments.authorized.length]).toEqual([[seat(3)], 1]);
+    });
+  });
+
+  it('F70: above the limit of connections, closes an idle one, or else refuses all but probes', async () => {
+    await withServer({ configuration: { MAX_CONNECTIONS: 8 } }, async ({ publisher }, { send }) => {
+      const now = performance.now.bind(performance);
+      const idle = send('GET /health/live HTTP/1.1\r\nhost: x\r\n\r\n');
+      await firstLine(idle);
+      const publishing = Promise.withResolvers<void>();
+      publisher.hold = publishing.promise;
+      const buyers = [1, 2, 3, 4, 5, 6, 7].map((number) => send(reservation(number)));
+      await expect.poll(() => publisher.calls).toBe(7);
+      using _later = vi.spyOn(performance, 'now').mockImplementation(() => now() + 2000);
+      buyers.push(send(reservation(8)));
+      await expect.poll(() => [idle.destroyed, publisher.calls]).toEqual([true, 8]);
+      expect(await readAll(send(reservation(9)))).toMatch(/^HTTP\/1.1 503 .*connection: close.*OVERLOADED/is);
+      expect(await firstLine(send('GET /health/live HTTP/1.1\r\nhost: x\r\n\r\n'))).toBe('HTTP/1.1 200 OK');
+      publishing.resolve();
+      expect(new Set(await Promise.all(buyers.map(firstLine)))).toEqual(new Set(['HTTP/1.1 202 Accepted']));
     });
   });
 

@@ -1,33 +1,34 @@
 /**
- * Limits how many requests are handled concurrently, and rejects reservations while the process drains.
+ * Puts the lines and the gates in front of the routes, and rejects orders while the process drains.
  *
- * A request acquires a slot when its handler starts and releases it when the handler settles. A client that
- * disconnects, or that sends or reads slowly, therefore cannot keep a slot: the handler settles anyway, because
- * everything it awaits has a timeout.
+ * A request waits in its line before Fastify sees it, because routing would be a large part of the cost of a refusal. It
+ * takes a slot of its gate only while its handler runs. A client that disconnects, or that sends or reads slowly,
+ * therefore cannot keep a slot: the handler settles anyway, because everything it awaits has a timeout.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { BookingProblem } from '@seatlog/booking';
-import { systemClock, systemTimers, systemTurns } from '@seatlog/runtime';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, RouteOptions } from 'fastify';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { sendProblem } from '../http/problem.filter.ts';
+import { OVERLOADED } from './gate.ts';
+import type { Gates, Lane } from './gates.ts';
 import { rawResponse } from './raw-response.ts';
-import type { Gate, Decide } from './gate.ts';
-import { CrowdLane } from './crowd-lane.ts';
-import { RejectionPacer } from './rejection-pacer.ts';
 
 export interface SheddingOptions {
-  readonly reservations: Gate;
-  readonly reads: Gate;
+  readonly gates: Gates;
   readonly health: HealthRegistry;
-  /** Called with the code of each rejection. */
+  /** Called with the code of each rejection, and with `abandoned` for a request whose client has left the line. */
   readonly onRejected: (code: string) => void;
 }
 
+const SHUTTING_DOWN = new BookingProblem('SHUTTING_DOWN');
+/** Probes, the door and the provider's webhooks are few, and must not wait behind a crowd. */
+const ALWAYS_SERVED = /^\/(?:health|metrics|door|webhooks)\b/;
+
 const arrivals = new WeakMap<IncomingMessage, number>();
 
-/** Returns the milliseconds since the headers of a writing request arrived, which include its wait for a slot. */
+/** Returns the milliseconds since the headers of a writing request arrived, which include its wait in the line. */
 export function timeAtGate(request: IncomingMessage): number {
   const now = performance.now();
   return now - (arrivals.get(request) ?? now);
@@ -35,67 +36,57 @@ export function timeAtGate(request: IncomingMessage): number {
 
 /** Must be called before the routes are added, because it wraps each route as it is added. */
 export function shedLoad(adapter: HttpAdapter, options: SheddingOptions): void {
-  const { health } = options;
   const server = adapter.getInstance<FastifyInstance>();
-  decideEarly(server, options);
-  server.addHook('onRoute', (route) => {
-    if (isGuarded(route.url)) guard(route, options);
-  });
+  addLines(adapter, options);
+  server.addHook('onRoute', (route) => addGate(route, options));
   // Close each connection with its response while draining, or the server would wait for connections that clients keep open.
   server.addHook('onSend', (_request, reply, _payload, done) => {
-    if (health.isDraining) void reply.header('connection', 'close');
+    if (options.health.isDraining) void reply.header('connection', 'close');
     done();
   });
 }
 
-function requestSlot({ reservations, reads, health }: SheddingOptions, isRead: boolean, decide: Decide): void {
-  if (isRead) reads.request(decide);
-  else if (health.isDraining) decide(new BookingProblem('SHUTTING_DOWN'));
-  else reservations.request(decide);
-}
-
-/**
- * Decides before Fastify sees a request, because routing would be a large part of the cost of a rejection. This acquires no
- * slot, because a body may take long to arrive.
- */
-function decideEarly({ server, routing }: FastifyInstance, options: SheddingOptions): void {
-  const reject = (response: ServerResponse, problem: BookingProblem): void => {
+function addLines(adapter: HttpAdapter, options: SheddingOptions): void {
+  const { gates, health, onRejected } = options;
+  const { connections } = adapter;
+  const { server, routing } = adapter.getInstance<FastifyInstance>();
+  const reject = (response: ServerResponse, lane: Lane, problem: BookingProblem): void => {
+    if (lane !== 'visitors') onRejected(problem.code);
+    if (health.isDraining || connections.isOverLimit) response.shouldKeepAlive = false;
     const { headers, body } = rawResponse(problem);
-    if (options.health.isDraining) response.shouldKeepAlive = false;
     response.writeHead(problem.status, headers).end(body, 'latin1');
   };
-  const pacerOf = (gate: Gate): RejectionPacer => new RejectionPacer(gate, systemClock, systemTimers);
-  const [readPacer, writePacer] = [pacerOf(options.reads), pacerOf(options.reservations)];
-  const crowd = new CrowdLane(systemTurns);
   server.off('request', routing).prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
-    if (isOfCrowd(request.url ?? '')) return crowd.add(() => routing(request, response));
-    if (!isGuarded(request.url ?? '')) return routing(request, response);
-    const isRead = isReadMethod(request.method);
-    if (!isRead) arrivals.set(request, performance.now());
-    const [gate, pacer] = isRead ? [options.reads, readPacer] : [options.reservations, writePacer];
-    const isPaced = gate.isLineFull && !options.health.isDraining;
-    requestSlot(options, isRead, (rejection) => {
-      if (rejection === null) return routing(request, response);
-      options.onRejected(rejection.code);
-      if (isPaced) pacer.add(() => reject(response, rejection));
-      else reject(response, rejection);
+    const acceptDelayMs = connections.use(request, response);
+    const { url = '', method = '', socket } = request;
+    if (ALWAYS_SERVED.test(url)) return routing(request, response);
+    const lane = laneOf(url, method);
+    const closure = connections.isOverLimit ? OVERLOADED : closureOf(lane, options);
+    if (closure !== null) return reject(response, lane, closure);
+    const now = performance.now();
+    if (lane === 'reservations') arrivals.set(request, now);
+    gates.lines[lane].join({
+      since: now - acceptDelayMs,
+      hasLeft: () => !socket.writable,
+      decide(decision) {
+        if (decision === 'start') routing(request, response);
+        else if (decision === 'refuse') reject(response, lane, OVERLOADED);
+        else if (lane === 'reservations') onRejected('abandoned');
+      },
     });
   });
 }
 
-function guard(route: RouteOptions, options: SheddingOptions): void {
-  const isRead = [route.method].flat().every(isReadMethod);
-  const gate = isRead ? options.reads : options.reservations;
+function addGate(route: RouteOptions, { gates, health, onRejected }: SheddingOptions): void {
+  const lanes = [route.method].flat().map((method) => laneOf(route.url, method));
+  if (lanes.includes('visitors')) return;
+  const isRead = !lanes.includes('reservations');
+  const gate = isRead ? gates.reads : gates.reservations;
   const { handler } = route;
   route.handler = async function handleWithSlot(request, reply) {
-    const rejection = await new Promise<BookingProblem | null>((resolve) =>
-      requestSlot(options, isRead, (decision) => {
-        if (decision === null) gate.enter();
-        resolve(decision);
-      }),
-    );
+    const rejection = !isRead && health.isDraining ? SHUTTING_DOWN : gate.tryEnter();
     if (rejection !== null) {
-      options.onRejected(rejection.code);
+      onRejected(rejection.code);
       return sendProblem(reply, rejection);
     }
     try {
@@ -107,15 +98,12 @@ function guard(route: RouteOptions, options: SheddingOptions): void {
   };
 }
 
-function isReadMethod(method: string | undefined): boolean {
-  return method === 'GET' || method === 'HEAD';
+function closureOf(lane: Lane, { gates, health }: SheddingOptions): BookingProblem | null {
+  if (lane !== 'reservations') return null;
+  return health.isDraining ? SHUTTING_DOWN : gates.reservations.closure();
 }
 
-/** Health, metrics and documentation are always served. */
-function isGuarded(url: string): boolean {
-  return url.startsWith('/events') || url.startsWith('/reservations');
-}
-
-function isOfCrowd(url: string): boolean {
-  return url.startsWith('/waiting-room/') || url === '/session';
+function laneOf(url: string, method: string): Lane {
+  if (!url.startsWith('/events') && !url.startsWith('/reservations')) return 'visitors';
+  return method === 'GET' || method === 'HEAD' ? 'reads' : 'reservations';
 }

@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { Body, Controller, Header, Headers, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
 import { ApiHeader, ApiOperation, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 import { BookingProblem, eventIdSchema } from '@seatlog/booking';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
 import {
   acceptedReservationSchema,
   idempotencyKeySchema,
@@ -17,6 +19,8 @@ import { timeAtGate } from '../overload/shed-load.ts';
 import { ApiBuyerSession } from '../session/buyer-session.ts';
 import { SessionService } from '../session/session.service.ts';
 
+/** Lets a load test tell the processes behind one address apart, without telling buyers the name of a host. */
+const INSTANCE = randomUUID().slice(0, 8);
 const ORIGIN = /^https?:\/\/(?:[\w.-]{1,253}|\[[\da-f:]{2,45}\])(?::\d{1,5})?$/i;
 
 @ApiTags('reservations')
@@ -26,6 +30,7 @@ export class CheckoutController {
     private readonly checkout: CheckoutService,
     private readonly sessions: SessionService,
     private readonly metrics: CheckoutMetrics,
+    private readonly crowd: CrowdWatch,
   ) {}
 
   @Post('events/:id/reservations')
@@ -102,6 +107,8 @@ export class CheckoutController {
     const sentId = basketToken === undefined ? this.sessions.requireIfSent(headers) : this.sessions.require(headers);
     const idempotencyKey = parseIdempotencyKey(header);
     const sessionId = sentId ?? this.sessions.derive({ userId, idempotencyKey, cardToken: payment?.cardToken ?? '' });
+    // The ticket page of this order will ask whether there is a crowd.
+    this.crowd.measure();
     const gateMs = timeAtGate(raw);
     const timer = new StepTimer();
     const command = {
@@ -114,8 +121,8 @@ export class CheckoutController {
       timer,
       ...body,
     };
-    const response = await this.metrics.observe(timer, this.checkout.placeOrder(command));
-    void reply.header('server-timing', `${timer.toHeader()}, gate;dur=${gateMs.toFixed(1)}`);
+    const response = await this.metrics.observe(timer, this.checkout.placeOrder(command), gateMs);
+    void reply.header('server-timing', `${timer.toHeader()}, gate;dur=${gateMs.toFixed(1)}, api;desc="${INSTANCE}"`);
     if (response.isReplayed) void reply.header('idempotency-replayed', 'true');
     return response.body;
   }

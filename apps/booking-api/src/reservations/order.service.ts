@@ -16,6 +16,7 @@ import {
   type PlacedOrder,
 } from '@seatlog/booking';
 import { OrderRepository, PaymentRepository, CatalogueRepository, type OrderState } from '@seatlog/booking-database';
+import { CrowdWatch, MAX_GIVE_WAY_MS } from '@seatlog/booking-database/crowd';
 import type { ReservationStatus } from '@seatlog/contracts';
 import { errorMessage } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
@@ -39,6 +40,7 @@ export class OrderService {
     private readonly catalogueRepository: CatalogueRepository,
     private readonly catalogue: CatalogueService,
     private readonly publisher: ReservationPublisher,
+    private readonly crowd: CrowdWatch,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -48,12 +50,9 @@ export class OrderService {
     return this.#read(order, async () => {
       const state = await this.orders.readOrder(order.orderId);
       const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
-      return toStatusView(
-        order,
-        state,
-        hasEndedSeats ? await this.payments.readPayment(order.orderId) : null,
-        Date.now(),
-      );
+      const payment = hasEndedSeats ? await this.payments.readPayment(order.orderId) : null;
+      const status = toStatusView(order, state, payment, Date.now());
+      return this.crowd.shouldGiveWay() ? { ...status, maxSettlementDelayMs: MAX_GIVE_WAY_MS } : status;
     });
   }
 

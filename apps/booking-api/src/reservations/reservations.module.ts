@@ -1,13 +1,15 @@
 import { Module } from '@nestjs/common';
+import { CrowdModule } from '@seatlog/booking-database/crowd';
 import { BoxOfficeModule } from '../box-office/box-office.module.ts';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { CheckoutModule } from '../checkout/checkout.module.ts';
-import { BuyerQueue, Catalogue, FormerResponses, ProviderGate, SeatLimits } from '../checkout/ports.ts';
+import { BuyerQueue, Catalogue, Crowding, FormerResponses, ProviderGate, SeatLimits } from '../checkout/ports.ts';
 import { LabModule, publisherOfBookingMode } from '../lab/booking-mode.ts';
 import { BuyerLimits } from '../limits/buyer-limits.ts';
 import { CardCheck } from '../limits/card-check.ts';
 import { HoldLimits } from '../limits/hold-limits.ts';
+import { Gates } from '../overload/gates.ts';
 import { ProviderLimit } from '../overload/provider-limit.ts';
 import { PaymentsModule } from '../payments/payments.module.ts';
 import { WebhooksController } from '../payments/webhooks.controller.ts';
@@ -25,6 +27,7 @@ const checkout = CheckoutModule.register({
   providers: [
     { provide: Catalogue, useExisting: CatalogueService },
     { provide: BuyerQueue, useClass: CheckoutQueue },
+    { provide: Crowding, useExisting: Gates },
     { provide: SeatLimits, useClass: BuyerLimits },
     { provide: FormerResponses, useClass: SessionlessResponses },
     { provide: ProviderGate, useExisting: ProviderLimit },
@@ -36,7 +39,7 @@ const checkout = CheckoutModule.register({
 
 /** The routes of orders, and the checkout with everything that this shop plugs into it. */
 @Module({
-  imports: [checkout, BoxOfficeModule.register(checkout), CatalogueModule, PaymentsModule, SessionModule],
+  imports: [checkout, BoxOfficeModule.register(checkout), CatalogueModule, CrowdModule, PaymentsModule, SessionModule],
   controllers: [CheckoutController, ChallengesController, ReservationsController, WebhooksController],
   providers: [OrderService],
 })

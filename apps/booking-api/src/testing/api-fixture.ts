@@ -278,6 +278,8 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
     REQUEST_LEASE_MS: stuckAfterMs / 2,
     MAX_CONCURRENT_RESERVATIONS: options.maxReservations ?? 256,
     MAX_CONCURRENT_READS: 256,
+    MAX_CONNECTIONS: 500,
+    WARM_UP_ORDERS: 0,
     CATALOGUE_REFRESH_MS: 60_000,
     RECONCILE_INTERVAL_MS: 60_000,
     PAGES_FOLDER: options.pagesFolder ?? '/pages/are/not/built',

@@ -119,6 +119,10 @@ export const reservationStatusSchema = z
     issuedAs: z.enum(issueKinds).optional().meta({
       description: 'Set if an operator has issued the order. Its seats never have a `refund`',
     }),
+    maxSettlementDelayMs: z.int().optional().meta({
+      description:
+        'Set while a crowd is buying. Captures, refunds and mails can then wait for up to this many milliseconds',
+    }),
     nextPollMs: z.int().nullable().meta({
       description: 'Recommended delay before the next poll in milliseconds; null once the status is final',
     }),

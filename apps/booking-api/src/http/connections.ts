@@ -1,0 +1,84 @@
+/**
+ * The open connections of the HTTP server, and their limit. Each costs memory and a file, so above the limit a new
+ * connection replaces the one that has been idle for the longest time. If all are in use, its request is refused.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Logger } from '@seatlog/service';
+
+/** A connection that has been idle for less time probably has a request that is not read yet. */
+const MIN_IDLE_MS = 1000;
+/** Above the limit, this share of further connections can be open for their refusal. Others are closed at once. */
+const REFUSING_SHARE = 0.25;
+/** The other files are for refusals, and for the connections to the stores and the payment provider. */
+const SHARE_OF_FILES = 0.6;
+const LIMITS_FILE = '/proc/self/limits';
+
+interface Connection {
+  /** How long it waited to be accepted. That counts only for its first request. */
+  acceptDelayMs: number;
+  /** When it was accepted, or when its latest request arrived. */
+  usedAt: number;
+  response: ServerResponse | null;
+}
+
+export class Connections {
+  limit = Infinity;
+  /** In the order of `usedAt`. */
+  readonly #open = new Map<Socket, Connection>();
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  get isOverLimit(): boolean {
+    return this.#open.size > this.limit;
+  }
+
+  add(socket: Socket, acceptDelayMs: number): void {
+    const now = performance.now();
+    if (this.#open.size >= this.limit) this.#closeOldestIdle(now);
+    if (this.#open.size > this.limit * (1 + REFUSING_SHARE)) return void socket.destroy();
+    this.#open.set(socket, { acceptDelayMs, usedAt: now, response: null });
+    socket.on('close', () => this.#open.delete(socket));
+  }
+
+  /** Notes a request. Returns how long it may have waited before its connection was accepted. */
+  use({ socket }: IncomingMessage, response: ServerResponse): number {
+    const connection = this.#open.get(socket);
+    if (connection === undefined) return 0;
+    this.#open.delete(socket);
+    this.#open.set(socket, { acceptDelayMs: 0, usedAt: performance.now(), response });
+    return connection.acceptDelayMs;
+  }
+
+  /** Closes all connections that wait for no response. */
+  closeIdle(): void {
+    for (const [socket, connection] of this.#open) if (isIdle(connection)) socket.destroy();
+  }
+
+  #closeOldestIdle(now: number): void {
+    for (const [socket, connection] of this.#open) {
+      if (now - connection.usedAt < MIN_IDLE_MS) return;
+      this.#open.delete(socket);
+      if (isIdle(connection)) return void socket.destroy();
+      // It goes to the end, so that the next search does not pass it again.
+      this.#open.set(socket, { ...connection, usedAt: now });
+    }
+  }
+}
+
+/** This includes a connection whose client has not finished sending its request. */
+function isIdle({ response }: Connection): boolean {
+  return response === null || response.writableFinished || !response.req.complete;
+}
+
+/** Returns `wanted`, or less if the process may not open that many files. Only Linux reports that limit. */
+export function connectionLimit(wanted: number, logger: Pick<Logger, 'warn'>): number {
+  const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'utf8') : '';
+  const maxFiles = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
+  const limit = Math.min(wanted, Math.floor(maxFiles * SHARE_OF_FILES));
+  if (limit < wanted) logger.warn({ maxFiles, limit }, 'MAX_CONNECTIONS is lowered to fit the limit of open files');
+  return limit;
+}
