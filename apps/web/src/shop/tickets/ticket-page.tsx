@@ -119,6 +119,7 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
         stored={stored}
         isSimulated={codes.order?.simulated === true}
       />
+      <CrowdNote status={current} />
       <Refunds status={current} placeOf={placeOf} card={stored?.card ?? ''} />
       {!hasEnded && <TicketCodes {...codes} layout={layout} orderId={orderId} />}
       <About plan={plan} />
@@ -159,6 +160,15 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
 /** An issued order has no payment to follow, and its holder cannot cancel it. */
 function hasJourney({ status, issuedAs }: ReservationStatus): boolean {
   return status !== 'PENDING' && issuedAs === undefined;
+}
+
+function CrowdNote({ status: { status, maxSettlementDelayMs } }: { readonly status: ReservationStatus }) {
+  if (status === 'PENDING' || maxSettlementDelayMs === undefined) return null;
+  return (
+    <p class="message" role="status">
+      {texts.crowd(maxSettlementDelayMs)}
+    </p>
+  );
 }
 
 function IssuedNote({ status: { status, issuedAs } }: { readonly status: ReservationStatus }) {

@@ -52,6 +52,8 @@ export const ticketTexts = {
       REJECTED: `Sorry, ${rejectionOf(reason, seats.length)}.`,
     })[status],
   delayed: "This is taking longer than usual. Please don't order again: this page shows the result when there is one.",
+  crowd: (maxDelayMs: number) =>
+    `Many people are buying right now. Payments, refunds and e-mails can take up to ${Math.ceil(maxDelayMs / 60_000)} minutes longer. This does not affect your seats.`,
   paid: 'Paid',
   total: 'Total',
   refund: {
