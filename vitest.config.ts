@@ -29,6 +29,8 @@ const shared = {
   env: {
     // Tests start hundreds of processes. Without the cache, each would strip the types of its sources again.
     NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? path.join(import.meta.dirname, '.cache', 'compiled'),
+    // Each demo rehearses a few orders. A whole warm-up would take seconds.
+    WARM_UP_ORDERS: '10',
     ...sweepSizes,
   },
 };

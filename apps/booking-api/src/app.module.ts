@@ -17,6 +17,7 @@ import { PagesModule } from './pages/pages.module.ts';
 import { RecoveryModule } from './recovery/recovery.module.ts';
 import { ReservationsModule } from './reservations/reservations.module.ts';
 import { TicketsModule } from './tickets/tickets.module.ts';
+import { WarmUpService } from './warm-up/warm-up.service.ts';
 
 @Module({
   imports: [
@@ -41,6 +42,7 @@ import { TicketsModule } from './tickets/tickets.module.ts';
   providers: [
     { provide: APP_FILTER, useClass: ProblemFilter },
     { provide: APP_PIPE, useClass: SchemaPipe },
+    WarmUpService,
   ],
 })
 export class AppModule {}

@@ -58,6 +58,8 @@ const DEFAULT_SETTINGS = {
   CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
   SEND_MAIL: 'true',
   WAITING_ROOM: 'auto',
+  // An empty value selects the default of the booking API.
+  WARM_UP_ORDERS: '',
 };
 
 /** Runs until `signal` aborts. */

@@ -44,6 +44,7 @@ const environment = {
   REQUEST_LEASE_MS: '7000',
   RECONCILE_INTERVAL_MS: '5000',
   WAITING_ROOM: 'off',
+  WARM_UP_ORDERS: '10',
 } as const;
 
 /** How long Redis may differ from the database after a loss of data: two reconciliations on a slow machine. */

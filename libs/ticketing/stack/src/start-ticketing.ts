@@ -44,6 +44,8 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
     appEnvironment: {
       // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
       WAITING_ROOM: 'off',
+      // It takes seconds, and only a crowd that meets a new shop needs it.
+      WARM_UP_ORDERS: '0',
       // Only the console shows the mailbox.
       SEND_MAIL: String(stack.console !== undefined),
       ...stack.appEnvironment,

@@ -1,0 +1,158 @@
+/**
+ * Places orders in a second copy of the checkout, so that V8 has compiled their code before the first buyer arrives.
+ * Interpreted code takes several times as long, and a sale is at its busiest in its first seconds.
+ *
+ * The copy has the same classes as the shop, but its own port on loopback, its own metrics, and stand-ins for everything
+ * that could keep an order. The shop's own code therefore needs no special case for a rehearsal.
+ */
+import { randomUUID } from 'node:crypto';
+import { type AddressInfo, connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { DynamicModule } from '@nestjs/common';
+import { APP_FILTER, APP_PIPE, NestFactory } from '@nestjs/core';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
+import { CheckoutStore, PendingContacts, SeatLock } from '@seatlog/seat-lock';
+import { createLogger, HealthRegistry, type Logger } from '@seatlog/service';
+import { OperationsModule, Shutdown } from '@seatlog/service/nest';
+import { ChallengeService } from '../checkout/challenge.service.ts';
+import { CheckoutModule } from '../checkout/checkout.module.ts';
+import { Catalogue, ProviderGate, SeatLimits } from '../checkout/ports.ts';
+import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
+import type { Configuration } from '../configuration.ts';
+import { HttpAdapter } from '../http/http-adapter.ts';
+import { ProblemFilter } from '../http/problem.filter.ts';
+import { SchemaPipe } from '../http/schema.pipe.ts';
+import { CardCheck } from '../limits/card-check.ts';
+import { HoldLimits } from '../limits/hold-limits.ts';
+import { BacklogService } from '../overload/backlog.service.ts';
+import { Gates } from '../overload/gates.ts';
+import { ProviderLimit } from '../overload/provider-limit.ts';
+import { shedLoad } from '../overload/shed-load.ts';
+import { RecoveryService } from '../recovery/recovery.service.ts';
+import { CheckoutController } from '../reservations/checkout.controller.ts';
+import { SessionService } from '../session/session.service.ts';
+import { catalogueOf, droppingProducer, GrantingLimits, startApprovingProvider } from './stand-ins.ts';
+
+const HOST = '127.0.0.1';
+const CONCURRENCY = 32;
+const SEAT_COUNT = 10;
+
+export interface RehearsalOptions {
+  readonly configuration: Configuration;
+  readonly seatLock: SeatLock;
+  readonly kafka: KafkaClient;
+  /** Ends the rehearsal early. */
+  readonly signal: AbortSignal;
+}
+
+/** Returns how many orders it has placed. Rejects if one of them is not accepted. */
+export async function rehearse(options: RehearsalOptions): Promise<number> {
+  const { seatLock, kafka, signal } = options;
+  const eventId = `rehearsal-${randomUUID().slice(0, 8)}`;
+  const seatIds = Array.from({ length: SEAT_COUNT }, (_, index) => `${eventId}:A-1-${index + 1}`);
+  const logger = createLogger({ service: 'rehearsal', level: 'silent' });
+  await using provider = await startApprovingProvider();
+  const { STRIPE_SECRET_KEY: _withoutStripe, ...settings } = options.configuration;
+  const configuration = {
+    ...settings,
+    PAYMENT_SIMULATOR_URL: `http://${HOST}:${(provider.address() as AddressInfo).port}`,
+    PAYMENT_RATE_LIMIT: 0,
+    PUBLISH_LINGER_MS: 1,
+    MAX_CONCURRENT_RESERVATIONS: 2 * CONCURRENCY,
+    REQUIRE_SESSION: false,
+  };
+  const gateway = await createPaymentGateway(configuration, { kafka, logger });
+  const app = await startCopy({ configuration, seatLock, gateway, catalogue: catalogueOf(eventId, seatIds), logger });
+  try {
+    const { port } = app.getHttpServer().address() as AddressInfo;
+    let placed = 0;
+    const buy = async (): Promise<void> => {
+      while (placed < configuration.WARM_UP_ORDERS && !signal.aborted) {
+        await placeOrder(port, eventId, seatIds[placed++ % SEAT_COUNT] ?? '');
+      }
+    };
+    await Promise.all(Array.from({ length: CONCURRENCY }, buy));
+    return placed;
+  } finally {
+    await app.close();
+  }
+}
+
+interface Parts {
+  readonly configuration: Configuration;
+  readonly seatLock: SeatLock;
+  readonly gateway: PaymentGateway;
+  readonly catalogue: Catalogue;
+  readonly logger: Logger;
+}
+
+async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
+  const { configuration, seatLock, gateway, catalogue, logger } = parts;
+  const shutdown = new Shutdown(logger);
+  const providers = [
+    { provide: SeatLock, useValue: seatLock },
+    { provide: CheckoutStore, useValue: seatLock.checkouts },
+    { provide: PendingContacts, useValue: seatLock.contacts },
+    { provide: BacklogService, useValue: { lag: null, estimatedDrainMs: () => null } },
+    { provide: RecoveryService, useValue: { closure: null } },
+    { provide: CrowdWatch, useValue: { measure: () => {} } },
+    Gates,
+    ProviderLimit,
+    SessionService,
+  ];
+  const checkout = CheckoutModule.register({
+    providers: [
+      { provide: Catalogue, useValue: catalogue },
+      { provide: PaymentGateway, useValue: gateway },
+      { provide: SeatLimits, useClass: GrantingLimits },
+      { provide: ProviderGate, useExisting: ProviderLimit },
+      { provide: ReservationPublisher, useValue: new ReservationPublisher(droppingProducer, configuration, logger) },
+      // The real one would complete the orders of real buyers who wait for their bank.
+      { provide: ChallengeService, useValue: {} },
+      HoldLimits,
+      CardCheck,
+    ],
+  });
+  const module: DynamicModule = {
+    module: class Rehearsal {},
+    imports: [
+      OperationsModule.forRoot({ name: 'rehearsal', configuration, logger, shutdown }),
+      { module: class StandIns {}, global: true, providers, exports: providers },
+      checkout,
+    ],
+    controllers: [CheckoutController],
+    providers: [
+      { provide: APP_FILTER, useClass: ProblemFilter },
+      { provide: APP_PIPE, useClass: SchemaPipe },
+    ],
+  };
+  const adapter = new HttpAdapter(shutdown);
+  const app = await NestFactory.create<NestFastifyApplication>(module, adapter, { abortOnError: false });
+  shedLoad(adapter, { gates: app.get(Gates), health: app.get(HealthRegistry), onRejected: () => {} });
+  await app.listen(0, HOST);
+  return app;
+}
+
+/** Each order has a connection of its own, like a buyer. */
+async function placeOrder(port: number, eventId: string, seatId: string): Promise<void> {
+  const body = JSON.stringify({
+    userId: 'rehearsal',
+    seats: [seatId],
+    payment: { method: 'card', cardToken: 'tok_ok' },
+  });
+  const head = [
+    `POST /events/${eventId}/reservations HTTP/1.1`,
+    `host: ${HOST}`,
+    'connection: close',
+    'content-type: application/json',
+    `content-length: ${body.length}`,
+    `idempotency-key: ${randomUUID()}`,
+  ];
+  const socket = connect(port, HOST);
+  socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
+  const response = await text(socket);
+  if (!response.startsWith('HTTP/1.1 202')) throw new Error(`A rehearsed order got ${response.split('\r\n').at(-1)}`);
+}

@@ -1,0 +1,73 @@
+import { setFlagsFromString } from 'node:v8';
+import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import { reservationEvents } from '@seatlog/booking';
+import type { KafkaClient, Producer } from '@seatlog/kafka-client';
+import { InjectKafkaClient, InjectKafkaProducer } from '@seatlog/kafka-nest';
+import { SeatLock } from '@seatlog/seat-lock';
+import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import type { Configuration } from '../configuration.ts';
+import { rehearse } from './rehearsal.ts';
+
+/** A slow machine rehearses fewer orders, instead of starting later. */
+const MAX_REHEARSAL_MS = 8000;
+/** Far below the time after which the client forgets a topic, or a broker closes a connection. */
+const RECONNECT_INTERVAL_MS = 60_000;
+
+/**
+ * Makes the first second of a sale as fast as the later ones. The process is ready only after a rehearsal, and it keeps its
+ * compiled code and its connections to the brokers through quiet hours. Redis gets its scripts with the connection.
+ */
+@Injectable()
+export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
+  readonly #loop = new BackgroundLoop();
+  #isWarm = false;
+
+  constructor(
+    private readonly seatLock: SeatLock,
+    health: HealthRegistry,
+    @InjectKafkaClient() private readonly kafka: KafkaClient,
+    @InjectKafkaProducer() private readonly producer: Producer,
+    @Inject(CONFIGURATION) private readonly configuration: Configuration,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {
+    if (configuration.WARM_UP_ORDERS === 0) return;
+    health.register('warm-up', () => {
+      if (!this.#isWarm) throw new Error('the path of an order is not warm yet');
+    });
+  }
+
+  onApplicationBootstrap(): void {
+    if (this.configuration.WARM_UP_ORDERS === 0) return;
+    // V8 would discard the code of functions that have not run for a while.
+    setFlagsFromString('--no-flush-bytecode');
+    this.#loop.start({
+      name: 'warm-up',
+      run: async (signal) => {
+        // The readiness check of the brokers reports their failures.
+        const connected = this.producer.whenReady(reservationEvents, { signal, connect: true }).catch(() => {});
+        await Promise.all([connected, this.#isWarm || this.#rehearse(signal)]);
+        this.#isWarm = true;
+      },
+      pauseMs: RECONNECT_INTERVAL_MS,
+      onError: (error) => this.logger.warn({ error }, 'cannot warm up'),
+    });
+  }
+
+  onModuleDestroy(): Promise<void> {
+    return this.#loop.stop();
+  }
+
+  /** A cold shop is better than none, so a failure is only logged. */
+  async #rehearse(stopped: AbortSignal): Promise<void> {
+    const { configuration, seatLock, kafka, logger } = this;
+    const startedAt = performance.now();
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_REHEARSAL_MS)]);
+    try {
+      const orders = await rehearse({ configuration, seatLock, kafka, signal });
+      logger.info({ orders, tookMs: Math.round(performance.now() - startedAt) }, 'warmed up');
+    } catch (error) {
+      logger.warn({ error }, 'cannot warm up, so the first orders will be slow');
+    }
+  }
+}

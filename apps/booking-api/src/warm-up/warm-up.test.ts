@@ -1,0 +1,44 @@
+import { SeatLock } from '@seatlog/seat-lock';
+import { expect, it, vi } from 'vitest';
+import { type ApiFixture, apiFixture, get, reserve } from '../testing/api-fixture.ts';
+
+const warmUpOf = async ({ app }: ApiFixture) =>
+  ((await get(app, '/health/ready')).body['checks'] as Record<string, { status: string }>)['warm-up']?.status;
+
+it('F73: is ready only after its rehearsal, which leaves no order, payment, key or count behind', async () => {
+  const redis = Promise.withResolvers<void>();
+  const acquire = Reflect.get(SeatLock.prototype, 'acquire');
+  using locks = vi.spyOn(SeatLock.prototype, 'acquire').mockImplementation(async function (this: SeatLock, request) {
+    await redis.promise;
+    return acquire.call(this, request);
+  });
+  await using api = await apiFixture({
+    configuration: {
+      WARM_UP_ORDERS: 20,
+      PUBLISH_TIMEOUT_MS: 100,
+      REQUIRE_SESSION: true,
+      STRIPE_SECRET_KEY: 'sk_test_1',
+    },
+    holdLimits: { MAX_HELD_SEATS_PER_ADDRESS: 2, MAX_SEATS_PER_SESSION: 2 },
+  });
+  const keys = async () => (await api.redis.keys('*')).toSorted();
+  const before = await keys();
+  await expect.poll(() => locks.mock.calls.length).toBe(20);
+  expect(await warmUpOf(api)).toBe('down');
+  redis.resolve();
+  await expect.poll(() => warmUpOf(api)).toBe('up');
+  expect(api.log).toContainEqual(expect.objectContaining({ msg: 'warmed up', orders: 20 }));
+  expect([await keys(), api.publisher.calls, api.payments.authorized]).toEqual([before, 0, []]);
+  const counts = (await api.app.inject('/metrics')).body.match(
+    /^booking_reservation_(requests_total|step_seconds_count).*/gm,
+  );
+  expect(counts).toContain('booking_reservation_requests_total{outcome="accepted",service="booking-api"} 0');
+  expect(counts?.filter((line) => !line.endsWith(' 0'))).toEqual([]);
+  expect((await reserve(api.app)).status).toBe(202);
+});
+
+it('F73: becomes ready although its rehearsal fails', async () => {
+  using _locks = vi.spyOn(SeatLock.prototype, 'acquire').mockRejectedValue(new Error('no Redis'));
+  await using api = await apiFixture({ configuration: { WARM_UP_ORDERS: 20, PUBLISH_TIMEOUT_MS: 100 } });
+  await expect.poll(() => warmUpOf(api)).toBe('up');
+});
