@@ -120,18 +120,20 @@ export function loadFindings(
   const late = figures['acceptedAfterLeaving'] ?? 0;
   const ofLate = check === 'full' && late > 0 ? `, including ${formatNumber(late)} whose buyers got no response` : '';
   const problems = failedChecks(attempt);
+  const { noResponseBuyers = 0 } = figures;
   const others = [
     [figures['queuedBuyers'], 'waited in the queue'],
     [figures['leftBuyers'], 'left without paying'],
     [figures['soldOutBuyers'], 'found no free seat'],
-    [figures['failedBuyers'], 'gave up after a failure'],
+    [noResponseBuyers, 'left without a response'],
+    [(figures['failedBuyers'] ?? 0) - noResponseBuyers, 'gave up after a failure'],
     [counts.dropped, 'could not start on time'],
     [
       Math.max(0, (counts.refused['SEAT_TAKEN'] ?? 0) - (figures['soldOutBuyers'] ?? 0)),
       'wanted a seat that was taken',
     ],
     [counts.refused['PAYMENT_DECLINED'], 'had a card declined'],
-    [counts.undecided, 'got no definite response to an order'],
+    [Math.max(0, counts.undecided - noResponseBuyers), 'got no definite response to an order'],
   ].flatMap(([count, what]) => (count ? `${formatNumber(Number(count))} ${what}` : []));
   const thresholds = load.findsLimit ? [] : judgeThresholds(load.thresholds, attempt);
   return [

@@ -1,6 +1,6 @@
 /** The first two lines of the report of a load test: what happened, and why. */
 import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
-import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
+import type { Attempt, Failure, Run } from '../engine/run-folder/attempt.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import {
@@ -20,6 +20,9 @@ const NOTABLE_FAILED_SHARE = 0.01;
 
 /** Below this share of buyers who had to wait for a connection, the shop still had the planned load. */
 const NOTABLE_HELD_BACK_SHARE = 0.01;
+
+/** The failures without any response. */
+const SILENT_REASONS = ['TIMEOUT', 'NO_RESPONSE', 'CONNECTION_REFUSED'];
 
 const BROKEN = 'That is a broken guarantee, which no load and no busy machine may cause.';
 
@@ -59,17 +62,19 @@ function refusalSentence(attempt: Attempt): string {
   const otherReason = attempt.figures['queuedBuyers']
     ? 'the waiting room did not admit them in time'
     : 'other buyers kept taking the seats that they chose';
-  const share = formatPercent(loadReaders.failedBuyerShare(attempt));
   const unanswered = attempt.figures['noResponseBuyers'] ?? 0;
-  const ofUnanswered =
-    unanswered === 0
-      ? ''
-      : `${unanswered === buyers ? 'They' : `${formatNumber(unanswered)} of them (${formatPercent(loadReaders.noResponseShare(attempt))} of all)`} got no response.`;
-  if (buyers > 0)
+  const some = (count: number): string =>
+    `${formatNumber(count)} of ${plural(attempt.counts.offered, 'buyer')} (${formatPercent(count / attempt.counts.offered)})`;
+  if (unanswered > 0) {
+    const [isSilence, others] = [({ reason }: Failure) => SILENT_REASONS.includes(reason), buyers - unanswered];
+    const [silence, other] = [attempt.failures?.find(isSilence), attempt.failures?.find((one) => !isSilence(one))];
+    const why = silence === undefined || silence.reason === 'TIMEOUT' ? ' in time' : `: ${silence.explanation}`;
     return join(
-      `${formatNumber(buyers)} of ${plural(attempt.counts.offered, 'buyer')} (${share}) failed: ${main?.explanation ?? otherReason}.`,
-      ofUnanswered,
+      `${some(unanswered)} got no response${why}.`,
+      others > 0 ? `Another ${formatNumber(others)} failed: ${other?.explanation ?? otherReason}.` : '',
     );
+  }
+  if (buyers > 0) return `${some(buyers)} failed: ${main?.explanation ?? otherReason}.`;
   return main === undefined ? '' : `${plural(loadReaders.failed(attempt), 'request')} failed: ${main.explanation}.`;
 }
 

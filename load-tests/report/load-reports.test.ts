@@ -38,6 +38,14 @@ it.each<[Partial<Attempt>, number, RegExp]>([
     /^The limit of 512 connections held back 900 of 10,000 buyers, so they reached the shop late \(`--crowd` removes/,
   ],
   [{ figures: { connectionLimit: 512, heldBackBuyers: 9 } }, 0, /^The shop accepted/],
+  [
+    {
+      failures: [{ reason: 'TIMEOUT', count: 6000, explanation: '' }, ...failures],
+      figures: { failedBuyers: 6003, noResponseBuyers: 6000 },
+    },
+    0,
+    /^6,000 of 10,000 buyers \(60 %\) got no response in time\. Another 3 failed: it is full\.\n/,
+  ],
   [{ fault: { ...fault, noEffect: 'why' } }, 2, /^The test is inconclusive/],
 ])('L8 the headline hides no failure: %#', (attempt, exitCode, expected) => {
   const summary = summarizeRun(loadTest(attempt));
