@@ -45,6 +45,7 @@ export async function runLoad(context: Context, options: LoadOptions, args: read
   const access =
     target === undefined ? {} : accessTo(target, check ?? (shard === undefined ? undefined : 'outside'), env);
   if (target === undefined) checkMachineIsFree();
+  else noteIgnoredProxy(context, target);
   const simulated = simulatedIn({ plan, attempts: [] });
   if (simulated !== null) context.note(`simulated: ${simulated}`);
   const folder = RunFolder.create(plan, rootOf(options));
@@ -57,6 +58,16 @@ export async function runLoad(context: Context, options: LoadOptions, args: read
   const keptData = data === undefined ? {} : { keepDataIn: callerPath(data) };
   const exitCode = await runLab(folder, { signal, onEvent, level: ticketingLevel({ build, access }), ...keptData });
   return printResult(context, folder, options) ?? exitCode;
+}
+
+/** A proxy would be measured along with the shop, and would share its connections among the buyers. */
+function noteIgnoredProxy(context: Context, target: string): void {
+  const names = [`${new URL(target).protocol.slice(0, -1)}_proxy`, 'all_proxy'].flatMap((one) => [
+    one.toUpperCase(),
+    one,
+  ]);
+  const name = names.find((one) => context.terminal.env[one]);
+  if (name !== undefined) context.note(`${name} is ignored: a load test connects directly to its target`);
 }
 
 export async function mergeLoad(
