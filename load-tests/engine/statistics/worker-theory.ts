@@ -2,11 +2,11 @@
 import type { Settings } from '../plan/settings.ts';
 import { sum } from './sum.ts';
 
-/** A worker that is always busy never catches up after a pause. */
-const PLANNED_LOAD = 0.8;
+/** A worker that is always busy never catches up after a pause, so all advice plans this share more workers. */
+const HEADROOM = 0.25;
 
 export function workersFor(rate: number, perWorker: number): { readonly needed: number; readonly planned: number } {
-  return { needed: Math.ceil(rate / perWorker - 1e-9), planned: Math.ceil(rate / perWorker / PLANNED_LOAD - 1e-9) };
+  return { needed: Math.ceil(rate / perWorker - 1e-9), planned: Math.ceil(((1 + HEADROOM) * rate) / perWorker - 1e-9) };
 }
 
 /**

@@ -10,7 +10,7 @@ const USUAL_BACKLOG_MS = 500;
 /** Above this growth of the backlog, the workers set the pace. */
 const OVERLOAD_SHARE = 0.1;
 
-/** Milliseconds since the epoch, like all times here. */
+/** All times here are from the steady clock of the test, in milliseconds since the epoch. */
 export interface OrderTimes {
   readonly orderId: string;
   readonly orderedAt: number;
@@ -18,6 +18,8 @@ export interface OrderTimes {
   readonly seatIds?: readonly string[];
   /** Of each seat, if the shop names them. */
   readonly partitions?: readonly number[] | undefined;
+  /** The booking API that accepted it, if that gives its name. */
+  readonly api?: string | undefined;
   /** The stages before the response, as far as the generator and the shop have measured them. */
   readonly stepsMs?: Readonly<
     Partial<Record<'generator' | 'arrival' | 'gate' | 'lock' | 'payment' | 'publish', number>>

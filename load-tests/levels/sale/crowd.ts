@@ -94,9 +94,9 @@ export class Crowd {
 
   async #arrive(api: BookingApi, userId: string): Promise<Buyer | null> {
     const { clock, timers, eventId, journal } = this.#options;
-    const arrivedAt = clock.now();
+    const [arrivedAt, leavesAt] = [clock.now(), clock.monotonic() + PATIENCE_MS];
     const pause = (ms: number) =>
-      new Promise<boolean>((resolve) => timers.schedule(ms, () => resolve(clock.now() - arrivedAt < PATIENCE_MS)));
+      new Promise<boolean>((resolve) => timers.schedule(ms, () => resolve(clock.monotonic() < leavesAt)));
     const { status, body } = await retryTransient(() => api.createSession(), pause);
     if (status !== 201) return null;
     const session = String(body['session']);

@@ -1,6 +1,7 @@
 /** The process of the load generator. */
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { serveObject } from '../../engine/generator/remote-object.ts';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import { Generator, type GeneratorJob, type GeneratorPorts, type Phase } from './generator.ts';
 
 /** `prepare` must be the first call. */
@@ -8,7 +9,8 @@ function createMethods(emit: GeneratorPorts['emit']) {
   let generator: Generator;
   return {
     async prepare(job: GeneratorJob): Promise<void> {
-      generator = await Generator.prepare(job, { clock: systemClock, timers: systemTimers, emit });
+      const now = (): number => steadyNow(job.clockOrigin);
+      generator = await Generator.prepare(job, { clock: systemClock, timers: systemTimers, now, emit });
     },
     offer: (phase: Phase, rate: number, seconds: number) => generator.offer(phase, rate, seconds),
     stop: () => generator.stop(),

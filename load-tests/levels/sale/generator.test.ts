@@ -69,7 +69,12 @@ async function startGenerator(
   const venues = { 'warm-up': createVenue('rehearsal', 100), measurement: createVenue('gala', 100) };
   const sessions = change.crowd === 'on' ? 0 : 10;
   const job = { settings: { ...defaultSettings, ...change }, bookingApiUrl, venues, sessions, seed: 7 };
-  const generator = await Generator.prepare(job, { clock, timers: clock, emit: (event) => messages.push(event) });
+  const generator = await Generator.prepare(job, {
+    clock,
+    timers: clock,
+    now: () => clock.monotonic(),
+    emit: (event) => messages.push(event),
+  });
   return { clock, messages, generator, run: generator.offer(phase, rate, 1) };
 }
 

@@ -9,7 +9,7 @@ import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../engin
 import { type Arrival, OpenArrivals } from '../../engine/generator/open-arrivals.ts';
 import type { Shard } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
-import { parseSteps } from './causes/order-stages.ts';
+import { parseApiName, parseSteps } from './causes/order-stages.ts';
 import type { OrderTimes } from './confirmations.ts';
 import { crowdConnectionLimit } from './connection-limit.ts';
 import { Crowd, FreeSeats } from './crowd.ts';
@@ -51,6 +51,8 @@ export interface GeneratorJob {
   readonly buyerPrefix?: string;
   /** After the last arrival, buyers in the waiting room give up if the shop accepts no order for this long. */
   readonly patienceMs?: number | undefined;
+  /** Of the steady clock. Default: the generator has its own. */
+  readonly clockOrigin?: number;
   /** Emits all accepted orders instead of samples. */
   readonly reportsOrders?: boolean;
 }
@@ -73,6 +75,8 @@ export type GeneratorEvent =
 export interface GeneratorPorts {
   readonly clock: Clock;
   readonly timers: Timers;
+  /** The steady clock of the test, for all times but those of the journal, which the audit compares with the shop's. */
+  readonly now: () => number;
   readonly emit: (event: GeneratorEvent) => void;
 }
 
@@ -145,14 +149,14 @@ export class Generator {
 
   /** Ends the current load early. */
   stop(): void {
-    this.#stoppedAt ??= this.#ports.clock.now();
+    this.#stoppedAt ??= this.#ports.now();
     this.#arrivals?.stop();
     this.#ports.timers.schedule(STOP_GRACE_MS, this.#stopped.resolve);
   }
 
   /** Resolves when all requests have ended. */
   async offer(phase: Phase, rate: number, plannedSeconds: number): Promise<LoadResult> {
-    const { clock, timers } = this.#ports;
+    const { clock, timers, now } = this.#ports;
     const { settings, curve, shard } = this.#job;
     const { ramp, queues, shops } = profiles[settings.profile];
     const schedule =
@@ -175,7 +179,7 @@ export class Generator {
     };
     // Buyers who queue or think need no shared connection between their requests.
     const takeTurns = settings.crowd === 'off' && (crowd ?? shoppers) !== undefined;
-    let lastStartAt = clock.now();
+    let lastStartAt = now();
     const arrivals = new OpenArrivals({
       clock,
       timers,
@@ -188,11 +192,11 @@ export class Generator {
         if (waiting > 0) tally.count('heldBackBuyers');
         if (shoppers && waiting > settings.connections) return Promise.resolve(tally.dropped());
         tally.started(clock.monotonic() - arrival.scheduledAt);
-        lastStartAt = clock.now();
+        lastStartAt = now();
         return this.#withClient(tally, (api) => visit(api, arrival));
       },
     });
-    const [beganAt, firstSecond] = [clock.now(), this.#reportedSeconds + 1];
+    const [beganAt, firstSecond] = [now(), this.#reportedSeconds + 1];
     [this.#arrivals, this.#times] = [arrivals, []];
     this.#lastArrivalAt = beganAt + plannedSeconds * 1000;
     const running = arrivals.run();
@@ -206,7 +210,7 @@ export class Generator {
     this.#earlierSeconds += seconds;
     const figures = { crowd: crowd?.figures(), shoppers: shoppers?.figures };
     const sellingMs = Math.max(seconds * 1000, this.#acceptedAt - beganAt - (shops ? 2 * settings.think : 0));
-    const times = { seconds, sellingMs, beganAt, lastStartAt, endedAt: clock.now() };
+    const times = { seconds, sellingMs, beganAt, lastStartAt, endedAt: now() };
     const reported = { orders: this.#times, firstSecond, lastSecond: this.#reportedSeconds };
     return { ...times, ...reported, ...figures, ...tally.result(), connectionLimit: this.#connectionLimit };
   }
@@ -264,7 +268,7 @@ export class Generator {
 
   #hasSaleStalled(): boolean {
     const { patienceMs = Infinity, settings } = this.#job;
-    return this.#ports.clock.now() - Math.max(this.#lastArrivalAt, this.#acceptedAt) > patienceMs + 2 * settings.think;
+    return this.#ports.now() - Math.max(this.#lastArrivalAt, this.#acceptedAt) > patienceMs + 2 * settings.think;
   }
 
   #createCrowd(phase: Phase): Crowd | undefined {
@@ -293,16 +297,17 @@ export class Generator {
   /** `tookMs` is the time since the buyer ordered, and `waitedMs` its part before the request was sent. */
   #accepted(phase: Phase, order: Order, tookMs: number, waitedMs?: number, isCancelled?: boolean): void {
     if (phase === 'warm-up') return;
-    const { clock, timers, emit } = this.#ports;
+    const { now, timers, emit } = this.#ports;
     const { orderId, statusUrl, partitions, request } = order;
     const { userId, idempotencyKey, seatIds } = request;
-    this.#acceptedAt = clock.now();
+    this.#acceptedAt = now();
     const times = {
       orderId,
       orderedAt: this.#acceptedAt - Math.round(tookMs * 100) / 100,
       acceptedAt: this.#acceptedAt,
       seatIds,
       partitions,
+      api: parseApiName(order.timing),
       stepsMs: Object.assign(
         parseSteps(order.timing, order.requestMs),
         waitedMs === undefined ? {} : { generator: Math.round(waitedMs * 10) / 10 },

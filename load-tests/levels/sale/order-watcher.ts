@@ -8,6 +8,7 @@
 import type { StatusEntry } from '@seatlog/audit';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal } from '@seatlog/shop-client';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import type { Decision, Decisions } from './confirmations.ts';
 import type { AcceptedOrder } from './generator.ts';
 import type { DecisionSource } from './sale-load.ts';
@@ -106,7 +107,7 @@ export class OrderWatcher implements DecisionSource, Disposable {
     if (isTerminal(status) && !this.seen.has(orderId))
       this.seen.set(orderId, {
         request: 'status',
-        at: Date.now(),
+        at: steadyNow(),
         orderId,
         userId,
         idempotencyKey,
@@ -119,6 +120,6 @@ export class OrderWatcher implements DecisionSource, Disposable {
   #pass({ order }: Seat): void {
     this.#progressAt = performance.now();
     order.openSeats -= 1;
-    if (order.openSeats === 0) this.decisions.set(order.orderId, { at: Date.now(), isRejected: false });
+    if (order.openSeats === 0) this.decisions.set(order.orderId, { at: steadyNow(), isRejected: false });
   }
 }

@@ -2,6 +2,7 @@
 import type { JournalEntry } from '@seatlog/audit';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import { MAX_EXAMPLES, type Outcome } from '../../engine/verdict.ts';
 import type { Decisions } from './confirmations.ts';
 import { explain, reasonOf } from './failures.ts';
@@ -57,7 +58,7 @@ export async function readOrders(
         continue;
       }
       const soldSeatIds = seats.flatMap((seat) => (seat.status === 'CONFIRMED' ? seat.seatId : []));
-      const checkedAt = Date.now();
+      const checkedAt = steadyNow();
       const decidedAt = status === 'PENDING' ? undefined : (order.decidedAt ?? checkedAt);
       const checked = (orders[index] = { ...order, status: String(status), soldSeatIds, checkedAt, decidedAt });
       respondedAt = performance.now();

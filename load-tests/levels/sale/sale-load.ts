@@ -4,6 +4,7 @@ import { programFile } from '@seatlog/local-stack';
 import { abortable, systemSleep } from '@seatlog/runtime';
 import { curveSchedule } from '../../engine/generator/arrival-schedule.ts';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
+import { CLOCK_ORIGIN, steadyNow } from '../../engine/generator/steady-clock.ts';
 import { type LoadPlan, MAX_LATE_START_MS } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../engine/run-folder/attempt.ts';
@@ -13,7 +14,7 @@ import { judgeThresholds, limitOf, loadReaders } from '../../engine/statistics/l
 import { addLoads } from './add-loads.ts';
 import { judgeSale } from './causes/bottleneck.ts';
 import type { MeasuredSale } from './causes/measured-sale.ts';
-import { type Confirmations, type Decisions, measureConfirmations } from './confirmations.ts';
+import { type Confirmations, type Decisions, measureConfirmations, type OrderTimes } from './confirmations.ts';
 import { PLACE_TARGET_MS } from './crowd.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
 import type { GeneratorMethods } from './generator-main.ts';
@@ -41,7 +42,8 @@ export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'>;
 /** Knows when the accepted orders were decided. */
 export interface DecisionSource {
   count(): number | Promise<number>;
-  read(): Decisions | Promise<Decisions>;
+  /** May leave out other orders than these. */
+  read(orders: readonly OrderTimes[]): Decisions | Promise<Decisions>;
 }
 
 /** Resolves when `accepted` orders are decided, or none has been for `quietMs`. */
@@ -96,7 +98,15 @@ export class SaleLoad implements AsyncDisposable {
     if (warning) onProgress(warning);
     // Creating sessions would warm the shop up.
     const sessions = this.#settings.crowd === 'on' ? 0 : job.sessions;
-    return this.generator.call('prepare', { ...job, sessions, settings: this.#settings, curve, shard, patienceMs });
+    return this.generator.call('prepare', {
+      ...job,
+      sessions,
+      settings: this.#settings,
+      curve,
+      shard,
+      patienceMs,
+      clockOrigin: CLOCK_ORIGIN,
+    });
   }
 
   async rehearse(offeredPerSecond: number, seconds: number): Promise<CapacityStep> {
@@ -135,8 +145,8 @@ export class SaleLoad implements AsyncDisposable {
       const deadline = AbortSignal.timeout(STOP_SETTLE_MS);
       await settle(this.#decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);
       // A fault may have stopped the database.
-      const decisions = await Promise.resolve(this.#decisions.read()).catch(() => new Map());
-      const measurement = this.summarize(load, { decisions, observedUntil: Date.now(), peakCores });
+      const decisions = await Promise.resolve(this.#decisions.read(load.orders)).catch(() => new Map());
+      const measurement = this.summarize(load, { decisions, observedUntil: steadyNow(), peakCores });
       return { ...measurement, verdict: {}, violations: [], isInterrupted: true };
     }
   }
@@ -206,8 +216,8 @@ export class SaleLoad implements AsyncDisposable {
       accepted += load.orders.length;
       // The next step must not inherit a backlog.
       await settle(this.#decisions, accepted, settleMs, signal).catch(() => undefined);
-      const period = { ...load, observedUntil: Date.now() };
-      const confirmations = measureConfirmations(load.orders, await this.#decisions.read(), period);
+      const period = { ...load, observedUntil: steadyNow() };
+      const confirmations = measureConfirmations(load.orders, await this.#decisions.read(load.orders), period);
       tried.push({ rate, load, confirmations });
       if (signal.aborted) return null;
       const missed = judgeThresholds(thresholds, measurementOf(load, confirmations)).filter(({ held }) => !held);

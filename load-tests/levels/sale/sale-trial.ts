@@ -8,6 +8,7 @@ import { abortable, systemSleep } from '@seatlog/runtime';
 import { checkRedis, collectFacts, Journal, waitUntilIdle } from '@seatlog/audit';
 import { BookingApi } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, FaultRecord, Measurement, ShopSettings } from '../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
@@ -69,11 +70,13 @@ export class SaleTrial implements Trial {
     this.#shop = shop;
     this.#faults = this.#resources.use(new FaultInjector(stack, settings));
     this.#workers = new WorkerCounters(stack);
-    const { bookingApiUrl, databaseUrl } = stack.endpoints;
+    const { bookingApiUrl, databaseUrl, brokers } = stack.endpoints;
     const api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
     this.#samples = this.#resources.use(new OrderWatcher(api));
-    this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, databaseUrl));
-    this.#decisions = storedDecisions(databaseUrl, eventId);
+    // An experiment measures the CPU time of the brokers, which the requests of the observer would add to.
+    const access = { databaseUrl, brokers: context.plan.load && brokers };
+    this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access));
+    this.#decisions = storedDecisions(databaseUrl, eventId, this.#observer.databaseClock);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer));
   }
 
@@ -175,7 +178,7 @@ export class SaleTrial implements Trial {
     this.#context.onProgress('waiting until all work is done, then auditing');
     const loadAverage = loadavg()[0] ?? null;
     const isIdle = await this.#waitUntilIdle(signal);
-    const observed = { decisions: await this.#decisions.read(), observedUntil: Date.now(), peakCores };
+    const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), peakCores };
     await settle(this.#samples, this.#samples.orders, PROMPT_MS, signal);
     const seen = [...this.#samples.seen.values()].map((entry) => ({ ...entry, eventId: this.#venue.event.eventId }));
     const seenByBuyerMs = LatencyHistogram.of(

@@ -3,18 +3,21 @@ import { cpus } from 'node:os';
 import { systemSleep } from '@seatlog/runtime';
 import type { Acks } from '@seatlog/view-contracts';
 import pg from 'pg';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { fetchMetrics, metricValue } from '../checks/metrics.ts';
 import { AcksHistory } from './api-switches.ts';
+import { BrokerObserver } from './broker-observer.ts';
 import type { ShopSigns } from './causes/measured-sale.ts';
 import type { OrderTimes } from './confirmations.ts';
+import { DatabaseClock } from './database-clock.ts';
 
 const INTERVAL_MS = 1000;
 /** Each sample says only whether a worker is in a transaction, so a share needs many. */
 const DATABASE_INTERVAL_MS = 230;
 const TIMEOUT_MS = 2000;
 const WORKERS_IN_TRANSACTION = `
-  SELECT count(*)::int FROM pg_stat_activity
+  SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time FROM pg_stat_activity
   WHERE datname = current_database() AND application_name = 'reservation-worker' AND xact_start IS NOT NULL`;
 
 /** By the value of `booking_producer_acks`. */
@@ -22,7 +25,18 @@ const ACKS: Readonly<Record<number, Acks>> = { 0: '0', 1: '1', [-1]: 'all' };
 
 type Sample = ReturnType<typeof sampleOf>;
 
+export interface ObserverAccess {
+  /** To see whether the workers wait for the database, also without an audit. */
+  readonly databaseUrl?: string | undefined;
+  /** To compare the brokers, and to name the workers. */
+  readonly brokers?: string | undefined;
+  /** Whether the shop runs on this machine although its address is not loopback, as in Compose. */
+  readonly sharesMachine?: boolean | undefined;
+}
+
 export class ShopObserver implements AsyncDisposable {
+  readonly databaseClock = new DatabaseClock();
+  readonly #brokers: BrokerObserver | undefined;
   readonly #url: string;
   readonly #isLocal: boolean;
   readonly #database: pg.Pool | undefined;
@@ -31,7 +45,8 @@ export class ShopObserver implements AsyncDisposable {
   readonly #transactions: { readonly at: number; readonly count: number | null }[] = [];
   readonly #stopping = new AbortController();
 
-  constructor(url: string, databaseUrl: string | undefined, sharesMachine = false) {
+  constructor(url: string, { databaseUrl, brokers, sharesMachine = false }: ObserverAccess) {
+    this.#brokers = brokers === undefined ? undefined : new BrokerObserver(brokers);
     this.#url = url;
     this.#isLocal = sharesMachine || /^(127\.|localhost$|\[::1\])/.test(new URL(url).hostname);
     if (databaseUrl === undefined) return;
@@ -60,12 +75,11 @@ export class ShopObserver implements AsyncDisposable {
 
   /** Resolves after the first sample. */
   async start(): Promise<void> {
-    const sample = async () => this.#samples.push(sampleOf(Date.now(), await fetchMetrics(this.#url, TIMEOUT_MS)));
-    const sampleDatabase = async () =>
-      this.#transactions.push({ at: Date.now(), count: await this.count(WORKERS_IN_TRANSACTION) });
+    const sample = async () => this.#samples.push(sampleOf(steadyNow(), await fetchMetrics(this.#url, TIMEOUT_MS)));
+    this.#brokers?.start();
     await sample();
     this.#repeat(INTERVAL_MS, sample).catch(() => undefined);
-    if (this.#database) this.#repeat(DATABASE_INTERVAL_MS, sampleDatabase).catch(() => undefined);
+    if (this.#database) this.#repeat(DATABASE_INTERVAL_MS, () => this.#sampleDatabase()).catch(() => undefined);
   }
 
   /** Returns null if the database does not respond. */
@@ -94,6 +108,7 @@ export class ShopObserver implements AsyncDisposable {
     const known = counts.filter((count) => count !== null);
     return {
       ...{ acks, replicas, workers, owners },
+      ...this.#brokers?.signs(from, to),
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
@@ -108,7 +123,17 @@ export class ShopObserver implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping.abort();
-    await this.#database?.end();
+    await Promise.all([this.#database?.end(), this.#brokers?.[Symbol.asyncDispose]()]);
+  }
+
+  async #sampleDatabase(): Promise<void> {
+    const at = steadyNow();
+    const result = await this.#database
+      ?.query<{ count: number; time: number }>(WORKERS_IN_TRANSACTION)
+      .catch(() => undefined);
+    const [row] = result?.rows ?? [];
+    this.#transactions.push({ at, count: row?.count ?? null });
+    if (row !== undefined) this.databaseClock.record(row.time, at, steadyNow());
   }
 
   async #repeat(intervalMs: number, sample: () => Promise<unknown>): Promise<void> {

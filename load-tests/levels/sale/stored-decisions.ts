@@ -1,9 +1,10 @@
 /**
  * Reads from the database of the lab's own shop when its orders were decided. That is exact, and adds no load during
- * the sale. The clocks of the generator and of PostgreSQL are the same unless DATABASE_URL names another machine.
+ * the sale.
  */
 import { query } from '@seatlog/local-stack';
 import type { Decisions } from './confirmations.ts';
+import type { DatabaseClock } from './database-clock.ts';
 import type { DecisionSource } from './sale-load.ts';
 
 const DECIDED = "FROM orders WHERE event_id = $1 AND status <> 'PENDING'";
@@ -15,7 +16,7 @@ const DECIDED_AT = `
   CASE WHEN status = 'CONFIRMED' AND current_setting('track_commit_timestamp')::boolean
     THEN coalesce(pg_xact_commit_timestamp(xmin), settled_at) ELSE settled_at END`;
 
-export function storedDecisions(databaseUrl: string, eventId: string): DecisionSource {
+export function storedDecisions(databaseUrl: string, eventId: string, clock: DatabaseClock): DecisionSource {
   return {
     // Without the opening order.
     async count(): Promise<number> {
@@ -23,17 +24,20 @@ export function storedDecisions(databaseUrl: string, eventId: string): DecisionS
       return Number(rows[0]?.['orders']) - 1;
     },
 
-    async read(): Promise<Decisions> {
+    async read(orders): Promise<Decisions> {
       const ms = (time: string): string => `(extract(epoch FROM ${time}) * 1000)::float8`;
       const text = `SELECT id, status, ${ms(DECIDED_AT)} AS at, ${ms('settled_at')} AS row ${DECIDED}`;
       const { rows } = await query(databaseUrl, text, [eventId]);
+      const orderedAt = new Map(orders.map((order) => [order.orderId, order.orderedAt]));
+      const convert = (time: unknown, id: unknown): number =>
+        clock.convert(Number(time), orderedAt.get(String(id)) ?? 0);
       return new Map(
         rows.map(({ id, status, at, row }) => [
           String(id),
           {
-            at: Number(at),
+            at: convert(at, id),
             isRejected: status === 'REJECTED',
-            rowAt: status === 'CONFIRMED' ? Number(row) : undefined,
+            rowAt: status === 'CONFIRMED' ? convert(row, id) : undefined,
           },
         ]),
       );

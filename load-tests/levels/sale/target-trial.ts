@@ -7,6 +7,7 @@ import type { LiveVerdict } from '@seatlog/contracts';
 import { systemRandom } from '@seatlog/runtime';
 import { BookingApi } from '@seatlog/shop-client';
 import type { Simulated } from '@seatlog/view-contracts';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { Measurement, ShopSettings } from '../../engine/run-folder/attempt.ts';
@@ -29,7 +30,7 @@ import {
 } from './outside-check.ts';
 import { profiles } from './profiles.ts';
 import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
-import { ShopObserver } from './shop-observer.ts';
+import { type ObserverAccess, ShopObserver } from './shop-observer.ts';
 import type { TallySecond } from './tally.ts';
 import { openTestEvent } from './target-event.ts';
 
@@ -40,14 +41,10 @@ const SEATS_PER_SESSION = 4;
 const [MIN_LIVE_SECONDS, LIVE_SECONDS] = [3, 8];
 
 /** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
-export interface ShopAccess {
+export interface ShopAccess extends ObserverAccess {
   readonly operatorSecret?: string | undefined;
   readonly stores?: Stores | undefined;
-  /** To see whether the workers wait for the database, also without an audit. */
-  readonly databaseUrl?: string | undefined;
   readonly simulated?: (() => Simulated) | undefined;
-  /** Whether the shop runs on this machine although its address is not loopback, as in Compose. */
-  readonly sharesMachine?: boolean | undefined;
   /** By name, if the shop runs on this machine. */
   readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
 }
@@ -83,7 +80,7 @@ export class TargetTrial implements Trial {
     this.#api = new BookingApi(load.target, CHECK_CONNECTIONS);
     this.#round = round;
     this.#watcher = new OrderWatcher(this.#api);
-    this.#observer = new ShopObserver(load.target, access.databaseUrl, access.sharesMachine);
+    this.#observer = new ShopObserver(load.target, access);
     this.#load = new SaleLoad(context, settings, this.#watcher, this.#observer);
   }
 
@@ -138,7 +135,7 @@ export class TargetTrial implements Trial {
     const options = { api: this.#api, settleMs, signal };
     const watched = this.#orders.map((order) => ({ ...order, decidedAt: watcher.decisions.get(order.orderId)?.at }));
     const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
-    const observedUntil = Date.now();
+    const observedUntil = steadyNow();
     const journal = await this.#writeFiles(orders);
     const ofOrders = outsideVerdict(orders);
     const seatMapViolations = await checkSeatMap(event, orders, options);
@@ -180,7 +177,7 @@ export class TargetTrial implements Trial {
 
   /** The verdict on the latest seconds. It includes the earlier orders that still waited in them. */
   #judge(seconds: readonly TallySecond[]): LiveVerdict | undefined {
-    const [now, sellingMs, { decisions }] = [Date.now(), 1000 * seconds.length, this.#watcher];
+    const [now, sellingMs, { decisions }] = [steadyNow(), 1000 * seconds.length, this.#watcher];
     const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > now - sellingMs);
     const failures = addFailures(
       seconds.flatMap((second) =>

@@ -19,6 +19,7 @@ export function accessTo(target: string, check: 'outside' | 'full' | undefined, 
     operatorSecret: bareValue(env['OPERATOR_SECRET'] ?? '') || demo?.endpoints.operatorSecret,
     stores: check === 'outside' ? undefined : stores,
     databaseUrl: demo?.endpoints.databaseUrl ?? (check === 'outside' ? undefined : stores?.endpoints.databaseUrl),
+    brokers: demo?.endpoints.brokers ?? brokers,
     simulated: stageFolder ? () => readSimulated(stageFolder) : undefined,
     // In Compose, this variable is set, and the target is the name of a service.
     sharesMachine: Boolean(env['STAGE_FOLDER']) && /^[\w-]+$/.test(URL.parse(target)?.hostname ?? ''),

@@ -8,15 +8,22 @@ import { parseSteps } from './order-stages.ts';
 
 const usual = { rate: 30, workers: 4, partitions: 4, seats: 1, key: 'seat', seatMs: 0.2, batchMs: 5, maxBatch: 3 };
 const delays = { lock: 0, payment: 0, publish: 0, noiseMs: 4, stallMs: 0, stallAt: 2000 };
-type Model = Partial<typeof usual & typeof delays>;
+/** What only worker 3, partition 3 or the API `b` adds. */
+const sick = { workerMs: 0, partitionMs: 0, apiMs: 0, stutterMs: 0, pauseMs: 0 };
+type Model = Partial<typeof usual & typeof delays & typeof sick>;
 
 /** Sells for 6 s. The machine is always busy, and adds a random time to each step. */
 function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
-  const shop = { ...usual, ...delays, ...model };
+  const shop = { ...usual, ...delays, ...sick, ...model };
   const random = new SeededRandom(1);
   const noise = () => 0.3 - shop.noiseMs * Math.log(1 - random.fraction());
   const orders = Array.from({ length: 6 * shop.rate }, (_, n) => {
-    const stepsMs = { lock: shop.lock + noise(), payment: shop.payment, publish: shop.publish + noise() };
+    const stepsMs = {
+      arrival: (n % 3 === 0 ? shop.apiMs : 0) + (n % 20 < 8 ? shop.pauseMs : 0),
+      lock: shop.lock + noise(),
+      payment: shop.payment,
+      publish: shop.publish + noise() + (n % 4 === 3 ? shop.partitionMs : 0) + (n % 7 < 5 ? shop.stutterMs : 0),
+    };
     const numbers = Array.from({ length: shop.seats }, (_, seat) => n * shop.seats + seat);
     const section = Number(n % 10 === 0);
     const partitions = numbers.map((seat) => ({ event: 1, section })[shop.key] ?? seat % shop.partitions);
@@ -27,6 +34,7 @@ function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
       orderedAt,
       acceptedAt,
       stepsMs,
+      api: n % 3 === 0 ? 'b' : 'a',
       partitions,
       seatIds: numbers.map((seat) => `gala:S${section}-1-${seat + 1}`),
     };
@@ -41,6 +49,7 @@ function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
       const batch = queue.splice(0, Math.min(shop.maxBatch, queue.filter(({ acceptedAt }) => acceptedAt <= at).length));
       at +=
         shop.batchMs + batch.length * shop.seatMs + (at > shop.stallAt && at < shop.stallAt + 500 ? shop.stallMs : 0);
+      if (batch[0]!.partition % shop.workers === 3) at += shop.workerMs;
       for (const { orderId } of batch)
         decisions.set(orderId, { at: Math.max(at, decisions.get(orderId)?.at ?? 0), isRejected: false });
     }
@@ -59,6 +68,7 @@ function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
     ...{ buyers: buyers({ offered: orders.length }), failures: [], generatorDelayP99Ms: 20, peakCores: new Map() },
     ...{ acks: 'all', replicas: 3, workers: shop.workers, workersInDatabase: 0, machineShare: 0.99 },
     owners: Array.from({ length: shop.partitions }, (_, partition) => partition % shop.workers),
+    ...brokers(),
     ...signs,
   });
 }
@@ -67,6 +77,10 @@ const buyers = (some: object) => ({ offered: 180, failed: 0, soldOut: 0, queued:
 const failing = (reason: string) => ({
   failures: [{ reason, count: 60, explanation: 'why' }],
   buyers: buyers({ offered: 240, failed: 60 }),
+});
+const brokers = (second: object = {}) => ({
+  replicasBehind: 30,
+  brokers: [1, 2, 3].map((id) => ({ id, slowResponseMs: 9, timesBehindAlone: 1, ...(id === 2 && second) })),
 });
 const slow = { seatMs: 100, batchMs: 0 };
 const fast = { rate: 900, workers: 1, seatMs: 2, maxBatch: 100 };
@@ -145,6 +159,33 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [fast, { peakCores: new Map([['reservation-worker', 0.5]]) }, 'cpu', /this machine/],
   [fast, { peakCores: new Map([['reservation-worker', 0.15]]) }, 'few-workers', /--workers 3/],
   [{ ...slow, seats: 2, rate: 13, workers: 3 }, {}, 'uneven-partitions', /--partitions 6/],
+  [
+    { stutterMs: 400, publish: 30 },
+    brokers({ slowResponseMs: 550 }),
+    'slow-broker',
+    /broker 2 of 3.*550 ms, against 9 ms/,
+  ],
+  [{ stutterMs: 400, batchMs: 400, maxBatch: 500 }, brokers({ slowResponseMs: 550 }), 'slow-broker', /^[^`]*$/],
+  [{ stutterMs: 400, publish: 30 }, {}, 'brokers', /^[^`]*$/],
+  [
+    { publish: 100 },
+    brokers({ timesBehindAlone: 18 }),
+    'slow-broker',
+    /broker 2 of 3, which gets new records later[^`]*$/,
+  ],
+  [{ publish: 100 }, { brokers: undefined }, 'brokers', /Set BROKERS[^`]*$/],
+  [{}, brokers({ slowResponseMs: 300, timesBehindAlone: 18 }), 'none', /^Nothing/],
+  [{ partitionMs: 300 }, { acks: '1', brokers: undefined }, 'slow-partition', /leads partition 3,/],
+  [{ apiMs: 400 }, {}, 'slow-api', /one of the 2 booking APIs \(b\)/],
+  [{ pauseMs: 500 }, { peakCores: new Map([['booking-api', 0.1]]) }, 'api', /did not see a request for 500 ms/],
+  [
+    { workerMs: 2500, maxBatch: 500, partitions: 8 },
+    { workerNames: { 3: 'worker-4', 7: 'worker-4' } },
+    'slow-worker',
+    /one of the 4 workers \(worker-4, with partitions 3 and 7\)/,
+  ],
+  [{ workerMs: 500, maxBatch: 500, rate: 400 }, {}, 'slow-worker', /\(partition 3\)/],
+  [{ workerMs: 900, partitions: 8 }, { owners: undefined }, 'slow-worker', /reads partitions 3 and 7/],
 ])('L8 L19 L24 a sale with %j and %j has the causes: %s', (model, signs, causes, text) => {
   const { bottleneck } = judge(model, signs);
   expect([bottleneck, ...bottleneck.others!].map(({ cause }) => cause).join(' ')).toBe(causes);
@@ -154,9 +195,10 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
 it('L8 the stages add up to the time of an order, and leave out what the shop does not show', () => {
   const { stages } = judge({ ...slow, workers: 1, rate: 20, maxBatch: 1, payment: 200, noiseMs: 0 });
   const typical = Object.fromEntries(stages.map(({ id, typicalMs }) => [id, Math.round(typicalMs)]));
-  expect(typical).toEqual({ lock: 0, payment: 200, publish: 0, unknown: 0, partition: 2975, worker: 100 });
+  expect(typical).toEqual({ arrival: 0, lock: 0, payment: 200, publish: 0, unknown: 0, partition: 2975, worker: 100 });
   expect(parseSteps('lock;dur=1.5, cdn;dur=9, store;dur=2, total;dur=5, gate;dur=0.5')).toEqual({
     lock: 3.5,
     gate: 0.5,
   });
+  expect(parseSteps('total;dur=5, gate;dur=1', 30)).toEqual({ gate: 1, arrival: 24 });
 });

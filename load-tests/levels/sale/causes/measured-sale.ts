@@ -1,6 +1,14 @@
 /** What a verdict knows about a sale. All of it is measured, so a simulated delay looks like a real one. */
-import type { Cause, Failure, Remedy } from '../../../engine/run-folder/attempt.ts';
+import type { Failure } from '../../../engine/run-folder/attempt.ts';
 import type { Decisions, OrderTimes, Period } from '../confirmations.ts';
+
+export interface BrokerSigns {
+  readonly id: number;
+  /** The mean of its slowest responses to the test. */
+  readonly slowResponseMs: number;
+  /** How often it was the only replica of a partition that lacked records. */
+  readonly timesBehindAlone: number;
+}
 
 /** What a shop reveals about itself. The rest is missing. */
 export interface ShopSigns {
@@ -9,6 +17,12 @@ export interface ShopSigns {
   readonly workers?: number | undefined;
   /** The worker of each partition that gets orders. */
   readonly owners?: readonly number[] | undefined;
+  /** The name of the worker of each partition. */
+  readonly workerNames?: Readonly<Record<number, string>> | undefined;
+  /** Only if there are several, and the test can reach them. */
+  readonly brokers?: readonly BrokerSigns[] | undefined;
+  /** How often any replica of a partition lacked records. */
+  readonly replicasBehind?: number | undefined;
   /** How often the rate limit of the payment provider delayed or refused an order. */
   readonly limitedPayments?: number | undefined;
   /** Mean number of workers that were in a transaction. */
@@ -41,32 +55,8 @@ export interface MeasuredSale extends Period, ShopSigns {
   readonly hasFlags: boolean;
 }
 
-/** Share of a core, or of the machine, at which it is the limit. */
-export const FULL = 0.85;
-
-export const perSecond = ({ seconds }: MeasuredSale, count: number): number => count / seconds;
-
 /** Refused buyers wanted to order too. A shop that catches up accepts more orders than arrive, but not for long. */
 export function offeredRate(sale: MeasuredSale): number {
   const accepted = sale.orders.filter(({ acceptedAt }) => acceptedAt >= sale.beganAt).length;
-  return perSecond(sale, Math.min(sale.buyers.offered, accepted + sale.buyers.failed));
-}
-
-/** A remedy that no option brings about is only its text. */
-export function causeOf(type: Cause['type'], cause: string, text: string, remedy?: Remedy | string): Cause {
-  return { type, cause, text, remedy: typeof remedy === 'string' ? { text: remedy, flags: '' } : remedy };
-}
-
-export type Change = readonly [flag: string, value: string | number, words: string];
-
-/** `outcome` says what to expect from the changes. */
-export function remedyOf(
-  sale: MeasuredSale,
-  changes: readonly Change[],
-  outcome: string,
-  expected: NonNullable<Remedy['expected']>,
-): Remedy {
-  const flags = changes.map(([flag, value]) => `--${flag} ${value}`).join(' ');
-  const words = new Intl.ListFormat('en-GB').format(changes.map(([, , text]) => text));
-  return { text: `Use ${sale.hasFlags ? `\`${flags}\`` : words}: expect ${outcome}.`, flags, expected };
+  return Math.min(sale.buyers.offered, accepted + sale.buyers.failed) / sale.seconds;
 }

@@ -3,6 +3,7 @@ import type { OrderStage } from '@seatlog/contracts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import type { OrderTimes } from '../confirmations.ts';
 import type { MeasuredSale } from './measured-sale.ts';
+import { type Band, BANDS } from './thresholds.ts';
 import type { Batch } from './worker-batches.ts';
 
 export type StageId = OrderStage['id'];
@@ -19,13 +20,13 @@ const STAGE_NAMES: Readonly<Record<StageId, string>> = {
   worker: 'worker and database',
 };
 
-export type Span = StageId | 'outside' | 'response' | 'wait' | 'total';
+type Span = StageId | 'outside' | 'response' | 'wait' | 'total';
 
 /**
  * Milliseconds. The stages add up to `total`, those before the partition to `response`, and the others to `wait`.
  * `outside` is the part of the response that neither the generator nor a step of the API explains.
  */
-export type Way = Readonly<Record<Span, number>> & { readonly isDecided: boolean };
+export type Way = Readonly<Record<Span, number>> & { readonly order: OrderTimes; readonly isDecided: boolean };
 
 /**
  * Reads the header `Server-Timing`. Storing the response is the second visit to the seat lock. The part of `requestMs`
@@ -45,6 +46,9 @@ export function parseSteps(header = '', requestMs?: number): NonNullable<OrderTi
   return steps;
 }
 
+/** Returns the name that an API gives itself in the header `Server-Timing`. */
+export const parseApiName = (header = ''): string | undefined => /\bapi;desc="?([\w.:@-]{1,80})/.exec(header)?.[1];
+
 export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, workers: readonly Batch[][]): Way[] {
   const readAt = new Map<OrderTimes, number>();
   for (const { seats, from, isDecided } of workers.flat())
@@ -63,6 +67,7 @@ export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, worke
       response: known + unknown,
       wait,
       total: known + unknown + wait,
+      order,
       isDecided: decidedAt !== undefined,
     };
     return {
@@ -80,22 +85,32 @@ export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, worke
   });
 }
 
-/** Returns the mean of a stage over the orders between two quantiles of `by`. Unlike quantiles, such means add up. */
-export function meanBetween(ways: readonly Way[], by: Span, from: number, to: number) {
-  const band = ways
-    .toSorted((a, b) => a[by] - b[by])
-    .slice(Math.floor(from * ways.length), Math.ceil(to * ways.length));
-  return (stage = by): number => sum(band.map((way) => way[stage])) / Math.max(1, band.length);
+/** The times of all orders of a sale. */
+export class Times {
+  readonly ways: readonly Way[];
+  readonly #sorted = new Map<Span, readonly Way[]>();
+
+  constructor(ways: readonly Way[]) {
+    this.ways = ways;
+  }
+
+  /** Returns the mean of a span over the orders that are in a band when they are sorted by `by`. */
+  mean(span: Span, band: Band, by = span): number {
+    const sorted = this.#sorted.get(by) ?? this.ways.toSorted((a, b) => a[by] - b[by]);
+    this.#sorted.set(by, sorted);
+    const [from, to] = BANDS[band];
+    const ways = sorted.slice(Math.floor(from * sorted.length), Math.ceil(to * sorted.length));
+    return sum(ways.map((way) => way[span])) / Math.max(1, ways.length);
+  }
 }
 
 /** Leaves out the stages that the shop does not show. Orders without a decision count only if there is no other. */
-export function stagesOf({ orders }: MeasuredSale, all: readonly Way[]): OrderStage[] {
-  const ways = all.some(({ isDecided }) => isDecided) ? all.filter(({ isDecided }) => isDecided) : all;
-  const [typical, slow] = [meanBetween(ways, 'total', 0.4, 0.6), meanBetween(ways, 'total', 0.95, 1)];
+export function stagesOf(all: readonly Way[]): OrderStage[] {
+  const times = new Times(all.some(({ isDecided }) => isDecided) ? all.filter(({ isDecided }) => isDecided) : all);
   const isShown = (id: StageId): boolean =>
-    orders.some(({ stepsMs = {} }) => id in stepsMs || ['unknown', 'partition', 'worker'].includes(id));
-  const round = (ms: number): number => Math.round(10 * ms) / 10;
+    all.some(({ order: { stepsMs = {} } }) => id in stepsMs || ['unknown', 'partition', 'worker'].includes(id));
+  const mean = (id: StageId, band: Band): number => Math.round(10 * times.mean(id, band, 'total')) / 10;
   return (Object.keys(STAGE_NAMES) as StageId[])
     .filter(isShown)
-    .map((id) => ({ id, name: STAGE_NAMES[id], typicalMs: round(typical(id)), slowMs: round(slow(id)) }));
+    .map((id) => ({ id, name: STAGE_NAMES[id], typicalMs: mean(id, 'typical'), slowMs: mean(id, 'slow') }));
 }

@@ -24,6 +24,9 @@ export interface Batch {
   readonly isExact: boolean;
 }
 
+export const durationOf = ({ from, to }: Batch): number => to - from;
+export const seatsOf = (batches: readonly Batch[]): Seat[] => batches.flatMap(({ seats }) => seats);
+
 /** Returns the batches of each worker that had any. If the workers are unknown, each partition counts as one. */
 export function batchesByWorker({ orders, decisions, owners, beganAt, observedUntil }: MeasuredSale): Batch[][] {
   const seats = orders

@@ -1,0 +1,142 @@
+/**
+ * Asks each broker for the sizes of its logs several times a second, so that a verdict can name the one that pauses or
+ * lags. The orders cannot show that, because with acks=all each of them waits for all brokers.
+ */
+import { reservationEvents } from '@seatlog/booking';
+import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { systemSleep } from '@seatlog/runtime';
+import { steadyNow } from '../../engine/generator/steady-clock.ts';
+import type { ShopSigns } from './causes/measured-sale.ts';
+import { slowMeanOf } from './causes/members.ts';
+
+/** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
+const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
+/** Enough for the longest test that the control room judges, and for the last hour of any other. */
+const MAX_ROUNDS = 10_000;
+const NAMES_INTERVAL_MS = 5000;
+const TIMEOUT_MS = 2000;
+const WORKER_GROUP = 'db-writer';
+
+/** One request. A broker gets no other until this one has ended. */
+export interface Probe {
+  readonly sentAt: number;
+  endedAt?: number;
+  /** Bytes by partition of the orders. Missing if the request failed. */
+  sizes?: ReadonlyMap<number, number>;
+}
+
+export interface Round {
+  readonly at: number;
+  /** By broker. */
+  readonly probes: ReadonlyMap<number, Probe>;
+}
+
+export class BrokerObserver implements AsyncDisposable {
+  readonly #bootstrap: string;
+  readonly #clients: KafkaClient[] = [];
+  readonly #rounds: Round[] = [];
+  readonly #stopping = new AbortController();
+  #workerNames: Record<number, string> = {};
+
+  constructor(bootstrap: string) {
+    this.#bootstrap = bootstrap;
+  }
+
+  /** Brokers that cannot be reached, or that refuse these requests, are left out. */
+  start(): void {
+    this.#observe().catch(() => undefined);
+  }
+
+  signs(from: number, to: number): Pick<ShopSigns, 'brokers' | 'replicasBehind' | 'workerNames'> {
+    const rounds = this.#rounds.filter(({ at }) => at >= from && at <= to);
+    return { workerNames: this.#workerNames, ...compareBrokers(rounds, steadyNow()) };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stopping.abort();
+    await Promise.allSettled(this.#clients.map((client) => client.close({ timeoutMs: TIMEOUT_MS })));
+  }
+
+  async #observe(): Promise<void> {
+    const { signal } = this.#stopping;
+    const admin = this.#connect(this.#bootstrap).admin();
+    const { brokers } = await admin.describeCluster({ signal });
+    signal.throwIfAborted();
+    // A client asks any of its brokers for metadata, so a shared one would make all brokers look as slow as one.
+    const clients = brokers.map(
+      ({ id, host, port }) => [id, this.#connect(`${host.includes(':') ? `[${host}]` : host}:${port}`)] as const,
+    );
+    if (clients.length > 1) this.#probeBrokers(clients).catch(() => undefined);
+    for (;;) {
+      const [group] = await admin.describeGroups([WORKER_GROUP], { timeoutMs: TIMEOUT_MS }).catch(() => []);
+      for (const { groupInstanceId, clientId, assignment } of group?.members ?? [])
+        for (const { partition } of assignment ?? []) this.#workerNames[partition] = groupInstanceId ?? clientId;
+      await systemSleep(NAMES_INTERVAL_MS, signal);
+    }
+  }
+
+  async #probeBrokers(clients: readonly (readonly [number, KafkaClient])[]): Promise<void> {
+    for (let count = 0; ; count += 1) {
+      const [at, previous] = [steadyNow(), this.#rounds.at(-1)?.probes];
+      const probes = clients.map(([id, client]) => {
+        const last = previous?.get(id);
+        return [id, last !== undefined && last.endedAt === undefined ? last : probe(client, id, at)] as const;
+      });
+      if (this.#rounds.push({ at, probes: new Map(probes) }) > MAX_ROUNDS) this.#rounds.shift();
+      await systemSleep(count < INTERVALS.firstRounds ? INTERVALS.firstMs : INTERVALS.laterMs, this.#stopping.signal);
+    }
+  }
+
+  #connect(brokers: string): KafkaClient {
+    const client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
+    this.#clients.push(client);
+    return client;
+  }
+}
+
+function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
+  const result: Probe = { sentAt };
+  void client
+    .admin()
+    .describeLogDirs([brokerId], { timeoutMs: TIMEOUT_MS })
+    .then((directories) => {
+      const logs = directories
+        .flatMap(({ replicas }) => replicas)
+        .filter(({ topic }) => topic === reservationEvents.name);
+      result.sizes = new Map(logs.map(({ partition, sizeBytes }) => [partition, sizeBytes]));
+    })
+    .catch(() => undefined)
+    .finally(() => (result.endedAt = steadyNow()));
+  return result;
+}
+
+/** Pure. Returns nothing unless some broker has responded. */
+export function compareBrokers(rounds: readonly Round[], now: number): Pick<ShopSigns, 'brokers' | 'replicasBehind'> {
+  if (!rounds.some(({ probes }) => probes.values().some(({ sizes }) => sizes !== undefined))) return {};
+  const behind = replicasBehind(rounds);
+  const brokers = [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
+    id,
+    slowResponseMs: slowMeanOf(rounds.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
+    timesBehindAlone: behind.filter((ids) => ids.length === 1 && ids[0] === id).length,
+  }));
+  return { brokers, replicasBehind: behind.length };
+}
+
+/** Returns the brokers that lacked records, for each round and partition in which any did. */
+function replicasBehind(rounds: readonly Round[]): number[][] {
+  const gaps = rounds.flatMap(({ at, probes }) => {
+    const logs = [...probes].flatMap(([id, { sentAt, sizes }]) =>
+      sentAt === at ? [...(sizes ?? [])].map(([partition, size]) => ({ id, partition, size })) : [],
+    );
+    return [...Map.groupBy(logs, ({ partition }) => partition).values()].map((replicas) => {
+      const largest = Math.max(...replicas.map(({ size }) => size));
+      return replicas.map(({ id, partition, size }) => ({ id, replica: `${id} ${partition}`, bytes: largest - size }));
+    });
+  });
+  // Brokers delete old segments at different times, so equal logs can have different sizes.
+  const usual = new Map<string, number>();
+  for (const { replica, bytes } of gaps.flat()) usual.set(replica, Math.min(bytes, usual.get(replica) ?? Infinity));
+  return gaps
+    .map((replicas) => replicas.flatMap(({ id, replica, bytes }) => (bytes > (usual.get(replica) ?? 0) ? id : [])))
+    .filter((ids) => ids.length > 0);
+}
