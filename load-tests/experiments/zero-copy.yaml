@@ -1,6 +1,6 @@
-# With the experimental `seatlog.fetch.zero.copy=true`, the broker sends records with `sendfile`, as Kafka does. That
-# needs Linux and the optional package `koffi`. Most of the saving comes from skipping the checksums, which
-# `copy-unchecked` shows. `tail-cache` is the path of every consumer that keeps up.
+# On Linux, the broker sends large reads with `sendfile`, as Kafka does. `copy` is `seatlog.fetch.zero.copy=false`.
+# A part of the saving comes from skipping the checksums, which `copy-unchecked` shows. `tail-cache` is the path of
+# small reads by a consumer that keeps up.
 question: How much CPU time does zero-copy save?
 level: storage
 task: fetch

@@ -10,6 +10,7 @@ import {
   ConfigError,
   createLogger,
   loadConfig,
+  loadLinuxCalls,
   type LoadedConfig,
   type Logger,
   NodeCleanerThread,
@@ -121,7 +122,7 @@ try {
   const node = await startNode({
     config,
     log,
-    ports: { ...nodePorts, cleanerThread: new NodeCleanerThread() },
+    ports: { ...nodePorts, cleanerThread: new NodeCleanerThread(), systemCalls: loadLinuxCalls() },
     readOpenFilesLimit,
     reservesDiskSpace: true,
     onFatal: onFatalError,

@@ -67,7 +67,7 @@ export async function startFetchTrial(settings: Settings, context: SubjectContex
     async evaluate(cpuMs) {
       const zeroCopyShare = ((await zeroCopyBytes()) - zeroCopyBytesBefore) / bytes;
       const cpuMicrosPerMebibyte = (1000 * (cpuMs.get('broker') ?? NaN)) / (bytes / MIB);
-      // The first read was copied on every path, so verify the bytes of a later one as well.
+      // The readers have only counted bytes.
       await readSegment(client, endOffset, fetchBytes);
       return { ...emptyMeasurement, seconds: settings.seconds, figures: { cpuMicrosPerMebibyte, zeroCopyShare } };
     },

@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { batchSizeInBytes } from '@seatlog/kafka-protocol';
@@ -123,4 +124,13 @@ export async function startFlushingBroker(
   if (first === undefined || second === undefined) throw new Error('the topic needs at least one partition');
   await Promise.all(journals.map((journal) => journal.write(5)));
   return { broker, first, second };
+}
+
+/** Mounts a file system. It is unmounted when the test ends, after its broker has stopped. */
+export function mount(folder: string, ...args: readonly string[]): string {
+  mkdirSync(folder, { recursive: true });
+  execFileSync('mount', [...args, folder]);
+  // Lazy, because a process may still close its files.
+  onTestFinished(() => void execFileSync('umount', ['-l', folder]));
+  return folder;
 }

@@ -95,10 +95,10 @@ describe('F3: corruption in a sealed segment', () => {
   }
 
   // Disables the tail cache, because it would serve recent records from memory.
-  const fromDisk = { 'seatlog.log.tail.cache.bytes': '0' };
+  const fromDisk = { 'seatlog.log.tail.cache.bytes': '0', 'seatlog.fetch.zero.copy': 'false' };
 
   it.each(['at rest', 'live'] as const)(
-    '%s: never serves the corrupt bytes, and continues to serve other partitions',
+    '%s, without zero-copy: never serves the corrupt bytes, and continues to serve other partitions',
     async (when) => {
       const { broker, journal, journals } = await written(2, fromDisk);
       const { pid } = broker.server.process;

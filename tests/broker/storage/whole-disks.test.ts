@@ -4,22 +4,13 @@
 import { until } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { copyFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { AckedJournal, ONE_RETRY } from './acked-journal.ts';
-import { BrokerOnDisk } from './broker-on-disk.ts';
+import { BrokerOnDisk, mount } from './broker-on-disk.ts';
 
 const TOPIC = 'seats';
-
-/** Mounts a file system. It is unmounted when the test ends, after its broker has stopped. */
-function mount(folder: string, ...args: readonly string[]): string {
-  mkdirSync(folder, { recursive: true });
-  execFileSync('mount', [...args, folder]);
-  // Lazy, because a process may still close its files.
-  onTestFinished(() => void execFileSync('umount', ['-l', folder]));
-  return folder;
-}
 
 describe('F7: a full disk', { tags: 'tmpfs' }, () => {
   it('rejects appends, serves reads, and recovers when there is free space', async () => {

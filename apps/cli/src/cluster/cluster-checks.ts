@@ -24,7 +24,7 @@ export async function checkCluster(context: Context): Promise<Finding[]> {
     ];
     // The remaining checks would only time out.
     if (findings.some(({ status }) => status === 'failed')) return findings;
-    for (const run of [checkPartitions, checkGroups, checkDisks])
+    for (const run of [checkPartitions, checkGroups, checkDisks, checkZeroCopy])
       findings.push(...(await check(() => run(admin, cluster))));
     return findings;
   });
@@ -129,4 +129,18 @@ async function checkDisks(admin: Admin, { brokers }: ClusterDescription): Promis
     ];
   });
   return findings.length > 0 ? findings : [{ status: 'ok', message: 'all log directories are online' }];
+}
+
+/** Only Seatlog's brokers report this status. */
+async function checkZeroCopy(admin: Admin, { brokers }: ClusterDescription): Promise<Finding[]> {
+  const names = ['seatlog.fetch.zero.copy.status'];
+  const descriptions = await admin.describeConfigs(
+    brokers.map(({ id }) => ({ type: 'broker', name: String(id), names })),
+  );
+  return brokers.flatMap(({ id }, index): Finding[] => {
+    const status = descriptions[index]?.entries.find(({ name }) => names.includes(name))?.value ?? 'on';
+    if (status === 'on' || status === 'off') return [];
+    const hint = 'large reads cost more CPU time; set seatlog.fetch.zero.copy=false to accept that';
+    return [{ status: 'warning', message: `broker ${id} cannot use zero-copy, because ${status}`, hint }];
+  });
 }

@@ -25,4 +25,6 @@ export type {
   ProducerSequence,
   ReadOptions,
 } from './partition-log.ts';
+export type { ScrubberStats } from './read/log-scrubber.ts';
+export type { LoadListener, PageCache } from './read/prefetcher.ts';
 export { readProducerSequence } from './producers/producer-state-manager.ts';

@@ -3,6 +3,7 @@ import { BackgroundWrites } from './background-writes.ts';
 import type { LogLimits, LogListener } from './directory/log-directory.ts';
 import { OpenSegmentCache } from './segments/open-segment-cache.ts';
 import { BufferPool } from './read/buffer-pool.ts';
+import { type PageCache, Prefetcher } from './read/prefetcher.ts';
 import { SegmentDeleter } from './retention/segment-deleter.ts';
 import { TailCache } from './read/tail-cache.ts';
 import { WriteSchedule } from './append/write-schedule.ts';
@@ -19,6 +20,7 @@ export interface LogEnvironment {
   readonly tailCache: TailCache;
   readonly openSegments: OpenSegmentCache;
   readonly readBuffers: BufferPool;
+  readonly prefetcher: Prefetcher;
   readonly removal: SegmentDeleter;
   readonly schedule: WriteSchedule;
   readonly backgroundWrites: BackgroundWrites;
@@ -29,6 +31,7 @@ export interface LogPorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly turns: Turns;
+  readonly pageCache?: PageCache | undefined;
   readonly maxInactiveSegments?: () => number;
 }
 
@@ -45,6 +48,7 @@ export function createLogEnvironment(ports: LogPorts, limits: LogLimits, listene
       limits.indexBytes,
     ),
     readBuffers: new BufferPool(limits.pooledReadBytes),
+    prefetcher: new Prefetcher(ports.pageCache ?? null),
     removal: new SegmentDeleter(ports.fileSystem, ports.timers, listener),
     schedule: new WriteSchedule(ports.turns),
     backgroundWrites: new BackgroundWrites(MAX_BACKGROUND_WRITES),

@@ -1,6 +1,7 @@
 import type { FileHandle } from '@seatlog/runtime';
 import type { LogConfig } from './log-config.ts';
 import type { LogError } from './log-error.ts';
+import type { LoadListener } from './read/prefetcher.ts';
 
 /**
  * Log of one partition.
@@ -9,8 +10,8 @@ import type { LogError } from './log-error.ts';
  * - Offsets are assigned immediately, in the order of the `append` calls. All appends of one event loop turn go to the
  *   file in one vectored write. The log end offset advances after that write, and with `flushMessages` 1 after its
  *   sync. Therefore records are never read, replicated or acknowledged before they are as durable as required.
- * - Reads return whole batches exactly as they were stored. Batches that come from the disk are checked against their
- *   CRC.
+ * - Reads return whole batches exactly as they were stored. Batches that are copied from a file are checked
+ *   against their CRC. File regions are not, but the scrubber checks all batches in the background.
  * - A failed write leaves no trace. A failed sync fences the log permanently. No error stops the process.
  *
  * Requirements
@@ -183,17 +184,21 @@ export interface ReadOptions {
   /** Leaves out the batches without records that compaction keeps, as consumers need it (C18). Default false. */
   readonly hidesEmptyBatches?: boolean | undefined;
   /**
-   * Enables zero-copy reads. Large parts of segments that an earlier read with this option has verified are not
-   * read. `records` contains what this function returns for them instead, and `release` must be called.
+   * Enables zero-copy reads. Large parts of segments are neither read nor verified. `records` contains what this
+   * function returns for them instead, and `release` must be called.
    */
   readonly regionAsChunk?: ((region: FileRegion) => Uint8Array) | undefined;
+  /** Makes the read end before bytes that it would have to wait for. The listener is notified when they are cached. */
+  readonly loadListener?: LoadListener | undefined;
 }
 
-/** Whole batches in a file, which stays open until the read is released. */
+/** Whole batches in a file, which stays open and keeps these bytes until the read is released. */
 export interface FileRegion {
   readonly file: FileHandle;
   readonly position: number;
   readonly length: number;
+  /** Returns whether the region is still cached from `position` on. If not, the listener is notified when it is. */
+  isCachedFrom(position: number, listener: LoadListener): boolean;
 }
 
 export interface LogRead {
@@ -206,6 +211,8 @@ export interface LogRead {
   readonly cachedBytes: number;
   /** Bytes in file regions. */
   readonly regionBytes?: number;
+  /** Whether the read has ended early, and `loadListener` will be notified. */
+  readonly isLoading?: boolean;
   /** Returns the buffers to the pool. Call it at most once. Omitting it only costs an allocation later. */
   release(): void;
 }

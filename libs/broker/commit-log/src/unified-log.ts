@@ -69,7 +69,7 @@ export class UnifiedLog implements CleanableLog {
       logEndOffsetAdvanced: () => environment.listener.logEndOffsetAdvanced?.(this),
       failed: (error) => environment.listener.failed?.(this, error),
     });
-    this.#reader = new LogReader(local.segments, tail, environment.openSegments, environment.readBuffers);
+    this.#reader = new LogReader(local.segments, tail, environment);
     this.#timeLookup = new TimeLookup(local.segments, environment.openSegments);
     this.#logStartOffset = start.logStartOffset;
     this.#highWatermark = start.highWatermark;
@@ -168,12 +168,16 @@ export class UnifiedLog implements CleanableLog {
       );
     }
     const bound = Math.min(options.upperBound, this.logEndOffset);
-    const { maxBytes, minOneBatch = true, regionAsChunk } = options;
+    const { maxBytes, minOneBatch = true, loadListener } = options;
     if (options.hidesEmptyBatches === true && this.#components.local.allowsGaps) {
-      return readWithoutEmptyBatches(offset, (from) => this.read(from, { upperBound: bound, maxBytes, minOneBatch }));
+      return readWithoutEmptyBatches(offset, (from) =>
+        this.read(from, { upperBound: bound, maxBytes, minOneBatch, loadListener }),
+      );
     }
+    // Once the log is known to be corrupt, all reads verify.
+    const regionAsChunk = this.#readGuard.corruptFrom === null ? options.regionAsChunk : undefined;
     return this.#readGuard.read(offset, () =>
-      this.#reader.read({ offset, bound, maxBytes, minOneBatch, regionAsChunk }),
+      this.#reader.read({ offset, bound, maxBytes, minOneBatch, regionAsChunk, loadListener }),
     );
   }
 
@@ -334,6 +338,14 @@ export class UnifiedLog implements CleanableLog {
 
   reportCorruption(offset: number, error: LogError): void {
     this.#readGuard.onFailure(offset, error);
+  }
+
+  /** The only copy of a partition keeps taking appends, because fencing it would repair nothing. */
+  onScrubFailed(offset: number, error: LogError): void {
+    const { local, environment } = this.#components;
+    local.report('error', `The background check found corruption: ${error.message}`);
+    if (environment.listener.isReplaceable?.(this) === true) this.#readGuard.onFailure(offset, error);
+    else this.#readGuard.markCorrupt(offset);
   }
 
   onEpochsSaved(): void {

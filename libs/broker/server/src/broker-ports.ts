@@ -14,6 +14,7 @@ import {
   type Turns,
 } from '@seatlog/runtime';
 import { nodeNetwork } from './network/node-network.ts';
+import type { SystemCalls } from './network/system-calls.ts';
 
 export interface BrokerPorts {
   readonly fileSystem: FileSystem;
@@ -24,6 +25,8 @@ export interface BrokerPorts {
   readonly network: Network;
   /** Must use the same files as `fileSystem`. Without it, logs are compacted on the event loop. */
   readonly cleanerThread?: CleanerThread;
+  /** Must work on the files and sockets of the other ports. A string says why the calls are not available. */
+  readonly systemCalls?: SystemCalls | string;
 }
 
 export const nodePorts: BrokerPorts = {

@@ -217,6 +217,7 @@ class Broker implements RunningBroker {
     this.#server.serve();
     this.#classic?.serve();
     this.#state = 'running';
+    this.#reportCopying();
     log.info('Broker started', {
       nodeId: this.#member.quorum.nodeId,
       clusterId: this.#member.quorum.clusterId,
@@ -321,11 +322,24 @@ class Broker implements RunningBroker {
     return {
       health: () => this.#health(),
       refresh: (done: () => void) => this.#replicas.disk.refresh(done),
-      metrics: () => brokerMetricsText(this.services, quorum, this.#processMetrics(), this.#directory.cleanerStats),
+      metrics: () => brokerMetricsText(this.services, quorum, this.#processMetrics(), this.#directory),
       state: () => brokerState(this.services, quorum, this.#status()),
       events,
       partitions: (url: URL) => partitionReply(this.services, events, url),
     };
+  }
+
+  /** Says when consumers do not get the zero-copy that is configured (Z1). */
+  #reportCopying(): void {
+    const { config, log } = this.#options;
+    const { systemCalls } = this.#ports;
+    if (!config.values['seatlog.fetch.zero.copy'] || systemCalls === undefined) return;
+    if (typeof systemCalls === 'string')
+      return log.warn('Zero-copy is not available, so fetches copy their records', { reason: systemCalls });
+    for (const { name } of this.#listeners) {
+      if (securityProtocolOf(config.values, name).endsWith('SSL'))
+        log.info('Fetches copy their records, because TLS must encrypt them', { listener: name });
+    }
   }
 
   #health(): Health {

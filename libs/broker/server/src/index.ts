@@ -8,5 +8,6 @@ export { settingsFromEnvironment } from './config/environment.ts';
 export { type LoadedConfig, loadConfig } from './config/load.ts';
 export type { RunningNode } from './config/node-options.ts';
 export { createLogger, type Logger } from './logger.ts';
+export { loadLinuxCalls } from './network/linux-calls.ts';
 export { startNode } from './node.ts';
 export { parseOpenFilesLimit } from './resources/open-files-budget.ts';

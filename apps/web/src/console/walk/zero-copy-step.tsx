@@ -11,19 +11,19 @@ const RECORDS = 1000;
 const PATHS = [
   {
     name: 'From memory',
-    when: 'Recent batches, for readers that keep up',
+    when: 'Small reads of recent batches, for readers that keep up',
     places: ['tail cache of the broker', 'socket'],
     copies: '1 copy',
   },
   {
     name: 'From the file',
-    when: 'Older batches. The broker verifies their checksums',
+    when: 'Older batches, for followers and small reads. The broker verifies their checksums',
     places: ['page cache', 'buffer of the broker', 'socket'],
     copies: '2 copies',
   },
   {
     name: 'With sendfile',
-    when: 'Large, repeated reads of a file, only with seatlog.fetch.zero.copy',
+    when: 'Large reads of consumers, on Linux and without TLS',
     places: ['page cache', 'socket'],
     copies: 'no copy by the broker',
   },

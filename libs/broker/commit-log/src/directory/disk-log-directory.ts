@@ -37,6 +37,7 @@ import {
   validPartitionName,
 } from './partition-name.ts';
 import { openPartitionLog, type InitialLogState } from './partition-log-factory.ts';
+import { LogScrubber, type ScrubberStats } from '../read/log-scrubber.ts';
 import { RetentionClock } from '../retention/retention-clock.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 import { runSync, runCooperatively, type CooperativeTask } from '../cooperative-task.ts';
@@ -104,6 +105,7 @@ class DiskLogDirectory implements LogDirectory {
   readonly #removal: DirectoryDeleter;
   readonly #retentionClock: RetentionClock;
   readonly #cleaner: LogCleaner;
+  readonly #scrubber: LogScrubber;
   readonly #logs = new Map<string, UnifiedLog>();
   readonly #onDisk = new Map<string, PartitionOnDisk>();
   readonly #failedLogs = new Map<string, ClosedLog>();
@@ -133,6 +135,8 @@ class DiskLogDirectory implements LogDirectory {
     if (this.hadCleanShutdown) removeCleanShutdownMarker(files, path);
     else files.syncDirectory(path);
     this.#startPeriodicTasks();
+    const { scrubber = { bytesPerSecond: 0, backoffMs: 0 } } = options;
+    this.#scrubber = new LogScrubber(scrubber, this.#environment, () => this.#logs.values());
     this.#cleaner = new LogCleaner({ ...DEFAULT_CLEANER_CONFIG, ...options.cleaner }, options, {
       logs: () => this.#logs.values(),
       now: () => this.#retentionClock.now(),
@@ -142,6 +146,10 @@ class DiskLogDirectory implements LogDirectory {
 
   get cleanerStats(): CleanerStats {
     return this.#cleaner.stats;
+  }
+
+  get scrubberStats(): ScrubberStats {
+    return this.#scrubber.stats;
   }
 
   get queuedBytes(): number {
@@ -236,6 +244,7 @@ class DiskLogDirectory implements LogDirectory {
       this.#assertBelowMaxLogs();
       const log = yield* this.#open(closed.found, config, {
         hadCleanShutdown: closed.isClean,
+        wasOpen: !closed.isClean && closed.endOffset > 0,
         mayHaveGaps:
           this.#checkpoints.mayHaveGaps(name, config) ||
           hasGapMarker(this.#options.fileSystem, this.#directoryOf(name)),
@@ -357,6 +366,7 @@ class DiskLogDirectory implements LogDirectory {
     for (const cancel of this.#periodicTasks) cancel();
     this.#environment.removal.unlinkPending();
     this.#removal.stop();
+    this.#scrubber.stop();
     const logs = [...this.#logs.values()];
     let failure: LogError | null = null;
     let remaining = logs.length + 1;

@@ -3,6 +3,8 @@ import type { CleanerThread } from '../cleaner/remote-segment-cleaner.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogError } from '../log-error.ts';
 import type { FlushCallback, PartitionLog } from '../partition-log.ts';
+import type { ScrubberConfig, ScrubberStats } from '../read/log-scrubber.ts';
+import type { PageCache } from '../read/prefetcher.ts';
 
 /**
  * All partitions of one `log.dir`, in Kafka's layout. Only one process can open it.
@@ -80,6 +82,7 @@ export interface LogDirectory {
   /** Runs the log cleaner now, in addition to the periodic runs. `done` is called once no log is due. */
   compact(done: () => void): void;
   readonly cleanerStats: CleanerStats;
+  readonly scrubberStats: ScrubberStats;
   /**
    * Writes the queued appends, syncs and closes the logs, then writes the checkpoints and the clean shutdown marker.
    * The marker is omitted if a partition failed or is in `shortened`. The lock is always released.
@@ -120,6 +123,10 @@ export interface LogDirectoryOptions {
   readonly limits?: Partial<LogLimits>;
   readonly intervals?: Partial<LogIntervals>;
   readonly cleaner?: Partial<CleanerConfig>;
+  /** Default: disabled. */
+  readonly scrubber?: ScrubberConfig;
+  /** Without it, a read of bytes that are not cached blocks. */
+  readonly pageCache?: PageCache | undefined;
 }
 
 /** Events of the logs. None is emitted during a state change. */
@@ -129,6 +136,8 @@ export interface LogListener {
   logStartOffsetRaised?(log: PartitionLog): void;
   /** The log is fenced or out of space, so leadership should move. */
   failed?(log: PartitionLog, error: LogError): void;
+  /** Returns whether other replicas could take over, so that a log in which the scrubber finds damage may be fenced. */
+  isReplaceable?(log: PartitionLog): boolean;
   /** Message for the broker's log. */
   report?(event: LogEvent): void;
 }

@@ -12,6 +12,7 @@ import { PartitionTail } from '../read/tail-cache.ts';
 export interface InitialLogState {
   readonly hadCleanShutdown: boolean;
   readonly isNew?: boolean;
+  readonly wasOpen?: boolean;
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
   readonly highWatermark: number;

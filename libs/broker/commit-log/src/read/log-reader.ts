@@ -5,7 +5,9 @@ import {
   batchSizeInBytes,
   RECORD_BATCH_OVERHEAD,
 } from '@seatlog/kafka-protocol';
+import { FileSystemError } from '@seatlog/runtime';
 import { type BatchCorruption, hasValidChecksum, findHeaderCorruption, walkBatches } from '../segments/batch-walk.ts';
+import type { LogEnvironment } from '../log-environment.ts';
 import { LogError } from '../log-error.ts';
 import type { LogSegment } from '../segments/log-segment.ts';
 import type { OpenSegmentCache } from '../segments/open-segment-cache.ts';
@@ -14,7 +16,7 @@ import type { BufferPool } from './buffer-pool.ts';
 import type { SegmentList } from '../segments/segment-list.ts';
 import type { TailBlock } from './tail-block.ts';
 import type { PartitionTail } from './tail-cache.ts';
-import type { VerifiedRanges } from './verified-ranges.ts';
+import type { LoadListener, Prefetcher } from './prefetcher.ts';
 
 /** Read-ahead for the search, because the index leads to a position up to one index interval before the batch. */
 const SEARCH_BYTES = 8 * 1024;
@@ -26,8 +28,10 @@ const MAX_READ_BYTES = 4 * 1024 * 1024;
 const MIN_ZERO_COPY_READ_BYTES = 64 * 1024;
 /** A region ends at an index entry, so it is smaller than its read. */
 const MIN_REGION_BYTES = MIN_ZERO_COPY_READ_BYTES / 2;
+/** The tail cache needs one copy less than a file, so it is cheaper up to a larger size. */
+const MIN_TAIL_REGION_BYTES = 256 * 1024;
 
-export interface ReadRange extends Pick<ReadOptions, 'regionAsChunk'> {
+export interface ReadRange extends Pick<ReadOptions, 'regionAsChunk' | 'loadListener'> {
   readonly offset: number;
   /** Only batches that end before this offset are read. */
   readonly bound: number;
@@ -43,10 +47,11 @@ interface ReadLimits {
 }
 
 interface BatchChunk {
-  readonly position: number;
   readonly bytes: Uint8Array;
   readonly nextOffset: number;
   readonly buffer: Uint8Array;
+  /** Whether the next batch is known to exceed the size limit. */
+  readonly fillsRead: boolean;
 }
 
 interface BatchRegion extends FileRegion {
@@ -61,12 +66,14 @@ export class LogReader {
   readonly #tail: PartitionTail;
   readonly #openSegments: OpenSegmentCache;
   readonly #buffers: BufferPool;
+  readonly #prefetcher: Prefetcher;
 
-  constructor(segments: SegmentList, tail: PartitionTail, openSegments: OpenSegmentCache, buffers: BufferPool) {
+  constructor(segments: SegmentList, tail: PartitionTail, { openSegments, readBuffers, prefetcher }: LogEnvironment) {
     this.#segments = segments;
     this.#tail = tail;
     this.#openSegments = openSegments;
-    this.#buffers = buffers;
+    this.#buffers = readBuffers;
+    this.#prefetcher = prefetcher;
   }
 
   read(range: ReadRange): LogRead {
@@ -77,7 +84,9 @@ export class LogReader {
       if (limits.maxBytes <= 0 && !minOneBatch) break;
       const block = this.#tail.find(result.nextOffset);
       const mayContinue =
-        block === null ? this.#addFromFile(result, limits, range) : addFromMemory(result, block, limits);
+        block === null || this.#prefersRegion(result.nextOffset, limits, range)
+          ? this.#addFromFile(result, limits, range, block)
+          : addFromMemory(result, block, limits);
       if (!mayContinue) break;
     }
     return result;
@@ -97,31 +106,46 @@ export class LogReader {
     return { segment: baseOffset, index: indexes.offsets.encode(), batches };
   }
 
-  /** Returns whether the read may continue. */
-  #addFromFile(result: AssembledRead, limits: ReadLimits, { regionAsChunk, maxBytes }: ReadRange): boolean {
+  /** Returns whether so much can be read that a region is cheaper than a copy from the tail cache. */
+  #prefersRegion(offset: number, { maxBytes, bound }: ReadLimits, range: ReadRange): boolean {
+    if (range.regionAsChunk === undefined || maxBytes < MIN_TAIL_REGION_BYTES) return false;
+    const { baseOffset, nextOffset, sizeBytes, indexes } = this.#segments.active;
+    if (offset < baseOffset) return true;
+    const start = indexes.positionFor(offset);
+    if (sizeBytes - start < MIN_TAIL_REGION_BYTES) return false;
+    return bound >= nextOffset || indexes.positionFor(bound) - start >= MIN_TAIL_REGION_BYTES;
+  }
+
+  /** Returns whether the read may continue. `block` has the next batch, if the tail cache does. */
+  #addFromFile(result: AssembledRead, limits: ReadLimits, range: ReadRange, block: TailBlock | null): boolean {
     const segment = this.#segmentContaining(result.nextOffset);
     if (segment === null) return false;
-    const allowsRegion = regionAsChunk !== undefined && maxBytes >= MIN_ZERO_COPY_READ_BYTES;
-    const verified = allowsRegion ? segment.verifiedRanges() : null;
-    let chunk: BatchChunk | null;
+    const { regionAsChunk, loadListener } = range;
     try {
-      const region = verified && this.#findRegion(segment, verified, result.nextOffset, limits);
+      const from = segment.indexes.positionFor(result.nextOffset);
+      const length = limits.maxBytes + SEARCH_BYTES;
+      if (loadListener !== undefined && !this.#prefetcher.isReady(segment, from, length, loadListener)) {
+        result.isLoading = true;
+        return false;
+      }
+      const allowsRegion = regionAsChunk !== undefined && range.maxBytes >= MIN_ZERO_COPY_READ_BYTES;
+      const region = allowsRegion ? this.#findRegion(segment, from, result.nextOffset, limits) : null;
       if (allowsRegion && region !== null) {
+        segment.sentBytes = Math.max(segment.sentBytes, region.position + region.length);
         result.addRegion(segment, regionAsChunk(region), region.nextOffset);
-        if (!this.#segments.isActive(segment)) this.#openSegments.touch(segment);
         return !region.fillsRead;
       }
-      chunk = this.#readSegment(segment, result.nextOffset, limits);
+      if (block !== null) return addFromMemory(result, block, limits);
+      const chunk = this.#readSegment(segment, from, result.nextOffset, limits);
+      if (chunk !== null) result.add(chunk);
+      return chunk !== null && !chunk.fillsRead;
     } catch (error) {
-      // Return the valid batches. The next read starts at the corrupt one and throws.
-      if (error instanceof LogError && result.sizeBytes > 0) return false;
+      // Return the valid batches. The next read starts at the failing one and throws.
+      if (result.sizeBytes > 0 && (error instanceof LogError || error instanceof FileSystemError)) return false;
       throw error;
+    } finally {
+      if (!this.#segments.isActive(segment)) this.#openSegments.touch(segment);
     }
-    if (!this.#segments.isActive(segment)) this.#openSegments.touch(segment);
-    if (chunk === null) return false;
-    verified?.add(chunk.position, chunk.position + chunk.bytes.length);
-    result.add(chunk);
-    return true;
   }
 
   #segmentContaining(offset: number): LogSegment | null {
@@ -131,37 +155,33 @@ export class LogReader {
     return all[index] ?? null;
   }
 
-  /** Returns verified batches from the offset on, up to an index entry or the end of the segment. */
-  #findRegion(
-    segment: LogSegment,
-    verified: VerifiedRanges,
-    offset: number,
-    { maxBytes, bound }: ReadLimits,
-  ): BatchRegion | null {
-    if (maxBytes < MIN_REGION_BYTES) return null;
+  /** Returns the batches from the offset on, up to an index entry or the end of the segment. */
+  #findRegion(segment: LogSegment, from: number, offset: number, { maxBytes, bound }: ReadLimits): BatchRegion | null {
     const { indexes, file, sizeBytes } = segment;
+    const readableEnd = bound >= segment.nextOffset ? sizeBytes : indexes.positionFor(bound);
+    if (Math.min(maxBytes, readableEnd - from) < MIN_REGION_BYTES) return null;
     const view = new SegmentView(segment, this.#buffers);
     try {
-      const from = indexes.positionFor(offset);
       view.load(from, SEARCH_BYTES);
       const position = findBatch(view, from, offset) ?? sizeBytes;
-      const readableEnd = bound >= segment.nextOffset ? sizeBytes : indexes.positionFor(bound);
-      const limit = Math.min(position + maxBytes, verified.endFrom(position), readableEnd);
+      const limit = Math.min(position + maxBytes, readableEnd);
       const end = limit === sizeBytes ? limit : indexes.offsets.floorPosition(limit);
       const length = end - position;
       if (length < MIN_REGION_BYTES) return null;
-      if (end === sizeBytes) return { file, position, length, nextOffset: segment.nextOffset, fillsRead: false };
+      const isCachedFrom = (at: number, listener: LoadListener): boolean =>
+        this.#prefetcher.probe(segment, file, at, end, listener);
+      if (end === sizeBytes)
+        return { file, position, length, isCachedFrom, nextOffset: segment.nextOffset, fillsRead: false };
       view.load(end, RECORD_BATCH_OVERHEAD);
       const next = view.headerAt(end);
       const fillsRead = length + batchSizeInBytes(view.bytes, next) > maxBytes;
-      return { file, position, length, nextOffset: batchBaseOffset(view.bytes, next), fillsRead };
+      return { file, position, length, isCachedFrom, nextOffset: batchBaseOffset(view.bytes, next), fillsRead };
     } finally {
       view.release();
     }
   }
 
-  #readSegment(segment: LogSegment, offset: number, limits: ReadLimits): BatchChunk | null {
-    const from = segment.indexes.positionFor(offset);
+  #readSegment(segment: LogSegment, from: number, offset: number, limits: ReadLimits): BatchChunk | null {
     const view = new SegmentView(segment, this.#buffers);
     try {
       const bytesToRead = Math.min(MAX_READ_BYTES, Math.max(limits.maxBytes, RECORD_BATCH_OVERHEAD));
@@ -200,7 +220,10 @@ function takeBatches(view: SegmentView, start: number, limits: ReadLimits): Batc
   view.ensure(start, Math.max(first, bytesToRead));
   let position = start;
   let nextOffset = -1;
+  let fillsRead = false;
   while (view.hasBytes(position, RECORD_BATCH_OVERHEAD)) {
+    fillsRead = position > start && position + view.claimedSizeAt(position) - start > limits.maxBytes;
+    if (fillsRead) break;
     const corruption = view.findCorruption(position);
     // Return the valid batches. The next read starts at the corrupt one and throws.
     if (corruption !== null && position > start) break;
@@ -208,11 +231,10 @@ function takeBatches(view: SegmentView, start: number, limits: ReadLimits): Batc
     const at = view.headerAt(position);
     const size = batchSizeInBytes(view.bytes, at);
     if (batchLastOffset(view.bytes, at) >= limits.bound || !view.hasBytes(position, size)) break;
-    if (position > start && position + size - start > limits.maxBytes) break;
     nextOffset = batchLastOffset(view.bytes, at) + 1;
     position += size;
   }
-  return position === start ? view.release() : view.take(start, position, nextOffset);
+  return position === start ? view.release() : view.take(start, position, nextOffset, fillsRead);
 }
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -273,9 +295,14 @@ class SegmentView {
     return hasValidChecksum(this.#buffer, at) ? null : 'checksum';
   }
 
-  take(start: number, end: number, nextOffset: number): BatchChunk {
+  /** The header must be in the window. It is not validated. */
+  claimedSizeAt(position: number): number {
+    return this.#headers.sizeInBytes(position - this.#start);
+  }
+
+  take(start: number, end: number, nextOffset: number, fillsRead: boolean): BatchChunk {
     const bytes = this.#buffer.subarray(start - this.#start, end - this.#start);
-    return { position: start, bytes, nextOffset, buffer: this.#buffer };
+    return { bytes, nextOffset, buffer: this.#buffer, fillsRead };
   }
 
   release(): null {
@@ -292,6 +319,7 @@ class AssembledRead implements LogRead {
   sizeBytes = 0;
   cachedBytes = 0;
   regionBytes = 0;
+  isLoading = false;
   nextOffset: number;
   readonly #pool: BufferPool;
   #buffers: Uint8Array[] = [];

@@ -28,7 +28,11 @@ export class ReadGuard {
   }
 
   onFailure(offset: number, failure: LogError): void {
-    if (failure.code === 'LOG_CORRUPT') this.#corruptFrom ??= offset;
+    if (failure.code === 'LOG_CORRUPT') this.markCorrupt(offset);
     if (FENCING_ERRORS.has(failure.code)) this.#fence(failure);
+  }
+
+  markCorrupt(offset: number): void {
+    this.#corruptFrom = Math.min(offset, this.#corruptFrom ?? offset);
   }
 }

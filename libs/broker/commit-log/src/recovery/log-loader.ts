@@ -32,6 +32,8 @@ export interface LoadOptions {
   readonly hadCleanShutdown: boolean;
   /** Whether the partition was just created, so that there is nothing to load. */
   readonly isNew?: boolean;
+  /** Whether this process has had the log open before, so that sockets may still hold parts of its files. */
+  readonly wasOpen?: boolean;
   /** Everything below this offset was synced. */
   readonly recoveryPoint: number;
   /** Records below this offset were deleted. */
@@ -95,6 +97,7 @@ class LogLoader {
     let loaded: LoadedLog | null = null;
     try {
       loaded = yield* this.#load();
+      if (this.#options.wasOpen === true) for (const segment of loaded.segments) segment.sentBytes = segment.sizeBytes;
       for (const segment of loaded.segments.slice(0, -1)) this.#allowClosing(segment, loaded.segments);
       return loaded;
     } finally {
@@ -281,7 +284,7 @@ class LogLoader {
     const isTrusted = isLast ? this.#options.hadCleanShutdown : nextBaseOffset <= this.#trustedEnd;
     const scan = yield* isTrusted ? this.#sanityCheck(segment) : this.#recoverSegment(segment, loadedSegments);
     if (scan === null) return true;
-    const isComplete = this.#applyScan(segment, scan, isLast);
+    const isComplete = yield* this.#applyScan(segment, scan, isLast);
     if (isTrusted && this.#hasScannedMarker) yield* this.#snapshots.rebuildTransactionIndex(loadedSegments, segment);
     return isComplete;
   }
@@ -329,7 +332,7 @@ class LogLoader {
   }
 
   /** Truncates the segment at the first corrupt batch. Throws if that would hide corruption in trusted data. */
-  #applyScan(segment: LogSegment, scan: SegmentScan, isLast: boolean): boolean {
+  *#applyScan(segment: LogSegment, scan: SegmentScan, isLast: boolean): CooperativeTask<boolean> {
     this.#isRepaired = true;
     const size = segment.file.size();
     const corruption = scan.corruption;
@@ -337,7 +340,8 @@ class LogLoader {
       this.#assertRecoverable(segment, scan, corruption, isLast);
       const where = `cut at position ${scan.validBytes} of ${size}, offset ${scan.nextOffset}`;
       this.#report('warn', `${segment.path}: ${where} (batch with bad ${corruption})`);
-      segment.file.truncate(scan.validBytes);
+      if (this.#options.wasOpen === true) yield* segment.detachReaders(scan.validBytes);
+      else segment.file.truncate(scan.validBytes);
     }
     if (isLast && !this.#options.hadCleanShutdown && scan.nextOffset < this.#options.recoveryPoint) {
       this.#report(

@@ -92,7 +92,7 @@ const BODY_WINDOW_BYTES = 1024 * 1024;
 const HEADER_WINDOW_BYTES = 64 * 1024;
 
 /** Bytes that `walkBatchesCooperatively` walks before it yields. */
-const SLICE_BYTES = 1024 * 1024;
+export const SLICE_BYTES = 1024 * 1024;
 
 /** All walks throw LOG_VERSION_UNSUPPORTED at a batch of a newer format. */
 export function walkBatches(file: FileHandle, options: WalkOptions, visit: BatchVisitor): WalkEnd {

@@ -7,7 +7,8 @@ import { shortageOf } from '../log-error-conversion.ts';
 import { segmentFilePath } from './segment-files.ts';
 import { SegmentIndexes } from '../indexes/segment-indexes.ts';
 import { TransactionIndex } from '../indexes/transaction-index.ts';
-import { VerifiedRanges } from '../read/verified-ranges.ts';
+import { type CooperativeTask, runSync } from '../cooperative-task.ts';
+import { replaceWithPrefix } from './file-prefix.ts';
 
 /** An index entry stores the offset relative to the base offset as a signed 32-bit integer. */
 export const MAX_RELATIVE_OFFSET = 2 ** 31 - 1;
@@ -44,6 +45,12 @@ export class LogSegment implements SegmentState {
   maxTimestamp = -1;
   offsetOfMaxTimestamp = -1;
   isDirty = false;
+  truncations = 0;
+  /** End of the bytes that sockets may hold without a copy. */
+  sentBytes = 0;
+  /** The range that was last found in the page cache; see `Prefetcher`. */
+  cachedFrom = 0;
+  cachedTo = 0;
 
   readonly #files: FileSystem;
   readonly #directory: string;
@@ -52,7 +59,7 @@ export class LogSegment implements SegmentState {
   /** Timestamp of the first batch, which determines when the segment is rolled; -1 if unknown. */
   #firstTimestamp = -1;
   readonly #createdAt: number;
-  #verified: VerifiedRanges | null = null;
+  readonly #replacedFiles: FileHandle[] = [];
   #pinCount = 0;
   #isClosed = false;
 
@@ -99,6 +106,10 @@ export class LogSegment implements SegmentState {
 
   get isOpen(): boolean {
     return this.#file !== null || this.#indexes !== null;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   get memoryBytes(): number {
@@ -168,10 +179,13 @@ export class LogSegment implements SegmentState {
     return this.#firstTimestamp;
   }
 
-  verifiedRanges(): VerifiedRanges {
-    this.#verified ??= new VerifiedRanges();
-    this.#verified.expire(this.#files.stat(this.path)?.modifiedAt ?? null, this.sizeBytes);
-    return this.#verified;
+  /** Continues with a copy of the first `length` bytes, and leaves the present file to those who are sending it. */
+  *detachReaders(length: number): CooperativeTask<void> {
+    yield* replaceWithPrefix(this.#files, this.path, length);
+    if (this.#file !== null) this.#replacedFiles.push(this.#file);
+    this.#file = null;
+    this.sentBytes = 0;
+    if (this.#pinCount === 0) this.#closeReplacedFiles();
   }
 
   corruptionError(position: number, corruption: BatchCorruption): LogError {
@@ -180,8 +194,6 @@ export class LogSegment implements SegmentState {
 
   /** Completes and saves the indexes, because the segment receives no more batches. */
   onBecomeInactiveSegment(): void {
-    // An append may have hidden another modification.
-    this.#verified = null;
     this.indexes.appendMaxTimestamp(this.maxTimestamp, this.offsetOfMaxTimestamp);
     this.indexes.save();
   }
@@ -191,7 +203,9 @@ export class LogSegment implements SegmentState {
    * remaining batches.
    */
   truncate(position: number, nextOffset: number): void {
-    this.#verified = null;
+    this.truncations += 1;
+    // This is rare, because consumers read only committed records. It takes an unclean election.
+    if (position < this.sentBytes) runSync(this.detachReaders(position));
     this.file.truncate(position);
     this.file.syncNow();
     this.indexes.truncate(nextOffset);
@@ -220,7 +234,9 @@ export class LogSegment implements SegmentState {
 
   unpin(): void {
     this.#pinCount -= 1;
-    if (this.#isClosed && this.#pinCount === 0) this.#closeFile();
+    if (this.#pinCount > 0) return;
+    if (this.#replacedFiles.length > 0) this.#closeReplacedFiles();
+    if (this.#isClosed) this.#closeFile();
   }
 
   /**
@@ -284,6 +300,10 @@ export class LogSegment implements SegmentState {
     indexes.appendMaxTimestamp(maxTimestamp, offsetOfMax);
     indexes.save();
     return indexes;
+  }
+
+  #closeReplacedFiles(): void {
+    for (const file of this.#replacedFiles.splice(0)) file.close();
   }
 
   #closeFile(): void {

@@ -5,6 +5,7 @@ import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config.ts';
 import type { CleanerConfig, LogDirectory, LogEvent, LogIntervals, LogLimits } from '../directory/log-directory.ts';
 import type { LogError } from '../log-error.ts';
 import type { LogAppendInfo, AppendOptions, PartitionLog } from '../partition-log.ts';
+import type { ScrubberConfig } from '../read/log-scrubber.ts';
 
 export interface TestDirectoryOptions {
   readonly files?: MemoryFileSystem;
@@ -13,6 +14,7 @@ export interface TestDirectoryOptions {
   readonly limits?: Partial<LogLimits>;
   readonly intervals?: Partial<LogIntervals>;
   readonly cleaner?: Partial<CleanerConfig>;
+  readonly scrubber?: ScrubberConfig;
   /** Whether the cleaner uses the messages for a thread. Each request takes one turn. */
   readonly hasCleanerThread?: boolean;
   readonly clusterId?: string;
@@ -57,6 +59,7 @@ export class TestDirectory {
       limits: options.limits ?? {},
       intervals: options.intervals ?? {},
       cleaner: { ...options.cleaner, ...(options.hasCleanerThread === true && this.#simulateCleanerThread()) },
+      ...(options.scrubber && { scrubber: options.scrubber }),
       listener: {
         report: (event) => this.events.push(event),
         failed: (_log, error) => this.failures.push(error),

@@ -136,8 +136,18 @@ export const logDefinitions = {
     'Size of the in-memory cache of recent batches, shared by all partitions.',
   ),
   'seatlog.fetch.zero.copy': boolean(
-    false,
-    'Whether large reads of consumers from segment files use sendfile. Experimental; needs Linux and the package koffi.',
+    true,
+    'Whether large reads of consumers use sendfile, which needs Linux and a listener without TLS. With false, the broker copies the records and verifies the checksum of each batch that it reads from a file.',
+  ),
+  'seatlog.log.scrub.bytes.per.second': long(
+    8_388_608,
+    { min: 0 },
+    'Rate at which the checksums of all stored batches are verified in the background; 0 disables that check.',
+  ),
+  'seatlog.log.scrub.backoff.ms': long(
+    60_000,
+    { min: 1 },
+    'Minimum pause before each pass of the background check. The pause grows to ten times the duration of a pass, up to a day.',
   ),
   'producer.id.expiration.ms': int(
     DAY_MS,

@@ -11,7 +11,7 @@ import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/ka
 import type { MetadataImage } from '@seatlog/metadata-quorum';
 import { CONSUMER, UNKNOWN_BROKER_EPOCH } from '@seatlog/replication';
 import { RACK_AWARE_SELECTOR } from '../config/replication-definitions.ts';
-import { loadSendfile, type Sendfile } from '../network/sendfile.ts';
+import type { Sendfile } from '../network/system-calls.ts';
 import { regionAsChunk } from '../network/zero-copy-stream.ts';
 import { DelayedFetch, type FetchResult } from '../replicas/delayed-fetch.ts';
 import type { PartitionFetchResult, ReadParams, RequestedPartition } from '../replicas/partition-fetch.ts';
@@ -33,7 +33,9 @@ const READ_COMMITTED = 1;
 const EMPTY = new Uint8Array(0);
 
 export const fetch = defineHandler(apis.fetch, (services) => {
-  const sendfile = services.config.values['seatlog.fetch.zero.copy'] ? loadSendfile(services.log) : null;
+  const { config, systemCalls } = services;
+  const sendfile =
+    config.values['seatlog.fetch.zero.copy'] && typeof systemCalls === 'object' ? systemCalls.sendfile : null;
   return (request, context, respond) => {
     services.metrics.fetchRequests += 1;
     if (request.sessionId !== 0 && request.sessionEpoch > 0) {

@@ -10,6 +10,7 @@ import { configsOf, ResourceType, validateTopicName } from '@seatlog/metadata-qu
 import { type ConfigEntry, ConfigSource } from '../config/broker-config.ts';
 import { describeBrokerConfig, dynamicConfigsOf } from '../config/dynamic-config.ts';
 import { describeTopicConfig, topicConfigNameOf } from '../config/topic-config.ts';
+import { ZERO_COPY_STATUS, zeroCopyStatus } from '../network/system-calls.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler } from '../requests/handler.ts';
 
@@ -28,12 +29,15 @@ export const describeConfigs = defineHandler(apis.describeConfigs, (services) =>
   respond({ throttleTimeMs: 0, results });
 });
 
-function describeResource(services: BrokerServices, { resourceType, resourceName }: Resource): Lookup {
+function describeResource(
+  services: BrokerServices,
+  { resourceType, resourceName, configurationKeys }: Resource,
+): Lookup {
   switch (resourceType) {
     case ResourceType.TOPIC:
       return describeTopic(services, resourceName);
     case ResourceType.BROKER:
-      return describeBroker(services, resourceName);
+      return describeBroker(services, resourceName, configurationKeys?.includes(ZERO_COPY_STATUS) === true);
     default:
       return failed(ErrorCode.INVALID_REQUEST, `Resources of type ${resourceType} have no configs.`);
   }
@@ -48,14 +52,27 @@ function describeTopic({ config, metadata: { image, nodeId } }: BrokerServices, 
   );
 }
 
-function describeBroker({ config, metadata: { image, nodeId } }: BrokerServices, name: string): Lookup {
+function describeBroker(
+  { config, systemCalls, metadata: { image, nodeId } }: BrokerServices,
+  name: string,
+  withStatus: boolean,
+): Lookup {
   const isCluster = name === '';
   if (!isCluster && name !== String(nodeId)) {
     return failed(ErrorCode.INVALID_REQUEST, `Broker ${nodeId} can describe only its own configs.`);
   }
   const dynamic = dynamicConfigsOf(image, isCluster ? null : nodeId);
   const entries = describeBrokerConfig(config, dynamic, (each) => topicConfigNameOf(each) !== undefined);
-  return found(isCluster ? entries.filter(({ source }) => source === ConfigSource.DYNAMIC_DEFAULT_BROKER) : entries);
+  if (isCluster) return found(entries.filter(({ source }) => source === ConfigSource.DYNAMIC_DEFAULT_BROKER));
+  // `seatlog doctor` asks for it. It is derived from the entry of a string config.
+  const template = withStatus ? entries.find((entry) => entry.name === 'log.dir') : undefined;
+  if (template === undefined) return found(entries);
+  const value = zeroCopyStatus(config.values, systemCalls);
+  const documentation = 'on, off, or why zero-copy is not available.';
+  return found([
+    ...entries,
+    { ...template, name: ZERO_COPY_STATUS, value, source: ConfigSource.DEFAULT, synonyms: [], documentation },
+  ]);
 }
 
 function found(entries: readonly ConfigEntry[]): Lookup {

@@ -2,7 +2,7 @@
  * `/metrics` of a broker. The names match common Kafka dashboards (Strimzi for the broker, kafka_exporter for topics
  * and groups).
  */
-import type { CleanerStats } from '@seatlog/commit-log';
+import type { CleanerStats, LogDirectory, ScrubberStats } from '@seatlog/commit-log';
 import type { DescribedQuorum } from '../raft/metadata-quorum.ts';
 import type { ReadablePartition } from '../replicas/readable-partition.ts';
 import type { BrokerServices } from '../requests/services.ts';
@@ -17,12 +17,13 @@ export function brokerMetricsText(
   services: BrokerServices,
   quorum: DescribedQuorum,
   processMetrics: ProcessMetrics,
-  cleaner: CleanerStats,
+  { cleanerStats, scrubberStats }: Pick<LogDirectory, 'cleanerStats' | 'scrubberStats'>,
 ): string {
   const text = new PrometheusText();
   writeReplication(text, services);
   writeLogs(text, services);
-  writeCleaner(text, cleaner);
+  writeCleaner(text, cleanerStats);
+  writeScrubber(text, scrubberStats);
   writeController(text, quorum, services.metrics);
   writeQuorum(text, quorum);
   writeTraffic(text, services);
@@ -52,6 +53,15 @@ function writeCleaner(text: PrometheusText, cleaner: CleanerStats): void {
     'kafka_log_logcleanermanager_uncleanable_partitions_count',
     'Partitions that are no longer compacted because of an error.',
     cleaner.uncleanablePartitions,
+  );
+}
+
+function writeScrubber(text: PrometheusText, { verifiedBytes, corruptions }: ScrubberStats): void {
+  text.counter('seatlog_log_scrub_bytes_total', 'Bytes that the background check has read.', verifiedBytes);
+  text.counter(
+    'seatlog_log_scrub_corruptions_total',
+    'Corrupt segments that the background check has found.',
+    corruptions,
   );
 }
 

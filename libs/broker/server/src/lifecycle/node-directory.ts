@@ -11,13 +11,14 @@ import { OpenFilesBudget } from '../resources/open-files-budget.ts';
 const MAX_LISTED_PARTITIONS = 10;
 
 export type ReplicaLogListener = Required<
-  Pick<LogListener, 'logEndOffsetAdvanced' | 'logStartOffsetRaised' | 'failed'>
+  Pick<LogListener, 'logEndOffsetAdvanced' | 'logStartOffsetRaised' | 'failed' | 'isReplaceable'>
 >;
 
 export const ignoreLogEvents: ReplicaLogListener = {
   logEndOffsetAdvanced: () => {},
   logStartOffsetRaised: () => {},
   failed: () => {},
+  isReplaceable: () => false,
 };
 
 /** The log directory of a node, and what protects it against a lack of resources. */
@@ -49,7 +50,7 @@ function logDirectoryOf(values: BrokerConfig['values']): string {
 
 export function openNodeDirectory(
   { values }: BrokerConfig,
-  { fileSystem, random, clock, timers, turns, cleanerThread }: BrokerPorts,
+  { fileSystem, random, clock, timers, turns, cleanerThread, systemCalls }: BrokerPorts,
   replicaListener: ReplicaLogListener,
   log: Logger,
   openFiles = new OpenFilesBudget(clock),
@@ -73,11 +74,17 @@ export function openNodeDirectory(
         log.error('Log failed and rejects appends', { topic, partition, code, hint, error });
         replicaListener.failed(partitionLog, error);
       },
+      isReplaceable: (partitionLog) => replicaListener.isReplaceable(partitionLog),
       report: ({ level, message, partition }) => log[level](message, partition === undefined ? {} : { partition }),
     },
     maxLogs: () => openFiles.maxLogs(),
     maxInactiveSegments: () => openFiles.maxInactiveSegments,
     limits: { tailCacheBytes: values['seatlog.log.tail.cache.bytes'] },
+    pageCache: typeof systemCalls === 'object' ? systemCalls.pageCache : undefined,
+    scrubber: {
+      bytesPerSecond: values['seatlog.log.scrub.bytes.per.second'],
+      backoffMs: values['seatlog.log.scrub.backoff.ms'],
+    },
     cleaner: {
       backoffMs: values['log.cleaner.enable'] ? values['log.cleaner.backoff.ms'] : Number.POSITIVE_INFINITY,
       dedupeBufferBytes: values['log.cleaner.dedupe.buffer.size'],

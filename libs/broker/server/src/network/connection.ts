@@ -10,7 +10,7 @@ import { ByteWriter, FrameSplitter, ProtocolError } from '@seatlog/kafka-protoco
 import type { ByteReceiver, ByteStream, Clock } from '@seatlog/runtime';
 import { type Authenticator, Exchange } from './exchange.ts';
 import { BorrowedFrame, type FrameLease, type FramePool } from './frame-pool.ts';
-import type { Sendfile } from './sendfile.ts';
+import type { Sendfile } from './system-calls.ts';
 import { ZeroCopyStream } from './zero-copy-stream.ts';
 
 export interface ConnectionLimits {
@@ -136,7 +136,9 @@ export class Connection implements ByteReceiver {
 
   enableZeroCopy(sendfile: Sendfile): boolean {
     if (this.#stream?.descriptor !== undefined) {
-      this.#stream = new ZeroCopyStream(this.#stream, sendfile, (reason) => this.closeWithReason(reason));
+      this.#stream = new ZeroCopyStream(this.#stream, sendfile, this.#owner.clock, (reason) =>
+        this.closeWithReason(reason),
+      );
     }
     return this.#stream instanceof ZeroCopyStream;
   }

@@ -4,7 +4,7 @@
  */
 import type { ByteWriter } from '@seatlog/kafka-protocol';
 import type { FrameLease } from './frame-pool.ts';
-import type { Sendfile } from './sendfile.ts';
+import type { Sendfile } from './system-calls.ts';
 
 export const ANONYMOUS = 'User:ANONYMOUS';
 

@@ -1,36 +1,35 @@
 import { hash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { TLSSocket } from 'node:tls';
+import type { PageCache, PartitionLog } from '@seatlog/commit-log';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
-import { systemClock } from '@seatlog/runtime';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunningBroker, startBroker } from '../broker.ts';
+import { nodePorts } from '../broker-ports.ts';
 import { loadConfig } from '../config/load.ts';
-import { createLogger, silentLogger } from '../logger.ts';
+import { silentLogger } from '../logger.ts';
 import { batchOf } from '../testing/test-broker.ts';
 import { WireClient } from '../testing/wire-client.ts';
-import { loadSendfile } from './sendfile.ts';
+import { loadLinuxCalls } from './linux-calls.ts';
 import { descriptorOf } from './socket-receiver.ts';
+import { type SystemCalls, zeroCopyStatus } from './system-calls.ts';
 
 const MIB = 1024 * 1024;
 
-it('Z1: zero-copy is off by default, and only logs a warning on other systems than Linux', () => {
-  const lines: string[] = [];
-  expect(loadConfig({}).config.values['seatlog.fetch.zero.copy']).toBe(false);
-  expect(
-    loadSendfile(
-      createLogger(systemClock, 'warn', (line) => void lines.push(line)),
-      'darwin',
-    ),
-  ).toBeNull();
-  expect(lines).toEqual([expect.stringContaining('it needs Linux')]);
+it('Z1: zero-copy is the default, and its status says why it is not available', () => {
+  const { values } = loadConfig({}).config;
+  expect(zeroCopyStatus(values, { sendfile: () => 0, pageCache: undefined })).toBe('on');
+  expect(zeroCopyStatus(values, loadLinuxCalls('darwin'))).toBe('it needs Linux');
+  expect(zeroCopyStatus({ ...values, 'seatlog.fetch.zero.copy': false }, 'it needs Linux')).toBe('off');
 });
 
 describe('a fetch with zero-copy', { tags: 'linux' }, () => {
   const directory = folderOfSuite();
   let broker: RunningBroker;
   let client: WireClient;
+  const coldFiles = new Set<string>();
+  const heldLoads: (() => void)[] = [];
   const connect = () => WireClient.open(broker.listeners[0]!.port);
 
   beforeAll(async () => {
@@ -38,11 +37,16 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
       Object.entries({
         listeners: 'PLAINTEXT://127.0.0.1:0',
         'log.dir': directory,
-        'seatlog.fetch.zero.copy': 'true',
         'seatlog.log.tail.cache.bytes': '0',
       }),
     );
-    broker = await startBroker({ config: loadConfig({ overrides }).config, log: silentLogger });
+    const { sendfile, pageCache } = loadLinuxCalls() as SystemCalls;
+    const slowCache: PageCache = {
+      has: (file, position) => !coldFiles.has(file.path) && pageCache!.has(file, position),
+      load: (file, position, length, done) => void heldLoads.push(() => pageCache!.load(file, position, length, done)),
+    };
+    const ports = { ...nodePorts, systemCalls: { sendfile, pageCache: slowCache } };
+    broker = await startBroker({ config: loadConfig({ overrides }).config, log: silentLogger, ports });
     client = await connect();
   });
 
@@ -77,46 +81,68 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
     return { ...rest, digest: hash('sha1', records!), isZeroCopy: broker.services.metrics.zeroCopyBytesOut > before };
   }
 
-  it('K17, Z2, Z6: returns the same response, and is only used for large reads', async () => {
-    const { roll, path } = await createLog(
+  /** Returns the digest of what a read without zero-copy returns. */
+  function copiedDigest(log: PartitionLog, offset: number, maxBytes: number): string {
+    return hash('sha1', Buffer.concat(log.read(offset, { maxBytes, upperBound: log.highWatermark }).records));
+  }
+
+  it('K17, Z2, Z6: returns the same bytes from the first read on, and is only used for large reads', async () => {
+    const { log, roll } = await createLog(
       'same',
       Array.from({ length: 200 }, (_, index) => (index * 7919) % 6000),
     );
     const reads = [
-      [0, MIB],
-      [17, 65_536],
-      [90, 200_001],
-      [0, 65_535],
+      [0, MIB, true],
+      [17, 65_536, true],
+      [90, 200_001, true],
+      [0, 65_535, false],
+      [198, MIB, false],
     ] as const;
-    const fetchEach = async (isFileChanged = false) => {
-      const responses = [];
-      for (const [offset, bytes] of reads) {
-        if (isFileChanged) utimesSync(path, bytes, bytes);
-        responses.push(await fetch('same', offset, bytes));
+    for (const segment of ['active', 'inactive']) {
+      for (const [offset, bytes, isZeroCopy] of reads) {
+        const response = await fetch('same', offset, bytes);
+        expect(response, segment).toMatchObject({ digest: copiedDigest(log, offset, bytes), isZeroCopy });
       }
-      return responses;
-    };
-    const copied = await fetchEach(true);
-    expect(copied.filter(({ isZeroCopy }) => isZeroCopy)).toEqual([]);
-    const expected = copied.map((response, index) => ({ ...response, isZeroCopy: index < 3 }));
-    await fetch('same', 0, MIB);
-    expect(await fetchEach(), 'from the active segment').toEqual(expected);
-    await roll();
-    await fetch('same', 0, MIB);
-    expect(await fetchEach(), 'from an inactive segment').toEqual(expected);
+      await roll();
+    }
   });
 
-  it('Z3: verifies the active segment again after a truncation, but not after an append', async () => {
-    const { log, path } = await createLog('truncated', [100_000, 100_000]);
-    const first = await fetch('truncated', 0, 150_000);
-    await fetch('truncated', 0, MIB);
-    await produce('truncated', 'next');
-    // The resolution of the modification time may be too low for a fast test.
-    utimesSync(path, 1, 1);
-    expect(await fetch('truncated', 0, MIB)).toMatchObject({ highWatermark: 3, isZeroCopy: true });
+  it('Z7: serves other requests while a cold file is loaded', async () => {
+    const { log, path } = await createLog('cold', [100_000, 100_000]);
+    await createLog('warm', [100_000]);
+    coldFiles.add(path);
+    await using waiting = await connect();
+    const cold = fetch('cold', 0, MIB, waiting);
+    await expect.poll(() => heldLoads.length).toBe(1);
+    expect(await fetch('warm', 0, MIB)).toMatchObject({ isZeroCopy: true });
+    heldLoads.pop()?.();
+    expect(await cold).toMatchObject({ digest: copiedDigest(log, 0, MIB) });
+  });
+
+  it.each([
+    ['in the socket', 100_000],
+    ['in the broker', 1_000_000],
+  ])('Z5: a truncation changes no byte of a response that still waits %s', async (where, size) => {
+    const topic = `truncated-${size}`;
+    const { log, path } = await createLog(
+      topic,
+      Array.from({ length: where === 'in the socket' ? 2 : 16 }, () => size),
+    );
+    const digest = copiedDigest(log, 0, 20 * MIB);
+    const before = broker.services.metrics.zeroCopyBytesOut;
+    await using slow = await connect();
+    slow.socket.pause();
+    const response = fetch(topic, 0, 20 * MIB, slow);
+    await expect.poll(() => broker.services.metrics.zeroCopyBytesOut).toBeGreaterThan(before);
+    await client.request(apis.apiVersions, 0, {});
     await new Promise((resolve) => log.truncateTo(1, resolve));
-    for (const isZeroCopy of [false, true])
-      expect(await fetch('truncated', 0, MIB)).toMatchObject({ digest: first.digest, isZeroCopy });
+    const appended = new Promise((resolve) => log.append(batchOf({ values: ['x'.repeat(size)] }), 0, resolve));
+    expect(await appended).toBeNull();
+    slow.socket.resume();
+    expect(await response).toMatchObject({ digest });
+    expect(hash('sha1', Buffer.concat(log.read(0, { maxBytes: 20 * MIB, upperBound: 2 }).records))).toBe(
+      hash('sha1', readFileSync(path)),
+    );
   });
 
   it('Z2: cannot bypass TLS', async () => {
@@ -131,19 +157,8 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
     const { log, roll } = await createLog('bounded', [100_000, 100_000, 100_000]);
     await roll();
     const firstTwo = await fetch('bounded', 0, 250_000);
-    await fetch('bounded', 0, MIB);
     log.updateHighWatermark(2);
     expect(await fetch('bounded', 0, MIB)).toMatchObject({ digest: firstTwo.digest, isZeroCopy: true });
-  });
-
-  it('Z3: verifies a file before it is used, and again after it has changed', async () => {
-    const { roll, path } = await createLog('corrupt', [100_000]);
-    await roll();
-    for (const isZeroCopy of [false, true]) expect(await fetch('corrupt', 0, MIB)).toMatchObject({ isZeroCopy });
-    writeFileSync(path, readFileSync(path).fill(0, 500, 600));
-    // The resolution of the modification time may be too low for a fast test.
-    utimesSync(path, 1, 1);
-    expect(await fetch('corrupt', 0, MIB)).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
   });
 
   it('Z4, Z5: waits for a reader that pauses, and keeps a deleted file open until all its readers are gone', async () => {
@@ -152,7 +167,7 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
       Array.from({ length: 16 }, () => 1_000_000),
     );
     await roll();
-    const copied = await fetch('paused', 0, 20 * MIB);
+    const copied = { digest: copiedDigest(log, 0, 20 * MIB) };
     await using patient = await connect();
     await using leaving = await connect();
     for (const { socket } of [patient, leaving]) socket.pause();

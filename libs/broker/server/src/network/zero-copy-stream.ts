@@ -1,9 +1,11 @@
 import type { FileRegion } from '@seatlog/commit-log';
-import { type ByteStream, errorMessage } from '@seatlog/runtime';
-import type { Sendfile } from './sendfile.ts';
+import { type ByteStream, type Clock, errorMessage } from '@seatlog/runtime';
+import type { Sendfile } from './system-calls.ts';
 
 /** Size of the part that is copied when the socket is full. */
 const COPIED_BYTES = 4096;
+/** Time for which a region is assumed to stay in the page cache. */
+const STAYS_CACHED_MS = 1000;
 
 /**
  * Lets a file region take the place of its bytes in a response. The encoders use only the length of a large chunk of
@@ -13,21 +15,31 @@ export function regionAsChunk(region: FileRegion): Uint8Array {
   return region as unknown as Uint8Array;
 }
 
-type Output = Uint8Array[] | FileRegion;
+/** The part of a region from `position` on that is not sent yet. */
+interface Transfer {
+  readonly region: FileRegion;
+  position: number;
+  /** When the region was last known to be in the page cache. */
+  cachedAt: number;
+}
+
+type Output = Uint8Array[] | Transfer | (() => void);
 
 /** A stream that sends file regions with sendfile, in order with all other bytes (Z4). */
 export class ZeroCopyStream implements ByteStream {
   readonly #stream: ByteStream;
   readonly #sendfile: Sendfile;
+  readonly #clock: Clock;
   readonly #fail: (reason: string) => void;
   /** The outputs of each write, followed by its callback. */
-  readonly #queue: (Output | (() => void))[] = [];
+  readonly #queue: Output[] = [];
   #isSending = false;
 
-  /** Earlier writes to `stream` may still be in flight, so the first write must begin with bytes and not with a region. */
-  constructor(stream: ByteStream, sendfile: Sendfile, fail: (reason: string) => void) {
+  /** Earlier writes to `stream` may still be in flight, so each write must begin with bytes and not with a region. */
+  constructor(stream: ByteStream, sendfile: Sendfile, clock: Clock, fail: (reason: string) => void) {
     this.#stream = stream;
     this.#sendfile = sendfile;
+    this.#clock = clock;
     this.#fail = fail;
   }
 
@@ -39,10 +51,12 @@ export class ZeroCopyStream implements ByteStream {
     this.#stream.pause();
   }
 
-  write(parts: readonly (Uint8Array | FileRegion)[], _bytes: number, written: () => void): void {
+  write(parts: readonly (Uint8Array | FileRegion)[], bytes: number, written: () => void): void {
+    if (!this.#isSending && parts.every(isBytes)) return this.#stream.write(parts, bytes, written);
     for (const part of parts) {
       const last = this.#queue.at(-1);
-      if (!(part instanceof Uint8Array)) this.#queue.push(part);
+      if (!isBytes(part))
+        this.#queue.push({ region: part, position: part.position, cachedAt: this.#clock.monotonic() });
       else if (Array.isArray(last)) last.push(part);
       else this.#queue.push([part]);
     }
@@ -58,35 +72,55 @@ export class ZeroCopyStream implements ByteStream {
   readonly #send = (): void => {
     this.#isSending = true;
     for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-      if (Array.isArray(next))
-        return this.#stream.write(
-          next,
-          next.reduce((bytes, { length }) => bytes + length, 0),
-          this.#send,
-        );
+      if (Array.isArray(next)) {
+        const bytes = next.reduce((sum, { length }) => sum + length, 0);
+        return this.#stream.write(next, bytes, this.#send);
+      }
       if (typeof next === 'function') next();
-      else this.#queue.unshift(...this.#transfer(next));
+      else if (this.#isCached(next)) this.#transfer(next);
+      else return void this.#queue.unshift(next);
     }
     this.#isSending = false;
   };
 
+  /** The kernel may evict a region while it waits for a slow reader. If so, sending continues after it is loaded. */
+  #isCached(transfer: Transfer): boolean {
+    const clock = this.#clock;
+    if (clock.monotonic() - transfer.cachedAt < STAYS_CACHED_MS) return true;
+    transfer.cachedAt = clock.monotonic();
+    const loaded = (): void => {
+      transfer.cachedAt = clock.monotonic();
+      this.#send();
+    };
+    return transfer.region.isCachedFrom(transfer.position, { loaded });
+  }
+
   /**
-   * Returns what remains to be sent. It begins with copied bytes, because only the callback of a write shows when the
+   * Queues what remains to be sent. It begins with copied bytes, because only the callback of a write shows when the
    * socket accepts more. The copy also reveals the cause if sendfile has failed for another reason.
    */
-  #transfer({ file, position, length }: FileRegion): Output[] {
+  #transfer(transfer: Transfer): void {
+    const { file, position, length } = transfer.region;
     const end = position + length;
-    const from =
-      position + Math.max(0, this.#sendfile(this.#stream.descriptor ?? -1, file.descriptor ?? -1, position, length));
-    if (from === end) return [];
-    const copy = Buffer.allocUnsafe(Math.min(COPIED_BYTES, end - from));
+    const socket = this.#stream.descriptor ?? -1;
+    transfer.position += Math.max(
+      0,
+      this.#sendfile(socket, file.descriptor ?? -1, transfer.position, end - transfer.position),
+    );
+    if (transfer.position === end) return;
+    const copy = Buffer.allocUnsafe(Math.min(COPIED_BYTES, end - transfer.position));
     try {
-      if (file.read(copy, from) < copy.length) throw new Error('the file was truncated');
+      if (file.read(copy, transfer.position) < copy.length) throw new Error('the file was truncated');
     } catch (error) {
       this.#fail(`cannot send ${file.path}: ${errorMessage(error)}`);
-      return [];
+      return;
     }
-    const next = from + copy.length;
-    return [[copy], { file, position: next, length: end - next }];
+    transfer.position += copy.length;
+    if (transfer.position < end) this.#queue.unshift(transfer);
+    this.#queue.unshift([copy]);
   }
+}
+
+function isBytes(part: Uint8Array | FileRegion): part is Uint8Array {
+  return part instanceof Uint8Array;
 }

@@ -4,7 +4,11 @@
  * It completes immediately if it has `minBytes`, if a partition has an error or more data than the response may
  * contain, or if it must not wait. Otherwise it watches its partitions, and reads again when one of them changes or at
  * its deadline. A follower's fetch updates the leader's state of that follower only on the first read (R6).
+ *
+ * Records that are not in the page cache are loaded in the background. A fetch that has nothing else waits for them,
+ * also beyond its deadline, as it would wait for a blocking read.
  */
+import type { LoadListener } from '@seatlog/commit-log';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { CONSUMER } from '@seatlog/replication';
 import type { Cancel, Timers, Turns } from '@seatlog/runtime';
@@ -31,7 +35,7 @@ export interface FetchResult {
   readonly sizeBytes: number;
 }
 
-export class DelayedFetch implements PartitionWatcher {
+export class DelayedFetch implements PartitionWatcher, LoadListener {
   readonly #replicas: ReplicaService;
   readonly #timers: Timers;
   readonly #turns: Turns;
@@ -46,6 +50,7 @@ export class DelayedFetch implements PartitionWatcher {
   #initialSizes: number[] = [];
   #isWaiting = false;
   #isReadScheduled = false;
+  #isExpired: boolean;
 
   constructor(
     { replicas, timers, turns }: { readonly replicas: ReplicaService; readonly timers: Timers; readonly turns: Turns },
@@ -61,6 +66,7 @@ export class DelayedFetch implements PartitionWatcher {
     this.#params = params;
     this.#limits = limits;
     this.#done = done;
+    this.#isExpired = limits.maxWaitMs <= 0;
   }
 
   get isWaiting(): boolean {
@@ -69,7 +75,7 @@ export class DelayedFetch implements PartitionWatcher {
 
   start(): void {
     const outcome = this.#read('first');
-    if (this.#limits.maxWaitMs <= 0 || this.#isEnough(outcome)) this.#done(outcome);
+    if (this.#isEnough(outcome)) this.#done(outcome);
     else this.#wait(outcome);
   }
 
@@ -85,6 +91,10 @@ export class DelayedFetch implements PartitionWatcher {
       this.#isReadScheduled = false;
       if (this.#isWaiting && this.#mayHaveMinBytes()) this.#readAgain();
     });
+  }
+
+  loaded(): void {
+    if (this.#isWaiting) this.#readAgain();
   }
 
   changed(): void {
@@ -105,7 +115,11 @@ export class DelayedFetch implements PartitionWatcher {
         this.#replicas,
         partition,
         this.#params,
-        { maxBytes: Math.min(partition.requested.partitionMaxBytes, remaining), minOneBatch: sizeBytes === 0 },
+        {
+          maxBytes: Math.min(partition.requested.partitionMaxBytes, remaining),
+          minOneBatch: sizeBytes === 0,
+          loadListener: this,
+        },
         attempt,
       );
       fetches.push(fetch);
@@ -115,7 +129,9 @@ export class DelayedFetch implements PartitionWatcher {
   }
 
   #isEnough({ fetches, sizeBytes }: FetchResult): boolean {
-    return sizeBytes >= this.#limits.minBytes || fetches.some((fetch) => this.#mustComplete(fetch));
+    if (fetches.some((fetch) => this.#mustComplete(fetch))) return true;
+    if (sizeBytes === 0 && fetches.some(({ read }) => read?.isLoading)) return false;
+    return this.#isExpired || sizeBytes >= this.#limits.minBytes;
   }
 
   /**
@@ -138,7 +154,11 @@ export class DelayedFetch implements PartitionWatcher {
       if (this.#params.replicaId !== CONSUMER) partition.delayedFetches.watchLogEnd(this);
       else partition.delayedFetches.watchHighWatermark(this);
     }
-    this.#cancelDeadline = this.#timers.schedule(this.#limits.maxWaitMs, () => this.#complete());
+    if (this.#isExpired) return;
+    this.#cancelDeadline = this.#timers.schedule(this.#limits.maxWaitMs, () => {
+      this.#isExpired = true;
+      this.#readAgain();
+    });
   }
 
   get #waitsForMinBytes(): boolean {

@@ -194,6 +194,19 @@ describe('a leader with corrupt batches on its disk', () => {
   });
 });
 
+it.each([
+  ['leader', 1],
+  ['follower', 3],
+])('F3, Z3: corruption at a %s is found without a reader, and repaired from another replica', async (_, id) => {
+  const cluster = await threeBrokers({ 'flush.messages': '1' }, [1, 2, 3], { 'seatlog.log.scrub.backoff.ms': '2000' });
+  const path = '/logs/seats-0/00000000000000000000.log';
+  const sound = cluster.disk(id).readFile(path);
+  cluster.disk(id).editFile(path, (bytes) => bytes.fill(~(bytes[65] ?? 0), 65, 66));
+  await cluster.advance(12_000);
+  expect(new Set(cluster.isr('seats'))).toEqual(new Set([1, 2, 3]));
+  expect(cluster.disk(id).readFile(path)).toEqual(sound);
+});
+
 describe('a replica that cannot be opened', () => {
   it('F3: leaves the ISR, so that it is not elected', async () => {
     const cluster = await threeBrokers({}, [1, 2, 3], { 'controlled.shutdown.enable': 'false' });

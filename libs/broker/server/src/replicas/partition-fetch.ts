@@ -2,7 +2,13 @@
  * Reads one partition for a fetch. Validates the request first. A consumer may get a preferred replica instead of
  * records.
  */
-import { type AbortedTransaction, type EpochEndOffset, LogError, type LogRead } from '@seatlog/commit-log';
+import {
+  type AbortedTransaction,
+  type EpochEndOffset,
+  type LoadListener,
+  LogError,
+  type LogRead,
+} from '@seatlog/commit-log';
 import { CONSUMER, type FetchParams, type FetchPartition } from '@seatlog/replication';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { ReadablePartition, FetchIsolation, PartitionReadOptions } from './readable-partition.ts';
@@ -37,7 +43,7 @@ export function fetchPartition(
   replicas: ReplicaService,
   { topic, requested }: RequestedPartition,
   params: ReadParams,
-  limits: { readonly maxBytes: number; readonly minOneBatch: boolean },
+  limits: { readonly maxBytes: number; readonly minOneBatch: boolean; readonly loadListener?: LoadListener },
   attempt: 'first' | 'again',
 ): PartitionFetchResult {
   const partition = replicas.partition(topic, requested.partition);
@@ -51,19 +57,22 @@ export function fetchPartition(
   const preferredReplica =
     params.replicaId === CONSUMER && partition.isLeader ? params.preferredReplica(partition, fetchOffset) : null;
   if (preferredReplica !== null) return { ...withoutRecords(partition), preferredReplica };
+  let read: LogRead | undefined;
   try {
     const bound = validation.isolation;
-    const read = partition.read(fetchOffset, {
+    read = partition.read(fetchOffset, {
       maxBytes: limits.maxBytes,
       minOneBatch: limits.minOneBatch,
       bound,
       regionAsChunk: params.regionAsChunk,
+      loadListener: limits.loadListener,
       hidesEmptyBatches: params.replicaId === CONSUMER,
     });
     const needsAborted = bound === 'last-stable' && read.sizeBytes > 0;
     const aborted = needsAborted ? partition.log.abortedTransactions(fetchOffset, read.nextOffset) : null;
     return { errorCode: ErrorCode.NONE, partition, read, aborted, bound, diverging: null, preferredReplica };
   } catch (error) {
+    read?.release();
     if (!(error instanceof LogError)) throw error;
     return withoutRecords(partition, error.kafkaErrorCode);
   }

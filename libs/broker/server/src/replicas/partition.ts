@@ -149,6 +149,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
       maxBytes: options.maxBytes,
       upperBound: this.boundOf(options.bound),
       regionAsChunk: options.regionAsChunk,
+      loadListener: options.loadListener,
       hidesEmptyBatches: options.hidesEmptyBatches,
       minOneBatch: options.minOneBatch ?? true,
     });

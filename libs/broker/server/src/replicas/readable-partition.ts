@@ -6,7 +6,8 @@ import type { DelayedFetches } from './delayed-fetches.ts';
 
 export type { FetchIsolation } from '@seatlog/replication';
 
-export interface PartitionReadOptions extends Pick<ReadOptions, 'regionAsChunk' | 'hidesEmptyBatches'> {
+export interface PartitionReadOptions
+  extends Pick<ReadOptions, 'regionAsChunk' | 'hidesEmptyBatches' | 'loadListener'> {
   readonly maxBytes: number;
   readonly bound: FetchIsolation;
   /** Return the first batch even if it is larger than `maxBytes`. Default true. */

@@ -234,6 +234,10 @@ export class ReplicaManager implements ReplicaService {
     if (partition?.isFenced) this.onFenced(partition);
   }
 
+  isReplaceable(log: PartitionLog): boolean {
+    return this.#byLog.get(log)?.isInSync === true;
+  }
+
   get isDiskFull(): boolean {
     return this.disk.isFull;
   }

@@ -12,7 +12,7 @@
  */
 import type { AnyApi, RequestOf, ResponseInput } from '@seatlog/kafka-protocol';
 import type { DirectResponse } from '../network/exchange.ts';
-import type { Sendfile } from '../network/sendfile.ts';
+import type { Sendfile } from '../network/system-calls.ts';
 import type { ControllerServices } from '../raft/controller-services.ts';
 import type { BrokerServices } from './services.ts';
 

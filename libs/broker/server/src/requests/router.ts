@@ -20,7 +20,7 @@ import type { DirectHandler, Handler, HandlerDefinition, RequestContext, Respond
 import type { Logger } from '../logger.ts';
 import type { BrokerMetrics, RequestCounter } from '../metrics.ts';
 import type { RequestProcessor } from '../network/connection.ts';
-import type { Sendfile } from '../network/sendfile.ts';
+import type { Sendfile } from '../network/system-calls.ts';
 import { ANONYMOUS, type Exchange } from '../network/exchange.ts';
 import { withInterceptor, type RequestInterceptor } from './request-interceptor.ts';
 import type { BrokerServices } from './services.ts';

@@ -16,6 +16,7 @@ import type { GroupService } from '../groups/group-service.ts';
 import type { Logger } from '../logger.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
 import type { BrokerMetrics } from '../metrics.ts';
+import type { SystemCalls } from '../network/system-calls.ts';
 import type { ReplicaService } from '../replicas/replica-service.ts';
 import type { ProducerIdManager } from '../metadata/producer-id-manager.ts';
 import type { TransactionCoordinator } from '../transactions/transaction-coordinator.ts';
@@ -32,6 +33,7 @@ export interface BrokerServices {
   readonly timers: Timers;
   readonly turns: Turns;
   readonly random: Random;
+  readonly systemCalls?: SystemCalls | string;
   readonly log: Logger;
   readonly metrics: BrokerMetrics;
   readonly metadata: MetadataService;

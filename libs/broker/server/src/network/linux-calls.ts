@@ -1,0 +1,72 @@
+/** System calls that Node.js has no binding for, through the optional package koffi. */
+import { read } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { PageCache } from '@seatlog/commit-log';
+import { errorMessage, type FileHandle } from '@seatlog/runtime';
+import type { SystemCalls } from './system-calls.ts';
+
+interface Koffi {
+  load(library: null): { func(declaration: string): (...parameters: unknown[]) => number };
+  address(memory: ArrayBufferView): bigint;
+  errno(): number;
+}
+
+const EAGAIN = 11;
+/** Makes `preadv2` fail with EAGAIN instead of waiting for the disk. */
+const RWF_NOWAIT = 8;
+const LOAD_CHUNK_BYTES = 1024 * 1024;
+/** Half of the threads that Node.js has for files, so that appends and syncs do not wait for readers. */
+const MAX_CONCURRENT_LOADS = 2;
+
+/** Returns the reason if the calls are not available (Z1). */
+export function loadLinuxCalls(platform = process.platform): SystemCalls | string {
+  if (platform !== 'linux') return 'it needs Linux';
+  try {
+    const koffi = createRequire(import.meta.url)('koffi') as Koffi;
+    const sendfile = koffi.load(null).func('long sendfile64(int, int, int64_t *, size_t)');
+    const offset = new BigInt64Array(1);
+    return {
+      sendfile: (socket, file, position, length) => {
+        offset[0] = BigInt(position);
+        return sendfile(socket, file, offset, length);
+      },
+      pageCache: linuxPageCache(koffi),
+    };
+  } catch (error) {
+    return `the optional package koffi cannot be loaded: ${errorMessage(error).split('\n', 1)[0]}`;
+  }
+}
+
+function linuxPageCache(koffi: Koffi): PageCache | undefined {
+  let preadv2: (...parameters: unknown[]) => number;
+  try {
+    preadv2 = koffi.load(null).func('long preadv2(int, void *, int, long, int)');
+  } catch {
+    // Older versions of musl lack it.
+    return undefined;
+  }
+  // Receives the bytes of all probes and loads. Nobody reads them.
+  const sink = Buffer.allocUnsafeSlow(LOAD_CHUNK_BYTES);
+  const oneByte = new BigUint64Array([koffi.address(sink), 1n]);
+  const waiting: (() => void)[] = [];
+  let running = 0;
+  const load = (file: FileHandle, position: number, end: number, done: () => void): void =>
+    read(file.descriptor ?? -1, sink, 0, Math.min(sink.length, end - position), position, (error, count) => {
+      if (error === null && count > 0 && position + count < end) return load(file, position + count, end, done);
+      const next = waiting.shift();
+      if (next === undefined) running -= 1;
+      else next();
+      return done();
+    });
+  return {
+    // File systems in memory do not support the flag, and fail with another error.
+    has: ({ descriptor = -1 }, position) =>
+      preadv2(descriptor, oneByte, 1, position, RWF_NOWAIT) >= 0 || koffi.errno() !== EAGAIN,
+    load(file, position, length, done) {
+      const start = (): void => load(file, position, position + length, done);
+      if (running >= MAX_CONCURRENT_LOADS) return void waiting.push(start);
+      running += 1;
+      return start();
+    },
+  };
+}
