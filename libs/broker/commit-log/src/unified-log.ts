@@ -43,6 +43,9 @@ export interface InitialOffsets {
  */
 export type SaveRecoveryPoints = (done: FlushCallback) => void;
 
+const NO_RECORDS: readonly Uint8Array[] = [];
+const releaseNothing = (): void => {};
+
 export class UnifiedLog implements CleanableLog {
   readonly topic: string;
   readonly partition: number;
@@ -168,6 +171,9 @@ export class UnifiedLog implements CleanableLog {
       );
     }
     const bound = Math.min(options.upperBound, this.logEndOffset);
+    // A fetch that waits reads all its partitions again whenever one of them has new records.
+    if (offset >= bound)
+      return { records: NO_RECORDS, sizeBytes: 0, nextOffset: offset, cachedBytes: 0, release: releaseNothing };
     const { maxBytes, minOneBatch = true, loadListener } = options;
     if (options.hidesEmptyBatches === true && this.#components.local.allowsGaps) {
       return readWithoutEmptyBatches(offset, (from) =>

@@ -24,6 +24,7 @@ export type {
   TlsSettings,
 } from './network.ts';
 export { errorMessage } from './node-errors.ts';
+export { remainingChunks } from './node-file-handle.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { watchParent } from './parent-watch.ts';
 export { peerTimeout, peerTimers } from './peer-timeouts.ts';

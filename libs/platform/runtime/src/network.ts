@@ -98,5 +98,10 @@ export interface ByteStream {
   pause(): void;
   /** `bytes` is the total length of `parts`. Do not modify them until `written` is called. */
   write(parts: readonly Uint8Array[], bytes: number, written: () => void): void;
+  /**
+   * Writes what the socket takes at once, and returns the parts that remain. It takes nothing while an earlier write
+   * is waiting. Only a stream with a `descriptor` has it.
+   */
+  writeNow?(parts: readonly Uint8Array[]): readonly Uint8Array[];
   destroy(): void;
 }

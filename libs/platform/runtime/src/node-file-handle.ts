@@ -121,7 +121,8 @@ function totalLength(chunks: readonly Uint8Array[]): number {
   return total;
 }
 
-function remainingChunks(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
+/** Returns what is left of the chunks after a write of `count` bytes. */
+export function remainingChunks(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
   let remaining = count;
   for (let index = 0; index < chunks.length; index += 1) {
     const chunk = chunks[index];

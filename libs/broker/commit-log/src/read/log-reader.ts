@@ -28,8 +28,8 @@ const MAX_READ_BYTES = 4 * 1024 * 1024;
 const MIN_ZERO_COPY_READ_BYTES = 64 * 1024;
 /** A region ends at an index entry, so it is smaller than its read. */
 const MIN_REGION_BYTES = MIN_ZERO_COPY_READ_BYTES / 2;
-/** The tail cache needs one copy less than a file, so it is cheaper up to a larger size. */
-const MIN_TAIL_REGION_BYTES = 256 * 1024;
+/** What was just appended is still in the processor's cache, so a copy from the tail cache is cheaper up to this size. */
+const MIN_TAIL_REGION_BYTES = 512 * 1024;
 
 export interface ReadRange extends Pick<ReadOptions, 'regionAsChunk' | 'loadListener'> {
   readonly offset: number;
@@ -247,6 +247,8 @@ class SegmentView {
   #headers = NO_HEADERS;
   #start = 0;
   #length = 0;
+  /** Size of the last load. The pooled buffer can be far larger. */
+  #windowBytes = RECORD_BATCH_OVERHEAD;
 
   constructor(segment: LogSegment, buffers: BufferPool) {
     this.segment = segment;
@@ -265,6 +267,7 @@ class SegmentView {
       this.#headers = new BatchHeaderView(this.#buffer);
     }
     this.#start = position;
+    this.#windowBytes = length;
     this.#length = this.segment.file.read(this.#buffer, position, 0, bytesToRead);
   }
 
@@ -278,7 +281,7 @@ class SegmentView {
 
   /** Returns the position in `bytes` of the batch header at the file position; throws if there is no valid header. */
   headerAt(position: number): number {
-    if (!this.hasBytes(position, RECORD_BATCH_OVERHEAD)) this.load(position, this.#buffer.length);
+    if (!this.hasBytes(position, RECORD_BATCH_OVERHEAD)) this.load(position, this.#windowBytes);
     const at = position - this.#start;
     const available = this.hasBytes(position, RECORD_BATCH_OVERHEAD) ? this.segment.sizeBytes - position : 0;
     const corruption = findHeaderCorruption(this.#headers, at, available, this.segment.baseOffset);

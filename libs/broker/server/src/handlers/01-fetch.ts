@@ -11,7 +11,7 @@ import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/ka
 import type { MetadataImage } from '@seatlog/metadata-quorum';
 import { CONSUMER, UNKNOWN_BROKER_EPOCH } from '@seatlog/replication';
 import { RACK_AWARE_SELECTOR } from '../config/replication-definitions.ts';
-import type { Sendfile } from '../network/system-calls.ts';
+import type { SystemCalls } from '../network/system-calls.ts';
 import { regionAsChunk } from '../network/zero-copy-stream.ts';
 import { DelayedFetch, type FetchResult } from '../replicas/delayed-fetch.ts';
 import type { PartitionFetchResult, ReadParams, RequestedPartition } from '../replicas/partition-fetch.ts';
@@ -34,8 +34,7 @@ const EMPTY = new Uint8Array(0);
 
 export const fetch = defineHandler(apis.fetch, (services) => {
   const { config, systemCalls } = services;
-  const sendfile =
-    config.values['seatlog.fetch.zero.copy'] && typeof systemCalls === 'object' ? systemCalls.sendfile : null;
+  const calls = config.values['seatlog.fetch.zero.copy'] && typeof systemCalls === 'object' ? systemCalls : null;
   return (request, context, respond) => {
     services.metrics.fetchRequests += 1;
     if (request.sessionId !== 0 && request.sessionEpoch > 0) {
@@ -43,7 +42,7 @@ export const fetch = defineHandler(apis.fetch, (services) => {
       return;
     }
     const names = topicNames(request, context.apiVersion, services.metadata.image);
-    const params = readParams(request, context, services, sendfile);
+    const params = readParams(request, context, services, calls);
     const delayedFetch = new DelayedFetch(
       services,
       requestedPartitions(request, names),
@@ -75,7 +74,7 @@ function readParams(
   request: FetchRequest,
   context: RequestContext,
   services: BrokerServices,
-  sendfile: Sendfile | null,
+  calls: SystemCalls | null,
 ): ReadParams {
   const { apiVersion, listenerName } = context;
   const { replicaId, replicaEpoch } =
@@ -85,7 +84,7 @@ function readParams(
   const rack = apiVersion >= RACK_FROM ? request.rackId : '';
   const isRackAware = services.config.values['replica.selector.class'] === RACK_AWARE_SELECTOR;
   // Reads for followers always verify the checksums, so that a leader notices its own corruption (Z2).
-  const isZeroCopy = sendfile !== null && replicaId <= CONSUMER && context.enableZeroCopy?.(sendfile) === true;
+  const isZeroCopy = calls !== null && replicaId <= CONSUMER && context.enableZeroCopy?.(calls) === true;
   return {
     // All negative ids are consumers. A debugging consumer (-2) compares replicas, so it may read from followers.
     replicaId: Math.max(replicaId, CONSUMER),

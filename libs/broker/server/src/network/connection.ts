@@ -10,7 +10,7 @@ import { ByteWriter, FrameSplitter, ProtocolError } from '@seatlog/kafka-protoco
 import type { ByteReceiver, ByteStream, Clock } from '@seatlog/runtime';
 import { type Authenticator, Exchange } from './exchange.ts';
 import { BorrowedFrame, type FrameLease, type FramePool } from './frame-pool.ts';
-import type { Sendfile } from './system-calls.ts';
+import type { SystemCalls } from './system-calls.ts';
 import { ZeroCopyStream } from './zero-copy-stream.ts';
 
 export interface ConnectionLimits {
@@ -134,9 +134,9 @@ export class Connection implements ByteReceiver {
     this.close();
   }
 
-  enableZeroCopy(sendfile: Sendfile): boolean {
+  enableZeroCopy(calls: SystemCalls): boolean {
     if (this.#stream?.descriptor !== undefined) {
-      this.#stream = new ZeroCopyStream(this.#stream, sendfile, this.#owner.clock, (reason) =>
+      this.#stream = new ZeroCopyStream(this.#stream, calls, this.#owner.clock, (reason) =>
         this.closeWithReason(reason),
       );
     }

@@ -4,7 +4,7 @@
  */
 import type { ByteWriter } from '@seatlog/kafka-protocol';
 import type { FrameLease } from './frame-pool.ts';
-import type { Sendfile } from './system-calls.ts';
+import type { SystemCalls } from './system-calls.ts';
 
 export const ANONYMOUS = 'User:ANONYMOUS';
 
@@ -26,7 +26,7 @@ export interface ExchangeOwner {
   readonly clientHost: string;
   readonly isOpen: boolean;
   responded(): void;
-  enableZeroCopy?(sendfile: Sendfile): boolean;
+  enableZeroCopy?(calls: SystemCalls): boolean;
   closeWithReason(reason: string): void;
 }
 
@@ -106,8 +106,8 @@ export class Exchange {
     else action();
   }
 
-  enableZeroCopy(sendfile: Sendfile): boolean {
-    return this.#owner.enableZeroCopy?.(sendfile) ?? false;
+  enableZeroCopy(calls: SystemCalls): boolean {
+    return this.#owner.enableZeroCopy?.(calls) ?? false;
   }
 
   closeConnection(reason: string): void {

@@ -11,6 +11,8 @@ interface Koffi {
   errno(): number;
 }
 
+const IPPROTO_TCP = 6;
+const TCP_CORK = 3;
 const EAGAIN = 11;
 /** Makes `preadv2` fail with EAGAIN instead of waiting for the disk. */
 const RWF_NOWAIT = 8;
@@ -24,12 +26,16 @@ export function loadLinuxCalls(platform = process.platform): SystemCalls | strin
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
     const sendfile = koffi.load(null).func('long sendfile64(int, int, int64_t *, size_t)');
+    const setsockopt = koffi.load(null).func('int setsockopt(int, int, int, void *, unsigned int)');
+    const [off, on] = [Int32Array.of(0), Int32Array.of(1)];
     const offset = new BigInt64Array(1);
     return {
       sendfile: (socket, file, position, length) => {
         offset[0] = BigInt(position);
         return sendfile(socket, file, offset, length);
       },
+      setCorked: (socket, isCorked) =>
+        void setsockopt(socket, IPPROTO_TCP, TCP_CORK, isCorked ? on : off, on.byteLength),
       pageCache: linuxPageCache(koffi),
     };
   } catch (error) {

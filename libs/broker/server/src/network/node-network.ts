@@ -1,4 +1,5 @@
 /** Implements the `Network` port with Node's TCP sockets, tuned for many small responses and large reads. */
+import { writeSync, writevSync } from 'node:fs';
 import {
   type AddressInfo,
   connect as connectSocket,
@@ -8,17 +9,18 @@ import {
   type TcpNetConnectOpts,
 } from 'node:net';
 import { connect as connectTls, TLSSocket } from 'node:tls';
-import type {
-  ByteReceiver,
-  ByteStream,
-  ConnectAddress,
-  ConnectingReceiver,
-  IncomingStream,
-  ListenAddress,
-  ListenEvents,
-  Network,
-  StreamListener,
-  TlsSettings,
+import {
+  type ByteReceiver,
+  type ByteStream,
+  type ConnectAddress,
+  type ConnectingReceiver,
+  type IncomingStream,
+  type ListenAddress,
+  type ListenEvents,
+  type Network,
+  remainingChunks,
+  type StreamListener,
+  type TlsSettings,
 } from '@seatlog/runtime';
 import { sharedLookup } from '@seatlog/runtime/dns';
 import { reachableHostname } from './reachable-hostname.ts';
@@ -126,6 +128,7 @@ class IncomingSocket implements IncomingStream {
 
 class SocketStream implements ByteStream {
   readonly #socket: Socket;
+  #pendingWrites = 0;
 
   constructor(socket: Socket, receiver: Pick<ByteReceiver, 'ended'>) {
     this.#socket = socket;
@@ -153,22 +156,34 @@ class SocketStream implements ByteStream {
     this.#socket.pause();
   }
 
-  write(parts: readonly Uint8Array[], bytes: number, written: () => void): void {
+  /** Node's streams cost several microseconds per write, so they get only what the socket does not take at once. */
+  writeNow(parts: readonly Uint8Array[]): readonly Uint8Array[] {
+    const { descriptor } = this;
+    if (descriptor === undefined || this.#pendingWrites > 0 || this.#socket.connecting) return parts;
+    const only = parts.length === 1 ? parts[0] : undefined;
+    try {
+      return remainingChunks(parts, only === undefined ? writevSync(descriptor, parts) : writeSync(descriptor, only));
+    } catch {
+      // The socket is full, or has an error that the stream will report.
+      return parts;
+    }
+  }
+
+  write(allParts: readonly Uint8Array[], bytes: number, written: () => void): void {
     const socket = this.#socket;
-    const [only] = parts;
-    if (parts.length === 1 && only !== undefined) {
-      socket.write(only, written);
-      return;
-    }
-    if (bytes <= MAX_CONCATENATED_BYTES) {
-      socket.write(Buffer.concat(parts, bytes), written);
-      return;
-    }
+    const parts = this.writeNow(allParts);
+    if (parts.length === 0 && this.#pendingWrites === 0) return process.nextTick(written);
+    this.#pendingWrites += 1;
+    const done = (): void => {
+      this.#pendingWrites -= 1;
+      written();
+    };
+    if (parts.length > 1 && bytes <= MAX_CONCATENATED_BYTES) return void socket.write(Buffer.concat(parts), done);
     socket.cork();
     const last = parts.length - 1;
     for (let index = 0; index < last; index++) socket.write(parts[index] ?? NOTHING);
-    socket.write(parts[last] ?? NOTHING, written);
-    socket.uncork();
+    socket.write(parts[last] ?? NOTHING, done);
+    return socket.uncork();
   }
 
   destroy(): void {

@@ -2,11 +2,11 @@
 import type { PageCache } from '@seatlog/commit-log';
 import type { BrokerConfigValues } from '../config/definitions.ts';
 
-/** Returns the number of bytes sent, 0 at the end of the file, or -1 if the socket is full or the call failed. */
-export type Sendfile = (socket: number, file: number, position: number, length: number) => number;
-
 export interface SystemCalls {
-  readonly sendfile: Sendfile;
+  /** Returns the number of bytes sent, 0 at the end of the file, or -1 if the socket is full or the call failed. */
+  readonly sendfile: (socket: number, file: number, position: number, length: number) => number;
+  /** While a socket is corked, it sends only full packets. */
+  readonly setCorked: (socket: number, isCorked: boolean) => void;
   readonly pageCache: PageCache | undefined;
 }
 

@@ -19,7 +19,7 @@ const MIB = 1024 * 1024;
 
 it('Z1: zero-copy is the default, and its status says why it is not available', () => {
   const { values } = loadConfig({}).config;
-  expect(zeroCopyStatus(values, { sendfile: () => 0, pageCache: undefined })).toBe('on');
+  expect(zeroCopyStatus(values, { sendfile: () => 0, setCorked: () => {}, pageCache: undefined })).toBe('on');
   expect(zeroCopyStatus(values, loadLinuxCalls('darwin'))).toBe('it needs Linux');
   expect(zeroCopyStatus({ ...values, 'seatlog.fetch.zero.copy': false }, 'it needs Linux')).toBe('off');
 });
@@ -40,12 +40,12 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
         'seatlog.log.tail.cache.bytes': '0',
       }),
     );
-    const { sendfile, pageCache } = loadLinuxCalls() as SystemCalls;
+    const { pageCache, ...calls } = loadLinuxCalls() as SystemCalls;
     const slowCache: PageCache = {
       has: (file, position) => !coldFiles.has(file.path) && pageCache!.has(file, position),
       load: (file, position, length, done) => void heldLoads.push(() => pageCache!.load(file, position, length, done)),
     };
-    const ports = { ...nodePorts, systemCalls: { sendfile, pageCache: slowCache } };
+    const ports = { ...nodePorts, systemCalls: { ...calls, pageCache: slowCache } };
     broker = await startBroker({ config: loadConfig({ overrides }).config, log: silentLogger, ports });
     client = await connect();
   });

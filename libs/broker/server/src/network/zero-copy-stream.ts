@@ -1,6 +1,6 @@
 import type { FileRegion } from '@seatlog/commit-log';
 import { type ByteStream, type Clock, errorMessage } from '@seatlog/runtime';
-import type { Sendfile } from './system-calls.ts';
+import type { SystemCalls } from './system-calls.ts';
 
 /** Size of the part that is copied when the socket is full. */
 const COPIED_BYTES = 4096;
@@ -28,7 +28,7 @@ type Output = Uint8Array[] | Transfer | (() => void);
 /** A stream that sends file regions with sendfile, in order with all other bytes (Z4). */
 export class ZeroCopyStream implements ByteStream {
   readonly #stream: ByteStream;
-  readonly #sendfile: Sendfile;
+  readonly #calls: SystemCalls;
   readonly #clock: Clock;
   readonly #fail: (reason: string) => void;
   /** The outputs of each write, followed by its callback. */
@@ -36,9 +36,9 @@ export class ZeroCopyStream implements ByteStream {
   #isSending = false;
 
   /** Earlier writes to `stream` may still be in flight, so each write must begin with bytes and not with a region. */
-  constructor(stream: ByteStream, sendfile: Sendfile, clock: Clock, fail: (reason: string) => void) {
+  constructor(stream: ByteStream, calls: SystemCalls, clock: Clock, fail: (reason: string) => void) {
     this.#stream = stream;
-    this.#sendfile = sendfile;
+    this.#calls = calls;
     this.#clock = clock;
     this.#fail = fail;
   }
@@ -69,19 +69,40 @@ export class ZeroCopyStream implements ByteStream {
     this.#stream.destroy();
   }
 
+  /** Without the cork, each header between two regions would be a packet of its own, and wake the reader. */
   readonly #send = (): void => {
     this.#isSending = true;
-    for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-      if (Array.isArray(next)) {
-        const bytes = next.reduce((sum, { length }) => sum + length, 0);
-        return this.#stream.write(next, bytes, this.#send);
-      }
-      if (typeof next === 'function') next();
-      else if (this.#isCached(next)) this.#transfer(next);
-      else return void this.#queue.unshift(next);
-    }
-    this.#isSending = false;
+    this.#setCorked(true);
+    const isWaiting = this.#sendQueued();
+    this.#setCorked(false);
+    this.#isSending = isWaiting;
   };
+
+  #setCorked(isCorked: boolean): void {
+    const { descriptor } = this.#stream;
+    if (descriptor !== undefined) this.#calls.setCorked(descriptor, isCorked);
+  }
+
+  /** Returns true if `#send` will be called again, because the socket is full or a region is being loaded. */
+  #sendQueued(): boolean {
+    for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
+      if (typeof next === 'function') process.nextTick(next);
+      else if (Array.isArray(next)) {
+        const rest = this.#stream.writeNow?.(next) ?? next;
+        if (rest.length > 0) return this.#writeAndWait(rest);
+      } else if (!this.#isCached(next)) {
+        this.#queue.unshift(next);
+        return true;
+      } else if (!this.#transfer(next)) return true;
+    }
+    return false;
+  }
+
+  #writeAndWait(parts: readonly Uint8Array[]): true {
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+    this.#stream.write(parts, bytes, this.#send);
+    return true;
+  }
 
   /** The kernel may evict a region while it waits for a slow reader. If so, sending continues after it is loaded. */
   #isCached(transfer: Transfer): boolean {
@@ -96,28 +117,29 @@ export class ZeroCopyStream implements ByteStream {
   }
 
   /**
-   * Queues what remains to be sent. It begins with copied bytes, because only the callback of a write shows when the
-   * socket accepts more. The copy also reveals the cause if sendfile has failed for another reason.
+   * Returns whether the region has been sent. If not, a few bytes are copied, because only the callback of a write shows
+   * when the socket accepts more. The copy also reveals the cause if sendfile has failed for another reason.
    */
-  #transfer(transfer: Transfer): void {
+  #transfer(transfer: Transfer): boolean {
     const { file, position, length } = transfer.region;
     const end = position + length;
     const socket = this.#stream.descriptor ?? -1;
     transfer.position += Math.max(
       0,
-      this.#sendfile(socket, file.descriptor ?? -1, transfer.position, end - transfer.position),
+      this.#calls.sendfile(socket, file.descriptor ?? -1, transfer.position, end - transfer.position),
     );
-    if (transfer.position === end) return;
+    if (transfer.position === end) return true;
     const copy = Buffer.allocUnsafe(Math.min(COPIED_BYTES, end - transfer.position));
     try {
       if (file.read(copy, transfer.position) < copy.length) throw new Error('the file was truncated');
     } catch (error) {
       this.#fail(`cannot send ${file.path}: ${errorMessage(error)}`);
-      return;
+      return false;
     }
     transfer.position += copy.length;
     if (transfer.position < end) this.#queue.unshift(transfer);
-    this.#queue.unshift([copy]);
+    this.#writeAndWait([copy]);
+    return false;
   }
 }
 

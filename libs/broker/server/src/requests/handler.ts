@@ -12,7 +12,7 @@
  */
 import type { AnyApi, RequestOf, ResponseInput } from '@seatlog/kafka-protocol';
 import type { DirectResponse } from '../network/exchange.ts';
-import type { Sendfile } from '../network/system-calls.ts';
+import type { SystemCalls } from '../network/system-calls.ts';
 import type { ControllerServices } from '../raft/controller-services.ts';
 import type { BrokerServices } from './services.ts';
 
@@ -34,7 +34,7 @@ export interface RequestContext {
   /** Calls `action` once the bytes of the response are no longer needed: they were sent, or never will be. */
   onSent(action: () => void): void;
   /** Returns whether the response may contain file regions, which needs a TCP connection without TLS. */
-  enableZeroCopy?(sendfile: Sendfile): boolean;
+  enableZeroCopy?(calls: SystemCalls): boolean;
   /** Closes the connection without a response to this request, for example after a failed Produce with acks=0. */
   closeConnection(reason: string): void;
 }

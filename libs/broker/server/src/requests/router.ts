@@ -20,7 +20,7 @@ import type { DirectHandler, Handler, HandlerDefinition, RequestContext, Respond
 import type { Logger } from '../logger.ts';
 import type { BrokerMetrics, RequestCounter } from '../metrics.ts';
 import type { RequestProcessor } from '../network/connection.ts';
-import type { Sendfile } from '../network/system-calls.ts';
+import type { SystemCalls } from '../network/system-calls.ts';
 import { ANONYMOUS, type Exchange } from '../network/exchange.ts';
 import { withInterceptor, type RequestInterceptor } from './request-interceptor.ts';
 import type { BrokerServices } from './services.ts';
@@ -83,8 +83,9 @@ export class Router<Services extends RouterServices = BrokerServices> implements
   }
 
   begin(exchange: Exchange): void {
+    const isInPlace = isReadInPlace(exchange);
     try {
-      const bytes = requestBytes(exchange);
+      const bytes = isInPlace ? exchange.frame.bytes : copyAndRelease(exchange);
       if (exchange.authenticator?.intercept?.(exchange, apiKeyOf(bytes), bytes)) return;
       if (this.#handleDirectly(exchange, bytes)) return;
       const header = decodeRequestHeader(bytes);
@@ -94,7 +95,7 @@ export class Router<Services extends RouterServices = BrokerServices> implements
     } catch (error) {
       this.#fail(exchange, error);
     } finally {
-      if (exchange.pipelined) exchange.frame.release();
+      if (isInPlace) exchange.frame.release();
     }
   }
 
@@ -169,11 +170,15 @@ function counterOf({ requestsByApi }: BrokerMetrics, key: number): RequestCounte
 }
 
 /**
- * Copies the request, because parts of it may be kept for long (member metadata). Pipelined requests are many and
- * large, so they are handled in the receive buffer, and the log copies what it appends.
+ * Pipelined requests are many and large, so they are handled in the receive buffer, and the log copies what it appends.
+ * A decoded Fetch request does not refer to its frame. All others are copied, because parts of them may be kept for
+ * long (member metadata).
  */
-function requestBytes(exchange: Exchange): Uint8Array {
-  if (exchange.pipelined) return exchange.frame.bytes;
+function isReadInPlace({ pipelined, frame }: Exchange): boolean {
+  return pipelined || apiKeyOf(frame.bytes) === apis.fetch.key;
+}
+
+function copyAndRelease(exchange: Exchange): Uint8Array {
   const bytes = Uint8Array.prototype.slice.call(exchange.frame.bytes);
   exchange.frame.release();
   return bytes;
@@ -224,8 +229,8 @@ class RoutedRequest implements RequestContext {
     this.#exchange.onSent(action);
   }
 
-  enableZeroCopy(sendfile: Sendfile): boolean {
-    return this.#exchange.enableZeroCopy(sendfile);
+  enableZeroCopy(calls: SystemCalls): boolean {
+    return this.#exchange.enableZeroCopy(calls);
   }
 
   closeConnection(reason: string): void {
