@@ -185,7 +185,7 @@ class DiskLogDirectory implements LogDirectory {
   reopen(topic: string, partition: number, config: LogConfig, done: (result: PartitionLog | LogError) => void): void {
     const name = validPartitionName(topic, partition);
     const fenced = this.#logs.get(name);
-    if (fenced?.failure != null) {
+    if (fenced !== undefined && fenced.failure !== null) {
       this.#checkpoints.keep(name, fenced);
       this.#logs.delete(name);
       this.failures.set(name, fenced.failure);
