@@ -66,13 +66,20 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       mix: 'pairs=1',
       connections: 16,
       'keep-alive': 'on',
+      crowd: 'off',
+      patience: 10,
       'warm-up': 0,
       think: 0,
     } as const;
     const venue = { ...club, seatIds: [club.openingSeatId, ...club.seatIds] };
     const venues = { 'warm-up': venue, measurement: venue };
     const job = { settings, venues, bookingApiUrl: stack.endpoints.bookingApiUrl, sessions: 0, seed: 1 };
-    const generator = await Generator.prepare(job, { clock: systemClock, timers: systemTimers, emit: () => {} });
+    const generator = await Generator.prepare(job, {
+      clock: systemClock,
+      timers: systemTimers,
+      now: Date.now,
+      emit: () => {},
+    });
     const { crowd, counts } = await generator.offer('measurement', 30, 2);
     expect(crowd).toMatchObject({
       errorPages: 0,

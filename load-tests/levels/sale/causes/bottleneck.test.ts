@@ -176,6 +176,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ publish: 100 }, { brokers: undefined }, 'brokers', /Set BROKERS[^`]*$/],
   [{}, brokers({ slowResponseMs: 300, timesBehindAlone: 18 }), 'none', /^Nothing/],
   [{ partitionMs: 300 }, { acks: '1', brokers: undefined }, 'slow-partition', /leads partition 3,/],
+  [{ publish: 100 }, failing('OVERLOADED'), 'cpu', /^[^`]*$/],
   [{ apiMs: 400 }, {}, 'slow-api', /one of the 2 booking APIs \(b\)/],
   [{ pauseMs: 500 }, { peakCores: new Map([['booking-api', 0.1]]) }, 'api', /did not see a request for 500 ms/],
   [

@@ -38,10 +38,10 @@ export function factsOf(sale: MeasuredSale, times: Times, batches: readonly Batc
   const [buyers, cpu, ofWorkers] = [buyerFacts(sale), cpuFacts(sale), workerFacts(sale, batches)];
   const workers: WorkerFacts = { ...ofWorkers, ...capacityFacts(sale, batches, ofWorkers.pace) };
   const services = {
-    lock: serviceFacts('lock', times, buyers.isOverloaded),
-    payment: serviceFacts('payment', times, buyers.isOverloaded),
-    publish: serviceFacts('publish', times, buyers.isOverloaded),
-    arrival: serviceFacts('arrival', times, buyers.isOverloaded),
+    lock: serviceFacts('lock', times, buyers),
+    payment: serviceFacts('payment', times, buyers),
+    publish: serviceFacts('publish', times, buyers),
+    arrival: serviceFacts('arrival', times, buyers),
   };
   const hasSlowService =
     buyers.failure !== null ||
@@ -124,12 +124,14 @@ function stageTime(stage: StageId, times: Times, band: Band): StageTime {
 const isDominant = ({ ms, responseMs }: StageTime): boolean => ms >= SERVICE.dominantShare * responseMs;
 
 /** A lack of CPU time slows all services alike. A slow service stands out: always, in many orders, or in a few. */
-function serviceFacts(stage: Service, times: Times, isOverloaded: boolean) {
+function serviceFacts(stage: Service, times: Times, { isOverloaded, areRefused }: ReturnType<typeof buyerFacts>) {
+  const isCrowded = isOverloaded || areRefused || times.mean('gate', 'typical') >= SERVICE.crowdedGateMs;
+  const minSteadyMs = stage === 'publish' && isCrowded ? SERVICE.minPublishInCrowdMs : SERVICE.minSteadyMs;
   const standsOut = (band: Band, minMs: number): boolean =>
     times.mean(stage, band) >= Math.max(minMs, SERVICE.factor * roundTripMs(times, band));
   const slowest = stageTime(stage, times, 'slowest');
   // A shop on another machine has a steady distance from the generator, which is not its fault.
-  const isSteady = stage !== 'arrival' && standsOut('fastest', SERVICE.minSteadyMs);
+  const isSteady = stage !== 'arrival' && standsOut('fastest', minSteadyMs);
   const isFrequent = !isOverloaded && standsOut('slower', NOTABLE_MS);
   const isRare = !isOverloaded && slowest.ms >= SERVICE.minOutlierMs && isDominant(slowest);
   return {

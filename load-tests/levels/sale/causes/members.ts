@@ -73,9 +73,14 @@ export function slowPartitions(ways: readonly Way[]): Outliers {
   );
 }
 
+/** Only while all of them were serving, because an API that has restarted has a new name. */
 export function slowApis(ways: readonly Way[]): Outliers<string> {
+  const periods = [...Map.groupBy(ways, ({ order }) => order.api).values()].map((own) => ({
+    from: own.reduce((first, { order }) => Math.min(first, order.orderedAt), Infinity),
+    to: own.reduce((last, { order }) => Math.max(last, order.orderedAt), -Infinity),
+  }));
   return slowMembers(
-    ways,
+    ways.filter(({ order: { orderedAt } }) => periods.every(({ from, to }) => orderedAt >= from && orderedAt <= to)),
     ({ api }) => api,
     ({ response, generator }) => response - generator,
     NOTABLE_MS,

@@ -214,7 +214,7 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
       'slow',
       'slow-api',
       `${someOf(slow, slow.groupSize, 'booking API')} (${listOf(slow.names)}), whose slowest responses took ${against(slow)}`,
-      'Repair it, or take it out of the load balancer.',
+      'That is its name in the header Server-Timing. Repair it, or take it out of the load balancer.',
     ),
   'slow-worker': slowWorker,
 

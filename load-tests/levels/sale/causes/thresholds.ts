@@ -31,6 +31,10 @@ export const BUSY_GENERATOR = { lateMs: 100, cores: 0.5 };
 export const SERVICE = {
   /** A service on the same machine needs less, even for its slowest round trip. */
   minSteadyMs: 25,
+  /** In a crowd, the API collects orders for up to 120 ms before it publishes them, which says nothing about the brokers. */
+  minPublishInCrowdMs: NOTABLE_MS,
+  /** If a typical order waits this long at the gate, the API has a crowd. */
+  crowdedGateMs: 5,
   /** A lack of CPU time slows all services alike. Their numbers of round trips differ by less than this factor. */
   factor: 6,
   /** No busy machine explains a longer wait for a single service. */
