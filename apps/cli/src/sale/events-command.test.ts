@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ContactRepository, MailRepository, readEvent } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
@@ -62,4 +62,17 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
   expect(await daysToCancel()).toBeCloseTo(3, 0);
   await apply({ startsAt: '2021-01-01 20:00' });
   expect(await countMails()).toBe(5);
+});
+
+it.each([
+  ['{ "name": "my-app" }', 'not a pretix seating plan'],
+  ['{ "zones": [{}] }', 'zones[0].rows: is missing'],
+  ['{ "zones": ', 'hall.json'],
+])('`events init` refuses the plan %s, and writes no file', async (text, problem) => {
+  const plan = join(folderOfTest(), 'hall.json');
+  writeFileSync(plan, text);
+  const { code, stderr } = await runSeatlog(['events', 'init', 'never-written', '--plan', plan]);
+  expect(stderr).toContain(problem);
+  expect(code).not.toBe(0);
+  expect(existsSync('never-written.yaml')).toBe(false);
 });

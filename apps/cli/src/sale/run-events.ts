@@ -19,6 +19,7 @@ import {
   type ParsedEvent,
   readEventFiles,
   SCHEMA_FILE,
+  checkPlan,
   starterEvent,
 } from '@seatlog/event-files';
 import { CommandError } from '@seatlog/local-stack';
@@ -69,13 +70,11 @@ export async function initEvent(
       'use up to 48 letters, digits, _ and -, such as winter-jazz',
     );
   }
-  const { plan, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone } = options;
-  const text = starterEvent({
-    eventId,
-    timeZone,
-    now: new Date(),
-    plan: plan === undefined ? undefined : { name: plan, bytes: readInputFile(plan, { maxBytes: MAX_PLAN_BYTES }) },
-  });
+  const { plan: path, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone } = options;
+  const plan =
+    path === undefined ? undefined : { name: path, bytes: readInputFile(path, { maxBytes: MAX_PLAN_BYTES }) };
+  for (const problem of plan === undefined ? [] : checkPlan(plan)) context.note(`warning: ${formatProblem(problem)}`);
+  const text = starterEvent({ eventId, timeZone, now: new Date(), plan });
   writeNewFiles('.', new Map([[file, text]]));
   writeFileSync(SCHEMA_FILE, `${JSON.stringify(eventJsonSchema(), null, 2)}\n`);
   await print(context, {}, {}, [

@@ -164,3 +164,57 @@ describe('a line of totals', () => {
     },
   );
 });
+
+describe('positions under other headings', () => {
+  const list = (headings: string, ...cells: string[]) =>
+    parse([`row,seat,price,${headings}`, ...cells.map((each, index) => `A,${index + 1},5,${each}`)].join('\n'));
+
+  it.each(['map_x,map_y', 'X coord,Y coord', 'cx,cy', 'Left,Top'])('are used: %s', (headings) => {
+    const { hall, warnings } = list(headings, '10,20', '38,-20.5');
+    expect(hall.seats.map(({ position }) => position)).toEqual([
+      { x: 10, y: 20 },
+      { x: 38, y: -20.5 },
+    ]);
+    expect(warnings).toMatchObject([{ line: 1, message: expect.stringContaining('taking the positions') }]);
+  });
+
+  it.each([
+    ['a seat has none', 'map_x,map_y', '10,20', ','],
+    ['all seats have the same', 'map_x,map_y', '0,0', '0,0'],
+    ['there are two pairs', 'map_x,map_y,label_x,label_y', '1,2,3,4', '5,6,7,8'],
+  ])('are only suggested if %s', (_, headings, ...cells) => {
+    const { hall, warnings } = list(headings, ...cells);
+    expect(hall.seats.map(({ position }) => position)).toEqual([null, null]);
+    expect(warnings[0]?.message).toContain('add columns: { x: "map_x", y: "map_y" }');
+  });
+});
+
+describe('a list without positions', () => {
+  const read = (seats: string) => {
+    const { hall, warnings } = parse(`row,seat,price\n${seats.replaceAll('-', ',').replaceAll(/ |$/g, ',5\n')}`);
+    const order = hall.seats.map(({ rowLabel, seatLabel }) => `${rowLabel}-${seatLabel}`).join(' ');
+    return [order, ...warnings.map(({ message }) => message.split(';')[0])];
+  };
+
+  it.each([
+    ['rows that count downwards', 'C-1 B-1 A-1'],
+    ['double letters in front', 'AA-1 BB-1 A-1 B-1'],
+    ['odd and even sides', 'A-5 A-3 A-1 A-2 A-4 A-6'],
+    ['a middle block with its own numbers', 'A-3 A-1 A-101 A-102 A-103 A-2 A-4'],
+  ])('keeps %s', (_, seats) => expect(read(seats)).toEqual([seats]));
+
+  it.each([
+    ['by price', 'M-1 S-1 A-1 B-1 M-2', 'A-1 B-1 M-1 M-2 S-1', 'the rows of "Hall" are not in order'],
+    ['with its rows as text', '1-1 10-1 2-1', '1-1 2-1 10-1', 'the rows of "Hall" are not in order'],
+    ['with its seats by price', 'A-3 A-4 A-1 A-2 A-5', 'A-1 A-2 A-3 A-4 A-5', 'the seats of this row are not in order'],
+  ])('is put in order if it is sorted %s', (_, seats, sorted, warning) => {
+    expect(read(seats)).toEqual([sorted, expect.stringContaining(warning)]);
+  });
+
+  it('keeps whole rows in an unusual order, and shows that order', () => {
+    expect(read('X-1 Y-1 A-1')).toEqual([
+      'X-1 Y-1 A-1',
+      'the rows of "Hall" are drawn from the stage as "X", "Y", "A"',
+    ]);
+  });
+});

@@ -11,6 +11,8 @@ import { MAX_SEATS_PER_EVENT } from './limits.ts';
 import { type DecimalMark, decimalMarkOf, parseCoordinate, parsePrice } from './numbers.ts';
 import { invalid, listNames, Problems, type Source } from './problems.ts';
 import { flattenLevels, type ListedSeat } from './seat-levels.ts';
+import { orderSeats } from './seat-order.ts';
+import { findPositions } from './position-columns.ts';
 
 const WRITTEN_COLUMNS = ['section', 'row', 'seat', 'category', 'price', 'x', 'y', 'flags'] as const;
 export const columnNames = [...WRITTEN_COLUMNS, 'blocked', 'level', 'z'] as const;
@@ -69,6 +71,9 @@ export function readSeatList(text: string, file: string, options: SeatListOption
   const rows = withoutTotals(table.rows, cellOf, ({ line }) =>
     problems.warn({ source, at: line }, 'ignoring this line of totals'),
   );
+  const header = { source, at: table.header.line };
+  const found = indexes.has('x') ? null : findPositions(table.header, rows, [...indexes.values()], header, problems);
+  if (found !== null) indexes.set('x', found.x).set('y', found.y);
   const mark =
     decimalMarkOf(rows.flatMap((row) => [cellOf(row, 'x'), cellOf(row, 'y')])) ??
     (table.delimiter === ',' ? '.' : null);
@@ -81,8 +86,7 @@ export function readSeatList(text: string, file: string, options: SeatListOption
     cell === '' || used.has(index) ? [] : [{ cell, index }],
   );
   const headings = ignored.map(({ cell }) => cell);
-  if (headings.length > 0)
-    problems.warn({ source, at: table.header.line }, `ignoring the columns ${listNames(headings)}`);
+  if (headings.length > 0) problems.warn(header, `ignoring the columns ${listNames(headings)}`);
 
   const listed = rows.flatMap((row, position): ListedSeat[] => {
     const place = { source, at: row.line };
@@ -108,7 +112,7 @@ export function readSeatList(text: string, file: string, options: SeatListOption
     const ignoredCells = ignored.map(({ index }) => row.cells[index] ?? '');
     return [{ seat, level: read('level', parseCell) ?? '', z: heights?.[position] ?? null, ignoredCells }];
   });
-  return flattenLevels(
+  const seats = flattenLevels(
     listed,
     {
       hasSections: indexes.has('section'),
@@ -119,6 +123,7 @@ export function readSeatList(text: string, file: string, options: SeatListOption
     },
     problems,
   );
+  return hasPositions ? seats : orderSeats(seats, problems);
 }
 
 type CellOf = (row: CsvRow, column: Column) => string;

@@ -4,7 +4,7 @@ import type { DraftSeat } from './draft.ts';
 import { EVENT_FILE_VERSION } from './event-schema.ts';
 import type { InputFile } from './parse-event.ts';
 import { isPretixPlan, readPretixPlan } from './pretix-plan.ts';
-import { EventFileError, Problems } from './problems.ts';
+import { EventFileError, type FileProblem, Problems } from './problems.ts';
 import { readSeatList } from './seat-list.ts';
 
 export const SCHEMA_FILE = 'event.schema.json';
@@ -97,14 +97,34 @@ function describeSeats(seats: readonly DraftSeat[]): string {
   return sections.length === 1 ? `${count} in ${sections[0]?.[0]}` : `${count}: ${[...named, ...others].join(', ')}`;
 }
 
-/** Returns none for a faulty plan. `apply` reports its problems, once the event file names its currency and columns. */
-function seatsOf({ name, bytes }: InputFile): readonly DraftSeat[] {
-  const text = decodeText(bytes, name);
+/**
+ * Returns what is wrong or doubtful in a seat list, which the event file may still settle by naming its currency and
+ * columns. Throws an `InputError` for a JSON file that is no valid plan, because no setting helps with that.
+ */
+export function checkPlan(plan: InputFile): readonly FileProblem[] {
+  const problems = new Problems();
   try {
-    if (isPretixPlan(text, name)) return readPretixPlan(text, name, new Problems()).seats;
-    return readSeatList(text, name, { currency: 'EUR', columns: {} }, new Problems());
+    readSeats(plan, problems);
+    problems.throwIfAny();
+    return problems.warnings;
+  } catch (error) {
+    if (!(error instanceof EventFileError) || isPretixPlan(decodeText(plan.bytes, plan.name), plan.name)) throw error;
+    return error.problems;
+  }
+}
+
+/** Returns none for a faulty plan. */
+function seatsOf(plan: InputFile): readonly DraftSeat[] {
+  try {
+    return readSeats(plan, new Problems());
   } catch (error) {
     if (error instanceof EventFileError) return [];
     throw error;
   }
+}
+
+function readSeats({ name, bytes }: InputFile, problems: Problems): readonly DraftSeat[] {
+  const text = decodeText(bytes, name);
+  if (isPretixPlan(text, name)) return readPretixPlan(text, name, problems).seats;
+  return readSeatList(text, name, { currency: 'EUR', columns: {} }, problems);
 }

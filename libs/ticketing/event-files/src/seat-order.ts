@@ -1,0 +1,91 @@
+/**
+ * Checks the order of a seat list without positions, whose rows and seats are drawn in the order of their lines. A list
+ * that is sorted by price or as text would put a late row at the stage, and sell distant seats as neighbours.
+ */
+import { quoted } from '@seatlog/runtime';
+import type { DraftSeat } from './draft.ts';
+import { listNames, type Problems } from './problems.ts';
+
+const REMEDY =
+  'list the rows from the stage to the back and their seats from left to right, or give positions as x and y';
+
+/** Sorts what cannot be the order of a hall, and warns of it. An order that is only unusual is kept, with a warning. */
+export function orderSeats(seats: readonly DraftSeat[], problems: Problems): DraftSeat[] {
+  const warned = new Set<string>();
+  const warnOnce = (kind: string, seat: DraftSeat | undefined, message: string): void => {
+    if (seat !== undefined && !warned.has(kind)) problems.warn(seat, `${message}; if that is wrong, ${REMEDY}`);
+    warned.add(kind);
+  };
+  return [...Map.groupBy(seats, ({ sectionLabel }) => sectionLabel)].flatMap(([name, section]) => {
+    const rows = Map.groupBy(section, ({ rowLabel }) => rowLabel);
+    let labels = [...rows.keys()];
+    if (!runInOneDirection(labels, kindOfRow)) {
+      // Some theatres have rows such as X and Y in front of row A, so the labels alone prove nothing.
+      if (hasSplitRow(section, rows.size) || areNumbersSortedAsText(labels)) {
+        labels = sortRows(labels);
+        warnOnce(
+          'sorted rows',
+          section[0],
+          `the rows of ${quoted(name)} are not in order, so they are drawn as ${listNames(labels)}`,
+        );
+      } else {
+        warnOnce(
+          `rows of ${name}`,
+          section[0],
+          `the rows of ${quoted(name)} are drawn from the stage as ${listNames(labels)}`,
+        );
+      }
+    }
+    return labels.flatMap((label) => {
+      const row = rows.get(label) ?? [];
+      const numbers = row.map(({ seatLabel }) => seatLabel);
+      if (!numbers.every(isNumber) || runInOneDirection(numbers, kindOfSeat)) return row;
+      warnOnce(
+        'sorted seats',
+        row[0],
+        'the seats of this row are not in order, so such rows are drawn by their numbers',
+      );
+      return row.toSorted((a, b) => compareLabels(a.seatLabel, b.seatLabel));
+    });
+  });
+}
+
+const isNumber = (label: string): boolean => /^\d+$/.test(label);
+
+function compareLabels(a: string, b: string): number {
+  return isNumber(a) && isNumber(b) ? Number(a) - Number(b) : Number(a > b) - Number(a < b);
+}
+
+/** Rows 1, A and AA belong to three series. Any other label, such as `Front`, is a series of its own. */
+function kindOfRow(label: string): string {
+  if (isNumber(label)) return 'number';
+  return /^([A-Z]{1,2}|[a-z]{1,2})$/.test(label)
+    ? label.replaceAll(/[A-Z]/g, 'A').replaceAll(/[a-z]/g, 'a')
+    : `:${label}`;
+}
+
+/** Odd and even numbers may run in opposite directions, and a middle block may count from 101. */
+function kindOfSeat(label: string): string {
+  return `${Math.floor((Number(label) - 1) / 100)} ${Number(label) % 2}`;
+}
+
+function runInOneDirection(labels: readonly string[], kindOf: (label: string) => string): boolean {
+  return [...Map.groupBy(labels, kindOf).values()].every((series) => {
+    const steps = series.slice(1).map((label, index) => compareLabels(label, series[index] ?? ''));
+    return steps.every((step) => step >= 0) || steps.every((step) => step <= 0);
+  });
+}
+
+function hasSplitRow(section: readonly DraftSeat[], rowCount: number): boolean {
+  return section.filter(({ rowLabel }, index) => rowLabel !== section[index - 1]?.rowLabel).length > rowCount;
+}
+
+/** Such as 1, 10, 11, 2. */
+function areNumbersSortedAsText(labels: readonly string[]): boolean {
+  return labels.every((label, index) => isNumber(label) && label > (labels[index - 1] ?? ''));
+}
+
+/** The series keep the order in which they first appear, because AA can be in front of A or behind Z. */
+function sortRows(labels: readonly string[]): string[] {
+  return [...Map.groupBy(labels, kindOfRow).values()].flatMap((series) => series.sort(compareLabels));
+}
