@@ -5,17 +5,14 @@
  * times as long, because it calls a function for every eight bytes.
  */
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { requireNative } from './native-packages.ts';
 
 type NativeCrc32c = (input: Uint8Array, initialState?: number) => number;
-
-const require = createRequire(import.meta.url);
 
 export function loadNativeCrc32c(): NativeCrc32c | null {
   try {
     if (lacksSse42()) return null;
-    const loaded: { crc32c: NativeCrc32c } = require('@node-rs/crc32');
-    return loaded.crc32c;
+    return (requireNative('@node-rs/crc32') as { readonly crc32c: NativeCrc32c }).crc32c;
   } catch {
     // No binary for this platform.
     return null;

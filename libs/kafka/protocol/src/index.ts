@@ -83,8 +83,7 @@ export {
   leaderChangeMessage,
   type TransactionMarker,
 } from './batch/control-record.ts';
-export { Compression, compressionName, compress } from './compression/codec.ts';
-export { isZstdAvailable } from './compression/zstd.ts';
+export { Compression, compressionName, compress, requireCodec } from './compression/codec.ts';
 export {
   CONSUMER_PROTOCOL_TYPE,
   type ConsumerSubscription,

@@ -206,7 +206,7 @@ export class FetchedBlock {
     if (cause instanceof ProtocolError && cause.code === 'UNKNOWN_COMPRESSION') {
       return new KafkaClientError('UNSUPPORTED_COMPRESSION_TYPE', `${topic}-${partition} at ${offset}: ${detail}`, {
         retriable: false,
-        hint: 'upgrade Node.js, or produce with another compression',
+        hint: 'install what the codec requires, or produce with another compression',
         cause,
       });
     }

@@ -1,4 +1,5 @@
-import { Compression, isZstdAvailable } from '@seatlog/kafka-protocol';
+import { Compression, requireCodec } from '@seatlog/kafka-protocol';
+import { errorMessage } from '@seatlog/runtime';
 import { invalidOption, rejectUnknownValue, withDefaults, type Defaults, type WithDefaults } from '../options.ts';
 import type { ProducerOptions } from './types.ts';
 
@@ -42,8 +43,10 @@ export function producerSettings(options: ProducerOptions, requestTimeoutMs: num
   const complete = withDefaults('producer', options, { ...DEFAULTS, requestTimeoutMs });
   rejectUnknownValue('producer', 'acks', complete.acks, ['all', -1, 0, 1]);
   rejectUnknownValue('producer', 'compression', complete.compression, Object.keys(Compression));
-  if (complete.compression === 'zstd' && !isZstdAvailable) {
-    throw invalidOption('producer', 'zstd requires Node.js 22.15 or later', 'upgrade Node.js, or use lz4');
+  try {
+    requireCodec(Compression[complete.compression]);
+  } catch (error) {
+    throw invalidOption('producer', errorMessage(error), 'install that, or use gzip');
   }
   const acks = complete.acks === 'all' ? -1 : complete.acks;
   const settings = {

@@ -5,15 +5,17 @@
  */
 import { ProtocolError } from '../protocol-error.ts';
 import { compressGzip, decompressGzip, validateGzip } from './gzip.ts';
-import { compressLz4, decompressLz4, validateLz4 } from './lz4.ts';
-import { compressSnappy, decompressSnappy } from './snappy.ts';
-import { compressZstd, decompressZstd, validateZstd } from './zstd.ts';
+import { compressLz4, decompressLz4, loadLz4, validateLz4 } from './lz4.ts';
+import { compressSnappy, decompressSnappy, loadSnappy } from './snappy.ts';
+import { compressZstd, decompressZstd, requireZstd, validateZstd } from './zstd.ts';
 
 export const Compression = Object.freeze({ none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const);
 
 export type CompressionName = keyof typeof Compression;
 
 interface Codec {
+  /** Throws UNKNOWN_COMPRESSION if this installation lacks the codec. */
+  load?(): unknown;
   compress(bytes: Uint8Array): Uint8Array;
   decompress(bytes: Uint8Array, maxBytes: number): Uint8Array;
   validate?(bytes: Uint8Array, decompressed: Uint8Array): void;
@@ -22,9 +24,9 @@ interface Codec {
 const CODECS: readonly (Codec | null)[] = [
   null,
   { compress: compressGzip, decompress: decompressGzip, validate: validateGzip },
-  { compress: compressSnappy, decompress: decompressSnappy },
-  { compress: compressLz4, decompress: decompressLz4, validate: validateLz4 },
-  { compress: compressZstd, decompress: decompressZstd, validate: validateZstd },
+  { load: loadSnappy, compress: compressSnappy, decompress: decompressSnappy },
+  { load: loadLz4, compress: compressLz4, decompress: decompressLz4, validate: validateLz4 },
+  { load: requireZstd, compress: compressZstd, decompress: decompressZstd, validate: validateZstd },
 ];
 
 const NAMES: readonly CompressionName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -37,6 +39,11 @@ export function compressionName(compression: number): CompressionName {
   const name = NAMES[compression];
   if (name === undefined) throw unknownCompression(compression);
   return name;
+}
+
+/** Throws UNKNOWN_COMPRESSION if the codec needs a package or a release of Node.js that is not installed. */
+export function requireCodec(compression: number): void {
+  codecOf(compression)?.load?.();
 }
 
 export function compress(compression: number, bytes: Uint8Array): Uint8Array {

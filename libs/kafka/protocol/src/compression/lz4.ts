@@ -7,7 +7,8 @@
  * uncompressed blocks. Reading skips the checksums of a frame, because that of the batch already covers these bytes.
  * Other clients verify them, so `validateLz4` does.
  */
-import { compressFrameSync, uncompressSync } from 'lz4-napi';
+import type * as Lz4 from 'lz4-napi';
+import { nativeCodec } from '../native-packages.ts';
 import { corrupt, tooLarge } from './decompression-error.ts';
 import { xxhash32 } from './xxhash32.ts';
 
@@ -24,8 +25,10 @@ const LAST_LITERALS = 5;
 /** For the same reason, the last match starts at least this far before the end of its output buffer. */
 const LAST_MATCH_DISTANCE = 12;
 
+export const loadLz4 = nativeCodec('lz4', 'lz4-napi') as () => typeof Lz4;
+
 export function compressLz4(bytes: Uint8Array): Uint8Array {
-  return compressFrameSync(asBuffer(bytes), {});
+  return loadLz4().compressFrameSync(asBuffer(bytes), {});
 }
 
 interface FrameDescriptor {
@@ -161,6 +164,7 @@ function expandBlock(
   const sized = Buffer.allocUnsafe(4 + block.length);
   sized.writeUInt32LE(limit, 0);
   sized.set(block, 4);
+  const { uncompressSync } = loadLz4();
   try {
     return uncompressSync(sized, window);
   } catch (error) {

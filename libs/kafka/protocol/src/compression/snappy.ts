@@ -3,7 +3,8 @@
  * then blocks, each with its compressed size in front. Some clients send a single raw block without framing, which is
  * also read.
  */
-import { compressSync, uncompressSync } from 'snappy';
+import type * as Snappy from 'snappy';
+import { nativeCodec } from '../native-packages.ts';
 import { corrupt, tooLarge } from './decompression-error.ts';
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
@@ -16,7 +17,10 @@ const BLOCK_BYTES = 32 * 1024;
 const MAX_RATIO = 22;
 const MAX_PREAMBLE_BYTES = 5;
 
+export const loadSnappy = nativeCodec('snappy', 'snappy') as () => typeof Snappy;
+
 export function compressSnappy(bytes: Uint8Array): Uint8Array {
+  const { compressSync } = loadSnappy();
   const header = Buffer.alloc(HEADER_BYTES);
   MAGIC.copy(header);
   header.writeInt32BE(FRAMING_VERSION, 8);
@@ -61,6 +65,7 @@ function decompressBlock(block: Uint8Array, remainingBytes: number, maxBytes: nu
   if (uncompressedBytes > remainingBytes) throw tooLarge(maxBytes);
   if (uncompressedBytes > block.length * MAX_RATIO)
     throw corrupt('snappy', 'declared length exceeds the maximum compression ratio');
+  const { uncompressSync } = loadSnappy();
   let result: string | Buffer;
   try {
     result = uncompressSync(block, { asBuffer: true });

@@ -12,9 +12,9 @@ const CHECKSUM_BYTES = 4;
 const MAX_FRAMES = 1024;
 
 /** False before Node.js 22.15, where a named import of the functions would fail to load. */
-export const isZstdAvailable: boolean = 'zstdCompressSync' in zlib;
+const isZstdAvailable: boolean = 'zstdCompressSync' in zlib;
 
-function requireZstd(): void {
+export function requireZstd(): void {
   if (!isZstdAvailable) throw new ProtocolError('UNKNOWN_COMPRESSION', 'zstd requires Node.js 22.15 or later');
 }
 
