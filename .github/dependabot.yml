@@ -3,7 +3,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /scripts/packaging/tools]
     schedule: { interval: weekly }
     groups:
       compatible: { update-types: [minor, patch] }

@@ -1,12 +1,13 @@
 import path from 'node:path';
-import { build } from 'rolldown';
+import { type OutputOptions, rolldown } from 'rolldown';
 import { root } from '../steps.ts';
 import { entryPoints, isPrivate, type Workspace } from './workspaces.ts';
 
 const BUILT_INS = path.join(import.meta.dirname, 'built-ins.ts');
 
+/** Writes ES modules, and CommonJS for loaders that cannot `require` those, such as Jest's. */
 export async function bundle(workspace: Workspace, folder: string): Promise<void> {
-  await build({
+  await using built = await rolldown({
     cwd: root,
     input: entryPoints(workspace).map((file) => path.join(root, file)),
     platform: 'node',
@@ -17,10 +18,19 @@ export async function bundle(workspace: Workspace, folder: string): Promise<void
       inject: { 'Map.groupBy': [BUILT_INS, 'groupBy'], 'Promise.withResolvers': [BUILT_INS, 'withResolvers'] },
     },
     treeshake: { moduleSideEffects: false },
-    output: {
-      dir: folder,
-      sourcemap: true,
-      sourcemapPathTransform: (source) => path.relative(root, path.resolve(folder, source)),
-    },
+  });
+  const output: OutputOptions = {
+    dir: folder,
+    sourcemap: true,
+    sourcemapPathTransform: (source) => path.relative(root, path.resolve(folder, source)),
+  };
+  await built.write(output);
+  await built.write({
+    ...output,
+    format: 'cjs',
+    entryFileNames: '[name].cjs',
+    chunkFileNames: '[name]-[hash].cjs',
+    // The maps of the ES modules already contain the sources.
+    sourcemapExcludeSources: true,
   });
 }

@@ -37,7 +37,10 @@ export function emitDeclarations(workspaces: readonly Workspace[], folder: strin
   if (status !== 0) throw new Error(`The packages do not compile for Node.js 20:\n${stdout}${stderr}`);
 }
 
-/** Copies the declarations that the entry points need, and turns imports of private workspaces into relative ones. */
+/**
+ * Copies the declarations that the entry points need, and turns imports of private workspaces into relative ones. They
+ * count as CommonJS, and those for `import` only export them again, so that a class is one type in both formats.
+ */
 export function copyDeclarations(workspace: Workspace, from: string, to: string): void {
   const sources = new Set(entryPoints(workspace));
   for (const source of sources) {
@@ -51,5 +54,10 @@ export function copyDeclarations(workspace: Workspace, from: string, to: string)
     });
     fs.mkdirSync(path.join(to, folder), { recursive: true });
     fs.writeFileSync(path.join(to, file), text);
+  }
+  fs.writeFileSync(path.join(to, 'package.json'), '{ "type": "commonjs" }\n');
+  for (const source of entryPoints(workspace)) {
+    const name = path.basename(source, '.ts');
+    fs.writeFileSync(path.join(to, path.dirname(source), `${name}.d.mts`), `export * from './${name}.js';\n`);
   }
 }

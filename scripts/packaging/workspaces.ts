@@ -53,13 +53,21 @@ export function publicManifest(workspace: Workspace): object {
       else if (!isPrivate(dependency)) dependencies[dependency] = `^${locked}`;
     }
   }
-  const exports = Object.entries(workspace.exports).map(([subpath, source]) => [
+  const entries = Object.entries(workspace.exports).map(([subpath, source]) => ({
+    subpath,
+    types: `./${path.join('types', folder, source.replace(/\.ts$/, ''))}`,
+    code: `./dist/${path.basename(source, '.ts')}`,
+  }));
+  // Node.js (`module-sync`) and bundlers (`module`) get the ES modules for `require` too. An application that uses both
+  // `import` and `require` therefore has one copy of each class.
+  const exports = entries.map(({ subpath, types, code }) => [
     subpath,
     {
-      types: `./${path.join('types', folder, source.replace(/\.ts$/, '.d.ts'))}`,
-      default: `./dist/${path.basename(source, '.ts')}.js`,
+      import: { types: `${types}.d.mts`, default: `${code}.js` },
+      require: { types: `${types}.d.ts`, 'module-sync': `${code}.js`, module: `${code}.js`, default: `${code}.cjs` },
     },
   ]);
+  const [main, ...others] = entries;
   return {
     name,
     version,
@@ -68,6 +76,12 @@ export function publicManifest(workspace: Workspace): object {
     type: 'module',
     // These releases can `require` ES modules.
     engines: { node: '^20.19.0 || >=22.12.0' },
+    // For tools that do not read `exports`, such as TypeScript with `moduleResolution: node`.
+    main: `${main?.code}.cjs`,
+    types: `${main?.types}.d.ts`,
+    typesVersions: {
+      '*': Object.fromEntries(others.map(({ subpath, types }) => [subpath.slice(2), [`${types}.d.ts`]])),
+    },
     exports: { ...Object.fromEntries(exports), './package.json': './package.json' },
     dependencies,
     peerDependencies,

@@ -20,10 +20,14 @@ export async function packedLibraries(folder: string): Promise<string[]> {
 }
 
 /** Third-party packages get the versions in the repository's lock file, so that a new release cannot fail a test. */
-export async function install(project: string, tarballs: readonly string[], dependencies = {}): Promise<void> {
+export function lockAsRepository(project: string): void {
   const locked = Object.entries(JSON.parse(readFileSync(join(repositoryRoot, 'package-lock.json'), 'utf8')).packages);
   const packages = Object.fromEntries(locked.filter(([location]) => /^node_modules\/(?!@seatlog)/.test(location)));
   writeFileSync(join(project, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }));
+}
+
+export async function install(project: string, tarballs: readonly string[], dependencies = {}): Promise<void> {
+  lockAsRepository(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ type: 'module', dependencies }));
   await runIn(project, 'npm', ['install', '--prefer-offline', '--ignore-scripts', '--no-audit', ...tarballs]);
 }

@@ -8,6 +8,7 @@ import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { install, packedLibraries, runIn } from './install.ts';
 import { MINIMAL_SALE, sellMinimalSale } from './minimal-sale.ts';
+import { testOtherTools } from './other-tools.ts';
 
 const OLDER_RELEASES = ['20.20.2', '22.24.0'];
 const COMPILER_OPTIONS = {
@@ -108,6 +109,10 @@ it('runs the examples of release c6ecf27 unchanged', { tags: 'long' }, async () 
 
 it('examples/minimal-sale sells a seat once and charges once, also after a retry and the loss of the lock', () =>
   sellMinimalSale(project, broker.address));
+
+describe('with other tools,', { tags: 'long' }, () => {
+  testOtherTools(project, () => broker.address);
+});
 
 for (const release of [...OLDER_RELEASES, 'of this repository']) {
   const isOlder = OLDER_RELEASES.includes(release);

@@ -36,9 +36,9 @@ export function apiReports(entryPoints: readonly (readonly [projectFolder: strin
 function configOf(projectFolder: string, subpath: string): ExtractorConfig {
   const packageJsonFullPath = join(projectFolder, 'package.json');
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8')) as {
-    readonly exports: Readonly<Record<string, { readonly types: string }>>;
+    readonly exports: Readonly<Record<string, { readonly require: { readonly types: string } }>>;
   };
-  const entryPoint = join(projectFolder, exports[subpath]?.types ?? subpath);
+  const entryPoint = join(projectFolder, exports[subpath]?.require.types ?? subpath);
   const compilerOptions = { module: 'nodenext', lib: ['esnext'], strict: true, skipLibCheck: true, types: ['node'] };
   const silent = { default: { logLevel: ExtractorLogLevel.None } };
   return ExtractorConfig.prepare({
