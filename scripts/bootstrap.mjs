@@ -29,6 +29,7 @@ const commands = {
   pack: 'scripts/pack.ts',
   serve: 'apps/demo/src/serve-main.ts',
   simulate: 'tests/simulation/main.ts',
+  starter: 'scripts/starter.ts',
   test: 'scripts/test.ts',
   typecheck: 'scripts/typecheck.ts',
   vitest: 'node_modules/vitest/vitest.mjs',

@@ -26,6 +26,7 @@ it.for([
   'infra/kafka/kustomization.yaml',
   'docs/deployment.md',
   'README.md',
+  'examples/nest-starter/compose.seatlog.yml',
   'libs/kafka/client/README.md',
   'libs/kafka/nest/README.md',
   'libs/kafka/testkit/README.md',

@@ -1,0 +1,17 @@
+import { z } from 'zod';
+
+/** The defaults are the servers of compose.yml, as a process on the host reaches them. */
+const schema = z.object({
+  BROKERS: z.string().default('localhost:9092'),
+  DATABASE_URL: z.url().default('postgres://postgres@localhost/postgres'),
+  REDIS_URL: z.url().default('redis://localhost'),
+  HOST: z.string().default('127.0.0.1'),
+  PORT: z.coerce.number().int().min(0).max(65_535).default(3000),
+  /** Names the topics, the consumer group, the database schema and the keys in Redis, so that sales can share servers. */
+  SALE: z
+    .string()
+    .regex(/^[a-z][a-z0-9_]{0,39}$/)
+    .default('tickets'),
+});
+
+export const config = schema.parse(process.env);

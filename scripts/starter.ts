@@ -1,0 +1,36 @@
+// Copies the NestJS starter into a new folder, together with the packed libraries: `npm run starter -- <folder>`.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { root } from './steps.ts';
+
+const STARTER = path.join(root, 'examples', 'nest-starter');
+const LOCAL_FILES = new Set(['dist', 'node_modules', 'vendor', '.env']);
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(2);
+}
+
+const [folder, ...others] = process.argv.slice(2);
+if (folder === undefined || folder.startsWith('-') || others.length > 0)
+  refuse('Usage: npm run starter -- <new folder>');
+const destination = path.resolve(process.env['INIT_CWD'] ?? '.', folder);
+const existing = fs.statSync(destination, { throwIfNoEntry: false });
+if (existing !== undefined && (!existing.isDirectory() || fs.readdirSync(destination).length > 0)) {
+  refuse(`${destination} exists already. Name a new or an empty folder.`);
+}
+
+const vendor = path.join(destination, 'vendor');
+const packed = execFileSync(process.execPath, [path.join(root, 'scripts', 'pack.ts'), vendor], { encoding: 'utf8' });
+// The starter's package.json names the tarballs without their version.
+for (const tarball of packed.trim().split('\n')) fs.renameSync(tarball, tarball.replace(/-\d[^/]*\.tgz$/, '.tgz'));
+for (const name of fs.readdirSync(STARTER).filter((one) => !LOCAL_FILES.has(one))) {
+  fs.cpSync(path.join(STARTER, name), path.join(destination, name), { recursive: true });
+}
+
+console.log(`Copied the starter to ${destination}. In that folder, read README.md, and run:
+
+  npm install
+  docker compose up --wait postgres redis
+  npm test`);
