@@ -39,18 +39,22 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
-      - run: sudo apt-get update && sudo apt-get install --yes pgbouncer
+      - uses: ./.github/actions/test-programs
       - run: npm test
 
   demo:
-    name: Demo on ${{ matrix.os }}
+    name: Demo on ${{ matrix.container || matrix.os }}
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
-        # macOS 14 has no locale C.UTF-8, and Ubuntu 22.04 has Redis 6.0.
-        os: [macos-14, macos-latest, macos-15-intel, ubuntu-22.04]
+        include:
+          - os: macos-latest
+          - os: macos-15-intel
+          # Ubuntu 22.04 has Redis 6.0. It runs as a container, because GitHub retires the runners of old releases.
+          - { os: ubuntu-24.04, container: 'ubuntu:22.04' }
     steps:
       - uses: actions/checkout@v5
       # The demo must download Node.js 24 by itself.

@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
-      - run: sudo apt-get update && sudo apt-get install --yes faketime kcat nginx-light pgbouncer strace
+      - uses: ./.github/actions/test-programs
       # The tests of full disks and of several machines need root. PostgreSQL then runs as another user, who must be
       # able to reach the checkout.
       - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" .ci/run
@@ -40,5 +40,5 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
-      - run: sudo apt-get update && sudo apt-get install --yes faketime kcat nginx-light pgbouncer strace
+      - uses: ./.github/actions/test-programs
       - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" npm run test:long
