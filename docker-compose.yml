@@ -451,6 +451,10 @@ services:
       <<: *health
       test: [CMD-SHELL, 'test "$$(redis-cli ping)" = PONG']
 
+# For infra/monitoring. It is declared here, so that an overlay for another Kafka can replace it.
+configs:
+  monitored-brokers: { file: infra/monitoring/brokers.yml }
+
 volumes:
   broker-1-data:
   broker-2-data:

@@ -49,6 +49,10 @@ const NEEDS: Readonly<Record<string, Need>> = {
   },
   pgbouncer: program('pgbouncer', 'pgbouncer', '--version'),
   prlimit: program('util-linux', 'prlimit', '--version'),
+  prometheus: {
+    isMet: () => succeeds('prometheus', '--version') && succeeds('promtool', '--version'),
+    remedy: 'Install prometheus and promtool (apt-get install prometheus).',
+  },
   strace: {
     isMet: () => succeeds('strace', '-f', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO', 'true'),
     remedy: 'Install strace (apt-get install strace), and allow it to trace processes.',

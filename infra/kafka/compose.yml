@@ -51,3 +51,6 @@ services:
     tmpfs: !reset []
     ports: !override ['127.0.0.1:${BROKER_3_PORT:-9094}:9092']
     volumes: !override ['broker-3-data:/var/lib/kafka/data']
+
+configs:
+  monitored-brokers: { file: infra/monitoring/other-brokers.yml }

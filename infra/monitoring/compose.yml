@@ -26,6 +26,7 @@ services:
       - ./infra/monitoring/prometheus.yml:/etc/seatlog/prometheus.yml:ro
       - ./infra/kafka/monitoring/alerts.yaml:/etc/seatlog/alerts.yaml:ro
       - prometheus-data:/prometheus
+    configs: [{ source: monitored-brokers, target: /etc/seatlog/brokers.yml }]
 
   grafana:
     <<: *monitor

@@ -22,5 +22,6 @@ scrape_configs:
     dns_sd_configs:
       - { names: [reservation-worker], type: A, port: 8080 }
   - job_name: seatlog-kafka
-    static_configs:
-      - targets: ['broker-1:9404', 'broker-2:9404', 'broker-3:9404']
+    # brokers.yml, or other-brokers.yml with an overlay for another Kafka.
+    file_sd_configs:
+      - files: [/etc/seatlog/brokers.yml]

@@ -22,3 +22,6 @@ services:
     environment:
       STAGE_URL: !reset null
       STAGE_FOLDER: !reset null
+
+configs:
+  monitored-brokers: { file: infra/monitoring/other-brokers.yml }

@@ -43,6 +43,7 @@ export interface Service {
 
 export interface ComposeFile {
   readonly services: Readonly<Record<string, Service>>;
+  readonly configs?: Readonly<Record<string, { readonly file: string }>>;
   readonly volumes?: Readonly<Record<string, unknown>>;
 }
 

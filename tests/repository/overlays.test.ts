@@ -135,6 +135,15 @@ it("L26: no container has the engine's socket", () => {
   expect(namesWith(Object.fromEntries(services), /\.sock|"privileged"|"pid":/)).toEqual([]);
 });
 
+it.each([
+  ['docker-compose.yml', [{ targets: ['broker-1:9404', 'broker-2:9404', 'broker-3:9404'] }]],
+  ['infra/own/kafka.yml', []],
+  ['infra/kafka/compose.yml', []],
+])('with %s, Prometheus scrapes only brokers that serve metrics', (file, targets) => {
+  const list = readCompose(file, OVERLAY_VARIABLES).configs?.['monitored-brokers']?.file ?? '';
+  expect(parseDocument(readText(list)).toJS()).toEqual(targets);
+});
+
 it('Prometheus scrapes every service of the shop', () => {
   const targets = readText('infra/monitoring/prometheus.yml');
   const missing = shopServices.filter(({ name }) => !new RegExp(String.raw`- ${name}:8080|\[${name}]`).test(targets));

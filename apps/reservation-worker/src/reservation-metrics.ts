@@ -1,9 +1,21 @@
 import { Injectable } from '@nestjs/common';
-import { reservationEvents } from '@seatlog/booking';
+import { type Decision, reservationEvents } from '@seatlog/booking';
 import { KafkaConsumers } from '@seatlog/kafka-nest';
 import { Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
 
 const BATCH_BUCKETS = [1, 5, 10, 25, 50, 100, 250, 500, 1000];
+
+/** Their series start at 0, because Prometheus does not count the sample that creates a series as an increase. */
+const DECISIONS: Readonly<Record<Decision['type'], true>> = {
+  confirm: true,
+  duplicate: true,
+  reject: true,
+  compensate: true,
+  cancel: true,
+  return: true,
+  'record-cancelled': true,
+  ignore: true,
+};
 
 @Injectable()
 export class ReservationMetrics {
@@ -22,6 +34,7 @@ export class ReservationMetrics {
       labelNames: ['kind'],
       registers,
     });
+    for (const kind of Object.keys(DECISIONS)) this.decisions.inc({ kind }, 0);
     this.lateRejections = new Counter({
       name: 'seatlog_late_rejections_total',
       help: 'Accepted reservations that the database rejected because the seat lock had admitted two buyers',
@@ -39,6 +52,7 @@ export class ReservationMetrics {
       labelNames: ['what'],
       registers,
     });
+    this.retries.inc({ what: 'apply' }, 0);
     this.applySeconds = new Histogram({
       name: 'seatlog_apply_seconds',
       help: 'Duration of the transactions that apply events',

@@ -1,4 +1,4 @@
-# Unit tests of the rules. In this folder, run:
+# Unit tests of the rules. tests/packaging/monitoring.test.ts runs them, and so does this in this folder:
 #   sed '1,/^spec:/d' alerts.yaml > ../../../.cache/alerts.yaml && promtool test rules alerts.test.yaml
 rule_files: [../../../.cache/alerts.yaml]
 tests:
@@ -10,6 +10,7 @@ tests:
       - { series: 'booking_reservation_requests_total{outcome="SEAT_TAKEN"}', values: 0+100x30 }
       - { series: 'booking_reservation_requests_total{outcome="SEAT_LOCK_UNAVAILABLE"}', values: 0x20 50+50x10 }
       - { series: 'seatlog_dead_letters_total{code="UNDECODABLE"}', values: _x21 1x10 }
+      - { series: 'up{job="seatlog-kafka"}', values: 1x20 0x10 }
       - { series: 'kafka_controller_kafkacontroller_activecontrollercount{job="seatlog-kafka"}', values: 1x20 stale }
       - { series: 'kafka_consumergroup_lag{job="seatlog-kafka"}', values: 500x30 }
       - { series: 'kafka_consumergroup_current_offset{job="seatlog-kafka"}', values: 0+10x20 200x10 }
@@ -23,6 +24,14 @@ tests:
           - { labels: '{alertname="SeatlogDeadLetters"}', value: 1 }
           - { labels: '{alertname="SeatlogOutboxStalled"}', value: 1 }
           - { labels: '{alertname="SeatlogReservationsFailing"}', value: 1 }
+          - { labels: '{alertname="SeatlogTargetDown"}', value: 1 }
+  - name: a Kafka that serves no metrics raises no alert
+    interval: 1m
+    input_series:
+      - { series: booking_reservations_in_flight, values: 0x30 }
+      - { series: seatlog_outbox_oldest_seconds, values: 0x30 }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 30m, exp_samples: [] }
   - name: money, mail, confirmations, disks and secrets raise an alert each, after they have gone wrong
     interval: 1m
     input_series:

@@ -142,7 +142,10 @@ spec:
     - name: seatlog-kafka
       rules:
         - alert: KafkaActiveControllerCount
-          expr: (sum(kafka_controller_kafkacontroller_activecontrollercount{job="seatlog-kafka"}) or vector(0)) != 1
+          # Brokers that are down count as no controller. A managed Kafka has no targets, so nothing is known about it.
+          expr: |
+            (sum(kafka_controller_kafkacontroller_activecontrollercount{job="seatlog-kafka"}) or vector(0)) != 1
+            and count(up{job="seatlog-kafka"}) > 0
           for: 2m
           labels: { severity: critical }
           annotations:
@@ -174,4 +177,4 @@ spec:
           labels: { severity: critical }
           annotations:
             summary: 'A replica outside the ISR became a leader.'
-            description: 'Acknowledged records may be lost. Run `npm run audit`.'
+            description: 'Acknowledged records may be lost. Run `seatlog audit`.'

@@ -4,6 +4,13 @@ import { PaymentRepository, type SettledPayment } from '@seatlog/booking-databas
 import { Counter, Gauge, type Logger, Registry } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 
+/** Their series start at 0, because Prometheus does not count the sample that creates a series as an increase. */
+const OUTCOMES = [
+  ['captured', 'cancelled', 'capture-failed', 'unknown'],
+  ['refunded', 'refund-failed', 'refunded-elsewhere'],
+  ['dispute-inquiry', 'dispute-open', 'dispute-won', 'dispute-lost'],
+].flat();
+
 @Injectable()
 export class PaymentMetrics {
   readonly orphans: Counter;
@@ -26,9 +33,7 @@ export class PaymentMetrics {
       labelNames: ['outcome'],
       registers,
     });
-    // An alert on the increase of a series misses the sample that creates it.
-    for (const outcome of ['capture-failed', 'refund-failed', 'dispute-inquiry', 'dispute-open'])
-      this.#outcomes.inc({ outcome }, 0);
+    for (const outcome of OUTCOMES) this.#outcomes.inc({ outcome }, 0);
     const oldest = new Gauge({
       name: 'seatlog_payments_due_oldest_seconds',
       help: 'Time since the oldest unsettled capture, cancellation or refund became due',
