@@ -117,8 +117,19 @@ export function fieldsOf(schema: unknown): Readonly<Record<string, z.ZodType>> {
   return input === undefined ? shape : fieldsOf(input);
 }
 
+type BrokerDefinitions = Readonly<
+  Record<string, { readonly type: string; readonly defaultText: string | null; readonly documentation: string }>
+>;
+
 /** By the name of the config. */
-export function brokerDefinitions(): Readonly<Record<string, unknown>> {
-  const definitions = load('libs/broker/server/src/config/definitions.ts');
-  return (definitions as { readonly brokerDefinitions: Readonly<Record<string, unknown>> }).brokerDefinitions;
+export function brokerDefinitions(): BrokerDefinitions {
+  return (load('libs/broker/server/src/config/definitions.ts') as { brokerDefinitions: BrokerDefinitions })
+    .brokerDefinitions;
+}
+
+export function topicConfigNameOf(brokerName: string): string | undefined {
+  const configs = load('libs/broker/server/src/config/topic-config.ts') as {
+    topicConfigNameOf: typeof topicConfigNameOf;
+  };
+  return configs.topicConfigNameOf(brokerName);
 }

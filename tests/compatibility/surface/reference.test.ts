@@ -4,10 +4,18 @@ import { repositoryRoot } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { asyncApiDocument } from './asyncapi.ts';
 import { composeFile, demoVariables, ignoredByCompose } from './passed-variables.ts';
-import { commandsPage, eventFilePage, routesPage, UPDATE_REFERENCE, variablesPage } from './reference.ts';
+import {
+  brokerConfigsPage,
+  commandsPage,
+  eventFilePage,
+  routesPage,
+  UPDATE_REFERENCE,
+  variablesPage,
+} from './reference.ts';
 
 it.each([
   ['docs/reference/asyncapi.yaml', asyncApiDocument],
+  ['docs/reference/broker-configs.md', brokerConfigsPage],
   ['docs/reference/commands.md', commandsPage],
   ['docs/reference/event-file.md', eventFilePage],
   ['docs/reference/routes.md', routesPage],

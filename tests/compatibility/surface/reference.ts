@@ -2,8 +2,15 @@
 import { eventJsonSchema } from '@seatlog/event-files';
 import { repositoryRoot } from '@seatlog/local-stack';
 import type { z } from 'zod';
-import { commandTree, type CommandTree, configurationSchemas, fieldsOf } from './programs.ts';
-import { controllerRoutes, shopRoutes } from './routes.ts';
+import {
+  brokerDefinitions,
+  commandTree,
+  type CommandTree,
+  configurationSchemas,
+  fieldsOf,
+  topicConfigNameOf,
+} from './programs.ts';
+import { brokerRoutes, controllerRoutes, shopRoutes } from './routes.ts';
 import { direct, ofClient } from './variables.ts';
 
 export const UPDATE_REFERENCE = 'UPDATE_SURFACE=true npx vitest run tests/compatibility/surface/reference';
@@ -48,13 +55,13 @@ const INTERNAL = /^(LAB_|TEST_|SEATLOG_TEST_|SEATLOG_BOOTSTRAP_|DOCKER_HOST)/;
 const cell = (text: string): string =>
   text.replaceAll('|', '\\|').replaceAll(/`[^`]*`|</g, (match) => (match === '<' ? '&lt;' : match));
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
   if (rows.length === 0) return [];
   return [[head, head.map(() => '---'), ...rows].map((row) => `| ${row.map(cell).join(' | ')} |`).join('\n')];
 }
 
-const page = (title: string, parts: readonly string[]): string =>
-  `${[`# ${title}`, `<!-- Generated from the code. Update with ${UPDATE_REFERENCE} -->`, ...parts].join('\n\n')}\n`;
+export const page = (title: string, parts: readonly string[], update = UPDATE_REFERENCE): string =>
+  `${[`# ${title}`, `<!-- Generated from the code. Update with ${update} -->`, ...parts].join('\n\n')}\n`;
 
 export async function commandsPage(): Promise<string> {
   const program = await commandTree();
@@ -109,7 +116,7 @@ export function variablesPage(): string {
     'A default of – means that the variable is optional. The demo and Compose have other defaults for a few:\n`MAX_HELD_SEATS_PER_ADDRESS=48`, `MAX_SEATS_PER_SESSION=12` and `SEATLOG_LAB=true`.',
     ...table(['variable', 'default', 'services', 'meaning'], serviceRows()),
     '## Commands, brokers and tracing',
-    'A broker reads each of its configs from a variable such as `KAFKA_LOG_DIRS`.',
+    'A broker reads each of [its configs](broker-configs.md) from a variable such as `KAFKA_LOG_DIRS`.',
     ...table(
       ['variable', 'meaning'],
       Object.entries(OF_TOOLS).map(([name, meaning]) => [`\`${name}\``, meaning]),
@@ -149,6 +156,24 @@ function defaultOf(field: z.ZodType): string {
   return `\`${typeof data === 'string' ? data.replace(`${repositoryRoot}/`, '') : JSON.stringify(data)}\``;
 }
 
+export function brokerConfigsPage(): string {
+  const code = (text: string | null | undefined): string => (text ? `\`${text}\`` : '');
+  const rows = Object.entries(brokerDefinitions())
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, { type, defaultText, documentation }]) => [
+      code(name),
+      type,
+      code(defaultText) || '–',
+      code(topicConfigNameOf(name)),
+      documentation,
+    ]);
+  return page('Broker configs', [
+    'Set a config in the [properties file](../cluster.md#your-own-cluster), or as a variable: `log.dirs` is `KAFKA_LOG_DIRS`.\nThose that begin with `seatlog.` do not exist in Kafka. A broker accepts and ignores\n[further configs of Kafka](../../libs/broker/server/src/config/no-effect.ts).',
+    'A config with a topic config is the default of that one. Only these can be changed with `seatlog configs` while the broker\nruns.',
+    ...table(['config', 'type', 'default', 'topic config', 'meaning'], rows),
+  ]);
+}
+
 export function routesPage(): string {
   const head = ['route', 'needs', 'note', 'parameters and body'];
   return page('HTTP routes', [
@@ -162,6 +187,9 @@ export function routesPage(): string {
     '`/api/lab/*` leads to [the routes of the lab](../../load-tests/server/lab-routes.ts), which `seatlog lab serve` also provides.',
     '## Seat projector and statistics',
     ...table(head, ['seat-projector', 'event-statistics'].flatMap(controllerRoutes)),
+    '## Broker',
+    'A node serves [its health, metrics and state](../cluster.md#your-own-cluster) on `seatlog.http.listener`. With\n`seatlog.http.records=true`, a broker also shows its own replicas, including records that are not committed. These routes\nneed no login, and respond only under an IP address, a name without a dot, or an advertised name.',
+    ...table(['route', 'response'], brokerRoutes()),
   ]);
 }
 

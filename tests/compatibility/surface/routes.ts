@@ -40,3 +40,21 @@ export function controllerRoutes(service: string): string[][] {
       ]);
     });
 }
+
+const OF_PARTITION: Readonly<Record<string, string>> = {
+  segments: 'The segments of the replica.',
+  lookup: 'The steps that find the offset: its segment, the entry of the index, and the batches that are read.',
+  bytes: 'The batch with the offset, as it is stored. One above 2 MiB gets 413.',
+  times: 'When this broker appended and committed the offset, if a client was reading `/events` then.',
+};
+
+/** Route and response, for each resource that the broker's pattern accepts. */
+export function brokerRoutes(): string[][] {
+  const [, resources = ''] =
+    /const ROUTE = .*\(([\w|]+)\)\$/.exec(read('libs/broker/server/src/http/partition-routes.ts')) ?? [];
+  return resources.split('|').map((resource) => {
+    const response = OF_PARTITION[resource];
+    if (response === undefined) throw new Error(`Describe the route "${resource}" in ${import.meta.filename}`);
+    return [`\`GET /partitions/:topic/:partition/${resource}${resource === 'segments' ? '' : '?offset='}\``, response];
+  });
+}

@@ -1,5 +1,5 @@
 // Compares what programs can use with the files in pins/. Requires built apps (npm run build).
-import { mkdirSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reservationEvents } from '@seatlog/booking';
 import { readMigrations } from '@seatlog/booking-database';
@@ -10,6 +10,7 @@ import { SaleStack } from '../../sale/faults/sale-stack.ts';
 import { apiReports, reportEntries, unpackPackages } from './api-reports.ts';
 import { CommandLine } from './commands.ts';
 import { jsonKeys } from './json-keys.ts';
+import { MetricDescriptions, UPDATE_METRICS } from './metrics-page.ts';
 import { openApiEntries } from './openapi.ts';
 import { checkPin, pinnedLines, pinPath, surfaceOf } from './pin.ts';
 import { programs, PROVISIONING_PATHS, run } from './programs.ts';
@@ -71,7 +72,8 @@ it('no migration has been edited', () =>
 describe('of a running system,', () => {
   let stack: SaleStack;
   beforeAll(async () => {
-    stack = await SaleStack.start({ brokers: 3, seatMap: true, console: {}, durable: false });
+    const allServices = { seatMap: true, console: {}, paymentSimulator: {}, ports: { eventStatistics: null } };
+    stack = await SaleStack.start({ brokers: 3, ...allServices, durable: false });
   });
   afterAll(() => stack?.[Symbol.asyncDispose]());
 
@@ -92,23 +94,29 @@ describe('of a running system,', () => {
     checkLines('configs.txt', names);
   });
 
-  it('the metrics are pinned', async () => {
+  it('the metrics are pinned, and listed in the reference', async () => {
     const { apps, brokerHttpUrls } = stack.endpoints;
     const sources = [...Object.entries(apps), ...brokerHttpUrls.map((url) => ['broker', url] as const)];
     // A broker omits a metric without samples, such as the lag of a group that has not committed yet.
     await stack.client.admin().commitOffsets('surface', [{ topic: reservationEvents.name, partition: 0, offset: 0 }]);
     const pinned = pinnedLines('metrics.txt');
     const seen = new Set<string>();
+    const descriptions = new MetricDescriptions();
     const scrape = async () => {
       for (const [name, url] of sources) {
         const text = await (await fetch(`${url}/metrics`)).text();
-        for (const metric of metricsOf(text, name === 'broker')) seen.add(`${name.replace(/-\d+$/, '')} ${metric}`);
+        const source = name.replace(/-\d+$/, '');
+        for (const metric of metricsOf(text, name === 'broker')) seen.add(`${source} ${metric}`);
+        descriptions.add(source, text);
       }
       expect(pinned.filter((entry) => !seen.has(entry))).toEqual([]);
     };
     // The next line reports what is still missing.
     await vi.waitFor(scrape, { timeout: 20_000, interval: 500 }).catch(() => undefined);
     checkLines('metrics.txt', seen);
+    const reference = join(repositoryRoot, 'docs/reference/metrics.md');
+    if (process.env['UPDATE_SURFACE'] === 'true') writeFileSync(reference, descriptions.toPage());
+    expect(readFileSync(reference, 'utf8'), `Update it with ${UPDATE_METRICS}`).toBe(descriptions.toPage());
   });
 });
 
