@@ -23,6 +23,7 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   REDIS_URL: 'Redis that `demo`, `load`, `lab` and `audit` use instead of their own.',
   ALLOW_OTHER_TABLES: 'Allows creating tables in a `DATABASE_URL` that has tables of other applications.',
   OPERATOR_SECRET: 'With it, `load --target` is exempt from the limits per address.',
+  WARM_UP_ORDERS: 'A load test with a crowd passes it to the booking API of its temporary shop.',
   SEATLOG_LAB_DIR: 'Folder of the runs of `lab` and `load` (default `.data/lab`).',
   XDG_CACHE_HOME: 'Parent of the folder `seatlog`, to which an installed package downloads (default `~/.cache`).',
   SEATLOG_CLUSTER_ONLY:
