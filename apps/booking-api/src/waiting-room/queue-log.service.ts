@@ -9,14 +9,17 @@ import {
 } from '@seatlog/booking';
 import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { errorMessage, withTimeout } from '@seatlog/runtime';
+import { errorMessage, systemTimers, withTimeout } from '@seatlog/runtime';
 import { BackgroundLoop, HealthRegistry, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import { PublishGroups } from '../checkout/publish-groups.ts';
 import type { Configuration } from '../configuration.ts';
 
 const PARTITION = { topic: waitingRoom.name, partition: 0 };
 /** Limits the brokers' work to 40 batches per second and process, whatever the size of the crowd. */
 const LINGER_MS = 25;
+/** The newcomers of a crowd are written in larger batches, because they are going to wait anyway. */
+const JOIN_LINGER_MS = 150;
 const APPEND_TIMEOUT_MS = 4000;
 const MAX_APPENDS_IN_FLIGHT = 10_000;
 const RETRY_DELAY_MS = 1000;
@@ -36,6 +39,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   #nextOffset = 0;
   #nextBatch = Promise.withResolvers<void>();
   #appendsInFlight = 0;
+  readonly #joins = new PublishGroups(JOIN_LINGER_MS, systemTimers);
   readonly #loop = new BackgroundLoop();
 
   constructor(
@@ -105,7 +109,8 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   async #append(value: QueueRecord): Promise<void> {
-    const { offset } = await this.#producer.send({ ...PARTITION, topic: waitingRoom, key: value.eventId, value });
+    const send = () => this.#producer.send({ ...PARTITION, topic: waitingRoom, key: value.eventId, value });
+    const { offset } = await (value.type === 'Joined' ? this.#joins.join(performance.now(), send) : send());
     while (this.#nextOffset <= offset) await this.#nextBatch.promise;
   }
 
