@@ -58,8 +58,6 @@ const DEFAULT_SETTINGS = {
   CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
   SEND_MAIL: 'true',
   WAITING_ROOM: 'auto',
-  // An empty value selects the default of the booking API.
-  WARM_UP_ORDERS: '',
 };
 
 /** Runs until `signal` aborts. */
@@ -75,6 +73,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     workers: options.workers,
     ports: await usualPorts(),
     seatMap: true,
+    expectsCrowd: true,
     simulated: options.simulated,
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,

@@ -108,13 +108,11 @@ export function startSaleStack(
         : {}),
     },
     ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
-    ...(settings.crowd === 'on' ? { ports: { eventStatistics: null } } : {}),
+    ...(settings.crowd === 'on' ? { ports: { eventStatistics: null }, expectsCrowd: true } : {}),
     ...(settings.provider === 'simulated' ? { paymentSimulator: simulatorSettingsOf(settings) } : {}),
     appEnvironment: {
       SEATLOG_LAB: '1',
       WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
-      // A crowd meets the shop as users start it. An empty value selects the default of the booking API.
-      ...(settings.crowd === 'on' ? { WARM_UP_ORDERS: process.env['WARM_UP_ORDERS'] ?? '' } : {}),
       PRODUCER_ACKS: settings.acks,
       PARTITION_KEY: settings.key,
       ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),

@@ -20,6 +20,7 @@ import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { checkExternalServices } from './external-services.ts';
+import { favourApi } from './favour-api.ts';
 import type { Stack, StackOptions, StackProgress } from './stack-types.ts';
 import { startStack } from './start-stack.ts';
 import { upgradeOwnCluster } from './upgrade-cluster.ts';
@@ -33,19 +34,21 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
   readonly ownEvents?: readonly EventDefinition[] | undefined;
   /** Number of partitions of new topics. Existing topics are not changed. */
   readonly partitions?: number;
+  /** The booking API warms up before it is ready, which takes seconds, and gets a larger share of the CPU. */
+  readonly expectsCrowd?: boolean;
 }
 
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
-  const { events, ownEvents = [], partitions, ...stack } = options;
+  const { events, ownEvents = [], partitions, expectsCrowd = false, ...stack } = options;
   await checkExternalServices(stack.external ?? {});
   let isNewDatabase = false;
-  return startStack({
+  const started = await startStack({
     ...stack,
     appEnvironment: {
       // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
       WAITING_ROOM: 'off',
-      // It takes seconds, and only a crowd that meets a new shop needs it.
-      WARM_UP_ORDERS: '0',
+      // An empty value selects the default of the booking API.
+      WARM_UP_ORDERS: expectsCrowd ? (process.env['WARM_UP_ORDERS'] ?? '') : '0',
       // Only the console shows the mailbox.
       SEND_MAIL: String(stack.console !== undefined),
       ...stack.appEnvironment,
@@ -73,6 +76,8 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
       },
     },
   });
+  if (expectsCrowd) void favourApi(started.processes);
+  return started;
 }
 
 /** External brokers keep the records of earlier demos and load tests, which a new database would otherwise replay. */
