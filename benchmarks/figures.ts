@@ -10,8 +10,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { repositoryRoot } from '@seatlog/local-stack';
-import { headline, PAGES } from './figures/blocks.ts';
+import { crowdsOf, headline, PAGES } from './figures/blocks.ts';
 import { Commands, OUTPUTS } from './figures/commands.ts';
+import { crowdChart } from './figures/crowd-chart.ts';
 import { printReport } from './report.ts';
 
 const { values } = parseArgs({ options: { headline: { type: 'boolean', default: false } } });
@@ -34,6 +35,7 @@ if (!values.headline) {
   for (const [page, blocks] of Object.entries(PAGES)) {
     replaceBlocks(page, Object.fromEntries(Object.entries(blocks).map(([name, write]) => [name, write(commands)])));
   }
+  writeFileSync(path.join(repositoryRoot, 'docs/images/crowd.svg'), crowdChart(crowdsOf(commands)));
   rmSync(OUTPUTS, { recursive: true });
 }
 printReport(summary, { benchmark: 'figures', headline: summary });

@@ -5,6 +5,11 @@
  *
  * The API is limited to a share of one CPU, so that it is the bottleneck, and the generator can exceed it tenfold.
  * Orders that find no free connection within a second are not sent, as behind a proxy with a limit of connections.
+ *
+ *     npm run bench -- overload --crowd [--seconds 15]
+ *
+ * sends crowds of four sizes to the whole shop instead, without a limit. Each buyer has a connection of their own, sends one
+ * order, and waits for up to ten seconds. The same crowds then go to the minimal sale, which shows what this machine allows.
  */
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -12,6 +17,7 @@ import { parseInteger } from '@seatlog/runtime';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { percent, printReport, table } from './report.ts';
 import { limitCpu } from './sale/cpu-limit.ts';
+import { crowdRows, measureCrowds } from './sale/crowds.ts';
 import { startSale } from './sale/sale.ts';
 
 const FACTORS = [2, 10];
@@ -26,6 +32,7 @@ const CALM_SHARE = 0.4;
 
 const { values, positionals } = parseArgs({
   options: {
+    crowd: { type: 'boolean', default: false },
     cpu: { type: 'string', default: '0.2' },
     connections: { type: 'string', default: '512' },
     seconds: { type: 'string', default: '15' },
@@ -36,6 +43,12 @@ const [share, seconds] = [Number(values.cpu), Number(values.seconds)];
 if (!(share > 0 && share <= 1 && seconds >= 1)) throw new Error('--cpu must be in (0, 1], and --seconds at least 1');
 const connections = parseInteger(values.connections, { min: 1, max: 20_000 });
 const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
+
+if (values.crowd) {
+  const report = await measureCrowds(seconds);
+  printReport(table(crowdRows(report)), { benchmark: 'overload', ...report });
+  process.exit();
+}
 
 await using sale = await startSale({
   checkout,
@@ -72,7 +85,7 @@ steps.push(await measure('calm', peak * CALM_SHARE, STEP.seconds));
 for (const factor of FACTORS) {
   const overload = await measure(`${factor} times the peak`, peak * factor, seconds);
   steps.push(overload);
-  // A step ends with its last response, so delayed rejections use up a part of the time to recover.
+  // A step ends with its last response, which uses up a part of the time to recover.
   const secondsSince = (): number => (Date.now() - overload.beganAt) / 1000 - seconds;
   const recover = (duration: number) => measure(`${secondsSince().toFixed(1)} s later`, peak * CALM_SHARE, duration);
   steps.push(await recover(Math.max(1, Math.floor(RECOVERY_SECONDS - secondsSince()))));

@@ -1,6 +1,7 @@
 /** The generated parts of the pages with figures, by the names in their comments. */
 import { describeMachine, fingerprint } from '@seatlog/load-tests';
 import { thousands, times } from '../report.ts';
+import { crowdRows, type CrowdsReport } from '../sale/crowds.ts';
 import type { Commands } from './commands.ts';
 
 interface LoadReport {
@@ -25,13 +26,12 @@ interface KafkaReport {
   }[];
 }
 
-const OVERLOAD = '--brokers 3 --seconds 15 --rate 2000';
-/** Single runs under overload differ too much for a figure that others can repeat. */
-const OVERLOAD_RUNS = 7;
+const CROWD = 'overload --crowd --seconds 12';
+/** The size of the crowd that the README names. */
+const HEADLINE_RATE = 1000;
 const LOADS = [
   '--brokers 3 --seconds 15 --rate 100',
   '--brokers 3 --seconds 15 --rate 200',
-  OVERLOAD,
   '--brokers 3 --seconds 12 --rate 200 --kill broker-1@4',
 ];
 const DRILL = '--faults kill-leader --rounds 10 --session-timeout 3000';
@@ -52,19 +52,16 @@ function printed(args: string): (commands: Commands) => string {
   return (commands) => ['```', `$ npm run bench -- ${args}`, commands.bench(args).text.trimEnd(), '```'].join('\n');
 }
 
-/** Sorted by the rate of confirmed orders. */
-function runsOf(commands: Commands, args: string): readonly LoadReport[] {
-  const length = args === OVERLOAD ? OVERLOAD_RUNS : 1;
-  return Array.from({ length }, (_, repeat) => commands.seatlog<LoadReport>(`load ${args}`, repeat).report).toSorted(
-    (left, right) => left.figures.confirmedPerSecond - right.figures.confirmedPerSecond,
-  );
-}
+export const crowdsOf = (commands: Commands): CrowdsReport => commands.bench<CrowdsReport>(CROWD).report;
 
-const medianRun = (runs: readonly LoadReport[]): LoadReport => runs[Math.floor(runs.length / 2)] as LoadReport;
+function crowds(commands: Commands): string {
+  const [header = [], ...rows] = crowdRows(crowdsOf(commands));
+  return `${markdownTable(header, rows)}\n\nThe command is \`npm run bench -- ${CROWD}\`.`;
+}
 
 function sale(commands: Commands): string {
   const rows = LOADS.map((args) => {
-    const { counts, figures, latencyMs } = medianRun(runsOf(commands, args));
+    const { counts, figures, latencyMs } = commands.seatlog<LoadReport>(`load ${args}`).report;
     return [
       `\`${args}\``,
       `${thousands(counts.acked)} of ${thousands(counts.offered)}`,
@@ -117,6 +114,7 @@ export const PAGES: Readonly<Record<string, Readonly<Record<string, (commands: C
   'docs/performance.md': {
     machine: () => `Measured on ${describeMachine(fingerprint())}.`,
     yardstick: printed('yardstick'),
+    crowds,
     sale,
     failover,
     'kafka-summary': kafkaSummary,
@@ -134,9 +132,11 @@ export const PAGES: Readonly<Record<string, Readonly<Record<string, (commands: C
 
 export function headline(commands: Commands): string {
   const yardstick = commands.bench<{ readonly cpuMicros: number }>('yardstick').report.cpuMicros;
-  const runs = runsOf(commands, OVERLOAD);
-  const [typical, lowest, highest] = [medianRun(runs), runs[0], runs.at(-1)].map((run) =>
-    thousands(Math.round((run?.figures.confirmedPerSecond ?? Number.NaN) / 10) * 10),
+  const { shop, minimal } = crowdsOf(commands);
+  const index = shop.findIndex(({ offeredPerSecond }) => offeredPerSecond === HEADLINE_RATE);
+  const [sold, soldByMinimal] = [shop, minimal].map((all) => thousands(all[index]?.acceptedPerSecond ?? Number.NaN));
+  const [wait, settled] = [shop[index]?.waitMs.p99, shop[index]?.settledMs].map((ms = Number.NaN) =>
+    (ms / 1000).toFixed(1),
   );
   const [cost] = commands.bench<{ readonly results: readonly { readonly total: number }[] }>(ORDER_COST).report.results;
   const { leader } = commands.seatlog<DrillReport>(`lab drill ${DRILL}`).report.failoverMs;
@@ -144,8 +144,8 @@ export function headline(commands: Commands): string {
     [`on ${fingerprint().cores} cores that all processes share`, 'command'],
     [
       [
-        `**${typical} orders per second** confirmed under overload (median of ${runs.length} runs, ${lowest} to ${highest})`,
-        `\`seatlog load ${OVERLOAD}\``,
+        `**${sold} orders per second** from ${thousands(HEADLINE_RATE)} buyers per second, of whom 99 % have a response within ${wait} s. All orders are confirmed and captured ${settled} s after the crowd. The minimal sale accepts ${soldByMinimal}.`,
+        `\`npm run bench -- ${CROWD}\``,
       ],
       [
         `**${((cost?.total ?? Number.NaN) / 1000).toFixed(1)} ms of CPU time** per confirmed and captured order`,

@@ -27,13 +27,13 @@ export class Commands {
     return this.#run(args.replace(/^\S+/, 'benchmarks/$&.ts'));
   }
 
-  /** Like `seatlog ARGS`. Throws if an audit or a drill finds anything. Each `repeat` is a run of its own. */
-  seatlog<Report>(args: string, repeat = 0): Output<Report> {
-    return this.#run(`apps/cli/bin/seatlog.mjs ${args}`, repeat);
+  /** Like `seatlog ARGS`. Throws if an audit or a drill finds anything. */
+  seatlog<Report>(args: string): Output<Report> {
+    return this.#run(`apps/cli/bin/seatlog.mjs ${args}`);
   }
 
-  #run<Report>(command: string, repeat = 0): Output<Report> {
-    const key = `${command} ${repeat}`.replaceAll(/\W+/g, '-');
+  #run<Report>(command: string): Output<Report> {
+    const key = command.replaceAll(/\W+/g, '-');
     const output = this.#outputs.get(key) ?? this.#readOrExecute(command, key);
     this.#outputs.set(key, output);
     const lines = output.trimEnd().split('\n');

@@ -8,7 +8,7 @@ import { orders } from './topics.ts';
 const requestSchema = z.object({
   /** A random text that the client sends again with each retry. */
   idempotencyKey: z.string().min(1).max(128),
-  seat: z.string().regex(/^[A-Z]\d{1,3}$/, 'expected a seat such as A1'),
+  seat: z.string().regex(/^[A-Z]\d{1,5}$/, 'expected a seat such as A1'),
   card: z.string().max(128),
 });
 

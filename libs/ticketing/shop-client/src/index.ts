@@ -13,6 +13,7 @@ export {
 } from './buyer.ts';
 export type { ListedRow } from './choose-seats.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
+export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
 export { type Habits, Visit, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
