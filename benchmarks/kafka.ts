@@ -1,22 +1,23 @@
 /**
  * Compares three brokers with three nodes of Apache Kafka, with Kafka's own perf tools:
  *
- *     npm run bench -- kafka [--rows acks-all,acks-1,lz4,transactions,fixed-rate,consume,kcat] [--rounds 5]
- *                            [--max-warm-up 200] [--against CHECKOUT] [--zero-copy]
+ *     npm run bench -- kafka [--rows acks-all,acks-1,lz4,transactions,fixed-rate,consume,kcat,consume-first,kcat-first]
+ *                            [--rounds 5] [--max-warm-up 200] [--against CHECKOUT]
  *
  * The topic has six partitions with three replicas, and both systems acknowledge from the page cache. They take turns,
  * in alternating order. Before that, Kafka repeats each row until its compilers are idle, but at most `--max-warm-up`
  * times. The report has the medians and the best round of each system. The compilers can become active again after
  * the warm-up, so it also has their share of the CPU time in the measured rounds.
  * CPU time and memory are sums of three brokers. At the maximum rate, the p99 is mostly the producer's own queue.
- * `--against` compares with another installed checkout of Seatlog instead. `--zero-copy` lets Seatlog use sendfile.
+ * `--against` compares with another installed checkout of Seatlog instead. `--zero-copy` has no effect, because
+ * both systems run with their defaults.
  *
- * The row `kcat` reads with that program, and runs only if it is named.
- * Uses the newest JDK. Needs Maven for the first run, and 4 GB of disk space. A run of all benchmarks leaves this one out.
+ * `consume` and `kcat` read the same records in each round, and the rows with `-first` read records that were just
+ * written. Of those four, only `consume` runs without being named. The report has the CPU time that the reader used per
+ * second: near 1 or above, the reader limits the rate, and not the brokers.
+ * Uses the newest JDK. Needs Maven for the first run, and 8 GB of disk space. A run of all benchmarks leaves this one out.
  *
- * Kafka sends records to consumers with sendfile, while Seatlog reads them and verifies their checksums. `--zero-copy`
- * removes those copies, but only from the second read of a record. With the tools in separate JVMs, Seatlog's lead in
- * writing can vanish.
+ * With the tools in separate JVMs, Seatlog's lead in writing can vanish.
  */
 import { mkdtempDisposableSync } from 'node:fs';
 import os from 'node:os';
@@ -33,6 +34,7 @@ import { median, percent, printReport, table, thousands, times } from './report.
 /** The warm-up ends when the compilers have had less than this share of the CPU time in the last rounds. */
 const IDLE_SHARE = 0.03;
 const IDLE_ROUNDS = 5;
+const MAX_OWN_WARM_UP = 15;
 
 type Pair = readonly [own: Round, peer: Round];
 
@@ -76,9 +78,9 @@ function isWarm(rounds: readonly Round[]): boolean {
   return rounds.length >= IDLE_ROUNDS && compilerShare(rounds.slice(-IDLE_ROUNDS)) < IDLE_SHARE;
 }
 
-async function warmUp(contender: Contender, row: string, workload: Workload): Promise<Round[]> {
+async function warmUp(contender: Contender, row: string, workload: Workload, minRounds: number): Promise<Round[]> {
   const done: Round[] = [];
-  while (done.length < maxWarmUp && !isWarm(done)) {
+  while (done.length < maxWarmUp && (done.length < minRounds || !isWarm(done))) {
     const round = await contender.measure(workload);
     const number = done.push(round);
     console.error(
@@ -105,8 +107,8 @@ function figure(pairs: readonly Pair[], key: keyof Round): Figure {
   return { own, peer, ratio: own / peer };
 }
 
-function describe({ recordsPerSecond, p99Ms, cpuMicros, memoryMiB }: Round): string {
-  const latency = p99Ms === null ? '' : `, p99 ${p99Ms} ms`;
+function describe({ recordsPerSecond, p99Ms, cpuMicros, memoryMiB, toolCores }: Round): string {
+  const latency = p99Ms === null ? `, reader ${toolCores.toFixed(2)} cores` : `, p99 ${p99Ms} ms`;
   return `${thousands(recordsPerSecond)}/s${latency}, ${cpuMicros.toFixed(2)} µs, ${thousands(memoryMiB)} MiB`;
 }
 
@@ -125,8 +127,10 @@ using tools = startKafkaTools(jdk.java);
 await using peerCluster = await (values.against === undefined
   ? startKafka(`${folder.path}/peer`, tools)
   : startSeatlog(values.against, `${folder.path}/peer`, values.against));
-await using ownCluster = await startSeatlog('Seatlog', `${folder.path}/own`, repositoryRoot, values['zero-copy']);
-const contenders = [ownCluster, peerCluster].map((cluster) => new Contender(cluster, tools, folder.path));
+await using ownCluster = await startSeatlog('Seatlog', `${folder.path}/own`, repositoryRoot);
+const ownContender = new Contender(ownCluster, tools, folder.path);
+const peerContender = new Contender(peerCluster, tools, folder.path);
+const contenders = [ownContender, peerContender];
 for (const contender of contenders) await contender.start();
 
 async function runPair(label: string, workload: Workload, index: number): Promise<Pair> {
@@ -143,9 +147,17 @@ async function runPair(label: string, workload: Workload, index: number): Promis
 const results = [];
 for (const { row, workload } of selected) {
   for (const contender of contenders) await contender.prepare(workload);
-  const warmUps: Round[][] = [];
-  for (const contender of contenders.toReversed()) warmUps.push(await warmUp(contender, row, workload));
-  const [peerWarmUp = []] = warmUps;
+  // Repeated reads run the same code as first ones, and need no new records.
+  const repeated = { ...workload, isFirstRead: false };
+  const peerWarmUp = await warmUp(peerContender, row, repeated, 0);
+  // Node.js compiles hot code too, and a round of reading has only a few hundred requests.
+  await warmUp(
+    ownContender,
+    row,
+    repeated,
+    workload.producer === undefined ? Math.min(peerWarmUp.length, MAX_OWN_WARM_UP) : 0,
+  );
+  const peerChances = workload.isFirstRead === true ? [] : peerWarmUp;
   const pairs: Pair[] = [];
   while (pairs.length < rounds) pairs.push(await runPair(`${row}, round`, workload, pairs.length));
   results.push({
@@ -153,12 +165,13 @@ for (const { row, workload } of selected) {
     warmUpRounds: peerWarmUp.length,
     isWarm: isWarm(peerWarmUp),
     compilerShare: compilerShare(pairs.map(([, second]) => second)),
-    bestRecordsPerSecond: best(pairs, peerWarmUp, 'recordsPerSecond'),
-    bestCpuMicros: best(pairs, peerWarmUp, 'cpuMicros'),
+    bestRecordsPerSecond: best(pairs, peerChances, 'recordsPerSecond'),
+    bestCpuMicros: best(pairs, peerChances, 'cpuMicros'),
     recordsPerSecond: figure(pairs, 'recordsPerSecond'),
     p99Ms: figure(pairs, 'p99Ms'),
     cpuMicros: figure(pairs, 'cpuMicros'),
     memoryMiB: figure(pairs, 'memoryMiB'),
+    toolCores: figure(pairs, 'toolCores'),
   });
 }
 
@@ -175,13 +188,14 @@ const bestRounds = table([
   ]),
 ]);
 const medians = table([
-  ['medians', 'records/s', '', 'CPU µs per record', '', 'p99 ms', '', 'MiB', ''],
+  ['medians', 'records/s', '', 'CPU µs per record', '', 'p99 ms', '', 'MiB', '', 'cores of the tool', ''],
   ...results.map((result) => [
     result.row,
     ...cells(result.recordsPerSecond, thousands),
     ...cells(result.cpuMicros, micros),
     ...cells(result.p99Ms, thousands),
     ...cells(result.memoryMiB, thousands),
+    ...cells(result.toolCores, micros),
   ]),
 ]);
 printReport(`Seatlog / ${peer} on Java ${jdk.version}, ${rounds} rounds\n\n${bestRounds}\n\n${medians}`, {

@@ -34,16 +34,10 @@ const JVM_OPTIONS = [
 const START_TIMEOUT_MS = 180_000;
 
 /** Starts the brokers of an installed checkout. */
-export async function startSeatlog(
-  name: string,
-  dataDirectory: string,
-  checkout: string,
-  isZeroCopy = false,
-): Promise<Cluster> {
+export async function startSeatlog(name: string, dataDirectory: string, checkout: string): Promise<Cluster> {
   const entry = path.resolve(checkout, 'libs/platform/local-stack/src/index.ts');
   const { startCluster, combinedNodes } = (await import(entry)) as typeof localStack;
-  const properties = { ...PROPERTIES, 'seatlog.fetch.zero.copy': String(isZeroCopy) };
-  const cluster = await startCluster({ dataDirectory, nodes: combinedNodes(NODES), properties });
+  const cluster = await startCluster({ dataDirectory, nodes: combinedNodes(NODES), properties: PROPERTIES });
   const processes = cluster.nodes.map((node) => node.process);
   return clusterOf(name, cluster.bootstrap, processes);
 }

@@ -1,13 +1,16 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { until } from '@seatlog/local-stack';
 import { cpuNanoseconds } from '../broker/process-cpu.ts';
 import { residentBytes } from '../footprint/resident-memory.ts';
 import { type Cluster, NODES } from './clusters.ts';
 import type { KafkaTools } from './kafka-tools.ts';
-import { runWorkload, type ToolResult, type Workload, WORKLOADS } from './workloads.ts';
+import { FILLING_PRODUCER, runWorkload, type ToolResult, type Workload, WORKLOADS } from './workloads.ts';
 
 const PARTITIONS = 6;
-/** A topic is replaced before it exceeds this size, which bounds the disk space to three times as much per system. */
+/** A row that writes replaces its topic before it exceeds this size. */
 const MAX_TOPIC_BYTES = 512 * 2 ** 20;
 
 export interface Round extends ToolResult {
@@ -17,6 +20,8 @@ export interface Round extends ToolResult {
   readonly compilerMicros: number;
   /** Resident memory of all three brokers after the round. */
   readonly memoryMiB: number;
+  /** CPU time of the producer or reader, per second of its work. */
+  readonly toolCores: number;
 }
 
 /** A cluster with the one topic that the rounds use. */
@@ -27,6 +32,7 @@ export class Contender {
   readonly #folder: string;
   #topics = 0;
   #topicBytes = 0;
+  #filledWith = 0;
 
   constructor(cluster: Cluster, tools: KafkaTools, folder: string) {
     this.name = cluster.name;
@@ -48,23 +54,36 @@ export class Contender {
     await this.#replaceTopic();
   }
 
-  /** Writes the records that a consuming row reads. */
-  async prepare({ producer, records, recordBytes }: Workload): Promise<void> {
-    if (producer !== undefined) return;
+  /** Writes the records that a consuming row reads in all its rounds, unless an earlier row has. */
+  async prepare(workload: Workload): Promise<void> {
+    if (workload.producer !== undefined || this.#filledWith >= workload.records) return;
+    await this.#fill(workload);
+    // Otherwise the kernel would write the records to the disk during the rounds.
+    await promisify(execFile)('sync');
+  }
+
+  async #fill({ records, recordBytes }: Workload): Promise<void> {
     await this.#replaceTopic();
-    await this.#run({ ...WORKLOADS['acks-all'], records, recordBytes });
+    await this.#run({ producer: FILLING_PRODUCER, records, recordBytes });
+    this.#filledWith = records;
   }
 
   async measure(workload: Workload): Promise<Round> {
-    if (this.#topicBytes + writtenBytes(workload) > MAX_TOPIC_BYTES) await this.#replaceTopic();
+    const isFull = workload.producer !== undefined && this.#topicBytes + writtenBytes(workload) > MAX_TOPIC_BYTES;
+    if (workload.isFirstRead === true) await this.#fill(workload);
+    else if (isFull) await this.#replaceTopic();
     const compilers = (): number => this.#sum((processId) => cpuNanoseconds(processId, /^C[12] Compiler/));
     const [before, compilersBefore] = [this.#sum(cpuNanoseconds), compilers()];
+    const tool = (): number =>
+      workload.usesKcat === true ? childrenCpuNanoseconds() : cpuNanoseconds(this.#tools.processId);
+    const toolBefore = tool();
     const result = await this.#run(workload);
+    const toolCores = ((tool() - toolBefore) / 1e9) * (result.recordsPerSecond / workload.records);
     // With acks=1, the followers may still have work to do.
-    await this.#withClient((client) => this.#awaitFollowers(client));
+    if (workload.producer !== undefined) await this.#withClient((client) => this.#awaitFollowers(client));
     const cpuMicros = (this.#sum(cpuNanoseconds) - before) / 1000 / workload.records;
     const compilerMicros = (compilers() - compilersBefore) / 1000 / workload.records;
-    return { ...result, cpuMicros, compilerMicros, memoryMiB: this.#sum(residentBytes) / 2 ** 20 };
+    return { ...result, cpuMicros, compilerMicros, toolCores, memoryMiB: this.#sum(residentBytes) / 2 ** 20 };
   }
 
   #run(workload: Workload): Promise<ToolResult> {
@@ -79,6 +98,7 @@ export class Contender {
       if (this.#topics > 0) await admin.deleteTopics([this.#topic]);
       this.#topics += 1;
       this.#topicBytes = 0;
+      this.#filledWith = 0;
       const topic = { name: this.#topic, partitions: PARTITIONS, replicationFactor: NODES };
       await until(`${this.name} creates a topic`, () => admin.createTopics([topic]).then(() => true), {
         intervalMs: 500,
@@ -105,4 +125,10 @@ export class Contender {
 
 function writtenBytes({ producer, records, recordBytes }: Workload): number {
   return producer === undefined ? 0 : records * recordBytes;
+}
+
+/** Returns the CPU time of the child processes that have exited. The kernel counts it in ticks of 10 ms. */
+function childrenCpuNanoseconds(): number {
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]?.split(' ') ?? [];
+  return (Number(fields[13]) + Number(fields[14])) * 1e7;
 }

@@ -13,6 +13,7 @@ export const CLASS_PATH = path.join(JARS, '*');
 export interface KafkaTools extends Disposable {
   /** The program that runs them. */
   readonly java: string;
+  readonly processId: number;
   /** Runs the main method of a class, and returns its output. Throws if it fails. One call at a time. */
   run(mainClass: string, args: readonly string[]): Promise<string>;
 }
@@ -45,6 +46,7 @@ export function startKafkaTools(java: string): KafkaTools {
   const lines = createInterface({ input: jvm.stdout })[Symbol.asyncIterator]();
   return {
     java,
+    processId: jvm.pid ?? 0,
     async run(mainClass, toolArgs) {
       jvm.stdin.write(`${[mainClass, ...toolArgs].join('\t')}\n`);
       let output = '';

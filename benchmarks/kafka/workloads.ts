@@ -14,6 +14,8 @@ export interface Workload {
   readonly producer?: readonly string[];
   /** Reads with kcat instead of Kafka's tool. */
   readonly usesKcat?: boolean;
+  /** Reads a new topic in each round. */
+  readonly isFirstRead?: boolean;
 }
 
 const UNTHROTTLED = ['--throughput', '-1', '--command-property'];
@@ -33,9 +35,15 @@ export const WORKLOADS = {
     recordBytes: 1024,
     producer: ['--throughput', '1000', '--warmup-records', '500', '--command-property', 'acks=all'],
   },
-  consume: { records: 200_000, recordBytes: 1024 },
-  kcat: { records: 400_000, recordBytes: 1024, usesKcat: true },
+  // A reader needs about 30 ms to start, which is a few percent of these rounds.
+  consume: { records: 1_000_000, recordBytes: 1024 },
+  kcat: { records: 1_000_000, recordBytes: 1024, usesKcat: true },
+  'consume-first': { records: 500_000, recordBytes: 1024, isFirstRead: true },
+  'kcat-first': { records: 500_000, recordBytes: 1024, usesKcat: true, isFirstRead: true },
 } as const satisfies Record<string, Workload>;
+
+/** Options of the producer that writes the records of a reading row. Large batches only make that faster. */
+export const FILLING_PRODUCER = [...UNTHROTTLED, 'acks=all', 'batch.size=131072'];
 
 export interface Target {
   readonly tools: KafkaTools;
