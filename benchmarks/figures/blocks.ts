@@ -40,6 +40,7 @@ const KAFKA_ROWS: Readonly<Record<string, string>> = {
   'acks-all': 'writing with acks=all',
   consume: "reading with Kafka's tool",
   kcat: 'reading with kcat',
+  'consume-first': "a first read with Kafka's tool",
 };
 const KAFKA = `kafka --rows ${Object.keys(KAFKA_ROWS).join()}`;
 
