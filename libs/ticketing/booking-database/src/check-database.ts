@@ -52,7 +52,7 @@ export async function checkDatabase(url: string): Promise<void> {
   for (let probe = 0; probe < POOLER_PROBES; probe += 1) {
     if ((await second.backend()) === firstBackend || (await first.backend()) !== firstBackend) {
       throw new DatabaseRefusedError(
-        'the connection pooler is in transaction or statement mode, in which LISTEN, session locks and timeouts do not work. Set pool_mode = session, or connect to PostgreSQL directly.',
+        'the connection pooler is in transaction or statement mode, in which LISTEN, session locks and timeouts do not work. Set pool_mode = session, or connect to PostgreSQL directly. A pooler without that setting, such as RDS Proxy, cannot be used.',
       );
     }
   }

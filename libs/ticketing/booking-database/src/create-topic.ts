@@ -8,6 +8,9 @@ const MIN_ISR = 'min.insync.replicas';
 /** The least important first. `cleanup.policy` is not among them, because retention would delete the state in a topic. */
 const OPTIONAL_CONFIGS = ['segment.ms', 'max.compaction.lag.ms', 'retention.ms', MIN_ISR];
 
+const OTHER_RETENTION =
+  "It keeps records for the cluster's default time, which may be shorter or longer. A restore needs shop-changes to reach back to its backup.";
+
 /** Leaves out only the configs that the cluster refuses, and reports each to `warn`. Does not change an existing topic. */
 export async function createTopic(admin: Admin, topic: NewTopic, warn: (message: string) => void): Promise<void> {
   const wanted = topic.configs ?? {};
@@ -18,7 +21,11 @@ export async function createTopic(admin: Admin, topic: NewTopic, warn: (message:
       const [result] = await admin.createTopics([{ ...topic, configs }], { ifNotExists: true, timeoutMs: DEADLINE_MS });
       for (const name of result?.created === true ? omitted : []) {
         const effect =
-          name === MIN_ISR ? await describeDurability(admin, topic) : 'It may keep old records for longer.';
+          name === MIN_ISR
+            ? await describeDurability(admin, topic)
+            : name === 'retention.ms'
+              ? OTHER_RETENTION
+              : 'It may keep old records for longer.';
         warn(
           `The topic ${topic.name} was created without ${name}=${wanted[name]}, which the cluster refuses. ${effect}`,
         );

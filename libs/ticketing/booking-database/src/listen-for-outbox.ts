@@ -14,6 +14,8 @@ export interface OutboxListenerOptions {
 
 const RECONNECT_DELAY_MS = 1000;
 const CONNECT_TIMEOUT_MS = 5000;
+/** This connection sends nothing, and a load balancer can forget it silently after four minutes. */
+const KEEP_ALIVE_MS = 60_000;
 
 /**
  * Calls `onNotification` when a commit has added messages to the outbox. Notifications can be late, duplicated or lost, for
@@ -39,6 +41,7 @@ export function listenForOutbox(options: OutboxListenerOptions): OutboxListener 
       connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
       query_timeout: CONNECT_TIMEOUT_MS,
       keepAlive: true,
+      keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
     });
     client = attempt;
     attempt.on('notification', ({ payload }) => onNotification(payload !== FIRST_MESSAGE));

@@ -3,7 +3,7 @@ import { sql } from 'kysely';
 import { expect, it } from 'vitest';
 import { openDatabase } from './database.ts';
 import { isTransientDatabaseError } from './database-error.ts';
-import { MAX_PREPARED, REPLAN_AFTER_MS } from './prepared-statements.ts';
+import { MAX_PREPARED, PreparedStatements, REPLAN_AFTER_MS } from './prepared-statements.ts';
 import { databaseFixture } from './testing/database-fixture.ts';
 
 const fixture = fixtureOfSuite(databaseFixture);
@@ -30,6 +30,21 @@ it('replaces the plan for a small table after the table has grown', async () => 
   await sql`INSERT INTO growing SELECT generate_series(1, 50000)`.execute(fixture.database);
   await sql`SELECT pg_sleep(${REPLAN_AFTER_MS / 1000})`.execute(database);
   expect(await plan()).toContain('Index');
+});
+
+it('recovers if a migration changes the type of a column that a statement compares', async () => {
+  await using database = connect();
+  const id = '00000000-0000-4000-8000-000000000001';
+  await sql.raw(`CREATE TABLE retyped AS SELECT '${id}'::text AS id`).execute(database);
+  const read = async () => (await sql`SELECT FROM retyped WHERE id = ${id}`.execute(database)).rows;
+  await read();
+  await sql`ALTER TABLE retyped ALTER id TYPE uuid USING id::uuid`.execute(fixture.database);
+  await expect(read()).rejects.toSatisfy(isTransientDatabaseError);
+  expect(await read()).toHaveLength(1);
+});
+
+it('gives each connection names of its own, which a pooler cannot mix up', () => {
+  expect(new PreparedStatements().nameOf('SELECT 1', 0)).not.toBe(new PreparedStatements().nameOf('SELECT 1', 0));
 });
 
 it('fails once, and transiently, if a migration changes the columns of a result', async () => {

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 
 /** Each prepared statement takes memory on the server for as long as its connection is open. */
 export const MAX_PREPARED = 100;
@@ -9,12 +9,14 @@ const PLANNED = /^\s*(?:select|insert|update|delete|with)\b[^;]*$/i;
 /** Planning again costs a few milliseconds, which is little beside this. */
 export const REPLAN_AFTER_MS = 250;
 
-/** SQLSTATE codes: a migration has changed the columns of a result, or the server has other statements than we think. */
-const OUTDATED = new Set<unknown>(['0A000', '26000', '42P05']);
+/** SQLSTATE codes: a migration has changed a result or the type of a column, or the server has other statements than we think. */
+const OUTDATED = new Set<unknown>(['0A000', '42883', '42804', '26000', '42P05']);
 
 /** The prepared statements of one connection. Parsing and planning a short statement costs more than executing it. */
 export class PreparedStatements {
   readonly #names = new Map<string, string>();
+  /** A pooler can hand over a server connection that still has the statements of an earlier client. */
+  readonly #prefix = randomBytes(8).toString('hex');
   #busyMs = 0;
 
   /** Returns undefined for a statement that is not to be prepared. */
@@ -22,7 +24,7 @@ export class PreparedStatements {
     const known = this.#names.get(text);
     if (known !== undefined) return known;
     if (this.#names.size >= MAX_PREPARED || parameterCount > MAX_PARAMETERS || !PLANNED.test(text)) return undefined;
-    const name = hash('sha256', text, 'base64url');
+    const name = `${this.#prefix}_${this.#names.size}`;
     this.#names.set(text, name);
     return name;
   }
