@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { CatalogueRepository } from '@seatlog/booking-database';
-import { DatabaseModule } from '@seatlog/booking-database/nest';
+import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry } from '@seatlog/service';
 import { BookingApi } from './box-office/booking-api.service.ts';
@@ -25,7 +25,7 @@ import { SaleService } from './sale/sale.service.ts';
 import { StageController } from './stage/stage.controller.ts';
 
 @Module({
-  imports: [...clusterApp.imports, DatabaseModule, SeatLockModule],
+  imports: [...clusterApp.imports, DatabaseModule, RestoreWatchModule, SeatLockModule],
   controllers: [
     ...clusterApp.controllers,
     AuditController,

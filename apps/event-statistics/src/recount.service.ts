@@ -29,7 +29,6 @@ const TRANSACTION_TIMEOUT_MS = 10_000;
 export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #loop = new BackgroundLoop();
   #database: BookingDatabase | null = null;
-  #stallReports: StallReports | null = null;
   #countedUntil = 0;
 
   constructor(
@@ -45,13 +44,9 @@ export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
     if (url === undefined) return;
     const database = openDatabase({ url, applicationName: 'event-statistics', poolSize: 2 });
     this.#database = database;
-    this.#stallReports = new StallReports(
-      new StuckWorkRepository(database),
-      'event-statistics',
-      this.health,
-      this.logger,
+    new StallReports(new StuckWorkRepository(database), 'event-statistics', this.health, this.logger).startIn(
+      this.#loop,
     );
-    this.#stallReports.onApplicationBootstrap();
     this.#loop.start({
       name: 'recount',
       run: (signal, round) => abortable(this.#recountIfDue(database, signal, round), signal),
@@ -61,7 +56,7 @@ export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   async onModuleDestroy(): Promise<void> {
-    await Promise.all([this.#loop.stop(), this.#stallReports?.onModuleDestroy()]);
+    await this.#loop.stop();
     // Not awaited, because a database that does not respond must not delay the shutdown.
     this.#database?.destroy().catch(() => {});
   }

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { OrderRepository, StuckWorkRepository } from '@seatlog/booking-database';
-import { addFailingItemsGauge, DatabaseModule, DiskWatch, WorkersModule } from '@seatlog/booking-database/nest';
+import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { HealthRegistry, Registry, toClientOptions, toConsumerOptions } from '@seatlog/service';
@@ -23,7 +23,7 @@ import { SeatEndingsModule } from './seat-endings/seat-endings.module.ts';
         interceptor: traceConsumer,
       }),
     }),
-    WorkersModule,
+    RestoreWatchModule,
     SeatEndingsModule,
     PaymentsModule,
     MailModule.fromEnvironment(),

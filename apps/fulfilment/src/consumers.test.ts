@@ -59,7 +59,7 @@ it('P2, T15: makes a payment due for each request, and wakes the settlement afte
   const due = { orderId: 'o', eventId: 'gala', reference: 'pi', amount: 5, currency: 'EUR', since: 7 };
   expect(calls.splice(0)).toEqual([['wakePaymentsOfOrders', [due, due, due]], ['commit', payments], ['wake']]);
   await replay(payments.slice(3));
-  expect(names()).toBe('wakePaymentsOfOrders,commit');
+  expect(names()).toBe('recordOutcomes,wakePaymentsOfOrders,commit');
   await service.park({ record: 'bad' } as never);
   expect(calls).toEqual([
     ['parkRecord', { record: 'bad' }],

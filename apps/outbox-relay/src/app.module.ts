@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { OutboxRepository, StuckWorkRepository } from '@seatlog/booking-database';
-import { addFailingItemsGauge, DatabaseModule, DiskWatch } from '@seatlog/booking-database/nest';
+import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { HealthRegistry, Registry, toClientOptions } from '@seatlog/service';
@@ -22,6 +22,7 @@ import { OutboxModule } from './outbox.module.ts';
         return { client: toClientOptions(clientId, configuration, securityFromEnvironment()), producer };
       },
     }),
+    RestoreWatchModule,
     OutboxModule,
   ],
   providers: [DiskWatch],

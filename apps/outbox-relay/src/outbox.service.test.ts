@@ -1,8 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { OutboxRepository, type OutboxMessage, StuckWorkRepository } from '@seatlog/booking-database';
-import { databaseFixture, until } from '@seatlog/booking-database/testing';
+import {
+  OutboxRepository,
+  type OutboxMessage,
+  StuckWorkRepository,
+  PositionRepository,
+  RestoreWatch,
+} from '@seatlog/booking-database';
+import { created, databaseFixture, orderOf, snapshotOf, until } from '@seatlog/booking-database/testing';
 import { addFailingItemsGauge } from '@seatlog/booking-database/nest';
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
@@ -16,6 +22,8 @@ import { MAX_DELAY_MS, OutboxService } from './outbox.service.ts';
 const TOPIC = 'refund-events';
 /** Larger than the producer accepts. */
 const TOO_LARGE = { text: 'x'.repeat(2 * 1024 * 1024) };
+
+const watch = { check: async () => ({ stored: { replayId: null }, evidence: {} }) };
 
 function message(id: number, recordKey: string, { attempts = 0, payload = {} } = {}): OutboxMessage {
   return { id, messageId: `message-${id}`, topic: TOPIC, recordKey, payload, attempts, createdAt: new Date(0) };
@@ -38,6 +46,7 @@ async function relay(...messages: readonly OutboxMessage[]) {
       OutboxMetrics,
       Registry,
       { provide: OutboxRepository, useValue: repository },
+      { provide: RestoreWatch, useValue: watch },
       { provide: CONFIGURATION, useValue: { BATCH_MAX_MESSAGES: 10, LEASE_MS: 30_000 } },
       { provide: LOGGER, useValue: createLogger({ service: 'test', level: 'silent' }) },
     ],
@@ -90,6 +99,7 @@ describe('with a database', () => {
     const [outbox, registry] = [new OutboxRepository(database), new Registry()];
     const service = new OutboxService(
       outbox,
+      new RestoreWatch(new PositionRepository(database), client, []),
       producer,
       new OutboxMetrics(registry, outbox),
       { BATCH_MAX_MESSAGES: 2, LEASE_MS: 3_600_000 },
@@ -133,3 +143,34 @@ describe('with a database', () => {
     expect(await registry.metrics()).not.toContain('seatlog_failing_items{');
   });
 });
+
+it.each(['CreateTime', 'LogAppendTime'])(
+  'T15: what it publishes shows a restore, and nothing else, with %s',
+  async (type) => {
+    await using fixture = await databaseFixture();
+    const { database } = fixture;
+    await using cluster = await createTestCluster({
+      topics: [{ name: 'payment-events', configs: { 'message.timestamp.type': type } }],
+    });
+    await using client = createClient(cluster.clientOptions);
+    const [outbox, positions] = [new OutboxRepository(database), new PositionRepository(database)];
+    const watch = () => new RestoreWatch(positions, client, []);
+    const [metrics, logger] = [
+      new OutboxMetrics(new Registry(), outbox),
+      createLogger({ service: 'test', level: 'silent' }),
+    ];
+    const settings = { BATCH_MAX_MESSAGES: 10, LEASE_MS: 30_000 };
+    const service = new OutboxService(outbox, watch(), client.producer({ lingerMs: 20 }), metrics, settings, logger);
+    expect(await service.isEmpty()).toBe(false);
+    await service.relayBatch();
+    const backup = await snapshotOf(database);
+    await fixture.apply(...created(orderOf('ann', 1, 1)));
+    await service.relayBatch();
+    await service.finish();
+    expect([cluster.records('payment-events').length, await watch().isCurrent()]).toEqual([1, true]);
+    const { publishedUntil: seen } = await positions.readRecovery();
+    await backup.restore();
+    await outbox.claimOutbox({ claimant: 'late', limit: 1, leaseMs: 1, times: { now: Date.now(), seen } });
+    expect(await watch().isCurrent()).toBe(false);
+  },
+);

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import { OutboxRepository, DatabaseBatches, type OutboxMessage } from '@seatlog/booking-database';
+import { OutboxRepository, DatabaseBatches, type OutboxMessage, RestoreWatch } from '@seatlog/booking-database';
 import { KafkaClientError, type Producer } from '@seatlog/kafka-client';
 import { InjectKafkaProducer } from '@seatlog/kafka-nest';
 import { backoffMs, errorMessage, withTimeout } from '@seatlog/runtime';
@@ -46,9 +46,13 @@ export class OutboxService {
   readonly #batches: DatabaseBatches;
   /** By topic and key. */
   readonly #inFlight = new Map<string, Publication>();
+  /** At the latest claim. Undefined before the first one. */
+  #replayId: string | null | undefined;
+  #hasSeenAppendTime = false;
 
   constructor(
     private readonly outbox: OutboxRepository,
+    @Inject(RestoreWatch) private readonly watch: Pick<RestoreWatch, 'check'>,
     @InjectKafkaProducer() private readonly producer: Producer,
     private readonly metrics: OutboxMetrics,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'BATCH_MAX_MESSAGES' | 'LEASE_MS'>,
@@ -72,7 +76,8 @@ export class OutboxService {
 
   /** Whether no message is waiting, postponed or in flight. This is much cheaper than a claim. */
   async isEmpty(): Promise<boolean> {
-    return this.#inFlight.size === 0 && (await this.outbox.isOutboxEmpty());
+    // The first claim starts the evidence of restores, also if it finds no message.
+    return this.#replayId !== undefined && this.#inFlight.size === 0 && (await this.outbox.isOutboxEmpty());
   }
 
   /** Waits for the messages in flight, and stores their outcomes. */
@@ -83,17 +88,23 @@ export class OutboxService {
 
   async #relay(limit: number): Promise<number> {
     await this.#storeOutcomes();
+    const { stored, evidence } = await this.watch.check();
+    // A restored database gives the ids of the messages in flight to other messages.
+    if (stored.replayId !== this.#replayId) this.#inFlight.clear();
+    const now = Date.now();
     const messages = await this.outbox.claimOutbox({
       claimant: this.#claimant,
       limit,
       leaseMs: this.configuration.LEASE_MS,
       exceptTopics: this.#congestedTopics(),
+      times: { now, seen: Math.max(evidence.publishedAt ?? 0, stored.publishedUntil ?? 0) },
     });
+    this.#replayId = stored.replayId;
     if (messages.length === 0) return 0;
     const started: Promise<void>[] = [];
     for (const [key, sameKey] of Map.groupBy(messages, ({ topic, recordKey }) => `${topic} ${recordKey}`)) {
       // A key that has outlasted its lease is claimed again, and must not overtake itself.
-      if (!this.#inFlight.has(key)) started.push(this.#start(key, sameKey));
+      if (!this.#inFlight.has(key)) started.push(this.#start(key, sameKey, now));
     }
     await withTimeout(BATCH_WAIT_MS, () => Promise.all(started)).catch(() => {});
     await this.#storeOutcomes();
@@ -107,26 +118,27 @@ export class OutboxService {
       .map(([topic]) => topic);
   }
 
-  #start(key: string, messages: readonly OutboxMessage[]): Promise<void> {
-    const done = this.#publishInOrder(messages).then((outcome) => void (publication.outcome = outcome));
+  #start(key: string, messages: readonly OutboxMessage[], timestamp: number): Promise<void> {
+    const done = this.#publishInOrder(messages, timestamp).then((outcome) => void (publication.outcome = outcome));
     const publication: Publication = { topic: messages[0]?.topic ?? '', messages, done };
     this.#inFlight.set(key, publication);
     return done;
   }
 
   /** Publishes messages with the same key in order, and stops at the first failure. */
-  async #publishInOrder(sameKey: readonly OutboxMessage[]): Promise<Outcome> {
+  async #publishInOrder(sameKey: readonly OutboxMessage[], timestamp: number): Promise<Outcome> {
     for (const [index, { messageId, topic, recordKey, payload, attempts, traceContext }] of sameKey.entries()) {
       this.progress.begin();
       try {
         // Consumers can detect duplicates by the header, without decoding the value.
         const headers = { 'message-id': messageId };
-        const record = { topic, key: recordKey, value: JSON.stringify(payload) };
-        await traceSend(
+        const record = { topic, key: recordKey, value: JSON.stringify(payload), timestamp };
+        const written = await traceSend(
           topic,
           (trace) => this.producer.send({ ...record, headers: { ...headers, ...trace } }),
           traceContext,
         );
+        this.#hasSeenAppendTime ||= written.timestamp > timestamp;
         this.progress.finish();
       } catch (cause) {
         this.logger.warn(
@@ -151,6 +163,8 @@ export class OutboxService {
     const postponed = ended.flatMap(({ ids, published, failure }) =>
       failure === undefined ? [] : [{ ids: ids.slice(published), ...failure }],
     );
+    if (this.#hasSeenAppendTime) await this.outbox.allowForAppendTime(2 * this.configuration.LEASE_MS);
+    this.#hasSeenAppendTime = false;
     if (published.length > 0) await this.outbox.deleteFromOutbox(this.#claimant, published);
     if (postponed.length > 0) await this.outbox.postponeOutbox(this.#claimant, postponed);
     for (const { key } of ended) this.#inFlight.delete(key);

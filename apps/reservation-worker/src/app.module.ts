@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { OrderRepository } from '@seatlog/booking-database';
-import { DatabaseModule, DiskWatch } from '@seatlog/booking-database/nest';
+import { DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
@@ -14,6 +14,7 @@ import { ReservationWorkerModule } from './reservations.module.ts';
 @Module({
   imports: [
     DatabaseModule,
+    RestoreWatchModule,
     SeatLockModule,
     KafkaModule.forRootAsync({
       inject: [CONFIGURATION],

@@ -7,9 +7,11 @@ import {
   CatalogueRepository,
   DeadLetterRepository,
   OrderRepository,
-  DatabaseProgress,
+  gapsOf,
+  GroupOffsets,
   openDatabase,
   PositionRepository,
+  RestoreWatch,
   StoredPositions,
   workersOf,
 } from '@seatlog/booking-database';
@@ -31,12 +33,13 @@ import { createTestCluster } from '@seatlog/kafka-testkit';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { expect, it } from 'vitest';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { reservationPosition } from './reservation-position.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 import { ShopChangesService } from './shop-changes.service.ts';
+import { relayOutbox, startFulfilment } from './testing/other-services.ts';
 
 const GROUP = 'db-writer';
 const topic = reservationEvents.name;
@@ -49,7 +52,7 @@ async function startSale(statementTimeoutMs = 10_000) {
     await createTestCluster({
       topics: [
         { name: topic, partitions: 2 },
-        ...[`${topic}.dlq`, 'refund-events', 'shop-changes'].map((name) => ({ name })),
+        ...[`${topic}.dlq`, 'refund-events', 'payment-events', 'shop-changes'].map((name) => ({ name })),
       ],
     }),
   );
@@ -61,15 +64,18 @@ async function startSale(statementTimeoutMs = 10_000) {
     level: 'warn',
     destination: { write: (line) => void log.push(line) },
   });
-  const progress = () => new DatabaseProgress(new PositionRepository(fixture.database), client, workersOf(GROUP));
+  const watch = () => new RestoreWatch(new PositionRepository(fixture.database), client, [workersOf(GROUP)]);
+  const fulfilment = startFulfilment(new PositionRepository(fixture.database), client, logger);
+  fulfilment.positions.onApplicationBootstrap();
+  resources.defer(() => fulfilment.positions.onModuleDestroy());
   let timestamp = Date.now();
-  let changes: ShopChangesService | undefined;
   const sale = {
     ...fixture,
     client,
     log,
     async startWorker() {
       const database = openDatabase({ url: fixture.url, applicationName: 'worker', statementTimeoutMs });
+      const ownWatch = new RestoreWatch(new PositionRepository(database), client, []);
       const app = await Test.createTestingModule({
         imports: [
           KafkaModule.forRoot({
@@ -81,16 +87,17 @@ async function startSale(statementTimeoutMs = 10_000) {
           ReservationService,
           ShopChangesService,
           reservationPosition,
-          GroupProgressService,
+          GroupOffsetsService,
           ReservationMetrics,
           Registry,
           ...[CatalogueRepository, DeadLetterRepository, OrderRepository].map((provide) => ({
             provide,
             useValue: new provide(database),
           })),
+          { provide: RestoreWatch, useValue: ownWatch },
           {
             provide: StoredPositions,
-            useValue: new StoredPositions(new PositionRepository(database), new Registry(), logger),
+            useValue: new StoredPositions(new PositionRepository(database), ownWatch, new Registry(), logger),
           },
           { provide: SeatLockSyncService, useValue: { updateSeats: async () => {} } },
           { provide: CONFIGURATION, useValue: configuration },
@@ -101,7 +108,6 @@ async function startSale(statementTimeoutMs = 10_000) {
         .compile();
       await app.init();
       let stopped: Promise<void> | undefined;
-      changes = app.get(ShopChangesService);
       const stop = () => (stopped ??= app.close().then(() => database.destroy()));
       resources.defer(stop);
       return stop;
@@ -123,21 +129,26 @@ async function startSale(statementTimeoutMs = 10_000) {
     },
     committed: () =>
       until(async () =>
-        (await progress().readLog()).partitions.every(({ committed, end }) => (committed ?? 0) === end),
+        (await new GroupOffsets(client, GROUP).readLog()).partitions.every(
+          ({ committed, end }) => (committed ?? 0) === end,
+        ),
       ),
     async process(...events: readonly (ReservationEvent | string)[]) {
       await sale.write(...events);
       await sale.committed();
     },
     /** Publishes the outcomes and the changes in the outbox. */
-    async relay() {
-      const rows = await fixture.database.deleteFrom('outbox').returningAll().execute();
-      for (const { topic: name, record_key: key, payload } of rows.toSorted((a, b) => a.id - b.id))
-        if (name !== 'payment-events') await producer.send({ topic: name, key, value: JSON.stringify(payload) });
-    },
-    changesKnown: () => until(async () => (changes?.position.progress.log?.partitions[0]?.committed ?? 0) > 0),
-    gaps: () => progress().gaps(),
-    caughtUp: () => until(() => progress().isCurrent()),
+    relay: () =>
+      relayOutbox(fixture.database, watch(), ({ topic: name, recordKey: key, payload }, time) =>
+        producer.send({ topic: name, key, value: JSON.stringify(payload), timestamp: time }),
+      ),
+    changesKnown: () =>
+      until(async () => (await client.admin().fetchOffsets('shop-changes')).some(({ offset }) => offset! > 0)),
+    gaps: () =>
+      watch()
+        .inspect()
+        .then(({ stored, evidence }) => gapsOf(stored, evidence).get('reservations')),
+    caughtUp: () => until(() => watch().isCurrent()),
     rows: async () => ({
       orders: await fixture.database.selectFrom('orders').select(['id', 'status', 'reason']).orderBy('id').execute(),
       reservations: await fixture.database
@@ -149,6 +160,7 @@ async function startSale(statementTimeoutMs = 10_000) {
     }),
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };
+  await sale.relay();
   return sale;
 }
 

@@ -3,7 +3,7 @@ import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { createLogger } from '@seatlog/service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { IncompleteOrdersService, RETRY_GRACE_MS } from './incomplete-orders.service.ts';
 
 const GROUP = 'db-writer';
@@ -36,7 +36,7 @@ describe('overdue orders', () => {
     };
     service = new IncompleteOrdersService(
       orders as never,
-      new GroupProgressService(client, { CONSUMER_GROUP: GROUP }),
+      new GroupOffsetsService(client, { CONSUMER_GROUP: GROUP }),
       { updateSeats: async (updates: string[]) => rejected.push(...updates) } as never,
       { ORDER_COMPLETION_TIMEOUT_MS: 120_000, PARTITION_KEY: 'seat' },
       createLogger({ service: 'test', level: 'silent' }),

@@ -14,7 +14,7 @@ import { OrderRepository, DatabaseBatches, isOutage, type Offsets } from '@seatl
 import { FailingItems, type Logger, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const MAX_ORDERS_PER_SWEEP = 500;
@@ -43,7 +43,7 @@ export class IncompleteOrdersService {
 
   constructor(
     private readonly orders: OrderRepository,
-    private readonly progress: GroupProgressService,
+    private readonly group: GroupOffsetsService,
     private readonly seatLockSync: SeatLockSyncService,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'ORDER_COMPLETION_TIMEOUT_MS' | 'PARTITION_KEY'>,
@@ -57,7 +57,7 @@ export class IncompleteOrdersService {
       olderThanMs,
       limit: MAX_ORDERS_PER_SWEEP + this.failing.size,
     });
-    const endOffsets = await this.progress.endOffsets(signal);
+    const endOffsets = await this.group.endOffsets(signal);
     if (Math.abs(now - this.#reachedAt) > OUTAGE_MS) this.#reachableSince = now;
     this.#reachedAt = now;
     if (orderIds.length === 0 || now - this.#reachableSince < Math.min(RETRY_GRACE_MS, olderThanMs)) {
@@ -66,7 +66,7 @@ export class IncompleteOrdersService {
     }
     // A sweep keeps its offsets, because a busy group may never reach the latest ones.
     this.#sweep ??= { orderIds, endOffsets, startedAt: now };
-    if (!(await this.progress.hasReached(this.#sweep.endOffsets, signal))) return;
+    if (!(await this.group.hasReached(this.#sweep.endOffsets, signal))) return;
     const { orderIds: overdue, startedAt } = this.#sweep;
     await this.#batches.forEach(overdue, (batch) =>
       this.failing.run(batch, (part) => this.#reject(part, startedAt, now)),

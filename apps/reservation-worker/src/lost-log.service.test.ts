@@ -7,6 +7,7 @@ import {
   OrderRepository,
   PaymentRepository,
   PositionRepository,
+  RestoreWatch,
   StoredPosition,
   workersOf,
 } from '@seatlog/booking-database';
@@ -18,7 +19,7 @@ import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';
 import { testServices } from '@seatlog/test-services';
 import { expect, it, vi } from 'vitest';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { LostLogService } from './lost-log.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
@@ -37,8 +38,9 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   const client = resources.use(createClient(cluster.clientOptions));
   const [positions, orders] = [new PositionRepository(database), new OrderRepository(database)];
   const options = { ...workersOf('db-writer'), topic: reservationEvents, onDeleted: 'stop' } as const;
-  const position = new StoredPosition(positions, client, logger, { ...options, replay: async () => {} });
-  const progress = new GroupProgressService(client, configuration);
+  const watch = new RestoreWatch(positions, client, []);
+  const position = new StoredPosition(positions, watch, client, logger, { ...options, replay: async () => {} });
+  const progress = new GroupOffsetsService(client, configuration);
   const sync = new SeatLockSyncService(seatLock, new CatalogueRepository(database), logger);
   const payments = new PaymentRepository(database);
   const service = new LostLogService(
@@ -49,7 +51,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
     seatLock,
     sync,
     progress,
-    position,
+    watch,
     configuration,
     logger,
   );
@@ -104,10 +106,10 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   const record = { partition: 0, offset: 0, timestamp: Date.now() };
   const valueBytes = Buffer.from(JSON.stringify(created(waiting)[0]));
   await client.producer().send({ topic, partition: 0, timestamp: record.timestamp, key: seat(8), value: valueBytes });
-  await expect.poll(() => position.progress.countLosses()).toBe(1);
+  await expect.poll(() => watch.countLosses()).toBe(1);
   await position.catchUp();
   await position.catchUp();
-  expect(await position.progress.countLosses()).toBe(1);
+  expect(await watch.countLosses()).toBe(1);
   const hasReached = vi.spyOn(progress, 'hasReached');
   const allow = await stored.refuse('orders', `id = '${lost.orderId}'`);
   const repairing = repair();
@@ -167,7 +169,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
 
   const repaired = await positions.readLosses();
   await positions.addLoss(topic);
-  const isCurrent = vi.spyOn(position.progress, 'isCurrent').mockResolvedValueOnce(false);
+  const isCurrent = vi.spyOn(watch, 'isCurrent').mockResolvedValueOnce(false);
   await repair();
   expect(isCurrent).toHaveBeenCalledTimes(2);
   expect(await positions.readLosses()).toMatchObject([

@@ -16,7 +16,7 @@ import {
   OrderRepository,
   PaymentRepository,
   PositionRepository,
-  StoredPosition,
+  RestoreWatch,
   Sweep,
 } from '@seatlog/booking-database';
 import { systemSleep } from '@seatlog/runtime';
@@ -24,8 +24,7 @@ import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger, RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
-import { GroupProgressService } from './group-progress.service.ts';
-import type { ReservationPosition } from './reservation-position.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const MAX_ORDERS_PER_TRANSACTION = 500;
@@ -43,8 +42,8 @@ export class LostLogService {
     private readonly payments: PaymentRepository,
     private readonly seatLock: SeatLock,
     private readonly seatLockSync: SeatLockSyncService,
-    private readonly progress: GroupProgressService,
-    @Inject(StoredPosition) private readonly position: ReservationPosition,
+    private readonly group: GroupOffsetsService,
+    private readonly watch: RestoreWatch,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -74,8 +73,8 @@ export class LostLogService {
       signal.throwIfAborted();
       suspects.push(...(await this.orders.findUnrecordedOrders(accepted)));
     }
-    const ends = await this.progress.endOffsets(signal);
-    while (!(await this.progress.hasReached(ends, signal)) || !(await this.position.progress.isCurrent(signal)))
+    const ends = await this.group.endOffsets(signal);
+    while (!(await this.group.hasReached(ends, signal)) || !(await this.watch.isCurrent(signal)))
       await systemSleep(GROUP_POLL_MS, signal);
     const reject = async (part: readonly AcceptedOrder[]): Promise<void> => {
       const options = { readUntil: noticedAt.getTime(), now: Date.now(), keyType: this.configuration.PARTITION_KEY };

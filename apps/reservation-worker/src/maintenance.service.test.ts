@@ -14,7 +14,7 @@ it('T15, T20: frees no seat during a replay, and then runs each task whether or 
     { advance, failing: failing('order') } as never,
     { repair } as never,
     { catchUp, failing: failing('lock') } as never,
-    { progress: { isCurrent } } as never,
+    { isCurrent } as never,
     new Shutdown(logger),
     logger,
   );

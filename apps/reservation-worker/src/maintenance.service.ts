@@ -1,10 +1,9 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { StoredPosition } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/booking-database';
 import { BackgroundLoop, type Logger, type RoundResult } from '@seatlog/service';
 import { LOGGER, Shutdown } from '@seatlog/service/nest';
 import { IncompleteOrdersService } from './incomplete-orders.service.ts';
 import { LostLogService } from './lost-log.service.ts';
-import type { ReservationPosition } from './reservation-position.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 const RUN_INTERVAL_MS = 1000;
@@ -21,7 +20,7 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
     private readonly incompleteOrders: IncompleteOrdersService,
     private readonly lostLog: LostLogService,
     private readonly seatLockSync: SeatLockSyncService,
-    @Inject(StoredPosition) private readonly position: ReservationPosition,
+    private readonly watch: RestoreWatch,
     private readonly shutdown: Shutdown,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -44,7 +43,7 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
       name: task,
       // All tasks free seats according to the database, so they wait while it is behind the log (T15).
       run: async (signal, round) =>
-        (await this.position.progress.isCurrent(signal)) ? run(signal) : round.waitFor('the replay of the log'),
+        (await this.watch.isCurrent(signal)) ? run(signal) : round.waitFor('the replay of the log'),
       pauseMs: RUN_INTERVAL_MS,
       maxRetryMs,
       onError: (error) => this.logger.warn({ error, task }, 'maintenance run failed'),

@@ -7,7 +7,13 @@ import {
   reservationCreatedEvents,
   reservationEvents,
 } from '@seatlog/booking';
-import { DeadLetterRepository, OrderRepository, parkedKeyOf, StoredPosition } from '@seatlog/booking-database';
+import {
+  DeadLetterRepository,
+  OrderRepository,
+  parkedKeyOf,
+  RestoreWatch,
+  StoredPosition,
+} from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
@@ -15,7 +21,7 @@ import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
@@ -100,11 +106,12 @@ describe('reservation events', () => {
       ],
       providers: [
         ReservationService,
-        GroupProgressService,
+        GroupOffsetsService,
         ReservationMetrics,
         Registry,
         { provide: OrderRepository, useValue: repository },
         { provide: DeadLetterRepository, useValue: repository },
+        { provide: RestoreWatch, useValue: { replayId: null } },
         {
           provide: StoredPosition,
           useValue: {
@@ -293,6 +300,7 @@ describe('the worker', () => {
         new FakeRepository() as never,
         {} as never,
         { advance: after(20, { decisions: [], seatUpdates: [] }) } as never,
+        { replayId: null } as never,
         { updateSeats: async () => {} } as never,
         {} as never,
         new ReservationMetrics(new Registry(), {} as never),

@@ -13,6 +13,7 @@ import {
   databaseHandlerOptions,
   isTransientDatabaseError,
   parkedKeyOf,
+  RestoreWatch,
   StoredPosition,
 } from '@seatlog/booking-database';
 import type { ConsumedRecord, TopicPartition } from '@seatlog/kafka-client';
@@ -27,7 +28,7 @@ import type { Logger } from '@seatlog/service';
 import { traceCall, traceContextOf } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import type { ReservationPosition } from './reservation-position.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
@@ -41,13 +42,16 @@ const LARGE_BATCH = 100;
 export class ReservationService {
   /** Loaded before the first records of an assignment, then updated with the keys that this process parks. */
   #parkedKeys: Set<string> | null = null;
+  /** When the keys were loaded. A restore and its replay change them. */
+  #replayId: string | null = null;
 
   constructor(
     private readonly deadLetters: DeadLetterRepository,
     private readonly orders: OrderRepository,
     @Inject(StoredPosition) private readonly position: ReservationPosition,
+    private readonly watch: RestoreWatch,
     private readonly seatLockSync: SeatLockSyncService,
-    private readonly progress: GroupProgressService,
+    private readonly group: GroupOffsetsService,
     private readonly metrics: ReservationMetrics,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'BATCH_INTERVAL_MS' | 'BATCH_MAX_RECORDS' | 'PARTITION_KEY'>,
@@ -64,6 +68,7 @@ export class ReservationService {
   @KafkaBatch({ topic: reservationEvents, ...databaseHandlerOptions, onFailure: 'dead-letter' })
   async apply(records: readonly ReservationRecord[], { signal }: KafkaContext): Promise<void> {
     const nextAt = performance.now() + this.configuration.BATCH_INTERVAL_MS;
+    if (this.#replayId !== this.watch.replayId) [this.#parkedKeys, this.#replayId] = [null, this.watch.replayId];
     this.#parkedKeys ??= new Set(await this.deadLetters.parkedKeys(reservationEvents.name));
     if (records.some((record) => this.#isParked(record))) {
       // An operator may have replayed or discarded the dead letters.
@@ -109,7 +114,7 @@ export class ReservationService {
   async reportDeletedRecords(partitions: readonly TopicPartition[]): Promise<void> {
     if (partitions.length === 0) return;
     try {
-      const deleted = await this.progress.deletedUnread(partitions);
+      const deleted = await this.group.deletedUnread(partitions);
       if (deleted.length === 0) return;
       this.logger.error({ deleted }, 'records were deleted before they were read, their orders are not recorded');
     } catch (error) {

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { GroupProgressService } from './group-progress.service.ts';
+import { GroupOffsetsService } from './group-offsets.service.ts';
 import { IncompleteOrdersService } from './incomplete-orders.service.ts';
 import { LostLogService } from './lost-log.service.ts';
 import { MaintenanceService } from './maintenance.service.ts';
@@ -15,7 +15,7 @@ import { ShopChangesService } from './shop-changes.service.ts';
     reservationPosition,
     ShopChangesService,
     SeatLockSyncService,
-    GroupProgressService,
+    GroupOffsetsService,
     IncompleteOrdersService,
     LostLogService,
     MaintenanceService,

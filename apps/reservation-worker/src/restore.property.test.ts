@@ -1,28 +1,30 @@
 /**
  * Random histories of a shop, with backups, restores and lost stores. The consumers are the real ones, on a real PostgreSQL,
- * Redis and broker. The test hands them their records and commits for them, so a seed decides which partition is behind.
+ * Redis and broker. A seed decides which of them is behind or down, which topic or order the brokers refuse, and at which
+ * transaction of a replay the database is backed up or restored once more.
  *
- * A fault must change nothing: the rows and the seat locks after the recovery equal those before the fault, nobody is told
- * anything new, and each buyer has paid for their seats. Every history therefore ends as it would without its faults. The
- * losses that docs/recovery.md lists are left out: the outbox is empty at a fault, and the backup has the records that the
- * brokers lose. Only the last step may restore an older backup, and the seats of its lost orders must stay sold.
+ * - The shop is open as long as nothing was restored, and after a restore only when the database has all published facts.
+ * - If the outbox was empty, a fault changes nothing: the rows and the seat locks are as before, and nobody is told anything new.
+ * - Each buyer has paid for their seats, nobody gets money twice, and the audit knows the cause of each rejection.
+ *
+ * The backup has the records that the brokers lose. Only the last step may restore an older one, and the seats of its lost
+ * orders must stay sold.
  *
  * RESTORE_SEEDS is a number of seeds, or a range such as 7-7.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { checkRejections, collectDatabase } from '@seatlog/audit/testing';
 import {
   eventIdOf,
-  paymentEvents,
+  type Payment,
   type PlacedOrder,
   planSettlement,
   type ReservationEvent,
-  refundEvents,
   reservationCancelledEvents,
   reservationCreatedEvents,
   reservationEvents,
   reservationIdOf,
   seatReturnedEvents,
-  shopChanges,
 } from '@seatlog/booking';
 import {
   applyEventDefinitions,
@@ -32,47 +34,23 @@ import {
   OrderRepository,
   PaymentRepository,
   PositionRepository,
-  StoredPositions,
   TicketRepository,
 } from '@seatlog/booking-database';
 import { type DatabaseFixture, databaseFixture, eventFile, snapshotOf } from '@seatlog/booking-database/testing';
-import { createClient } from '@seatlog/kafka-client';
-import { createTestCluster } from '@seatlog/kafka-testkit';
-import { InProcessGateway, MemoryLedger } from '@seatlog/payments';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { connectRedis, type RedisClient, SeatLock } from '@seatlog/seat-lock';
-import { createLogger, Registry } from '@seatlog/service';
 import { testServices } from '@seatlog/test-services';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { DuePaymentsService } from '../../fulfilment/src/payments/due-payments.service.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { settlePayment } from '../../fulfilment/src/payments/settle-payment.ts';
-import { SeatEndingMetrics } from '../../fulfilment/src/seat-endings/seat-ending-metrics.ts';
-import { SeatEndingService } from '../../fulfilment/src/seat-endings/seat-ending.service.ts';
-import { ReservationMetrics } from './reservation-metrics.ts';
-import { reservationPosition, type ReservationPosition } from './reservation-position.ts';
-import { ReservationService } from './reservation.service.ts';
-import { SeatLockSyncService } from './seat-lock-sync.service.ts';
-import { ShopChangesService } from './shop-changes.service.ts';
+import { relayOutbox } from './testing/other-services.ts';
+import { emptyLog, failingProvider, LANES, startBrokers, startServices } from './testing/stepped-shop.ts';
 
-const STEPS = 60;
+const STEPS = 50;
 const [from, to] = (process.env['RESTORE_SEEDS'] ?? '8').split('-').map(Number) as [number, number?];
 const SEEDS = Array.from({ length: to === undefined ? from : to - from + 1 }, (_, at) => (to ? from : 1) + at);
 
-const TOPICS = {
-  'db-writer': reservationEvents,
-  'refund-notifier': refundEvents,
-  'shop-changes': shopChanges,
-  payments: paymentEvents,
-};
-type Group = keyof typeof TOPICS;
-const LANES = (Object.keys(TOPICS) as Group[]).flatMap((group) =>
-  (group === 'db-writer' ? [0, 1, 2] : [0]).map((partition) => ({ group, partition, topic: TOPICS[group].name })),
-);
-/** The records of each lane, and how many of them its group has committed. */
-type Log = { records: { key: string; value: string; timestamp: number }[]; committed: number }[];
-const emptyLog = (): Log => LANES.map(() => ({ records: [], committed: 0 }));
-
-const configuration = { PARTITION_KEY: 'seat', CONSUMER_GROUP: 'db-writer', BATCH_INTERVAL_MS: 0 } as never;
+const GARBAGE = '{}';
+const idOf = (index: number) => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;
 
 const resources = new AsyncDisposableStack();
 let fixture: DatabaseFixture;
@@ -90,71 +68,25 @@ beforeAll(async () => {
 });
 afterAll(() => resources.disposeAsync());
 
-/** Clusters with the same seed give their topics the same ids, so one can be an older copy of another. */
-async function startBrokers(seed: number, log: Log) {
-  const topics = Object.values(TOPICS).map(({ name }) => ({ name, partitions: name === 'reservation-events' ? 3 : 1 }));
-  const cluster = await createTestCluster({ seed, topics, brokerConfig: { 'offsets.topic.num.partitions': '1' } });
-  const client = createClient(cluster.clientOptions);
-  const [producer, admin] = [client.producer(), client.admin()];
-  const send = (lane: number, record: Log[number]['records'][number]) =>
-    producer.send({ topic: LANES[lane]!.topic, partition: LANES[lane]!.partition, ...record });
-  const commit = (lane: number) => {
-    const { group, topic, partition } = LANES[lane]!;
-    return admin.commitOffsets(group, [{ topic, partition, offset: log[lane]!.committed }]);
-  };
-  for (const [lane, { records, committed }] of log.entries()) {
-    await Promise.all(records.map((record) => send(lane, record)));
-    if (committed > 0) await commit(lane);
-  }
-  return { seed, log, client, send, commit, close: () => client.close().then(() => cluster.close()) };
-}
-
-/** The consumers of a worker, and those of fulfilment for refunds and payments. */
-function startServices(client: ReturnType<typeof createClient>, errors: string[]) {
-  const { database } = fixture;
-  const destination = { write: (line: string) => void (/cannot|closed/.test(line) && errors.push(line)) };
-  const logger = createLogger({ service: 'test', level: 'warn', destination });
-  const positions = new StoredPositions(new PositionRepository(database), new Registry(), logger);
-  const create = vi.spyOn(positions, 'create');
-  const changes = new ShopChangesService(positions, client);
-  const seatLocks = new SeatLockSyncService(seatLock, new CatalogueRepository(database), logger);
-  const position = reservationPosition.useFactory(positions, client, changes, seatLocks, configuration);
-  const worker = new ReservationService(
-    new DeadLetterRepository(database),
-    new OrderRepository(database),
-    position as ReservationPosition,
-    seatLocks,
-    {} as never,
-    new ReservationMetrics(new Registry(), {} as never),
-    configuration,
-    logger,
-  );
-  const metrics = new SeatEndingMetrics(new Registry());
-  const settings = { CONSUMER_GROUP: 'refund-notifier' };
-  const endings = new SeatEndingService(positions, client, {} as never, metrics, settings, logger);
-  const payments = new DuePaymentsService(positions, client, { wake() {} } as never);
-  const context = () => ({ signal: AbortSignal.timeout(60_000) }) as never;
-  const handlers: Record<Group, (records: never) => Promise<unknown>> = {
-    'db-writer': (records) => worker.apply(records, context()),
-    'shop-changes': (records) => changes.apply(records, context()),
-    'refund-notifier': (records) => endings.recordNotices(records, context()),
-    payments: (records) => payments.record(records, context()),
-  };
-  return { handlers, positions: create.mock.results.map(({ value }) => value as ReservationPosition) };
-}
-
 async function runHistory(seed: number, steps: string[]): Promise<void> {
   await Promise.all([reset(), redis.flushdb()]);
   const { database } = fixture;
   const [orders, tickets] = [new OrderRepository(database), new TicketRepository(database)];
   const [catalogue, payments] = [new CatalogueRepository(database), new PaymentRepository(database)];
-  const provider = new InProcessGateway(new MemoryLedger());
   const random = new SeededRandom(seed);
+  const provider = failingProvider(() => random.below(2) === 0);
   const pick = <T>(items: readonly T[]): T | undefined => items[random.below(items.length || 1)];
   const errors: string[] = [];
   let brokers = await startBrokers(1, emptyLog());
   await using _ = { [Symbol.asyncDispose]: () => brokers.close() };
-  let services = startServices(brokers.client, errors);
+  /** Runs before each transaction of a consumer. */
+  let interrupt = async (): Promise<void> => {};
+  const positions = new PositionRepository(database);
+  const move = positions.move.bind(positions);
+  positions.move = (...parameters) => interrupt().then(() => move(...parameters));
+  const start = () => startServices({ database, seatLock }, positions, brokers.client, errors);
+  let services = start();
+  await relayOutbox(database, services.relay, async () => {});
   const backups = [await snapshotOf(database)];
   /** The index of the first backup that the log reaches back to. */
   let firstUsable = 0;
@@ -166,27 +98,41 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
   const references = new Map<string, string>();
   /** What the outbox has said about money. */
   const told = new Set<string>();
+  /** What the operator has paid by bank transfer, by order id. */
+  const transfers = new Map<string, number>();
+  /** Topics and order ids whose messages stay in the outbox. */
+  const refused = new Set<string>();
+  /** Groups that get no records. */
+  const down = new Set<string>();
 
-  async function publish(topic: string, key: string, payload: object): Promise<void> {
+  async function publish(topic: string, key: string, payload: object, timestamp = Date.now()): Promise<void> {
     const partition = topic === reservationEvents.name ? Number(key.at(-1)) % 3 : 0;
     const lane = LANES.findIndex((each) => each.topic === topic && each.partition === partition);
     if (lane < 0) return;
-    const record = { key, value: JSON.stringify(payload), timestamp: Date.now() };
+    const record = { key, value: JSON.stringify(payload), timestamp };
     brokers.log[lane]!.records.push(record);
     await brokers.send(lane, record);
   }
   async function request(events: readonly ReservationEvent[]): Promise<void> {
     for (const event of events) await publish(reservationEvents.name, event.seatId, event);
   }
-  async function relay(): Promise<void> {
-    const rows = await database.deleteFrom('outbox').returningAll().execute();
-    for (const { topic, record_key, payload } of rows.toSorted((a, b) => a.id - b.id)) {
-      const { type, orderId, seatId, reason, price } = payload as Record<string, unknown>;
-      if (type === 'CaptureRequested' || type === 'RefundRequested')
-        told.add(JSON.stringify([type, orderId, seatId, reason, price]));
-      await publish(topic, record_key, payload);
-    }
-  }
+  const relay = (): Promise<void> =>
+    relayOutbox(
+      database,
+      services.relay,
+      ({ topic, recordKey, payload }, timestamp) => {
+        const { type, orderId, seatId, reason, price } = payload as Record<string, unknown>;
+        if (type === 'CaptureRequested' || type === 'RefundRequested')
+          told.add(JSON.stringify([type, orderId, seatId, reason, price]));
+        return publish(topic, recordKey, payload, timestamp);
+      },
+      ({ topic, payload }) => refused.has(topic) || refused.has((payload as { orderId: string }).orderId),
+    );
+  /** The values in the log of these types. */
+  const published = (...types: readonly string[]) =>
+    brokers.log
+      .flatMap(({ records }) => records.map(({ value }) => JSON.parse(value)))
+      .filter(({ type }) => types.includes(type));
   async function consume(...lanes: readonly number[]): Promise<void> {
     for (const lane of lanes) {
       const [{ group, topic, partition }, log] = [LANES[lane]!, brokers.log[lane]!];
@@ -194,8 +140,16 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
         const bytes = { keyBytes: Buffer.from(key), valueBytes: Buffer.from(value) };
         return { topic, partition, offset, timestamp, headers: [], value: JSON.parse(value), ...bytes };
       });
-      if (log.committed === records.length) continue;
-      await services.handlers[group](records.slice(log.committed) as never);
+      if (log.committed === records.length || down.has(group)) continue;
+      for (const part of Map.groupBy(
+        records.slice(log.committed),
+        ({ valueBytes }) => `${valueBytes}` === GARBAGE,
+      ).values()) {
+        if (`${part[0]!.valueBytes}` !== GARBAGE) await services.handlers[group](part as never);
+        else
+          for (const record of part)
+            await services.worker.park({ record, code: 'INVALID', message: '', attempts: 1 } as never);
+      }
       log.committed = records.length;
       await brokers.commit(lane);
     }
@@ -205,7 +159,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
       .map((item) => ({ item, rank: random.below(1000) }))
       .sort((a, b) => a.rank - b.rank)
       .map(({ item }) => item);
-  const decideAll = () => consume(...shuffled([0, 1, 2]));
+  const decideAll = () => (down.delete('db-writer'), consume(...shuffled([0, 1, 2])));
   const liveTickets = () =>
     database.selectFrom('reservations').selectAll().where('status', '=', 'CONFIRMED').orderBy('id').execute();
   const liveOrder = async () => {
@@ -235,20 +189,96 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     }
     return sold;
   }
+  const readPayments = () => database.selectFrom('payments').selectAll().orderBy('order_id').execute();
+  const sumOf = ({ refunds }: Pick<Payment, 'refunds'>, wanted: string) =>
+    refunds.reduce((sum, { status, amount, returned = 0 }) => sum + (status === wanted ? amount - returned : 0), 0);
+  const readRepaid = async () =>
+    new Map(
+      (await readPayments())
+        .map((each) => [each.order_id, sumOf(each, 'REPAID')] as const)
+        .filter(([, sum]) => sum > 0),
+    );
+  /** The operator leaves those alone whose mark as repaid a restore has lost. */
+  const pickFailed = async () =>
+    pick(
+      (await readPayments()).filter(
+        (each) => sumOf(each, 'FAILED') > 0 && sumOf(each, 'REPAID') === (transfers.get(each.order_id) ?? 0),
+      ),
+    );
+
   async function expectRightMoney(): Promise<void> {
-    const live = await liveTickets();
+    const [live, stored] = [await liveTickets(), await readPayments()];
     for (const { id, status } of await database.selectFrom('orders').select(['id', 'status']).execute()) {
       const reference = references.get(id);
       if (reference === undefined) continue;
       const { status: atProvider, capturedAmount, refunds } = (await provider.find({ reference }))!;
-      const paid = refunds.reduce((rest, { amount }) => rest - amount, capturedAmount);
-      const owed = live.reduce((sum, { order_id, price }) => sum + (order_id === id ? price : 0), 0);
-      expect([id, paid, atProvider === 'authorized']).toEqual([
-        id,
-        status === 'CONFIRMED' ? owed : 0,
-        status === 'PENDING',
-      ]);
+      const paid = refunds.reduce((rest, each) => rest - (each.status === 'failed' ? 0 : each.amount), capturedAmount);
+      const payment = stored.find(({ order_id }) => order_id === id) ?? { refunds: [] };
+      const price = live.reduce((sum, each) => sum + (each.order_id === id ? each.price : 0), 0);
+      const owed = sumOf(payment, 'FAILED') + sumOf(payment, 'REPAID') + (status === 'CONFIRMED' ? price : 0);
+      expect([id, paid, atProvider === 'authorized']).toEqual([id, owed, status === 'PENDING']);
+      expect(paid, `${id} has got money twice`).toBeGreaterThanOrEqual(transfers.get(id) ?? 0);
     }
+  }
+  async function expectKnownCauses(): Promise<void> {
+    const reservationEvents = brokers.log
+      .slice(0, 3)
+      .flatMap(({ records }, partition) =>
+        records.map(({ value }, offset) => ({ partition, offset, value: JSON.parse(value) })),
+      );
+    const log = { reservationEvents, deadLetters: [], firstOffsets: new Map(), truncatedTopics: new Set() };
+    const violations = checkRejections({ database: await collectDatabase(fixture.url), log } as never);
+    // The test rejects incomplete orders at once, and not after their timeout.
+    expect(violations.map(({ message }) => message).filter((text) => !text.includes('INCOMPLETE'))).toEqual([]);
+  }
+  /** Returns a function that expects the database to have what is published now. */
+  async function notePublished(): Promise<() => Promise<void>> {
+    const [before, repaid] = [(await snapshotOf(database)).tables, await readRepaid()];
+    const idsOf = (key: string, ...types: readonly string[]) => new Set(published(...types).map((value) => value[key]));
+    const [confirmed, givenBack] = [
+      idsOf('orderId', 'CaptureRequested'),
+      idsOf('orderId', 'ReservationCancelled', 'SeatReturned'),
+    ];
+    const cancelled = idsOf('eventId', 'EventCancelled');
+    const kept = before['orders']!.filter(
+      ({ id, event_id, status }) =>
+        status === 'CONFIRMED' && confirmed.has(id) && !givenBack.has(id) && !cancelled.has(event_id),
+    );
+    const [ended, admitted] = [idsOf('reservationId', 'RefundRequested'), idsOf('reservationId', 'TicketAdmitted')];
+    const erased = idsOf('orderId', 'ContactErased');
+    const marks = published('PaymentEdited').filter((each) => sumOf(each, 'REPAID') === repaid.get(each.orderId));
+    return async () => {
+      const { tables } = await snapshotOf(database);
+      const column = (table: string, name: string, where = (_row: Record<string, unknown>) => true) =>
+        tables[table]!.filter(where).map((row) => row[name]);
+      const expectAll = (what: string, found: unknown[], wanted: Iterable<unknown>) =>
+        expect(
+          [...wanted].filter((id) => !found.includes(id)),
+          `the database lacks ${what}`,
+        ).toEqual([]);
+      expectAll(
+        'admissions',
+        [...column('admissions', 'reservation_id'), ...column('undone_admissions', 'reservation_id')],
+        admitted,
+      );
+      expectAll('erasures', column('contacts', 'order_id'), erased);
+      expectAll(
+        'cancellations',
+        column('events', 'id', (row) => row['cancelled_at'] !== null),
+        cancelled,
+      );
+      expectAll(
+        'confirmations',
+        column('orders', 'id', (row) => row['status'] === 'CONFIRMED'),
+        kept.map(({ id }) => id),
+      );
+      expectAll(
+        'marks as repaid',
+        [...(await readRepaid()).keys()],
+        marks.map(({ orderId }) => orderId),
+      );
+      expect(column('reservations', 'id', (row) => row['status'] === 'CONFIRMED' && ended.has(row['id']))).toEqual([]);
+    };
   }
   async function readState() {
     const { tables } = await snapshotOf(database);
@@ -262,25 +292,66 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
       events: rows('events', 'id', 'starts_at', 'sale_ends_at', 'refundable_until', 'cancelled_at', 'edition'),
       seats: rows('seats', 'id', 'status', 'price'),
       erased: rows('contacts', 'order_id'),
+      parked: (await new DeadLetterRepository(database).readDeadLetters()).map(({ offset }) => offset),
+      repaid: await readRepaid(),
       sold: await readSold(),
       told: [...told].sort(),
     };
   }
-  async function catchUp(): Promise<void> {
-    for (const position of shuffled(services.positions)) await position.catchUp();
-    for (const { progress } of services.positions) expect(await progress.gaps(), errors.join()).toEqual([]);
+  /** A restore takes so long that the evidence of every process expires. */
+  async function restore(backup: (typeof backups)[number]): Promise<void> {
+    await backup.restore();
+    if (random.below(2) === 0) services = start();
+    else for (const watch of services.watches) await watch.refresh(0);
   }
+  /** Loses the outbox, so later backups belong to a history that the log does not have. */
+  async function restoreForGood(): Promise<void> {
+    backups.length = firstUsable + 1 + random.below(backups.length - firstUsable);
+    await restore(backups.at(-1)!);
+  }
+  /** The consumers come up one by one. The shop must have all published facts as soon as it is open. */
+  async function catchUp(expectPublished = async () => {}): Promise<void> {
+    for (let round = 0; round < 8; round += 1) {
+      const results: boolean[] = [];
+      for (const index of shuffled([...services.positions.keys()])) {
+        if (round === 0 && (await services.api.isCurrent())) await expectPublished();
+        results.push(await services.positions[index]!.catchUp());
+      }
+      if (!results.includes(false) && (await services.api.isCurrent())) return expectPublished();
+    }
+    throw new Error(`the shop stays closed: ${errors.join()}`);
+  }
+  async function recover(restoreAgain: () => Promise<void>, expectPublished?: () => Promise<void>): Promise<void> {
+    let [backUpIn, restoreIn] = [random.below(24), random.below(24)];
+    interrupt = async () => {
+      if (backUpIn-- === 0) backups.push(await snapshotOf(database));
+      if (restoreIn-- === 0) await restoreAgain();
+    };
+    await catchUp(expectPublished);
+    interrupt = async () => {};
+  }
+  async function finishAll(): Promise<void> {
+    refused.clear();
+    down.clear();
+    await relay();
+    await decideAll();
+    await relay();
+    await consume(...LANES.keys());
+    await settle();
+    await relay();
+    await consume(...LANES.keys());
+    await expectRightMoney();
+  }
+  /** The consumers other than the worker can still be behind at the fault. */
   async function survive(fault: () => Promise<unknown>): Promise<void> {
+    refused.clear();
+    await relay();
+    await decideAll();
     await relay();
     const before = await readState();
     await fault();
-    await catchUp();
-    await relay();
-    await consume(3, 4, 5);
-    await settle();
-    await relay();
+    await finishAll();
     expect(await readState()).toEqual(before);
-    await expectRightMoney();
   }
 
   const actions = {
@@ -298,12 +369,16 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
       await orders.cancelOrders(await orders.findLiveOrders(eventId), 'EVENT_CANCELLED');
     },
     /** No seat lock filters these orders, so they meet sold, blocked and removed seats. Some lack a record. */
-    async order() {
-      const eventId = pick([...files.keys(), [...files.keys()].at(-1)])!;
-      const hall = await catalogue.readHall(eventId);
-      const chosen = shuffled(hall.seats).slice(0, 1 + random.below(3));
+    async order(onlySeatId?: string) {
+      const eventId = onlySeatId ? eventIdOf(onlySeatId) : pick([...files.keys(), [...files.keys()].at(-1)])!;
+      const { seats: all } = await catalogue.readHall(eventId);
+      const chosen = shuffled(all.filter(({ seatId }) => seatId === (onlySeatId ?? seatId))).slice(
+        0,
+        1 + random.below(3),
+      );
+      if (chosen.length === 0) return;
       const seats = chosen.map(({ seatId, price }) => ({ seatId, epoch: (epoch += 1), amount: price }));
-      const orderId = `00000000-0000-4000-8000-${String(epoch).padStart(12, '0')}`;
+      const orderId = idOf(placed.length);
       const order = { orderId, eventId, userId: 'ann', currency: 'EUR', seats };
       placed.push(order);
       if (random.below(3) > 0) {
@@ -315,7 +390,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
       const paymentReference = references.get(orderId) ?? 'guest';
       const events = reservationCreatedEvents(order, { paymentReference, lockedUntil: 0, occurredAt: Date.now() });
       await request(events.length > 1 && random.below(8) === 0 ? events.slice(1) : events);
-      if (random.below(3) > 0) await decideAll();
+      if (onlySeatId === undefined && !down.has('db-writer') && random.below(3) > 0) await decideAll();
     },
     async giveBack() {
       const order = await liveOrder();
@@ -349,10 +424,69 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
       await tickets.undoAdmission({ eventId, reservationId, admittedAt: admitted_at!, gate: null });
     },
     erase: () => new ContactRepository(database).eraseForGood(placed.slice(-1).map(({ orderId }) => orderId)),
+    /** The brokers refuse a topic, or only the records of one order. */
+    refuse: () =>
+      void refused.add(
+        pick(['refund-events', 'payment-events', 'shop-changes', idOf(placed.length), placed.at(-1)?.orderId])!,
+      ),
+    stop: () => void down.add(pick(LANES)!.group),
+    mend: () => void pick([refused, down])!.clear(),
     async settle() {
       await relay();
       await consume(5);
       await settle();
+    },
+    async retryRefund() {
+      const payment = await pickFailed();
+      if (payment !== undefined)
+        await payments.retryPayment({ orderId: payment.order_id, reference: payment.reference });
+    },
+    async repay() {
+      await actions.settle();
+      const payment = await pickFailed();
+      if (payment === undefined) return;
+      const { order_id: orderId, reference } = payment;
+      transfers.set(orderId, (transfers.get(orderId) ?? 0) + sumOf(payment, 'FAILED'));
+      await payments.repayPayment({ orderId, reference }, 'by transfer');
+      if (random.below(2) === 0) await relay();
+    },
+    /** A buyer returns the seats of a paid order one by one. */
+    async returnInTurn() {
+      const order = await liveOrder();
+      for (const { seatId } of order?.seats ?? []) {
+        await actions.settle();
+        await request(seatReturnedEvents(order!, [seatId], Date.now()));
+        await decideAll();
+      }
+      await actions.repay();
+    },
+    /** The provider does not find a payment for a while. The operator closes it, and reopens it later. */
+    async closePayment() {
+      const payment = await pickFailed();
+      if (payment === undefined) return;
+      const key = { orderId: payment.order_id, reference: payment.reference };
+      const notFound = { error_code: 'PAYMENT_UNKNOWN', attempts: 9 } as never;
+      await database.updateTable('payments').set(notFound).where('reference', '=', key.reference).execute();
+      await payments.closePayment(key, 'unknown');
+      await settle();
+      await payments.retryPayment(key);
+    },
+    async resolveDeadLetter() {
+      await decideAll();
+      await publish(reservationEvents.name, 'garbage0', {});
+      await decideAll();
+      if (random.below(3) > 0)
+        await new DeadLetterRepository(database).resolveDeadLetters('garbage0', { action: 'discard', now: Date.now() });
+    },
+    /** The organiser blocks a seat whose order waits in the log, and later another buyer gets it. */
+    async blockOrderedSeat() {
+      const eventId = [...files.keys()].at(-1)!;
+      const seat = 2 + random.below(3);
+      for (const blocked of [seat, 1]) {
+        await actions.order(`${eventId}:A-1-${seat}`);
+        await applyEventDefinitions(database, [eventFile({ eventId, seats: 6, blocked })]);
+        await decideAll();
+      }
     },
     relay,
     consume: () => consume(random.below(LANES.length)),
@@ -360,24 +494,33 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     copyBrokers: async () => void (copy = structuredClone(brokers.log)),
     restore: () =>
       survive(async () => {
-        await pick(backups.slice(firstUsable))!.restore();
-        if (random.below(2) === 0) services = startServices(brokers.client, errors);
+        const restoreAny = () => restore(pick(backups.slice(firstUsable))!);
+        await restoreAny();
         // An impatient operator, or provisioning.
         if (random.below(3) === 0) await applyEventDefinitions(database, [pick([...files.values()])!]);
+        await recover(restoreAny);
       }),
+    /** Records wait in the log and in the outbox. */
+    async restoreAbruptly() {
+      if (random.below(4) > 0) await relay();
+      const expectPublished = await notePublished();
+      await restoreForGood();
+      await recover(restoreForGood, expectPublished);
+      // Fulfilment finds the payments that have changed at the provider.
+      for (const reference of references.values()) await payments.recheckPayment(reference);
+      await finishAll();
+      await finishAll();
+    },
     async restoreAnyBackup() {
       const sold = await readSold();
-      await pick(backups)!.restore();
+      await restore(pick(backups)!);
       await catchUp();
       const known = await catalogue.readReservationStatuses(sold);
       expect(await readSold()).toEqual(expect.arrayContaining(sold.filter((id) => !known.has(id))));
     },
     loseRedis: () => survive(() => redis.flushdb()),
     async loseLog() {
-      await relay();
-      await decideAll();
-      await relay();
-      await consume(...LANES.keys());
+      await finishAll();
       firstUsable = backups.push(await snapshotOf(database)) - 1;
       const isCopy = random.below(4) > 0;
       if (!isCopy) copy = emptyLog();
@@ -387,7 +530,8 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
       await survive(async () => {
         await brokers.close();
         brokers = await startBrokers(brokers.seed + Number(!isCopy), structuredClone(copy));
-        services = startServices(brokers.client, errors);
+        services = start();
+        await catchUp();
       });
       if (hasLost) expect(await countLosses()).toBeGreaterThan(before);
     },
@@ -403,27 +547,42 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     undoAdmission: 4,
     erase: 1,
     settle: 3,
+    refuse: 4,
+    stop: 2,
+    mend: 1,
+    retryRefund: 1,
+    repay: 0,
+    returnInTurn: 0,
+    closePayment: 1,
+    resolveDeadLetter: 0,
+    blockOrderedSeat: 3,
     relay: 2,
     consume: 5,
     backUp: 3,
     copyBrokers: 2,
-    restore: 2,
+    restore: 1,
+    restoreAbruptly: 2,
     restoreAnyBackup: 0,
     loseRedis: 1,
     loseLog: 1,
   };
   const lottery = Object.entries(weights).flatMap(([name, weight]) => Array<string>(weight).fill(name));
   const drawn = Array.from({ length: STEPS }, () => pick(lottery)!);
-  for (const name of ['applyEvent', ...drawn, 'restore', 'restoreAnyBackup']) {
+  for (const name of ['applyEvent', ...drawn, 'restoreAbruptly', 'restore', 'restoreAnyBackup']) {
     steps.push(name);
+    if (name.startsWith('restore')) await expectKnownCauses();
     await actions[name as keyof typeof actions]();
+    expect(await services.api.isCurrent(), 'the shop is open').toBe(true);
   }
 }
 
-it.each(SEEDS)('T15, T17, T19: a history with restores and lost stores ends as without them, seed %i', async (seed) => {
-  const steps: string[] = [];
-  await runHistory(seed, steps).catch((error: Error) => {
-    error.message += `\nafter ${steps.join(' ')}`;
-    throw error;
-  });
-});
+it.each(SEEDS)(
+  'T15, T17, T19: a history with restores and lost stores keeps what was published, seed %i',
+  async (seed) => {
+    const steps: string[] = [];
+    await runHistory(seed, steps).catch((error: Error) => {
+      error.message += `\nafter ${steps.join(' ')}`;
+      throw error;
+    });
+  },
+);

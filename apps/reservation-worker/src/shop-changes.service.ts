@@ -9,15 +9,15 @@ const GROUP = 'shop-changes';
 type ChangeRecord = ConsumedRecord<typeof shopChanges>;
 
 /**
- * Follows the changes of events and admissions. The database has made them itself, so this only moves the position, by
- * which a restored database shows which of them it lacks (T19).
+ * Follows the changes of events and admissions. The database has made them itself, so this only moves the position, from
+ * which a restored database gets them back (T19).
  */
 @Injectable()
 export class ShopChangesService {
-  readonly position: StoredPosition<typeof shopChanges>;
+  readonly #position: StoredPosition<typeof shopChanges>;
 
   constructor(positions: StoredPositions, @InjectKafkaClient() client: KafkaClient) {
-    this.position = positions.create(client, {
+    this.#position = positions.create(client, {
       name: 'changes',
       topic: shopChanges,
       group: GROUP,
@@ -28,12 +28,12 @@ export class ShopChangesService {
 
   @KafkaBatch({ topic: shopChanges, groupId: GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
   apply(records: readonly ChangeRecord[], { signal }: Pick<KafkaContext, 'signal'>): Promise<void> {
-    return replay(records, (work) => this.position.advance(records, work, signal));
+    return replay(records, (work) => this.#position.advance(records, work, signal));
   }
 
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
-    await this.position.advance([failed.record], ({ deadLetters }) => deadLetters.parkRecord(failed));
+    await this.#position.advance([failed.record], ({ deadLetters }) => deadLetters.parkRecord(failed));
   }
 }
 

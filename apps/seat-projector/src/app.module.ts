@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { APP_FILTER } from '@nestjs/core';
-import { DatabaseModule, WorkersModule } from '@seatlog/booking-database/nest';
+import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { toClientOptions } from '@seatlog/service';
@@ -22,7 +22,7 @@ import { TopicReader } from './topics/topic-reader.service.ts';
         client: toClientOptions(clientId, configuration, securityFromEnvironment()),
       }),
     }),
-    WorkersModule,
+    RestoreWatchModule,
   ],
   controllers: [HallsController],
   providers: [

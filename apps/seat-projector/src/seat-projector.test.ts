@@ -16,7 +16,7 @@ import {
 import {
   applyReservationEvents,
   CatalogueRepository,
-  DatabaseProgress,
+  RestoreWatch,
   type EventToSeed,
   migrate,
   openDatabase,
@@ -154,7 +154,7 @@ async function startApp(): Promise<void> {
   const shutdown = new Shutdown(logger);
   const operations = OperationsModule.forRoot({ name: CLIENT_NAME, configuration, logger, shutdown });
   const compiled = await Test.createTestingModule({ imports: [operations, AppModule] })
-    .overrideProvider(DatabaseProgress)
+    .overrideProvider(RestoreWatch)
     .useValue({ isCurrent: async () => true, countLosses: async () => losses })
     .compile();
   const adapter = new FastifyAdapter({ forceCloseConnections: true });

@@ -27,6 +27,9 @@ spec:
       - { resource: { type: group, name: db-writer }, operations: [Describe] }
       - { resource: { type: topic, name: shop-changes }, operations: [Describe] }
       - { resource: { type: group, name: shop-changes }, operations: [Describe] }
+      # The timestamps of these records show a restore of the database.
+      - { resource: { type: topic, name: refund-events }, operations: [Describe] }
+      - { resource: { type: topic, name: payment-events }, operations: [Describe] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
@@ -43,7 +46,9 @@ spec:
       - { resource: { type: group, name: db-writer }, operations: [Read] }
       - { resource: { type: topic, name: shop-changes }, operations: [Read] }
       - { resource: { type: group, name: shop-changes }, operations: [Read] }
-      - { resource: { type: topic, name: refund-events }, operations: [Read] }
+      # The timestamps of these records show a restore of the database.
+      - { resource: { type: topic, name: refund-events }, operations: [Describe] }
+      - { resource: { type: topic, name: payment-events }, operations: [Describe] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
@@ -78,6 +83,8 @@ spec:
       - { resource: { type: topic, name: simulated-payments }, operations: [Read, Write] }
       - { resource: { type: topic, name: reservation-events }, operations: [Describe] }
       - { resource: { type: group, name: db-writer }, operations: [Describe] }
+      # The timestamps of these records show a restore of the database.
+      - { resource: { type: topic, name: shop-changes }, operations: [Describe] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
@@ -98,6 +105,9 @@ spec:
       - { resource: { type: topic, name: seat-states }, operations: [Read, Write] }
       - { resource: { type: group, name: seat-states }, operations: [Read] }
       - { resource: { type: transactionalId, name: seat-states-, patternType: prefix }, operations: [Write] }
+      # The timestamps of these records show a restore of the database.
+      - { resource: { type: topic, name: shop-changes }, operations: [Describe] }
+      - { resource: { type: topic, name: payment-events }, operations: [Describe] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser

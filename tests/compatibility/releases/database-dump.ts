@@ -31,7 +31,9 @@ export async function restoreDatabase(url: string, { tables, sequences }: Databa
   const client = new pg.Client(url);
   await client.connect();
   try {
-    await client.query('DELETE FROM schema_migrations');
+    // The migrations have filled these.
+    for (const table of ['schema_migrations', 'recovery'])
+      if (table in tables) await client.query(`DELETE FROM ${table}`);
     for (const [table, rows] of Object.entries(tables)) {
       const source = `SELECT * FROM jsonb_populate_recordset(NULL::${table}, $1)`;
       await client.query(`INSERT INTO ${table} OVERRIDING SYSTEM VALUE ${source}`, [JSON.stringify(rows)]);

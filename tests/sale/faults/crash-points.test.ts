@@ -128,8 +128,8 @@ function testRounds(ofStack: readonly (readonly [index: number, round: CrashRoun
     TEST_OPTIONS,
     async () => {
       const shop = await Shop.open(stack);
-      // The positions then stay where they are, as the offsets of the broker do.
-      const restore = await backUp(stack.endpoints.databaseUrl, ['log_positions']);
+      // The positions and the time of the relay then stay where they are, as those at the brokers do.
+      const restore = await backUp(stack.endpoints.databaseUrl, ['log_positions', 'recovery']);
       expect(await shop.waitForOutcome(await shop.buy('first', [1]))).toBe('CONFIRMED');
       await waitUntilIdle(stack.endpoints);
       await restore();

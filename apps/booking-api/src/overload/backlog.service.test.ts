@@ -1,5 +1,5 @@
 import { reservationEvents } from '@seatlog/booking';
-import { GroupProgress } from '@seatlog/booking-database';
+import { GroupOffsets } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster, type TestCluster, type TestTopic } from '@seatlog/kafka-testkit';
 import { createLogger, HealthRegistry } from '@seatlog/service';
@@ -24,7 +24,7 @@ async function start(topics: readonly TestTopic[], prepare: (cluster: TestCluste
   const backlog = new BacklogService(
     client,
     health,
-    { check: async () => 'current', readLog: () => new GroupProgress(client, GROUP).readLog() } as never,
+    { check: async () => 'current', readLog: () => new GroupOffsets(client, GROUP).readLog() } as never,
     new Shutdown(logger),
     { SEAT_LOCK_TTL_MS: 600_000 },
     logger,

@@ -80,7 +80,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   /** An idle shop does not ask the brokers for a backlog that nobody looks at. */
   async #readLog(): Promise<TopicLog> {
     const isWanted = performance.now() - this.#askedAt < MAX_SAMPLE_AGE_MS;
-    return (isWanted ? null : this.recovery.quietLog) ?? this.recovery.readLog();
+    return (isWanted ? null : this.recovery.lastLog) ?? this.recovery.readLog();
   }
 
   #drainMs(): number | null {

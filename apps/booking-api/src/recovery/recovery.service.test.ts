@@ -1,12 +1,17 @@
-import { DatabaseProgress } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/booking-database';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RecoveryService } from './recovery.service.ts';
 
-const gap = (deleted = 0) => [{ partition: 0, from: 2, until: 5, deleted }];
+/** The workers have committed offset 5. */
+function verdict(standing: string, offset = 5, start = 0) {
+  const log = { topicId: 'id', partitions: [{ partition: 0, start, end: 5, committed: 5 }] };
+  const positions = new Map([['reservations', [{ partition: 0, topicId: 'id', offset }]]]);
+  return { standing, stored: { positions, pending: ['mail'] }, evidence: { logs: new Map([['reservations', log]]) } };
+}
 
-it('T15: keeps the shop closed until orders and changes are both current, and keeps its verdict during an outage', async () => {
-  const gaps = vi.spyOn(DatabaseProgress.prototype, 'gaps');
-  onTestFinished(() => gaps.mockRestore());
+it('T15: keeps the shop closed until the database is current, and keeps its verdict during an outage', async () => {
+  const check = vi.spyOn(RestoreWatch.prototype, 'check');
+  onTestFinished(() => check.mockRestore());
   const [register, logger] = [vi.fn(), { warn: vi.fn(), info: vi.fn() }];
   const service = new RecoveryService(
     {} as never,
@@ -17,21 +22,19 @@ it('T15: keeps the shop closed until orders and changes are both current, and ke
   );
   const checkHealth = register.mock.lastCall?.[1];
   expect(checkHealth).toThrow('not been compared');
-  for (const [orders, changes, verdict, closure] of [
-    [null, [], 'unknown', /not been compared/],
-    [gap(), gap(1), 'behind', /6 records are left/],
-    [[], gap(), 'behind', /3 records are left/],
-    [gap(1), [], 'behind', /seatlog recover/],
-    [[], null, 'unknown', /seatlog recover/],
-    [[], [], 'current', /^open$/],
-    [null, [], 'unknown', /^open$/],
-    [[], [], 'current', /^open$/],
-    [gap(), [], 'behind', /3 records are left/],
+  for (const [found, result, closure] of [
+    [null, 'unknown', /not been compared/],
+    [verdict('restored', 2), 'behind', /3 records are left/],
+    [verdict('replaying'), 'behind', /waits for refund-notifier/],
+    [verdict('replaying', 2, 3), 'behind', /seatlog recover/],
+    [null, 'unknown', /seatlog recover/],
+    [verdict('current'), 'current', /^open$/],
+    [null, 'unknown', /^open$/],
+    [verdict('replaying', 2), 'behind', /3 records are left/],
   ] as const) {
-    for (const found of [orders, changes])
-      gaps.mockImplementationOnce(async () => (found ? [...found] : Promise.reject(new Error('down'))));
+    check.mockImplementationOnce(async () => (found as never) ?? Promise.reject(new Error('down')));
     expect([await service.check(), service.closure?.message ?? 'open']).toEqual([
-      verdict,
+      result,
       expect.stringMatching(closure),
     ]);
   }

@@ -1,12 +1,17 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingProblem } from '@seatlog/booking';
+import { BookingProblem, shopChanges } from '@seatlog/booking';
 import {
   countDeleted,
   countRecords,
-  DatabaseProgress,
-  type Gap,
+  databaseConsumers,
+  gapsOf,
+  GroupOffsets,
   PositionRepository,
+  RestoreWatch,
+  servicesOf,
   type TopicLog,
+  type Verdict,
+  WORKERS,
   workersOf,
 } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
@@ -20,8 +25,8 @@ const NOT_COMPARED = new BookingProblem('SEAT_MAP_WARMING', 'The database has no
 /** Keeps the shop closed while the database is behind the log, which it is after a restore from a backup (T15). */
 @Injectable()
 export class RecoveryService {
-  readonly #progress: DatabaseProgress;
-  readonly #changes: DatabaseProgress;
+  readonly #watch: RestoreWatch;
+  readonly #workers: GroupOffsets;
   #closure: BookingProblem | null = NOT_COMPARED;
 
   constructor(
@@ -31,8 +36,9 @@ export class RecoveryService {
     @Inject(CONFIGURATION) configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
-    this.#progress = new DatabaseProgress(positions, client, workersOf(configuration.CONSUMER_GROUP));
-    this.#changes = DatabaseProgress.ofChanges(positions, client);
+    const changes = databaseConsumers.filter(({ topic }) => topic === shopChanges.name);
+    this.#watch = new RestoreWatch(positions, client, [workersOf(configuration.CONSUMER_GROUP), ...changes]);
+    this.#workers = new GroupOffsets(client, configuration.CONSUMER_GROUP);
     // A closed shop is ready, because it tells buyers why it is closed.
     health.register('recovery', () => {
       if (this.#closure === NOT_COMPARED) throw new Error(NOT_COMPARED.message);
@@ -44,32 +50,37 @@ export class RecoveryService {
     return this.#closure;
   }
 
-  /** The log as it was last read, if the workers have done nothing for a while. */
-  get quietLog(): TopicLog | null {
-    return this.#progress.isQuiet ? this.#progress.log : null;
+  /** The log of the orders as the last comparison has seen it. Its ends can be half a minute old. */
+  get lastLog(): TopicLog | null {
+    return this.#watch.evidence.logs.get(WORKERS) ?? null;
   }
 
-  /** The next `check` uses the result. */
   readLog(): Promise<TopicLog> {
-    return this.#progress.readLog();
+    return this.#workers.readLog();
   }
 
   /** Compares the database with the log. Returns `unknown` while one of them is unavailable. */
   async check(): Promise<'current' | 'behind' | 'unknown'> {
-    const found = await Promise.all([this.#progress.gaps(), this.#changes.gaps()]).catch(() => null);
-    if (found === null) return 'unknown';
-    const [gaps, problem] = [found.flat(), explain(...found)];
+    const verdict = await this.#watch.check().catch(() => null);
+    if (verdict === null) return 'unknown';
     const wasBehind = this.#closure !== null && this.#closure !== NOT_COMPARED;
     this.#closure =
-      gaps.length === 0 ? null : new BookingProblem('SEAT_MAP_WARMING', problem, { retryAfterSeconds: 5 });
-    if (this.#closure !== null && !wasBehind) this.logger.warn({ gaps }, this.#closure.message);
+      verdict.standing === 'current'
+        ? null
+        : new BookingProblem('SEAT_MAP_WARMING', explain(verdict), { retryAfterSeconds: 5 });
+    if (this.#closure !== null && !wasBehind)
+      this.logger.warn({ pending: verdict.stored.pending }, this.#closure.message);
     if (this.#closure === null && wasBehind) this.logger.info('the database has caught up, the shop is open again');
-    return gaps.length === 0 ? 'current' : 'behind';
+    return this.#closure === null ? 'current' : 'behind';
   }
 }
 
-function explain(orders: readonly Gap[], changes: readonly Gap[]): string {
-  return countDeleted(orders) > 0
-    ? 'The shop is closed, because its database lacks orders that are no longer in the log. Its operator must run `seatlog recover`'
-    : `The shop is closed until its database has caught up with the log: ${countRecords([...orders, ...changes])} records are left`;
+function explain({ stored, evidence }: Verdict): string {
+  const gaps = gapsOf(stored, evidence);
+  if (countDeleted(gaps.get(WORKERS) ?? []) > 0)
+    return 'The shop is closed, because its database lacks orders that are no longer in the log. Its operator must run `seatlog recover`';
+  const count = countRecords([...gaps.values()].flat());
+  const rest =
+    count > 0 ? `${count} records are left` : `it waits for ${servicesOf(stored.pending).join(' and ') || 'a replay'}`;
+  return `The shop is closed until its database has caught up with the log: ${rest}`;
 }

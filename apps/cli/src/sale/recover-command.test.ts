@@ -133,7 +133,7 @@ it('T15: the audit reports a log that has another record at the position of the 
   const rulesWith = async (recordId: string) => {
     const moves = [{ partition: 0, offset: 1, recordId }];
     await positions.move(
-      { name: 'reservations' },
+      'reservations',
       moves,
       () => {},
       async () => {},

@@ -3,12 +3,14 @@ import {
   type BookingDatabase,
   CatalogueRepository,
   type ConsumerIdentity,
-  DatabaseProgress,
+  compareWithLog,
   type Gap,
+  gapsOf,
   hasLostRecords,
   type LogLoss,
   OrderRepository,
   PositionRepository,
+  RestoreWatch,
 } from '@seatlog/booking-database';
 import { type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/local-stack';
@@ -22,6 +24,8 @@ export interface Stores {
 }
 
 export interface Findings {
+  /** The consumers that must still replay. Empty if the database is current. */
+  readonly pending: readonly string[];
   /** The consumers of whose records the database lacks some. */
   readonly behind: readonly (ConsumerIdentity & { readonly gaps: readonly Gap[] })[];
   /** Topics that have lost records, where the services have not repaired that yet. */
@@ -35,12 +39,14 @@ export async function readFindings({ database, client, seatLock, consumers }: St
   const positions = new PositionRepository(database);
   const standings = await Promise.all(
     consumers.map(async (consumer) => {
-      const progress = new DatabaseProgress(positions, client, consumer);
       const explain = (error: unknown): never => explainMissingTopic(error, consumer.topic);
-      const { positions: stored, log } = await progress.compare().catch(explain);
-      return { ...consumer, isLost: hasLostRecords(stored, log), gaps: await progress.gaps() };
+      const { positions: stored, log } = await compareWithLog(positions, client, consumer).catch(explain);
+      return { ...consumer, isLost: hasLostRecords(stored, log), log };
     }),
   );
+  const logs = new Map(standings.map(({ name, log }) => [name, log]));
+  const { standing, stored, evidence } = await new RestoreWatch(positions, client, []).inspect(logs);
+  const gaps = gapsOf(stored, evidence);
   const losses = await positions.readLosses();
   const lost = [...standings.filter(({ isLost }) => isLost), ...losses.filter(({ repairedAt }) => repairedAt === null)];
   const catalogue = new CatalogueRepository(database);
@@ -50,7 +56,10 @@ export async function readFindings({ database, client, seatLock, consumers }: St
     if (!(await seatLock.isLoaded(eventId, seatIds))) unloadedEvents.push(eventId);
   }
   return {
-    behind: standings.filter(({ gaps }) => gaps.length > 0),
+    pending: standing === 'restored' ? consumers.map(({ name }) => name) : stored.pending,
+    behind: consumers
+      .map((each) => ({ ...each, gaps: gaps.get(each.name) ?? [] }))
+      .filter((each) => each.gaps.length > 0),
     lostTopics: [...new Set(lost.map(({ topic }) => topic))],
     repaired: losses.filter(({ repairedAt }) => repairedAt !== null),
     unloadedEvents,

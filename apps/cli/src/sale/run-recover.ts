@@ -5,8 +5,9 @@ import {
   countDeleted,
   countRecords,
   databaseConsumers,
-  GroupProgress,
+  GroupOffsets,
   PositionRepository,
+  servicesOf,
   skipMissingRecords,
   workersOf,
 } from '@seatlog/booking-database';
@@ -41,7 +42,9 @@ const MAX_LISTED_SEATS = 20;
 const CANNOT_COME_BACK = `What cannot come back
   If PostgreSQL was restored, from the time since its backup:
     - names and e-mail addresses of the buyers, except for those of the last hour
-    - admissions, erasures and changes of events that had not left the outbox
+    - notes of operators on payments
+    - whatever had not left the outbox: such orders are decided again, and admissions, erasures, changes of events
+      and actions of operators must be repeated, also "Mark as repaid"
   If the brokers have lost their data:
     - cancellations and returns that were only in the log, which their buyers must repeat
     - places in the waiting room
@@ -91,7 +94,7 @@ async function recover(context: Context, stores: Stores, options: RecoverOptions
   }
   if (deleted > 0) await say(`${deleted} records of orders are given up. Their seats go on sale again.`);
   // Only the replay shows which of the sold seats the log lacks too.
-  if (dryRun && found.behind.length > 0) return true;
+  if (dryRun && found.pending.length > 0) return true;
   const positions = new PositionRepository(stores.database);
   if (deleted > 0) await skipMissingRecords(positions, stores.client, workers, 'deleted');
   if (!dryRun) await follow(context, stores);
@@ -129,13 +132,17 @@ function describeUnknownSales(sales: readonly UnknownSale[]): string[] {
   return [`Redis has ${sales.length} seats as sold whose orders are not in the database:`, ...lines];
 }
 
-function describeDatabase({ behind }: Findings): string[] {
-  if (behind.length === 0) return [];
+function describeDatabase({ pending, behind }: Findings): string[] {
+  if (pending.length === 0) return [];
   const lines = behind.map(({ name, topic, gaps }) => {
     const deleted = countDeleted(gaps) === 0 ? '' : `, of which retention has deleted ${countDeleted(gaps)}`;
     return `${name}: the database lacks ${countRecords(gaps)} records of ${topic}${deleted}`;
   });
-  return [...lines, '  The services replay what the log has. The shop opens when they have finished.'];
+  return [
+    'The database is behind the log.',
+    ...lines,
+    '  The services replay what the log has. The shop opens when they have finished.',
+  ];
 }
 
 async function describeLog({ lostTopics, repaired }: Findings, stores: Stores): Promise<string[]> {
@@ -190,7 +197,7 @@ async function follow(context: Context, stores: Stores): Promise<Findings> {
 /** If the offsets of the workers have expired, the records that a restored database lacks look like a backlog. */
 async function followBacklog(context: Context, { client }: Stores, group: string): Promise<void> {
   const { signal } = context.terminal;
-  const progress = new GroupProgress(client, group);
+  const progress = new GroupOffsets(client, group);
   const ends = await progress.endOffsets(signal);
   for (let poll = 0; !(await progress.hasReached(ends, signal)); poll += 1) {
     if (poll === 0) context.note('Waiting until reservation-worker has read the log to its end');
@@ -198,10 +205,13 @@ async function followBacklog(context: Context, { client }: Stores, group: string
   }
 }
 
-function waitingFor({ behind, lostTopics, unloadedEvents }: Findings): { text: string; services: string } | null {
+function waitingFor(found: Findings): { text: string; services: string } | null {
+  const { pending, behind, lostTopics, unloadedEvents } = found;
+  if (pending.length > 0) {
+    const [count, services] = [countRecords(behind.flatMap(({ gaps }) => gaps)), servicesOf(pending).join(', ')];
+    return { text: count > 0 ? `${count} records are left` : `Waiting for the replay of ${services}`, services };
+  }
   const services = 'reservation-worker, refund-notifier';
-  if (behind.length > 0)
-    return { text: `${countRecords(behind.flatMap(({ gaps }) => gaps))} records are left`, services };
   if (lostTopics.length > 0) return { text: 'Waiting for the repair of the lost records', services };
   return unloadedEvents.length === 0 ? null : { text: 'Waiting for the seats in Redis', services: 'booking-api' };
 }

@@ -29,6 +29,7 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Found, OperatorOrder, OperatorOrderDetails, OrderEvent } from '@seatlog/contracts';
 import { z } from 'zod';
 import type { Configuration } from '../configuration.ts';
+import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
 import { OperatorGuard } from '../http/operator.guard.ts';
 import { paymentsOf } from './payment-history.ts';
 
@@ -39,7 +40,7 @@ const undoSchema = z.object({ seatId: seatIdSchema, admittedAt: z.iso.datetime()
 const mailSchema = z.object({ email: emailSchema.min(1, 'is required') });
 
 @Controller('api')
-@UseGuards(OperatorGuard)
+@UseGuards(OperatorGuard, CurrentDatabaseGuard)
 export class OrdersController {
   constructor(
     private readonly orders: OrderRepository,

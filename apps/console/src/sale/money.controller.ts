@@ -18,6 +18,7 @@ import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import type { EventCancellation, StuckPayment } from '@seatlog/contracts';
 import { z } from 'zod';
+import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
 import { OperatorGuard } from '../http/operator.guard.ts';
 import { requireEvent } from '../http/require-event.ts';
 
@@ -35,7 +36,7 @@ const pageSchema = z.coerce.number().int().min(1).max(1_000_000).default(1);
 
 /** What an operator does with money: cancel an event (P15), retry and repay failed refunds (P5), and close payments (P19). */
 @Controller('api')
-@UseGuards(OperatorGuard)
+@UseGuards(OperatorGuard, CurrentDatabaseGuard)
 export class MoneyController {
   constructor(
     private readonly catalogue: CatalogueRepository,

@@ -1,6 +1,7 @@
 import { Body, Controller, Get, HttpCode, Param, Post, UseGuards } from '@nestjs/common';
 import type { ParkedKey, ResolvedKey, Sale } from '@seatlog/contracts';
 import { z } from 'zod';
+import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
 import { LabModeGuard } from '../http/lab-mode.guard.ts';
 import { SeatMapService } from '../journeys/seat-map.service.ts';
 import { StreamService } from '../stream/stream.service.ts';
@@ -33,14 +34,14 @@ export class SaleController {
 
   @Post('parked/:key/replay')
   @HttpCode(200)
-  @UseGuards(LabModeGuard)
+  @UseGuards(LabModeGuard, CurrentDatabaseGuard)
   replay(@Param('key') key: string): Promise<ResolvedKey> {
     return this.deadLetters.resolve(key, 'replay');
   }
 
   @Post('parked/:key/discard')
   @HttpCode(200)
-  @UseGuards(LabModeGuard)
+  @UseGuards(LabModeGuard, CurrentDatabaseGuard)
   discard(@Param('key') key: string, @Body({ schema: discardSchema }) body: { reason: string }): Promise<ResolvedKey> {
     return this.deadLetters.resolve(key, 'discard', body.reason);
   }

@@ -1,7 +1,7 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import {
   DatabaseBatches,
-  DatabaseProgress,
+  RestoreWatch,
   isOutage,
   type DueMail,
   type MailOutcome,
@@ -49,8 +49,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   constructor(
     private readonly mails: MailRepository,
     private readonly tickets: TicketRepository,
-    @Inject(DatabaseProgress)
-    private readonly workers: Pick<DatabaseProgress, 'isCurrent'>,
+    @Inject(RestoreWatch)
+    private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
     @Inject(SecretWatch) private readonly secret: Pick<SecretWatch, 'isShared'>,
     private readonly redis: MailRedis,
     private readonly shutdown: Shutdown,
@@ -119,7 +119,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   }
 
   async #findObstacle(): Promise<string | null> {
-    if (!(await this.workers.isCurrent(this.#loop.signal))) return 'the replay of the log';
+    if (!(await this.watch.isCurrent(this.#loop.signal))) return 'the replay of the log';
     // The shop would refuse the codes and the link of a mail, and a sent mail cannot be corrected.
     return (await this.secret.isShared()) ? null : 'the same TOKEN_SECRET in all services';
   }

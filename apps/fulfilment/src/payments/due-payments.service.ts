@@ -19,7 +19,14 @@ export class DuePaymentsService {
     @InjectKafkaClient() kafka: KafkaClient,
     private readonly settlement: SettlementService,
   ) {
-    const replay = (records: readonly PaymentRecord[], store: Store): Promise<void> => this.#record(records, store);
+    // The worker repeats these outcomes when it replays the orders (T19).
+    const replay = (records: readonly PaymentRecord[], store: Store): Promise<void> =>
+      this.#record(records, (work) =>
+        store(async (repositories) => {
+          await repositories.orders.recordOutcomes(records.map(({ value }) => value));
+          return work(repositories);
+        }),
+      );
     this.#position = positions.create(kafka, {
       name: GROUP,
       topic: paymentEvents,

@@ -9,9 +9,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import {
   PaymentRepository,
-  DatabaseProgress,
+  RestoreWatch,
   type DuePayment,
-  GroupProgress,
+  GroupOffsets,
   type Orphan,
   Sweep,
 } from '@seatlog/booking-database';
@@ -39,13 +39,13 @@ const nameOf = ({ reference }: DuePayment): string => `the authorization ${refer
 
 @Injectable()
 export class OrphansService {
-  readonly #workers: GroupProgress;
+  readonly #workers: GroupOffsets;
   /** All earlier authorizations have been dealt with. */
   #checkedUntil = 0;
 
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly database: DatabaseProgress,
+    private readonly watch: RestoreWatch,
     private readonly gateway: PaymentGateway,
     private readonly metrics: PaymentMetrics,
     @InjectKafkaClient() kafka: KafkaClient,
@@ -53,7 +53,7 @@ export class OrphansService {
     private readonly configuration: Pick<Configuration, 'PAYMENT_ORPHAN_AGE_MS' | 'WORKER_GROUP'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
-    this.#workers = new GroupProgress(kafka, configuration.WORKER_GROUP);
+    this.#workers = new GroupOffsets(kafka, configuration.WORKER_GROUP);
   }
 
   async sweep(now: number, signal: AbortSignal): Promise<void> {
@@ -73,7 +73,7 @@ export class OrphansService {
     const suspects = await this.#findOrphans(open, sweep);
     if (suspects.length > 0) await this.#waitForWorkers(signal);
     const found = await this.#findOrphans(suspects, sweep);
-    if (!(await this.database.isCurrent(signal))) throw new Error('The database is behind the log');
+    if (!(await this.watch.isCurrent(signal))) throw new Error('The database is behind the log');
     const orphans = found.filter(({ isParked }) => !isParked);
     await sweep.forEach(orphans, nameOf, (part) => this.#cancel(part));
     sweep.finish();

@@ -21,7 +21,7 @@ import {
   TicketRepository,
   ContactRepository,
   MailRepository,
-  DatabaseProgress,
+  RestoreWatch,
 } from '@seatlog/booking-database';
 import {
   cancelled,
@@ -82,8 +82,11 @@ beforeAll(async () => {
     providers: [
       SettlementService,
       DuePaymentsService,
-      { provide: StoredPositions, useValue: new StoredPositions(positions, new Registry(), logger) },
-      { provide: DatabaseProgress, useValue: { isCurrent: async () => true } },
+      {
+        provide: StoredPositions,
+        useValue: new StoredPositions(positions, new RestoreWatch(positions, client, []), new Registry(), logger),
+      },
+      { provide: RestoreWatch, useValue: { isCurrent: async () => true } },
       ReconciliationService,
       OrphansService,
       ProviderChangesService,

@@ -27,8 +27,14 @@ export class ProviderChangesService {
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
+  /** Makes the next sweep read all changes, because a restored database has lost some. */
+  startOver(): void {
+    this.#nextCompleteSweep = 0;
+  }
+
   async sweep(now: number, signal: AbortSignal): Promise<void> {
     const isComplete = now >= this.#nextCompleteSweep;
+    if (isComplete) this.#nextCompleteSweep = now;
     const changes: ProviderChange[] = [];
     let items = 0;
     try {
@@ -44,7 +50,8 @@ export class ProviderChangesService {
       if (!signal.aborted) await this.#recheck(changes);
     }
     this.#checkedUntil = now;
-    if (isComplete) this.#nextCompleteSweep = now + items * PAUSE_PER_ITEM_MS;
+    // Not if `startOver` was called during this sweep.
+    if (isComplete && this.#nextCompleteSweep === now) this.#nextCompleteSweep = now + items * PAUSE_PER_ITEM_MS;
   }
 
   async #recheck(changes: readonly ProviderChange[]): Promise<void> {

@@ -1,5 +1,5 @@
 /** The periodic searches in virtual time. */
-import { GroupProgress } from '@seatlog/booking-database';
+import { GroupOffsets } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
@@ -63,6 +63,30 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   expect(orphans).toHaveBeenCalledOnce();
 });
 
+it('T15: searches the provider completely, and at once, after a replay', async () => {
+  const [watch, changes] = [
+    { isCurrent: async () => true, replayId: 'first' },
+    { sweep: vi.fn(), startOver: vi.fn() },
+  ];
+  const service = new ReconciliationService(
+    { findOrdersOfCancelledEvents: async () => [] } as never,
+    { wakeUnsettledCurrentPayments: async () => ({ count: 0 }) } as never,
+    watch as never,
+    { sweep: vi.fn() } as never,
+    changes as never,
+    { settledAt: -Infinity } as never,
+    new Shutdown(logger),
+    { PARTITION_KEY: 'seat', PAYMENT_RECONCILE_INTERVAL_MS: 5 * MINUTE },
+    logger,
+  );
+  service.onApplicationBootstrap();
+  await pass(MINUTE);
+  watch.replayId = 'second';
+  await pass(6000);
+  await service.onModuleDestroy();
+  expect([changes.startOver.mock.calls.length, changes.sweep.mock.calls.length]).toEqual([1, 2]);
+});
+
 describe('the search for authorizations without an order', () => {
   function searchOf(...open: object[]) {
     const fields = {
@@ -77,8 +101,8 @@ describe('the search for authorizations without an order', () => {
       findOrphans: vi.fn(async (part: object[]) => part),
       wakePayments: async (part: { reference: string }[]) => woken.push(...part.map(({ reference }) => reference)),
     };
-    vi.spyOn(GroupProgress.prototype, 'endOffsets').mockResolvedValue([] as never);
-    const hasReached = vi.spyOn(GroupProgress.prototype, 'hasReached').mockResolvedValue(true);
+    vi.spyOn(GroupOffsets.prototype, 'endOffsets').mockResolvedValue([] as never);
+    const hasReached = vi.spyOn(GroupOffsets.prototype, 'hasReached').mockResolvedValue(true);
     const [isCurrent, inc] = [vi.fn().mockResolvedValue(true), vi.fn()];
     const settings = { PAYMENT_ORPHAN_AGE_MS: MINUTE, WORKER_GROUP: 'workers' };
     const service = new OrphansService(

@@ -1,12 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
-import {
-  OrderRepository,
-  PaymentRepository,
-  DatabaseBatches,
-  DatabaseProgress,
-  isOutage,
-} from '@seatlog/booking-database';
+import { OrderRepository, PaymentRepository, DatabaseBatches, RestoreWatch, isOutage } from '@seatlog/booking-database';
 import { BackgroundLoop, FailingItems, type Logger, type Round, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -46,11 +40,13 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   /** Begins at a random id, so that a process that often restarts does not always compare the same old orders. */
   #comparedUntil: string = randomUUID();
   #changedSince = new Date(Date.now() - FIRST_SEARCH_MS);
+  /** Under which the searches have begun. Undefined before the first one. */
+  #replayId: string | null | undefined;
 
   constructor(
     private readonly orders: OrderRepository,
     private readonly payments: PaymentRepository,
-    private readonly workers: DatabaseProgress,
+    private readonly watch: RestoreWatch,
     private readonly orphans: OrphansService,
     private readonly changes: ProviderChangesService,
     private readonly settlement: SettlementService,
@@ -108,21 +104,35 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   }
 
   #searchProvider(task: string, search: OrphansService | ProviderChangesService): void {
-    let searchedAt = -Infinity;
+    let [searchedAt, searchedAfter] = [-Infinity, this.#replayId];
     this.#repeat(task, this.configuration.PAYMENT_RECONCILE_INTERVAL_MS, async () => {
       const now = performance.now();
-      if (now - this.settlement.settledAt > NO_SALES_MS && now - searchedAt < NO_SALES_MS) return;
-      searchedAt = -Infinity;
+      const isRecent = searchedAfter === this.#replayId && now - searchedAt < NO_SALES_MS;
+      if (isRecent && now - this.settlement.settledAt > NO_SALES_MS) return;
+      [searchedAt, searchedAfter] = [-Infinity, this.#replayId];
       await search.sweep(Date.now(), this.#loop.signal);
       searchedAt = now;
     });
   }
 
+  /** A restore has undone what the searches had found. */
+  #startOverAfterReplay(): void {
+    const before = this.#replayId;
+    this.#replayId = this.watch.replayId;
+    if (before === undefined || before === this.#replayId) return;
+    this.#changedSince = new Date(Date.now() - FIRST_SEARCH_MS);
+    this.changes.startOver();
+    this.#loop.wake();
+  }
+
   #repeat(task: string, pauseMs: number, run: (round: Round) => Promise<RoundResult>): void {
     this.#loop.start({
       name: task,
-      run: async (signal, round) =>
-        (await this.workers.isCurrent(signal)) ? run(round) : round.waitFor('the replay of the log'),
+      run: async (signal, round) => {
+        if (!(await this.watch.isCurrent(signal))) return round.waitFor('the replay of the log');
+        this.#startOverAfterReplay();
+        return run(round);
+      },
       stallMs: SEARCH_STALL_MS,
       pauseMs,
       onError: (error) => this.logger.warn({ error, task }, 'reconciliation failed, retrying'),

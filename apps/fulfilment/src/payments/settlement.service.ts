@@ -4,7 +4,7 @@ import {
   PaymentRepository,
   type ClaimedPayment,
   DatabaseBatches,
-  DatabaseProgress,
+  RestoreWatch,
   isOutage,
   type SettledPayment,
 } from '@seatlog/booking-database';
@@ -56,7 +56,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
 
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly workers: DatabaseProgress,
+    private readonly watch: RestoreWatch,
     private readonly gateway: PaymentGateway,
     private readonly metrics: PaymentMetrics,
     private readonly shutdown: Shutdown,
@@ -82,7 +82,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
       run: async (signal, round) => {
         await this.#save();
         await this.#renew();
-        if (await this.workers.isCurrent(signal)) await this.#startSteps();
+        if (await this.watch.isCurrent(signal)) await this.#startSteps();
         else round.waitFor('the replay of the log');
         return this.#progress.hasWork ? undefined : 'idle';
       },

@@ -1,7 +1,7 @@
 /** Payments and orders that keep failing, with a real database and the simulated provider. */
 import { randomUUID } from 'node:crypto';
 import { reservationCreatedEvents } from '@seatlog/booking';
-import { GroupProgress, OrderRepository, PaymentRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { GroupOffsets, OrderRepository, PaymentRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { cancelled, databaseFixture, EVENT, orderOf, PRICE, until } from '@seatlog/booking-database/testing';
 import { startSimulator } from '@seatlog/payments/simulator';
 import { createLogger, HealthRegistry, readConfiguration, Registry } from '@seatlog/service';
@@ -165,8 +165,8 @@ it('T21: an unsettled order whose payment the database refuses holds up no other
 it('T21: an authorization without an order that the database refuses holds up no other, and is not forgotten', async () => {
   const orphans = [await authorize(), await authorize(), await authorize()];
   const allow = await fixture.refuse('payments', `order_id = '${orphans[1]!.orderId}'`);
-  vi.spyOn(GroupProgress.prototype, 'endOffsets').mockResolvedValue([] as never);
-  vi.spyOn(GroupProgress.prototype, 'hasReached').mockResolvedValue(true);
+  vi.spyOn(GroupOffsets.prototype, 'endOffsets').mockResolvedValue([] as never);
+  vi.spyOn(GroupOffsets.prototype, 'hasReached').mockResolvedValue(true);
   const service = new OrphansService(
     payments,
     workers,

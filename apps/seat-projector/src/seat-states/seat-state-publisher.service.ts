@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { decodeOrNull, eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
-import { CatalogueRepository, DatabaseProgress, listPartitions, Sweep } from '@seatlog/booking-database';
+import { CatalogueRepository, RestoreWatch, listPartitions, Sweep } from '@seatlog/booking-database';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
@@ -44,7 +44,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
 
   constructor(
     private readonly catalogue: CatalogueRepository,
-    private readonly database: DatabaseProgress,
+    private readonly database: RestoreWatch,
     @InjectKafkaClient() private readonly kafka: KafkaClient,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WORKER_GROUP' | 'PARTITION_KEY'>,

@@ -1,6 +1,6 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { NewerRecordError, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
-import { CatalogueRepository, DatabaseProgress, listPartitions, OrderRepository } from '@seatlog/booking-database';
+import { CatalogueRepository, RestoreWatch, listPartitions, OrderRepository } from '@seatlog/booking-database';
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import {
@@ -63,7 +63,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     private readonly halls: HallService,
     private readonly orders: OrderRepository,
     private readonly catalogue: CatalogueRepository,
-    private readonly database: DatabaseProgress,
+    private readonly database: RestoreWatch,
     @InjectKafkaClient() private readonly kafka: KafkaClient,
     private readonly shutdown: Shutdown,
     health: HealthRegistry,

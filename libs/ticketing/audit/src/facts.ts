@@ -42,6 +42,10 @@ export interface ReservationFact {
   readonly isOlderThanLog?: boolean;
   /** Also if the admission was undone, because a cancellation may have been ignored until then. */
   readonly isAdmitted?: boolean;
+  /** A replay has recorded it, so it may repeat an outcome whose cause the restore has lost. */
+  readonly isReplayed?: boolean;
+  /** Its seat is not for sale in its currency, or its event has been edited since the order. */
+  readonly mayHaveBeenWithdrawn?: boolean;
 }
 
 export interface RefundFact {

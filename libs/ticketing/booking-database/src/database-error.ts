@@ -66,3 +66,9 @@ export class ReplayBlockedError extends Error {
   override readonly name = 'ReplayBlockedError';
   readonly code = 'REPLAY_BLOCKED';
 }
+
+/** The action was refused, because the database is catching up with the log. It is transient. */
+export class DatabaseBehindError extends Error {
+  override readonly name = 'DatabaseBehindError';
+  readonly code = 'DATABASE_BEHIND';
+}

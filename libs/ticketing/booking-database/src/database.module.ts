@@ -1,10 +1,9 @@
 import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestjs/common';
-import { type Logger, Registry } from '@seatlog/service';
+import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
 import { checkDatabaseAtStart } from './check-database.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
 import { PositionRepository } from './positions/position-repository.ts';
-import { StoredPositions } from './positions/stored-positions.ts';
 import {
   CatalogueRepository,
   DeadLetterRepository,
@@ -43,7 +42,7 @@ interface DatabaseConfiguration {
   readonly DATABASE_POOL_SIZE?: number;
 }
 
-/** Provides the repositories and `StoredPositions`, and reports the stalls of the service to the console. */
+/** Provides the repositories, and reports the stalls of the service to the console. */
 export class DatabaseModule implements OnApplicationShutdown {
   readonly #database: BookingDatabase;
   readonly #shutdown: Shutdown;
@@ -93,11 +92,6 @@ Module({
       useFactory: (database: BookingDatabase) => new Repository(database),
     })),
     StallReports,
-    {
-      provide: StoredPositions,
-      inject: [PositionRepository, Registry, LOGGER],
-      useFactory: (...parameters: ConstructorParameters<typeof StoredPositions>) => new StoredPositions(...parameters),
-    },
   ],
-  exports: [...REPOSITORIES, StoredPositions],
+  exports: REPOSITORIES,
 })(DatabaseModule);

@@ -21,16 +21,20 @@ export { type BookingDatabase, openDatabase } from './database.ts';
 export { DatabaseBatches } from './database-batches.ts';
 export { Sweep } from './sweep.ts';
 export { isConflict, isOutage, isTransientDatabaseError } from './database-error.ts';
-export { GroupProgress, listPartitions, type Offsets } from './group-progress.ts';
+export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
 export { migrate, MigrationError, readMigrations } from './migrate.ts';
 export { PastEvents } from './past-events.ts';
-export { type ConsumerIdentity, DatabaseProgress, workersOf } from './positions/database-progress.ts';
+export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
 export { countDeleted, countRecords, type Gap, hasLostRecords, type TopicLog } from './positions/gaps.ts';
 export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
-export { databaseConsumers, skipMissingRecords } from './positions/skip-records.ts';
-export { type Store, StoredPosition } from './positions/stored-position.ts';
+export { compareWithLog } from './positions/record-ids.ts';
+export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
+export type { Store } from './positions/replay.ts';
+export { RestoreWatch, type Verdict } from './positions/restore-watch.ts';
+export { skipMissingRecords } from './positions/skip-records.ts';
+export { StoredPosition } from './positions/stored-position.ts';
 export { databaseHandlerOptions, StoredPositions } from './positions/stored-positions.ts';
 export {
   createTicketingTopics,

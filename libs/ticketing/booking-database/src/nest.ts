@@ -1,5 +1,5 @@
 export { DatabaseModule } from './database.module.ts';
-export { WorkersModule } from './positions/workers.module.ts';
+export { RestoreWatchModule } from './positions/restore-watch.module.ts';
 export { DiskWatch } from './disk-watch.ts';
 export { SecretWatch } from './secret-watch.ts';
 export { addFailingItemsGauge, StallReports } from './stuck-work-reports.ts';

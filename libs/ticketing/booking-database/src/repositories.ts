@@ -9,6 +9,7 @@ import { readDeadLetters, resolveDeadLetters } from './statements/dead-letters.t
 import { isDiskFull } from './statements/is-disk-full.ts';
 import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './statements/token-secrets.ts';
 import {
+  allowForAppendTime,
   claimOutbox,
   deleteFromOutbox,
   isOutboxEmpty,
@@ -34,7 +35,7 @@ import { readSessionOrders } from './statements/read-session-orders.ts';
 import { readSeatStates } from './statements/read-seat-states.ts';
 import { recordRefunds } from './statements/record-refunds.ts';
 import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
-import { replayReservationEvents } from './statements/replay-reservation-events.ts';
+import { recordOutcomes, replayReservationEvents } from './statements/replay-reservation-events.ts';
 import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
 import { cancelEvent, cancelOrders, findLiveOrders, findOrdersOfCancelledEvents } from './statements/cancel-orders.ts';
 import {
@@ -78,6 +79,7 @@ export class OrderRepository extends repositoryOf({
   findLiveOrders,
   readOrderTimes,
   recordRefunds,
+  recordOutcomes,
   requestMissingRefunds,
   cancelOrders,
   cancelEvent,
@@ -104,6 +106,7 @@ export class CatalogueRepository extends repositoryOf({
 
 /** Messages that wait for the relay. */
 export class OutboxRepository extends repositoryOf({
+  allowForAppendTime,
   claimOutbox,
   deleteFromOutbox,
   postponeOutbox,

@@ -26,7 +26,12 @@ export class StallReports implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   onApplicationBootstrap(): void {
-    this.#loop.start({
+    this.startIn(this.#loop);
+  }
+
+  /** For a service without the `DatabaseModule`, whose own loop then also stops the reports. */
+  startIn(loop: BackgroundLoop): void {
+    loop.start({
       name: 'stall reports',
       run: (signal) => abortable(this.#report(), signal),
       pauseMs: CHECK_INTERVAL_MS,

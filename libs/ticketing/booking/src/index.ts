@@ -73,6 +73,7 @@ export {
   isLive,
   openedOrder,
   orderStatuses,
+  rejectionReasons,
   reservationStatuses,
   type EndReason,
   type OrderStatus,

@@ -1,16 +1,21 @@
 /** What buyers were told before the database was restored. A replay takes this instead of deciding again (T19). */
 import { type CancellationReason, type EndReason, rejectionReasons } from './reservation-state.ts';
 
-/** The end of a reservation, as `refund-events` has published it. */
+/** The end of a reservation, as `refund-events` or `payment-events` has published it. */
 export interface Ending {
   readonly reason: EndReason;
   readonly endedAt: number;
 }
 
-/** Both are by reservation id. */
+/** Only records are evidence. An order of which nothing was published is decided again. */
 export interface Outcomes {
+  /** The orders whose confirmation was published, or of which a ticket was used. */
+  readonly confirmedOrderIds: ReadonlySet<string>;
+  /** By seat id, the confirmed reservations that the database does not have yet. */
+  readonly promised: ReadonlyMap<string, readonly string[]>;
+  /** By reservation id. */
   readonly endings: ReadonlyMap<string, Ending>;
-  /** When the latest admission of a ticket was undone. Infinity if it was not. */
+  /** By reservation id, when the latest admission of a ticket was undone. Infinity if it was not. */
   readonly usedUntil: ReadonlyMap<string, number>;
 }
 

@@ -48,7 +48,7 @@ export interface StoredState {
   readonly cancelledEventIds?: Iterable<string>;
   readonly orders: Iterable<StoredOrder>;
   readonly reservations: Iterable<StoredReservation>;
-  /** Of all seats of the orders. Only in a replay. */
+  /** Of all seats of the orders. Only in a replay, which also needs the orders of the live reservations. */
   readonly outcomes?: Outcomes;
 }
 
@@ -120,12 +120,15 @@ export class ReservationLedger {
     this.#createOrUpdateOrder(event);
     this.repeatEndings(event.orderId, event, source);
     const reservation = this.#reservations.get(event.reservationId) ?? null;
+    const isConfirmed = this.#outcomes?.confirmedOrderIds.has(event.orderId) === true;
+    if (isConfirmed && event.type === 'ReservationCreated') this.#vacateFor(event);
     const decision = decide(event, {
       reservation,
       order: this.#orders.get(event.orderId) ?? null,
-      live: this.#liveBySeat.get(event.seatId) ?? null,
-      lastEpoch: this.#lastEpochBySeat.get(event.seatId) ?? 0,
+      live: this.#liveBySeat.get(event.seatId) ?? (isConfirmed ? null : this.#promiseOf(event.seatId)),
+      lastEpoch: isConfirmed ? 0 : (this.#lastEpochBySeat.get(event.seatId) ?? 0),
       hasSeat:
+        isConfirmed ||
         this.#seatIds.has(event.seatId) ||
         (this.#blockedSeatIds.has(event.seatId) && issueKindOf(paymentOf(event)) !== null),
       isEventCancelled: this.#cancelledEventIds.has(event.eventId),
@@ -257,6 +260,22 @@ export class ReservationLedger {
       case 'ignore':
         return;
     }
+  }
+
+  /** In a replay, a later order has a published confirmation for this seat, so an order without one cannot keep it. */
+  #promiseOf(seatId: string): { readonly reservationId: string } | null {
+    const reservationId = this.#outcomes?.promised.get(seatId)?.find((id) => !this.#reservations.has(id));
+    return reservationId === undefined ? null : { reservationId };
+  }
+
+  /**
+   * A published confirmation proves that the earlier order of its seat has ended, even if that was not published. The shop
+   * must have ended it, because a request of its buyer would be in the log.
+   */
+  #vacateFor({ seatId, orderId, epoch }: ReservationCreated): void {
+    const earlier = this.#liveBySeat.get(seatId);
+    if (earlier === undefined || earlier.orderId === orderId || earlier.epoch >= epoch) return;
+    if (!this.rejectIncomplete(earlier.orderId)) this.cancel(earlier.orderId, 'OPERATOR');
   }
 
   /**

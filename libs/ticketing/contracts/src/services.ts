@@ -37,7 +37,6 @@ export const shopServices: readonly ShopService[] = [
     reads: [
       { topic: 'reservation-events', group: 'db-writer', position: 'reservations' },
       { topic: 'shop-changes', group: 'shop-changes', position: 'changes', isOptional: true },
-      { topic: 'refund-events' },
     ],
     writes: ['reservation-events.dlq'],
   },

@@ -34,10 +34,17 @@ describe('T13: a rejection', () => {
     ['SEAT_SOLD', [buy(1, 1), cancel, buy(2, 1)], 'nobody else had the seat'],
     ['STALE_EPOCH', [buy(1, 1), cancel, buy(2, 1)], 'nobody else had the seat'],
     ['NOT_IN_ORDER', [buy(1, 1)], 'its order has this seat'],
-    ['UNPROCESSABLE', [buy(1, 1)], 'the seat exists and there is no dead letter'],
+    ['UNPROCESSABLE', [buy(1, 1)], 'the seat was on sale and there is no dead letter'],
     ['BUYER', [buy(1, 1)], 'that is not a reason for a rejection'],
   ])('as %s needs its cause', (reason, actions, objection) => {
     expect(objections(saleOf(...actions), { reason })).toEqual([objection]);
+  });
+
+  it.each([
+    { reason: 'UNPROCESSABLE', mayHaveBeenWithdrawn: true },
+    { reason: 'SEAT_SOLD', isReplayed: true },
+  ])('has a cause as %o', (change) => {
+    expect(objections(saleOf(buy(1, 1)), change)).toEqual([]);
   });
 
   it('as incomplete is wrong if the record was published in time, but not if it is late or missing', () => {

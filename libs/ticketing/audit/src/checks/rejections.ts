@@ -1,8 +1,8 @@
 /**
  * Each rejection takes paid seats from a buyer, so the log and the other rows must show its cause. A rejection is
- * accepted if its cause may be among the records that retention has deleted.
+ * accepted if its cause may be among the records that retention has deleted, or among the changes that a restore has lost.
  */
-import { reservationDeadLetters } from '@seatlog/booking';
+import { rejectionReasons, reservationDeadLetters } from '@seatlog/booking';
 import type { AuditFacts, OrderFact, ReservationFact } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
 import { EventsByReservation, isBefore, positionOf } from './events-by-reservation.ts';
@@ -18,6 +18,7 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
   const seats = new Set(database.seatIds);
   const mayHaveDeadLetters = log.deadLetters.length > 0 || log.truncatedTopics.has(reservationDeadLetters.name);
   const check = (row: ReservationFact): readonly Violation[] => {
+    if (row.isReplayed === true && rejectionReasons.some((reason) => reason === row.reason)) return [];
     switch (row.reason) {
       case 'SEAT_SOLD':
       case 'STALE_EPOCH':
@@ -27,9 +28,9 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
       case 'NOT_IN_ORDER':
         return hasSeat(orders.get(row.orderId), row.seatId) ? [withoutCause(row, 'its order has this seat')] : [];
       case 'UNPROCESSABLE':
-        return mayHaveDeadLetters || !seats.has(row.seatId)
+        return mayHaveDeadLetters || !seats.has(row.seatId) || row.mayHaveBeenWithdrawn === true
           ? []
-          : [withoutCause(row, 'the seat exists and there is no dead letter')];
+          : [withoutCause(row, 'the seat was on sale and there is no dead letter')];
       default:
         return [withoutCause(row, 'that is not a reason for a rejection')];
     }
@@ -37,7 +38,10 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
   return [
     ...database.reservations.filter(isRejected).flatMap(check),
     ...database.orders
-      .filter((order) => isRejected(order) && byOrder.get(order.orderId)?.some(isRejected) === false)
+      .filter(
+        (order) =>
+          isRejected(order) && byOrder.get(order.orderId)?.some((row) => isRejected(row) || row.isReplayed) === false,
+      )
       .map(({ orderId }) =>
         violation('rejected-without-cause', `Order ${orderId} was rejected, but none of its seats was`, [orderId]),
       ),

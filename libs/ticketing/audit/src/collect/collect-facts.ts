@@ -1,11 +1,5 @@
 import { refundEvents, reservationDeadLetters, simulatedPayments, waitingRoom } from '@seatlog/booking';
-import {
-  DatabaseProgress,
-  hasLostRecords,
-  openDatabase,
-  PositionRepository,
-  workersOf,
-} from '@seatlog/booking-database';
+import { compareWithLog, hasLostRecords, openDatabase, PositionRepository, workersOf } from '@seatlog/booking-database';
 import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import type { AuditFacts, DatabaseFacts } from '../facts.ts';
@@ -58,8 +52,7 @@ export async function collectFacts(
 async function hasLogDiverged(url: string, client: KafkaClient): Promise<boolean> {
   await using database = openDatabase({ url, applicationName: 'seatlog-audit' });
   // The offsets of the group do not matter here, so neither does its name.
-  const progress = new DatabaseProgress(new PositionRepository(database), client, workersOf('db-writer'));
-  const { positions, log } = await progress.compare();
+  const { positions, log } = await compareWithLog(new PositionRepository(database), client, workersOf('db-writer'));
   return hasLostRecords(positions, log);
 }
 

@@ -34,6 +34,8 @@ interface ReservationRow {
   readonly source_offset: number | null;
   readonly admitted_at: Date | null;
   readonly recorded_at: Date;
+  readonly is_replayed: boolean;
+  readonly may_have_been_withdrawn: boolean;
 }
 
 interface LossRow {
@@ -52,11 +54,22 @@ interface RefundRow {
   readonly payment_reference: string | null;
 }
 
+/**
+ * A seat that is for sale today was withdrawn at the time of a decision only if its event was edited later. The margin is
+ * for clocks that differ. Release 0.4.0 has counted its edits, but not noted their time.
+ */
+const MAY_HAVE_BEEN_WITHDRAWN = `EXISTS (
+  SELECT FROM seats JOIN events ON events.id = seats.event_id WHERE seats.id = reservations.seat_id AND (
+    seats.status <> 'ON_SALE' OR seats.currency <> reservations.currency
+    OR (revision > 1 AND coalesce(edited_at >= reservations.occurred_at - interval '15 seconds', true))))`;
+
 /** bigint columns are cast, because the driver returns them as text. All values are below 2^53. */
 const ORDERS = 'SELECT id, user_id, seats, status, reason, payment_reference FROM orders';
 const RESERVATIONS = `
   SELECT id, order_id, seat_id, user_id, epoch::float8, status, reason, price, currency, occurred_at,
-         source_partition, source_offset::float8, admitted_at, recorded_at
+         source_partition, source_offset::float8, admitted_at, recorded_at,
+         coalesce(recorded_at <@ ANY((SELECT replays FROM recovery)::tstzrange[]), false) AS is_replayed,
+         CASE WHEN reason = 'UNPROCESSABLE' THEN ${MAY_HAVE_BEEN_WITHDRAWN} ELSE false END AS may_have_been_withdrawn
   FROM reservations`;
 const REFUNDS = 'SELECT id, reservation_id, order_id, amount, currency, reason, payment_reference FROM refunds';
 const PAYMENTS = `
@@ -136,6 +149,8 @@ function toReservation(
     price: { amount: row.price, currency: row.currency },
     occurredAt: row.occurred_at.getTime(),
     source: partition === null || offset === null || isOlderThanLog ? null : { partition, offset },
+    ...(row.is_replayed ? { isReplayed: true } : {}),
+    ...(row.may_have_been_withdrawn ? { mayHaveBeenWithdrawn: true } : {}),
     ...(isOlderThanLog ? { isOlderThanLog } : {}),
     ...(row.admitted_at === null && !wasAdmitted ? {} : { isAdmitted: true }),
   };

@@ -13,6 +13,7 @@ const POLL_INTERVAL_MS = 250;
 const IS_IDLE = `
   SELECT CASE
     WHEN EXISTS (SELECT FROM outbox) OR EXISTS (SELECT FROM log_losses WHERE repaired_at IS NULL)
+      OR EXISTS (SELECT FROM recovery WHERE pending <> '{}')
       OR EXISTS (SELECT FROM orders WHERE status = 'PENDING') OR EXISTS (SELECT FROM payments WHERE due_at IS NOT NULL)
     THEN false
     ELSE NOT EXISTS (
@@ -26,7 +27,7 @@ const IS_IDLE = `
 
 /**
  * Waits until the system is idle: no consumer lag, no unpublished message, no pending order, no missing refund, no
- * payment with steps left and no loss of records to repair. Returns false after the timeout; the audit then reports what is unfinished.
+ * payment with steps left, no replay and no loss of records to repair. Returns false after the timeout; the audit then reports what is unfinished.
  */
 export async function waitUntilIdle(
   endpoints: ServiceEndpoints,

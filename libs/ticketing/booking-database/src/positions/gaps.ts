@@ -47,6 +47,14 @@ export function gapsBetween(positions: readonly Position[], log: TopicLog): Gap[
   });
 }
 
+/** The records from the positions to the end of the log, whether or not the group has read them. */
+export function gapsToEnd(positions: readonly Position[], log: TopicLog): Gap[] {
+  return gapsBetween(positions, {
+    ...log,
+    partitions: log.partitions.map((each) => ({ ...each, committed: each.end })),
+  });
+}
+
 /**
  * Whether a consumer can apply a batch that begins at the offsets in `firsts`, by partition. The database must have all
  * earlier records. `known` are records that the consumer has seen in the log: a position that names another one may come

@@ -1,9 +1,10 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { GroupProgress } from '../group-progress.ts';
+import { GroupOffsets } from '../group-offsets.ts';
 import { databaseFixture } from '../testing/database-fixture.ts';
+import { databaseConsumers } from './consumers.ts';
 import { PositionRepository } from './position-repository.ts';
-import { databaseConsumers, skipMissingRecords } from './skip-records.ts';
+import { skipMissingRecords } from './skip-records.ts';
 
 const stored = fixtureOfSuite(databaseFixture);
 const consumer = { name: 'own', topic: 't', group: 'g' };
@@ -14,7 +15,7 @@ let positions: PositionRepository;
 const read = async (name = 'own') =>
   (await positions.read(name)).map(({ offset, recordId }) => `${offset}${recordId ?? ''}`).join();
 const move = (moves: object[], check: (...lists: unknown[]) => void = () => {}, work = async () => {}) =>
-  positions.move({ name: 'own', dependency: 'other' }, moves as never, check, work);
+  positions.move('own', moves as never, check, work);
 
 beforeEach(async () => {
   for (const table of ['log_positions', 'log_losses']) await stored.database.deleteFrom(table as never).execute();
@@ -25,7 +26,7 @@ beforeEach(async () => {
 it('T15: moves only its own position, only forward, and only together with the work', async () => {
   const [check, fail] = [vi.fn(), () => Promise.reject(new Error('failed'))];
   await move([{ ...at(0, 7), recordId: 'a' }], check);
-  expect(check.mock.calls).toMatchObject([[START, START]]);
+  expect(Object.fromEntries(check.mock.lastCall?.[0].positions)).toMatchObject({ own: START, other: START });
   await move([at(0, 8), { ...at(1, 4), recordId: 'old' }]);
   await expect(move([at(0, 9)], check, fail)).rejects.toThrow('failed');
   await expect(move([at(0, 9)], () => expect.unreachable('moved'), fail)).rejects.toThrow('moved');
@@ -57,7 +58,7 @@ it.each([
   ['all', 7, '9,9', 0],
 ] as const)('T15: skips %s missing records of a log that starts at %i', async (which, start, expected, losses) => {
   const partitions = [start, 0].map((each, partition) => ({ partition, start: each, committed: 9, end: 12 }));
-  const readLog = vi.spyOn(GroupProgress.prototype, 'readLog').mockResolvedValue({ topicId: 'id', partitions });
+  const readLog = vi.spyOn(GroupOffsets.prototype, 'readLog').mockResolvedValue({ topicId: 'id', partitions });
   onTestFinished(() => readLog.mockRestore());
   await skipMissingRecords(positions, { admin() {} } as never, consumer, which);
   expect([await read(), (await positions.readLosses()).length]).toEqual([expected, losses]);

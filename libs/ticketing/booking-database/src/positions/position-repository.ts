@@ -1,12 +1,17 @@
-import { sql } from 'kysely';
+import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { DatabaseBehindError } from '../database-error.ts';
 import { DeadLetterRepository, OrderRepository, PaymentRepository } from '../repositories.ts';
 import { repositoryOf } from '../repository-of.ts';
+import { isReplaying } from '../statements/replaying.ts';
 import { applyShopChanges } from '../statements/shop-changes.ts';
 import { ContactRepository } from '../tickets/contact-repository.ts';
 import { MailRepository } from '../tickets/mail-repository.ts';
 import { inTransaction } from '../transaction.ts';
 import type { Position } from './gaps.ts';
+import type { RecoveryState, StoredRecovery } from './recovery-machine.ts';
+
+const OUTCOMES_PER_STATEMENT = 5000;
 
 class ChangeRepository extends repositoryOf({ applyShopChanges }) {}
 
@@ -18,6 +23,7 @@ export interface Repositories {
   readonly contacts: ContactRepository;
   readonly mails: MailRepository;
   readonly changes: ChangeRepository;
+  readonly positions: PositionRepository;
 }
 
 export interface Move {
@@ -39,7 +45,22 @@ export interface LogLoss {
 
 const columns = sql`partition, topic_id AS "topicId", next_offset AS "offset", record_id AS "recordId"`;
 
-/** The tables `log_positions` and `log_losses`. */
+/** Returns the row of `recovery`, with the positions that `rows` selects. */
+function selectRecovery(rows: RawBuilder<unknown>): RawBuilder<RecoveryRow> {
+  return sql`
+    SELECT published_until AS "publishedUntil", replay_id AS "replayId", pending,
+           to_json(ARRAY(SELECT p FROM (SELECT consumer, ${columns} FROM ${rows} ORDER BY partition) AS p)) AS positions
+    FROM recovery`;
+}
+
+type RecoveryRow = RecoveryState & { readonly positions: readonly (Position & { readonly consumer: string })[] };
+
+function toRecovery([row]: readonly RecoveryRow[]): StoredRecovery {
+  if (row === undefined) throw new DatabaseBehindError('the table recovery is empty, so a restore is not complete');
+  return { ...row, positions: Map.groupBy(row.positions, ({ consumer }) => consumer) };
+}
+
+/** The tables `recovery`, `log_positions` and `log_losses`. */
 export class PositionRepository {
   readonly #database: BookingDatabase;
 
@@ -50,6 +71,36 @@ export class PositionRepository {
   async read(consumer: string): Promise<Position[]> {
     const query = sql<Position>`SELECT ${columns} FROM log_positions WHERE consumer = ${consumer} ORDER BY partition`;
     return (await query.execute(this.#database)).rows;
+  }
+
+  async readRecovery(): Promise<StoredRecovery> {
+    return toRecovery((await selectRecovery(sql`log_positions`).execute(this.#database)).rows);
+  }
+
+  /** Stores the state that `next` returns. Transitions wait for each other. */
+  transition(next: (stored: StoredRecovery) => RecoveryState): Promise<void> {
+    return inTransaction(this.#database, async (transaction) => {
+      await sql`SELECT FROM recovery FOR NO KEY UPDATE`.execute(transaction);
+      const { publishedUntil, replayId, pending } = next(await new PositionRepository(transaction).readRecovery());
+      const isCurrent = sql`${pending.length === 0}::boolean`;
+      await sql`
+        UPDATE recovery SET published_until = ${publishedUntil}, replay_id = ${replayId}, pending = ${pending}::text[],
+          began_at = CASE WHEN NOT ${isCurrent} THEN coalesce(began_at, now()) END,
+          replays = CASE WHEN ${isCurrent} AND began_at IS NOT NULL
+                         THEN replays || tstzrange(began_at, greatest(began_at, now()), '[]') ELSE replays END`.execute(
+        transaction,
+      );
+    });
+  }
+
+  /** Deletes some of the outcomes that a finished replay has collected. Returns false if there were none. */
+  async forgetOutcomes(): Promise<boolean> {
+    const { numAffectedRows } = await sql`
+      DELETE FROM published_outcomes
+      WHERE NOT ${isReplaying} AND ctid = ANY(ARRAY(SELECT ctid FROM published_outcomes LIMIT ${OUTCOMES_PER_STATEMENT}))`.execute(
+      this.#database,
+    );
+    return Number(numAffectedRows) > 0;
   }
 
   /** Skips each position that another process has changed since `before` was read. Returns whether it has set any. */
@@ -68,11 +119,12 @@ export class PositionRepository {
     return rows.length > 0;
   }
 
-  /** Like `replace`, and records in the same transaction that the log lacks records. */
+  /** Like `replace`, and records in the same transaction that the log lacks records, and makes the transition. */
   replaceAfterLoss(
     { name, topic }: { readonly name: string; readonly topic: string },
     before: readonly Position[],
     after: readonly Position[],
+    next?: (stored: StoredRecovery) => RecoveryState,
   ): Promise<boolean> {
     return inTransaction(this.#database, async (transaction) => {
       if (!(await new PositionRepository(transaction).replace(name, before, after))) return false;
@@ -81,6 +133,7 @@ export class PositionRepository {
         transaction,
       );
       await new PositionRepository(transaction).addLoss(topic);
+      if (next !== undefined) await new PositionRepository(transaction).transition(next);
       return true;
     });
   }
@@ -106,19 +159,16 @@ export class PositionRepository {
       WHERE id = ANY(${ids}::integer[])`.execute(this.#database);
   }
 
-  /**
-   * Moves positions forward and runs `work`, in one transaction. `check` gets all positions of the consumer as they were
-   * before, and those of the consumer `dependency`. It throws to prevent both.
-   */
+  /** Moves positions forward and runs `work`, in one transaction. `check` gets the state before, and throws to prevent both. */
   move<T>(
-    { name: consumer, dependency }: { readonly name: string; readonly dependency?: string | undefined },
+    consumer: string,
     moves: readonly Move[],
-    check: (before: readonly Position[], ofDependency: readonly Position[]) => void,
+    check: (before: StoredRecovery) => void,
     work: (repositories: Repositories) => Promise<T>,
   ): Promise<T> {
     return inTransaction(this.#database, async (transaction) => {
       // The outer query does not see the update. For the rows that it moves, it sees the locked, latest version.
-      const { rows } = await sql<Position & { consumer: string }>`
+      const { rows } = await sql<RecoveryRow>`
         WITH wanted AS (
           SELECT * FROM jsonb_to_recordset(${JSON.stringify(moves)}::jsonb)
             AS move (partition integer, "offset" bigint, "recordId" text)
@@ -130,16 +180,11 @@ export class PositionRepository {
           FROM locked JOIN wanted USING (partition)
           WHERE stored.consumer = ${consumer} AND stored.partition = locked.partition AND wanted."offset" >= locked.next_offset
         )
-        SELECT consumer, ${columns} FROM locked
-        UNION ALL
-        SELECT consumer, ${columns} FROM log_positions
-        WHERE consumer = ${consumer} AND partition NOT IN (SELECT partition FROM wanted) OR consumer = ${dependency}`.execute(
-        transaction,
-      );
-      check(
-        rows.filter((row) => row.consumer === consumer),
-        rows.filter((row) => row.consumer !== consumer),
-      );
+        ${selectRecovery(sql`(
+          TABLE locked UNION ALL
+          SELECT * FROM log_positions WHERE consumer <> ${consumer} OR partition NOT IN (SELECT partition FROM wanted)
+        ) AS before`)}`.execute(transaction);
+      check(toRecovery(rows));
       return work({
         orders: new OrderRepository(transaction),
         payments: new PaymentRepository(transaction),
@@ -147,6 +192,7 @@ export class PositionRepository {
         contacts: new ContactRepository(transaction),
         mails: new MailRepository(transaction),
         changes: new ChangeRepository(transaction),
+        positions: new PositionRepository(transaction),
       });
     });
   }

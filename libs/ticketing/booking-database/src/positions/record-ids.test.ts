@@ -1,7 +1,7 @@
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
-import { expect, it, vi } from 'vitest';
-import { findLostRecords, hasGoneBack, recordIdOf, recordIdReader } from './record-ids.ts';
+import { expect, it } from 'vitest';
+import { findLostRecords, recordIdOf, recordIdReader } from './record-ids.ts';
 
 const at = (recordId: string | null, partition = 0, topicId = 'id') => ({ partition, topicId, offset: 9, recordId });
 
@@ -25,16 +25,6 @@ it.each([
   expect(await findLostRecords([position], log, async () => found)).toEqual(isLost ? [position.recordId] : []);
 });
 
-it.each([
-  ['an older record at a higher offset', at('8/69/1'), true],
-  ['a record of the same time', at('5/70/1'), false],
-  ['a later record', at('5/100/1'), false],
-  ['another partition', at('1/1/1', 1), false],
-  ['no record', at(null), false],
-])('T15: knows whether a position has gone back: %s', (_, position, expected) => {
-  expect(hasGoneBack([at(null, 2), at('4/70/1')], [at('1/1/1', 2), position])).toBe(expected);
-});
-
 it('T17: reads a record from the middle of a compressed batch, unless the ACLs forbid that', async () => {
   await using cluster = await createTestCluster({ topics: [{ name: 'sales' }] });
   await using client = createClient(cluster.clientOptions);
@@ -45,6 +35,5 @@ it('T17: reads a record from the middle of a compressed batch, unless the ACLs f
   expect(await read(0, 1)).toBe(recordIdOf({ offset: 1, timestamp: 70, valueBytes: Buffer.from('b') }));
   await expect(read(0, 9)).rejects.toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' });
   cluster.onRequest('fetch', { fail: 'TOPIC_AUTHORIZATION_FAILED' });
-  const fetches = vi.spyOn(admin, 'fetchBatches');
-  expect([await read(0, 1), await read(0, 1), fetches.mock.calls.length]).toEqual([null, null, 1]);
+  expect(await read(0, 1)).toBeNull();
 });

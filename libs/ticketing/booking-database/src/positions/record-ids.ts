@@ -3,9 +3,12 @@
  * with the same id. So a position also stores the id of the last record that its consumer has applied.
  */
 import { crc32 } from 'node:zlib';
-import { type Admin, type ConsumedRecord, KafkaClientError } from '@seatlog/kafka-client';
+import { type Admin, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { decodeRecords } from '@seatlog/kafka-protocol';
+import { GroupOffsets } from '../group-offsets.ts';
+import type { ConsumerIdentity } from './consumers.ts';
 import type { Position, TopicLog } from './gaps.ts';
+import type { PositionRepository } from './position-repository.ts';
 
 const REQUEST_TIMEOUT_MS = 3000;
 
@@ -14,17 +17,16 @@ export function recordIdOf(record: Pick<ConsumedRecord, 'offset' | 'timestamp' |
   return `${record.offset}/${record.timestamp}/${crc32(record.valueBytes ?? '')}`;
 }
 
-function parse(recordId: string): { readonly offset: number; readonly timestamp: number } {
-  const [offset = 0, timestamp = 0] = recordId.split('/').map(Number);
-  return { offset, timestamp };
-}
-
-/** Whether a position names an older record than before, as it does after a restore. Its offset can still be higher. */
-export function hasGoneBack(before: readonly Position[], after: readonly Position[]): boolean {
-  return after.some(({ partition, recordId }) => {
-    const former = before.find((position) => position.partition === partition)?.recordId;
-    return Boolean(recordId && former && parse(recordId).timestamp < parse(former).timestamp);
-  });
+/** Reads the positions of a consumer, and then its log with the records that the positions name. */
+export async function compareWithLog(
+  repository: PositionRepository,
+  client: KafkaClient,
+  { name, topic, group }: ConsumerIdentity,
+): Promise<{ readonly positions: readonly Position[]; readonly log: TopicLog }> {
+  const positions = await repository.read(name);
+  const log = await new GroupOffsets(client, group, topic).readLog();
+  const lostRecordIds = await findLostRecords(positions, log, recordIdReader(client.admin(), topic));
+  return { positions, log: { ...log, lostRecordIds } };
 }
 
 /** Returns the id of the record at this offset, or null if that cannot be found out. */
@@ -43,7 +45,7 @@ export async function findLostRecords(
     log.partitions.map(async ({ partition, start, end }) => {
       const { recordId, topicId } = positions.find((position) => position.partition === partition) ?? {};
       if (!recordId || topicId !== log.topicId) return [];
-      const { offset } = parse(recordId);
+      const offset = Number.parseInt(recordId, 10);
       if (offset < start) return [];
       return offset < end && ((await readRecordId(partition, offset)) ?? recordId) === recordId ? [] : [recordId];
     }),
@@ -51,20 +53,18 @@ export async function findLostRecords(
   return lost.flat();
 }
 
-/** A service that may only describe the topic learns of a loss from the topic's consumer, which resets its position. */
+/** A command that may only describe the topic learns of a loss from the topic's consumer, which resets its position. */
 export function recordIdReader(admin: Admin, topic: string): ReadRecordId {
-  let mayRead = true;
   return async (partition, offset) => {
     try {
       const options = { maxBytes: 1, timeoutMs: REQUEST_TIMEOUT_MS };
-      const [batch] = mayRead ? await admin.fetchBatches({ topic, partition, offset }, options) : [];
+      const [batch] = await admin.fetchBatches({ topic, partition, offset }, options);
       const record = batch && decodeRecords(batch).find((each) => each.offset >= offset);
       return record
         ? recordIdOf({ offset: record.offset, timestamp: record.timestamp, valueBytes: record.value })
         : null;
     } catch (error) {
       if (!(error instanceof KafkaClientError) || error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error;
-      mayRead = false;
       return null;
     }
   };

@@ -1,14 +1,9 @@
 /** Moves positions without applying the records in between. */
-import { shopGroups } from '@seatlog/contracts';
 import type { KafkaClient } from '@seatlog/kafka-client';
-import { type ConsumerIdentity, DatabaseProgress } from './database-progress.ts';
+import type { ConsumerIdentity } from './consumers.ts';
 import { gapsBetween } from './gaps.ts';
 import type { PositionRepository } from './position-repository.ts';
-
-/** All consumers that write to the database, with their default groups. */
-export const databaseConsumers: readonly ConsumerIdentity[] = shopGroups.flatMap(({ position, topic, group }) =>
-  position === undefined ? [] : [{ name: position, topic, group }],
-);
+import { compareWithLog } from './record-ids.ts';
 
 /**
  * `deleted` gives up the missing records that are no longer in the log, which the services treat like records that the
@@ -20,7 +15,7 @@ export async function skipMissingRecords(
   consumer: ConsumerIdentity,
   which: 'deleted' | 'all',
 ): Promise<void> {
-  const { log } = await new DatabaseProgress(positions, client, consumer).compare();
+  const { log } = await compareWithLog(positions, client, consumer);
   const before = await positions.read(consumer.name);
   const after = gapsBetween(before, log)
     .map(({ partition, from, until, deleted }) => ({

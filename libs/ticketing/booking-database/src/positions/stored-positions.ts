@@ -4,6 +4,7 @@ import { Gauge, type Logger, type Registry } from '@seatlog/service';
 import { TARGET_BATCH_MS } from '../database-batches.ts';
 import { isDatabaseTimeout, isTransientDatabaseError } from '../database-error.ts';
 import type { PositionRepository } from './position-repository.ts';
+import type { RestoreWatch } from './restore-watch.ts';
 import { StoredPosition, type StoredPositionOptions } from './stored-position.ts';
 
 /**
@@ -18,12 +19,14 @@ export const databaseHandlerOptions = {
 /** Creates the stored positions of a service's consumers, and starts and stops them with the service. */
 export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #repository: PositionRepository;
+  readonly #watch: RestoreWatch;
   readonly #registry: Registry;
   readonly #logger: Logger;
   readonly #all = new Map<string, Pick<StoredPosition<AnyTopic>, 'remaining' | 'start' | 'stop'>>();
 
-  constructor(repository: PositionRepository, registry: Registry, logger: Logger) {
+  constructor(repository: PositionRepository, watch: RestoreWatch, registry: Registry, logger: Logger) {
     this.#repository = repository;
+    this.#watch = watch;
     this.#registry = registry;
     this.#logger = logger;
   }
@@ -31,17 +34,9 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
   /** Call it in a constructor or a factory, before the service starts. */
   create<T extends AnyTopic>(client: KafkaClient, options: StoredPositionOptions<T>): StoredPosition<T> {
     if (this.#all.size === 0) this.#addMetric();
-    const position = new StoredPosition(this.#repository, client, this.#logger, options);
+    const position = new StoredPosition(this.#repository, this.#watch, client, this.#logger, options);
     this.#all.set(options.name, position);
     return position;
-  }
-
-  /** For the position of another service's consumer. */
-  createReader<T extends AnyTopic>(
-    client: KafkaClient,
-    options: StoredPositionOptions<T>,
-  ): Pick<StoredPosition<T>, 'readAhead'> {
-    return new StoredPosition(this.#repository, client, this.#logger, options);
   }
 
   onApplicationBootstrap(): void {

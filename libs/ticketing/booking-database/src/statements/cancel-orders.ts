@@ -4,6 +4,7 @@ import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { lockOrders, readReservations } from './lock-ledger.ts';
+import { refuseDuringReplay } from './replaying.ts';
 import { makeChange } from './shop-changes.ts';
 import { writeLedger } from './write-ledger.ts';
 
@@ -17,7 +18,10 @@ export function cancelOrders(
   reason: ShopCancellationReason,
   keyType: PartitionKeyType = 'seat',
 ): Promise<string[]> {
-  return inTransaction(database, (transaction) => cancelOrdersIn(transaction, orderIds, reason, keyType));
+  return inTransaction(database, async (transaction) => {
+    await refuseDuringReplay(transaction);
+    return cancelOrdersIn(transaction, orderIds, reason, keyType);
+  });
 }
 
 export async function cancelOrdersIn(

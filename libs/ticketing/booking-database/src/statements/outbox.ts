@@ -71,6 +71,11 @@ export interface ClaimOptions {
   /** Must be longer than publishing can take. */
   readonly leaseMs: number;
   readonly exceptTopics?: readonly string[];
+  /**
+   * `now` is the timestamp that the records will get, which the database stores first (T15). Nothing is claimed if the
+   * database has an earlier one than `seen`, because that is the evidence of a restore, and the claim would hide it.
+   */
+  readonly times?: { readonly now: number; readonly seen: number | null };
 }
 
 type OutboxRow = Omit<OutboxMessage, 'traceContext'> & { readonly traceContext: TraceContext | null };
@@ -83,9 +88,10 @@ type OutboxRow = Omit<OutboxMessage, 'traceContext'> & { readonly traceContext: 
  * not see it.
  */
 export async function claimOutbox(database: BookingDatabase, options: ClaimOptions): Promise<OutboxMessage[]> {
-  const { claimant, limit, leaseMs, exceptTopics = [] } = options;
+  const { claimant, limit, leaseMs, exceptTopics = [], times } = options;
   const claimed = await inTransaction(database, async (transaction) => {
     await sql`SELECT pg_advisory_xact_lock(${CLAIM_LOCK})`.execute(transaction);
+    if (times !== undefined && !(await storePublishedUntil(transaction, times))) return { rows: [] };
     // No joins, only index probes. The outbox is usually empty when it is analyzed, so the planner would join a backlog
     // with itself row by row.
     return sql<OutboxRow>`
@@ -115,6 +121,23 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
   return claimed.rows
     .map((row) => ({ ...row, traceContext: row.traceContext ?? undefined }))
     .sort((a, b) => a.id - b.id);
+}
+
+async function storePublishedUntil(
+  transaction: BookingTransaction,
+  { now, seen }: NonNullable<ClaimOptions['times']>,
+): Promise<boolean> {
+  const { rows } = await sql`
+    UPDATE recovery SET published_until = greatest(published_until, ${now}::bigint + append_margin_ms)
+    WHERE coalesce(published_until, 0) >= ${seen ?? 0} RETURNING 1`.execute(transaction);
+  return rows.length > 0;
+}
+
+/** For brokers that replace the timestamps of records by the time of their append, which is up to `marginMs` later. */
+export async function allowForAppendTime(database: BookingDatabase, marginMs: number): Promise<void> {
+  await sql`
+    UPDATE recovery SET append_margin_ms = ${marginMs}, published_until = published_until + ${marginMs}::integer
+    WHERE append_margin_ms < ${marginMs}`.execute(database);
 }
 
 /** Deletes messages that the broker has acknowledged. Returns how many of them this relay still owned. */

@@ -7,6 +7,7 @@ import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { inTransaction } from '../transaction.ts';
 import { lockOrders, readReservations } from './lock-ledger.ts';
+import { refuseDuringReplay } from './replaying.ts';
 import { writeLedger } from './write-ledger.ts';
 
 export interface RejectIncompleteOptions {
@@ -41,6 +42,7 @@ export async function rejectIncompleteOrders(
 ): Promise<RejectedOrders> {
   const { readUntil, now, keyType = 'seat' } = options;
   return inTransaction(database, async (transaction) => {
+    await refuseDuringReplay(transaction);
     const orders = await lockOrders(transaction, candidateIds);
     const orderIds = orders.map((order) => order.orderId);
     const reservations = await readReservations(transaction, { seatIds: [], orderIds });

@@ -44,6 +44,8 @@ export async function databaseFixture(): Promise<DatabaseFixture> {
     },
   });
   const database = openDatabase({ url: services.databaseUrl, applicationName: 'test', poolSize: 8 });
+  // Most tests publish records without a relay, which would otherwise look like a restore.
+  await sql`UPDATE recovery SET published_until = NULL`.execute(database);
   await seedEvent(database, {
     eventId: EVENT,
     name: 'Spring Gala',

@@ -2,6 +2,7 @@ import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { lockOrders } from '../statements/lock-ledger.ts';
 import { hasOpenDispute } from '../statements/payments.ts';
+import { refuseDuringReplay } from '../statements/replaying.ts';
 import { makeChange } from '../statements/shop-changes.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 
@@ -33,6 +34,7 @@ export interface Admission {
  */
 export function admit(database: BookingDatabase, scan: Scan): Promise<Admission | null> {
   return inTransaction(database, async (transaction) => {
+    await refuseDuringReplay(transaction);
     const {
       rows: [found],
     } = await sql<{ order_id: string; event_id: string }>`
@@ -88,6 +90,7 @@ export interface Undoing {
 export function undoAdmission(database: BookingDatabase, undoing: Undoing): Promise<boolean> {
   const { eventId, reservationId, admittedAt, gate } = undoing;
   return inTransaction(database, async (transaction) => {
+    await refuseDuringReplay(transaction);
     const read = () =>
       transaction
         .selectFrom('reservations')

@@ -4,6 +4,7 @@ import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { addMissedNotices, type OrderOfEvent, type Schedule } from '../statements/event-moves.ts';
 import type { StoredLogo } from '../statements/read-catalogue.ts';
+import { isReplaying } from '../statements/replaying.ts';
 import { executeAlone } from '../transaction.ts';
 
 /** Older mails leave the mailbox. */
@@ -130,7 +131,7 @@ export class MailRepository {
     const statement = sql<DueMail & { isWaiting: boolean }>`
       WITH due AS MATERIALIZED (
         SELECT id FROM mails AS mail
-        WHERE status = 'DUE' AND next_attempt_at <= now() AND id <> ALL(${ownIds}::bigint[])
+        WHERE status = 'DUE' AND next_attempt_at <= now() AND id <> ALL(${ownIds}::bigint[]) AND NOT ${isReplaying}
           AND NOT (${isNotice} AND EXISTS (
             SELECT FROM (SELECT * FROM mails WHERE order_id = mail.order_id AND id < mail.id OFFSET 0) AS earlier
             WHERE status = 'DUE' AND (attempts > 0 OR next_attempt_at <= now()) OFFSET 0

@@ -18,7 +18,7 @@ export interface DeletedRange {
  * How far all members of a group together have processed a topic. It asks the brokers and not the consumer of this
  * process, so the result does not depend on who owns a partition, or on whether anybody does.
  */
-export class GroupProgress {
+export class GroupOffsets {
   readonly #admin: Admin;
   readonly #group: string;
   readonly #topic: string;
@@ -53,15 +53,19 @@ export class GroupProgress {
     };
   }
 
-  /** Whether the group has the same offsets as in `log`. This asks one broker, and reading the log asks all of them twice. */
-  async hasOffsetsOf(log: TopicLog): Promise<boolean> {
+  /** Reads only the group's offsets again. This asks one broker, and reading the log asks all of them twice. */
+  async updateLog(log: TopicLog): Promise<TopicLog> {
     // Without a list of partitions, so that the offset of a new one is noticed.
     const all = await this.#admin.fetchOffsets(this.#group, limitOf());
     const current = all.filter(({ topic, offset }) => topic === this.#topic && offset !== null);
-    const known = new Map(
-      log.partitions.flatMap(({ partition, committed }) => (committed === null ? [] : [[partition, committed]])),
-    );
-    return current.length === known.size && current.every(({ partition, offset }) => known.get(partition) === offset);
+    const partitions = log.partitions.map((known) => {
+      const committed = current.find(({ partition }) => partition === known.partition)?.offset ?? null;
+      return { ...known, committed, end: Math.max(known.end, committed ?? 0) };
+    });
+    const isSameLog =
+      current.every(({ partition }) => partition < partitions.length) &&
+      partitions.every(({ committed }, index) => (committed ?? -1) >= (log.partitions[index]?.committed ?? -1));
+    return isSameLog ? { ...log, partitions } : this.readLog();
   }
 
   /** Returns whether every record before these offsets has been processed, or is no longer in the log. */

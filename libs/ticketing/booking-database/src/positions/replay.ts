@@ -1,0 +1,77 @@
+/**
+ * One consumer's part of a replay: it applies the records from its position to the end of its topic. It reads them with
+ * consumers of its own, so the offsets of the group stay where they are, and the group then finds the records applied.
+ */
+import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
+import { errorMessage } from '@seatlog/runtime';
+import { isolateFailures } from '@seatlog/service';
+import { DatabaseBatches } from '../database-batches.ts';
+import { isTransientDatabaseError } from '../database-error.ts';
+import type { Gap } from './gaps.ts';
+import type { Move, Repositories } from './position-repository.ts';
+import { readGaps } from './read-gaps.ts';
+import { recordIdOf } from './record-ids.ts';
+
+const MAX_BATCH = 1000;
+
+/** Runs `work` in the transaction that moves the position. */
+export type Store = <T>(work: (repositories: Repositories) => Promise<T>) => Promise<T>;
+
+export type Applied = Pick<ConsumedRecord, 'partition' | 'offset' | 'timestamp' | 'valueBytes'>;
+
+export interface Replay<T extends AnyTopic> {
+  readonly topic: T;
+  /** Applies records again that the database has lost. It must call `store` once. */
+  readonly replay: (records: readonly ConsumedRecord<T>[], store: Store) => Promise<void>;
+  readonly storeUntil: (moves: readonly Move[]) => Store;
+  readonly onApplied: (count: number) => void;
+  readonly signal: AbortSignal;
+}
+
+export async function replayGaps<T extends AnyTopic>(
+  client: KafkaClient,
+  gaps: readonly Gap[],
+  { topic, replay, storeUntil, onApplied, signal }: Replay<T>,
+): Promise<void> {
+  const readable = gaps
+    .map((gap) => ({ ...gap, from: gap.from + gap.deleted }))
+    .filter(({ from, until }) => from < until);
+  const batches = new DatabaseBatches(MAX_BATCH);
+  const waiting: ConsumedRecord<T>[] = [];
+  /** A record that can never be applied is parked again. */
+  const apply = async (part: readonly ConsumedRecord<T>[]): Promise<void> => {
+    signal.throwIfAborted();
+    if (part[0] !== waiting[0]) throw new Error('an earlier record could be neither applied nor parked');
+    const store = storeUntil(movesPast(part));
+    await replay(part, store).catch((error: unknown) => {
+      const [record] = part;
+      if (record === undefined || part.length > 1 || isTransient(error)) throw error;
+      const { code = 'Error' } = error as { readonly code?: string };
+      return store(({ deadLetters }) =>
+        deadLetters.parkRecord({ record, code, message: errorMessage(error), attempts: 1 }),
+      );
+    });
+    waiting.splice(0, part.length);
+    onApplied(part.length);
+  };
+  const applyBatch = (): Promise<unknown> =>
+    batches.run(async (limit) => {
+      const batch = waiting.slice(0, limit);
+      const [failure] = await isolateFailures(batch, apply, (error) => signal.aborted || isTransient(error));
+      if (failure !== undefined) throw failure[1];
+      return batch.length;
+    });
+  for await (const record of readGaps(client, topic, readable, signal)) {
+    if (waiting.push(record) === MAX_BATCH) await applyBatch();
+  }
+  while (waiting.length > 0) await applyBatch();
+}
+
+function isTransient(error: unknown): boolean {
+  return error instanceof KafkaClientError ? error.retriable : isTransientDatabaseError(error);
+}
+
+export function movesPast(records: readonly Applied[]): Move[] {
+  const lasts = new Map(records.map((record) => [record.partition, record]));
+  return Array.from(lasts, ([partition, last]) => ({ partition, offset: last.offset + 1, recordId: recordIdOf(last) }));
+}

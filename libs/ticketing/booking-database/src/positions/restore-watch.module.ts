@@ -1,0 +1,36 @@
+import { Global, Module } from '@nestjs/common';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
+import { type Logger, Registry } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import { workersOf } from './consumers.ts';
+import { PositionRepository } from './position-repository.ts';
+import { RestoreWatch } from './restore-watch.ts';
+import { StoredPositions } from './stored-positions.ts';
+
+/** Provides the `RestoreWatch` of a service, and the `StoredPositions` of its consumers. */
+export class RestoreWatchModule {}
+
+// Not in decorator syntax, because Node.js runs libraries from their sources and cannot parse it.
+Global()(RestoreWatchModule);
+Module({
+  providers: [
+    {
+      provide: RestoreWatch,
+      inject: [PositionRepository, KAFKA_CLIENT, CONFIGURATION],
+      useFactory: (positions: PositionRepository, client: KafkaClient, settings: { readonly WORKER_GROUP?: string }) =>
+        new RestoreWatch(
+          positions,
+          client,
+          settings.WORKER_GROUP === undefined ? [] : [workersOf(settings.WORKER_GROUP)],
+        ),
+    },
+    {
+      provide: StoredPositions,
+      inject: [PositionRepository, RestoreWatch, Registry, LOGGER],
+      useFactory: (positions: PositionRepository, watch: RestoreWatch, registry: Registry, logger: Logger) =>
+        new StoredPositions(positions, watch, registry, logger),
+    },
+  ],
+  exports: [RestoreWatch, StoredPositions],
+})(RestoreWatchModule);

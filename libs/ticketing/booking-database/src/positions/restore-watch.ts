@@ -1,0 +1,150 @@
+/** Feeds the state machine of recovery-machine.ts: it collects the evidence, and keeps it for a second. */
+import { randomUUID } from 'node:crypto';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { abortable, withTimeout } from '@seatlog/runtime';
+import { GroupOffsets } from '../group-offsets.ts';
+import { type ConsumerIdentity, databaseConsumers } from './consumers.ts';
+import { isOfAnotherLog, type TopicLog } from './gaps.ts';
+import type { PositionRepository } from './position-repository.ts';
+import { PublishedRecords } from './published-records.ts';
+import {
+  beginIfRestored,
+  type Evidence,
+  type Standing,
+  type StoredRecovery,
+  standingOf,
+  WORKERS,
+} from './recovery-machine.ts';
+
+/** Restoring a database takes longer than this, so evidence of this age shows every restore. */
+export const MAX_EVIDENCE_AGE_MS = 1000;
+/** In between, only the committed offsets are read, which costs one request for each group. */
+const FULL_READ_INTERVAL_MS = 30_000;
+/** Brokers that take longer count as unavailable. */
+const MAX_WAIT_MS = 1000;
+
+export interface Verdict {
+  readonly standing: Standing;
+  readonly stored: StoredRecovery;
+  readonly evidence: Evidence;
+}
+
+/** Each process has one. It must be asked before anything acts on what the database says about an order (T15). */
+export class RestoreWatch {
+  readonly #positions: PositionRepository;
+  readonly #client: KafkaClient;
+  readonly #published: PublishedRecords;
+  readonly #groups = new Map<string, GroupOffsets>();
+  #evidence: Evidence = { publishedAt: null, logs: new Map() };
+  #replayId: string | null = null;
+  #readAt = -Infinity;
+  #fullyReadAt = -Infinity;
+  #reading: Promise<void> | null = null;
+  #areBrokersUnavailable = false;
+
+  /** `consumers` are those whose groups this process knows, and may describe. */
+  constructor(positions: PositionRepository, client: KafkaClient, consumers: readonly ConsumerIdentity[]) {
+    this.#positions = positions;
+    this.#client = client;
+    this.#published = new PublishedRecords(client.admin());
+    for (const consumer of consumers) this.add(consumer);
+  }
+
+  /** Call it before the first check. */
+  add({ name, topic, group }: ConsumerIdentity): void {
+    this.#groups.set(name, new GroupOffsets(this.#client, group, topic));
+  }
+
+  /** As it was last read. */
+  get evidence(): Evidence {
+    return this.#evidence;
+  }
+
+  /** As it was last read. What a process has cached from the database is void when this changes. */
+  get replayId(): string | null {
+    return this.#replayId;
+  }
+
+  async isCurrent(signal?: AbortSignal): Promise<boolean> {
+    return (await abortable(this.check(), signal)).standing === 'current';
+  }
+
+  /**
+   * Like `inspect`, and begins a replay if the database has been restored. If that fails, for example on a standby, the
+   * standing remains `restored`.
+   */
+  async check(ownLogs?: Evidence['logs']): Promise<Verdict> {
+    const verdict = await this.inspect(ownLogs);
+    if (verdict.standing !== 'restored') return verdict;
+    const replay = { replayId: randomUUID(), consumers: databaseConsumers.map(({ name }) => name), now: Date.now() };
+    await this.#positions.transition((stored) => beginIfRestored(stored, verdict.evidence, replay)).catch(() => {});
+    return this.#judge(ownLogs);
+  }
+
+  /** Changes nothing. Rejects if the database is unavailable, or if the brokers have never been reached. */
+  async inspect(ownLogs?: Evidence['logs']): Promise<Verdict> {
+    await this.refresh();
+    const verdict = await this.#judge(ownLogs);
+    if (verdict.standing !== 'restored') return verdict;
+    // The brokers may have lost the log that the evidence is about.
+    this.#fullyReadAt = -Infinity;
+    await this.refresh(0);
+    return this.#judge(ownLogs);
+  }
+
+  /** Renews evidence that is too old. While the brokers are unavailable nothing is published or committed, so it stays. */
+  async refresh(maxAgeMs = MAX_EVIDENCE_AGE_MS): Promise<void> {
+    const startedAt = performance.now();
+    if (startedAt - this.#readAt < maxAgeMs) return;
+    const stored = await this.#positions.readRecovery();
+    this.observe(stored);
+    const reading = (this.#reading ??= this.#read(stored, startedAt).finally(() => (this.#reading = null)));
+    if (this.#readAt === -Infinity) return reading;
+    const waiting = withTimeout(MAX_WAIT_MS, () => reading).catch(() => void (this.#areBrokersUnavailable = true));
+    if (!this.#areBrokersUnavailable) await waiting;
+  }
+
+  /** What the database has once had is evidence too. */
+  observe({ publishedUntil, replayId }: StoredRecovery): void {
+    this.#notePublished(publishedUntil);
+    this.#replayId = replayId;
+  }
+
+  /**
+   * How often the brokers have lost records (T17), including a new topic that the workers have not noticed yet. Above 0,
+   * the topics are not the whole history of the sale.
+   */
+  async countLosses(): Promise<number> {
+    await this.refresh();
+    const log = this.#evidence.logs.get(WORKERS);
+    const isUnnoticed = log !== undefined && isOfAnotherLog(await this.#positions.read(WORKERS), log);
+    return (await this.#positions.readLosses()).length + Number(isUnnoticed);
+  }
+
+  async #judge(ownLogs: Evidence['logs'] = new Map()): Promise<Verdict> {
+    const evidence = { ...this.#evidence, logs: new Map([...this.#evidence.logs, ...ownLogs]) };
+    const stored = await this.#positions.readRecovery();
+    this.observe(stored);
+    return { standing: standingOf(stored, evidence), stored, evidence };
+  }
+
+  async #read({ publishedUntil }: StoredRecovery, startedAt: number): Promise<void> {
+    const isFull = startedAt - this.#fullyReadAt >= FULL_READ_INTERVAL_MS;
+    const readLog = async ([name, group]: readonly [string, GroupOffsets]): Promise<void> => {
+      const known = this.#evidence.logs.get(name);
+      const log: TopicLog = await (isFull || known === undefined ? group.readLog() : group.updateLog(known));
+      this.#evidence = { ...this.#evidence, logs: new Map(this.#evidence.logs).set(name, log) };
+    };
+    const readPublished = async (): Promise<void> => {
+      if (publishedUntil !== null) this.#notePublished(await this.#published.findAfter(publishedUntil, isFull));
+    };
+    await Promise.all([readPublished(), ...Array.from(this.#groups, readLog)]);
+    [this.#readAt, this.#areBrokersUnavailable] = [startedAt, false];
+    if (isFull) this.#fullyReadAt = startedAt;
+  }
+
+  #notePublished(time: number | null): void {
+    if (time !== null && time > (this.#evidence.publishedAt ?? -Infinity))
+      this.#evidence = { ...this.#evidence, publishedAt: time };
+  }
+}
