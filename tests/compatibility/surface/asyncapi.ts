@@ -37,8 +37,8 @@ const TOPICS: Readonly<Record<string, readonly [key: string, description: string
     'Orders and revenue per minute, before the database decides. Read with read_committed.',
   ],
   'shop-changes': [
-    'The event id, or the reservation id',
-    'What organisers and doors have changed. A restored database gets it back from here. Records can repeat.',
+    'The id of the event, the reservation or the order, or the position of a dead letter',
+    'What organisers, operators and doors have changed. A restored database gets it back from here. Records can repeat.',
   ],
   'waiting-room': ['The event id', 'Proposed changes of the queues. They may be repeated, late or in conflict.'],
 };

@@ -27,6 +27,7 @@ const states = {
   free: { live: '', payment: { amount: 0 } },
   gift: { live: 'ab', payment: { amount: 0 } },
   half: { live: 'a', payment: { status: 'CAPTURED', refunds: [refundOf('REQUESTED')] } },
+  regrouped: { live: 'a', payment: { status: 'CAPTURED', refunds: [refundOf('REQUESTED', { retries: 0 })] } },
   whole: {
     live: '',
     payment: { status: 'CAPTURED', refunds: [refundOf('REQUESTED', { amount: 1000, seatIds: ['a', 'b'] })] },
@@ -111,6 +112,23 @@ it.each<[keyof typeof states, number, object, string]>([
 ])('P4: moves the money at most once: %s, after %i attempts, %j', async (state, attempts, responses, expected) => {
   expect((await step(state, { attempts }, responses)).summary).toBe(expected);
 });
+
+const failedAs = (refundId: string | null) => ({ ...PAID, refunds: [{ refundId, amount: 500, status: 'failed' }] });
+
+it.each<[keyof typeof states, object, string]>([
+  ['sold', { find: PAID }, 'find: CAPTURED'],
+  ['sold', {}, 'find, capture-pi_1-0 1000: CAPTURED'],
+  ['simulated and sold', {}, 'capture-sim_1-0 1000: CAPTURED'],
+  ['regrouped', { find: failedAs('forgotten') }, 'find: CAPTURED FAILED unclear_after_restore'],
+  ['regrouped', { find: failedAs(null) }, 'find, refund-r-0-0 500: CAPTURED SUCCEEDED'],
+  // An operator has retried this one.
+  ['half', { find: failedAs('forgotten') }, 'find, refund-r-2-0 500: CAPTURED SUCCEEDED'],
+])(
+  'T19: asks the provider first after a restore, and leaves an unclear refund: %s, %j',
+  async (state, responses, expected) => {
+    expect((await step(state, { mayBeBehind: true }, responses)).summary).toBe(expected);
+  },
+);
 
 it.each<[keyof typeof states, string]>([
   ['sold', ': AUTHORIZED closed_by_operator'],

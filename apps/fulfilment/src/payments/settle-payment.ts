@@ -90,17 +90,17 @@ function withoutProvider({ payment, order }: ClaimedPayment, now: number): Payme
 }
 
 /**
- * Reads the provider's state wherever our record may be behind it: after an unknown outcome, and before each refund, which
- * may have been made elsewhere or before the database was restored from a backup (P4).
+ * Reads the provider's state wherever our record may be behind it: after an unknown outcome, after a restore, and before
+ * each refund, which may have been made elsewhere (P4).
  */
-async function lookUp({ payment, order, attempts }: ClaimedPayment, provider: Provider): Promise<Payment> {
+async function lookUp({ payment, order, attempts, mayBeBehind }: ClaimedPayment, provider: Provider): Promise<Payment> {
   const { reference } = payment;
   const step = nextStep(payment, order);
   const isPending = payment.refunds.some(({ status }) => status === 'PENDING');
-  // The in-process simulator does not refuse to cancel a captured payment.
-  if (attempts > 0 || isPending || (step?.type === 'cancel' && providerOf(reference) === 'in-process')) {
-    return withFound(payment, provider);
-  }
+  // The in-process simulator does not refuse to cancel a captured payment, and forgets old payments with its topic.
+  const isUnsafe =
+    providerOf(reference) === 'in-process' ? step?.type === 'cancel' : step !== null && mayBeBehind === true;
+  if (attempts > 0 || isPending || isUnsafe) return withFound(payment, provider);
   if (step?.type !== 'refund') return payment;
   const refunds = await provider.refundsOf(reference);
   return withProviderState(payment, { capturedAmount: payment.amount, refunds }, Date.now());

@@ -96,6 +96,8 @@ export interface ProviderState {
 }
 
 const MAX_EARLIER_FAILURES = 10;
+/** Why a refund was not sent, although the provider has not refused it. */
+const UNCLEAR = 'unclear_after_restore';
 
 /**
  * Adds what the order demands of the payment, and returns the same object if that is nothing. Store the result before
@@ -170,6 +172,7 @@ export function withProviderState(payment: Payment, found: ProviderState, now: n
     (rest, refund) => rest - ownAmountOf(refund),
     sumOf(alive) + lostAmount({ disputes }),
   );
+  const isUnclear = hasUnknownFailure(payment, found);
   const refunds = payment.refunds.map((refund): PaymentRefund => {
     const [sent, ownAmount] = [sentFor(refund), ownAmountOf(refund)];
     if (refund.status === 'REPAID') {
@@ -189,6 +192,7 @@ export function withProviderState(payment: Payment, found: ProviderState, now: n
     if (failed.length > refund.failuresSeen) {
       return { ...change('FAILED', failed.at(-1)?.failureReason ?? 'unknown'), failuresSeen: failed.length };
     }
+    if (isUnclear && refund.status === 'REQUESTED' && refund.retries === 0) return change('FAILED', UNCLEAR);
     // A refund that was made elsewhere, and that this one has relied on, has failed.
     return returned < (refund.returned ?? 0) ? change('FAILED', 'unknown') : change(refund.status);
   });
@@ -202,6 +206,19 @@ export function withProviderState(payment: Payment, found: ProviderState, now: n
   };
   // A failed refund waits for the end of the dispute too, so that nobody repays money that the bank then takes again.
   return hasDispute(adopted, 'open') ? retryFailedRefunds(adopted, now) : adopted;
+}
+
+/**
+ * Whether one of our refunds has failed of which the record knows nothing, as after a restore. An operator may have repaid it
+ * another way, so only an operator can decide to send its money again.
+ */
+function hasUnknownFailure(payment: Payment, found: ProviderState): boolean {
+  const explained = new Set([
+    null,
+    ...payment.refunds.flatMap(({ refundId }) => [refundId, restIdOf(payment, refundId)]),
+    ...found.refunds.filter(({ status }) => status !== 'failed').map(({ refundId }) => refundId),
+  ]);
+  return found.refunds.some(({ refundId }) => !explained.has(refundId));
 }
 
 function withStatus(
@@ -225,7 +242,7 @@ function usedIds(payment: Payment, found: ProviderState, now: number): PaymentRe
   // The first refund must keep its id, because that also identifies its mail.
   while (payment.refunds.length > 0) {
     const refundId = refundIdAt(payment, payment.refunds.length + used.length);
-    if (!found.refunds.some((each) => each.refundId === refundId)) break;
+    if (!found.refunds.some((each) => [refundId, restIdOf(payment, refundId)].includes(each.refundId ?? ''))) break;
     const empty = { seatIds: [], amount: 0, failure: null, retries: 0, failuresSeen: 0 };
     used.push({ ...empty, refundId, status: 'SUCCEEDED', since: now });
   }

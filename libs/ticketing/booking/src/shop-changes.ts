@@ -1,9 +1,14 @@
 /**
- * Records of `shop-changes`: what organisers and doors have changed in the database. They leave through the outbox, and a
+ * Records of `shop-changes`: what organisers, operators and doors have changed in the database. They leave through the outbox, and a
  * restored database gets them back (T19). None has personal data of a buyer. Times are in milliseconds since the epoch.
  */
 import { z } from 'zod';
-import { eventIdSchema } from './seat-id.ts';
+import { totalSchema } from './money.ts';
+import { paymentReferenceSchema } from './reservation-events.ts';
+import { eventIdSchema, seatIdSchema } from './seat-id.ts';
+
+/** Only the types that release 0.5.0 does not know have this version. */
+export const SHOP_CHANGE_VERSION = 2;
 
 const instant = z.int().nonnegative();
 const admissionFields = {
@@ -47,16 +52,64 @@ const contactErasedSchema = z
   .object({ type: z.literal('ContactErased'), version: z.literal(1), orderId: z.uuid(), erasureId: z.uuid() })
   .describe('An operator has erased the name, the address and the mails of the order.');
 
+const count = z.int().nonnegative();
+
+const refundSchema = z.object({
+  refundId: z.uuid(),
+  seatIds: z.array(seatIdSchema),
+  amount: count,
+  returned: count.exactOptional(),
+  credited: count.exactOptional(),
+  status: z.enum(['REQUESTED', 'PENDING', 'SUCCEEDED', 'FAILED', 'REPAID']),
+  earlierFailures: z.array(z.object({ failure: z.string().nullable(), at: instant })).exactOptional(),
+  failure: z.string().nullable(),
+  retries: count,
+  failuresSeen: count,
+  since: instant,
+});
+
+const paymentEditedSchema = z
+  .object({
+    type: z.literal('PaymentEdited'),
+    version: z.literal(SHOP_CHANGE_VERSION),
+    orderId: z.uuid(),
+    reference: paymentReferenceSchema,
+    eventId: eventIdSchema,
+    edition: z.int().positive().describe('Counts the actions of operators on the payment'),
+    editedAt: instant,
+    ...totalSchema.shape,
+    status: z.enum(['AUTHORIZED', 'CAPTURED', 'CANCELLED']),
+    captureFailure: z.string().nullable(),
+    refunds: z.array(refundSchema),
+    isClosed: z.boolean(),
+  })
+  .describe(
+    'An operator has retried, repaid or closed this payment. The note is left out, because it can name the buyer.',
+  );
+
+const deadLetterResolvedSchema = z
+  .object({
+    type: z.literal('DeadLetterResolved'),
+    version: z.literal(SHOP_CHANGE_VERSION),
+    partition: count,
+    offset: count,
+    resolvedAt: instant,
+  })
+  .describe('An operator has replayed or discarded this record of reservation-events, so it no longer parks its key.');
+
 export const shopChangeSchema = z.discriminatedUnion('type', [
   eventEditedSchema,
   eventCancelledSchema,
   ticketAdmittedSchema,
   admissionUndoneSchema,
   contactErasedSchema,
+  paymentEditedSchema,
+  deadLetterResolvedSchema,
 ]);
 
 export type ShopChange = z.infer<typeof shopChangeSchema>;
 export type EventEdited = z.infer<typeof eventEditedSchema>;
+export type PaymentEdited = z.infer<typeof paymentEditedSchema>;
 
 export type Edition = Pick<EventEdited, 'edition' | 'editedAt'>;
 

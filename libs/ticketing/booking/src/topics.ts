@@ -7,7 +7,7 @@ import { paymentEntrySchema } from './payment-entry.ts';
 import { paymentEventSchema } from './payment-events.ts';
 import { refundRequestedSchema, reservationEventSchema } from './reservation-events.ts';
 import { seatStateSchema } from './seat-state.ts';
-import { shopChangeSchema } from './shop-changes.ts';
+import { SHOP_CHANGE_VERSION, shopChangeSchema } from './shop-changes.ts';
 import { queueRecordSchema } from './waiting-room/queue-record.ts';
 
 /** The schema and the version of each topic's records, from which the AsyncAPI document is generated. */
@@ -31,8 +31,8 @@ export const refundEvents = jsonTopic('refund-events', refundRequestedSchema);
 /** Confirmed orders, ended seats, and what the provider has returned, by order id. */
 export const paymentEvents = jsonTopic('payment-events', paymentEventSchema);
 
-/** Changes of events by event id, and admissions by reservation id. */
-export const shopChanges = jsonTopic('shop-changes', shopChangeSchema);
+/** Changes of events by event id, admissions by reservation id, and actions of operators by order id. */
+export const shopChanges = jsonTopic('shop-changes', shopChangeSchema, 'version', SHOP_CHANGE_VERSION);
 
 /** Ledger of the simulated payment provider, by attempt. The audit compares it with the orders. */
 export const simulatedPayments = jsonTopic('simulated-payments', paymentEntrySchema);

@@ -8,7 +8,9 @@ import {
 } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { inTransaction } from '../transaction.ts';
 import { applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
+import { makeChange } from './shop-changes.ts';
 
 export interface DeadLetter {
   readonly id: number;
@@ -86,11 +88,20 @@ export async function resolveDeadLetters(
   const sales = events.map(({ event }) => event).filter(({ reservationId }) => sold.has(reservationId));
   // The seat map ignores records that are dead letters, so it needs the sales again. For the workers they are
   // duplicates, which only update the seat lock.
-  await sql`
-    WITH resolved AS (UPDATE parked_records SET replayed_at = now() WHERE id = ANY(${letters.map(({ id }) => id)}))
-    INSERT INTO outbox (message_id, topic, record_key, payload)
-    SELECT gen_random_uuid(), ${reservationEvents.name}, coalesce(${key}, sale ->> 'seatId'), sale
-    FROM jsonb_array_elements(${JSON.stringify(sales)}::jsonb) AS sale`.execute(database);
+  await inTransaction(database, async (transaction) => {
+    for (const { partition, offset } of letters)
+      await makeChange(transaction, {
+        type: 'DeadLetterResolved',
+        version: 2,
+        partition,
+        offset,
+        resolvedAt: options.now,
+      });
+    await sql`
+      INSERT INTO outbox (message_id, topic, record_key, payload)
+      SELECT gen_random_uuid(), ${reservationEvents.name}, coalesce(${key}, sale ->> 'seatId'), sale
+      FROM jsonb_array_elements(${JSON.stringify(sales)}::jsonb) AS sale`.execute(transaction);
+  });
   return { decisions, undecodable };
 }
 

@@ -1,6 +1,7 @@
 /** A restore removes an order while its payment is being settled. The settlement cancels a payment that has no order. */
 import { reservationCreatedEvents } from '@seatlog/booking';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { PositionRepository } from '../positions/position-repository.ts';
 import {
   type DatabaseFixture,
   databaseFixture,
@@ -9,7 +10,7 @@ import {
   PRICE,
   snapshotOf,
 } from '../testing/database-fixture.ts';
-import { claimPayments, savePayments, wakePayments } from './payments.ts';
+import { claimPayments, retryPayment, savePayments, wakePayments } from './payments.ts';
 
 const options = { limit: 10, leaseMs: 60_000, ownClaims: [] };
 const order = orderOf('ann', 1, 1);
@@ -39,6 +40,15 @@ it('T15: does not take a payment for an orphan if the database is restored right
   expect(await claimPayments(restoring, options)).toEqual([]);
   await confirmOrder();
   expect(await claimPayments(fixture.database, options)).toMatchObject([{ order: { status: 'CONFIRMED' } }]);
+});
+
+it('T15: claims nothing during a replay, and afterwards says that the provider may be ahead', async () => {
+  const positions = new PositionRepository(fixture.database);
+  await positions.transition((stored) => ({ ...stored, pending: ['mail'] }));
+  expect(await claimPayments(fixture.database, options)).toEqual([]);
+  await expect(retryPayment(fixture.database, due)).rejects.toThrow('catching up');
+  await positions.transition((stored) => ({ ...stored, pending: [] }));
+  expect(await claimPayments(fixture.database, options)).toMatchObject([{ mayBeBehind: true }]);
 });
 
 it('T15: does not bring a payment back without its order if the database is restored during a step', async () => {

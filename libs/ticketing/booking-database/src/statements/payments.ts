@@ -9,6 +9,7 @@ import {
   type PaidOrder,
   type PartitionKeyType,
   type Payment,
+  type PaymentEdited,
   type PaymentEvent,
   refundedAmount,
   repayFailedRefunds,
@@ -22,6 +23,8 @@ import { refundMailsBetween } from '../tickets/refund-mails.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
 import { cancelOrdersIn } from './cancel-orders.ts';
 import { insertIntoOutbox, toPaymentMessage } from './outbox.ts';
+import { isReplaying, refuseDuringReplay } from './replaying.ts';
+import { announce } from './shop-changes.ts';
 import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
 
 const MAX_RETRIES_PER_TRANSACTION = 500;
@@ -48,6 +51,8 @@ export interface ClaimedPayment {
   readonly attempts: number;
   /** An operator has given it up, so the provider is not asked. */
   readonly isClosed?: boolean;
+  /** Its order is older than the end of a replay, so the provider may have done more than the record shows. */
+  readonly mayBeBehind?: boolean;
 }
 
 export interface SettledPayment extends ClaimedPayment {
@@ -131,8 +136,10 @@ export async function recheckChangedPayments(
 
 /** Requests the failed refunds of a payment again, and ends a pause after an error (P5), and reopens a closed payment. False if it is unknown. */
 export async function retryPayment(database: BookingDatabase, key: PaymentKey): Promise<boolean> {
-  await sql`UPDATE payments SET closed_note = NULL WHERE ${isPayment(key)}`.execute(database);
-  return (await changeRefunds(database, isPayment(key), (payment) => retryFailedRefunds(payment, Date.now()))) > 0;
+  return inTransaction(database, async (transaction) => {
+    await sql`UPDATE payments SET closed_note = NULL WHERE ${isPayment(key)}`.execute(transaction);
+    return (await changeRefunds(transaction, isPayment(key), (payment) => retryFailedRefunds(payment, Date.now()))) > 0;
+  });
 }
 
 /** Requests all failed refunds of an event again. Returns the number of their payments. */
@@ -160,34 +167,48 @@ export async function repayPayment(database: BookingDatabase, key: PaymentKey, n
  * unless the latest attempts have had that result.
  */
 export async function closePayment(database: BookingDatabase, key: PaymentKey, note: string): Promise<boolean> {
-  const { rows } = await sql`
-    UPDATE payments SET closed_note = ${note}, claim = NULL, due_at = now(), error = NULL, error_code = NULL
-    WHERE ${isPayment(key)} AND ${isNotFound} RETURNING 1`.execute(database);
-  return rows.length > 0;
+  return inTransaction(database, async (transaction) => {
+    const { rows } = await sql`
+      UPDATE payments SET closed_note = ${note}, error = NULL, error_code = NULL
+      WHERE ${isPayment(key)} AND ${isNotFound} RETURNING 1`.execute(transaction);
+    return rows.length > 0 && (await changeRefunds(transaction, isPayment(key), (payment) => payment)) > 0;
+  });
 }
 
 function isPayment({ orderId, reference }: PaymentKey): RawBuilder<unknown> {
   return sql`order_id = ${orderId} AND reference = ${reference}`;
 }
 
-/** Applies an operator's decision, and returns the number of payments. */
+/** Applies an operator's decision and announces it (T19). Returns the number of payments. */
 function changeRefunds(
   database: BookingDatabase,
   condition: RawBuilder<unknown>,
   change: (payment: Payment) => Payment,
 ): Promise<number> {
   return inTransaction(database, async (transaction) => {
+    await refuseDuringReplay(transaction);
     const { rows } = await sql<Payment>`
       SELECT ${paymentColumns} FROM payments WHERE ${condition} ORDER BY 1, 2 FOR NO KEY UPDATE`.execute(transaction);
     const changed = rows.map(change);
     const mails = rows.flatMap((before, index) => refundMailsBetween(before, changed[index] ?? before));
     if (mails.length > 0) await new MailRepository(transaction).add(mails);
     // A step in progress loses its claim, so that it cannot undo this. The lookup finds its outcome.
-    await sql`
-      UPDATE payments SET refunds = changed.refunds, claim = NULL, ${lookUpSoon}
+    const editedAt = Date.now();
+    const edited = await sql<Omit<PaymentEdited, 'type' | 'version' | 'editedAt'>>`
+      UPDATE payments SET refunds = changed.refunds, edition = edition + 1, edited_at = ${new Date(editedAt)},
+        claim = NULL, ${lookUpSoon}
       FROM jsonb_to_recordset(${JSON.stringify(changed)}::jsonb)
         AS changed ("orderId" uuid, reference text, refunds jsonb)
-      WHERE order_id = "orderId" AND payments.reference = changed.reference`.execute(transaction);
+      WHERE order_id = "orderId" AND payments.reference = changed.reference
+      RETURNING "orderId", changed.reference, event_id AS "eventId", amount, currency, status, edition,
+        capture_failure AS "captureFailure", closed_note IS NOT NULL AS "isClosed",
+        to_jsonb(ARRAY(SELECT refund - 'note' FROM jsonb_array_elements(changed.refunds) AS refund)) AS refunds`.execute(
+      transaction,
+    );
+    await announce(
+      transaction,
+      ...edited.rows.map((row) => ({ type: 'PaymentEdited', version: 2, editedAt, ...row }) as const),
+    );
     return rows.length;
   });
 }
@@ -211,6 +232,7 @@ export async function claimPayments(
       attempts = greatest(attempts, must_look_up::integer) + 1, is_woken = false, must_look_up = false
     WHERE ctid = ANY(ARRAY(
       SELECT ctid FROM payments WHERE due_at <= now() AND (claim IS NULL OR claim <> ALL(${ownClaims}::uuid[]))
+        AND NOT ${isReplaying}
       ORDER BY due_at LIMIT ${limit} FOR NO KEY UPDATE SKIP LOCKED
     ))
     RETURNING ${paymentColumns}, attempts - 1 AS attempts, closed_note IS NOT NULL AS "isClosed"`;
@@ -220,10 +242,11 @@ export async function claimPayments(
   // A restore or a failover between the two removes claims and orders alike. Such a payment is left out, because it would
   // be cancelled as an orphan.
   const keys = rows.map(({ orderId, reference }, index) => ({ orderId, reference, index }));
-  const held = await sql<{ index: number; order: PaidOrder | null }>`
+  const held = await sql<{ index: number; order: (PaidOrder & { mayBeBehind: boolean | null }) | null }>`
     SELECT index, (
       SELECT json_build_object('status', status, 'seats', seats, 'liveSeatIds',
-                               ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL))
+                               ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL),
+                               'mayBeBehind', created_at <= (SELECT upper(replays[cardinality(replays)]) FROM recovery))
       FROM (SELECT * FROM orders WHERE id = key."orderId" OFFSET 0) AS o WHERE payment_reference = key.reference
     ) AS "order"
     FROM jsonb_to_recordset(${JSON.stringify(keys)}::jsonb) AS key ("orderId" uuid, reference text, index integer)
@@ -232,8 +255,10 @@ export async function claimPayments(
   );
   const orders = new Map(held.rows.map(({ index, order }) => [index, order]));
   return rows.flatMap(({ attempts, isClosed, ...payment }, index) => {
-    const order = orders.get(index);
-    return order === undefined ? [] : { payment, order, claim, attempts, isClosed };
+    const found = orders.get(index);
+    if (found === undefined) return [];
+    const order = found && { status: found.status, seats: found.seats, liveSeatIds: found.liveSeatIds };
+    return { payment, order, claim, attempts, isClosed, ...(found?.mayBeBehind === true && { mayBeBehind: true }) };
   });
 }
 

@@ -1,14 +1,24 @@
 /**
- * Changes that no record of `reservation-events` causes: of events, at the door, and erasures. The transaction that
+ * Changes that no record of `reservation-events` causes: of events, at the door, and by operators. The transaction that
  * makes one also writes it to the outbox. The workers apply all records of `shop-changes`, which has an effect only in a
  * restored database (T19). So every change here must be idempotent, also after the later changes of the same rows.
  */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { type Edition, type EventEdited, type ShopChange, shopChanges, supersedes } from '@seatlog/booking';
+import {
+  type Edition,
+  type EventEdited,
+  type PaymentEdited,
+  reservationEvents,
+  type ShopChange,
+  shopChanges,
+  supersedes,
+} from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { OUTBOX_CHANNEL } from '../outbox-channel.ts';
+import { MailRepository } from '../tickets/mail-repository.ts';
+import { refundMailsBetween } from '../tickets/refund-mails.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { addMissedNotices } from './event-moves.ts';
 
@@ -18,6 +28,11 @@ export const SEATS_PER_STATEMENT = 10_000;
 /** Half of what a broker accepts in a record by default. */
 export const MAX_PART_LENGTH = 500_000;
 
+/** Replaces the note of an operator, which the log does not have. */
+const LOST_NOTE = 'the note was lost in a restore';
+
+/** A change that one statement makes. */
+type SimpleChange = Exclude<ShopChange, EventEdited | PaymentEdited>;
 type Row = Readonly<Record<string, unknown>>;
 
 interface EventRows {
@@ -27,10 +42,7 @@ interface EventRows {
 }
 
 /** Makes a change and announces it. Returns false if the database has it already. */
-export async function makeChange(
-  transaction: BookingTransaction,
-  change: Exclude<ShopChange, EventEdited>,
-): Promise<boolean> {
+export async function makeChange(transaction: BookingTransaction, change: SimpleChange): Promise<boolean> {
   const isNew = await apply(transaction, change);
   if (isNew) await announce(transaction, change);
   return isNew;
@@ -60,31 +72,48 @@ export async function announceEdition(transaction: BookingTransaction, eventId: 
 export function applyShopChanges(database: BookingDatabase, changes: readonly ShopChange[]): Promise<void> {
   return inTransaction(database, async (transaction) => {
     for (const change of changes) {
-      await (change.type === 'EventEdited' ? collectPart(transaction, change) : apply(transaction, change));
+      if (change.type === 'EventEdited') await collectPart(transaction, change);
+      else if (change.type === 'PaymentEdited') await storePayment(transaction, change);
+      else await apply(transaction, change);
     }
   });
 }
 
-async function announce(transaction: BookingTransaction, change: ShopChange): Promise<void> {
-  const key = 'eventId' in change ? change.eventId : 'orderId' in change ? change.orderId : change.reservationId;
+export async function announce(transaction: BookingTransaction, ...changes: readonly ShopChange[]): Promise<void> {
+  const messages = changes.map((payload) => ({ key: keyOf(payload), payload }));
   await sql`
     INSERT INTO outbox (message_id, topic, record_key, payload)
-    VALUES (gen_random_uuid(), ${shopChanges.name}, ${key}, ${JSON.stringify(change)})
+    SELECT gen_random_uuid(), ${shopChanges.name}, key, payload
+    FROM jsonb_to_recordset(${JSON.stringify(messages)}::jsonb) AS message (key text, payload jsonb)
     RETURNING pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
 }
 
-async function apply(transaction: BookingTransaction, change: Exclude<ShopChange, EventEdited>): Promise<boolean> {
+function keyOf(change: ShopChange): string {
+  if ('orderId' in change) return change.orderId;
+  if ('eventId' in change) return change.eventId;
+  return 'reservationId' in change ? change.reservationId : `${change.partition}@${change.offset}`;
+}
+
+async function apply(transaction: BookingTransaction, change: SimpleChange): Promise<boolean> {
   return (await statementOf(change).execute(transaction)).rows.length > 0;
 }
 
 /** Each statement returns a row if it has changed something. An admission can arrive before its reservation. */
-function statementOf(change: Exclude<ShopChange, EventEdited>): RawBuilder<unknown> {
+function statementOf(change: SimpleChange): RawBuilder<unknown> {
   if (change.type === 'EventCancelled') {
     const at = new Date(change.cancelledAt);
     // An API of an earlier release knows only the end of the sale. The earliest cancellation counts, in any order.
     return sql`
       UPDATE events SET cancelled_at = ${at}, sale_ends_at = least(sale_ends_at, ${at}), revision = revision + 1
       WHERE id = ${change.eventId} AND coalesce(cancelled_at > ${at}, true) RETURNING id`;
+  }
+  if (change.type === 'DeadLetterResolved') {
+    // A record that was parked after the backup gets its row here, so that the replay does not park it again.
+    return sql`
+      INSERT INTO parked_records AS stored (topic, partition, record_offset, code, message, attempts, replayed_at)
+      VALUES (${reservationEvents.name}, ${change.partition}, ${change.offset}, 'RESOLVED', '', 1, ${new Date(change.resolvedAt)})
+      ON CONFLICT (topic, partition, record_offset) DO UPDATE SET replayed_at = excluded.replayed_at
+      WHERE stored.replayed_at IS NULL RETURNING id`;
   }
   if (change.type === 'ContactErased') {
     // The inbox protects an address that an operator has entered after the erasure.
@@ -130,6 +159,28 @@ export function erasureOf(orderIds: RawBuilder<unknown>): RawBuilder<unknown> {
     ), deleted AS (
       DELETE FROM mails WHERE order_id = ANY(ARRAY(${orderIds}))
     )`;
+}
+
+/** Gives a payment the refunds that the operator has seen. It can arrive before its order, and is compared with the provider. */
+async function storePayment(transaction: BookingTransaction, edited: PaymentEdited): Promise<void> {
+  const { orderId, reference, eventId, amount, currency, status, captureFailure, edition } = edited;
+  const refunds = edited.refunds.map((each) => (each.status === 'REPAID' ? { ...each, note: LOST_NOTE } : each));
+  // The condition is that of `supersedes`.
+  const { rows } = await sql`
+    INSERT INTO payments AS stored (order_id, reference, event_id, amount, currency, status, capture_failure, refunds,
+                                    closed_note, edition, edited_at, must_look_up)
+    VALUES (${orderId}, ${reference}, ${eventId}, ${amount}, ${currency}, ${status}, ${captureFailure}, ${JSON.stringify(refunds)},
+            ${edited.isClosed ? LOST_NOTE : null}, ${edition}, ${new Date(edited.editedAt)}, true)
+    ON CONFLICT (order_id, reference) DO UPDATE SET
+      amount = excluded.amount, status = excluded.status, capture_failure = excluded.capture_failure,
+      refunds = excluded.refunds, closed_note = excluded.closed_note, edition = excluded.edition,
+      edited_at = excluded.edited_at, must_look_up = true, claim = NULL, due_at = now()
+    WHERE (excluded.edition, stored.edited_at) > (stored.edition, excluded.edited_at) RETURNING 1`.execute(transaction);
+  if (rows.length === 0) return;
+  const mails = refundMailsBetween({ ...edited, refunds: [] }, edited);
+  await new MailRepository(transaction).add(
+    mails.filter(({ request }) => 'how' in request && request.how === 'repaid'),
+  );
 }
 
 /** Keeps a part of an edition that the database lacks, and stores the event once all parts are there. */
