@@ -47,6 +47,16 @@ RUN npm ci --omit=dev $(ls -d apps/* | grep -vxE 'apps/(broker|cli|demo|web)' | 
 FROM production-manifests AS tools-packages
 RUN npm ci --omit=dev --workspace=apps/cli --workspace=apps/demo --workspace=apps/reservation-worker
 
+# The programs for `seatlog backup` and `seatlog restore`, with their libraries. Debian's own are older than the server.
+FROM postgres:18-bookworm AS postgres-clients
+RUN mkdir -p /clients/bin /clients/lib/postgresql \
+ && for name in pg_dump pg_restore psql; do \
+      program="$(dirname "$(command -v postgres)")/$name" \
+      && cp -L "$program" $(ldd "$program" | grep -o '=> /[^ ]*' | cut -c4- | grep -vE '/lib(c|m|dl|rt|pthread|resolv)\.so') /clients/lib/postgresql \
+      && printf '#!/bin/sh\nLD_LIBRARY_PATH=/usr/local/lib/postgresql exec /usr/local/lib/postgresql/%s "$@"\n' "$name" >"/clients/bin/$name" \
+      && chmod 755 "/clients/bin/$name" || exit 1; \
+    done
+
 # A new volume gets the owner of the folder that it is mounted on.
 FROM base AS runtime
 ENV NODE_ENV=production
@@ -64,6 +74,7 @@ CMD ["node", "apps/broker/src/main.ts"]
 
 # The stage starts further workers, so this image has their program too.
 FROM runtime AS tools
+COPY --from=postgres-clients /clients /usr/local
 COPY --from=tools-packages /app ./
 COPY libs libs
 COPY load-tests load-tests

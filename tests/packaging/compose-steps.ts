@@ -171,7 +171,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
       const { report, check } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as Record<string, string>;
       deepStrictEqual(check, 'full');
       ok(existsSync(join(repository, relative('/checkout', report ?? ''))), `${report} is not in the checkout.`);
-      match(await project.seatlog('recover'), /no violations/);
+      const backup = join(results, 'seatlog.dump');
+      await project.seatlog('backup', backup);
+      match(await project.seatlog('restore', backup, '--yes'), /^Restored .*no violations/s);
       match(await project.seatlog('doctor'), /PostgreSQL works/);
     },
   },

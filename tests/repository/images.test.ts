@@ -124,9 +124,12 @@ describe('the images', () => {
     expect(folders.filter((folder) => !createdFolders.split(' ').includes(folder))).toEqual([]);
   });
 
-  it('are based on a single image with a fixed version', () => {
+  it('are based on one image with a fixed version, and have the client programs of the PostgreSQL in Compose', () => {
     const images = new Set(dockerfile.images);
-    expect([...images]).toEqual(['node:24-bookworm-slim']);
+    expect([...images]).toEqual([
+      'node:24-bookworm-slim',
+      readCompose('docker-compose.yml').services['postgres']?.image,
+    ]);
   });
 });
 

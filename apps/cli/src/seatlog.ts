@@ -18,6 +18,7 @@ import { addPlanCommand } from './plan/plan-command.ts';
 import { addConsumeCommand } from './records/consume-command.ts';
 import { addProduceCommand } from './records/produce-command.ts';
 import { addAuditCommand } from './sale/audit-command.ts';
+import { addBackupCommands } from './sale/backup/backup-commands.ts';
 import { addBuyersCommand } from './sale/buyers-command.ts';
 import { addDeadLettersCommand } from './sale/dead-letters-command.ts';
 import { addDemoCommand } from './sale/demo-command.ts';
@@ -65,6 +66,8 @@ const STANDALONE: ReadonlySet<string | undefined> = new Set([
   'events',
   'load',
   'audit',
+  'backup',
+  'restore',
   'recover',
   'lab',
   'dead-letters',
@@ -116,6 +119,7 @@ export async function addCommands(program: CommandUnknownOpts, context: Context,
     addEventsCommand,
     addLoadCommand,
     addAuditCommand,
+    addBackupCommands,
     addRecoverCommand,
     addLogsCommand,
     addDeadLettersCommand,

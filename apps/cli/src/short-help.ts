@@ -8,7 +8,8 @@ Run a ticket shop:
   demo        run the shop on this machine until Ctrl-C
   events      put your own events on sale
   audit       check that PostgreSQL, Redis and the log agree about a sale
-  recover     recover after a restore, or after a store has lost its data
+  backup      back up the database; seatlog restore puts a backup back
+  recover     recover after a store has lost its data
 
 Find out how fast it is:
   load        load-test a sale, and compare partitions, workers or acks

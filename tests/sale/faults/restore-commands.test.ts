@@ -1,19 +1,13 @@
-/** Runs the commands of docs/recovery.md as a role that owns its database and is no superuser. */
+/** Runs `seatlog backup` and `seatlog restore` as a role that owns its database and is no superuser. */
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { migrate, putOnSale, readMigrations } from '@seatlog/booking-database';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { testServices } from '@seatlog/test-services';
 import { describe, expect, it, onTestFinished } from 'vitest';
-
-const guide = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
-const blocks = Array.from(guide.matchAll(/```sh\n(.*?)```/gs), ([, block = '']) => block);
-const [BACK_UP = '', RESTORE = ''] = ['pg_dump', 'pg_restore'].map((word) =>
-  blocks.find((block) => block.includes(word)),
-);
 
 async function startDatabase(schema = 'public') {
   const services = await testServices();
@@ -27,79 +21,102 @@ async function startDatabase(schema = 'public') {
   await admin(`ALTER ROLE ${address.username} SET search_path = "${schema}", public`);
   const url = address.href;
   await query(url, `CREATE SCHEMA IF NOT EXISTS "${schema}"`);
-  const run = (script: string) =>
-    spawnSync('sh', ['-c', script], { cwd: folder, env: { ...process.env, DATABASE_URL: url }, encoding: 'utf8' });
+  const spawn = (command: string, args: readonly string[], variables = {}) => {
+    const env = { ...process.env, DATABASE_URL: url, REDIS_URL: '', BROKERS: '', ...variables };
+    return spawnSync(command, args, { cwd: folder, env, encoding: 'utf8' });
+  };
+  const seatlog = (line: string, variables = {}) =>
+    spawn(process.execPath, [join(repositoryRoot, 'apps/cli/src/main.ts'), ...line.split(' ')], variables);
   const sections = [{ name: 'A', rows: 1, seatsPerRow: 2, price: 100 }];
   return {
     url,
     admin,
-    run,
+    folder,
+    seatlog,
+    pgDump: (...args: string[]) => spawn('pg_dump', ['--format=custom', '--file=seatlog.dump', ...args, url]),
     file: join(folder, 'seatlog.dump'),
     addEvent: (eventId: string) =>
       putOnSale(url, { eventId, name: eventId, startsAt: new Date(0), currency: 'EUR', sections }),
-    /** Definitions, grants, rows and sequences. */
-    dump: () => run(`pg_dump --schema='"${schema}"' "$DATABASE_URL"`).stdout.replaceAll(/^\\(un)?restrict .*/gm, ''),
+    /** Definitions, grants, rows and sequences, but not the state of the replay. */
+    dump: () =>
+      spawn('pg_dump', ['--exclude-table-data=*.recovery', url]).stdout.replaceAll(/^\\(un)?restrict .*/gm, ''),
   };
 }
 
-it('T15: the guide names every table of the shop', () => {
-  const created = readMigrations().flatMap(({ sql }) => sql.match(/(?<=^CREATE TABLE )\w+/gm) ?? []);
-  const named = /tables='(.*?)'/s.exec(RESTORE)?.[1]?.split(/\s+/);
-  expect(named?.toSorted()).toEqual([...created, 'schema_migrations'].toSorted());
-});
+const RESTORE = 'restore seatlog.dump --yes';
 
-describe('T15: the commands of the guide', { tags: 'pg-dump' }, () => {
+describe('T15: seatlog restore', { tags: 'pg-dump' }, () => {
   it.each([
-    ['public', BACK_UP],
-    ['Tickets', BACK_UP],
-    ['public', 'pg_dump --format=custom --file=seatlog.dump "$DATABASE_URL"'],
-  ])('restore the tables of the shop in the schema %s, and no others (%#)', async (schema, backUp) => {
-    const { url, admin, run, addEvent, dump } = await startDatabase(schema);
-    await admin('CREATE SCHEMA extensions; CREATE EXTENSION pg_stat_statements');
+    ['Tickets', 'seatlog backup'],
+    ['public', 'pg_dump'],
+  ])('restores the tables of the shop in the schema %s, and no others, from %s', async (schema, program) => {
+    const { url, admin, seatlog, pgDump, addEvent, dump } = await startDatabase(schema);
+    const reader = `reports_${randomUUID().slice(0, 8)}`;
+    await admin(`CREATE SCHEMA extensions; CREATE EXTENSION pg_stat_statements; CREATE ROLE ${reader}`);
     await query(url, 'CREATE TABLE public.orders_archive (id serial PRIMARY KEY, name text)');
-    await query(url, 'CREATE INDEX orders_archived ON orders_archive (name)');
     await migrate(url, { allowOtherTables: true });
     await addEvent('before');
-    await query(url, "GRANT SELECT ON orders TO PUBLIC; INSERT INTO log_losses (topic) VALUES ('before')");
-    expect(run(backUp)).toMatchObject({ status: 0 });
-    await query(url, "INSERT INTO orders_archive (name) VALUES ('after')");
+    await query(
+      url,
+      `GRANT SELECT ON orders TO PUBLIC, ${reader}; INSERT INTO log_losses (topic) VALUES ('public.ü'), ('\\.')`,
+    );
+    expect(program === 'pg_dump' ? pgDump() : seatlog('backup seatlog.dump')).toMatchObject({ status: 0 });
+    await query(url, `INSERT INTO orders_archive (name) VALUES ('after'); REVOKE ALL ON orders FROM ${reader}`);
+    await admin(`DROP ROLE ${reader}`);
     const before = dump();
     await addEvent('after');
-    await query(url, "INSERT INTO log_losses (topic) VALUES ('after')");
-    expect(run(RESTORE)).toMatchObject({ status: 0, stderr: '' });
+    const after = dump();
+    expect(seatlog('restore seatlog.dump --check')).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('0 orders of 1 events'),
+    });
+    expect(dump()).toBe(after);
+    expect(seatlog(RESTORE)).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining(`role "${reader}" does not exist`),
+    });
     expect(dump()).toBe(before);
-    expect((await query(url, 'SELECT name FROM orders_archive')).rows).toEqual([{ name: 'after' }]);
+    expect((await query(url, 'SELECT cardinality(pending) FROM recovery')).rows).toEqual([{ cardinality: 5 }]);
   });
 
-  it('restore a backup of the first release, which can then be migrated', async () => {
-    const { url, run } = await startDatabase();
+  it('migrates a backup of the first release, as the guide of release 0.5.0 made it', async () => {
+    const { url, seatlog, pgDump } = await startDatabase();
     await migrate(url, { migrations: readMigrations().slice(0, 1) });
-    run(BACK_UP);
-    const later = await migrate(url);
-    expect(run(RESTORE)).toMatchObject({ status: 0 });
-    expect(await migrate(url)).toEqual(later);
+    pgDump('--schema="public"');
+    await migrate(url);
+    expect(seatlog(RESTORE)).toMatchObject({ status: 0, stdout: expect.stringContaining('migrated') });
+    expect(await migrate(url)).toEqual([]);
   });
 
-  it('change nothing if the backup is of another database, cut off or missing, or if a view needs a table', {
-    tags: 'long',
-  }, async () => {
-    const { url, run, file, addEvent, dump } = await startDatabase();
-    const expectRefusal = () => {
+  it('says why it cannot restore or back up, and changes nothing', { tags: 'long' }, async () => {
+    const { url, seatlog, pgDump, folder, file, addEvent, dump } = await startDatabase();
+    const expectRefusal = (message: RegExp, line = RESTORE, variables = {}) => {
       const before = dump();
-      expect(run(RESTORE).status).not.toBe(0);
+      expect(seatlog(line, variables)).toMatchObject({ status: 2, stderr: expect.stringMatching(message) });
       expect([dump(), before]).toEqual([before, expect.stringContaining('after')]);
     };
-    run(BACK_UP);
+    pgDump();
     await migrate(url);
     await addEvent('after');
-    expectRefusal();
-    run(BACK_UP);
+    expectRefusal(/has no shop/);
+    pgDump();
+    expectRefusal(/add --yes/, 'restore seatlog.dump');
+    expectRefusal(/pg_restore is not installed.*postgresql-client/s, RESTORE, { PATH: folder });
+    writeFileSync(join(folder, 'pg_dump'), '#!/bin/sh\necho "pg_dump (PostgreSQL) 9.6"', { mode: 0o755 });
+    expectRefusal(/pg_dump 9 cannot back up/, 'backup', { PATH: folder });
     truncateSync(file, statSync(file).size - 100);
-    expectRefusal();
+    for (const line of [RESTORE, 'restore seatlog.dump --check']) expectRefusal(/damaged or cut off/, line);
     rmSync(file);
-    expectRefusal();
-    run(BACK_UP);
-    await query(url, 'CREATE VIEW report AS SELECT count(*) FROM orders');
-    expectRefusal();
+    expectRefusal(/cannot read/);
+    expect(readdirSync(folder)).toEqual(['pg_dump']);
+    await query(url, "INSERT INTO schema_migrations VALUES (999, 'later', 'sum')");
+    pgDump();
+    expectRefusal(/migration 999/);
+    await query(
+      url,
+      'DELETE FROM schema_migrations WHERE version = 999; CREATE VIEW report AS SELECT count(*) FROM orders',
+    );
+    pgDump();
+    expectRefusal(/the view report/);
   });
 });

@@ -24,7 +24,8 @@ export { isConflict, isOutage, isTransientDatabaseError } from './database-error
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
-export { migrate, MigrationError, readMigrations } from './migrate.ts';
+export { migrate, MigrationError, pendingMigrations, readMigrations } from './migrate.ts';
+export { shopTables, sqlAfterRestore, sqlBeforeRestore } from './restore-script.ts';
 export { PastEvents } from './past-events.ts';
 export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
 export { countDeleted, countRecords, type Gap, hasLostRecords, type TopicLog } from './positions/gaps.ts';

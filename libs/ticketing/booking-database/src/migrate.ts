@@ -11,7 +11,7 @@ export interface Migration {
 }
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
-const MIGRATION_LOCK = 7_283_565;
+export const MIGRATION_LOCK = 7_283_565;
 
 const MAX_LISTED_TABLES = 5;
 
@@ -101,6 +101,16 @@ async function applyPending(client: pg.Client, migrations: readonly Migration[])
   const { rows } = await client.query<{ version: number; name: string; checksum: string }>(
     'SELECT version, name, checksum FROM schema_migrations ORDER BY version',
   );
+  const pending = pendingMigrations(rows, migrations);
+  for (const migration of pending) await applyOne(client, migration);
+  return pending.map((migration) => migration.version);
+}
+
+/** Returns the migrations that a database with these rows of `schema_migrations` lacks. Throws a `MigrationError`. */
+export function pendingMigrations(
+  rows: readonly Omit<Migration, 'sql'>[],
+  migrations: readonly Migration[] = readMigrations(),
+): Migration[] {
   const known = new Map(migrations.map((migration) => [migration.version, migration]));
   for (const { version, name, checksum } of rows) {
     const migration = known.get(version);
@@ -118,9 +128,7 @@ async function applyPending(client: pg.Client, migrations: readonly Migration[])
     }
   }
   const applied = new Set(rows.map((row) => row.version));
-  const pending = migrations.filter((migration) => !applied.has(migration.version));
-  for (const migration of pending) await applyOne(client, migration);
-  return pending.map((migration) => migration.version);
+  return migrations.filter((migration) => !applied.has(migration.version));
 }
 
 async function applyOne(client: pg.Client, { version, name, sql, checksum }: Migration): Promise<void> {
