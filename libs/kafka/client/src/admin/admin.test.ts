@@ -1,20 +1,10 @@
 import { apis, encodeAssignment, ErrorCode, ZERO_UUID, type AnyApi } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
-import { createHarness, type Harness } from '../testing/harness.ts';
+import { createHarness } from '../testing/harness.ts';
 import type { Admin } from './types.ts';
 
 const { NOT_CONTROLLER, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS } = ErrorCode;
 const ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
-
-/** Responds to each request of one API with the next response, and to further ones with the last. */
-function respond({ cluster }: Harness, api: AnyApi, responses: readonly unknown[]): void {
-  let count = 0;
-  cluster.onRequest = (request) =>
-    request.api.key === api.key ? { response: responses[Math.min(count++, responses.length - 1)] } : 'handle';
-}
-
-const bodies = ({ cluster }: Harness, api: AnyApi): unknown[] =>
-  cluster.requests.filter((request) => request.api.key === api.key).map(({ body }) => body);
 
 interface Case {
   readonly name: string;
@@ -162,9 +152,9 @@ describe('admin', () => {
     '$name sends its arguments and returns the result',
     async ({ api, call, request, response, result }) => {
       const harness = createHarness({ brokerCount: 2, partitions: 2 });
-      respond(harness, api, [response]);
+      harness.cluster.respond(api, response);
       expect(await harness.mockTime.until(call(harness.client.admin()))).toEqual(result);
-      expect(bodies(harness, api)).toMatchObject([request]);
+      expect(harness.cluster.bodiesOf(api)).toMatchObject([request]);
       const isForBrokerTwo = api === apis.deleteRecords || api === apis.incrementalAlterConfigs;
       if (isForBrokerTwo) expect(harness.cluster.requests.at(-1)?.brokerId).toBe(2);
     },
@@ -173,10 +163,11 @@ describe('admin', () => {
   it('lists the groups of all brokers, sorted by id', async () => {
     const harness = createHarness({ brokerCount: 2 });
     const group = (groupId: string, groupState: string) => ({ groupId, protocolType: 'consumer', groupState });
-    respond(harness, apis.listGroups, [
+    harness.cluster.respond(
+      apis.listGroups,
       { errorCode: 0, groups: [group('b', 'Stable'), group('c', '')] },
       { errorCode: 0, groups: [group('a', 'Empty')] },
-    ]);
+    );
     expect(await harness.mockTime.until(harness.client.admin().listGroups())).toEqual([
       { groupId: 'a', type: 'classic', protocolType: 'consumer', state: 'Empty' },
       { groupId: 'b', type: 'classic', protocolType: 'consumer', state: 'Stable' },
@@ -204,16 +195,17 @@ describe('admin', () => {
   it('retries only items with a transient error, and reports which of them failed', async () => {
     const harness = createHarness();
     const result = (name: string, errorCode: number) => ({ name, errorCode });
-    respond(harness, apis.createPartitions, [
+    harness.cluster.respond(
+      apis.createPartitions,
       { results: [result('t', 0), result('u', NOT_CONTROLLER), result('v', INVALID_PARTITIONS)] },
       { results: [result('u', 0)] },
-    ]);
+    );
     const call = harness.client.admin().createPartitions({ t: 2, u: 3, v: 1 });
     await expect(harness.mockTime.until(call)).rejects.toMatchObject({
       code: 'INVALID_PARTITIONS',
       failures: [{ item: 'v', error: { code: 'INVALID_PARTITIONS', message: expect.stringContaining('topic v') } }],
     });
-    expect(bodies(harness, apis.createPartitions)).toMatchObject([
+    expect(harness.cluster.bodiesOf(apis.createPartitions)).toMatchObject([
       { topics: [{ name: 't' }, { name: 'u' }, { name: 'v' }] },
       { topics: [{ name: 'u', count: 3 }] },
     ]);
@@ -221,12 +213,12 @@ describe('admin', () => {
 
   it('does not wait for a topic that is to be deleted', async () => {
     const harness = createHarness();
-    respond(harness, apis.deleteTopics, [{ responses: [{ name: 'x', errorCode: UNKNOWN_TOPIC_OR_PARTITION }] }]);
+    harness.cluster.respond(apis.deleteTopics, { responses: [{ name: 'x', errorCode: UNKNOWN_TOPIC_OR_PARTITION }] });
     await expect(harness.mockTime.until(harness.client.admin().deleteTopics(['x']))).rejects.toMatchObject({
       code: 'UNKNOWN_TOPIC_OR_PARTITION',
       retriable: false,
     });
-    expect(bodies(harness, apis.deleteTopics)).toHaveLength(1);
+    expect(harness.cluster.bodiesOf(apis.deleteTopics)).toHaveLength(1);
   });
 
   it('describes the members of a group although one assignment cannot be decoded', async () => {

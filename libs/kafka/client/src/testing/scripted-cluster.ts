@@ -9,6 +9,7 @@ import {
   FrameSplitter,
   type AnyApi,
   type Api,
+  type RequestOf,
 } from '@seatlog/kafka-protocol';
 import type { Connector, Link, LinkEvents } from '../ports.ts';
 import { scriptedHandlers, type ScriptedHandlers } from './scripted-handlers.ts';
@@ -51,7 +52,12 @@ export class ScriptedCluster {
   readonly down = new Set<number>();
   readonly group = new ScriptedGroup();
   readonly connector: Connector;
-  onRequest: (request: SeenRequest) => RequestAction = () => 'handle';
+  /** Offers other versions of an API to new connections, or none. */
+  readonly maxVersions = new Map<AnyApi, number | null>();
+  readonly features = new Map<string, number>();
+  readonly #scripts = new Map<AnyApi, (body: never) => RequestAction>();
+  onRequest: (request: SeenRequest) => RequestAction = ({ api, body }) =>
+    this.#scripts.get(api)?.(body as never) ?? 'handle';
   latencyMs = 1;
   readonly #connections = new Set<ScriptedConnection>();
 
@@ -89,6 +95,22 @@ export class ScriptedCluster {
 
   get connectionCount(): number {
     return this.#connections.size;
+  }
+
+  /** Offers an API, and decides what happens to its requests. It has no effect once `onRequest` is replaced. */
+  script<A extends AnyApi>(api: A, action: (body: RequestOf<A>) => RequestAction): void {
+    if (!this.maxVersions.has(api)) this.maxVersions.set(api, api.maxVersion);
+    this.#scripts.set(api, action);
+  }
+
+  /** Responds to each request of an API with the next response, and to further ones with the last. */
+  respond(api: AnyApi, ...responses: readonly unknown[]): void {
+    let count = 0;
+    this.script(api, () => ({ response: responses[Math.min(count++, responses.length - 1)] }));
+  }
+
+  bodiesOf<A extends AnyApi>(api: A): RequestOf<A>[] {
+    return this.requests.filter((request) => request.api === api).map(({ body }) => body as RequestOf<A>);
   }
 
   countOf(apiName: string): number {

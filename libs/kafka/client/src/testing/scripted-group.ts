@@ -56,20 +56,18 @@ export class ScriptedGroup {
     };
   }
 
-  #fetch({ groups }: RequestOf<typeof apis.offsetFetch>): ResponseInput<typeof apis.offsetFetch> {
-    return {
-      groups: groups.map(({ groupId, topics }) => ({
-        groupId,
-        topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
-          name,
-          partitions: partitionIndexes.map((partitionIndex) => ({
-            partitionIndex,
-            committedOffset: this.offsets.get(`${name}-${partitionIndex}`) ?? -1,
-            metadata: '',
-            errorCode: 0,
-          })),
+  #fetch({ groups, topics }: RequestOf<typeof apis.offsetFetch>): ResponseInput<typeof apis.offsetFetch> {
+    const offsetsOf = (requested: typeof topics) =>
+      (requested ?? []).map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((partitionIndex) => ({
+          partitionIndex,
+          committedOffset: this.offsets.get(`${name}-${partitionIndex}`) ?? -1,
+          metadata: '',
+          errorCode: 0,
         })),
-      })),
-    };
+      }));
+    if (groups.length === 0) return { topics: offsetsOf(topics) };
+    return { groups: groups.map((group) => ({ groupId: group.groupId, topics: offsetsOf(group.topics) })) };
   }
 }

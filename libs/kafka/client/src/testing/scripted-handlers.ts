@@ -41,7 +41,7 @@ export function scriptedHandlers(cluster: ScriptedCluster): ScriptedHandlers {
     handle(request, respond) {
       switch (request.api.key) {
         case apis.apiVersions.key:
-          return respond(versions());
+          return respond(versions(cluster));
         case apis.metadata.key:
           return respond(metadata(cluster, request.body as RequestOf<typeof apis.metadata>));
         case apis.initProducerId.key:
@@ -66,10 +66,18 @@ export function scriptedHandlers(cluster: ScriptedCluster): ScriptedHandlers {
   };
 }
 
-function versions(): ResponseInput<typeof apis.apiVersions> {
+function versions({ maxVersions, features }: ScriptedCluster): ResponseInput<typeof apis.apiVersions> {
+  const offered = new Map([...SERVED.map((api) => [api, api.maxVersion] as const), ...maxVersions]);
   return {
     errorCode: 0,
-    apiKeys: SERVED.map(({ key, minVersion, maxVersion }) => ({ apiKey: key, minVersion, maxVersion })),
+    apiKeys: [...offered].flatMap(([{ key, minVersion }, maxVersion]) =>
+      maxVersion === null ? [] : { apiKey: key, minVersion, maxVersion },
+    ),
+    finalizedFeatures: Array.from(features, ([name, level]) => ({
+      name,
+      minVersionLevel: level,
+      maxVersionLevel: level,
+    })),
   };
 }
 
@@ -110,6 +118,7 @@ function coordinators(
   { brokerIds: [nodeId = -1] }: ScriptedCluster,
   { coordinatorKeys }: RequestOf<typeof apis.findCoordinator>,
 ): ResponseInput<typeof apis.findCoordinator> {
+  if (coordinatorKeys.length === 0) return { errorCode: 0, nodeId, host: `broker-${nodeId}`, port: 9092 };
   return {
     coordinators: coordinatorKeys.map((key) => ({ key, nodeId, host: `broker-${nodeId}`, port: 9092, errorCode: 0 })),
   };
@@ -236,7 +245,7 @@ function listOffsets(cluster: ScriptedCluster, request: SeenRequest): ResponseIn
         if (partition.leader !== request.brokerId)
           return { partitionIndex, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
         const offset = timestamp === -2 ? partition.logStartOffset : partition.endOffset;
-        return { partitionIndex, errorCode: 0, offset, leaderEpoch: partition.leaderEpoch };
+        return { partitionIndex, errorCode: 0, offset, leaderEpoch: request.version >= 4 ? partition.leaderEpoch : -1 };
       }),
     })),
   };
