@@ -1443,7 +1443,7 @@ channels:
             - at
   shop-changes:
     address: shop-changes
-    description: What organisers and doors have changed. A restored database gets it back from here. Records can repeat.
+    description: What organisers, operators and doors have changed. A restored database gets it back from here. Records can repeat.
     bindings:
       kafka:
         partitions: 1
@@ -1457,7 +1457,7 @@ channels:
           kafka:
             key:
               type: string
-              description: The event id, or the reservation id
+              description: The id of the event, the reservation or the order, or the position of a dead letter
         payload:
           type: object
           properties:
@@ -1467,7 +1467,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 1
+              maximum: 2
               description: Version of the format
             eventId:
               type: string
@@ -1510,7 +1510,7 @@ channels:
           kafka:
             key:
               type: string
-              description: The event id, or the reservation id
+              description: The id of the event, the reservation or the order, or the position of a dead letter
         payload:
           type: object
           properties:
@@ -1520,7 +1520,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 1
+              maximum: 2
               description: Version of the format
             eventId:
               type: string
@@ -1543,7 +1543,7 @@ channels:
           kafka:
             key:
               type: string
-              description: The event id, or the reservation id
+              description: The id of the event, the reservation or the order, or the position of a dead letter
         payload:
           type: object
           properties:
@@ -1553,7 +1553,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 1
+              maximum: 2
               description: Version of the format
             reservationId:
               type: string
@@ -1581,7 +1581,7 @@ channels:
           kafka:
             key:
               type: string
-              description: The event id, or the reservation id
+              description: The id of the event, the reservation or the order, or the position of a dead letter
         payload:
           type: object
           properties:
@@ -1591,7 +1591,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 1
+              maximum: 2
               description: Version of the format
             reservationId:
               type: string
@@ -1627,7 +1627,7 @@ channels:
           kafka:
             key:
               type: string
-              description: The event id, or the reservation id
+              description: The id of the event, the reservation or the order, or the position of a dead letter
         payload:
           type: object
           properties:
@@ -1637,7 +1637,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 1
+              maximum: 2
               description: Version of the format
             orderId:
               type: string
@@ -1652,6 +1652,195 @@ channels:
             - version
             - orderId
             - erasureId
+      PaymentEdited:
+        description: An operator has retried, repaid or closed this payment. The note is left out, because it can name the buyer.
+        bindings:
+          kafka:
+            key:
+              type: string
+              description: The id of the event, the reservation or the order, or the position of a dead letter
+        payload:
+          type: object
+          properties:
+            type:
+              type: string
+              const: PaymentEdited
+            version:
+              type: integer
+              minimum: 1
+              maximum: 2
+              description: Version of the format
+            orderId:
+              type: string
+              format: uuid
+              pattern: ^([0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[1-8][0-9a-fA-F]{3}-[89abAB][0-9a-fA-F]{3}-[0-9a-fA-F]{12}|00000000-0000-0000-0000-000000000000|ffffffff-ffff-ffff-ffff-ffffffffffff)$
+            reference:
+              type: string
+              minLength: 1
+              maxLength: 128
+              description: The provider's id of the payment, `free`, or `guest` or `box-office` if an operator has issued the order
+            eventId:
+              type: string
+              pattern: ^[A-Za-z0-9][A-Za-z0-9_-]{0,47}$
+              description: Event id
+              examples:
+                - spring-gala
+            edition:
+              type: integer
+              exclusiveMinimum: 0
+              maximum: 9007199254740991
+              description: Counts the actions of operators on the payment
+            editedAt:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            amount:
+              type: integer
+              minimum: 0
+              maximum: 42949672940
+            currency:
+              type: string
+              pattern: ^[A-Z]{3}$
+            status:
+              type: string
+              enum:
+                - AUTHORIZED
+                - CAPTURED
+                - CANCELLED
+            captureFailure:
+              type:
+                - string
+                - "null"
+            refunds:
+              type: array
+              items:
+                type: object
+                properties:
+                  refundId:
+                    type: string
+                    format: uuid
+                    pattern: ^([0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[1-8][0-9a-fA-F]{3}-[89abAB][0-9a-fA-F]{3}-[0-9a-fA-F]{12}|00000000-0000-0000-0000-000000000000|ffffffff-ffff-ffff-ffff-ffffffffffff)$
+                  seatIds:
+                    type: array
+                    items:
+                      type: string
+                      pattern: ^[A-Za-z0-9][A-Za-z0-9_-]{0,47}:[A-Za-z0-9]{1,12}-[A-Za-z0-9]{1,6}-[1-9][0-9]{0,4}$
+                      description: Seat id
+                      examples:
+                        - spring-gala:A-12-7
+                  amount:
+                    type: integer
+                    minimum: 0
+                    maximum: 9007199254740991
+                  returned:
+                    type: integer
+                    minimum: 0
+                    maximum: 9007199254740991
+                  credited:
+                    type: integer
+                    minimum: 0
+                    maximum: 9007199254740991
+                  status:
+                    type: string
+                    enum:
+                      - REQUESTED
+                      - PENDING
+                      - SUCCEEDED
+                      - FAILED
+                      - REPAID
+                  earlierFailures:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        failure:
+                          type:
+                            - string
+                            - "null"
+                        at:
+                          type: integer
+                          minimum: 0
+                          maximum: 9007199254740991
+                      required:
+                        - failure
+                        - at
+                  failure:
+                    type:
+                      - string
+                      - "null"
+                  retries:
+                    type: integer
+                    minimum: 0
+                    maximum: 9007199254740991
+                  failuresSeen:
+                    type: integer
+                    minimum: 0
+                    maximum: 9007199254740991
+                  since:
+                    type: integer
+                    minimum: 0
+                    maximum: 9007199254740991
+                required:
+                  - refundId
+                  - seatIds
+                  - amount
+                  - status
+                  - failure
+                  - retries
+                  - failuresSeen
+                  - since
+            isClosed:
+              type: boolean
+          required:
+            - type
+            - version
+            - orderId
+            - reference
+            - eventId
+            - edition
+            - editedAt
+            - amount
+            - currency
+            - status
+            - captureFailure
+            - refunds
+            - isClosed
+      DeadLetterResolved:
+        description: An operator has replayed or discarded this record of reservation-events, so it no longer parks its key.
+        bindings:
+          kafka:
+            key:
+              type: string
+              description: The id of the event, the reservation or the order, or the position of a dead letter
+        payload:
+          type: object
+          properties:
+            type:
+              type: string
+              const: DeadLetterResolved
+            version:
+              type: integer
+              minimum: 1
+              maximum: 2
+              description: Version of the format
+            partition:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            offset:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            resolvedAt:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+          required:
+            - type
+            - version
+            - partition
+            - offset
+            - resolvedAt
 operations:
   booking-api_receive_waiting-room:
     action: receive
@@ -1699,12 +1888,6 @@ operations:
         groupId:
           type: string
           default: shop-changes
-  reservation-worker_receive_refund-events:
-    action: receive
-    channel:
-      $ref: "#/channels/refund-events"
-    tags:
-      - name: reservation-worker
   reservation-worker_send_reservation-events.dlq:
     action: send
     channel:
