@@ -42,12 +42,17 @@ export class PostgresPrograms implements Disposable {
   constructor(databaseUrl: string, serverMajor: number, { env, signal }: Terminal) {
     this.#signal = signal;
     this.#serverMajor = serverMajor;
-    // Messages in English, because some of them select the remedy.
-    this.#env = { ...process.env, ...env, LC_ALL: 'C', PGCONNECT_TIMEOUT: '10' };
     const url = new URL(databaseUrl);
     const parameters = new Map(url.searchParams);
     const password = parameters.get('password') ?? decodeURIComponent(url.password);
-    if (password !== '') this.#env['PGPASSWORD'] = password;
+    // Messages in English, because some of them select the remedy.
+    this.#env = {
+      ...process.env,
+      ...env,
+      LC_ALL: 'C',
+      PGCONNECT_TIMEOUT: '10',
+      ...(password !== '' && { PGPASSWORD: password }),
+    };
     this.#adoptTls(parameters);
     const kept = [...parameters].filter(([name]) => name !== 'password' && !DRIVER_PARAMETERS.test(name));
     url.password = '';
