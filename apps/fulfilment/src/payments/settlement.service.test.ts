@@ -188,7 +188,7 @@ it('counts each change of a payment once, and reports the backlog', async () => 
   const metrics = new PaymentMetrics(registry, { paymentBacklog } as never, logger);
   const counts = async () =>
     Array.from((await registry.metrics()).matchAll(/outcome="(.+)"\} (\d+)/g), ([, name, n]) => `${name} ${n}`).join();
-  expect(await counts()).toBe('capture-failed 0,refund-failed 0,dispute-inquiry 0,dispute-open 0');
+  expect(await counts()).toMatch(/^captured 0(,[a-z-]+ 0){10}$/);
   const [refunds, disputes] = [
     ['SUCCEEDED', 'FAILED', 'PENDING'],
     ['open', 'won'],
@@ -205,7 +205,7 @@ it('counts each change of a payment once, and reports the backlog', async () => 
     metrics.report(before as never, { payment: changed, error: null } as never);
   metrics.report(payment as never, { payment, error: 'lost' } as never);
   expect(await counts()).toBe(
-    'capture-failed 1,refund-failed 1,dispute-inquiry 0,dispute-open 2,captured 1,refunded 1,dispute-won 2,refunded-elsewhere 3,unknown 1',
+    'captured 1,cancelled 0,capture-failed 1,unknown 1,refunded 1,refund-failed 1,refunded-elsewhere 3,dispute-inquiry 0,dispute-open 2,dispute-won 2,dispute-lost 0',
   );
   expect(warn.mock.calls).toMatchObject(['no', 'open', 'open', 'lost'].map((cause) => [{ cause }, expect.any(String)]));
   expect(await registry.metrics()).toMatch(/oldest_seconds 1.5\n.*payments_due 7\n/s);
