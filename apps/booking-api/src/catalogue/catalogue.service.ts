@@ -90,6 +90,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
   }
 
   onApplicationBootstrap(): void {
+    this.recovery.onReplayed = () => this.#loop.wake();
     this.#loop.start({
       name: 'catalogue',
       run: async (_signal, round) => {
@@ -154,7 +155,9 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
   async #refresh(): Promise<void> {
     const failures: string[] = [];
     try {
+      const startedAt = performance.now();
       await this.#load();
+      this.recovery.eventsReadAt = startedAt;
     } catch (error) {
       this.logger.warn({ error }, 'cannot refresh the catalogue, using the previous one');
       failures.push(`the events (${errorMessage(error)})`);

@@ -3,10 +3,14 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { RecoveryService } from './recovery.service.ts';
 
 /** The workers have committed offset 5. */
-function verdict(standing: string, offset = 5, start = 0) {
+function verdict(standing: string, offset = 5, start = 0, replayId: string | null = null) {
   const log = { topicId: 'id', partitions: [{ partition: 0, start, end: 5, committed: 5 }] };
   const positions = new Map([['reservations', [{ partition: 0, topicId: 'id', offset }]]]);
-  return { standing, stored: { positions, pending: ['mail'] }, evidence: { logs: new Map([['reservations', log]]) } };
+  return {
+    standing,
+    stored: { positions, pending: ['mail'], replayId },
+    evidence: { logs: new Map([['reservations', log]]) },
+  };
 }
 
 it('T15: keeps the shop closed until the database is current, and keeps its verdict during an outage', async () => {
@@ -42,4 +46,11 @@ it('T15: keeps the shop closed until the database is current, and keeps its verd
   expect([service.closure?.retryAfterSeconds, logger.warn.mock.calls.length, logger.info.mock.calls.length]).toEqual([
     5, 2, 1,
   ]);
+
+  service.onReplayed = vi.fn();
+  check.mockResolvedValue(verdict('current', 5, 0, 'replay') as never);
+  expect([await service.check(), service.closure?.message]).toEqual(['current', expect.stringContaining('events')]);
+  service.eventsReadAt = performance.now();
+  await service.check();
+  expect([service.closure, vi.mocked(service.onReplayed).mock.calls.length]).toEqual([null, 1]);
 });

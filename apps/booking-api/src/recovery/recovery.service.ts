@@ -21,13 +21,20 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 
 const NOT_COMPARED = new BookingProblem('SEAT_MAP_WARMING', 'The database has not been compared with the log yet');
+const RELOADING = new BookingProblem('SEAT_MAP_WARMING', 'The events are being read from the restored database');
 
 /** Keeps the shop closed while the database is behind the log, which it is after a restore from a backup (T15). */
 @Injectable()
 export class RecoveryService {
+  /** The catalogue sets this to the start of its latest complete reading, by `performance.now()`. */
+  eventsReadAt = 0;
+  /** Asks the catalogue for a new reading. */
+  onReplayed: () => void = () => {};
   readonly #watch: RestoreWatch;
   readonly #workers: GroupOffsets;
   #closure: BookingProblem | null = NOT_COMPARED;
+  /** The latest replay that this process has seen finished, and when. Events that were read before are void. */
+  #replayed: { readonly replayId: string | null; readonly at: number } = { replayId: null, at: 0 };
 
   constructor(
     positions: PositionRepository,
@@ -47,7 +54,7 @@ export class RecoveryService {
 
   /** Why nothing may be sold, according to the last comparison; null if the shop is open. */
   get closure(): BookingProblem | null {
-    return this.#closure;
+    return this.#closure ?? (this.eventsReadAt < this.#replayed.at ? RELOADING : null);
   }
 
   /** The log of the orders as the last comparison has seen it. Its ends can be half a minute old. */
@@ -71,7 +78,12 @@ export class RecoveryService {
     if (this.#closure !== null && !wasBehind)
       this.logger.warn({ pending: verdict.stored.pending }, this.#closure.message);
     if (this.#closure === null && wasBehind) this.logger.info('the database has caught up, the shop is open again');
-    return this.#closure === null ? 'current' : 'behind';
+    if (this.#closure !== null) return 'behind';
+    if (verdict.stored.replayId !== this.#replayed.replayId) {
+      this.#replayed = { replayId: verdict.stored.replayId, at: performance.now() };
+      this.onReplayed();
+    }
+    return 'current';
   }
 }
 
