@@ -76,7 +76,7 @@ describe('T15: seatlog restore', { tags: 'pg-dump' }, () => {
       stderr: expect.stringContaining(`role "${reader}" does not exist`),
     });
     expect(dump()).toBe(before);
-    expect((await query(url, 'SELECT cardinality(pending) FROM recovery')).rows).toEqual([{ cardinality: 5 }]);
+    expect((await query(url, 'SELECT cardinality(pending) FROM recovery')).rows).toEqual([{ cardinality: 4 }]);
   });
 
   it('migrates a backup of the first release, as the guide of release 0.5.0 made it', async () => {

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { MIGRATION_LOCK, type Migration, readMigrations } from './migrate.ts';
-import { databaseConsumers } from './positions/consumers.ts';
+import { requiredConsumers } from './positions/consumers.ts';
 
 const { escapeIdentifier, escapeLiteral } = pg;
 /** Short attempts, so that a deadlock with a service ends before PostgreSQL would choose a victim. */
@@ -40,7 +40,7 @@ export function sqlAfterRestore(schema: string, pending: readonly Migration[]): 
     ({ version, name, checksum, sql }) => `${sql};
       INSERT INTO schema_migrations (version, name, checksum) VALUES (${version}, ${escapeLiteral(name)}, '${checksum}');`,
   );
-  const consumers = databaseConsumers.map(({ name }) => escapeLiteral(name));
+  const consumers = requiredConsumers.map((name) => escapeLiteral(name));
   return `
     SET LOCAL search_path = ${escapeIdentifier(schema)};
     ${migrations.join('\n')}

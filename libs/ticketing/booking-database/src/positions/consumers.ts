@@ -15,6 +15,11 @@ export const databaseConsumers: readonly ConsumerIdentity[] = shopGroups.flatMap
   position === undefined ? [] : [{ name: position, topic, group }],
 );
 
+/** Every replay waits for these. A shop can run without mail, so only the process that sends it adds that consumer. */
+export const requiredConsumers: readonly string[] = databaseConsumers.flatMap(({ name }) =>
+  name === 'mail' ? [] : name,
+);
+
 export function workersOf(group: string): ConsumerIdentity {
   return { name: WORKERS, topic: reservationEvents.name, group };
 }

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { abortable, withTimeout } from '@seatlog/runtime';
 import { GroupOffsets } from '../group-offsets.ts';
-import { type ConsumerIdentity, databaseConsumers } from './consumers.ts';
+import { type ConsumerIdentity, requiredConsumers } from './consumers.ts';
 import { isOfAnotherLog, type TopicLog } from './gaps.ts';
 import type { PositionRepository } from './position-repository.ts';
 import { PublishedRecords } from './published-records.ts';
@@ -76,7 +76,8 @@ export class RestoreWatch {
   async check(ownLogs?: Evidence['logs']): Promise<Verdict> {
     const verdict = await this.inspect(ownLogs);
     if (verdict.standing !== 'restored') return verdict;
-    const replay = { replayId: randomUUID(), consumers: databaseConsumers.map(({ name }) => name), now: Date.now() };
+    const consumers = [...requiredConsumers, ...verdict.evidence.logs.keys()];
+    const replay = { replayId: randomUUID(), consumers, now: Date.now() };
     await this.#positions.transition((stored) => beginIfRestored(stored, verdict.evidence, replay)).catch(() => {});
     return this.#judge(ownLogs);
   }
