@@ -1,6 +1,7 @@
 /** Finds the positions of a seat list under headings of another program, such as `map_x` and `map_y`. */
-import { quoted } from '@seatlog/runtime';
+import { InputError, quoted } from '@seatlog/runtime';
 import { foldName } from './labels.ts';
+import { parseCoordinate } from './numbers.ts';
 import type { Place, Problems } from './problems.ts';
 import type { CsvRow } from './split-csv.ts';
 
@@ -10,7 +11,6 @@ interface Pair {
   readonly y: number;
 }
 
-const NUMBER = /^-?(\d+([.,]\d+)?|[.,]\d+)$/;
 /** Finding the pairs takes quadratic time. */
 const MAX_COLUMNS = 200;
 
@@ -51,6 +51,16 @@ function partnersOf(heading: string): string[] {
 /** Some programs write 0 for a seat that has no position. */
 function placesEverySeat(rows: readonly CsvRow[], { x, y }: Pair): boolean {
   const points = rows.map(({ cells }) => [cells[x] ?? '', cells[y] ?? '']);
-  if (!points.every((point) => point.every((cell) => NUMBER.test(cell)))) return false;
+  if (!points.every((point) => point.every(isCoordinate))) return false;
   return new Set(points.map((point) => point.join(' '))).size > points.length / 2;
+}
+
+/** The decimal mark does not matter yet, because it only decides which number it is. */
+function isCoordinate(cell: string): boolean {
+  try {
+    return Number.isFinite(parseCoordinate(cell, '.'));
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
 }

@@ -170,9 +170,9 @@ describe('positions under other headings', () => {
     parse([`row,seat,price,${headings}`, ...cells.map((each, index) => `A,${index + 1},5,${each}`)].join('\n'));
 
   it.each(['map_x,map_y', 'X coord,Y coord', 'cx,cy', 'Left,Top'])('are used: %s', (headings) => {
-    const { hall, warnings } = list(headings, '10,20', '38,-20.5');
+    const { hall, warnings } = list(headings, '10,"1,020.00"', '38,-20.5');
     expect(hall.seats.map(({ position }) => position)).toEqual([
-      { x: 10, y: 20 },
+      { x: 10, y: 1020 },
       { x: 38, y: -20.5 },
     ]);
     expect(warnings).toMatchObject([{ line: 1, message: expect.stringContaining('taking the positions') }]);
@@ -206,15 +206,20 @@ describe('a list without positions', () => {
   it.each([
     ['by price', 'M-1 S-1 A-1 B-1 M-2', 'A-1 B-1 M-1 M-2 S-1', 'the rows of "Hall" are not in order'],
     ['with its rows as text', '1-1 10-1 2-1', '1-1 2-1 10-1', 'the rows of "Hall" are not in order'],
-    ['with its seats by price', 'A-3 A-4 A-1 A-2 A-5', 'A-1 A-2 A-3 A-4 A-5', 'the seats of this row are not in order'],
+    [
+      'with its seats by price',
+      'A-3 A-4 B-1 A-1 A-2 A-5',
+      'A-1 A-2 A-3 A-4 A-5 B-1',
+      'the seats of this row are not in order',
+    ],
   ])('is put in order if it is sorted %s', (_, seats, sorted, warning) => {
     expect(read(seats)).toEqual([sorted, expect.stringContaining(warning)]);
   });
 
-  it('keeps whole rows in an unusual order, and shows that order', () => {
-    expect(read('X-1 Y-1 A-1')).toEqual([
-      'X-1 Y-1 A-1',
-      'the rows of "Hall" are drawn from the stage as "X", "Y", "A"',
-    ]);
+  it.each([
+    ['X-1 Y-1 A-1', 'the rows of "Hall" are not in order, and are drawn as "X", "Y", "A"'],
+    ['A-3 A-1 A-5', 'the seats of this row are not in order, and are drawn as "3", "1", "5"'],
+  ])('keeps whole rows in the unusual order %s, and shows that order', (seats, warning) => {
+    expect(read(seats)).toEqual([seats, warning]);
   });
 });

@@ -1,53 +1,45 @@
 /**
  * Checks the order of a seat list without positions, whose rows and seats are drawn in the order of their lines. A list
  * that is sorted by price or as text would put a late row at the stage, and sell distant seats as neighbours.
+ *
+ * Unusual labels alone prove nothing, because some theatres have rows such as X and Y in front of row A. They only cause
+ * a warning. They are sorted if the list also tears rows apart, or has numbers in the order of texts.
  */
 import { quoted } from '@seatlog/runtime';
 import type { DraftSeat } from './draft.ts';
 import { listNames, type Problems } from './problems.ts';
 
 const REMEDY =
-  'list the rows from the stage to the back and their seats from left to right, or give positions as x and y';
+  'if that is wrong, list the rows from the stage to the back and their seats from left to right, or give positions as x and y';
 
-/** Sorts what cannot be the order of a hall, and warns of it. An order that is only unusual is kept, with a warning. */
 export function orderSeats(seats: readonly DraftSeat[], problems: Problems): DraftSeat[] {
-  const warned = new Set<string>();
-  const warnOnce = (kind: string, seat: DraftSeat | undefined, message: string): void => {
-    if (seat !== undefined && !warned.has(kind)) problems.warn(seat, `${message}; if that is wrong, ${REMEDY}`);
-    warned.add(kind);
-  };
   return [...Map.groupBy(seats, ({ sectionLabel }) => sectionLabel)].flatMap(([name, section]) => {
     const rows = Map.groupBy(section, ({ rowLabel }) => rowLabel);
+    const isTorn =
+      section.filter(({ rowLabel }, index) => rowLabel !== section[index - 1]?.rowLabel).length > rows.size;
+
     let labels = [...rows.keys()];
     if (!runInOneDirection(labels, kindOfRow)) {
-      // Some theatres have rows such as X and Y in front of row A, so the labels alone prove nothing.
-      if (hasSplitRow(section, rows.size) || areNumbersSortedAsText(labels)) {
-        labels = sortRows(labels);
-        warnOnce(
-          'sorted rows',
-          section[0],
-          `the rows of ${quoted(name)} are not in order, so they are drawn as ${listNames(labels)}`,
-        );
-      } else {
-        warnOnce(
-          `rows of ${name}`,
-          section[0],
-          `the rows of ${quoted(name)} are drawn from the stage as ${listNames(labels)}`,
-        );
-      }
+      if (isTorn || areNumbersSortedAsText(labels)) labels = sortRows(labels);
+      warn(section, `the rows of ${quoted(name)} are not in order, and are drawn as ${listNames(labels)}`, problems);
     }
+
+    let hasWarned = false;
     return labels.flatMap((label) => {
       const row = rows.get(label) ?? [];
       const numbers = row.map(({ seatLabel }) => seatLabel);
       if (!numbers.every(isNumber) || runInOneDirection(numbers, kindOfSeat)) return row;
-      warnOnce(
-        'sorted seats',
-        row[0],
-        'the seats of this row are not in order, so such rows are drawn by their numbers',
-      );
-      return row.toSorted((a, b) => compareLabels(a.seatLabel, b.seatLabel));
+      if (isTorn || areNumbersSortedAsText(numbers)) row.sort((a, b) => compareLabels(a.seatLabel, b.seatLabel));
+      const drawn = listNames(row.map(({ seatLabel }) => seatLabel));
+      if (!hasWarned) warn(row, `the seats of this row are not in order, and are drawn as ${drawn}`, problems);
+      hasWarned = true;
+      return row;
     });
   });
+}
+
+function warn([first]: readonly DraftSeat[], message: string, problems: Problems): void {
+  if (first !== undefined) problems.warn(first, `${message}; ${REMEDY}`);
 }
 
 const isNumber = (label: string): boolean => /^\d+$/.test(label);
@@ -74,10 +66,6 @@ function runInOneDirection(labels: readonly string[], kindOf: (label: string) =>
     const steps = series.slice(1).map((label, index) => compareLabels(label, series[index] ?? ''));
     return steps.every((step) => step >= 0) || steps.every((step) => step <= 0);
   });
-}
-
-function hasSplitRow(section: readonly DraftSeat[], rowCount: number): boolean {
-  return section.filter(({ rowLabel }, index) => rowLabel !== section[index - 1]?.rowLabel).length > rowCount;
 }
 
 /** Such as 1, 10, 11, 2. */
