@@ -7,6 +7,7 @@ import { externalServices, printProgress, type Stack, startTicketing } from '@se
 import { demoEvent } from '@seatlog/booking-database';
 import { abortable } from '@seatlog/runtime';
 import { smokeOutput } from './deprecated.ts';
+import { serviceSettings } from './settings.ts';
 import { killLeader } from './smoke/leader-kill.ts';
 import { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
 
@@ -21,6 +22,8 @@ export interface SmokeCommandOptions {
 }
 
 export async function runSmokeCommand(options: SmokeCommandOptions, signal: AbortSignal): Promise<number> {
+  const ignored = Object.keys(serviceSettings());
+  if (ignored.length > 0) print(`  ! Ignoring ${ignored.join(', ')}: the smoke test has settings of its own.`);
   if (!options.secure) return runOnNewStack(options, {}, signal);
   if (externalServices().brokers !== undefined) {
     throw new CommandError('--secure starts its own brokers. For BROKERS, set KAFKA_SECURITY_PROTOCOL instead.');
