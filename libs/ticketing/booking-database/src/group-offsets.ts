@@ -60,7 +60,8 @@ export class GroupOffsets {
     const current = all.filter(({ topic, offset }) => topic === this.#topic && offset !== null);
     const partitions = log.partitions.map((known) => {
       const committed = current.find(({ partition }) => partition === known.partition)?.offset ?? null;
-      return { ...known, committed, end: Math.max(known.end, committed ?? 0) };
+      // An offset that has not changed can be beyond the end, if the log has lost records.
+      return committed === known.committed ? known : { ...known, committed, end: Math.max(known.end, committed ?? 0) };
     });
     const isSameLog =
       current.every(({ partition }) => partition < partitions.length) &&
