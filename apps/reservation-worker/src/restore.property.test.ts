@@ -246,7 +246,9 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     );
     const [ended, admitted] = [idsOf('reservationId', 'RefundRequested'), idsOf('reservationId', 'TicketAdmitted')];
     const erased = idsOf('orderId', 'ContactErased');
-    const marks = published('PaymentEdited').filter((each) => sumOf(each, 'REPAID') === repaid.get(each.orderId));
+    const marks = [...repaid.keys()].filter(
+      (id) => !before['outbox']!.some((row) => row['topic'] === 'shop-changes' && row['record_key'] === id),
+    );
     return async () => {
       const { tables } = await snapshotOf(database);
       const column = (table: string, name: string, where = (_row: Record<string, unknown>) => true) =>
@@ -272,11 +274,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
         column('orders', 'id', (row) => row['status'] === 'CONFIRMED'),
         kept.map(({ id }) => id),
       );
-      expectAll(
-        'marks as repaid',
-        [...(await readRepaid()).keys()],
-        marks.map(({ orderId }) => orderId),
-      );
+      expectAll('marks as repaid', [...(await readRepaid()).keys()], marks);
       expect(column('reservations', 'id', (row) => row['status'] === 'CONFIRMED' && ended.has(row['id']))).toEqual([]);
     };
   }
@@ -430,7 +428,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
         pick(['refund-events', 'payment-events', 'shop-changes', idOf(placed.length), placed.at(-1)?.orderId])!,
       ),
     stop: () => void down.add(pick(LANES)!.group),
-    mend: () => void pick([refused, down])!.clear(),
+    mend: () => pick([refused, down])!.clear(),
     async settle() {
       await relay();
       await consume(5);
@@ -452,7 +450,10 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     },
     /** A buyer returns the seats of a paid order one by one. */
     async returnInTurn() {
-      const order = await liveOrder();
+      await actions.order();
+      await decideAll();
+      const paid = (await liveTickets()).filter(({ order_id }) => references.has(order_id));
+      const order = placed.findLast(({ orderId }) => paid.some(({ order_id }) => order_id === orderId));
       for (const { seatId } of order?.seats ?? []) {
         await actions.settle();
         await request(seatReturnedEvents(order!, [seatId], Date.now()));
