@@ -130,9 +130,9 @@ function testRelease(release: string): void {
     expect(await digestLogs(client, expected.logs)).toEqual(expected.logs);
     const { payments, waitingRoom } = facts.log;
     const recordsOf = (topic: string) => expected.logs[topic]?.records ?? 0;
-    // The reconciliation has added the captures.
-    const stored = payments.filter(({ offset }) => offset < recordsOf('simulated-payments'));
-    expect([stored.length, waitingRoom.length]).toEqual([recordsOf('simulated-payments'), recordsOf('waiting-room')]);
+    // The reconciliation has added the captures, and the booking API can have advanced a queue that is still open.
+    for (const [topic, decoded] of Object.entries({ 'simulated-payments': payments, 'waiting-room': waitingRoom }))
+      expect(decoded.filter(({ offset }) => offset < recordsOf(topic)).length).toBe(recordsOf(topic));
   });
 
   it('has the same halls, and those of the demo are test events', async () => {
