@@ -77,15 +77,13 @@ beforeAll(async () => {
   const variables = { DATABASE_URL: fixture.url, BROKERS: cluster.clientOptions.brokers.toString() };
   const logger = createLogger({ service: 'test', level: 'silent' });
   const positions = new PositionRepository(fixture.database);
+  const watch = new RestoreWatch(positions, client, []);
   const app = await Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions })],
     providers: [
       SettlementService,
       DuePaymentsService,
-      {
-        provide: StoredPositions,
-        useValue: new StoredPositions(positions, new RestoreWatch(positions, client, []), new Registry(), logger),
-      },
+      { provide: StoredPositions, useValue: new StoredPositions(positions, watch, new Registry(), logger) },
       { provide: RestoreWatch, useValue: { isCurrent: async () => true } },
       ReconciliationService,
       OrphansService,

@@ -128,8 +128,9 @@ async function load(
   }
   // If psql has ended early, its error says more than the broken pipe.
   await pipeline(script, psql.stdin).catch(() => reader.stop());
-  const warnings = await psql.done.catch((error: unknown) => (unreadable === undefined ? Promise.reject(error) : ''));
+  await psql.done.catch(() => {});
   if (unreadable !== undefined) explainUnreadable(unreadable);
+  const warnings = await psql.done;
   const contents = /^\d+ orders of .*/m.exec(output)?.[0];
   if (contents === undefined)
     throw new OperationError('psql has not received the whole backup', 'nothing has changed; try again');

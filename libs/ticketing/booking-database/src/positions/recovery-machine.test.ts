@@ -83,8 +83,8 @@ function stepsOf(shop: Shop, rules: Rules): [string, (next: Shop) => unknown][] 
     ({ database }) => (database.recovery = beginIfRestored(stored, evidence, replay)),
   );
   for (const [index, name] of rules.instances.entries()) {
-    const own = shop.replays[index];
-    const mayGoOn = own != null && rules.mayContinue(name, own.id, stored, evidence);
+    const own = shop.replays[index] ?? null;
+    const mayGoOn = own !== null && rules.mayContinue(name, own.id, stored, evidence);
     add(mayGoOn && positions[name] < own.end, `replay ${name}`, (next) => applyNext(next, name));
     add(mayGoOn && positions[name] >= own.end, `finish ${name}`, (next) => {
       next.database.recovery = finish(stored, name);
