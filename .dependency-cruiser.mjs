@@ -201,8 +201,10 @@ export default {
     tsPreCompilationDeps: true,
     skipAnalysisNotInRules: true,
     doNotFollow: { path: 'node_modules' },
-    // The property test of restores runs the consumers of two applications in one process.
-    exclude: { path: '(^|/)(dist|node_modules|\\.cache|\\.data)/|/restore\\.property\\.test\\.ts$' },
+    // The tests of restores run the consumers of two applications in one process.
+    exclude: {
+      path: '(^|/)(dist|node_modules|\\.cache|\\.data)/|/restore\\.property\\.test\\.ts$|^apps/reservation-worker/src/testing/',
+    },
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['import', 'node', 'default', 'types'],
