@@ -16,9 +16,9 @@ const { isCheckout, cache } = installationAt(root);
 
 /** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
 const commands = {
-  demo: 'apps/cli/src/main.ts',
+  demo: 'apps/cli/src/checkout-main.ts',
   'add-release': 'tests/compatibility/releases/add-release.ts',
-  audit: 'apps/cli/src/main.ts',
+  audit: 'apps/cli/src/checkout-main.ts',
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
   bundle: 'scripts/packaging/seatlog-package.ts',
@@ -34,7 +34,7 @@ const commands = {
   typecheck: 'scripts/typecheck.ts',
   vitest: 'node_modules/vitest/vitest.mjs',
   mutate: 'scripts/mutation/main.ts',
-  seatlog: isCheckout ? 'apps/cli/src/main.ts' : 'dist/seatlog/seatlog.js',
+  seatlog: isCheckout ? 'apps/cli/src/checkout-main.ts' : 'dist/seatlog/seatlog.js',
 };
 
 function commandFile(name) {

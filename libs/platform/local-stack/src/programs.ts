@@ -36,10 +36,9 @@ export function unbundledFile(name: string): string {
 function bundlesFor(name: string): string | null {
   const [ofPackage, inTests] = [join(repositoryRoot, 'dist/seatlog'), process.env['TEST_BUNDLES']];
   if (!isCheckout) return ofPackage;
-  // The bundle of the command line behaves like the installed package.
-  if (name === 'seatlog' || inTests === 'false') return null;
-  // `npm test` has built the bundles of the package.
-  if (inTests === 'true') return ofPackage;
+  if (inTests === 'false') return null;
+  // `npm test` has built the bundles of the package. Its command line would behave like an installed one.
+  if (inTests === 'true') return name === 'seatlog' ? null : ofPackage;
   if (performance.now() - latest.at > RECHECK_MS) latest = { folder: currentBundles(), at: performance.now() };
   const { folder } = latest;
   return folder !== null && existsSync(join(folder, `${name}.js`)) ? folder : null;

@@ -4,8 +4,11 @@ import { join, resolve } from 'node:path';
 /** The root of the checkout, or of the installed package, which has its data files at the same paths. */
 export const repositoryRoot = resolve(import.meta.dirname, '../../../..');
 
-/** False in the compiled `seatlog` package. It may be read-only, and an update replaces it, so nothing is written there. */
-export const isCheckout = import.meta.filename.endsWith('.ts');
+/**
+ * True for the sources and for the bundles of a checkout. False in the compiled `seatlog` package. That may be read-only,
+ * and an update replaces it, so nothing is written there.
+ */
+export const isCheckout = /\.ts$|\/\.cache\/bundles\/[\w-]+\/[^/]+$/.test(import.meta.filename);
 
 /** Returns the directory for everything that a running layout writes. Layouts never share a directory. */
 export function layoutDirectory(layout: string): string {
