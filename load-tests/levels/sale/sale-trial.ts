@@ -260,9 +260,11 @@ export class SaleTrial implements Trial {
     const { bookingApiUrl, databaseUrl, brokers } = this.#stack.endpoints;
     if (sharing === 'none') await checkPartitions(brokers, settings.partitions);
     if (settings.guards === 'none') await query(databaseUrl, 'DROP INDEX reservations_one_live_per_seat');
-    for (const { event, openingSeatId } of Object.values(venues)) {
-      await placeOpeningOrder({ bookingApiUrl, eventId: event.eventId, seatId: openingSeatId }, this.#openingOrders);
-    }
+    await Promise.all(
+      Object.values(venues).map(({ event: { eventId }, openingSeatId: seatId }) =>
+        placeOpeningOrder({ bookingApiUrl, eventId, seatId }, this.#openingOrders),
+      ),
+    );
     // Creating sessions would take much of the time of a cell in a shared shop, so buyers reuse them after a second.
     const ofOneSecond = Math.max(plannedBuyers(settings, 1), FIRST_WARM_UP.rate);
     const buyers = sharing === 'none' ? plannedBuyers(settings, settings.seconds) : ofOneSecond;

@@ -65,6 +65,11 @@ it('L4 plans stages that ramp and hold, for buyers who behave like the page', ()
   expect(parse('--rate 5 --seconds 5').cells[0]?.settings.profile).toBe('constant');
 });
 
+it('a low rate has a short warm-up', () => {
+  const warmUpOf = (rate: number) => parse(`--rate ${rate} --seconds 6`).cells[0]?.settings['warm-up'];
+  expect([20, 500].map(warmUpOf)).toEqual([1, 5]);
+});
+
 it('a crowd orders single seats from the whole shop, without a warm-up', () => {
   const crowd = { crowd: 'on', profile: 'constant', mix: 'pairs=0', 'warm-up': 0 };
   expect(parse('--crowd --rate 5 --seconds 5 --patience 3s').cells[0]?.settings).toMatchObject({

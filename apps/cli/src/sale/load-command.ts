@@ -127,7 +127,10 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--provider-limit <n>', 'requests per second that the provider allows')
     .option('--provider-faults <shares>', 'as in lost=0.05,challenged=0.1; see seatlog lab run --help-all')
     .option('--web', 'also run the seat projector and the console')
-    .option('--warm-up <n>', 'minimum seconds at half the rate before the measurement (default: 5, and 0 with --crowd)')
+    .option(
+      '--warm-up <n>',
+      'minimum seconds at half the rate before the measurement (default: 5; 1 up to --rate 50; 0 with --crowd)',
+    )
     .option('--fsync', 'make the brokers flush records to disk before they acknowledge them')
     .option('--kill <name@n>', 'kill a process n seconds into the measurement; it is restarted (repeatable)', kill)
     .option('--fault <name>', 'any fault of seatlog lab run, such as flush-redis@5s (repeatable)', repeated)

@@ -36,6 +36,8 @@ import type { LoadOptions } from './load-command.ts';
 
 const DEFAULT_SETTLE_SECONDS = 30;
 const SEARCH = { rate: '100', seconds: '10' };
+/** Cold processes keep up with a low rate, so they only need to open their connections. */
+const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
@@ -92,7 +94,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
   const {
     kill = [],
     fault = [],
-    warmUp = crowd ? '0' : '5',
+    warmUp = defaultWarmUp(options),
     brokers = options.replicaDistance === undefined ? '1' : '3',
   } = options;
   const { partitions, acks, workers, seats, connections, seed, think } = options;
@@ -120,6 +122,11 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'provider-faults': options.providerFaults?.replaceAll(',', '+'),
     web: options.web ? 'on' : 'off',
   };
+}
+
+function defaultWarmUp({ crowd, rate, findLimit }: LoadOptions): number {
+  if (crowd) return 0;
+  return !findLimit && Number(rate) <= WARM_UP.lowRate ? WARM_UP.secondsAtLowRate : WARM_UP.seconds;
 }
 
 /** The user's own threshold on a figure replaces the default one. */
