@@ -34,7 +34,18 @@ type FigureName = keyof typeof FIGURES;
 const MIN_T = 3;
 
 /** With other values of these, the shop had another task, so its speeds cannot be judged. */
-const OF_THE_BUYERS = new Set(['rate', 'seconds', 'stages', 'find-limit', 'profile', 'mix', 'think', 'fault']);
+const OF_THE_BUYERS = new Set([
+  'rate',
+  'seconds',
+  'stages',
+  'find-limit',
+  'profile',
+  'mix',
+  'think',
+  'crowd',
+  'patience',
+  'fault',
+]);
 
 export interface FigureChange {
   readonly name: string;

@@ -20,7 +20,7 @@ export interface Fact {
 const peakOf = (curve: Curve): number => curve.reduce((max, [, from, to]) => Math.max(max, from, to), 0);
 
 /** The figures that every reader wants. Those of a search are from the highest rate that held. */
-export function loadFacts(load: LoadPlan, attempt: Attempt): Fact[] {
+export function loadFacts(load: LoadPlan, settings: Settings, attempt: Attempt): Fact[] {
   const { counts, seconds, series, figures, latencyMs } = attempt;
   const { held } = limitOf(attempt);
   const { p50 = 0, p99 = 0, max = 0, count = 0 } = latencyMs.fromSchedule ?? {};
@@ -53,14 +53,14 @@ export function loadFacts(load: LoadPlan, attempt: Attempt): Fact[] {
       value: plural(loadReaders.failedBuyers(attempt), 'buyer'),
       remark: `${formatNumber(failed)} of ${plural((figures['requests'] ?? 0) + counts.dropped, 'request')}${held ? ' in all steps' : ''}`,
     },
-    ...noResponseFacts(attempt),
+    ...noResponseFacts(settings, attempt),
     ...confirmationFacts(attempt),
   ];
 }
 
-function noResponseFacts(attempt: Attempt): Fact[] {
+function noResponseFacts({ crowd }: Settings, attempt: Attempt): Fact[] {
   const { noResponseBuyers = 0, acceptedAfterLeaving = 0 } = attempt.figures;
-  if (noResponseBuyers === 0) return [];
+  if (noResponseBuyers === 0 && crowd === 'off') return [];
   const late =
     acceptedAfterLeaving > 0 ? `; ${plural(acceptedAfterLeaving, 'order')} accepted after the buyer had left` : '';
   const remark = `${formatPercent(loadReaders.noResponseShare(attempt))} of all${late}`;

@@ -20,7 +20,7 @@ type Second = Partial<SeriesPoint & ConfirmationPoint> & { readonly second: numb
 type Reader = (point: Second) => number | null | undefined;
 
 export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt): Markup {
-  const facts = loadFacts(load, attempt).map(
+  const facts = loadFacts(load, settings, attempt).map(
     ({ label, value, remark }) => html`<p><span>${label}</span><b>${value}</b><span>${remark}</span></p>`,
   );
   const findings = loadFindings(load, settings, attempt).map(

@@ -18,6 +18,8 @@ import type { Headline } from './sentences.ts';
 /** Below this share of failed buyers or requests, a test still counts as clean. */
 const NOTABLE_FAILED_SHARE = 0.01;
 
+/** From this share on, the buyers who got nothing matter more than the wait of the others. */
+const LEADING_FAILED_SHARE = 0.1;
 /** Below this share of buyers who had to wait for a connection, the shop still had the planned load. */
 const NOTABLE_HELD_BACK_SHARE = 0.01;
 
@@ -141,7 +143,12 @@ function resultHeadline(load: LoadPlan, attempt: Attempt | undefined): Headline 
   if (load.findsLimit && check === undefined && !attempt.isInterrupted)
     return limitHeadline(attempt, join(causesOf(attempt), refusals, requestSentence(attempt)));
   const { type, text, detail } = check === undefined ? speedHeadline(load, attempt) : failedHeadline(attempt, check);
-  return { type, text: join(text, refusals), detail };
+  const areRefusalsFirst =
+    text === troubleOf(attempt) &&
+    attempt.bottleneck?.isBehind === true &&
+    attempt.bottleneck.type !== 'sold-out' &&
+    loadReaders.failedBuyerShare(attempt) >= LEADING_FAILED_SHARE;
+  return { type, text: areRefusalsFirst ? join(refusals, text) : join(text, refusals), detail };
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {

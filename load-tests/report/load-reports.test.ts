@@ -46,6 +46,7 @@ it.each<[Partial<Attempt>, number, RegExp]>([
     0,
     /^6,000 of 10,000 buyers \(60 %\) got no response in time\. Another 3 failed: it is full\.\n/,
   ],
+  [{ failures, bottleneck, figures: { failedBuyers: 5000 } }, 0, /^5,000 of 10,000 buyers .* full\. Orders waited/],
   [{ fault: { ...fault, noEffect: 'why' } }, 2, /^The test is inconclusive/],
 ])('L8 the headline hides no failure: %#', (attempt, exitCode, expected) => {
   const summary = summarizeRun(loadTest(attempt));

@@ -75,7 +75,10 @@ function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; re
   const [cell, attempt] = [cells[0], mainAttempt(summary)];
   if (load === undefined || cell === undefined || attempt === undefined || attempt.status === 'failed')
     return { tables: [], notes: [] };
-  const facts = loadFacts(load, attempt).map(({ label, value, remark }) => [label, `${value} (${remark})`]);
+  const facts = loadFacts(load, cell.settings, attempt).map(({ label, value, remark }) => [
+    label,
+    `${value} (${remark})`,
+  ]);
   const cpu = load.target === undefined ? cpuTable(summary) : [];
   const tables = [
     [...facts, ...loadFindings(load, cell.settings, attempt)],

@@ -120,8 +120,8 @@ function checkComplete(shards: readonly ShardRun[]): ShardRun {
   const [first] = shards;
   if (first === undefined) throw new CommandError('Name the folders of the shards.');
   const shared = ({ plan, load: { event, curve, startAt, shard } }: ShardRun) => {
-    const { rate, seconds, profile } = plan.cells[0]?.settings ?? {};
-    return { event, 'start-at': startAt, stages: curve, shard: shard?.count, rate, seconds, profile };
+    const { rate, seconds, profile, crowd } = plan.cells[0]?.settings ?? {};
+    return { event, 'start-at': startAt, stages: curve, shard: shard?.count, rate, seconds, profile, crowd };
   };
   for (const other of shards) {
     const expected = new Map(Object.entries(shared(first)));

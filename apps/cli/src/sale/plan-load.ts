@@ -85,7 +85,9 @@ export function planLoad(options: LoadOptions, args: readonly string[], note: (l
   const order = plan.order
     .filter(({ twin }) => !twin)
     .map((attempt, index) => ({ ...attempt, place: (index % plan.cells.length) + 1 }));
-  return { ...plan, order, load: { ...load, thresholds: withDefaults(load.thresholds, guardsOf(planned)) } };
+  // They describe the temporary shop.
+  const notes = target === undefined ? plan.notes : [];
+  return { ...plan, order, notes, load: { ...load, thresholds: withDefaults(load.thresholds, guardsOf(planned)) } };
 }
 
 function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string | number | undefined> {

@@ -77,7 +77,7 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
             defaultChecked={shown.ownConnections === true}
             disabled={isBusy}
           />
-          as a real crowd
+          real crowd
         </label>
         <button type="button" class="button small" aria-disabled={isBusy} onClick={() => setResetting(!isBusy)}>
           Reset the sale…
