@@ -177,8 +177,10 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{}, brokers({ slowResponseMs: 300, timesBehindAlone: 18 }), 'none', /^Nothing/],
   [{ partitionMs: 300 }, { acks: '1', brokers: undefined }, 'slow-partition', /leads partition 3,/],
   [{ publish: 100 }, failing('OVERLOADED'), 'cpu', /^[^`]*$/],
+  [{ ...slow, workers: 1, noiseMs: 100 }, failing('OVERLOADED'), 'cpu', /^[^`]*$/],
   [{ apiMs: 400 }, {}, 'slow-api', /one of the 2 booking APIs \(b\)/],
-  [{ pauseMs: 500 }, { peakCores: new Map([['booking-api', 0.1]]) }, 'api', /did not see a request for 500 ms/],
+  [{ pauseMs: 500 }, { peakCores: new Map([['booking-api', 0.9]]), missed: 'p99Ms' }, 'cpu', /booking-api, at its CPU/],
+  [{ pauseMs: 500 }, {}, 'api', /did not see a request for 500 ms/],
   [
     { workerMs: 2500, maxBatch: 500, partitions: 8 },
     { workerNames: { 3: 'worker-4', 7: 'worker-4' } },

@@ -48,6 +48,8 @@ const QUESTIONS = {
         'cpu',
         ({ cpu, backlog, workers }) => cpu.isMachineFull && backlog.isStarved && workers.pace > WORKER.minStarvedPace,
       ],
+      // In a crowd, the workers get so little CPU time that their pace says nothing about them.
+      ['cpu', ({ cpu, backlog, buyers }) => cpu.isMachineFull && backlog.isStarved && buyers.areRefused],
       ['slow-batches', ({ backlog }) => !backlog.isOverloaded],
       ['catching-up', ({ workers }) => !workers.isBusiestSaturated],
       ['unknown-workers', ({ workers }) => !workers.areKnown],
@@ -78,7 +80,8 @@ const QUESTIONS = {
     ],
   },
   arrival: {
-    when: ({ services, members, cpu }) => services.arrival.isSlow && !differs(members.apis) && !cpu.mayApiBeBusy,
+    when: ({ services, members, cpu, buyers }) =>
+      services.arrival.isSlow && !differs(members.apis) && !cpu.isApiBusy && !buyers.areRefused,
     rules: [['api', always]],
   },
   load: {
