@@ -33,12 +33,15 @@ export interface Round {
 
 export class BrokerObserver implements AsyncDisposable {
   readonly #bootstrap: string;
+  readonly #frequentRounds: number;
   readonly #clients: KafkaClient[] = [];
   readonly #rounds: Round[] = [];
   readonly #stopping = new AbortController();
   #workerNames: Record<number, string> = {};
 
-  constructor(bootstrap: string) {
+  /** A crowd leaves no CPU time for the frequent first samples. */
+  constructor(bootstrap: string, isCrowd = false) {
+    this.#frequentRounds = isCrowd ? 0 : INTERVALS.firstRounds;
     this.#bootstrap = bootstrap;
   }
 
@@ -83,7 +86,7 @@ export class BrokerObserver implements AsyncDisposable {
         return [id, last !== undefined && last.endedAt === undefined ? last : probe(client, id, at)] as const;
       });
       if (this.#rounds.push({ at, probes: new Map(probes) }) > MAX_ROUNDS) this.#rounds.shift();
-      await systemSleep(count < INTERVALS.firstRounds ? INTERVALS.firstMs : INTERVALS.laterMs, this.#stopping.signal);
+      await systemSleep(count < this.#frequentRounds ? INTERVALS.firstMs : INTERVALS.laterMs, this.#stopping.signal);
     }
   }
 

@@ -13,8 +13,8 @@ import type { Decision, Decisions } from './confirmations.ts';
 import type { AcceptedOrder } from './generator.ts';
 import type { DecisionSource } from './sale-load.ts';
 
-/** At most 100 requests per second. */
-const MS_PER_REQUEST = 10;
+/** In requests per second. The `rough` rate is for a caller that later gets the exact times from the database. */
+const MAX_RATES = { exact: 100, rough: 15 };
 const PAUSE = { minMs: 25, maxMs: 500, shareOfSilence: 0.1 };
 
 interface Seat {
@@ -30,12 +30,14 @@ export class OrderWatcher implements DecisionSource, Disposable {
   readonly #api: Pick<BookingApi, 'status'>;
   /** The seats without a decision, oldest first. Those whose partition the shop did not name share one queue. */
   readonly #queues = new Map<number | undefined, Seat[]>();
+  readonly #msPerRequest: number;
   readonly #stopping = new AbortController();
   #requests = 0;
   /** When the last order was decided, or when the backlog began. */
   #progressAt = 0;
 
-  constructor(api: Pick<BookingApi, 'status'>) {
+  constructor(api: Pick<BookingApi, 'status'>, precision: keyof typeof MAX_RATES = 'exact') {
+    this.#msPerRequest = 1000 / MAX_RATES[precision];
     this.#api = api;
     this.#watch().catch(() => undefined);
   }
@@ -78,7 +80,7 @@ export class OrderWatcher implements DecisionSource, Disposable {
       const silenceMs = this.backlog > 0 ? now - this.#progressAt : 0;
       const pauseMs = Math.max(
         PAUSE.minMs,
-        startedAt + this.#requests * MS_PER_REQUEST - now,
+        startedAt + this.#requests * this.#msPerRequest - now,
         Math.min(PAUSE.maxMs, silenceMs * PAUSE.shareOfSilence),
       );
       await systemSleep(pauseMs, this.#stopping.signal);

@@ -75,7 +75,7 @@ export class SaleTrial implements Trial {
     this.#samples = this.#resources.use(new OrderWatcher(api));
     // An experiment measures the CPU time of the brokers, which the requests of the observer would add to.
     const access = { databaseUrl, brokers: context.plan.load && brokers };
-    this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access));
+    this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
     this.#decisions = storedDecisions(databaseUrl, eventId, this.#observer.databaseClock);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer));
   }

@@ -45,8 +45,8 @@ export class ShopObserver implements AsyncDisposable {
   readonly #transactions: { readonly at: number; readonly count: number | null }[] = [];
   readonly #stopping = new AbortController();
 
-  constructor(url: string, { databaseUrl, brokers, sharesMachine = false }: ObserverAccess) {
-    this.#brokers = brokers === undefined ? undefined : new BrokerObserver(brokers);
+  constructor(url: string, { databaseUrl, brokers, sharesMachine = false }: ObserverAccess, isCrowd = false) {
+    this.#brokers = brokers === undefined ? undefined : new BrokerObserver(brokers, isCrowd);
     this.#url = url;
     this.#isLocal = sharesMachine || /^(127\.|localhost$|\[::1\])/.test(new URL(url).hostname);
     if (databaseUrl === undefined) return;

@@ -1,5 +1,5 @@
 /**
- * Reads from the database of the lab's own shop when its orders were decided. That is exact, and adds no load during
+ * Reads from the database of a shop when its orders were decided. That is exact, and adds no load during
  * the sale.
  */
 import { query } from '@seatlog/local-stack';

@@ -16,6 +16,7 @@ import type { MeasurementListener, SubjectContext, Trial } from '../../engine/ru
 import { causeSentences } from '../../engine/statistics/cause-sentences.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { judgeSale } from './causes/bottleneck.ts';
+import type { Decisions } from './confirmations.ts';
 import { addFailures, explain } from './failures.ts';
 import { type Stores, withFullAudit } from './full-audit.ts';
 import type { AcceptedOrder, LoadResult } from './generator.ts';
@@ -31,6 +32,7 @@ import {
 import { profiles } from './profiles.ts';
 import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
 import { type ObserverAccess, ShopObserver } from './shop-observer.ts';
+import { storedDecisions } from './stored-decisions.ts';
 import type { TallySecond } from './tally.ts';
 import { openTestEvent } from './target-event.ts';
 
@@ -44,6 +46,8 @@ const [MIN_LIVE_SECONDS, LIVE_SECONDS] = [3, 8];
 export interface ShopAccess extends ObserverAccess {
   readonly operatorSecret?: string | undefined;
   readonly stores?: Stores | undefined;
+  /** Whether each second gets a verdict, as the control room shows it. */
+  readonly judgesSeconds?: boolean | undefined;
   readonly simulated?: (() => Simulated) | undefined;
   /** By name, if the shop runs on this machine. */
   readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
@@ -66,6 +70,8 @@ export class TargetTrial implements Trial {
   readonly #observer: ShopObserver;
   readonly #load: SaleLoad;
   readonly #round: Round;
+  /** Whether the times of the decisions come from the database. */
+  readonly #readsDecisions: boolean;
   readonly #orders: AcceptedOrder[] = [];
   #result: LoadResult | null = null;
 
@@ -79,8 +85,11 @@ export class TargetTrial implements Trial {
     this.#access = access;
     this.#api = new BookingApi(load.target, CHECK_CONNECTIONS);
     this.#round = round;
-    this.#watcher = new OrderWatcher(this.#api);
-    this.#observer = new ShopObserver(load.target, access);
+    // A crowd saturates the shop, so each request of the test itself costs it a part of an order.
+    const isCrowd = settings.crowd === 'on';
+    this.#readsDecisions = isCrowd && access.databaseUrl !== undefined;
+    this.#watcher = new OrderWatcher(this.#api, this.#readsDecisions && !access.judgesSeconds ? 'rough' : 'exact');
+    this.#observer = new ShopObserver(load.target, access, isCrowd);
     this.#load = new SaleLoad(context, settings, this.#watcher, this.#observer);
   }
 
@@ -101,7 +110,7 @@ export class TargetTrial implements Trial {
         const delivered = watcher.decisions.size - decided;
         decided += delivered;
         seconds.push(event.point);
-        const verdict = this.#access.simulated && this.#judge(seconds.slice(-LIVE_SECONDS));
+        const verdict = this.#access.judgesSeconds ? this.#judge(seconds.slice(-LIVE_SECONDS)) : undefined;
         const [{ backlog }, { lag }] = [watcher, this.#observer];
         listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
       }
@@ -133,7 +142,11 @@ export class TargetTrial implements Trial {
     if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
     watcher[Symbol.dispose]();
     const options = { api: this.#api, settleMs, signal };
-    const watched = this.#orders.map((order) => ({ ...order, decidedAt: watcher.decisions.get(order.orderId)?.at }));
+    const stored = await this.#storedDecisions(event);
+    const watched = this.#orders.map((order) => ({
+      ...order,
+      decidedAt: (stored?.get(order.orderId) ?? watcher.decisions.get(order.orderId))?.at,
+    }));
     const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
     const observedUntil = steadyNow();
     const journal = await this.#writeFiles(orders);
@@ -168,6 +181,12 @@ export class TargetTrial implements Trial {
         signs: this.#observer.signs(result.beganAt, result.endedAt),
       },
     };
+  }
+
+  async #storedDecisions(eventId: string): Promise<Decisions | undefined> {
+    if (!this.#readsDecisions) return undefined;
+    const source = storedDecisions(this.#access.databaseUrl ?? '', eventId, this.#observer.databaseClock);
+    return Promise.resolve(source.read(this.#orders)).catch(() => undefined);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -18,6 +18,7 @@ import {
   RunFolder,
   runLab,
   type RunSummary,
+  type ShopAccess,
   simulatedIn,
   summarizeRun,
   terminalReport,
@@ -42,8 +43,9 @@ export async function runLoad(context: Context, options: LoadOptions, args: read
   const { signal, env } = context.terminal;
   const plan = planLoad(options, args, (line) => context.note(line));
   // The other shards may still be buying, so only the merge can audit the stores.
-  const access =
+  const shop: ShopAccess =
     target === undefined ? {} : accessTo(target, check ?? (shard === undefined ? undefined : 'outside'), env);
+  const access = { ...shop, judgesSeconds: options.json === true && shop.simulated !== undefined };
   if (target === undefined) checkMachineIsFree();
   else noteIgnoredProxy(context, target);
   const simulated = simulatedIn({ plan, attempts: [] });
