@@ -2,10 +2,14 @@
  * Places one order and waits for its confirmation before the load starts. This checks that the system works. It also
  * waits until a new system is ready, because an empty Redis must load the seat map first.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CommandError } from '@seatlog/local-stack';
 import type { Journal } from '@seatlog/audit';
 import { errorMessage } from '@seatlog/runtime';
 import { BookingApi, Buyer, type Order } from '@seatlog/shop-client';
+
+/** The shop asks for pauses of a second, which suit a crowd. The whole test waits for this buyer. */
+const MAX_PAUSE_MS = 50;
 
 export interface OpeningOrder {
   readonly bookingApiUrl: string;
@@ -17,7 +21,8 @@ export async function placeOpeningOrder(order: OpeningOrder, journal: Journal): 
   const { bookingApiUrl, eventId, seatId } = order;
   await using resources = new AsyncDisposableStack();
   const api = resources.adopt(new BookingApi(bookingApiUrl, 1), (one) => one.close());
-  await buySeat(new Buyer(api, journal), `${eventId}-opening`, eventId, seatId).catch((error: unknown) => {
+  const pause = (ms: number): Promise<boolean> => sleep(Math.min(ms, MAX_PAUSE_MS), true);
+  await buySeat(new Buyer(api, journal, { pause }), `${eventId}-opening`, eventId, seatId).catch((error: unknown) => {
     throw new CommandError(errorMessage(error));
   });
 }
