@@ -41,6 +41,7 @@ const NEEDS: Readonly<Record<string, Need>> = {
     remedy: 'Install Chromium (apt-get install chromium-headless-shell), or set CHROMIUM_PATH.',
   },
   faketime: program('faketime', 'faketime', '--version'),
+  k6: { isMet: () => succeeds('k6', 'version'), remedy: 'Install k6 (micromamba install k6, or see k6.io).' },
   kcat: program('kcat', 'kcat', '-V'),
   nginx: program('nginx-light', 'nginx', '-v'),
   'pg-dump': {

@@ -1,5 +1,11 @@
 /** Load-tests a running shop. Requires built apps (npm run build). */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { steadyNow } from '@seatlog/load-tests/engine/generator/steady-clock';
+import { BrokerObserver } from '@seatlog/load-tests/levels/sale/broker-observer';
+import { silentBrokers } from '@seatlog/load-tests/levels/sale/causes/members';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { query, repositoryRoot } from '@seatlog/local-stack';
 import { startTicketing } from '@seatlog/ticketing-stack';
 import { expect, it, vi } from 'vitest';
 import { isolateLab, runCommand } from '../command.ts';
@@ -31,4 +37,50 @@ it('L1 L2 L6 two shards from one address buy in a running shop, and their merge 
     verdict: { lost: { found: 0, examined: acked } },
   });
   expect(JSON.stringify(merged)).not.toContain('HOLD_LIMIT_REACHED');
+});
+
+const startShop = (brokers: number) =>
+  startTicketing({
+    dataDirectory: `${isolateLab()}/shop`,
+    durable: false,
+    brokers,
+    events: [createVenue('gala', 500).event],
+  });
+
+it('a crowd buys without sessions, and the observer of a test tells a paused broker from the others', async () => {
+  await using stack = await startShop(3);
+  const { bookingApiUrl, brokers } = stack.endpoints;
+  const result = await load(`--crowd --target ${bookingApiUrl} --event gala --rate 10 --seconds 2 --patience 60`);
+  expect(result).toMatchObject({
+    counts: { started: 20 },
+    figures: { requests: 20, noResponseBuyers: 0, heldBackBuyers: 0 },
+    stages: expect.arrayContaining([expect.objectContaining({ id: 'arrival' })]),
+  });
+
+  await using observer = new BrokerObserver(brokers);
+  observer.start();
+  const signs = (from = 0) => observer.signs(from, Infinity);
+  await expect
+    .poll(() => signs(), { timeout: 60_000 })
+    .toMatchObject({ brokers: { length: 3 }, workerNames: { 0: 'reservation-worker' } });
+  const broker = stack.processes.get('broker-2')!;
+  broker.kill('SIGSTOP');
+  const pausedAt = steadyNow();
+  try {
+    await expect.poll(() => silentBrokers(signs(pausedAt).brokers).names, { timeout: 60_000 }).toEqual([2]);
+  } finally {
+    broker.kill('SIGCONT');
+  }
+});
+
+it('the script for k6 buys a seat for each buyer', { tags: 'k6' }, async () => {
+  await using stack = await startShop(1);
+  const { bookingApiUrl, databaseUrl } = stack.endpoints;
+  const variables = [`TARGET=${bookingApiUrl}`, 'EVENT=gala', 'RATE=5', 'SECONDS=2'].flatMap((one) => ['-e', one]);
+  const args = ['run', '--no-usage-report', '--no-thresholds', '--address=', ...variables, 'load-tests/k6-spike.js'];
+  const { stdout } = await promisify(execFile)('k6', args, { cwd: repositoryRoot });
+  const accepted = Number(/accepted_orders\.*: (\d+)/.exec(stdout)?.[1]);
+  expect(accepted, stdout).toBeGreaterThan(0);
+  const confirmed = async () => (await query(databaseUrl, "SELECT FROM orders WHERE status = 'CONFIRMED'")).rowCount;
+  await expect.poll(confirmed, { timeout: 60_000 }).toBeGreaterThanOrEqual(accepted);
 });
