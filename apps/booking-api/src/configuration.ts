@@ -121,10 +121,10 @@ export const configurationSchema = z
       .default(5000)
       .describe('Maximum time until the service notices new partitions.'),
     MAX_CONCURRENT_RESERVATIONS: count(256).describe(
-      'Number of orders, basket changes and cancellations in flight above which further ones wait for up to a second, and then get 503.',
+      'Number of orders, basket changes and cancellations in flight above which further ones wait briefly, and then get 503.',
     ),
     MAX_CONCURRENT_READS: count(256).describe(
-      'Number of reads in flight above which further ones wait for up to a second, and then get 503.',
+      'Number of reads in flight above which further ones wait briefly, and then get 503.',
     ),
     MAX_CONNECTIONS: count(10_000).describe(
       'Number of open connections above which idle ones are closed, and requests get 503 if none is idle.',

@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { CatalogueRepository } from '@seatlog/booking-database';
+import { CrowdModule } from '@seatlog/booking-database/crowd';
 import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry } from '@seatlog/service';
@@ -25,7 +26,7 @@ import { SaleService } from './sale/sale.service.ts';
 import { StageController } from './stage/stage.controller.ts';
 
 @Module({
-  imports: [...clusterApp.imports, DatabaseModule, RestoreWatchModule, SeatLockModule],
+  imports: [...clusterApp.imports, CrowdModule, DatabaseModule, RestoreWatchModule, SeatLockModule],
   controllers: [
     ...clusterApp.controllers,
     AuditController,

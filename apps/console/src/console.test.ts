@@ -284,6 +284,8 @@ it('reports every group of the sale that stalls, and one that has no consumer al
     'group-stalled event-statistics',
     'group-stalled seat-states',
   ]);
+  // Those two give way to a crowd.
+  expect(findStuck(later, undefined, [], Infinity).map(({ id }) => id)).toEqual(['refund-notifier']);
 });
 
 it('audits partitions that are added, and counts a reservation as lost when retention deletes it unread', async () => {

@@ -1,5 +1,6 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { authorizedAmount, decodeOrNull, reservationEvents, type ReservationEvent } from '@seatlog/booking';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
 import { listPartitions, OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
@@ -39,6 +40,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
     @Inject(LOGGER) private readonly logger: Logger,
+    private readonly crowd: CrowdWatch,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -111,6 +113,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     await assignAll();
     using _timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
     for await (const { partition, records } of round.follow(consumer.batches({ signal }))) {
+      await this.crowd.giveWay(signal);
       for (const { offset, valueBytes } of records) {
         const event = decodeOrNull(reservationEvents, valueBytes);
         if (event !== null) this.#add(event, partition, offset);

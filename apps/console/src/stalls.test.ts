@@ -1,4 +1,5 @@
 import { created, orderOf } from '@seatlog/booking-database/testing';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
@@ -50,7 +51,14 @@ it('T20, T21: reads past an invalid record, and reports that too many reservatio
   // `using` does not accept a fake timer, and this one only looks for new partitions.
   vi.spyOn(globalThis, 'setInterval').mockReturnValue(null as never);
   const orders = { findRecorded: async () => [] } as never;
-  const service = new ReservationLog(orders, kafka, new Shutdown(logger), { CONSUMER_GROUP: 'db-writer' }, logger);
+  const service = new ReservationLog(
+    orders,
+    kafka,
+    new Shutdown(logger),
+    { CONSUMER_GROUP: 'db-writer' },
+    logger,
+    CrowdWatch.of(kafka),
+  );
   service.onApplicationBootstrap();
   await using _ = { [Symbol.asyncDispose]: () => service.beforeApplicationShutdown() };
   await pass(60_000);

@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { OrderRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { CrowdModule } from '@seatlog/booking-database/crowd';
 import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
@@ -14,6 +15,7 @@ import { SeatEndingsModule } from './seat-endings/seat-endings.module.ts';
 
 @Module({
   imports: [
+    CrowdModule,
     DatabaseModule,
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { APP_FILTER } from '@nestjs/core';
 import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
+import { CrowdModule } from '@seatlog/booking-database/crowd';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { toClientOptions } from '@seatlog/service';
@@ -15,6 +16,7 @@ import { TopicReader } from './topics/topic-reader.service.ts';
 
 @Module({
   imports: [
+    CrowdModule,
     DatabaseModule,
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],

@@ -14,7 +14,7 @@ import { RecoveryService } from '../recovery/recovery.service.ts';
 /** `visitors` are the requests for pages, sessions and the waiting room. */
 export type Lane = 'reservations' | 'reads' | 'visitors';
 
-export const BUYER_PATIENCE: Patience = { burstMs: 1000, overloadMs: 250 };
+export const BUYER_PATIENCE: Patience = { burstMs: 750, overloadMs: 250 };
 /** A visitor's request is cheap, and a refusal would cost the visitor a place in the queue. */
 const VISITOR_PATIENCE: Patience = { burstMs: 5000, overloadMs: 1000 };
 

@@ -79,7 +79,7 @@ describe('the line of a process that serves 250 orders or refuses 5,000 per seco
   });
 
   it('F70: serves a burst in the order of its arrival, without a refusal', () => {
-    const { start, refuse } = shop({}).offer(burst(220));
+    const { start, refuse } = shop({}).offer(burst(170));
     expect([start, refuse]).toEqual([start.toSorted((a, b) => a - b), []]);
   });
 
@@ -110,7 +110,7 @@ describe('the line of a process that serves 250 orders or refuses 5,000 per seco
     expect(shop({ storeMs: 600 }).offer(steady(150, 10)).refuse).toEqual([]);
   });
 
-  it('F70: refuses even a few requests after a second if no slot becomes free', () => {
+  it('F70: refuses even a few requests after their time if no slot becomes free', () => {
     const { start, refuse, longestMs } = shop({ storeMs: 60_000, limit: 2 }).offer(burst(5));
     expect([start.length, refuse.length, longestMs]).toEqual([2, 3, expect.closeTo(BUYER_PATIENCE.burstMs, -2)]);
   });

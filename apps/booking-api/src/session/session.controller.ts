@@ -3,6 +3,7 @@ import { Controller, Header, Headers, Post, Res } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
+import { ApiProblems } from '../http/api-problems.ts';
 import { SessionService } from './session.service.ts';
 
 const sessionSchema = z.object({ session: z.string() }).meta({ id: 'Session' });
@@ -22,6 +23,7 @@ export class SessionController {
       'A page of another origin gets no cookie.',
   })
   @ApiResponse({ status: 201, description: 'Created', standardSchema: sessionSchema })
+  @ApiProblems('OVERLOADED')
   create(
     @Headers() headers: IncomingHttpHeaders,
     @Res({ passthrough: true }) reply: FastifyReply,

@@ -22,7 +22,7 @@ export class WaitingRoomController {
     description: 'The same for all buyers, and cacheable. Request your place again when `admitted` reaches its number.',
   })
   @ApiResponse({ status: 200, description: 'Status', standardSchema: queueStatusSchema.meta({ id: 'QueueStatus' }) })
-  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE')
+  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE', 'OVERLOADED')
   status(
     @Param('id', { schema: eventIdSchema }) eventId: string,
     @Res({ passthrough: true }) reply: FastifyReply,
@@ -41,7 +41,7 @@ export class WaitingRoomController {
   })
   @ApiResponse(placeResponse)
   @ApiBuyerSession()
-  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE')
+  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE', 'OVERLOADED')
   join(
     @BuyerSession() sessionId: string,
     @ClientAddress() address: string,
@@ -58,7 +58,7 @@ export class WaitingRoomController {
   })
   @ApiResponse(placeResponse)
   @ApiBuyerSession()
-  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE')
+  @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE', 'OVERLOADED')
   renew(
     @BuyerSession() sessionId: string,
     @ClientAddress() address: string,
@@ -72,7 +72,7 @@ export class WaitingRoomController {
   @ApiOperation({ summary: 'Give up your place', description: 'The next buyer is admitted sooner.' })
   @ApiResponse({ status: 204, description: 'Done' })
   @ApiBuyerSession()
-  @ApiProblems('WAITING_ROOM_UNAVAILABLE')
+  @ApiProblems('WAITING_ROOM_UNAVAILABLE', 'OVERLOADED')
   leave(@BuyerSession() sessionId: string, @Param('id', { schema: eventIdSchema }) eventId: string): Promise<void> {
     return this.waitingRoom.leave({ eventId, sessionId });
   }

@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { CatalogueRepository, OutboxRepository } from '@seatlog/booking-database';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { ControlRoom, LagSample, SaleStatistics, ServiceLag, StagedSale } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
@@ -24,6 +25,7 @@ export class ControlService {
     private readonly lags: LagService,
     private readonly catalogue: CatalogueRepository,
     private readonly outboxRepository: OutboxRepository,
+    private readonly crowd: CrowdWatch,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'MAP_URL' | 'PUBLIC_MAP_URL'>,
   ) {}
 
@@ -39,7 +41,12 @@ export class ControlService {
       events: this.#events ?? [],
       lagSamples: this.#samples,
       lag: this.#lag,
-      attention: findStuck(this.#lag ?? [], this.#outbox && { outbox: this.#outbox, failing: [], stalls: [] }, []),
+      attention: findStuck(
+        this.#lag ?? [],
+        this.#outbox && { outbox: this.#outbox, failing: [], stalls: [] },
+        [],
+        this.crowd.delayMs,
+      ),
     };
   }
 

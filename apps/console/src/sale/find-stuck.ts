@@ -17,11 +17,15 @@ const REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = {
   mail: 'Other mails continue. Correct the cause, or the address of the order, and the next attempt sends it.',
 };
 
-/** Returns causes before their effects. */
+/** The consumer groups that give way to a crowd. */
+const GIVING_WAY = ['event-statistics', 'seat-states'];
+
+/** Returns causes before their effects. `crowdDelayMs` is how far a crowd has delayed the work that gives way to it. */
 export function findStuck(
   lags: readonly ServiceLag[],
   work: StuckWork | undefined,
   orders: readonly PendingOrder[],
+  crowdDelayMs = 0,
 ): readonly StuckItem[] {
   const items = [
     ...(work?.failing.map(failingGroup) ?? []),
@@ -32,7 +36,9 @@ export function findStuck(
     ...(work === undefined ? [] : [oldOutbox(work.outbox)]),
     ...orders.map(pendingOrder),
   ];
-  return items.filter(({ sinceMs }) => sinceMs >= STUCK_AFTER_MS);
+  const excusedMs = ({ type, id }: StuckItem): number =>
+    type === 'group-stalled' && GIVING_WAY.includes(id) ? crowdDelayMs : 0;
+  return items.filter((item) => item.sinceMs >= STUCK_AFTER_MS + excusedMs(item));
 }
 
 const quoted = (text: string): string => `“${text.replace(/\.$/, '')}”`;

@@ -1,5 +1,6 @@
 import { Inject, Injectable, NotFoundException } from '@nestjs/common';
 import { featuredFirst } from '@seatlog/booking';
+import { CrowdWatch, MAX_GIVE_WAY_MS } from '@seatlog/booking-database/crowd';
 import {
   OutboxRepository,
   OrderRepository,
@@ -76,6 +77,7 @@ export class SaleService {
     private readonly log: ReservationLog,
     private readonly stage: StageService,
     private readonly health: HealthRegistry,
+    private readonly crowd: CrowdWatch,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'FEATURED_EVENTS'>,
   ) {}
 
@@ -116,7 +118,10 @@ export class SaleService {
       unrecorded: { waiting: stored?.waiting ?? 0, lost: lostAmount, lostOrders },
       cancellation: stored?.cancellation ?? null,
       lag,
-      attention: findStuck(lag ?? [], stored?.work, pendingOrders),
+      attention: findStuck(lag ?? [], stored?.work, pendingOrders, this.crowd.delayMs),
+      ...(this.crowd.shouldGiveWay() && {
+        crowd: { delayMs: Math.round(this.crowd.delayMs), maxDelayMs: MAX_GIVE_WAY_MS },
+      }),
       parked: stored?.parked.slice(0, MAX_PARKED_KEYS) ?? [],
       parkedCount: stored?.parked.length ?? 0,
       building: this.seatMap.building,

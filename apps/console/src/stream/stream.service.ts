@@ -9,6 +9,8 @@ type Reader = () => object | Promise<object>;
 interface Source {
   readonly intervalMs: number;
   readonly open: (argument: string) => Reader;
+  /** Lengthens the interval while a crowd needs the CPU time. */
+  readonly crowd?: { giveWay(): Promise<void> } | undefined;
 }
 
 interface Watch {
@@ -29,8 +31,13 @@ export class StreamService {
   readonly #watches = new Map<string, Watch>();
 
   /** Defines the subjects `<name>` and `<name>/<argument>`. The argument comes from the client and is not validated. */
-  poll(name: string, intervalMs: number, read: (argument: string) => object | Promise<object>): void {
-    this.follow(name, intervalMs, (argument) => () => read(argument));
+  poll(
+    name: string,
+    intervalMs: number,
+    read: (argument: string) => object | Promise<object>,
+    crowd?: Source['crowd'],
+  ): void {
+    this.#sources.set(name, { intervalMs, open: (argument) => () => read(argument), crowd });
   }
 
   /** Like `poll`, for readers with a state. `open` is called when the first tab starts to watch. */
@@ -53,7 +60,7 @@ export class StreamService {
   }
 
   async #run(subject: string, watch: Watch): Promise<void> {
-    const { intervalMs, open } = this.#sourceOf(subject);
+    const { intervalMs, open, crowd } = this.#sourceOf(subject);
     let read: Reader | undefined;
     let value: object | null = null;
     let previous = '';
@@ -71,6 +78,7 @@ export class StreamService {
       previous = current;
       sendLatest(watch);
       await setTimeout(intervalMs);
+      await crowd?.giveWay();
     }
     this.#watches.delete(subject);
   }

@@ -47,6 +47,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   const close = vi.spyOn(MailServer.prototype, 'close');
   const redis = { sentMails: async () => sent, mailCounts: async () => ({ readAddress: async () => null }) };
   const registry = new Registry();
+  const crowd = { isThere: false };
   const service = new MailDeliveryService(
     mails as never,
     { readOrders } as never,
@@ -57,6 +58,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     registry,
     { TOKEN_SECRET: 's', ...settings } as never,
     logger,
+    { shouldGiveWay: () => crowd.isThere } as never,
   );
   const stop = async () => {
     process.exitCode = 0;
@@ -69,12 +71,22 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     return pass(ms);
   };
   const outcomes = () => mails.saveOutcome.mock.calls.map(([, outcome]) => outcome);
-  return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes };
+  return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, crowd };
 }
 type Delivery = ReturnType<typeof deliveryOf>;
 
 const ENDED = { kind: 'cancellation', seatIds: ['x'] };
 const SCHEDULE = JSON.stringify({ startsAt: event.startsAt, timeZone: 'UTC', venue: null });
+
+it('F72: sends no mail while it gives way to a crowd, does not call that a stall, and catches up', async () => {
+  const { run, crowd, send } = deliveryOf([{ kind: 'links' }]);
+  crowd.isThere = true;
+  await run(110_000);
+  expect([send.mock.calls, stalls('mails')]).toEqual([[], []]);
+  crowd.isThere = false;
+  await pass(2000);
+  expect(send).toHaveBeenCalledOnce();
+});
 
 it.each<[string, object, (delivery: Delivery) => unknown, string]>([
   ['a new mail', { kind: 'links' }, () => {}, 'SENT: send, add'],

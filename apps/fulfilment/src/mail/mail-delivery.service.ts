@@ -1,4 +1,4 @@
-import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown, Optional } from '@nestjs/common';
 import {
   DatabaseBatches,
   RestoreWatch,
@@ -9,6 +9,7 @@ import {
   scheduleOf,
   TicketRepository,
 } from '@seatlog/booking-database';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
 import { SecretWatch } from '@seatlog/booking-database/nest';
 import type { MailMessage } from '@seatlog/contracts';
 import { errorMessage, retry, systemSleep } from '@seatlog/runtime';
@@ -57,6 +58,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
     registry: Registry,
     @Inject(CONFIGURATION) configuration: MailConfiguration,
     @Inject(LOGGER) private readonly logger: Logger,
+    @Optional() private readonly crowd?: CrowdWatch,
   ) {
     const { SHOP_URL: url = '', TOKEN_SECRET: tokenSecret = '', SMTP_URL, MAIL_FROM = '' } = configuration;
     this.#shop = { url, tokenSecret };
@@ -74,6 +76,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
     this.#loop.start({
       name: 'mails',
       run: async (_signal, round) => {
+        if (this.crowd?.shouldGiveWay() === true) return POLL_INTERVAL_MS;
         if ((await this.#startDeliveries(round)) > 0) return 0;
         if (this.#quickPolls-- > 0) return QUICK_POLLS.intervalMs;
         return this.#progress.hasWork ? undefined : 'idle';

@@ -51,6 +51,7 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     PAYMENT_TIMEOUT_MS: 2000,
     ...settings,
   };
+  const crowd = { isThere: false };
   const service = new SettlementService(
     payments as never,
     { isCurrent } as never,
@@ -59,6 +60,7 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     new Shutdown(logger),
     configuration as never,
     logger,
+    { shouldGiveWay: () => crowd.isThere } as never,
   );
   /** Returns the exit code, and clears it, because test files share a process. */
   const stop = async () => {
@@ -73,8 +75,18 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     onTestFinished(async () => expect(await stop()).toBe(0));
     return pass(ms);
   };
-  return { service, due, stored, payments, gateway, isCurrent, report, run, stop };
+  return { service, due, stored, payments, gateway, isCurrent, report, run, stop, crowd };
 }
+
+it('F72: moves no money while it gives way to a crowd, does not call that a stall, and catches up', async () => {
+  const { run, crowd, stored } = settlementOf(2);
+  crowd.isThere = true;
+  await run(110_000);
+  expect([stored, stalls('payments'), stalls('payment steps')]).toEqual([[], [], []]);
+  crowd.isThere = false;
+  await pass(1000);
+  expect(stored).toEqual(['c0', 'c1']);
+});
 
 it('T15, T20: moves no money during a replay, and reports that', async () => {
   const { run, isCurrent, payments, stored, report, service } = settlementOf(1);

@@ -1,4 +1,4 @@
-import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
 import { type Payment, planSettlement } from '@seatlog/booking';
 import {
   PaymentRepository,
@@ -8,6 +8,7 @@ import {
   isOutage,
   type SettledPayment,
 } from '@seatlog/booking-database';
+import { CrowdWatch } from '@seatlog/booking-database/crowd';
 import { PaymentGateway, providerOf } from '@seatlog/payments';
 import { errorMessage } from '@seatlog/runtime';
 import { BackgroundLoop, isolateFailures, type Logger, Progress, toReason } from '@seatlog/service';
@@ -62,6 +63,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Settings,
     @Inject(LOGGER) private readonly logger: Logger,
+    @Optional() private readonly crowd?: CrowdWatch,
   ) {
     const budget = new RateBudget((configuration.PAYMENT_RATE_LIMIT * configuration.PAYMENT_SETTLEMENT_PERCENT) / 100);
     this.#budget = budget;
@@ -82,6 +84,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
       run: async (signal, round) => {
         await this.#save();
         await this.#renew();
+        if (this.crowd?.shouldGiveWay() === true) return MAX_ROUND_MS;
         if (await this.watch.isCurrent(signal)) await this.#startSteps();
         else round.waitFor('the replay of the log');
         return this.#progress.hasWork ? undefined : 'idle';

@@ -34,7 +34,7 @@ it('F72: work gives way to a crowd on a busy machine, and continues when the cro
   // The machine is less busy because the work gives way.
   expect(await pass(5, { rate: 400, busy: 0.7 })).toBe(5);
   expect(watch.delayMs).toBe(14_000);
-  expect(await pass(20, { rate: 5, busy: 1 })).toBe(0);
+  expect(await pass(20, { rate: 5, busy: 1 })).toBe(1);
   expect(watch.delayMs).toBe(0);
 });
 

@@ -14,8 +14,10 @@ export const MAX_GIVE_WAY_MS = 120_000;
 /** A consumer gives way for this long between two batches. It thus keeps making progress, and never counts as stalled. */
 export const GIVE_WAY_PER_BATCH_MS = 4000;
 /** Seats ordered per second, and the share of time in which the cores are busy. Giving way lowers that share. */
-const CROWD = { begins: { rate: 100, busy: 0.85 }, ends: { rate: 50, busy: 0.6 } };
-const SAMPLE_INTERVAL_MS = 500;
+const CROWD = { begins: { rate: 60, busy: 0.85 }, ends: { rate: 30, busy: 0.6 } };
+/** A busy shop publishes in bursts, so a shorter lull does not end a crowd. */
+const MIN_LULL_MS = 1500;
+const SAMPLE_INTERVAL_MS = 250;
 /** An older measurement says nothing about the present. */
 const MAX_SAMPLE_AGE_MS = 5000;
 
@@ -36,6 +38,7 @@ export class CrowdWatch {
   /** `orders` is null if they were not counted, because the machine had room. */
   #sample: { readonly at: number; readonly cpu: CpuTimes; readonly orders: number | null } | null = null;
   #isCrowd = false;
+  #crowdSeenAt = -Infinity;
   /** How long work has given way, less the time that it has had to catch up. */
   #delayMs = 0;
   #isSampling = false;
@@ -84,7 +87,9 @@ export class CrowdWatch {
     this.#isSampling = true;
     const orders = isBusy ? await this.#sources.countOrders().catch(() => null) : null;
     this.#isSampling = false;
-    this.#isCrowd = orders !== null && 1000 * (orders - (last?.orders ?? orders)) >= limits.rate * elapsedMs;
+    const ordered = orders === null ? 0 : orders - (last?.orders ?? orders);
+    if (ordered > 0 && 1000 * ordered >= limits.rate * elapsedMs) this.#crowdSeenAt = at;
+    this.#isCrowd = at - this.#crowdSeenAt < MIN_LULL_MS;
     this.#delayMs = Math.min(MAX_GIVE_WAY_MS, Math.max(0, this.#delayMs + (this.#isCrowd ? elapsedMs : -elapsedMs)));
     this.#sample = { at, cpu, orders };
   }

@@ -197,6 +197,8 @@ export interface Sale extends SeatComparison {
   readonly cancellation: EventCancellation | null;
   readonly lag: readonly ServiceLag[] | null;
   readonly attention: readonly StuckItem[];
+  /** Set while captures, refunds, mails and statistics give way to a crowd. */
+  readonly crowd?: { readonly delayMs: number; readonly maxDelayMs: number };
   /** The first parked keys of all events. */
   readonly parked: readonly ParkedKey[];
   readonly parkedCount: number;

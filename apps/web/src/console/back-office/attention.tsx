@@ -15,7 +15,7 @@ export function Attention({ sale }: { readonly sale: Sale }) {
   const message = useRef<HTMLParagraphElement>(null);
   // The button that had the focus disappears with its key.
   useLayoutEffect(() => message.current?.focus(), [resolution]);
-  const { attention, parked, parkedCount, stuck } = sale;
+  const { attention, parked, parkedCount, stuck, crowd } = sale;
   const sources = unavailableSources(sale);
   const hasStuckMoney = (sale.money?.stuck ?? 0) > 0;
   const selected = parked.find(({ key }) => key === query['key']) ?? parked[0];
@@ -25,6 +25,13 @@ export function Attention({ sale }: { readonly sale: Sale }) {
         <h2 id="attention">Needs attention</h2>
         {sources.length + attention.length + parkedCount + stuck === 0 && !hasStuckMoney && (
           <p class="quiet">Nothing is stuck, and there are no dead letters.</p>
+        )}
+        {crowd !== undefined && (
+          <p class="message" role="status">
+            A crowd is buying, so captures, refunds, mails and statistics have been waiting for{' '}
+            {formatDuration(crowd.delayMs)}. They continue when it has gone, or after {formatDuration(crowd.maxDelayMs)}
+            .
+          </p>
         )}
         <ul class={styles['items']}>
           {sources.map((source) => (
