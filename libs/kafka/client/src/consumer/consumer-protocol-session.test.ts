@@ -41,7 +41,7 @@ function setUp(options: ConsumerOptions = {}) {
     return events.splice(0);
   };
   /** Resolves when the member is stable. `ended` has the error of the loop, if any. */
-  const join = async (handler: () => unknown = () => {}) => {
+  const join = async (handler: () => void | Promise<void> = () => {}) => {
     const ended = consumer.run({ handler }).catch((error: unknown) => error);
     expect(await after(100)).toEqual(['heartbeat 0', 'assigned 0,1', 'heartbeat 1 0,1']);
     return { ended };

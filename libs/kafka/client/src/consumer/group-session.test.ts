@@ -23,7 +23,8 @@ function setUp(options: ConsumerOptions = {}) {
     await harness.mockTime.advance(ms);
     return calls.splice(0);
   };
-  const start = (handler: () => unknown = () => {}) => consumer.run({ handler }).catch((error: unknown) => error);
+  const start = (handler: () => void | Promise<void> = () => {}) =>
+    consumer.run({ handler }).catch((error: unknown) => error);
   return { ...harness, consumer, after, start };
 }
 
