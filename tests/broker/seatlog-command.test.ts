@@ -1,7 +1,9 @@
+import { spawn } from 'node:child_process';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Command, isolateLab, runCommand } from '../command.ts';
 import { processesOf } from '../processes-of.ts';
+import { BrokerOnDisk, brokerCommand } from './storage/broker-on-disk.ts';
 
 const seatlog = (...parameters: readonly string[]) => runCommand('apps/cli/src/main.ts', parameters);
 
@@ -45,12 +47,25 @@ it('seatlog up runs a cluster until Ctrl-C, and protects its data', async () => 
   const doctor = await seatlog('doctor', '-b', bootstrap, '--wait', '60');
   expect(doctor.output).toContain('✓ broker 3 is reachable');
   expect(doctor.code, doctor.output).toBe(0);
+  if (process.platform === 'linux') expect(doctor.output).not.toContain('zero-copy');
   expect((await seatlog('up', '--brokers', '3', ...options)).output).toContain(`is using ${data}`);
 
   up.kill('SIGINT');
   expect((await up.exited).code, up.output).toBe(0);
   expect(processesOf(data)).toEqual([]);
   expect((await seatlog('up', ...options)).output).toContain('belongs to a cluster of 3');
+});
+
+it('Z1: seatlog doctor says why a broker cannot use zero-copy', async () => {
+  const broker = await BrokerOnDisk.start();
+  await broker.end('stop');
+  const [node, ...parameters] = brokerCommand(broker.propertiesFile);
+  const withoutAddons = spawn(node, ['--no-addons', ...parameters], { stdio: 'ignore' });
+  onTestFinished(() => void withoutAddons.kill('SIGKILL'));
+
+  const doctor = await seatlog('doctor', '-b', broker.server.address, '--wait', '60');
+  expect(doctor.output).toMatch(/broker 1 cannot use zero-copy, because .*(koffi|Linux)/);
+  expect(doctor.code, doctor.output).toBe(0);
 });
 
 it('seatlog up runs two brokers, although a quorum cannot have two voters', { tags: 'long' }, async () => {
