@@ -57,7 +57,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   const stack = { dataDirectory, events: venues.map(({ event }) => event), brokers: 3, ...shopOptions };
   const { endpoints, pids } = await shop.call('start', checkout, stack);
   const { bookingApiUrl } = endpoints;
-  // Release c6ecf27 has no sessions.
+  // Release 0.1.0 has no sessions.
   const hasSessions = (await fetch(`${bookingApiUrl}/session`, { method: 'POST' })).status !== 404;
 
   const generator = resources.use(

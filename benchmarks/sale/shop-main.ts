@@ -11,7 +11,7 @@ const pids = (): Map<string, number> => new Map(stack?.processes.entries().map((
 
 const methods = {
   async start(checkout: string, options: TicketingOptions) {
-    // Release c6ecf27 has this function in another place, and it takes one event.
+    // Release 0.1.0 has this function in another place, and it takes one event.
     const former = path.join(checkout, 'load-tests/ticketing-stack.ts');
     const entry = existsSync(former)
       ? former

@@ -76,7 +76,7 @@ async function runInstance(meanwhile = async () => {}) {
   return minutes();
 }
 
-/** Totals as release 52e982ef stored them, for an order of `write`. */
+/** Totals as release 0.2.0 stored them, for an order of `write`. */
 async function storeVersion1() {
   for (const partition of [0, 1]) {
     const totals = {

@@ -95,7 +95,7 @@ function toResponse({ order, token, lockedUntil, records }: Acceptance): Accepte
   };
 }
 
-/** Releases up to 52e982ef stored responses without `orderId`. */
+/** Releases up to 0.2.0 stored responses without `orderId`. */
 function withOrderId(response: string): AcceptedReservation {
   const accepted = JSON.parse(response) as AcceptedReservation;
   return { ...accepted, orderId: accepted.reservationId };

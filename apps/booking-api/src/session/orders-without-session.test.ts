@@ -16,7 +16,7 @@ describe('orders without a session', () => {
   });
   beforeEach(() => fixture.reset());
 
-  it('work with the curl lines that the demo of release c6ecf27 printed', async () => {
+  it('work with the curl lines that the demo of release 0.1.0 printed', async () => {
     const url = await fixture.app.getUrl();
     const run = async (line: string) => (await promisify(exec)(line, { env: { PATH: process.env['PATH'] } })).stdout;
     expect(JSON.parse(await run(`curl -s ${url}/events`))).toMatchObject([{ eventId: EVENT, seats: 10 }]);

@@ -8,7 +8,7 @@ import type { FormerResponses } from '../checkout/ports.ts';
 import { SessionService } from './session.service.ts';
 
 /**
- * Responses to an order without a session that are stored under another name: the user in release c6ecf27, or the session
+ * Responses to an order without a session that are stored under another name: the user in release 0.1.0, or the session
  * id that a former secret has derived. Seats that look taken may be the buyer's own, from a request whose response was lost
  * during an upgrade or a rotation.
  */

@@ -15,7 +15,7 @@ export async function readStatesByPartition(
   );
 }
 
-/** A seat can have states in several partitions, because release 52e982ef chose the partition by the key. */
+/** A seat can have states in several partitions, because release 0.2.0 chose the partition by the key. */
 export function latestStates(partitions: readonly Map<string, SeatState>[]): Map<string, SeatState> {
   const latest = new Map<string, SeatState>();
   for (const states of partitions) {

@@ -34,7 +34,7 @@ describe('readJournal', () => {
     expect(readJournal(file)).toEqual(entries);
   });
 
-  it('reads the entries of release c6ecf27', () => {
+  it('reads the entries of release 0.1.0', () => {
     const accepted = { orderId: 'o', reservationIds: ['r'] };
     const outcomes = [
       { kind: 'accepted', ...accepted },

@@ -13,7 +13,7 @@ const ids = z.array(z.string());
 const buyer = { at: z.number(), userId: z.string(), eventId: z.string() };
 const order = { ...buyer, idempotencyKey: z.string() };
 
-/** Journals of release c6ecf27 have `kind` and `why` in place of `type` and `reason`. */
+/** Journals of release 0.1.0 have `kind` and `why` in place of `type` and `reason`. */
 const outcomeSchema = z
   .record(z.string(), z.unknown())
   .transform(({ kind, why, ...outcome }): unknown => ({ type: kind, reason: why, ...outcome }))
@@ -34,7 +34,7 @@ const entrySchema = z.discriminatedUnion('request', [
       seatIds: ids,
       outcome: outcomeSchema,
     })
-    // Release c6ecf27 has no sessions. Its idempotency keys and order ids belong to the user.
+    // Release 0.1.0 has no sessions. Its idempotency keys and order ids belong to the user.
     .transform((entry) => ({ ...entry, sessionId: entry.sessionId ?? entry.userId })),
   z.object({ request: z.literal('cancel'), ...order, orderId: z.string(), accepted: z.boolean() }),
   z.object({ request: z.literal('status'), ...order, orderId: z.string(), status: z.string() }),

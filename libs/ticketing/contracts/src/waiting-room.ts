@@ -10,7 +10,7 @@ export const queueStatusSchema = z.object({
   places: z.int(),
   /** Highest number that has been called. Buyers who were away then are admitted when they request their place. */
   admitted: z.int(),
-  /** How many buyers have been admitted. Optional fields are missing in the responses of release 52e982ef. */
+  /** How many buyers have been admitted. Optional fields are missing in the responses of release 0.2.0. */
   turns: z.int().optional(),
   /** Waiting buyers who are present. */
   waiting: z.int().optional(),

@@ -137,7 +137,7 @@ export class SeatLock {
   }
 
   /**
-   * Returns the response that release c6ecf27 stored for the same request, or null. That release had no sessions, so its
+   * Returns the response that release 0.1.0 stored for the same request, or null. That release had no sessions, so its
    * idempotency keys belong to the user. It did not run on a Redis Cluster.
    */
   async readUserResponse(userId: string, request: AcquireRequest): Promise<string | null> {

@@ -72,7 +72,7 @@ export class StackFolder {
         hint: 'Use a new or an empty folder for the data.',
       });
     }
-    // Release c6ecf27 has its lock beside the directory. Its processes must not be taken for orphans.
+    // Release 0.1.0 has its lock beside the directory. Its processes must not be taken for orphans.
     const holder = lockHolder(`${dataDirectory}.lock`) ?? lockHolder(`${realpathSync(dataDirectory)}.lock`);
     const lock = holder === null ? tryLock(join(dataDirectory, LOCK)) : { holder };
     if (isLock(lock)) return new StackFolder(dataDirectory, lock);

@@ -85,7 +85,7 @@ describe('startStack', () => {
     expect(databaseWorks).toBe(true);
   });
 
-  it('respects the lock that release c6ecf27 keeps beside the folder', async () => {
+  it('respects the lock that release 0.1.0 keeps beside the folder', async () => {
     const dataDirectory = join(folderOfTest(), 'stack');
     const lock = await acquireLock(`${dataDirectory}.lock`, 0, 'the folder');
     await expect(startStack(withSteps(dataDirectory, {}))).rejects.toMatchObject({ code: 'FOLDER_IN_USE' });

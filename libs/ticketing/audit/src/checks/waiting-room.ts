@@ -102,7 +102,7 @@ function misusedPlaces(
   const proposals = records.filter((record) => record.type === 'Admitted');
   const rounds = [...Map.groupBy(proposals, ({ round }) => round).values()].flatMap((same) => same.slice(0, 1));
   const admissions = new Map(rounds.flatMap(({ numbers = [], at }) => numbers.map((number) => [number, at] as const)));
-  // Rounds of release 52e982ef have no list, and admit all numbers that they call.
+  // Rounds of release 0.2.0 have no list, and admit all numbers that they call.
   const calledAt = (number: number): number => {
     const round = rounds.find(({ upTo }) => upTo >= number);
     return round === undefined || round.numbers !== undefined ? Infinity : round.at;

@@ -12,7 +12,7 @@
 --             previous one can no longer release the seats.
 -- leaseUntil  Until then, no other request can resume the attempt.
 -- seatSet     Number of the seats of the order. On a cluster, their fingerprint, because a script sees only one section.
--- price       From the time at which the buyer got the seat. Missing if a release up to 52e982ef has written the value.
+-- price       From the time at which the buyer got the seat. Missing if a release up to 0.2.0 has written the value.
 --
 -- Nothing is published for a basket, so it has no epoch, and the database can sell its seats as if they were free.
 --
