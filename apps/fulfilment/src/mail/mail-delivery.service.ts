@@ -70,6 +70,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
       labelNames: ['outcome'],
       registers: [registry],
     });
+    // Prometheus does not count the sample that creates a series as an increase.
+    for (const outcome of ['sent', 'kept', 'skipped', 'due', 'failed']) this.#attempts.inc({ outcome }, 0);
   }
 
   onApplicationBootstrap(): void {
