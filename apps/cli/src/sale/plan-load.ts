@@ -92,7 +92,7 @@ export function planLoad(options: LoadOptions, args: readonly string[], note: (l
 
 function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string | number | undefined> {
   const { curve, target } = load;
-  const { crowd = false, patience, mix = crowd ? 'pairs=0' : undefined } = options;
+  const { crowd, patience, mix = crowd ? 'pairs=0' : undefined } = options;
   const {
     kill = [],
     fault = [],
@@ -100,14 +100,12 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     brokers = options.replicaDistance === undefined ? '1' : '3',
   } = options;
   const { partitions, acks, workers, seats, connections, seed, think } = options;
-  // Commands that earlier releases accepted keep their buyers.
-  const isPlain = [curve, target, load.event, load.findsLimit, think].every((value) => value === undefined);
   const duration = curve === undefined ? 0 : Math.ceil(curveSeconds(curve));
   return {
     ...{ partitions, acks, workers, seats, mix, connections, seed, think, brokers, patience },
     level: 'ticketing',
     repeats: options.repeats ?? 1,
-    profile: options.profile ?? (isPlain || (crowd && think === undefined) ? 'constant' : 'page'),
+    profile: options.profile ?? defaultProfile(options, load),
     rate: curve === undefined ? (options.rate ?? SEARCH.rate) : Math.ceil(curveSchedule(curve).count / duration),
     seconds: curve === undefined ? (options.seconds ?? options.duration ?? SEARCH.seconds) : duration,
     'warm-up': target === undefined ? warmUp : 0,
@@ -124,6 +122,12 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'provider-faults': options.providerFaults?.replaceAll(',', '+'),
     web: options.web ? 'on' : 'off',
   };
+}
+
+/** Commands that earlier releases accepted keep their buyers. */
+function defaultProfile({ crowd, think }: LoadOptions, { curve, target, event, findsLimit }: LoadPlan): string {
+  const isPlain = [curve, target, event, findsLimit].every((value) => value === undefined);
+  return think === undefined && (isPlain || crowd) ? 'constant' : 'page';
 }
 
 function defaultWarmUp({ crowd, rate, findLimit }: LoadOptions): number {

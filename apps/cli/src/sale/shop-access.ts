@@ -21,8 +21,12 @@ export function accessTo(target: string, check: 'outside' | 'full' | undefined, 
     databaseUrl: demo?.endpoints.databaseUrl ?? (check === 'outside' ? undefined : stores?.endpoints.databaseUrl),
     brokers: demo?.endpoints.brokers ?? brokers,
     simulated: stageFolder ? () => readSimulated(stageFolder) : undefined,
-    // In Compose, this variable is set, and the target is the name of a service.
-    sharesMachine: Boolean(env['STAGE_FOLDER']) && /^[\w-]+$/.test(URL.parse(target)?.hostname ?? ''),
+    sharesMachine: isServiceInCompose(target, env),
     pids: demo && (() => readRunningStack(demo.dataDirectory)?.processes ?? {}),
   };
+}
+
+/** In Compose, `STAGE_FOLDER` is set, and the target is the name of a service. */
+function isServiceInCompose(target: string, env: NodeJS.ProcessEnv): boolean {
+  return Boolean(env['STAGE_FOLDER']) && /^[\w-]+$/.test(URL.parse(target)?.hostname ?? '');
 }

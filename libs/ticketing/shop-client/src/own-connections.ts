@@ -3,8 +3,7 @@
  * one. It uses plain sockets, because a client of undici costs more CPU time to create than the shop needs to refuse an
  * order, so a load generator would fall behind before the shop.
  */
-import type { LookupAddress } from 'node:dns';
-import { lookup } from 'node:dns/promises';
+import { lookup, type LookupAddress } from 'node:dns';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls, createSecureContext } from 'node:tls';
 import {
@@ -26,7 +25,7 @@ export class Destination {
   readonly #url: URL;
   readonly #prefix: string;
   readonly #tls;
-  #addresses: Promise<LookupAddress[]> | null = null;
+  #addresses: LookupAddress[] | null = null;
 
   constructor(url: string) {
     this.url = url;
@@ -59,15 +58,13 @@ export class Destination {
     return method === 'GET' ? `${head}\r\n` : `${head}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
   }
 
-  /** Asks the resolver once, because its four threads would otherwise be a queue in front of the shop. */
+  /** Keeps the first answer of the resolver, because its four threads would otherwise be a queue in front of the shop. */
   readonly #lookup: LookupFunction = (host, { all }, done) => {
-    this.#addresses ??= lookup(host, { all: true });
-    this.#addresses.then(
-      (found) => (all === true ? done(null, found) : done(null, found[0]?.address ?? '', found[0]?.family)),
-      (error: NodeJS.ErrnoException) => {
-        this.#addresses = null;
-        done(error, '');
-      },
+    const answer = (found: LookupAddress[]): void =>
+      all === true ? done(null, found) : done(null, found[0]?.address ?? '', found[0]?.family);
+    if (this.#addresses !== null) return process.nextTick(answer, this.#addresses);
+    lookup(host, { all: true }, (error, found) =>
+      error === null ? answer((this.#addresses = found)) : done(error, ''),
     );
   };
 }
