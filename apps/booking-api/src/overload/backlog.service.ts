@@ -15,6 +15,8 @@ import { BacklogEstimator } from './backlog-estimator.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 
 const SAMPLE_INTERVAL_MS = 1000;
+/** During a replay, so that the shop opens soon after its end. */
+const REOPEN_CHECK_MS = 200;
 const MAX_SAMPLE_AGE_MS = 10_000;
 const HEALTH_DEADLINE_MS = 900;
 const STOP_TIMEOUT_MS = 500;
@@ -58,6 +60,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
         if (standing === 'unknown') round.waitFor('a comparison of the database with the log');
         if (standing === 'behind') round.waitFor('the replay of the log');
         this.#reportChange();
+        return standing === 'behind' ? REOPEN_CHECK_MS : undefined;
       },
       pauseMs: SAMPLE_INTERVAL_MS,
       onError: (error) => this.logger.debug({ error }, 'cannot read the backlog of the consumer group'),

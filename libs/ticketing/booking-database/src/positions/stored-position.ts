@@ -30,7 +30,7 @@ import { MAX_EVIDENCE_AGE_MS, type RestoreWatch } from './restore-watch.ts';
 
 const CHECK_INTERVAL_MS = 2000;
 /** While it waits for the other consumers, the shop is closed. */
-const WAIT_MS = 500;
+const WAIT_MS = 250;
 /** Only a comparison shows that the brokers have lost records. */
 const COMPARISON_INTERVAL_MS = 30_000;
 const REPORT_INTERVAL_MS = 2000;
