@@ -496,9 +496,13 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     restore: () =>
       survive(async () => {
         const restoreAny = () => restore(pick(backups.slice(firstUsable))!);
+        // A file that differs from its event would be a new change, for example if an earlier restore has lost it.
+        const outcomes = await applyEventDefinitions(database, [...files.values()], { dryRun: true });
+        const same = outcomes.filter(({ outcome, notes }) => outcome === 'unchanged' && notes.length === 0);
         await restoreAny();
         // An impatient operator, or provisioning.
-        if (random.below(3) === 0) await applyEventDefinitions(database, [pick([...files.values()])!]);
+        if (random.below(3) === 0)
+          await applyEventDefinitions(database, [files.get(pick(same)?.eventId ?? '') ?? []].flat());
         await recover(restoreAny);
       }),
     /** Records wait in the log and in the outbox. */
