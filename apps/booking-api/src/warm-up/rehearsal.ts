@@ -39,6 +39,8 @@ import { catalogueOf, droppingProducer, GrantingLimits, startApprovingProvider }
 const HOST = '127.0.0.1';
 const CONCURRENCY = 32;
 const SEAT_COUNT = 10;
+/** A busy machine can delay even the provider in this process for seconds. */
+const PAYMENT_TIMEOUT_MS = 60_000;
 
 export interface RehearsalOptions {
   readonly configuration: Configuration;
@@ -60,6 +62,7 @@ export async function rehearse(options: RehearsalOptions): Promise<number> {
     ...settings,
     PAYMENT_SIMULATOR_URL: `http://${HOST}:${(provider.address() as AddressInfo).port}`,
     PAYMENT_RATE_LIMIT: 0,
+    PAYMENT_TIMEOUT_MS,
     PUBLISH_LINGER_MS: 1,
     MAX_CONCURRENT_RESERVATIONS: 2 * CONCURRENCY,
     REQUIRE_SESSION: false,
@@ -94,8 +97,9 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
   const shutdown = new Shutdown(logger);
   const providers = [
     { provide: SeatLock, useValue: seatLock },
-    { provide: CheckoutStore, useValue: seatLock.checkouts },
-    { provide: PendingContacts, useValue: seatLock.contacts },
+    // An order that would store a contact or wait for its bank fails instead.
+    { provide: CheckoutStore, useValue: {} },
+    { provide: PendingContacts, useValue: {} },
     { provide: BacklogService, useValue: { lag: null, estimatedDrainMs: () => null } },
     { provide: RecoveryService, useValue: { closure: null } },
     { provide: CrowdWatch, useValue: { measure: () => {} } },

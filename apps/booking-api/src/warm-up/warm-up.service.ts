@@ -10,7 +10,7 @@ import type { Configuration } from '../configuration.ts';
 import { rehearse } from './rehearsal.ts';
 
 /** A slow machine rehearses fewer orders, instead of starting later. */
-const MAX_REHEARSAL_MS = 8000;
+const MAX_REHEARSAL_MS = 15_000;
 /** Far below the time after which the client forgets a topic, or a broker closes a connection. */
 const RECONNECT_INTERVAL_MS = 60_000;
 

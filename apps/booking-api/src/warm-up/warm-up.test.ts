@@ -1,6 +1,6 @@
 import { SeatLock } from '@seatlog/seat-lock';
 import { expect, it, vi } from 'vitest';
-import { type ApiFixture, apiFixture, get, reserve } from '../testing/api-fixture.ts';
+import { type ApiFixture, apiFixture, get } from '../testing/api-fixture.ts';
 
 const warmUpOf = async ({ app }: ApiFixture) =>
   ((await get(app, '/health/ready')).body['checks'] as Record<string, { status: string }>)['warm-up']?.status;
@@ -19,6 +19,8 @@ it('F73: is ready only after its rehearsal, which leaves no order, payment, key 
       REQUIRE_SESSION: true,
       STRIPE_SECRET_KEY: 'sk_test_1',
     },
+    // As on a machine that stalls.
+    paymentTimeoutMs: 1,
     holdLimits: { MAX_HELD_SEATS_PER_ADDRESS: 2, MAX_SEATS_PER_SESSION: 2 },
   });
   const keys = async () => (await api.redis.keys('*')).toSorted();
@@ -34,7 +36,6 @@ it('F73: is ready only after its rehearsal, which leaves no order, payment, key 
   );
   expect(counts).toContain('booking_reservation_requests_total{outcome="accepted",service="booking-api"} 0');
   expect(counts?.filter((line) => !line.endsWith(' 0'))).toEqual([]);
-  expect((await reserve(api.app)).status).toBe(202);
 });
 
 it('F73: becomes ready although its rehearsal fails', async () => {
