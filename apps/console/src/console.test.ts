@@ -13,7 +13,7 @@ import {
   type ReservationEvent,
   reservationEvents,
 } from '@seatlog/booking';
-import { applyReservationEvents, migrate, openDatabase, putOnSale } from '@seatlog/booking-database';
+import { applyReservationEvents, migrate, openDatabase, putOnSale, RestoreWatch } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { query } from '@seatlog/local-stack';
@@ -234,6 +234,8 @@ it('reports a group that does not advance, an old outbox and a pending order, ea
 
 it('P19: lets only the operator close a payment, with a note, and only while the provider keeps not finding it', async () => {
   const { app, database } = fixture;
+  // Other tests commit offsets of the workers without a stored position, which is the sign of a restore.
+  using _isCurrent = vi.spyOn(app.get(RestoreWatch), 'isCurrent').mockResolvedValue(true);
   const url = `/api/payments/${orderOf('1').orderId}/closure`;
   const close = async (note: string, reference = 'pay', secret = OPERATOR_SECRET): Promise<number> => {
     const headers = { authorization: `Bearer ${secret}` };
