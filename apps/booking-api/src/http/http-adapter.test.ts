@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LISTENING_SOCKET_COUNT } from '@seatlog/service';
 import { describe, expect, it } from 'vitest';
 import {
   apiFixture,
@@ -10,7 +11,6 @@ import {
   type ApiFixture,
   type ApiFixtureOptions,
 } from '../testing/api-fixture.ts';
-import { LISTENING_SOCKET_COUNT } from './http-adapter.ts';
 
 const HOST = '127.0.0.1';
 const CROWD = 8 * LISTENING_SOCKET_COUNT;

@@ -1,6 +1,7 @@
 /** The HTTP server of the simulated provider: Stripe's API, the challenge page, the settings, health and metrics. */
 import { hash, timingSafeEqual } from 'node:crypto';
 import { errorMessage, parseJson } from '@seatlog/runtime';
+import { ListeningSockets } from '@seatlog/service';
 import { fastify, type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { CHALLENGE_HEADERS, challengePage, returnUrlOf } from './challenge-page.ts';
@@ -12,8 +13,6 @@ import { Simulator, type SimulatorOptions } from './simulator.ts';
 
 const MAX_BODY_BYTES = 16 * 1024;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** A spike opens one connection for each request that waits. */
-const LISTEN_BACKLOG = 4096;
 
 export interface SimulatorServerOptions extends SimulatorOptions {
   readonly host: string;
@@ -53,11 +52,13 @@ export async function serveSimulator(options: SimulatorServerOptions): Promise<S
     addSettings(guarded, simulator);
     addBank(guarded, simulator);
   });
+  // A spike opens one connection for each request that waits.
+  const sockets = new ListeningSockets();
+  const close = async (): Promise<void> => void (await Promise.all([sockets.close(), server.close()]));
   try {
-    const url = await server.listen({ host: options.host, port: options.port, backlog: LISTEN_BACKLOG });
-    return { url, simulator, close: () => server.close() };
+    return { url: await sockets.listen(server, { host: options.host, port: options.port }), simulator, close };
   } catch (error) {
-    await server.close();
+    await close();
     throw error;
   }
 }

@@ -1,0 +1,64 @@
+/**
+ * Listens on one port with several sockets that feed one HTTP server. Node.js accepts only one connection per listening
+ * socket and turn of the event loop, so a busy server with one socket would leave a burst of connections in the kernel.
+ *
+ * The kernel distributes connections over the sockets (SO_REUSEPORT, Linux only); other systems use one socket.
+ */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { FastifyInstance } from 'fastify';
+
+export const LISTENING_SOCKET_COUNT = 16;
+/** The kernel drops a connection above this limit, and its client tries again only after a second. */
+const LISTEN_BACKLOG = 4096;
+
+export interface ListenAddress {
+  readonly port: number;
+  readonly host: string;
+}
+
+export class ListeningSockets {
+  /** The socket whose connection is being passed to the HTTP server, or null for the one of Fastify. */
+  accepting: Server | null = null;
+  /** Sockets in addition to the one of Fastify. */
+  readonly #extraServers: Server[] = [];
+
+  /** Returns the URL. Rejects if another process uses the port, even if that process also sets SO_REUSEPORT. */
+  async listen(fastify: Pick<FastifyInstance, 'listen' | 'server'>, address: ListenAddress): Promise<string> {
+    const reusePort = process.platform === 'linux';
+    if (reusePort) await assertPortIsFree(address);
+    const options = { ...address, reusePort, backlog: LISTEN_BACKLOG };
+    const url = await fastify.listen(options);
+    if (!reusePort) return url;
+    const { port } = fastify.server.address() as AddressInfo;
+    while (this.#extraServers.length + 1 < LISTENING_SOCKET_COUNT) {
+      // The same options as Node's HTTP server uses.
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket: Socket) => {
+        this.accepting = server;
+        fastify.server.emit('connection', socket);
+        this.accepting = null;
+      });
+      server.listen({ ...options, port });
+      await once(server, 'listening');
+      this.#extraServers.push(server);
+    }
+    return url;
+  }
+
+  /** Closes all sockets but the one of Fastify, and resolves when their connections have ended. */
+  async close(): Promise<void> {
+    await Promise.all(this.#extraServers.map(closeServer));
+  }
+}
+
+/** Rejects with EADDRINUSE if another process listens on the port, because this socket does not set SO_REUSEPORT. */
+async function assertPortIsFree({ port, host }: ListenAddress): Promise<void> {
+  if (port === 0) return;
+  const probe = createServer().listen({ port, host });
+  await once(probe, 'listening');
+  await closeServer(probe);
+}
+
+function closeServer(server: Server): Promise<void> {
+  return new Promise((resolve) => server.close(() => resolve()));
+}
