@@ -1,15 +1,16 @@
 /** Crowds whose buyers each bring a connection, against the whole shop and then against the minimal sale on its stores. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { arrivalSchedule } from '@seatlog/load-tests/engine/generator/arrival-schedule';
 import { OpenArrivals } from '@seatlog/load-tests/engine/generator/open-arrivals';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { programFile, query, repositoryRoot, until } from '@seatlog/local-stack';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { type ApiRequest, Destination, OwnConnections } from '@seatlog/shop-client';
-import { type StackEndpoints, startTicketing } from '@seatlog/ticketing-stack';
+import { startTicketing } from '@seatlog/ticketing-stack';
 import { thousands } from '../report.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -65,8 +66,11 @@ export async function measureCrowds(seconds: number): Promise<CrowdsReport> {
     await until('all payments are captured', isSettled, { intervalMs: 500, timeoutMs: SETTLE_DEADLINE_MS });
     shop.push({ ...result, settledMs: performance.now() - endsAt });
   }
-  execFileSync(process.execPath, [programFile('seatlog'), 'audit', '--data', folder.path], { stdio: ['ignore', 2, 2] });
-  return { shop, minimal: await measureMinimalSale(stack.endpoints, seconds) };
+  const { brokers, redisUrl, paymentSimulatorUrl } = stack.endpoints;
+  const stores = { BROKERS: brokers, DATABASE_URL: databaseUrl, REDIS_URL: redisUrl };
+  const env = { ...stores, PAYMENT_SIMULATOR_URL: paymentSimulatorUrl };
+  await promisify(execFile)(process.execPath, [programFile('seatlog'), 'audit'], { env });
+  return { shop, minimal: await measureMinimalSale(stores, seconds) };
 }
 
 /** The first row is the header. */
@@ -86,8 +90,8 @@ export function crowdRows({ shop, minimal }: CrowdsReport): string[][] {
   ];
 }
 
-async function measureMinimalSale(stores: StackEndpoints, seconds: number): Promise<CrowdResult[]> {
-  const env = { BROKERS: stores.brokers, DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.redisUrl, PORT: '0' };
+async function measureMinimalSale(stores: NodeJS.ProcessEnv, seconds: number): Promise<CrowdResult[]> {
+  const env = { ...stores, PORT: '0' };
   const program = path.join(repositoryRoot, 'examples', 'minimal-sale', 'main.ts');
   using sale = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const url = /http:\S+/.exec(String(await once(sale.stdout, 'data')))?.[0] ?? '';
