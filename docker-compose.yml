@@ -196,7 +196,8 @@ services:
     # they fall behind. With an equal share, they would leave the API so little CPU time that it refuses a small spike.
     cpu_shares: 3072
     # The files contain generated secrets, for those that are not set.
-    command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
+    # The Dockerfile explains the size of the young generation.
+    command: [node, --enable-source-maps, --max-semi-space-size=32, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
     environment:
       <<: [*environment, *payments, *sale, *of-booking-api]
       REDIS_URL: *redis-url

@@ -89,4 +89,5 @@ COPY --from=ticketing-packages /app ./
 COPY libs libs
 COPY examples/events examples/events
 COPY --from=programs /app/apps apps
-CMD ["node", "--enable-source-maps", "apps/booking-api/dist/main.js"]
+# Under a memory limit, V8 would choose so small a young generation that a crowd keeps the garbage collector busy.
+CMD ["node", "--enable-source-maps", "--max-semi-space-size=32", "apps/booking-api/dist/main.js"]
