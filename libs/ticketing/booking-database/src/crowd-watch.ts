@@ -8,6 +8,7 @@ import { cpus } from 'node:os';
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin } from '@seatlog/kafka-client';
 import { type Clock, systemClock, systemSleep } from '@seatlog/runtime';
+import { listPartitions } from './group-offsets.ts';
 
 /** Work gives way for at most this long, and then runs beside the crowd. Each second without a crowd gives one back. */
 export const MAX_GIVE_WAY_MS = 120_000;
@@ -97,8 +98,7 @@ export class CrowdWatch {
 
 async function countRecords(admin: Admin): Promise<number> {
   const options = { timeoutMs: MAX_SAMPLE_AGE_MS };
-  const [topic] = await admin.describeTopics([reservationEvents.name], options);
-  const partitions = (topic?.partitions ?? []).map(({ partition }) => ({ topic: reservationEvents.name, partition }));
+  const partitions = await listPartitions(admin, [reservationEvents.name], options);
   const ends = await admin.listOffsets(partitions, 'latest', options);
   return ends.reduce((sum, { offset }) => sum + (offset ?? 0), 0);
 }
