@@ -3,7 +3,7 @@
  * connection replaces the one that has been idle for the longest time. If all are in use, its request is refused.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from '@seatlog/service';
 
@@ -20,7 +20,8 @@ interface Connection {
   acceptDelayMs: number;
   /** When it was accepted, or when its latest request arrived. */
   usedAt: number;
-  response: ServerResponse | null;
+  /** Is `awaited` while an order waits outside the HTTP server. */
+  response: ServerResponse | 'awaited' | null;
 }
 
 export class Connections {
@@ -45,7 +46,7 @@ export class Connections {
   }
 
   /** Notes a request. Returns how long it may have waited before its connection was accepted. */
-  use({ socket }: IncomingMessage, response: ServerResponse): number {
+  use(socket: Socket, response: ServerResponse | 'awaited'): number {
     const connection = this.#open.get(socket);
     if (connection === undefined) return 0;
     this.#open.delete(socket);
@@ -71,6 +72,7 @@ export class Connections {
 
 /** This includes a connection whose client has not finished sending its request. */
 function isIdle({ response }: Connection): boolean {
+  if (response === 'awaited') return false;
   return response === null || response.writableFinished || !response.req.complete;
 }
 

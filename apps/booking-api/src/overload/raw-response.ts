@@ -1,10 +1,13 @@
 /** Responses for rejections that are sent without Fastify. The gates share their problems, so each is encoded once. */
+import { STATUS_CODES } from 'node:http';
 import type { BookingProblem } from '@seatlog/booking';
 
 export interface RawResponse {
   readonly headers: Readonly<Record<string, string>>;
   /** The bytes as Latin-1, because Node.js writes a string together with the headers. */
   readonly body: string;
+  /** The whole response, for a connection that is closed after it. */
+  readonly bytes: Buffer;
 }
 
 const responses = new WeakMap<BookingProblem, RawResponse>();
@@ -22,5 +25,7 @@ function encode(problem: BookingProblem): RawResponse {
     'content-length': String(body.length),
     'retry-after': String(problem.retryAfterSeconds ?? 1),
   };
-  return { headers, body };
+  const lines = Object.entries({ ...headers, connection: 'close' }).map(([name, value]) => `${name}: ${value}\r\n`);
+  const text = `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}\r\n${lines.join('')}\r\n${body}`;
+  return { headers, body, bytes: Buffer.from(text, 'latin1') };
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import {
   apiFixture,
@@ -142,6 +143,67 @@ describe('admission of requests over sockets', () => {
       await expect.poll(async () => (await app.inject('/metrics')).body).toMatch(/outcome="abandoned".*} [12]$/m);
       expect(await firstLine(send(reservation(3)))).toBe('HTTP/1.1 202 Accepted');
       expect([publisher.written.map(({ seatId }) => seatId), payments.authorized.length]).toEqual([[seat(3)], 1]);
+    });
+  });
+
+  describe('F70: in a crowd', () => {
+    const crowd = (gates) => vi.spyOn(gates, 'isCrowded', 'get').mockReturnValue(true);
+
+    it('refuses an order on a new connection without the HTTP server, and closes the connection', async () => {
+      await whileFull(async ({ app, gates }, { requests, send }) => {
+        crowd(gates);
+        const [head, document = ''] = (await readAll(send(reservation(1)))).split('\r\n\r\n');
+        expect(head.split('\r\n')).toEqual([
+          'HTTP/1.1 503 Service Unavailable',
+          'content-type: application/problem+json; charset=utf-8',
+          `content-length: ${document.length}`,
+          'retry-after: 1',
+          'connection: close',
+        ]);
+        expect([JSON.parse(document).code, requests]).toEqual(['OVERLOADED', []]);
+        expect((await app.inject('/metrics')).body).toMatch(/outcome="OVERLOADED".*} 1$/m);
+      });
+    });
+
+    it('lets an order wait in the line once, and the next one of its connection again', async () => {
+      await withServer({}, async ({ gates }, { send }) => {
+        crowd(gates);
+        const join = vi.spyOn(gates.lines.reservations, 'join');
+        const socket = send(reservation(1));
+        expect([await firstLine(socket), join.mock.calls.length]).toEqual(['HTTP/1.1 202 Accepted', 1]);
+        socket.write(reservation(2));
+        expect([await firstLine(socket), join.mock.calls.length]).toEqual(['HTTP/1.1 202 Accepted', 2]);
+      });
+    });
+
+    it('serves probes, orders that arrive in parts or late, and pipelined ones', async () => {
+      await withServer({}, async ({ gates, publisher }, { requests, send }) => {
+        crowd(gates);
+        const [late, parts] = [send(''), send(reservation(2).slice(0, -9))];
+        send(reservation(3) + reservation(4));
+        expect(await firstLine(send('GET /health/live HTTP/1.1\r\nhost: x\r\n\r\n'))).toBe('HTTP/1.1 200 OK');
+        await expect.poll(() => requests.length).toBe(4);
+        parts.write(reservation(2).slice(-9));
+        expect(await firstLine(parts)).toBe('HTTP/1.1 202 Accepted');
+        await sleep(200);
+        late.write(reservation(1));
+        expect(await firstLine(late)).toBe('HTTP/1.1 202 Accepted');
+        expect(publisher.written.map(({ seatId }) => seatId).sort()).toEqual([1, 2, 3, 4].map(seat));
+      });
+    });
+
+    it('starts no order whose buyer has closed or reset the connection', async () => {
+      await whileFull(async ({ app, gates }, { requests, send }) => {
+        crowd(gates);
+        const [closed, reset] = [send(reservation(1)), send(reservation(2))];
+        await expect.poll(() => gates.lines.reservations.length, { interval: 1 }).toBe(2);
+        closed.end();
+        reset.resetAndDestroy();
+        await expect
+          .poll(async () => (await app.inject('/metrics')).body, { timeout: 5000 })
+          .toMatch(/outcome="abandoned".*} 2$/m);
+        expect(requests).toEqual([]);
+      });
     });
   });
 

@@ -6,11 +6,13 @@
  * therefore cannot keep a slot: the handler settles anyway, because everything it awaits has a timeout.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, RouteOptions } from 'fastify';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { sendProblem } from '../http/problem.filter.ts';
+import { holdBareOrders } from './bare-orders.ts';
 import { OVERLOADED } from './gate.ts';
 import type { Gates, Lane } from './gates.ts';
 import { rawResponse } from './raw-response.ts';
@@ -27,6 +29,8 @@ const SHUTTING_DOWN = new BookingProblem('SHUTTING_DOWN');
 const ALWAYS_SERVED = /^\/(?:health|metrics|door|webhooks)\b/;
 
 const arrivals = new WeakMap<IncomingMessage, number>();
+/** The arrival of each order that has left the line, and that the HTTP server is about to read. */
+const startedOrders = new WeakMap<Socket, number>();
 
 /** Returns the milliseconds since the headers of a writing request arrived, which include its wait in the line. */
 export function timeAtGate(request: IncomingMessage): number {
@@ -38,6 +42,7 @@ export function timeAtGate(request: IncomingMessage): number {
 export function shedLoad(adapter: HttpAdapter, options: SheddingOptions): void {
   const server = adapter.getInstance<FastifyInstance>();
   addLines(adapter, options);
+  addBareOrders(adapter, options);
   server.addHook('onRoute', (route) => addGate(route, options));
   // Close each connection with its response while draining, or the server would wait for connections that clients keep open.
   server.addHook('onSend', (_request, reply, _payload, done) => {
@@ -57,14 +62,17 @@ function addLines(adapter: HttpAdapter, options: SheddingOptions): void {
     response.writeHead(problem.status, headers).end(body, 'latin1');
   };
   server.off('request', routing).prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
-    const acceptDelayMs = connections.use(request, response);
     const { url = '', method = '', socket } = request;
+    const acceptDelayMs = connections.use(socket, response);
+    const arrivedAt = startedOrders.get(socket);
+    startedOrders.delete(socket);
     if (ALWAYS_SERVED.test(url)) return routing(request, response);
     const lane = laneOf(url, method);
     const closure = connections.isOverLimit ? OVERLOADED : closureOf(lane, options);
     if (closure !== null) return reject(response, lane, closure);
     const now = performance.now();
-    if (lane === 'reservations') arrivals.set(request, now);
+    if (lane === 'reservations') arrivals.set(request, arrivedAt ?? now);
+    if (arrivedAt !== undefined) return routing(request, response);
     gates.lines[lane].join({
       since: now - acceptDelayMs,
       hasLeft: () => !socket.writable,
@@ -74,6 +82,30 @@ function addLines(adapter: HttpAdapter, options: SheddingOptions): void {
         else if (lane === 'reservations') onRejected('abandoned');
       },
     });
+  });
+}
+
+function addBareOrders(adapter: HttpAdapter, { gates, onRejected }: SheddingOptions): void {
+  const { connections } = adapter;
+  holdBareOrders(adapter.getInstance<FastifyInstance>().server, {
+    isCrowded: () => gates.isCrowded && !connections.isOverLimit,
+    onOrder({ socket, start }) {
+      const now = performance.now();
+      gates.lines.reservations.join({
+        since: now - connections.use(socket, 'awaited'),
+        hasLeft: () => !socket.readable,
+        decide(decision) {
+          if (decision === 'start') {
+            startedOrders.set(socket, now);
+            return start();
+          }
+          onRejected(decision === 'refuse' ? OVERLOADED.code : 'abandoned');
+          // The kernel takes so short a response at once, and still sends it after the close.
+          if (decision === 'refuse') socket.write(rawResponse(OVERLOADED).bytes);
+          socket.destroy();
+        },
+      });
+    },
   });
 }
 
