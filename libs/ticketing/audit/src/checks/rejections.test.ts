@@ -41,8 +41,28 @@ describe('T13: a rejection', () => {
   });
 
   it.each([
+    ['SEAT_SOLD', [buy(1, 1)], 'nobody else had the seat'],
+    ['STALE_EPOCH', [buy(1, 1), cancel, buy(2, 1)], 'nobody else had the seat'],
+    ['NOT_IN_ORDER', [buy(1, 1)], 'its order has this seat'],
+  ])('as %s needs its cause in a replay too', (reason, actions, objection) => {
+    expect(objections(saleOf(...actions), { reason, isReplayed: true })).toEqual([objection]);
+  });
+
+  it('in a replay can be for a rival that has ended, that comes later, or that the log has lost', () => {
+    const replayed = { reason: 'SEAT_SOLD', isReplayed: true };
+    expect(objections(saleOf(buy(1, 1), cancel, buy(2, 1)), replayed)).toEqual([]);
+    const contested = saleOf(buy(1, 1), buy(2, 1));
+    const source = { ...contested.database.reservations[0]!.source!, offset: -1 };
+    expect(objections(contested, { source })).toEqual([expect.stringContaining('before any other reservation')]);
+    expect(objections(contested, { ...replayed, source })).toEqual([]);
+    const sale = saleOf(buy(1, 1));
+    const logLosses = [{ noticedAt: new Date(0), isRepaired: true }];
+    expect(objections({ ...sale, database: { ...sale.database, logLosses } }, replayed)).toEqual([]);
+  });
+
+  it.each([
     { reason: 'UNPROCESSABLE', mayHaveBeenWithdrawn: true },
-    { reason: 'SEAT_SOLD', isReplayed: true },
+    { reason: 'UNPROCESSABLE', isReplayed: true },
   ])('has a cause as %o', (change) => {
     expect(objections(saleOf(buy(1, 1)), change)).toEqual([]);
   });
@@ -61,6 +81,8 @@ describe('T13: a rejection', () => {
     expect(objections(publishedAt(60_000), incomplete)).toEqual(inTime);
     expect(objections(publishedAt(120_000), incomplete)).toEqual([]);
     expect(objections(publishedAt(), incomplete)).toEqual([]);
+    expect(objections(sale, { ...incomplete, isReplayed: true })).toEqual(inTime);
+    expect(objections(publishedAt(60_000), { ...incomplete, isReplayed: true })).toEqual([]);
   });
 
   it('of an order needs a rejected seat', () => {

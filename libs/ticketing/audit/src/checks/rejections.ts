@@ -2,7 +2,7 @@
  * Each rejection takes paid seats from a buyer, so the log and the other rows must show its cause. A rejection is
  * accepted if its cause may be among the records that retention has deleted, or among the changes that a restore has lost.
  */
-import { rejectionReasons, reservationDeadLetters } from '@seatlog/booking';
+import { reservationDeadLetters } from '@seatlog/booking';
 import type { AuditFacts, OrderFact, ReservationFact } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
 import { EventsByReservation, isBefore, positionOf } from './events-by-reservation.ts';
@@ -17,17 +17,21 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
   const byOrder = Map.groupBy(database.reservations, (row) => row.orderId);
   const seats = new Set(database.seatIds);
   const mayHaveDeadLetters = log.deadLetters.length > 0 || log.truncatedTopics.has(reservationDeadLetters.name);
+  const hasLostRecords = (database.logLosses ?? []).length > 0;
   const check = (row: ReservationFact): readonly Violation[] => {
-    if (row.isReplayed === true && rejectionReasons.some((reason) => reason === row.reason)) return [];
     switch (row.reason) {
       case 'SEAT_SOLD':
       case 'STALE_EPOCH':
+        // Neither the backup nor the log may have had the rival.
+        if (row.isReplayed === true && hasLostRecords) return [];
         return withoutRival(row, bySeat.get(row.seatId) ?? [], events);
       case 'INCOMPLETE':
         return publishedInTime(row, byOrder.get(row.orderId) ?? [], events);
       case 'NOT_IN_ORDER':
         return hasSeat(orders.get(row.orderId), row.seatId) ? [withoutCause(row, 'its order has this seat')] : [];
       case 'UNPROCESSABLE':
+        // The restore may have lost the change that withdrew the seat, if it was still in the outbox.
+        if (row.isReplayed === true) return [];
         return mayHaveDeadLetters || !seats.has(row.seatId) || row.mayHaveBeenWithdrawn === true
           ? []
           : [withoutCause(row, 'the seat was on sale and there is no dead letter')];
@@ -48,18 +52,22 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
   ];
 }
 
-/** After partitions have been added, the rival can be in another partition, and then either may have come first. */
+/**
+ * After partitions have been added, the rival can be in another partition, and then either may have come first. The rival
+ * of a replayed row can be any other reservation of the seat: it may have been decided again with another outcome, and a
+ * later one wins if its confirmation was published.
+ */
 function withoutRival(
   row: ReservationFact,
   ofSeat: readonly ReservationFact[],
   events: EventsByReservation,
 ): readonly Violation[] {
+  const { source, isReplayed = false } = row;
   const isRival = (other: ReservationFact): boolean =>
-    row.reason === 'STALE_EPOCH' ? other.epoch >= row.epoch : mayHaveOwned(other, row, events);
+    row.reason === 'STALE_EPOCH' ? other.epoch >= row.epoch : isReplayed || mayHaveOwned(other, row, events);
   const rivals = ofSeat.filter((other) => other !== row && isRival(other));
   if (rivals.length === 0) return [withoutCause(row, 'nobody else had the seat')];
-  const { source } = row;
-  if (source === null || !rivals.every((rival) => isBefore(source, rival.source))) return [];
+  if (source === null || isReplayed || !rivals.every((rival) => isBefore(source, rival.source))) return [];
   const message = `${row.reservationId} was rejected (${row.reason}) at ${positionOf(source)}, before any other reservation of ${row.seatId}`;
   return [violation('order-swapped', message, [row.seatId, row.reservationId])];
 }
@@ -83,7 +91,9 @@ function publishedInTime(
 ): readonly Violation[] {
   // All records of one request have the same time.
   const recordedTimes = ofOrder.filter(({ source }) => source !== null).map(({ occurredAt }) => occurredAt);
-  const deadline = Math.max(row.occurredAt - MAX_PUBLISH_MS, Math.min(row.occurredAt, ...recordedTimes));
+  const requestedAt = Math.min(row.occurredAt, ...recordedTimes);
+  // A replayed row has the time of its rejection, and not the time up to which the worker had read the log.
+  const deadline = row.isReplayed === true ? requestedAt : Math.max(row.occurredAt - MAX_PUBLISH_MS, requestedAt);
   const event = events
     .of(row.reservationId)
     .find(({ value }) => value.type === 'ReservationCreated' && value.occurredAt <= deadline);
