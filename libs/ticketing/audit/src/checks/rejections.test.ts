@@ -48,6 +48,12 @@ describe('T13: a rejection', () => {
     expect(objections(saleOf(...actions), { reason, isReplayed: true })).toEqual([objection]);
   });
 
+  it('can be for a rival whose cancellation was ignored, because a ticket was used', () => {
+    const sale = saleOf(buy(1, 1), cancel, buy(2, 1));
+    const reservations = sale.database.reservations.map((row, index) => ({ ...row, isAdmitted: index === 0 }));
+    expect(objections({ ...sale, database: { ...sale.database, reservations } }, { reason: 'SEAT_SOLD' })).toEqual([]);
+  });
+
   it('in a replay can be for a rival that has ended, that comes later, or that the log has lost', () => {
     const replayed = { reason: 'SEAT_SOLD', isReplayed: true };
     expect(objections(saleOf(buy(1, 1), cancel, buy(2, 1)), replayed)).toEqual([]);

@@ -5,6 +5,7 @@
 import { reservationDeadLetters } from '@seatlog/booking';
 import type { AuditFacts, OrderFact, ReservationFact } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
+import { admittedOrders } from './acceptance.ts';
 import { EventsByReservation, isBefore, positionOf } from './events-by-reservation.ts';
 
 /** A record is in the log this long after its time at the latest, even if the clocks differ a little. */
@@ -15,6 +16,7 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
   const orders = new Map(database.orders.map((order) => [order.orderId, order] as const));
   const bySeat = Map.groupBy(database.reservations, (row) => row.seatId);
   const byOrder = Map.groupBy(database.reservations, (row) => row.orderId);
+  const admitted = admittedOrders(database.reservations);
   const seats = new Set(database.seatIds);
   const mayHaveDeadLetters = log.deadLetters.length > 0 || log.truncatedTopics.has(reservationDeadLetters.name);
   const hasLostRecords = (database.logLosses ?? []).length > 0;
@@ -24,7 +26,7 @@ export function checkRejections({ database, log }: AuditFacts): readonly Violati
       case 'STALE_EPOCH':
         // Neither the backup nor the log may have had the rival.
         if (row.isReplayed === true && hasLostRecords) return [];
-        return withoutRival(row, bySeat.get(row.seatId) ?? [], events);
+        return withoutRival(row, bySeat.get(row.seatId) ?? [], events, admitted);
       case 'INCOMPLETE':
         return publishedInTime(row, byOrder.get(row.orderId) ?? [], events);
       case 'NOT_IN_ORDER':
@@ -61,10 +63,11 @@ function withoutRival(
   row: ReservationFact,
   ofSeat: readonly ReservationFact[],
   events: EventsByReservation,
+  admitted: ReadonlySet<string>,
 ): readonly Violation[] {
   const { source, isReplayed = false } = row;
   const isRival = (other: ReservationFact): boolean =>
-    row.reason === 'STALE_EPOCH' ? other.epoch >= row.epoch : isReplayed || mayHaveOwned(other, row, events);
+    row.reason === 'STALE_EPOCH' ? other.epoch >= row.epoch : isReplayed || mayHaveOwned(other, row, events, admitted);
   const rivals = ofSeat.filter((other) => other !== row && isRival(other));
   if (rivals.length === 0) return [withoutCause(row, 'nobody else had the seat')];
   if (source === null || isReplayed || !rivals.every((rival) => isBefore(source, rival.source))) return [];
@@ -74,11 +77,16 @@ function withoutRival(
 
 /**
  * Returns whether `other` may have owned the seat when `row` was decided. If its order failed because of another seat,
- * that may have happened before or after.
+ * that may have happened before or after. So may the end of an admitted order, whose cancellation the worker can ignore.
  */
-function mayHaveOwned(other: ReservationFact, row: ReservationFact, events: EventsByReservation): boolean {
+function mayHaveOwned(
+  other: ReservationFact,
+  row: ReservationFact,
+  events: EventsByReservation,
+  admitted: ReadonlySet<string>,
+): boolean {
   const { status, source } = other;
-  if (status !== 'CANCELLED' || source === null) return status !== 'REJECTED';
+  if (status !== 'CANCELLED' || source === null || admitted.has(other.orderId)) return status !== 'REJECTED';
   if (!events.isDeleted(source) && !events.isCreatedAt(other.reservationId, source)) return false;
   return !events.cancellationsOf(other).some((cancellation) => isBefore(cancellation, row.source));
 }
