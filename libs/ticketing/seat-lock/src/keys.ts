@@ -19,6 +19,11 @@ export function seatKey(tag: string, seatId: string): string {
   return `seatlog:{${tag}}:seat:${seatLabelOf(seatId)}`;
 }
 
+/** Exists for an hour after the order's reservation of the seat has ended. Must equal the key in lua/prelude.lua. */
+export function endedKey(tag: string, seatId: string, orderId: string): string {
+  return `${seatKey(tag, seatId)}:ended:${orderId}`;
+}
+
 /** Hash with the highest assigned epoch of each seat. Also contains `LOADED_FIELD` if the seats are loaded. */
 export function epochsKey(tag: string): string {
   return `seatlog:{${tag}}:epochs`;

@@ -129,12 +129,22 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
       const sold = soldTo(await acquired(fixture.lock, requestOf('ann', [SEAT])));
       const database = salesOf(async () => {
         await fixture.lock.updateSeats(sold.map((seat) => ({ ...ending, ...seat })));
-        return sold;
+        return sold.splice(0);
       });
       const report = await fixture.lock.reconcile(EVENT, seatIds, database);
       expect(report.restored).toBe(0);
       const next = await acquired(fixture.lock, requestOf('bob', [SEAT]));
       expect(await reconcile(soldTo(next))).toMatchObject({ restored: 1 });
+    },
+  );
+
+  it.each([{ type: 'freed' }, { type: 'rejected', owner: null }] as const)(
+    'T19: restores a seat that was $type, if a restore of the database has taken that back',
+    async (ending) => {
+      const sold = soldTo(await acquired(fixture.lock, requestOf('ann', [SEAT])));
+      await fixture.lock.updateSeats(sold.map((seat) => ({ ...ending, ...seat })));
+      expect(await reconcile(sold)).toEqual({ restored: 1, cleared: 0, unknown: 0, sold: 1 });
+      expect(await states()).toEqual(['SOLD', 'FREE']);
     },
   );
 

@@ -11,12 +11,14 @@
  *
  * In the other direction, a seat can be cancelled after step 2. If Redis learns of that before step 3, it remembers that
  * the reservation has ended, and step 3 skips it. Otherwise, the cancellation frees the seat after step 3.
+ * If the database still has the reservation after Redis has learned of its end, a restore has taken that end back. Redis
+ * then forgets it, and the steps are repeated.
  *
  * An event on sale has many seats but few differences, so only the differences are repaired. If Redis loses its data
  * during a run, the seats are no longer loaded. This run does not change that, and the next one restores all seats.
  */
 import { eventIdOf, type ReservationStatus, seatLabelOf } from '@seatlog/booking';
-import { changesKey, epochsKey, LOADED_FIELD, seatKey, tagOf, tagsOf } from './keys.ts';
+import { changesKey, endedKey, epochsKey, LOADED_FIELD, seatKey, tagOf, tagsOf } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
 import { runScript } from './redis-scripts.ts';
 import { rethrow, versionError } from './seat-lock-error.ts';
@@ -62,6 +64,7 @@ async function reconcileBatch(
   seatIds: readonly string[],
   database: StoredSales,
   notLoaded: ReadonlySet<string>,
+  isRepeated = false,
 ): Promise<ReconcileReport> {
   const values = await readSeatValues(redis, seatIds);
   const sold = await database.readLiveReservations(seatIds);
@@ -91,7 +94,28 @@ async function reconcileBatch(
       batch.flatMap((seat) => [seatLabelOf(seat.seatId), seat.epoch, seat.orderId, seat.reservationId]),
     ),
   );
+  const absent = missing.filter((seat) => !soldInRedis.has(seat.reservationId));
+  if (!isRepeated && restored < absent.length && (await forgetLostEndings(redis, absent, database))) {
+    const next = await reconcileBatch(redis, seatIds, database, notLoaded, true);
+    return { ...next, restored: restored + next.restored, cleared: cleared + next.cleared };
+  }
   return { restored, cleared, unknown: unsold.length - statuses.size, sold: sold.length };
+}
+
+/** Returns whether Redis remembered the end of one of these sales, and the database does not have that end. */
+async function forgetLostEndings(
+  redis: RedisClient,
+  sales: readonly SoldSeat[],
+  database: StoredSales,
+): Promise<boolean> {
+  const keyOf = ({ seatId, orderId }: SoldSeat): string => endedKey(tagOf(redis, seatId), seatId, orderId);
+  const exists = await Promise.all(sales.map((sale) => redis.exists(keyOf(sale)))).catch(rethrow);
+  const ended = sales.filter((_, index) => exists[index] === 1);
+  if (ended.length === 0) return false;
+  const live = new Set((await database.readLiveReservations(ended.map(({ seatId }) => seatId))).map(keyOf));
+  const lost = ended.map(keyOf).filter((key) => live.has(key));
+  await Promise.all(lost.map((key) => redis.del(key))).catch(rethrow);
+  return lost.length > 0;
 }
 
 /** Returns those of the seats that Redis has as sold to a reservation that the database does not have. */
