@@ -90,7 +90,11 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
   }
 
   onApplicationBootstrap(): void {
-    this.recovery.onReplayed = () => this.#loop.wake();
+    this.recovery.onReplayed = () => {
+      // The replay may have decided an order differently than Redis remembers.
+      this.#reconciledAt.clear();
+      this.#loop.wake();
+    };
     this.#loop.start({
       name: 'catalogue',
       run: async (_signal, round) => {

@@ -3,6 +3,7 @@ import type { CatalogueEvent } from '@seatlog/booking-database';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { RecoveryService } from '../recovery/recovery.service.ts';
 import { apiFixture, EVENT, get, PRICE, reserve, seat } from '../testing/api-fixture.ts';
 
 const hall = Array.from({ length: 30 }, (_, index) =>
@@ -43,6 +44,16 @@ it('T21: an event that cannot be loaded holds up no change of another', async ()
   await change({ name: 'Renamed' });
   expect(catalogue.events.map(({ event }) => [event.eventId, event.name])).toEqual([[EVENT, 'Renamed']]);
   repository.events = repository.events.slice(1);
+});
+
+it('T19: compares Redis with the database after a replay, without waiting for the interval', async () => {
+  await change({});
+  using reconcile = vi.spyOn(fixture.seatLock, 'reconcile');
+  await change({});
+  expect(reconcile).not.toHaveBeenCalled();
+  fixture.app.get(RecoveryService).onReplayed();
+  await change({});
+  expect(reconcile).toHaveBeenCalledOnce();
 });
 
 it('accepts as many seats as the event allows, and a retry after the limit was lowered', async () => {
