@@ -95,18 +95,20 @@ it('E10, T15: stores contacts and mails, and gives up the contacts in Redis only
 });
 
 it('T15: a replay of refunds cancels their event again, if that was their reason', async () => {
-  const { calls, spy, create, replay, positions } = storesOf();
+  const { calls, spy, create, replay, positions } = storesOf({ recordRefunds: { recorded: ['a', 'b'] } });
   const logger = createLogger({ service: 'test', level: 'silent' });
   void new SeatEndingService(positions, spy, spy, spy, { CONSUMER_GROUP: 'g' }, logger);
   expect(create.mock.lastCall?.[1]).toMatchObject({ name: 'refunds', group: 'g', onDeleted: 'skip' });
   const refunds = [
-    { eventId: 'jazz', reason: 'BUYER' },
-    { eventId: 'gala', reason: 'EVENT_CANCELLED' },
+    { refundId: 'a', eventId: 'jazz', reason: 'BUYER' },
+    { refundId: 'b', eventId: 'gala', reason: 'EVENT_CANCELLED', occurredAt: 1 },
+    { refundId: 'b', eventId: 'gala', reason: 'EVENT_CANCELLED', occurredAt: 2 },
+    { refundId: 'known', eventId: 'folk', reason: 'EVENT_CANCELLED' },
   ];
   await replay(recordsOf(...refunds));
   expect(calls).toEqual([
     ['recordRefunds', 'refund-notifier', refunds],
-    ['cancelEvent', 'gala'],
+    ['cancelEventOfRefund', refunds[1]],
     ['commit', 'replayed'],
   ]);
 });

@@ -73,10 +73,14 @@ export class SeatEndingService {
   /** If release 0.4.0 or older has cancelled an event since the backup, its refunds are the only record of that. */
   #replay(records: readonly RefundRecord[], store: Store): Promise<void> {
     const refunds = records.map(({ value }) => value);
-    const cancelled = refunds.filter(({ reason }) => reason === 'EVENT_CANCELLED').map(({ eventId }) => eventId);
     return store(async ({ orders }) => {
-      await orders.recordRefunds(INBOX, refunds);
-      for (const eventId of new Set(cancelled)) await orders.cancelEvent(eventId);
+      const recorded = new Set((await orders.recordRefunds(INBOX, refunds)).recorded);
+      // A replay repeats a refund with a later time, so only its first record says when the event was cancelled.
+      const firsts = refunds.filter(
+        ({ refundId, reason }) => recorded.delete(refundId) && reason === 'EVENT_CANCELLED',
+      );
+      for (const refund of new Map(firsts.map((each) => [each.eventId, each])).values())
+        await orders.cancelEventOfRefund(refund);
     });
   }
 }

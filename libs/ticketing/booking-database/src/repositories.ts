@@ -37,7 +37,13 @@ import { recordRefunds } from './statements/record-refunds.ts';
 import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
 import { recordOutcomes, replayReservationEvents } from './statements/replay-reservation-events.ts';
 import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
-import { cancelEvent, cancelOrders, findLiveOrders, findOrdersOfCancelledEvents } from './statements/cancel-orders.ts';
+import {
+  cancelEvent,
+  cancelEventOfRefund,
+  cancelOrders,
+  findLiveOrders,
+  findOrdersOfCancelledEvents,
+} from './statements/cancel-orders.ts';
 import {
   claimPayments,
   closePayment,
@@ -83,6 +89,7 @@ export class OrderRepository extends repositoryOf({
   requestMissingRefunds,
   cancelOrders,
   cancelEvent,
+  cancelEventOfRefund,
   findOrdersOfCancelledEvents,
   readCancellation,
   readSale,

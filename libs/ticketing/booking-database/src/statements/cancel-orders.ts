@@ -1,5 +1,10 @@
 /** Cancellations that the shop decides: by an operator, after a failed capture, or with the whole event. */
-import { type PartitionKeyType, ReservationLedger, type ShopCancellationReason } from '@seatlog/booking';
+import {
+  type PartitionKeyType,
+  type RefundRequested,
+  ReservationLedger,
+  type ShopCancellationReason,
+} from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
@@ -46,6 +51,16 @@ export async function cancelOrdersIn(
 export function cancelEvent(database: BookingDatabase, eventId: string): Promise<boolean> {
   const change = { type: 'EventCancelled', version: 1, eventId, cancelledAt: Date.now() } as const;
   return inTransaction(database, (transaction) => makeChange(transaction, change));
+}
+
+/** Cancels the event of a refund, unless that is a later event with the same id, because a restore has lost the first one. */
+export async function cancelEventOfRefund(
+  database: BookingDatabase,
+  { eventId, occurredAt }: Pick<RefundRequested, 'eventId' | 'occurredAt'>,
+): Promise<boolean> {
+  const { rows } = await sql`
+    SELECT FROM events WHERE id = ${eventId} AND created_at <= ${new Date(occurredAt)}`.execute(database);
+  return rows.length > 0 && cancelEvent(database, eventId);
 }
 
 /** Returns orders that still have seats, of events that were cancelled at or after `since`. */

@@ -2,6 +2,7 @@ import { refundRequestedSchema, type RefundRequested } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { cancelled, created, databaseFixture, orderOf } from '../testing/database-fixture.ts';
+import { cancelEventOfRefund } from './cancel-orders.ts';
 import { recordRefunds } from './record-refunds.ts';
 import { requestMissingRefunds } from './request-missing-refunds.ts';
 
@@ -21,6 +22,13 @@ describe('recording refunds', () => {
     return rows.map((row) => refundRequestedSchema.parse(row.payload));
   }
   const stored = () => fixture.database.selectFrom('refunds').selectAll().execute();
+
+  it('T19: cancels the event of a refund, but not a later event with the same id', async () => {
+    const { eventId } = (await requested(1))[0]!;
+    expect(await cancelEventOfRefund(fixture.database, { eventId, occurredAt: 0 })).toBe(false);
+    expect(await cancelEventOfRefund(fixture.database, { eventId, occurredAt: Date.now() })).toBe(true);
+    await fixture.database.updateTable('events').set({ cancelled_at: null }).execute();
+  });
 
   it('T6: records a refund once: in one batch, in two, and with two concurrent consumers', async () => {
     const refunds = await requested(1, 2, 3);
