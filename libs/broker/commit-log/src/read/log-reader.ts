@@ -121,6 +121,10 @@ export class LogReader {
     const segment = this.#segmentContaining(result.nextOffset);
     if (segment === null) return false;
     const { regionAsChunk, loadListener } = range;
+    if (loadListener !== undefined && !this.#prefetcher.canOpen(segment, loadListener)) {
+      result.isLoading = true;
+      return false;
+    }
     try {
       const from = segment.indexes.positionFor(result.nextOffset);
       const length = limits.maxBytes + SEARCH_BYTES;

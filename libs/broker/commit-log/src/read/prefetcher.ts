@@ -10,6 +10,8 @@ export interface PageCache {
   has(file: FileHandle, position: number): boolean;
   /** Reads without blocking. Errors are left to the read that follows. `done` is never called synchronously. */
   load(file: FileHandle, position: number, length: number, done: () => void): void;
+  /** Like `load`, for up to `length` bytes at the start of a file that is not open. The file may be missing. */
+  loadPath(path: string, length: number, done: () => void): void;
 }
 
 export interface LoadListener {
@@ -29,6 +31,27 @@ export class Prefetcher {
   /** Without a `cache`, all bytes count as cached. */
   constructor(cache: PageCache | null) {
     this.#cache = cache;
+  }
+
+  /**
+   * Returns true if the segment can be opened without waiting. Otherwise starts to load its indexes, which have several
+   * MiB, and the directory entry of its log file, and notifies the listener later.
+   */
+  canOpen(segment: LogSegment, listener: LoadListener): boolean {
+    const cache = this.#cache;
+    if (cache === null || segment.hasIndexes || segment.areIndexesCached) return true;
+    return this.#waitFor(segment, listener, (done) => {
+      const { indexPaths, path } = segment;
+      let remaining = indexPaths.length + 1;
+      const loaded = (): void => {
+        remaining -= 1;
+        if (remaining > 0) return;
+        segment.areIndexesCached = true;
+        done();
+      };
+      cache.loadPath(path, 0, loaded);
+      for (const indexPath of indexPaths) cache.loadPath(indexPath, Number.POSITIVE_INFINITY, loaded);
+    });
   }
 
   /**
@@ -53,31 +76,31 @@ export class Prefetcher {
       segment.cachedTo = end;
       return true;
     }
-    const listeners = this.#loads.get(segment);
-    if (listeners === undefined)
-      this.#load(cache, segment, file, position, Math.max(end - position, MIN_LOAD_BYTES), listener);
-    else listeners.add(listener);
-    return false;
+    const length = Math.max(end - position, MIN_LOAD_BYTES);
+    return this.#waitFor(segment, listener, (done) =>
+      cache.load(file, position, length, () => {
+        segment.cachedFrom = position;
+        segment.cachedTo = position + length;
+        done();
+      }),
+    );
   }
 
-  /** The range counts as cached afterwards, so that a read proceeds even if the load has failed. */
-  #load(
-    cache: PageCache,
-    segment: LogSegment,
-    file: FileHandle,
-    position: number,
-    length: number,
-    listener: LoadListener,
-  ): void {
-    const listeners = new Set([listener]);
+  /**
+   * Calls `load`, unless the segment has a load in flight. What was loaded must count as cached afterwards, so that a
+   * read proceeds even if the load has failed.
+   */
+  #waitFor(segment: LogSegment, listener: LoadListener, load: (done: () => void) => void): false {
+    const listeners = this.#loads.get(segment) ?? new Set();
+    listeners.add(listener);
+    if (this.#loads.has(segment)) return false;
     this.#loads.set(segment, listeners);
     segment.pin();
-    cache.load(file, position, length, () => {
+    load(() => {
       this.#loads.delete(segment);
-      segment.cachedFrom = position;
-      segment.cachedTo = position + length;
       segment.unpin();
       for (const waiting of listeners) waiting.loaded();
     });
+    return false;
   }
 }

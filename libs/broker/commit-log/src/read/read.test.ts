@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogRead } from '../partition-log.ts';
 import { testBatch } from '../testing/test-batch.ts';
 import { openTestDirectory, type TestDirectory, type TestDirectoryOptions } from '../testing/test-directory.ts';
+import type { PageCache } from './prefetcher.ts';
 
 function basesOf(read: LogRead): number[] {
   const bases: number[] = [];
@@ -203,4 +204,35 @@ describe('reads', () => {
       { numRuns: 150 },
     );
   });
+});
+
+it('Z7: a read opens a closed segment only after its indexes are loaded in the background', () => {
+  const loads = new Map<string, () => void>();
+  const pageCache: PageCache = {
+    has: () => true,
+    load: () => {},
+    loadPath: (path, length, done) => void loads.set(`${path.replace(/.*\/0*(?=\d)/, '')} ${length}`, done),
+  };
+  const limits = { tailCacheBytes: 0, openSegments: 1 };
+  const log = filled({ limits, config: { segmentBytes: 250 }, pageCache })
+    .restart()
+    .log();
+  let notifications = 0;
+  const loadListener = { loaded: () => void (notifications += 1) };
+  const read = (offset: number) => log.read(offset, { maxBytes: 100, upperBound: 20, loadListener });
+  // Opening a segment closes the previous one.
+  for (const [round, base] of [4, 8, 4].entries()) {
+    expect([read(base), read(base)]).toMatchObject([
+      { sizeBytes: 0, isLoading: true },
+      { sizeBytes: 0, isLoading: true },
+    ]);
+    const files = ['log 0', 'index Infinity', 'timeindex Infinity', 'txnindex Infinity'];
+    expect([...loads.keys()]).toEqual(files.map((file) => `${base}.${file}`));
+    for (const done of loads.values()) {
+      expect(notifications).toBe(round);
+      done();
+    }
+    loads.clear();
+    expect([notifications, basesOf(read(base)), basesOf(read(18)), loads.size]).toEqual([round + 1, [base], [18], 0]);
+  }
 });

@@ -51,6 +51,8 @@ export class LogSegment implements SegmentState {
   /** The range that was last found in the page cache; see `Prefetcher`. */
   cachedFrom = 0;
   cachedTo = 0;
+  /** Whether the index files were loaded into the page cache since the segment was last closed. */
+  areIndexesCached = false;
 
   readonly #files: FileSystem;
   readonly #directory: string;
@@ -93,6 +95,11 @@ export class LogSegment implements SegmentState {
     return segmentFilePath(this.#directory, this.baseOffset, 'log');
   }
 
+  get indexPaths(): string[] {
+    const types = ['index', 'timeindex', 'txnindex'] as const;
+    return types.map((type) => segmentFilePath(this.#directory, this.baseOffset, type));
+  }
+
   get file(): FileHandle {
     this.#file ??= this.#files.open(this.path, 'create');
     return this.#file;
@@ -102,6 +109,10 @@ export class LogSegment implements SegmentState {
   get indexes(): SegmentIndexes {
     this.#indexes ??= SegmentIndexes.load(this.#files, this.#directory, this.baseOffset) ?? this.#rebuildIndexes();
     return this.#indexes;
+  }
+
+  get hasIndexes(): boolean {
+    return this.#indexes !== null;
   }
 
   get isOpen(): boolean {
@@ -248,6 +259,7 @@ export class LogSegment implements SegmentState {
     this.#closeFile();
     this.#indexes = null;
     this.transactionIndex.unload();
+    this.areIndexesCached = false;
     return true;
   }
 

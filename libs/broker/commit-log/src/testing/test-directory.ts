@@ -6,6 +6,7 @@ import type { CleanerConfig, LogDirectory, LogEvent, LogIntervals, LogLimits } f
 import type { LogError } from '../log-error.ts';
 import type { LogAppendInfo, AppendOptions, PartitionLog } from '../partition-log.ts';
 import type { ScrubberConfig } from '../read/log-scrubber.ts';
+import type { PageCache } from '../read/prefetcher.ts';
 
 export interface TestDirectoryOptions {
   readonly files?: MemoryFileSystem;
@@ -15,6 +16,7 @@ export interface TestDirectoryOptions {
   readonly intervals?: Partial<LogIntervals>;
   readonly cleaner?: Partial<CleanerConfig>;
   readonly scrubber?: ScrubberConfig;
+  readonly pageCache?: PageCache;
   /** Whether the cleaner uses the messages for a thread. Each request takes one turn. */
   readonly hasCleanerThread?: boolean;
   readonly clusterId?: string;
@@ -56,6 +58,7 @@ export class TestDirectory {
       timers: this.clock,
       turns: this.turns,
       random: new SeededRandom(options.seed ?? 1),
+      pageCache: options.pageCache,
       limits: options.limits ?? {},
       intervals: options.intervals ?? {},
       cleaner: { ...options.cleaner, ...(options.hasCleanerThread === true && this.#simulateCleanerThread()) },

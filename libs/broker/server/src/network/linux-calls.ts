@@ -1,8 +1,8 @@
 /** System calls that Node.js has no binding for, through the optional package koffi. */
-import { read } from 'node:fs';
+import { close, open, read } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { PageCache } from '@seatlog/commit-log';
-import { errorMessage, type FileHandle } from '@seatlog/runtime';
+import { errorMessage } from '@seatlog/runtime';
 import type { SystemCalls } from './system-calls.ts';
 
 interface Koffi {
@@ -56,23 +56,35 @@ function linuxPageCache(koffi: Koffi): PageCache | undefined {
   const oneByte = new BigUint64Array([koffi.address(sink), 1n]);
   const waiting: (() => void)[] = [];
   let running = 0;
-  const load = (file: FileHandle, position: number, end: number, done: () => void): void =>
-    read(file.descriptor ?? -1, sink, 0, Math.min(sink.length, end - position), position, (error, count) => {
-      if (error === null && count > 0 && position + count < end) return load(file, position + count, end, done);
-      const next = waiting.shift();
-      if (next === undefined) running -= 1;
-      else next();
-      return done();
+  const readRange = (descriptor: number, position: number, end: number, done: () => void): void =>
+    read(descriptor, sink, 0, Math.min(sink.length, end - position), position, (error, count) => {
+      if (error === null && count > 0 && position + count < end) readRange(descriptor, position + count, end, done);
+      else done();
     });
+  const enqueue = (load: (finish: () => void) => void, done: () => void): void => {
+    const start = (): void =>
+      load(() => {
+        const next = waiting.shift();
+        if (next === undefined) running -= 1;
+        else next();
+        done();
+      });
+    if (running >= MAX_CONCURRENT_LOADS) return void waiting.push(start);
+    running += 1;
+    return start();
+  };
   return {
     // File systems in memory do not support the flag, and fail with another error.
     has: ({ descriptor = -1 }, position) =>
       preadv2(descriptor, oneByte, 1, position, RWF_NOWAIT) >= 0 || koffi.errno() !== EAGAIN,
-    load(file, position, length, done) {
-      const start = (): void => load(file, position, position + length, done);
-      if (running >= MAX_CONCURRENT_LOADS) return void waiting.push(start);
-      running += 1;
-      return start();
-    },
+    load: (file, position, length, done) =>
+      enqueue((finish) => readRange(file.descriptor ?? -1, position, position + length, finish), done),
+    loadPath: (path, length, done) =>
+      enqueue((finish) => {
+        open(path, 'r', (error, descriptor) => {
+          if (error === null) readRange(descriptor, 0, length, () => close(descriptor, finish));
+          else finish();
+        });
+      }, done),
   };
 }

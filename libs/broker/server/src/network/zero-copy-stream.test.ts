@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { TLSSocket } from 'node:tls';
 import type { PageCache, PartitionLog } from '@seatlog/commit-log';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
@@ -16,6 +16,13 @@ import { descriptorOf } from './socket-receiver.ts';
 import { type SystemCalls, zeroCopyStatus } from './system-calls.ts';
 
 const MIB = 1024 * 1024;
+
+function isOpen({ ino, dev }: Stats): boolean {
+  return readdirSync('/proc/self/fd').some((descriptor) => {
+    const file = statSync(`/proc/self/fd/${descriptor}`, { throwIfNoEntry: false });
+    return file?.ino === ino && file.dev === dev;
+  });
+}
 
 it('Z1: zero-copy is the default, and its status says why it is not available', () => {
   const { values } = loadConfig({}).config;
@@ -42,6 +49,7 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
     );
     const { pageCache, ...calls } = loadLinuxCalls() as SystemCalls;
     const slowCache: PageCache = {
+      ...pageCache!,
       has: (file, position) => !coldFiles.has(file.path) && pageCache!.has(file, position),
       load: (file, position, length, done) => void heldLoads.push(() => pageCache!.load(file, position, length, done)),
     };
@@ -119,6 +127,17 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
     expect(await cold).toMatchObject({ digest: copiedDigest(log, 0, MIB) });
   });
 
+  it('Z7: loads more files than it has threads for, also missing ones, and leaves none open', async () => {
+    const { pageCache } = loadLinuxCalls() as SystemCalls;
+    const path = `${directory}/loaded`;
+    writeFileSync(path, Buffer.alloc(3 * MIB));
+    const loads = [0, MIB, Infinity].flatMap((length) =>
+      [path, `${path}.missing`].map((each) => new Promise<void>((done) => pageCache!.loadPath(each, length, done))),
+    );
+    await Promise.all(loads);
+    expect(isOpen(statSync(path))).toBe(false);
+  });
+
   it.each([
     ['in the socket', 100_000],
     ['in the broker', 1_000_000],
@@ -174,18 +193,13 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
     const responses = Promise.all([fetch('paused', 0, 20 * MIB, patient), patient.request(apis.apiVersions, 0, {})]);
     const abandoned = fetch('paused', 0, 20 * MIB, leaving);
     await expect.poll(() => broker.services.unsentBytes()).toBeGreaterThan(2 * log.sizeBytes);
-    const { ino, dev } = statSync(path);
-    const isOpen = (): boolean =>
-      readdirSync('/proc/self/fd').some((descriptor) => {
-        const file = statSync(`/proc/self/fd/${descriptor}`, { throwIfNoEntry: false });
-        return file?.ino === ino && file.dev === dev;
-      });
+    const file = statSync(path);
     log.deleteRecordsBefore(16);
     patient.socket.resume();
     expect(await responses).toMatchObject([{ ...copied, isZeroCopy: true }, { errorCode: ErrorCode.NONE }]);
-    expect(isOpen()).toBe(true);
+    expect(isOpen(file)).toBe(true);
     leaving.socket.destroy();
     await expect(abandoned).rejects.toThrow('closed');
-    await expect.poll(isOpen).toBe(false);
+    await expect.poll(() => isOpen(file)).toBe(false);
   });
 });
