@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { createClient } from './client.ts';
 import { createHarness } from './testing/harness.ts';
 
 describe('options', () => {
@@ -66,6 +67,37 @@ describe('options', () => {
     await expect(mockTime.until(client.admin().createTopics([topic]))).rejects.toEqual(
       named('numPartitions', 'partitions'),
     );
+  });
+
+  const refused = (message: string) =>
+    expect.objectContaining({ code: 'INVALID_CONFIGURATION', message: expect.stringContaining(message) });
+
+  it.each([
+    [{ transactionalId: 'a', acks: 1 }, 'transactionalId requires idempotence'],
+    [{ transactionalId: '' }, 'transactionalId is empty'],
+    [{ lingerMs: 100, requestTimeoutMs: 900, deliveryTimeoutMs: 999 }, 'less than lingerMs + requestTimeoutMs (1000)'],
+    [{ compression: 'brotli' as never }, 'compression'],
+  ] as const)('rejects the producer options %j', (options, message) => {
+    expect(() => createHarness().client.producer(options)).toThrow(refused(message));
+  });
+
+  it.each([
+    [{ assignors: [] }, 'assignors is empty'],
+    [{ groupId: 'g', autoCommitIntervalMs: 1 }, 'requires a subscription'],
+    [{ remoteAssignor: 'range' }, 'remoteAssignor does not apply'],
+    [{ groupProtocol: 'consumer', sessionTimeoutMs: 9000 }, 'sessionTimeoutMs does not apply'],
+    [{ groupProtocol: 'share' as never }, 'groupProtocol'],
+    [{ isolationLevel: 'serializable' as never }, 'isolationLevel'],
+  ] as const)('rejects the consumer options %j', (options, message) => {
+    expect(() => createHarness().client.consumer(options)).toThrow(refused(message));
+  });
+
+  it('rejects TLS options that cannot work', () => {
+    const clientWith = (ssl: unknown) => () => createClient({ brokers: 'a:1', ssl: ssl as never });
+    expect(clientWith('true')).toThrow(refused('ssl is a string'));
+    expect(clientWith({ ca: '/etc/ca.pem' })).toThrow(refused('ssl is invalid: ca is not in PEM format'));
+    expect(clientWith({ key: '/etc/key.pem' })).toThrow(refused('ssl is invalid'));
+    expect(() => createHarness({ ssl: true })).toThrow(refused('cannot be combined with ports.connector'));
   });
 
   it('rejects numbers and names that are out of range', () => {

@@ -1,6 +1,6 @@
 import { apis, encodeAssignment, ErrorCode, ZERO_UUID, type AnyApi } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
-import { createHarness } from '../testing/harness.ts';
+import { createHarness, failure } from '../testing/harness.ts';
 import type { Admin } from './types.ts';
 
 const { NOT_CONTROLLER, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS } = ErrorCode;
@@ -24,7 +24,7 @@ const cases: readonly Case[] = [
         [
           { name: 'a', configs: { 'retention.ms': '5' } },
           { name: 'b', partitions: 3, replicationFactor: 2 },
-          { name: 'c', replicaAssignment: [[1, 2], [2]] },
+          { name: 'c', partitions: 9, replicationFactor: 9, replicaAssignment: [[1, 2], [2]] },
         ],
         { ifNotExists: true },
       ),
@@ -173,6 +173,70 @@ describe('admin', () => {
       { groupId: 'b', type: 'classic', protocolType: 'consumer', state: 'Stable' },
       { groupId: 'c', type: 'classic', protocolType: 'consumer', state: null },
     ]);
+  });
+
+  it.each([9, apis.metadata.maxVersion])('lists the topics by name, with Metadata version %i', async (version) => {
+    const { mockTime, cluster, client } = createHarness();
+    cluster.maxVersions.set(apis.metadata, version);
+    const [z, a] = [cluster.createTopic('z', 2), cluster.createTopic('a', 3)];
+    z.internal = true;
+    expect(await mockTime.until(client.admin().listTopics())).toEqual(
+      [a, cluster.topics.get('t')!, z].map(({ name, topicId, internal, partitions }) => ({
+        name,
+        topicId: version === 9 ? null : topicId,
+        internal,
+        partitionCount: partitions.length,
+      })),
+    );
+  });
+
+  it.each<[AnyApi, (admin: Admin) => Promise<unknown>]>([
+    [apis.metadata, (admin) => admin.listTopics({ timeoutMs: 2000 })],
+    [apis.metadata, (admin) => admin.describeTopics(['t'], { timeoutMs: 2000 })],
+    [
+      apis.describeTopicPartitions,
+      (admin) => admin.describeTopics(['t'], { timeoutMs: 2000, includeEligibleLeaders: true }),
+    ],
+    [apis.createTopics, (admin) => admin.createTopics([{ name: 'a' }], { timeoutMs: 2000 })],
+    [apis.describeGroups, (admin) => admin.describeGroups(['g'], { timeoutMs: 2000 })],
+  ])('waits for a response no longer than its time limit (%#)', async (api, call) => {
+    const { mockTime, cluster, client } = createHarness();
+    cluster.script(api, () => 'drop-request');
+    expect(await failure(mockTime.until(call(client.admin()), 2500))).toMatchObject({ code: 'REQUEST_TIMEOUT' });
+  });
+
+  const RESOURCE = { type: 'topic', name: 'a' } as const;
+  it.each<[AnyApi, (admin: Admin) => Promise<unknown>, string]>([
+    [apis.createTopics, (admin) => admin.createTopics([{ name: 'a' }]), 'a'],
+    [apis.deleteTopics, (admin) => admin.deleteTopics(['a']), 'a'],
+    [apis.createPartitions, (admin) => admin.createPartitions({ a: 2 }), 'a'],
+    [apis.incrementalAlterConfigs, (admin) => admin.alterConfigs([{ resource: RESOURCE }]), 'topic a'],
+  ])('sends a change to the controller, and names the item that fails (%#)', async (api, call, item) => {
+    const { mockTime, cluster, client } = createHarness({ brokerCount: 3 });
+    cluster.script(apis.metadata, () => ({ alter: (response) => ({ ...(response as object), controllerId: 3 }) }));
+    const results = [{ name: 'a', resourceType: 2, resourceName: 'a', errorCode: TOPIC_ALREADY_EXISTS }];
+    cluster.respond(api, { topics: results, responses: results, results });
+    expect(await failure(mockTime.until(call(client.admin())))).toMatchObject({ failures: [{ item }] });
+    expect(cluster.requests.at(-1)).toMatchObject({ api, brokerId: 3 });
+  });
+
+  it('reports each failed item, and can be retried only if all of them can', async () => {
+    const { mockTime, cluster, client } = createHarness();
+    const topics = [{ name: 'b', errorCode: ErrorCode.LEADER_NOT_AVAILABLE, partitions: [] }];
+    const unknown = { name: 'a', errorCode: UNKNOWN_TOPIC_OR_PARTITION, partitions: [] };
+    cluster.respond(apis.metadata, { brokers: [], topics: [...topics, unknown] });
+    const describeTopics = (...names: string[]) =>
+      failure(mockTime.until(client.admin().describeTopics(names, { timeoutMs: 500 })));
+    expect(await describeTopics('a', 'b')).toMatchObject({
+      code: 'PARTIAL_FAILURE',
+      message: expect.stringMatching(/^a, b: topic a/),
+      retriable: false,
+      failures: [
+        { item: 'a', error: { code: 'UNKNOWN_TOPIC_OR_PARTITION', retriable: false } },
+        { item: 'b', error: { code: 'LEADER_NOT_AVAILABLE', retriable: true } },
+      ],
+    });
+    expect(await describeTopics('b')).toMatchObject({ code: 'LEADER_NOT_AVAILABLE', retriable: true });
   });
 
   it('describes a partition without a leader', async () => {

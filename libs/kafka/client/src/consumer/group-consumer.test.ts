@@ -207,6 +207,20 @@ describe('run, when a request fails', () => {
   });
 
   it.each([
+    ['REQUEST_TIMED_OUT', [0]],
+    ['UNKNOWN_TOPIC_OR_PARTITION', [0, 1]],
+  ] as const)('while its commits fail with %s, handles the records %j', async (code, expected) => {
+    const { mockTime, cluster, client, write } = createHarness({ requestTimeoutMs: 2000 });
+    await write(numbered(0, 2));
+    cluster.respond(apis.offsetCommit, responses.OffsetCommit(ErrorCode[code]));
+    const handled: number[] = [];
+    const consumer = client.consumer(options);
+    void consumer.run({ handler: ({ offset }) => void handled.push(offset) });
+    await mockTime.advance(10_000);
+    expect([handled, consumer.health().lastError?.code]).toEqual([expected, code]);
+  });
+
+  it.each([
     ['OffsetCommit', 'GROUP_AUTHORIZATION_FAILED'],
     ['OffsetCommit', 'TOPIC_AUTHORIZATION_FAILED'],
     ['OffsetCommit', 'FENCED_INSTANCE_ID'],

@@ -232,3 +232,106 @@ it('joins again after the assignment if the next rebalance began while it was be
   expect(member.step({ type: 'partitions-changed' })).toEqual([]);
   expect(formatEffects(member.onEffectResult({ type: 'assigned' }))).toContain('join as "me" holding [0]');
 });
+
+const heartbeat = (errorCode: number) => ({ type: 'heartbeat-completed', errorCode }) as const;
+const EVENTS = {
+  start: { type: 'start' },
+  due: { type: 'heartbeat-due' },
+  retry: { type: 'retry-due' },
+  overdue: { type: 'poll-overdue' },
+  polled: { type: 'polled' },
+  changed: { type: 'partitions-changed' },
+  close: { type: 'close' },
+  fenced: { type: 'fenced', errorCode: ErrorCode.UNKNOWN_MEMBER_ID },
+} as const;
+const RESULTS = {
+  found: { type: 'coordinator-found' },
+  joined: { type: 'joined', response: joinResponse() },
+  leads: { type: 'joined', response: joinResponse({ leader: 'me' }) },
+  busy: { type: 'joined', response: joinResponse({ errorCode: ErrorCode.REBALANCE_IN_PROGRESS }) },
+  unknown: { type: 'joined', response: joinResponse({ errorCode: ErrorCode.UNKNOWN_MEMBER_ID }) },
+  computed: { type: 'assignment-computed', assignments: [] },
+  synced: { type: 'synced', errorCode: 0, partitions: partitionsOf(0) },
+  overtaken: { type: 'synced', errorCode: ErrorCode.REBALANCE_IN_PROGRESS, partitions: [] },
+  outdated: { type: 'synced', errorCode: ErrorCode.ILLEGAL_GENERATION, partitions: [] },
+  revoked: { type: 'revoked' },
+  assigned: { type: 'assigned' },
+  rebalance: heartbeat(ErrorCode.REBALANCE_IN_PROGRESS),
+  moved: heartbeat(ErrorCode.NOT_COORDINATOR),
+  loading: heartbeat(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS),
+  disconnected: { type: 'connection-lost', error: lost },
+  left: { type: 'left' },
+} as const;
+
+/** Applies the named events in order, and returns the effects of the last one. */
+function effectsOf(member: GroupMember, names: string): string {
+  const effects = names
+    .split(' ')
+    .map((name) =>
+      name in EVENTS
+        ? member.step(EVENTS[name as keyof typeof EVENTS])
+        : member.onEffectResult(RESULTS[name as keyof typeof RESULTS]),
+    );
+  return formatEffects(effects.at(-1) ?? []).join(', ');
+}
+
+describe('a cooperative member with the partitions 0 and 1', () => {
+  const shrinks = 'rebalance joined synced';
+
+  it.each([
+    ['start', ''],
+    ['retry', ''],
+    ['polled', ''],
+    ['changed', ''],
+    ['loading', ''],
+    ...['found', 'joined', 'computed', 'synced', 'revoked', 'left'].map((late) => [late, '']),
+    ['rebalance assigned joined', 'sync'],
+    ['rebalance fenced joined synced', 'revoke [1]'],
+    ['rebalance overdue', ''],
+    ['rebalance busy', 'retry-later'],
+    ['rebalance unknown', 'lose [0,1]'],
+    ['rebalance joined overtaken', 'join as "me" holding [0,1]'],
+    ['rebalance joined outdated', 'lose [0,1]'],
+    ['rebalance joined disconnected', 'retry-later'],
+    ['rebalance leads disconnected', 'retry-later'],
+    ['disconnected', 'find-coordinator'],
+    ['disconnected found', 'heartbeat'],
+    ['disconnected found rebalance disconnected found', 'join as "me" holding [0,1]'],
+    ['fenced due', ''],
+    ['fenced close revoked', 'done'],
+    [`${shrinks} due`, 'heartbeat'],
+    [`${shrinks} moved`, ''],
+    [`${shrinks} disconnected`, ''],
+    [`${shrinks} revoked due`, 'heartbeat'],
+    [`${shrinks} fenced revoked`, 'lose [0]'],
+    [`${shrinks} revoked fenced assigned`, 'lose [0]'],
+    [`${shrinks} close`, ''],
+    [`${shrinks} close revoked`, 'revoke [0]'],
+    [`${shrinks} close fenced revoked`, 'lose [0]'],
+    [`${shrinks} revoked close assigned`, 'revoke [0]'],
+    ['overdue close revoked', 'done'],
+    ['overdue revoked close', 'done'],
+    ['close close', ''],
+    ['close revoked disconnected', 'done'],
+    ['close revoked left found', ''],
+  ])('responds to "%s" with "%s"', (events, effects) => {
+    expect(effectsOf(stable(partitionsOf(0, 1), { cooperative: true }), events)).toBe(effects);
+  });
+
+  it.each(['fenced', 'overdue'])('is no longer the leader after "%s"', (event) => {
+    const member = stable(partitionsOf(0), { cooperative: true });
+    effectsOf(member, 'rebalance leads computed synced assigned');
+    const before = [member.isLeader, member.generation];
+    effectsOf(member, event);
+    expect([before, [member.isLeader, member.generation]]).toEqual([
+      [true, 1],
+      [false, -1],
+    ]);
+  });
+
+  it('keeps its id after an overdue poll if it is static', () => {
+    const member = stable(partitionsOf(0, 1), { cooperative: true, isStatic: true });
+    const effects = ['overdue', 'revoked polled found'].map((events) => effectsOf(member, events));
+    expect(effects).toEqual(['lose [0,1]', 'join as "me" holding []']);
+  });
+});

@@ -1,4 +1,4 @@
-import { apis } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
 import { createHarness, type Harness, numbered } from '../testing/harness.ts';
 import type { Consumer } from './types.ts';
@@ -91,6 +91,21 @@ describe('consumer with a rackId (KIP-392)', () => {
     await harness.write(numbered(0, 10));
     await harness.mockTime.untilTrue(() => offsets.length === 60);
     expect(offsets).toEqual(upTo(60));
+    await harness.mockTime.until(stop());
+  });
+
+  it('backs off after each error of the replica, to which the leader redirects it again', async () => {
+    const { harness } = await setUp();
+    const { topicId } = harness.cluster.topics.get('t')!;
+    const partitions = [
+      { partitionIndex: 0, errorCode: ErrorCode.KAFKA_STORAGE_ERROR, highWatermark: -1, records: null },
+    ];
+    const response = { responses: [{ topicId, partitions }] };
+    harness.cluster.onRequest = ({ api, brokerId }) =>
+      api === apis.fetch && brokerId === NEARBY ? { response } : 'handle';
+    const { stop } = reading(harness, 'b');
+    await harness.mockTime.advance(1000);
+    expect(fetchesOf(harness, NEARBY)).toSatisfy((count: number) => count > 5 && count < 15);
     await harness.mockTime.until(stop());
   });
 

@@ -121,6 +121,54 @@ describe('partition queue', () => {
     expect(at.queue.isEmpty).toBe(true);
   });
 
+  it('leaves a lingering batch open while others are sent or expire', ({ at }) => {
+    at.add();
+    at.send();
+    at.add();
+    at.now += 500;
+    const lingering = at.openBatch();
+    expect([at.queue.expire(at.now + 500, () => LOST).length, at.queue.openBatch]).toEqual([1, lingering]);
+    expect([at.send(), at.queue.openBatch, at.queue.nextDeadline]).toEqual([[], lingering, lingering.deadline]);
+  });
+
+  it('gives up as unsent only the batches that no broker can have received', ({ at }) => {
+    const retried = at.add();
+    at.send();
+    at.handleResult(retried, lost);
+    const unsent = at.add();
+    const open = openBatchBehindOthers(at);
+    expect([at.queue.removeUnsent(), at.queue.batches]).toEqual([[unsent], [retried, open]]);
+  });
+
+  it('K15: keeps its sequence when a batch without a number expires', ({ at }) => {
+    at.add();
+    at.now += 1000;
+    expect(at.queue.expire(at.now, () => LOST)).toHaveLength(1);
+    at.add();
+    expect(at.send()).toEqual(['0:1']);
+  });
+
+  it('K15: keeps its epoch if a later batch shows that an expired one was written', ({ at }) => {
+    const a = at.add();
+    at.now += 500;
+    const b = at.add();
+    at.send();
+    at.handleResult(a, lost);
+    expect(at.queue.expire(a.deadline, () => LOST)).toEqual([a]);
+    at.add();
+    expect(at.send()).toEqual([]);
+    at.handleResult(b, written());
+    expect(at.send()).toEqual(['0:3']);
+  });
+
+  it('T2: reports not-written for a batch whose request was never sent', () => {
+    const at = new Queue(0);
+    const batch = at.add();
+    at.send();
+    at.handleResult(batch, { type: 'unsent', error: LOST });
+    expect(at.failures.get(batch)).toMatchObject({ outcome: 'not-written' });
+  });
+
   it('retries a batch up to the limit, then reports the last error', () => {
     const at = new Queue(1);
     const batch = at.add();

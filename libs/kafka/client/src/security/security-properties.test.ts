@@ -1,3 +1,6 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { securityFromEnvironment, securityFromProperties } from './security-properties.ts';
 
@@ -13,6 +16,45 @@ describe('security properties', () => {
       ssl: { ca: '-----BEGIN CERTIFICATE-----\nABCD\n-----END CERTIFICATE-----\n' },
       sasl: { mechanism: 'scram-sha-512', username: 'alice', password: 'a "b";=c' },
     });
+  });
+
+  const pem = (content: string) => `-----BEGIN CERTIFICATE-----\n${content}\n-----END CERTIFICATE-----\n`;
+
+  it.each([
+    [{ 'ssl.ca.pem': 'AAAA', 'ssl.ca.location': 'BBBB' }, { ca: 'AAAA' }],
+    [{ 'ssl.ca.location': 'AAAA', 'ssl.truststore.location': 'BBBB' }, { ca: 'AAAA' }],
+    [
+      { 'ssl.truststore.location': 'AAAA', 'ssl.keystore.location': 'BBBB' },
+      { ca: 'AAAA', cert: 'BBBB', key: 'BBBB' },
+    ],
+    [
+      { 'ssl.certificate.location': 'AAAA', 'ssl.key.location': 'BBBB', 'ssl.keystore.location': 'CCCC' },
+      { cert: 'AAAA', key: 'BBBB' },
+    ],
+    [
+      { 'ssl.keystore.certificate.chain': 'AAAA', 'ssl.key.pem': 'BBBB', 'ssl.key.location': 'CCCC' },
+      { cert: 'AAAA', key: 'BBBB' },
+    ],
+  ])('prefer text to files, and files to a keystore: %o', (contents, expected) => {
+    using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-pem-'));
+    const properties = Object.entries(contents).map(([name, content]) => {
+      const file = path.join(folder.path, name);
+      writeFileSync(file, pem(content));
+      return [name, name.endsWith('.location') ? file : pem(content)];
+    });
+    const { ssl, sasl } = securityFromProperties({ 'security.protocol': 'SSL', ...Object.fromEntries(properties) });
+    const found = Object.entries(ssl ?? {}).flatMap(([name, value]) => (value ? [[name, String(value)]] : []));
+    expect([found, sasl]).toEqual([Object.entries(expected).map(([name, content]) => [name, pem(content)]), undefined]);
+  });
+
+  it.each([
+    [undefined, true],
+    ['https', true],
+    ['none', false],
+    ['', false],
+  ])('with the identification algorithm %j check the host name: %s', (algorithm, isChecked) => {
+    const properties = { 'security.protocol': 'SSL', 'ssl.endpoint.identification.algorithm': algorithm };
+    expect('checkServerIdentity' in (securityFromProperties(properties).ssl as object)).toBe(!isChecked);
   });
 
   it('treat empty variables as absent', () => {

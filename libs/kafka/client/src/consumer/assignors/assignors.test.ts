@@ -186,6 +186,37 @@ describe('cooperative-sticky', () => {
     );
   });
 
+  it('leaves no member a partition that one with two fewer could take, also after the first member owned all', () => {
+    fc.assert(
+      fc.property(groups, ({ members, counts }) => {
+        const before = settle(members.slice(0, 1), counts).assignment;
+        const { assignment } = settle(withOwnedPartitions(members, before, 1), counts);
+        for (const held of assignment.values()) {
+          const poorer = members.filter(({ memberId }) => assignment.get(memberId)!.length <= held.length - 2);
+          expect(held.filter(({ topic }) => poorer.some(({ topics }) => topics.includes(topic)))).toEqual([]);
+        }
+      }),
+    );
+  });
+
+  it('passes partitions along a chain of subscriptions', () => {
+    const owning = (topic: string, length: number) => ({
+      owned: Array.from({ length }, (_, partition) => ({ topic, partition })),
+    });
+    const members = [member('a', ['t'], owning('t', 5)), member('b', ['t', 'u'], owning('u', 5)), member('c', ['u'])];
+    const { assignment } = settle(members, new Map(Object.entries({ t: 5, u: 5 })));
+    expect([...assignment.values()].map(({ length }) => length)).toEqual([4, 3, 3]);
+  });
+
+  it('ignores a claim that is contested in its generation, or is for a topic that its member has given up', () => {
+    const owned = [{ topic: 't', partition: 0 }];
+    const assign = (...members: AssignorMember[]) =>
+      brief(cooperativeStickyAssignor.assign(members, new Map([['t', 1]])));
+    const claiming = (id: string, topic: string) => member(id, [topic], { owned, generation: 3 });
+    expect(assign(member('a', ['t']), claiming('b', 't'), claiming('c', 't'))).toEqual({ a: ['t0'], b: [], c: [] });
+    expect(assign(member('a', ['t']), claiming('b', 'u'))).toEqual({ a: ['t0'], b: [] });
+  });
+
   it('moves nothing if nothing has changed', () => {
     fc.assert(
       fc.property(groups, ({ members, counts }) => {
