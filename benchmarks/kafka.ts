@@ -5,9 +5,9 @@
  *                            [--rounds 5] [--max-warm-up 200] [--against CHECKOUT]
  *
  * The topic has six partitions with three replicas, and both systems acknowledge from the page cache. They take turns,
- * in alternating order. Before that, Kafka repeats each row until its compilers are idle, but at most `--max-warm-up`
- * times. The report has the medians and the best round of each system. The compilers can become active again after
- * the warm-up, so it also has their share of the CPU time in the measured rounds.
+ * in alternating order, and so get the same number of rounds under the same noise. Each row warms up until Kafka has
+ * stopped getting faster, but for at most `--max-warm-up` rounds. The report has the best round of each system, which may
+ * be one of the warm-up, and the medians of the later rounds with the share of Kafka's compilers in their CPU time.
  * CPU time and memory are sums of three brokers. At the maximum rate, the p99 is mostly the producer's own queue.
  * `--against` compares with another installed checkout of Seatlog instead. `--zero-copy` has no effect, because
  * both systems run with their defaults.
@@ -31,10 +31,9 @@ import { KAFKA_VERSION, lacksMaven, startKafkaTools } from './kafka/kafka-tools.
 import { type Workload, WORKLOADS } from './kafka/workloads.ts';
 import { median, percent, printReport, table, thousands, times } from './report.ts';
 
-/** The warm-up ends when the compilers have had less than this share of the CPU time in the last rounds. */
-const IDLE_SHARE = 0.03;
-const IDLE_ROUNDS = 5;
-const MAX_OWN_WARM_UP = 15;
+/** A round is better than another if it needs this share less CPU time. The compilers may have as much of the best one. */
+const TOLERANCE = 0.03;
+const MIN_STEADY_ROUNDS = 10;
 
 type Pair = readonly [own: Round, peer: Round];
 
@@ -74,31 +73,23 @@ function compilerShare(rounds: readonly Round[]): number {
   return sum('compilerMicros') / sum('cpuMicros');
 }
 
-function isWarm(rounds: readonly Round[]): boolean {
-  return rounds.length >= IDLE_ROUNDS && compilerShare(rounds.slice(-IDLE_ROUNDS)) < IDLE_SHARE;
+/**
+ * Returns whether the last third of the peer's rounds had no better one. A slow phase of the machine looks the same, so
+ * the best round must also be free of compilers. They work in bursts that hardly ever end, so other rounds need not be.
+ */
+function isWarm(pairs: readonly Pair[]): boolean {
+  const all = pairs.map(([, peer]) => peer);
+  const steadyRounds = Math.max(MIN_STEADY_ROUNDS, Math.ceil(all.length / 3));
+  const cheapest = (some: readonly Round[]): Round[] => some.toSorted((a, b) => a.cpuMicros - b.cpuMicros).slice(0, 1);
+  const [before] = cheapest(all.slice(0, -steadyRounds));
+  if (before === undefined || compilerShare(cheapest(all)) >= TOLERANCE) return false;
+  return all.every(({ cpuMicros }) => cpuMicros > before.cpuMicros * (1 - TOLERANCE));
 }
 
-async function warmUp(contender: Contender, row: string, workload: Workload, minRounds: number): Promise<Round[]> {
-  const done: Round[] = [];
-  while (done.length < maxWarmUp && (done.length < minRounds || !isWarm(done))) {
-    const round = await contender.measure(workload);
-    const number = done.push(round);
-    console.error(
-      `${row}, warm-up ${number} of ${contender.name}: ${describe(round)}, compilers ${percent(compilerShare([round]))}`,
-    );
-  }
-  return done;
-}
-
-/** The warm-up counts too, so that no better round of the peer is left out. */
-function best(pairs: readonly Pair[], peerWarmUp: readonly Round[], key: 'recordsPerSecond' | 'cpuMicros'): Figure {
-  const pick = (rounds: readonly Round[]): number =>
-    Math[key === 'cpuMicros' ? 'min' : 'max'](...rounds.map((round) => round[key]));
-  const [own, peer] = [
-    pick(pairs.map(([first]) => first)),
-    pick([...peerWarmUp, ...pairs.map(([, second]) => second)]),
-  ];
-  return { own, peer, ratio: own / peer };
+function best(pairs: readonly Pair[], key: 'recordsPerSecond' | 'cpuMicros'): Figure {
+  const pick = (side: 0 | 1): number =>
+    Math[key === 'cpuMicros' ? 'min' : 'max'](...pairs.map((pair) => pair[side][key]));
+  return { own: pick(0), peer: pick(1), ratio: pick(0) / pick(1) };
 }
 
 function figure(pairs: readonly Pair[], key: keyof Round): Figure {
@@ -140,33 +131,37 @@ async function runPair(label: string, workload: Workload, index: number): Promis
     results.push(await contender.measure(workload));
   }
   const pair = (isReversed ? results.toReversed() : results) as unknown as Pair;
-  console.error(`${label} ${index + 1}: ${pair.map(describe).join(' against ')}`);
+  const compilers = percent(compilerShare([pair[1]]));
+  console.error(`${label} ${index + 1}: ${pair.map(describe).join(' against ')}, compilers ${compilers}`);
   return pair;
 }
 
+async function warmUp(row: string, workload: Workload): Promise<Pair[]> {
+  for (const contender of contenders) await contender.prepare(workload);
+  const pairs: Pair[] = [];
+  while (pairs.length < maxWarmUp && !isWarm(pairs))
+    pairs.push(await runPair(`${row}, warm-up`, workload, pairs.length));
+  return pairs;
+}
+
+const warmUps = new Map<string, Pair[]>();
 const results = [];
 for (const { row, workload } of selected) {
-  for (const contender of contenders) await contender.prepare(workload);
   // Repeated reads run the same code as first ones, and need no new records.
-  const repeated = { ...workload, isFirstRead: false };
-  const peerWarmUp = await warmUp(peerContender, row, repeated, 0);
-  // Node.js compiles hot code too, and a round of reading has only a few hundred requests.
-  await warmUp(
-    ownContender,
-    row,
-    repeated,
-    workload.producer === undefined ? Math.min(peerWarmUp.length, MAX_OWN_WARM_UP) : 0,
-  );
-  const peerChances = workload.isFirstRead === true ? [] : peerWarmUp;
+  const repeatedRow = row.replace(/-first$/, '');
+  const warmUpPairs = warmUps.get(repeatedRow) ?? (await warmUp(row, workloadOf(repeatedRow)));
+  warmUps.set(repeatedRow, warmUpPairs);
+  if (workload.isFirstRead !== true) for (const contender of contenders) await contender.prepare(workload);
   const pairs: Pair[] = [];
   while (pairs.length < rounds) pairs.push(await runPair(`${row}, round`, workload, pairs.length));
+  const candidates = workload.isFirstRead === true ? pairs : [...warmUpPairs, ...pairs];
   results.push({
     row,
-    warmUpRounds: peerWarmUp.length,
-    isWarm: isWarm(peerWarmUp),
+    warmUpRounds: warmUpPairs.length,
+    isWarm: isWarm(warmUpPairs),
     compilerShare: compilerShare(pairs.map(([, second]) => second)),
-    bestRecordsPerSecond: best(pairs, peerChances, 'recordsPerSecond'),
-    bestCpuMicros: best(pairs, peerChances, 'cpuMicros'),
+    bestRecordsPerSecond: best(candidates, 'recordsPerSecond'),
+    bestCpuMicros: best(candidates, 'cpuMicros'),
     recordsPerSecond: figure(pairs, 'recordsPerSecond'),
     p99Ms: figure(pairs, 'p99Ms'),
     cpuMicros: figure(pairs, 'cpuMicros'),
