@@ -220,6 +220,16 @@ describe('admin', () => {
     expect(cluster.requests.at(-1)).toMatchObject({ api, brokerId: 3 });
   });
 
+  it('finds the broker whose configs it describes, and fails with the message of a single item', async () => {
+    const { mockTime, cluster, client } = createHarness({ brokerCount: 2 });
+    const result = { errorCode: ErrorCode.INVALID_CONFIG, resourceType: 4, resourceName: '2', configs: [] };
+    cluster.respond(apis.describeConfigs, { results: [result] });
+    const described = client.admin().describeConfigs([{ type: 'broker', name: '2' }], { timeoutMs: 50 });
+    const error = await failure(mockTime.until(described));
+    expect(error).toMatchObject({ code: 'INVALID_CONFIG', message: (error.cause as Error).message });
+    expect(cluster.requests.at(-1)?.brokerId).toBe(2);
+  });
+
   it('reports each failed item, and can be retried only if all of them can', async () => {
     const { mockTime, cluster, client } = createHarness();
     const topics = [{ name: 'b', errorCode: ErrorCode.LEADER_NOT_AVAILABLE, partitions: [] }];

@@ -76,6 +76,23 @@ describe('a batch', () => {
     expect(batch.isInterrupted).toBe(true);
   });
 
+  it('has an aborted signal as soon as its partition is lost, before onLost has finished', async () => {
+    const release = Promise.withResolvers<void>();
+    const { next, mockTime } = await setUp({ ...MEMBER, maxPollIntervalMs: 1000, onLost: () => release.promise });
+    const { signal } = await next();
+    await mockTime.advance(2500);
+    expect(signal.aborted).toBe(true);
+    release.resolve();
+  });
+
+  it('has an aborted signal if its topic is created again', async () => {
+    const { next, mockTime, cluster } = await setUp();
+    const { signal } = await next();
+    cluster.createTopic('t', 1);
+    await mockTime.advance(15_000);
+    expect(signal.aborted).toBe(true);
+  });
+
   it('keeps its member in the group while it reports progress', async () => {
     const { next, mockTime, cluster } = await setUp({ ...MEMBER, maxPollIntervalMs: 1000 });
     const batch = await next();

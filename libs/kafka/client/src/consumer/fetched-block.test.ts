@@ -174,6 +174,14 @@ describe('fetched block', () => {
     );
   });
 
+  it('distinguishes an empty key or value from none', () => {
+    const writer = new MemoryRecordsBuilder();
+    writer.append(5, '', '');
+    const records: FetchedRecord[] = [];
+    block([writer.build()], 0).read(10, records);
+    expect([records[0]?.key?.length, records[0]?.value?.length]).toEqual([0, 0]);
+  });
+
   it('returns key, value, headers and position of a record', () => {
     const writer = new MemoryRecordsBuilder();
     writer.append(5, null, null, [

@@ -267,6 +267,18 @@ describe('a transaction', () => {
     expect([await mockTime.until(running), mockTime.monotonic()]).toMatchObject([{ code: 'CLIENT_CLOSED' }, 1000]);
   });
 
+  it('commits the offsets of all polls since the last one', async () => {
+    const { client, cluster, mockTime, producer, write } = setUp(2);
+    for (const partition of [0, 1]) await write(['a'], partition);
+    const consumer = client.consumer({ groupId: 'g', topics: ['t'], autoOffsetReset: 'earliest' });
+    const batches = consumer.batches();
+    await mockTime.until(batches.next());
+    await mockTime.until(batches.next());
+    await mockTime.until(producer.transaction(() => {}, { consumer }));
+    const partitions = [{ committedOffset: 1 }, { committedOffset: 1 }];
+    expect(cluster.bodiesOf(apis.txnOffsetCommit)).toMatchObject([{ topics: [{ partitions }] }]);
+  });
+
   it('rejects wrong uses', async () => {
     const { client, producer, run, sendOne } = setUp(2);
     const ended = (await run((transaction) => transaction)) as Transaction;
