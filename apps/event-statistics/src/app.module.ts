@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
+import { ModuleRef } from '@nestjs/core';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
-import { CrowdModule, CrowdWatch } from '@seatlog/booking-database/crowd';
+import { CrowdModule, giveWayBeforePoll } from '@seatlog/booking-database/crowd';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { HealthRegistry, toClientOptions, toConsumerOptions } from '@seatlog/service';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
@@ -10,22 +11,16 @@ import { StatisticsController } from './statistics.controller.ts';
 import { StatisticsService } from './statistics.service.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
 
-/** It needs the client that the options below create, so it cannot be injected into them. */
-let crowd: CrowdWatch | undefined;
-
 @Module({
   imports: [
     CrowdModule,
     KafkaModule.forRootAsync({
-      inject: [SERVICE_NAME, CONFIGURATION],
-      useFactory: (clientId: string, configuration: Configuration) => ({
+      inject: [SERVICE_NAME, CONFIGURATION, ModuleRef],
+      useFactory: (clientId: string, configuration: Configuration, modules: ModuleRef) => ({
         client: toClientOptions(clientId, configuration, securityFromEnvironment()),
         // A transaction costs as much as hundreds of records, and totals per minute are not urgent.
         consumer: { ...toConsumerOptions(configuration), fetchMaxWaitMs: 3000 },
-        interceptor: async ({ type }, next) => {
-          if (type === 'process') await crowd?.giveWay();
-          return next();
-        },
+        interceptor: (step, next) => giveWayBeforePoll(modules, step).then(next),
       }),
     }),
   ],
@@ -33,8 +28,7 @@ let crowd: CrowdWatch | undefined;
   providers: [StatisticsService, StoredStatistics, RecountService],
 })
 export class AppModule {
-  constructor(health: HealthRegistry, consumers: KafkaConsumers, crowdWatch: CrowdWatch) {
-    crowd = crowdWatch;
+  constructor(health: HealthRegistry, consumers: KafkaConsumers) {
     health.registerConsumers(consumers);
   }
 }

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
+import { ModuleRef } from '@nestjs/core';
 import { OrderRepository, StuckWorkRepository } from '@seatlog/booking-database';
-import { CrowdModule } from '@seatlog/booking-database/crowd';
+import { CrowdModule, giveWayBeforePoll } from '@seatlog/booking-database/crowd';
 import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
@@ -9,6 +10,7 @@ import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { MailModule } from './mail/mail.module.ts';
+import { PAYMENTS_GROUP } from './payments/due-payments.service.ts';
 import { PaymentsModule } from './payments/payments.module.ts';
 import { RetentionService } from './retention/retention.service.ts';
 import { SeatEndingsModule } from './seat-endings/seat-endings.module.ts';
@@ -18,11 +20,15 @@ import { SeatEndingsModule } from './seat-endings/seat-endings.module.ts';
     CrowdModule,
     DatabaseModule,
     KafkaModule.forRootAsync({
-      inject: [SERVICE_NAME, CONFIGURATION],
-      useFactory: (clientId: string, configuration: Configuration) => ({
+      inject: [SERVICE_NAME, CONFIGURATION, ModuleRef],
+      useFactory: (clientId: string, configuration: Configuration, modules: ModuleRef) => ({
         client: toClientOptions(clientId, configuration, securityFromEnvironment()),
         consumer: toConsumerOptions(configuration),
-        interceptor: traceConsumer,
+        interceptor: async (step, next) => {
+          // The other consumers release seats, and move contacts out of Redis, which may lose them.
+          if (step.groupId === PAYMENTS_GROUP) await giveWayBeforePoll(modules, step);
+          return traceConsumer(step, next);
+        },
       }),
     }),
     RestoreWatchModule,

@@ -7,7 +7,7 @@ import { SettlementService } from './settlement.service.ts';
 
 type PaymentRecord = ConsumedRecord<typeof paymentEvents>;
 
-const GROUP = 'payments';
+export const PAYMENTS_GROUP = 'payments';
 
 /** The consumer of the payments group. It records that payments are due, and the settlement does the rest. */
 @Injectable()
@@ -28,15 +28,15 @@ export class DuePaymentsService {
         }),
       );
     this.#position = positions.create(kafka, {
-      name: GROUP,
+      name: PAYMENTS_GROUP,
       topic: paymentEvents,
-      group: GROUP,
+      group: PAYMENTS_GROUP,
       replay,
       onDeleted: 'skip',
     });
   }
 
-  @KafkaBatch({ topic: paymentEvents, groupId: GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
+  @KafkaBatch({ topic: paymentEvents, groupId: PAYMENTS_GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
   record(records: readonly PaymentRecord[], { signal }: KafkaContext): Promise<void> {
     return this.#record(records, (work) => this.#position.advance(records, work, signal));
   }
