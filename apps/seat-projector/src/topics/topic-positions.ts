@@ -10,24 +10,25 @@ export interface PartitionRange extends TopicPartition {
 
 /** How far each partition has been read. */
 export class TopicPositions {
-  readonly #positions: Map<string, { readonly range: PartitionRange; offset: number; committed: number }>;
+  /** `committed` is null until this reader has committed, because the group may have any offset of an earlier reader. */
+  readonly #positions: Map<string, { readonly range: PartitionRange; offset: number; committed: number | null }>;
 
   constructor(ranges: readonly PartitionRange[]) {
-    this.#positions = new Map(ranges.map((range) => [keyOf(range), { range, offset: range.start, committed: 0 }]));
+    this.#positions = new Map(ranges.map((range) => [keyOf(range), { range, offset: range.start, committed: null }]));
   }
 
   /** Adds the partitions that are new, and returns them. They are read from their start. */
   addNew(partitions: readonly TopicPartition[]): readonly TopicPartition[] {
     const added = partitions.filter((partition) => !this.#positions.has(keyOf(partition)));
     for (const partition of added) {
-      this.#positions.set(keyOf(partition), { range: { ...partition, start: 0, end: 0 }, offset: 0, committed: 0 });
+      this.#positions.set(keyOf(partition), { range: { ...partition, start: 0, end: 0 }, offset: 0, committed: null });
     }
     return added;
   }
 
   /** Makes `uncommitted` return all offsets again. */
   forgetCommits(): void {
-    for (const position of this.#positions.values()) position.committed = 0;
+    for (const position of this.#positions.values()) position.committed = null;
   }
 
   /** `offset` is that of the next record to read. */
