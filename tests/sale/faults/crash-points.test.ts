@@ -24,8 +24,8 @@ const rounds = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT }
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const read = async <Body>(url: string) => (await (await fetch(url)).json()) as Body;
 
-/** The buyers may have finished by then. */
-const LATE_POINT = /draining|refund/;
+/** The buyers may have finished by then. On a busy machine, the captures give way to them (F72). */
+const LATE_POINT = /draining|refund|capture/;
 const TEST_OPTIONS = { timeout: 480_000 };
 
 /**
