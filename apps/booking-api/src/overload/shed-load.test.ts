@@ -147,7 +147,7 @@ describe('admission of requests over sockets', () => {
   });
 
   describe('F70: in a crowd', () => {
-    const crowd = (gates) => vi.spyOn(gates, 'isCrowded', 'get').mockReturnValue(true);
+    const crowd = (gates: ApiFixture['gates']) => vi.spyOn(gates, 'isCrowded', 'get').mockReturnValue(true);
 
     it('refuses an order on a new connection without the HTTP server, and closes the connection', async () => {
       await whileFull(async ({ app, gates }, { requests, send }) => {
