@@ -33,7 +33,8 @@ import { median, percent, printReport, table, thousands, times } from './report.
 
 /** A round is better than another if it needs this share less CPU time. The compilers may have as much of the best one. */
 const TOLERANCE = 0.03;
-const MIN_STEADY_ROUNDS = 10;
+/** Kafka's compilers can pause for ten rounds of reading, and then work for as many. */
+const MIN_STEADY_ROUNDS = 50;
 
 type Pair = readonly [own: Round, peer: Round];
 
