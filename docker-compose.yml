@@ -247,6 +247,8 @@ services:
 
   payment-simulator:
     <<: *ticketing
+    # The share of the API, because each order waits for it.
+    cpu_shares: 3072
     command: [node, apps/payment-simulator/src/main.ts]
     environment:
       <<: *of-payment-simulator
@@ -446,7 +448,8 @@ services:
     volumes: ['redis-data:/data']
     deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     stop_grace_period: 30s
-    cpu_shares: 1024
+    # The share of the API, because each order waits for it.
+    cpu_shares: 3072
     logging: *logging
     healthcheck:
       <<: *health
