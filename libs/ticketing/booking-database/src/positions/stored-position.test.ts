@@ -174,6 +174,20 @@ it('T15: gives up a replay when another one has begun, although its position is 
   expect([state(), recovery.state.pending]).toEqual([': 2,1', ['reservations']]);
 });
 
+it('T15: does not finish a replay after a restore to its own beginning, at which there were no positions', async () => {
+  const { position, repository, recovery, rows } = positionAt(4);
+  recovery.state = { ...recovery.state, replayId: 'same', pending: ['reservations'] };
+  const { move } = repository;
+  vi.spyOn(repository, 'move').mockImplementation(async (...parameters) => {
+    if (rows.some(({ offset }) => offset < 5)) return move(...parameters);
+    const [consumer, , check, work] = parameters;
+    rows.length = 0;
+    return move(consumer, [], check, work);
+  });
+  await position.catchUp();
+  expect([rows, recovery.state.pending]).toEqual([[], ['reservations']]);
+});
+
 it.each([
   ['fails', () => Promise.reject(OUTAGE), ['replay of reservations']],
   ['is slow', after(20_000, null), []],

@@ -214,15 +214,16 @@ export class StoredPosition<T extends AnyTopic> {
         `the database lacks ${deleted} records that retention has deleted from ${topic.name}, so the shop stays closed; restore a newer backup, or see \`seatlog recover --dry-run\``,
       );
     }
-    const at = new Map(positions.map(({ partition, offset }) => [partition, offset]));
-    // Several instances may replay at the same time. Only the first one to store a batch continues.
+    const at = offsetsOf(positions);
+    // Several instances may replay at the same time. Only the first one to store a batch continues. A backup that was made
+    // during this replay has the same id, and may have earlier positions or none.
     const storeUntil =
       (moves: readonly Move[]): Store =>
       async (work) => {
         const { evidence } = this.#watch;
         const allows = (before: StoredRecovery): boolean =>
           mayContinue(consumer, replayId, before, evidence) &&
-          (before.positions.get(consumer) ?? []).every(({ partition, offset }) => at.get(partition) === offset);
+          isDeepStrictEqual(offsetsOf(before.positions.get(consumer) ?? []), at);
         const result = await this.#move(moves, allows, work);
         for (const { partition, offset } of moves) at.set(partition, offset);
         return result;
@@ -272,4 +273,8 @@ export class StoredPosition<T extends AnyTopic> {
     else return this.#logger.debug({ error, consumer }, 'cannot compare the database with the log');
     this.#complainedAt = performance.now();
   }
+}
+
+function offsetsOf(positions: readonly Position[]): Map<number, number> {
+  return new Map(positions.map(({ partition, offset }) => [partition, offset]));
 }
