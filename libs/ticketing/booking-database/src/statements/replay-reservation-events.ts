@@ -17,6 +17,7 @@ import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { type ApplyOptions, applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
+import { cancelEvent } from './cancel-orders.ts';
 import { lockLedger, lockOrders, readReservations } from './lock-ledger.ts';
 import { writeLedger } from './write-ledger.ts';
 
@@ -54,11 +55,10 @@ export function recordOutcomes(database: BookingDatabase, events: readonly Payme
         AND EXISTS (SELECT FROM reservations WHERE order_id = stored.order_id AND reason IS NULL OFFSET 0)`.execute(
       transaction,
     );
-    if (rows.length > 0)
-      await repeatEndings(
-        transaction,
-        rows.map(({ orderId }) => orderId),
-      );
+    if (rows.length === 0) return;
+    const orderIds = rows.map(({ orderId }) => orderId);
+    await repeatEndings(transaction, orderIds);
+    await repeatCancellations(transaction, orderIds);
   });
 }
 
@@ -73,7 +73,24 @@ export async function replayReservationEvents(
     ...(await withRivals(transaction, await lockLedger(transaction, batch))),
     outcomes: await readOutcomes(transaction, orders),
   }));
+  await repeatCancellations(
+    database,
+    orders.map(({ orderId }) => orderId),
+  );
   return seatUpdates;
+}
+
+/**
+ * Cancels the events for whose cancellation seats of these orders have ended, because the record of the cancellation itself
+ * may have been lost in the outbox. An event that was created after that ending is another one with the same id.
+ */
+async function repeatCancellations(database: BookingDatabase, orderIds: readonly string[]): Promise<void> {
+  const { rows } = await sql<{ id: string }>`
+    SELECT DISTINCT events.id FROM published_outcomes AS outcome
+      JOIN orders ON orders.id = outcome.order_id JOIN events ON events.id = orders.event_id
+    WHERE outcome.order_id = ANY(${orderIds}::uuid[]) AND outcome.reason = 'EVENT_CANCELLED'
+      AND events.cancelled_at IS NULL AND events.created_at <= outcome.ended_at`.execute(database);
+  for (const { id } of rows) await cancelEvent(database, id);
 }
 
 /** Adds the other orders that have one of the seats, because a published confirmation can take it from them. */
