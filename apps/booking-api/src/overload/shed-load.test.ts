@@ -152,7 +152,7 @@ describe('admission of requests over sockets', () => {
     it('refuses an order on a new connection without the HTTP server, and closes the connection', async () => {
       await whileFull(async ({ app, gates }, { requests, send }) => {
         crowd(gates);
-        const [head, document = ''] = (await readAll(send(reservation(1)))).split('\r\n\r\n');
+        const [head = '', document = ''] = (await readAll(send(reservation(1)))).split('\r\n\r\n');
         expect(head.split('\r\n')).toEqual([
           'HTTP/1.1 503 Service Unavailable',
           'content-type: application/problem+json; charset=utf-8',
