@@ -20,7 +20,10 @@ import { StoredStatistics } from './stored-statistics.service.ts';
         client: toClientOptions(clientId, configuration, securityFromEnvironment()),
         // A transaction costs as much as hundreds of records, and totals per minute are not urgent.
         consumer: { ...toConsumerOptions(configuration), fetchMaxWaitMs: 3000 },
-        interceptor: (step, next) => giveWayBeforePoll(modules, step).then(next),
+        interceptor: async (step, next) => {
+          await giveWayBeforePoll(modules, step);
+          return next();
+        },
       }),
     }),
   ],

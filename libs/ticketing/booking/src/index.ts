@@ -73,7 +73,6 @@ export {
   isLive,
   openedOrder,
   orderStatuses,
-  rejectionReasons,
   reservationStatuses,
   type EndReason,
   type OrderStatus,
