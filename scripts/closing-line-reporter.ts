@@ -40,6 +40,11 @@ function failure(file: string, name: string, message: string | undefined): TestR
   return { id: `${testPart} ${file} ${name}`, file, name, state: 'failed', error: abbreviate(message) };
 }
 
+/** Adds a failure to the results of `npm test`, so that the last lines of `npm run test:rest` name and count it. */
+export function recordFailure(name: string, message: string): void {
+  writeFileSync(RESULTS_FILE, JSON.stringify([...readResults(), failure('npm test', name, message)]));
+}
+
 /** A file that fails to load, or a suite whose hook fails, counts as one failed test. */
 function resultsOf(testModule: TestModule): TestResult[] {
   const { children, relativeModuleId } = testModule;

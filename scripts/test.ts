@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { print, redisProgram } from '@seatlog/local-stack';
 import { findChromium } from '@seatlog/test-services/chromium';
 import { testPart } from '../tests/long-run.ts';
-import { readResults, RESULTS_FILE } from './closing-line-reporter.ts';
+import { readResults, recordFailure, RESULTS_FILE } from './closing-line-reporter.ts';
 import { staticChecks } from './static-checks.ts';
 import { capture, runSteps, runTool, toolStep } from './steps.ts';
 
@@ -55,7 +55,9 @@ if (!(await built) || !redis || !(await runSteps([bundle]))) {
   const haveChecksPassed = isRest || (await runSteps(staticChecks, { onlyFailures: true }));
   process.exitCode = await tests;
   if (!haveChecksPassed) {
-    print('Failed: static checks. `npm run check` shows their messages again.');
+    const remedy = '`npm run check` shows their messages again.';
+    print(`Failed: static checks. ${remedy}`);
+    if (isFirstPart) recordFailure('static checks', remedy);
     process.exitCode = 1;
   }
 }
