@@ -39,8 +39,11 @@ export const STARTS_PER_TURN = 12;
 export const FEW_REQUESTS = 128;
 export const MAX_WAITING = 10_000;
 const MAX_ACCEPT_DELAY_MS = 50;
-/** Requests start at least this often, so that the shop still sells to a crowd that it cannot even refuse in time. */
-const MAX_PAUSE_MS = 100;
+/**
+ * While connections wait, requests still start after a pause, so that the shop sells even to a crowd that it cannot refuse
+ * in time. The pause grows with their wait, because on a slow machine the requests of one turn can fill a short pause.
+ */
+const PAUSE = { minMs: 100, maxMs: 500, shareOfAcceptDelay: 0.5 };
 /** A line is crowded once so many requests wait and the oldest has waited this long, and stays so for `lastsMs`. */
 const CROWDED = { requests: 2 * STARTS_PER_TURN, waitMs: 100, lastsMs: 3000 };
 /** How often the line looks for a slot while all are in use. */
@@ -87,7 +90,7 @@ export class Line {
     const waitMs = now - (this.#waiting[0]?.request.since ?? now);
     if (this.#waiting.length > CROWDED.requests && waitMs > CROWDED.waitMs) this.#crowdedAt = now;
     this.#refuseOverdue(now);
-    if (this.#options.acceptDelayMs() <= MAX_ACCEPT_DELAY_MS || now - this.#startedAt >= MAX_PAUSE_MS) this.#start(now);
+    if (now - this.#startedAt >= pauseMs(this.#options.acceptDelayMs())) this.#start(now);
     this.#turn += 1;
     this.#isScheduled = false;
     if (this.#waiting.length > 0) this.#schedule();
@@ -118,4 +121,9 @@ export class Line {
       oldest.request.decide(hasLeft ? 'left' : 'start');
     }
   }
+}
+
+function pauseMs(acceptDelayMs: number): number {
+  if (acceptDelayMs <= MAX_ACCEPT_DELAY_MS) return 0;
+  return Math.min(Math.max(PAUSE.shareOfAcceptDelay * acceptDelayMs, PAUSE.minMs), PAUSE.maxMs);
 }

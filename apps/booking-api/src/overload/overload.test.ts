@@ -88,7 +88,13 @@ describe('the line of a process that serves 250 orders or refuses 5,000 per seco
   });
 
   it('F70: still sells to a crowd that it cannot even refuse in time', () => {
-    expect(shop({}).offer(steady(6000, 3)).start.length).toBeGreaterThan(3 * 100);
+    expect(shop({}).offer(steady(6000, 3)).start.length).toBeGreaterThan(3 * 30);
+  });
+
+  it('F70: responds in time on a machine that is so slow that the orders of one turn take over 100 ms', () => {
+    const { start, longestMs } = shop({ workMs: 9, acceptMs: 0.6 }).offer(steady(1000, 10));
+    expect(longestMs).toBeLessThan(1500);
+    expect(start.length / 10).toBeGreaterThan(35);
   });
 
   it('F70: counts the time before a connection was accepted', () => {
