@@ -15,8 +15,8 @@ import { RecoveryService } from '../recovery/recovery.service.ts';
 export type Lane = 'reservations' | 'reads' | 'visitors';
 
 export const BUYER_PATIENCE: Patience = { burstMs: 750, overloadMs: 250 };
-/** A visitor's request is cheap, and a refusal would cost the visitor a place in the queue. */
-const VISITOR_PATIENCE: Patience = { burstMs: 5000, overloadMs: 1000 };
+/** Refusing a visitor's request saves only half of its cost, and the visitor would lose a place in the queue. */
+const VISITOR_PATIENCE: Patience = { burstMs: 8000, overloadMs: 4000 };
 
 /** Each lane has a line of its own, so that neither reads nor visitors can keep buyers out. */
 @Injectable()
