@@ -33,14 +33,22 @@ it('F72: work gives way to a crowd on a busy machine, and continues when the cro
   expect(await pass(10, CROWD)).toBe(9);
   // The machine is less busy because the work gives way.
   expect(await pass(5, { rate: 400, busy: 0.7 })).toBe(5);
-  expect(watch.delayMs).toBe(14_000);
-  expect(await pass(20, { rate: 5, busy: 1 })).toBe(1);
+  expect(watch.delayMs).toBe(13_500);
+  expect(await pass(20, { rate: 5, busy: 1 })).toBe(2);
   expect(watch.delayMs).toBe(0);
 });
 
 it('F72: does not give way on a machine with room, and does not ask the brokers there', async () => {
   const { pass, totals } = machine();
   expect([await pass(10, { rate: 2000, busy: 0.7 }), totals.counts]).toEqual([0, 0]);
+});
+
+it('asks the brokers once per second during a crowd', async () => {
+  const { pass, totals } = machine();
+  await pass(5, CROWD);
+  const before = totals.counts;
+  await pass(10, CROWD);
+  expect(totals.counts - before).toBe(10);
 });
 
 it('F72: gives way for a limited time, which a short lull does not renew', async () => {

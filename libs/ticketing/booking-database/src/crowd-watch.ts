@@ -19,6 +19,8 @@ const CROWD = { begins: { rate: 60, busy: 0.85 }, ends: { rate: 30, busy: 0.6 } 
 /** A busy shop publishes in bursts, so a shorter lull does not end a crowd. */
 const MIN_LULL_MS = 1500;
 const SAMPLE_INTERVAL_MS = 250;
+/** A sample asks every broker, and five services take samples. In a crowd, that time is taken from the orders. */
+const SAMPLE_INTERVAL_IN_CROWD_MS = 1000;
 /** An older measurement says nothing about the present. */
 const MAX_SAMPLE_AGE_MS = 5000;
 
@@ -60,7 +62,8 @@ export class CrowdWatch {
 
   /** Starts the next measurement if it is due. Recognising a crowd takes three of them. */
   measure(): void {
-    if (this.#ageMs >= SAMPLE_INTERVAL_MS && !this.#isSampling) void this.#takeSample(this.#sources.clock.monotonic());
+    const intervalMs = this.#isCrowd ? SAMPLE_INTERVAL_IN_CROWD_MS : SAMPLE_INTERVAL_MS;
+    if (this.#ageMs >= intervalMs && !this.#isSampling) void this.#takeSample(this.#sources.clock.monotonic());
   }
 
   shouldGiveWay(): boolean {
