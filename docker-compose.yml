@@ -51,6 +51,8 @@ x-broker: &broker
   # The stagehand lets the control room pause and kill the program after it. A public shop runs that program alone.
   command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', broker, apps/broker/src/main.ts]
   deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
+  # Twice the usual share. Each order waits for the brokers, but they handle orders in batches.
+  cpu_shares: 2048
   # A broker limits its shutdown to 30 s.
   stop_grace_period: 40s
   healthcheck:
@@ -192,9 +194,9 @@ x-variables:
 services:
   booking-api:
     <<: *ticketing
-    # Three times the usual share of a busy machine. The other services work in batches, which get cheaper per order when
-    # they fall behind. With an equal share, they would leave the API so little CPU time that it refuses a small spike.
-    cpu_shares: 3072
+    # Sixteen times the usual share of a busy machine. The other services can fall behind and catch up, but the API must
+    # respond to each buyer at once. If it is slow, connections pile up in Docker's port proxy until that runs out of files.
+    cpu_shares: 16384
     # The files contain generated secrets, for those that are not set.
     # The Dockerfile explains the size of the young generation.
     command: [node, --enable-source-maps, --max-semi-space-size=32, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
@@ -247,7 +249,7 @@ services:
 
   payment-simulator:
     <<: *ticketing
-    # The share of the API, because each order waits for it.
+    # Three times the usual share, because each order waits for it.
     cpu_shares: 3072
     command: [node, apps/payment-simulator/src/main.ts]
     environment:
@@ -310,7 +312,7 @@ services:
   stage:
     <<: *ticketing
     # All replication passes through this container, and it also runs the buyers of a spike.
-    cpu_shares: 2048
+    cpu_shares: 3072
     image: seatlog-tools:0.6.0
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
     command: [node, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/demo/src/compose/main.ts]
@@ -448,7 +450,7 @@ services:
     volumes: ['redis-data:/data']
     deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     stop_grace_period: 30s
-    # The share of the API, because each order waits for it.
+    # Three times the usual share, because each order waits for it.
     cpu_shares: 3072
     logging: *logging
     healthcheck:
