@@ -51,8 +51,8 @@ x-broker: &broker
   # The stagehand lets the control room pause and kill the program after it. A public shop runs that program alone.
   command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', broker, apps/broker/src/main.ts]
   deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
-  # Twice the usual share. Each order waits for the brokers, but they handle orders in batches.
-  cpu_shares: 2048
+  # Three times the usual share, because each order waits for the brokers.
+  cpu_shares: 3072
   # A broker limits its shutdown to 30 s.
   stop_grace_period: 40s
   healthcheck:
@@ -218,6 +218,8 @@ services:
 
   reservation-worker:
     <<: *ticketing
+    # Three times the usual share, so that confirmations go on beside a busy API.
+    cpu_shares: 3072
     command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', reservation-worker, --enable-source-maps, apps/reservation-worker/dist/main.js]
     environment:
       <<: [*environment, *of-reservation-worker]
@@ -434,7 +436,8 @@ services:
     shm_size: 128m
     deploy: { resources: { limits: { memory: 1g, pids: 512 } } }
     stop_grace_period: 60s
-    cpu_shares: 1024
+    # The workers wait for it many times in each batch.
+    cpu_shares: 4096
     logging: *logging
     healthcheck:
       <<: *health
