@@ -13,10 +13,10 @@ async function server() {
   return { pid, child: Number(String(line)) };
 }
 
-it('lowers the priority of the brokers, and further that of the others and their children', async () => {
-  const [api, broker, postgres] = [await server(), await server(), await server()];
-  await favourApi(new Map(Object.entries({ 'booking-api': api, 'broker-1': broker, postgres })));
-  const atLeast = (nice: number) => Math.max(nice, getPriority());
-  expect([api, broker, postgres].map(({ pid }) => getPriority(pid))).toEqual([getPriority(), atLeast(5), atLeast(10)]);
-  expect(getPriority(postgres.child)).toBe(process.platform === 'linux' ? atLeast(10) : getPriority());
+it('leaves the priority of the API, and lowers that of another process and of its children', async () => {
+  const [api, postgres] = [await server(), await server()];
+  await favourApi(new Map(Object.entries({ 'booking-api': api, postgres })));
+  const [usual, lowered] = [getPriority(), Math.max(5, getPriority())];
+  expect([api.pid, api.child, postgres.pid].map((pid) => getPriority(pid))).toEqual([usual, usual, lowered]);
+  expect(getPriority(postgres.child)).toBe(process.platform === 'linux' ? lowered : usual);
 });
