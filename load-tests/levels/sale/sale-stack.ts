@@ -91,6 +91,7 @@ export function startSaleStack(
   return startTicketing({
     dataDirectory,
     fresh: true,
+    temporary: true,
     external,
     signal,
     events: venues.flatMap(({ event, definition }) => (definition ? [] : event)),

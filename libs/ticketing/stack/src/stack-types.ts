@@ -91,6 +91,8 @@ export interface StackOptions {
   readonly brokerProperties?: Readonly<Record<string, string>>;
   /** False disables the durability of PostgreSQL and Redis, which makes tests faster. Default true. */
   readonly durable?: boolean;
+  /** True if the data is deleted after its use. PostgreSQL then starts faster. */
+  readonly temporary?: boolean;
   readonly onProgress?: (progress: StackProgress) => void;
   /** Cancels the start and stops everything that is already running. */
   readonly signal?: AbortSignal;

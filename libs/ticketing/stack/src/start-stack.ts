@@ -152,11 +152,11 @@ class StackStarter {
   }
 
   async #migratedDatabase(): Promise<string> {
-    const { external, ports, durable, steps } = this.#options;
+    const { external, ports, durable, temporary = false, steps } = this.#options;
     let databaseUrl = external?.databaseUrl;
     if (databaseUrl === undefined) {
       const server = await this.#step('PostgreSQL', () =>
-        startPostgres(this.#child({ port: ports?.postgres, durable })),
+        startPostgres({ ...this.#child({ port: ports?.postgres, durable }), temporary }),
       );
       this.#parts.add(server.process, STOP_RANK.store);
       databaseUrl = server.url;

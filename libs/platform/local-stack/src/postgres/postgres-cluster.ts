@@ -5,10 +5,21 @@ import { promisify } from 'node:util';
 import { endProcess } from '../end-process.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { commandLineOf, identityOf } from '../process-identity.ts';
+import { copyTemplate, saveTemplate, templateOf } from './cluster-template.ts';
 import type { PostgresBinaries } from './postgres-binaries.ts';
 import type { UnprivilegedUser } from './unprivileged-user.ts';
 
 const run = promisify(execFile);
+
+const INITDB_ARGUMENTS = [
+  '--auth=trust',
+  '--encoding=UTF8',
+  // macOS has no C.UTF-8 before version 15, so PostgreSQL's own implementation is used.
+  '--locale=C',
+  '--locale-provider=builtin',
+  '--builtin-locale=C.UTF-8',
+  '--no-instructions',
+];
 
 export interface PostgresClusterOptions {
   readonly binaries: PostgresBinaries;
@@ -18,6 +29,8 @@ export interface PostgresClusterOptions {
   readonly superuser: string;
   /** If false, initdb does not sync its files. */
   readonly durable: boolean;
+  /** If true, the cluster is a copy of a template, and is not synced. */
+  readonly temporary: boolean;
 }
 
 /**
@@ -25,36 +38,35 @@ export interface PostgresClusterOptions {
  * leaves no partial cluster.
  */
 export async function initializeCluster(options: PostgresClusterOptions): Promise<void> {
-  const { binaries, cluster, user, superuser, durable } = options;
+  const { binaries, cluster, user, superuser, durable, temporary } = options;
   if (existsSync(join(cluster, 'PG_VERSION'))) return;
   const unfinished = join(cluster, 'unfinished');
   rmSync(cluster, { recursive: true, force: true });
   mkdirSync(cluster, { mode: 0o700 });
   if (user !== undefined) chownSync(cluster, user.uid, user.gid);
+  const args = [`--username=${superuser}`, ...INITDB_ARGUMENTS];
+  const template = temporary ? templateOf(binaries.initdb, args) : null;
+  if (template !== null && existsSync(template)) copyTemplate(template, unfinished, user);
+  else {
+    await initdb(options, [`--pgdata=${unfinished}`, ...args, ...(durable && !temporary ? [] : ['--no-sync'])]);
+    if (template !== null) saveTemplate(unfinished, template);
+  }
+  moveIntoPlace(unfinished, cluster);
+}
+
+async function initdb({ binaries, cluster, user }: PostgresClusterOptions, args: readonly string[]): Promise<void> {
   try {
-    await run(
-      binaries.initdb,
-      [
-        `--pgdata=${unfinished}`,
-        `--username=${superuser}`,
-        '--auth=trust',
-        '--encoding=UTF8',
-        // macOS has no C.UTF-8 before version 15, so PostgreSQL's own implementation is used.
-        '--locale=C',
-        '--locale-provider=builtin',
-        '--builtin-locale=C.UTF-8',
-        ...(durable ? [] : ['--no-sync']),
-        '--no-instructions',
-      ],
-      { cwd: cluster, env: { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' }, ...user },
-    );
+    await run(binaries.initdb, args, {
+      cwd: cluster,
+      env: { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' },
+      ...user,
+    });
   } catch (cause) {
     throw new LocalStackError('POSTGRES_INITDB_FAILED', `initdb failed in ${cluster}`, {
       hint: `Output of initdb: ${(cause as { stderr?: string }).stderr ?? String(cause)}`,
       cause,
     });
   }
-  moveIntoPlace(unfinished, cluster);
 }
 
 function moveIntoPlace(unfinished: string, cluster: string): void {

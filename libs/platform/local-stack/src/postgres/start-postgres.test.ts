@@ -41,6 +41,19 @@ function end(pid: number): void {
 }
 
 describe('startPostgres', () => {
+  it('copies temporary clusters from a template that has none of their data', async () => {
+    const inspect = async (temporary: boolean) => {
+      await using server = await startPostgres({ dataDirectory: folderOfTest(), temporary });
+      // This fails if the table of another cluster is there.
+      await query(server.url, 'CREATE TABLE seats ()');
+      return (await query(server.url, 'SELECT system_identifier FROM pg_control_system()')).rows;
+    };
+    await inspect(true);
+    const copied = await inspect(true);
+    expect(await inspect(true)).toEqual(copied);
+    expect(await inspect(false)).not.toEqual(copied);
+  });
+
   it('serves a database with the requested name, and keeps its data after a stop, a kill and a restart', async () => {
     const folder = folderOfTest();
     const options = { dataDirectory: folder, database: 'tickets' };

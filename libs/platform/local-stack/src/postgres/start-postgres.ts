@@ -30,6 +30,8 @@ export interface PostgresOptions {
   readonly port?: number;
   /** False disables fsync, for tests whose data may be lost. Default true. */
   readonly durable?: boolean;
+  /** True for a cluster that is deleted after its use, which can be created faster. Default false. */
+  readonly temporary?: boolean;
   /** Database in `url`. It is created if it does not exist. Default `seatlog`. */
   readonly database?: string;
   readonly signal?: AbortSignal;
@@ -44,7 +46,7 @@ export interface PostgresServer extends ChildServer {
 }
 
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
-  const { database = 'seatlog', durable = true } = options;
+  const { database = 'seatlog', durable = true, temporary = false } = options;
   const dataDirectory = resolve(options.dataDirectory);
   mkdirSync(dataDirectory, { recursive: true });
   const user = userForPostgres();
@@ -55,7 +57,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   recordIntendedPath(cluster, intendedPath);
   await endOrphans(dataDirectory, 'postgres');
   await endOrphanedServer(cluster);
-  await initializeCluster({ binaries, cluster, user, superuser: POSTGRES_USER, durable });
+  await initializeCluster({ binaries, cluster, user, superuser: POSTGRES_USER, durable, temporary });
   const port = await portOrFree(options.port, 'PostgreSQL');
   const adminUrl = `postgres://${POSTGRES_USER}@127.0.0.1:${port}/postgres`;
   const child = new StackProcess({
