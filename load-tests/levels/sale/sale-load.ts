@@ -63,8 +63,14 @@ export interface Aftermath extends Pick<Checked, 'lostOrderIds' | 'unfinished'> 
   readonly peakCores: ReadonlyMap<string, number>;
 }
 
+export type SaleGenerator = RemoteObject<GeneratorMethods, GeneratorEvent>;
+
+export function startGenerator(): SaleGenerator {
+  return new RemoteObject(programFile('lab-buyers'), GENERATOR_OPTIONS);
+}
+
 export class SaleLoad implements AsyncDisposable {
-  readonly generator = new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers'), GENERATOR_OPTIONS);
+  readonly generator: SaleGenerator;
   readonly #context: SubjectContext;
   readonly #settings: Settings;
   readonly #decisions: DecisionSource;
@@ -75,7 +81,14 @@ export class SaleLoad implements AsyncDisposable {
   /** The steps of a search, in their order. */
   readonly #tried: { readonly rate: number; readonly load: LoadResult; readonly confirmations: Confirmations }[] = [];
 
-  constructor(context: SubjectContext, settings: Settings, decisions: DecisionSource, observer: ShopObserver) {
+  constructor(
+    context: SubjectContext,
+    settings: Settings,
+    decisions: DecisionSource,
+    observer: ShopObserver,
+    generator = startGenerator(),
+  ) {
+    this.generator = generator;
     this.#context = context;
     this.#settings = settings;
     this.#decisions = decisions;

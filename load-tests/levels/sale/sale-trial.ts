@@ -25,7 +25,7 @@ import { parseMix, profiles } from './profiles.ts';
 import { placeOpeningOrder } from './opening-order.ts';
 import { OrderWatcher } from './order-watcher.ts';
 import { auditDetails, orderDetails, type SaleDetails } from './sale-details.ts';
-import { checkAccepted, type DecisionSource, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
+import { checkAccepted, type DecisionSource, hasKeptUp, type SaleGenerator, SaleLoad, settle } from './sale-load.ts';
 import { FIRST_WARM_UP, type SaleShop } from './sale-shops.ts';
 import { plannedBuyers, WARM_UP_SHARE } from './sale-stack.ts';
 import { ShopObserver } from './shop-observer.ts';
@@ -58,8 +58,8 @@ export class SaleTrial implements Trial {
   #hasRehearsed = false;
   #measured: readonly [LoadResult, FaultRecord | null] | null = null;
 
-  /** Takes the shop over, and disposes of it. */
-  constructor(context: SubjectContext, settings: Settings, seed: number, shop: SaleShop) {
+  /** Takes the shop and the generator over, and disposes of them. */
+  constructor(context: SubjectContext, settings: Settings, seed: number, shop: SaleShop, generator: SaleGenerator) {
     const { stack, venues } = this.#resources.use(shop);
     const { eventId } = venues.measurement.event;
     this.#context = context;
@@ -77,7 +77,7 @@ export class SaleTrial implements Trial {
     const access = { databaseUrl, brokers: context.plan.load && brokers };
     this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
     this.#decisions = storedDecisions(databaseUrl, eventId, this.#observer.databaseClock);
-    this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer));
+    this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
   }
 
   pids(): ReadonlyMap<string, number> {

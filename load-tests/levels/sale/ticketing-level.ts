@@ -73,7 +73,14 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
           // Other commands of the lab do not need the clients of HTTP and Redis.
           const { SaleTrial } = await import('./sale-trial.ts');
           shops ??= new (await import('./sale-shops.ts')).SaleShops(context);
-          return new SaleTrial(context, settings, seed, await shops.open(settings));
+          // The generator loads its code while the shop starts.
+          const generator = (await import('./sale-load.ts')).startGenerator();
+          try {
+            return new SaleTrial(context, settings, seed, await shops.open(settings), generator);
+          } catch (error) {
+            await generator[Symbol.asyncDispose]();
+            throw error;
+          }
         },
         [Symbol.asyncDispose]: async () => shops?.[Symbol.asyncDispose](),
       };
