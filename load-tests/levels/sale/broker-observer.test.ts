@@ -22,3 +22,8 @@ it('tells a broker that pauses or lags from followers that lag together', () => 
   // Its retention has deleted a segment that the others still have.
   expect(compare((id) => ({ missing: id === 3 ? 500 : 0 }))).toEqual([[1, 1, 1], [0, 0, 0], 0]);
 });
+
+it('leaves out the rounds in which the whole machine has paused', () => {
+  const pauseMs = (id: number, round: number) => (round < 4 ? 300 : id === 2 && round % 2 === 0 ? 600 : 1);
+  expect(compare((id, round) => ({ ms: pauseMs(id, round) }))[0]).toEqual([1, 600, 1]);
+});

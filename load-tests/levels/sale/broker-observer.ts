@@ -8,6 +8,7 @@ import { systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import type { ShopSigns } from './causes/measured-sale.ts';
 import { slowMeanOf } from './causes/members.ts';
+import { MEMBER } from './causes/thresholds.ts';
 
 /** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
 const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
@@ -116,13 +117,21 @@ function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
 /** Pure. Returns nothing unless some broker has responded. */
 export function compareBrokers(rounds: readonly Round[], now: number): Pick<ShopSigns, 'brokers' | 'replicasBehind'> {
   if (!rounds.some(({ probes }) => probes.values().some(({ sizes }) => sizes !== undefined))) return {};
-  const behind = replicasBehind(rounds);
+  const [behind, calm] = [replicasBehind(rounds), calmRounds(rounds, now)];
   const brokers = [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
     id,
-    slowResponseMs: slowMeanOf(rounds.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
+    slowResponseMs: slowMeanOf(calm.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
     timesBehindAlone: behind.filter((ids) => ids.length === 1 && ids[0] === id).length,
   }));
   return { brokers, replicasBehind: behind.length };
+}
+
+/** A pause of the whole machine delays all brokers, and would hide the one that pauses alone. */
+function calmRounds(rounds: readonly Round[], now: number): Round[] {
+  const fastestMs = ({ at, probes }: Round): number =>
+    Math.min(...probes.values().map(({ endedAt = now }) => endedAt - at));
+  const limitMs = rounds.map(fastestMs).sort((a, b) => a - b)[Math.floor(MEMBER.calmShare * rounds.length)] ?? Infinity;
+  return rounds.filter((round) => fastestMs(round) <= limitMs);
 }
 
 /** Returns the brokers that lacked records, for each round and partition in which any did. */

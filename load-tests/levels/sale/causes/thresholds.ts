@@ -100,6 +100,8 @@ export const MEMBER = {
   minSamples: 5,
   /** Members are compared by the mean of this share of their slowest samples, so that a single pause counts too. */
   slowShare: 0.15,
+  /** Brokers are compared in this share of the rounds. In the others, even the fastest was slow, so the machine had paused. */
+  calmShare: 0.75,
   /** On a busy machine, healthy members differ by less than this factor. */
   factor: 5,
   /** Twice what buyers notice, because the wait for a worker includes the polling of the test. */
