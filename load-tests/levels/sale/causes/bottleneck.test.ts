@@ -120,6 +120,8 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ ...slow, workers: 1 }, { owners: undefined, workersInDatabase: undefined }, 'few-workers', /or their database/],
   [{ ...slow, workers: 1 }, { workersInDatabase: undefined }, 'few-workers', /or their database.*--workers 4/],
   [{ ...slow, workers: 1, stallMs: 1500 }, {}, 'few-workers', /too few workers/],
+  [{ ...slow, workers: 1, lock: 300 }, {}, 'redis', /^(?!.*too few workers).*Redis/],
+  [{ lock: 400, publish: 100, noiseMs: 1 }, {}, 'redis brokers', /^(?!.*acks=1)/],
   [{ batchMs: 600, maxBatch: 500 }, { workersInDatabase: 3.5 }, 'slow-batches', /database.*keep up/],
   [{ stallMs: 3000, maxBatch: 500 }, {}, 'stall', /no order for 3/],
   [{ stallMs: 3000, maxBatch: 500 }, { wasDatabaseDown: true }, 'database-down', /PostgreSQL/],

@@ -1,7 +1,7 @@
 /** Decides which causes a sale has. Pure. */
 import { type Facts, SERVICES } from './facts.ts';
 import type { Outliers } from './members.ts';
-import { WORKER } from './thresholds.ts';
+import { SERVICE, WORKER } from './thresholds.ts';
 
 /** `isExplained`: an earlier question has found a cause. */
 type Condition = (facts: Facts, isExplained: boolean) => boolean;
@@ -59,6 +59,8 @@ const QUESTIONS = {
         'uneven-partitions',
         ({ workers }) => workers.havePartitionsUnevenly && workers.peak <= workers.count * workers.perWorker,
       ],
+      // The workers wait for Redis after each batch, so more of them would not help.
+      ['redis', ({ services }) => services.lock.isSlow],
       ['few-workers', always],
     ],
   },
@@ -73,8 +75,11 @@ const QUESTIONS = {
       // Only this finding advises acks=1, because a broker that differs should be repaired instead.
       [
         'replication',
-        ({ sale, services, waitsForFollowers }) =>
-          waitsForFollowers && services.publish.isEven && sale.brokers !== undefined,
+        ({ sale, services, waitsForFollowers, replicationMs }) =>
+          waitsForFollowers &&
+          services.publish.isEven &&
+          sale.brokers !== undefined &&
+          replicationMs >= SERVICE.minSavedMs,
       ],
       ['brokers', always],
     ],

@@ -41,6 +41,8 @@ export const SERVICE = {
   minOutlierMs: 1000,
   /** With this share of the time of a response, the other stages do not matter. */
   dominantShare: 0.7,
+  /** To save less time, nobody should risk the orders that acks=1 can lose. */
+  minSavedMs: 10,
   /** Distance delays every order alike, so the fastest orders take at least this share of the typical time. */
   evenShare: 0.5,
 };
