@@ -37,9 +37,9 @@ const LOADS = [
 const DRILL = '--faults kill-leader --rounds 10 --session-timeout 3000';
 const ORDER_COST = 'order-cost --rate 200 --seconds 5 --rounds 5';
 const KAFKA_ROWS: Readonly<Record<string, string>> = {
-  'acks-all': 'writing with acks=all',
-  consume: "reading with Kafka's tool",
   kcat: 'reading with kcat',
+  'kcat-first': 'a first read with kcat',
+  consume: "reading with Kafka's tool",
   'consume-first': "a first read with Kafka's tool",
 };
 const KAFKA = `kafka --rows ${Object.keys(KAFKA_ROWS).join()}`;
