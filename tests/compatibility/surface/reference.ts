@@ -25,7 +25,8 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   OPERATOR_SECRET: 'With it, `load --target` is exempt from the limits per address.',
   WARM_UP_ORDERS: 'A load test with a crowd passes it to the booking API of its temporary shop.',
   SEATLOG_LAB_DIR: 'Folder of the runs of `lab` and `load` (default `.data/lab`).',
-  XDG_CACHE_HOME: 'Parent of the folder `seatlog`, in which an installed package keeps downloads and templates (default `~/.cache`).',
+  XDG_CACHE_HOME:
+    'Parent of the folder `seatlog`, in which an installed package keeps downloads and templates (default `~/.cache`).',
   SEATLOG_CLUSTER_ONLY:
     '`true` starts the console without a sale, so without `DATABASE_URL`, `REDIS_URL` and `SHOP_URL`.',
   SEATLOG_PARENT_PID: 'Id of a process whose exit shuts a broker down.',
