@@ -55,6 +55,7 @@ it('adds the service to the table, to Compose, to Prometheus and to Kubernetes',
   expect(services['generated-service']).toEqual({
     ...services['reservation-worker'],
     scale: undefined,
+    cpu_shares: 1024,
     environment: expect.objectContaining({ LOG_LEVEL: null, REDIS_URL: 'redis://redis:6379', HTTP_PORT: '8080' }),
     command: expect.arrayContaining(['apps/generated-service/dist/main.js']),
   });
