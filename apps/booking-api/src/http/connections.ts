@@ -16,42 +16,45 @@ const SHARE_OF_FILES = 0.6;
 const LIMITS_FILE = '/proc/self/limits';
 
 interface Connection {
-  /** How long it waited to be accepted. That counts only for its first request. */
-  acceptDelayMs: number;
-  /** When it was accepted, or when its latest request arrived. */
+  /** How long it waited for the HTTP server. That counts only for its first request. */
+  delayMs: number;
+  /** When the HTTP server got it, or when its latest request arrived. */
   usedAt: number;
-  /** Is `awaited` while an order waits outside the HTTP server. */
-  response: ServerResponse | 'awaited' | null;
+  response: ServerResponse | null;
 }
 
 export class Connections {
   limit = Infinity;
+  /** How many connections are accepted, but have no socket yet. */
+  bareCount = 0;
   /** In the order of `usedAt`. */
   readonly #open = new Map<Socket, Connection>();
 
   get count(): number {
-    return this.#open.size;
+    return this.#open.size + this.bareCount;
   }
 
   get isOverLimit(): boolean {
-    return this.#open.size > this.limit;
+    return this.count > this.limit;
   }
 
-  add(socket: Socket, acceptDelayMs: number): void {
+  /** `since` is when its client began to wait. */
+  add(socket: Socket, since: number): void {
     const now = performance.now();
-    if (this.#open.size >= this.limit) this.#closeOldestIdle(now);
-    if (this.#open.size > this.limit * (1 + REFUSING_SHARE)) return void socket.destroy();
-    this.#open.set(socket, { acceptDelayMs, usedAt: now, response: null });
+    if (this.count >= this.limit) this.#closeOldestIdle(now);
+    if (this.count > this.limit * (1 + REFUSING_SHARE)) return void socket.destroy();
+    this.#open.set(socket, { delayMs: now - since, usedAt: now, response: null });
     socket.on('close', () => this.#open.delete(socket));
   }
 
-  /** Notes a request. Returns how long it may have waited before its connection was accepted. */
-  use(socket: Socket, response: ServerResponse | 'awaited'): number {
+  /** Notes a request. Returns when its client began to wait, which can be before the connection was accepted. */
+  use(socket: Socket, response: ServerResponse): number {
+    const now = performance.now();
     const connection = this.#open.get(socket);
-    if (connection === undefined) return 0;
+    if (connection === undefined) return now;
     this.#open.delete(socket);
-    this.#open.set(socket, { acceptDelayMs: 0, usedAt: performance.now(), response });
-    return connection.acceptDelayMs;
+    this.#open.set(socket, { delayMs: 0, usedAt: now, response });
+    return now - connection.delayMs;
   }
 
   /** Closes all connections that wait for no response. */
@@ -72,7 +75,6 @@ export class Connections {
 
 /** This includes a connection whose client has not finished sending its request. */
 function isIdle({ response }: Connection): boolean {
-  if (response === 'awaited') return false;
   return response === null || response.writableFinished || !response.req.complete;
 }
 

@@ -1,5 +1,6 @@
 /** The HTTP server of the booking API, with its limits and its shutdown. */
-import type { Socket } from 'node:net';
+import type { Server } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { callbackify } from 'node:util';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { MAX_TOKEN_LENGTH } from '@seatlog/booking';
@@ -7,6 +8,7 @@ import { systemClock, systemTurns } from '@seatlog/runtime';
 import { type ListenAddress, ListeningSockets } from '@seatlog/service';
 import type { Shutdown } from '@seatlog/service/nest';
 import { AcceptQueues, TICK_MS } from './accept-queues.ts';
+import { acceptBareConnections, type BareConnection } from './bare-connection.ts';
 import { Connections } from './connections.ts';
 import { rejectConnection, rejectMethod, rejectUrl } from './rejected-requests.ts';
 
@@ -20,10 +22,13 @@ const KEEP_ALIVE_MS = 65_000;
 const CLOSE_TIMEOUT_MS = 6000;
 /** At shutdown, a client has this long to finish sending its request. */
 const SEND_GRACE_MS = 1000;
+const BARE_POLL_MS = 20;
 
 export class HttpAdapter extends FastifyAdapter {
   readonly connections = new Connections();
   readonly acceptQueues = new AcceptQueues(systemClock, systemTurns);
+  /** Gets each new connection, and must serve or close it. */
+  onConnection = (connection: BareConnection): void => void connection.serve();
   readonly #shutdown: Shutdown;
   /** Methods of each route, by its path. */
   readonly #methods = new Map<string, readonly string[]>();
@@ -51,10 +56,6 @@ export class HttpAdapter extends FastifyAdapter {
       clientErrorHandler: rejectConnection,
     });
     this.#shutdown = shutdown;
-    const { server } = this.getInstance();
-    server.on('connection', (socket: Socket) =>
-      this.connections.add(socket, this.acceptQueues.accept(this.#sockets.accepting ?? server)),
-    );
     this.getInstance().addHook('onRoute', (route) => {
       const { url, method, config } = route;
       if (config?.rawBodyLimit !== undefined) route.bodyLimit = config.rawBodyLimit;
@@ -83,7 +84,11 @@ export class HttpAdapter extends FastifyAdapter {
 
   /** Stops accepting connections, and resolves when all requests in flight have been served. */
   override close(): Promise<void> {
-    const closeAll = () => Promise.all([this.#sockets.close(), super.close()]);
+    const closeAll = async (): Promise<void> => {
+      // The HTTP server does not wait for these, because it does not know them.
+      while (this.connections.bareCount > 0) await sleep(BARE_POLL_MS);
+      await Promise.all([this.#sockets.close(), super.close()]);
+    };
     clearInterval(this.#ticker);
     // A closing server does not check its request timeout, so it would wait for every client that stops sending.
     const timer = setTimeout(() => this.connections.closeIdle(), SEND_GRACE_MS);
@@ -91,7 +96,22 @@ export class HttpAdapter extends FastifyAdapter {
   }
 
   async #listen(address: ListenAddress): Promise<void> {
-    await this.#sockets.listen(this.getInstance(), address);
+    await this.#sockets.listen(this.getInstance(), address, (server) => this.#acceptFrom(server));
     this.#ticker = setInterval(() => this.acceptQueues.tick(), TICK_MS).unref();
+  }
+
+  #acceptFrom(server: Server): void {
+    const { connections, acceptQueues } = this;
+    acceptBareConnections(server, {
+      onAccepted() {
+        connections.bareCount += 1;
+        return performance.now() - acceptQueues.accept(server);
+      },
+      onConnection: (connection) => this.onConnection(connection),
+      onEnd(socket, since) {
+        connections.bareCount -= 1;
+        if (socket !== null) connections.add(socket, since);
+      },
+    });
   }
 }

@@ -8,12 +8,13 @@
  */
 import type { Clock, Timers, Turns } from '@seatlog/runtime';
 
+/** The line calls one of the two methods, once. */
 export interface WaitingRequest {
   /** When the client began to wait, which can be before its connection was accepted. */
   readonly since: number;
-  hasLeft(): boolean;
-  /** Is called once. */
-  decide(decision: 'start' | 'refuse' | 'left'): void;
+  /** Returns false, and starts nothing, if the client has left. */
+  start(): boolean;
+  refuse(): void;
 }
 
 export interface Patience {
@@ -72,7 +73,7 @@ export class Line {
   }
 
   join(request: WaitingRequest): void {
-    if (this.#waiting.length >= MAX_WAITING) return request.decide('refuse');
+    if (this.#waiting.length >= MAX_WAITING) return request.refuse();
     this.#waiting.push({ request, turn: this.#turn });
     this.#schedule();
   }
@@ -106,7 +107,7 @@ export class Line {
       if (now - oldest.request.since <= maxWaitMs || (hasSlot && !isCrowd)) return;
       this.#waiting.shift();
       this.#isOverloaded = true;
-      oldest.request.decide(oldest.request.hasLeft() ? 'left' : 'refuse');
+      oldest.request.refuse();
     }
   }
 
@@ -116,9 +117,7 @@ export class Line {
     for (let [oldest] = this.#waiting; count > 0 && oldest && oldest.turn < this.#turn; [oldest] = this.#waiting) {
       this.#waiting.shift();
       this.#startedAt = now;
-      const hasLeft = oldest.request.hasLeft();
-      if (!hasLeft) count -= 1;
-      oldest.request.decide(hasLeft ? 'left' : 'start');
+      if (oldest.request.start()) count -= 1;
     }
   }
 }

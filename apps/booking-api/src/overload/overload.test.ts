@@ -41,7 +41,12 @@ function shop({ workMs = 4, acceptMs = 0.2, storeMs = 0, limit = 256, hasLine = 
           clock.schedule(workMs + storeMs, () => gate.leave());
           clock.advance(workMs);
         };
-        if (hasLine) line.join({ since, hasLeft: () => clock.monotonic() - arrivedAt > patienceMs, decide });
+        const start = () => {
+          const hasLeft = clock.monotonic() - arrivedAt > patienceMs;
+          decide(hasLeft ? 'left' : 'start');
+          return !hasLeft;
+        };
+        if (hasLine) line.join({ since, start, refuse: () => decide('refuse') });
         else decide('start');
       }
       queues.tick();
@@ -125,7 +130,7 @@ describe('the line of a process that serves 250 orders or refuses 5,000 per seco
     const { line } = shop({});
     const decisions: string[] = [];
     for (let count = 0; count <= MAX_WAITING; count += 1)
-      line.join({ since: 0, hasLeft: () => false, decide: (decision) => decisions.push(decision) });
+      line.join({ since: 0, start: () => decisions.push('start') > 0, refuse: () => decisions.push('refuse') });
     expect([line.length, decisions]).toEqual([MAX_WAITING, ['refuse']]);
   });
 });

@@ -192,17 +192,58 @@ describe('admission of requests over sockets', () => {
       });
     });
 
+    /** Keeps the orders of a crowd out of the line, so that a test can start or refuse them. */
+    async function hold(gates: ApiFixture['gates'], count: number, open: () => Socket[]) {
+      crowd(gates);
+      const join = vi.spyOn(gates.lines.reservations, 'join').mockImplementation(() => {});
+      const sockets = open();
+      await expect.poll(() => join.mock.calls.length).toBe(count);
+      return { sockets, waiting: join.mock.calls.map(([request]) => request) };
+    }
+
     it('starts no order whose buyer has closed or reset the connection', async () => {
-      await whileFull(async ({ app, gates }, { requests, send }) => {
-        crowd(gates);
-        const [closed, reset] = [send(reservation(1)), send(reservation(2))];
-        await expect.poll(() => gates.lines.reservations.length, { interval: 1 }).toBe(2);
-        closed.end();
-        reset.resetAndDestroy();
-        await expect
-          .poll(async () => (await app.inject('/metrics')).body, { timeout: 5000 })
-          .toMatch(/outcome="abandoned".*} 2$/m);
-        expect(requests).toEqual([]);
+      await withServer({}, async ({ app, gates }, { requests, send }) => {
+        const { sockets, waiting } = await hold(gates, 2, () => [send(reservation(1)), send(reservation(2))]);
+        await new Promise<void>((resolve) => sockets[0]?.end(resolve));
+        sockets[1]?.resetAndDestroy();
+        await once(sockets[1] as Socket, 'close');
+        expect([waiting.map((order) => order.start()), requests]).toEqual([[false, false], []]);
+        expect((await app.inject('/metrics')).body).toMatch(/outcome="abandoned".*} 2$/m);
+      });
+    });
+
+    it('counts waiting orders as connections, and forgets one that is reset before its refusal', async () => {
+      await withServer({}, async ({ app, gates }, { send }) => {
+        const metrics = async () => (await app.inject('/metrics')).body;
+        const { sockets, waiting } = await hold(gates, 1, () => [send(reservation(1))]);
+        expect(await metrics()).toMatch(/^booking_connections.* 1$/m);
+        sockets[0]?.resetAndDestroy();
+        await once(sockets[0] as Socket, 'close');
+        waiting[0]?.refuse();
+        expect(await metrics()).toMatch(/outcome="abandoned".*} 1$/m);
+        expect(await metrics()).toMatch(/^booking_connections.* 0$/m);
+      });
+    });
+
+    it('serves a request that follows a waiting order on its connection', async () => {
+      await withServer({}, async ({ gates }, { send }) => {
+        const { sockets, waiting } = await hold(gates, 1, () => [send(reservation(1))]);
+        const probe = 'GET /health/live HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n';
+        await new Promise((resolve) => sockets[0]?.write(probe, resolve));
+        waiting[0]?.start();
+        const statuses = (await readAll(sockets[0] as Socket)).match(/HTTP\/1.1 \d+/g);
+        expect(statuses).toEqual(['HTTP/1.1 202', 'HTTP/1.1 200']);
+      });
+    });
+
+    it('responds to a waiting order before the server closes', async () => {
+      await withServer({}, async ({ app, gates }, { send }) => {
+        const { sockets, waiting } = await hold(gates, 1, () => [send(reservation(1))]);
+        const closed = app.getHttpAdapter().close();
+        expect(await Promise.race([closed, sleep(200, 'open')])).toBe('open');
+        waiting[0]?.refuse();
+        expect(await firstLine(sockets[0] as Socket)).toBe('HTTP/1.1 503 Service Unavailable');
+        await closed;
       });
     });
   });

@@ -10,9 +10,10 @@ import type { Socket } from 'node:net';
 import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, RouteOptions } from 'fastify';
+import type { BareConnection } from '../http/bare-connection.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { sendProblem } from '../http/problem.filter.ts';
-import { holdBareOrders } from './bare-orders.ts';
+import { pickOrder } from './bare-orders.ts';
 import { OVERLOADED } from './gate.ts';
 import type { Gates, Lane } from './gates.ts';
 import { rawResponse } from './raw-response.ts';
@@ -25,6 +26,7 @@ export interface SheddingOptions {
 }
 
 const SHUTTING_DOWN = new BookingProblem('SHUTTING_DOWN');
+const ABANDONED = 'abandoned';
 /** Probes, the door and the provider's webhooks are few, and must not wait behind a crowd. */
 const ALWAYS_SERVED = /^\/(?:health|metrics|door|webhooks)\b/;
 
@@ -63,50 +65,55 @@ function addLines(adapter: HttpAdapter, options: SheddingOptions): void {
   };
   server.off('request', routing).prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
     const { url = '', method = '', socket } = request;
-    const acceptDelayMs = connections.use(socket, response);
+    const since = connections.use(socket, response);
     const arrivedAt = startedOrders.get(socket);
     startedOrders.delete(socket);
     if (ALWAYS_SERVED.test(url)) return routing(request, response);
     const lane = laneOf(url, method);
     const closure = connections.isOverLimit ? OVERLOADED : closureOf(lane, options);
     if (closure !== null) return reject(response, lane, closure);
-    const now = performance.now();
-    if (lane === 'reservations') arrivals.set(request, arrivedAt ?? now);
+    if (lane === 'reservations') arrivals.set(request, arrivedAt ?? performance.now());
     if (arrivedAt !== undefined) return routing(request, response);
+    const hasLeft = (): boolean => {
+      if (!socket.writable && lane === 'reservations') onRejected(ABANDONED);
+      return !socket.writable;
+    };
     gates.lines[lane].join({
-      since: now - acceptDelayMs,
-      hasLeft: () => !socket.writable,
-      decide(decision) {
-        if (decision === 'start') routing(request, response);
-        else if (decision === 'refuse') reject(response, lane, OVERLOADED);
-        else if (lane === 'reservations') onRejected('abandoned');
+      since,
+      start() {
+        if (hasLeft()) return false;
+        routing(request, response);
+        return true;
+      },
+      refuse() {
+        if (!hasLeft()) reject(response, lane, OVERLOADED);
       },
     });
   });
 }
 
-function addBareOrders(adapter: HttpAdapter, { gates, onRejected }: SheddingOptions): void {
-  const { connections } = adapter;
-  holdBareOrders(adapter.getInstance<FastifyInstance>().server, {
-    isCrowded: () => gates.isCrowded && !connections.isOverLimit,
-    onOrder({ socket, start }) {
-      const now = performance.now();
-      gates.lines.reservations.join({
-        since: now - connections.use(socket, 'awaited'),
-        hasLeft: () => !socket.readable,
-        decide(decision) {
-          if (decision === 'start') {
-            startedOrders.set(socket, now);
-            return start();
-          }
-          onRejected(decision === 'refuse' ? OVERLOADED.code : 'abandoned');
-          // The kernel takes so short a response at once, and still sends it after the close.
-          if (decision === 'refuse') socket.write(rawResponse(OVERLOADED).bytes);
-          socket.destroy();
-        },
-      });
-    },
-  });
+function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: SheddingOptions): void {
+  const joinLine = (connection: BareConnection): void => {
+    const arrivedAt = performance.now();
+    const close = (code: string): void => {
+      connection.close();
+      onRejected(code);
+    };
+    gates.lines.reservations.join({
+      since: connection.since,
+      start() {
+        const isOpen = connection.read();
+        if (isOpen) startedOrders.set(connection.serve(), arrivedAt);
+        else close(ABANDONED);
+        return isOpen;
+      },
+      refuse: () => close(connection.write(rawResponse(OVERLOADED).bytes) ? OVERLOADED.code : ABANDONED),
+    });
+  };
+  adapter.onConnection = (connection) => {
+    if (gates.isCrowded && !adapter.connections.isOverLimit && !health.isDraining) pickOrder(connection, joinLine);
+    else connection.serve();
+  };
 }
 
 function addGate(route: RouteOptions, { gates, health, onRejected }: SheddingOptions): void {

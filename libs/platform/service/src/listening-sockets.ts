@@ -18,28 +18,33 @@ export interface ListenAddress {
 }
 
 export class ListeningSockets {
-  /** The socket whose connection is being passed to the HTTP server, or null for the one of Fastify. */
-  accepting: Server | null = null;
   /** Sockets in addition to the one of Fastify. */
   readonly #extraServers: Server[] = [];
 
-  /** Returns the URL. Rejects if another process uses the port, even if that process also sets SO_REUSEPORT. */
-  async listen(fastify: Pick<FastifyInstance, 'listen' | 'server'>, address: ListenAddress): Promise<string> {
+  /**
+   * Returns the URL. Rejects if another process uses the port, even if that process also sets SO_REUSEPORT. `onListening` is
+   * called for each socket before it accepts a connection.
+   */
+  async listen(
+    fastify: Pick<FastifyInstance, 'listen' | 'server'>,
+    address: ListenAddress,
+    onListening: (server: Server) => void = () => {},
+  ): Promise<string> {
     const reusePort = process.platform === 'linux';
     if (reusePort) await assertPortIsFree(address);
     const options = { ...address, reusePort, backlog: LISTEN_BACKLOG };
+    fastify.server.once('listening', () => onListening(fastify.server));
     const url = await fastify.listen(options);
     if (!reusePort) return url;
     const { port } = fastify.server.address() as AddressInfo;
     while (this.#extraServers.length + 1 < LISTENING_SOCKET_COUNT) {
       // The same options as Node's HTTP server uses.
-      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket: Socket) => {
-        this.accepting = server;
-        fastify.server.emit('connection', socket);
-        this.accepting = null;
-      });
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket: Socket) =>
+        fastify.server.emit('connection', socket),
+      );
       server.listen({ ...options, port });
       await once(server, 'listening');
+      onListening(server);
       this.#extraServers.push(server);
     }
     return url;

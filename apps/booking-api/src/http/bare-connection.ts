@@ -1,0 +1,100 @@
+/**
+ * A connection that is accepted, but has no `net.Socket` yet. A socket, with its streams and events, is more than half of
+ * the cost of refusing a request, and a large crowd is mostly refusals.
+ *
+ * Node.js has no documented way to accept a connection without a socket. This file replaces the callback `onconnection` of
+ * the listening handle, as Node's own module `cluster` does. No other file knows about handles.
+ */
+import { readSync, writeSync } from 'node:fs';
+import type { Server, Socket } from 'node:net';
+
+interface ConnectionHandle {
+  readonly fd: number;
+  close(): void;
+}
+
+interface ListeningHandle {
+  /** Creates the socket, and emits it. There is no handle if accepting has failed. */
+  onconnection(status: number, handle?: ConnectionHandle): void;
+}
+
+interface Owner {
+  createSocket(handle: ConnectionHandle): Socket;
+  /** Is called once, with null if the connection was closed without a socket. */
+  onEnd(socket: Socket | null, since: number): void;
+}
+
+/** All connections share it, because each read copies its bytes. */
+const readBuffer = Buffer.alloc(16 * 1024);
+
+export class BareConnection {
+  /** When the client began to wait, which can be before its connection was accepted. */
+  readonly since: number;
+  /** The bytes that have been read, as Latin-1. */
+  received = '';
+  readonly #handle: ConnectionHandle;
+  readonly #owner: Owner;
+
+  constructor(handle: ConnectionHandle, since: number, owner: Owner) {
+    this.#handle = handle;
+    this.since = since;
+    this.#owner = owner;
+  }
+
+  /** Reads what has arrived, without waiting. Returns false if the client has closed or reset the connection. */
+  read(): boolean {
+    try {
+      const length = readSync(this.#handle.fd, readBuffer);
+      this.received += readBuffer.toString('latin1', 0, length);
+      return length > 0;
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === 'EAGAIN';
+    }
+  }
+
+  /** The kernel takes a short response at once, and still sends it after the close. Returns false if the client has left. */
+  write(response: Buffer): boolean {
+    try {
+      return writeSync(this.#handle.fd, response) === response.length;
+    } catch {
+      return false;
+    }
+  }
+
+  close(): void {
+    this.#handle.close();
+    this.#owner.onEnd(null, this.since);
+  }
+
+  /** Passes the connection to the HTTP server, which gets the received bytes after this call has returned. */
+  serve(): Socket {
+    const socket = this.#owner.createSocket(this.#handle);
+    this.#owner.onEnd(socket, this.since);
+    if (this.received !== '') queueMicrotask(() => socket.unshift(this.received, 'latin1'));
+    return socket;
+  }
+}
+
+export interface AcceptOptions extends Pick<Owner, 'onEnd'> {
+  /** Is called for each connection, and returns its `since`. */
+  onAccepted(): number;
+  /** Must serve or close the connection. */
+  onConnection(connection: BareConnection): void;
+}
+
+/** The server must be listening. */
+export function acceptBareConnections(server: Server, { onAccepted, onConnection, onEnd }: AcceptOptions): void {
+  const listener = (server as Server & { readonly _handle: ListeningHandle })._handle;
+  const emitSocket = listener.onconnection.bind(listener);
+  let latest: Socket;
+  server.on('connection', (socket: Socket) => (latest = socket));
+  const createSocket = (handle: ConnectionHandle): Socket => {
+    emitSocket(0, handle);
+    return latest;
+  };
+  const owner = { createSocket, onEnd };
+  listener.onconnection = (status, handle) => {
+    if (handle === undefined) emitSocket(status);
+    else onConnection(new BareConnection(handle, onAccepted(), owner));
+  };
+}
