@@ -113,7 +113,10 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     await assignAll();
     using _timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
     for await (const { partition, records } of round.follow(consumer.batches({ signal }))) {
+      // Otherwise the consumer would go on fetching, and the brokers would respond to each group of orders.
+      consumer.pause(consumer.assignment);
       await this.crowd.giveWay(signal);
+      consumer.resume(consumer.assignment);
       for (const { offset, valueBytes } of records) {
         const event = decodeOrNull(reservationEvents, valueBytes);
         if (event !== null) this.#add(event, partition, offset);
