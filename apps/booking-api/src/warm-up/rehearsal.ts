@@ -1,13 +1,12 @@
 /**
- * Places orders in a second copy of the checkout, so that V8 has compiled their code before the first buyer arrives.
- * Interpreted code takes several times as long, and a sale is at its busiest in its first seconds.
+ * Sends buyers to a second copy of the waiting room and the checkout, so that V8 has compiled their code before the first
+ * real buyer arrives. Interpreted code takes several times as long, and a sale is at its busiest in its first seconds.
  *
  * The copy has the same classes as the shop, but its own port on loopback, its own metrics, and stand-ins for everything
  * that could keep an order. The shop's own code therefore needs no special case for a rehearsal.
  */
 import { randomUUID } from 'node:crypto';
-import { type AddressInfo, connect } from 'node:net';
-import { text } from 'node:stream/consumers';
+import type { AddressInfo } from 'node:net';
 import type { DynamicModule } from '@nestjs/common';
 import { APP_FILTER, APP_PIPE, NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -17,6 +16,7 @@ import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
 import { CheckoutStore, PendingContacts, SeatLock } from '@seatlog/seat-lock';
 import { createLogger, HealthRegistry, type Logger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
+import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { ChallengeService } from '../checkout/challenge.service.ts';
 import { CheckoutModule } from '../checkout/checkout.module.ts';
 import { Catalogue, ProviderGate, SeatLimits } from '../checkout/ports.ts';
@@ -33,10 +33,16 @@ import { ProviderLimit } from '../overload/provider-limit.ts';
 import { shedLoad } from '../overload/shed-load.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 import { CheckoutController } from '../reservations/checkout.controller.ts';
+import { SessionController } from '../session/session.controller.ts';
 import { SessionService } from '../session/session.service.ts';
-import { catalogueOf, droppingProducer, GrantingLimits, startApprovingProvider } from './stand-ins.ts';
+import { CheckIns } from '../waiting-room/check-ins.ts';
+import { QueueLogService } from '../waiting-room/queue-log.service.ts';
+import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
+import { WaitingRoomController } from '../waiting-room/waiting-room.controller.ts';
+import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
+import { buy, HOST } from './rehearsed-buyer.ts';
+import { catalogueOf, droppingProducer, GrantingLimits, queueLogOf, startApprovingProvider } from './stand-ins.ts';
 
-const HOST = '127.0.0.1';
 const CONCURRENCY = 32;
 const SEAT_COUNT = 10;
 /** A busy machine can delay even the provider in this process for seconds. */
@@ -68,16 +74,17 @@ export async function rehearse(options: RehearsalOptions): Promise<number> {
     REQUIRE_SESSION: false,
   };
   const gateway = await createPaymentGateway(configuration, { kafka, logger });
-  const app = await startCopy({ configuration, seatLock, gateway, catalogue: catalogueOf(eventId, seatIds), logger });
+  const app = await startCopy({ configuration, seatLock, gateway, eventId, seatIds, logger });
   try {
     const { port } = app.getHttpServer().address() as AddressInfo;
     let placed = 0;
-    const buy = async (): Promise<void> => {
+    const sendBuyers = async (): Promise<void> => {
       while (placed < configuration.WARM_UP_ORDERS && !signal.aborted) {
-        await placeOrder(port, eventId, seatIds[placed++ % SEAT_COUNT] ?? '');
+        placed += 1;
+        await buy({ port, eventId, seatId: seatIds[placed % SEAT_COUNT] ?? '', isBrowser: placed % 2 === 0 });
       }
     };
-    await Promise.all(Array.from({ length: CONCURRENCY }, buy));
+    await Promise.all(Array.from({ length: CONCURRENCY }, sendBuyers));
     return placed;
   } finally {
     await app.close();
@@ -88,17 +95,19 @@ interface Parts {
   readonly configuration: Configuration;
   readonly seatLock: SeatLock;
   readonly gateway: PaymentGateway;
-  readonly catalogue: Catalogue;
+  readonly eventId: string;
+  readonly seatIds: readonly string[];
   readonly logger: Logger;
 }
 
 async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
-  const { configuration, seatLock, gateway, catalogue, logger } = parts;
+  const { configuration, seatLock, gateway, eventId, seatIds, logger } = parts;
+  const catalogue = catalogueOf(eventId, seatIds);
   const shutdown = new Shutdown(logger);
   const providers = [
     { provide: SeatLock, useValue: seatLock },
     // An order that would store a contact or wait for its bank fails instead.
-    { provide: CheckoutStore, useValue: {} },
+    { provide: CheckoutStore, useValue: { addRecent: async () => {} } },
     { provide: PendingContacts, useValue: {} },
     { provide: BacklogService, useValue: { lag: null, estimatedDrainMs: () => null } },
     { provide: RecoveryService, useValue: { closure: null } },
@@ -127,8 +136,13 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
       { module: class StandIns {}, global: true, providers, exports: providers },
       checkout,
     ],
-    controllers: [CheckoutController],
+    controllers: [CheckoutController, SessionController, WaitingRoomController],
     providers: [
+      { provide: CatalogueService, useValue: catalogue },
+      { provide: QueueLogService, useValue: queueLogOf(eventId) },
+      CheckIns,
+      VisitorCounter,
+      WaitingRoomService,
       { provide: APP_FILTER, useClass: ProblemFilter },
       { provide: APP_PIPE, useClass: SchemaPipe },
     ],
@@ -138,25 +152,4 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
   shedLoad(adapter, { gates: app.get(Gates), health: app.get(HealthRegistry), onRejected: () => {} });
   await app.listen(0, HOST);
   return app;
-}
-
-/** Each order has a connection of its own, like a buyer. */
-async function placeOrder(port: number, eventId: string, seatId: string): Promise<void> {
-  const body = JSON.stringify({
-    userId: 'rehearsal',
-    seats: [seatId],
-    payment: { method: 'card', cardToken: 'tok_ok' },
-  });
-  const head = [
-    `POST /events/${eventId}/reservations HTTP/1.1`,
-    `host: ${HOST}`,
-    'connection: close',
-    'content-type: application/json',
-    `content-length: ${body.length}`,
-    `idempotency-key: ${randomUUID()}`,
-  ];
-  const socket = connect(port, HOST);
-  socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
-  const response = await text(socket);
-  if (!response.startsWith('HTTP/1.1 202')) throw new Error(`A rehearsed order got ${response.split('\r\n').at(-1)}`);
 }

@@ -1,13 +1,15 @@
-/** What a rehearsed order meets instead of the real event, provider and log. None of them stores anything. */
+/** What a rehearsed buyer meets instead of the real event, queue, provider and log. None of them stores anything. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { Injectable } from '@nestjs/common';
-import { reservationEvents } from '@seatlog/booking';
+import { applyQueueRecord, type Queue, reservationEvents, waitingRoom } from '@seatlog/booking';
 import type { AcquireRequest, AcquireResult } from '@seatlog/seat-lock';
+import type { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { CheckedRequest, EventOnSale } from '../checkout/order.ts';
 import type { Catalogue } from '../checkout/ports.ts';
 import type { ReservationProducer } from '../checkout/reservation-publisher.ts';
 import { BuyerLimits } from '../limits/buyer-limits.ts';
+import type { QueueLogService } from '../waiting-room/queue-log.service.ts';
 
 const PRICE = 5000;
 const FAR_FUTURE = new Date('9999-01-01T00:00:00Z');
@@ -29,7 +31,10 @@ const PAYMENT = JSON.stringify({
 });
 
 /** Has one event, which exists nowhere else. */
-export function catalogueOf(eventId: string, seatIds: readonly string[]): Catalogue {
+export function catalogueOf(
+  eventId: string,
+  seatIds: readonly string[],
+): Catalogue & Pick<CatalogueService, 'isOver' | 'saleTimesOf'> {
   const entry: EventOnSale = {
     event: {
       eventId,
@@ -50,7 +55,20 @@ export function catalogueOf(eventId: string, seatIds: readonly string[]): Catalo
     prices: new Map(seatIds.map((seatId) => [seatId, PRICE])),
     parkedSeats: new Set(),
   };
-  return { find: () => entry, refresh: async () => {} };
+  return { find: () => entry, refresh: async () => {}, isOver: () => false, saleTimesOf: () => entry.event };
+}
+
+/** Has an open queue, in memory. It encodes and decodes each record, as the way through the topic does. */
+export function queueLogOf(eventId: string): Pick<QueueLogService, 'queueOf' | 'append'> {
+  const queues = new Map<string, Queue>();
+  applyQueueRecord(queues, { type: 'Opened', eventId, queueId: 1, at: Date.now(), draw: null });
+  return {
+    queueOf: () => queues.get(eventId),
+    async append(record) {
+      const { encode, decode } = waitingRoom.value;
+      applyQueueRecord(queues, decode(Buffer.from(encode(record) ?? '')));
+    },
+  };
 }
 
 /**

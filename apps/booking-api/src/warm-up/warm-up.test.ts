@@ -1,6 +1,7 @@
 import { SeatLock } from '@seatlog/seat-lock';
 import { expect, it, vi } from 'vitest';
 import { type ApiFixture, apiFixture, get } from '../testing/api-fixture.ts';
+import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 
 const warmUpOf = async ({ app }: ApiFixture) =>
   ((await get(app, '/health/ready')).body['checks'] as Record<string, { status: string }>)['warm-up']?.status;
@@ -12,6 +13,7 @@ it('F73: is ready only after its rehearsal, which leaves no order, payment, key 
     await redis.promise;
     return acquire.call(this, request);
   });
+  using visits = vi.spyOn(WaitingRoomService.prototype, 'join');
   await using api = await apiFixture({
     configuration: {
       WARM_UP_ORDERS: 20,
@@ -30,6 +32,7 @@ it('F73: is ready only after its rehearsal, which leaves no order, payment, key 
   redis.resolve();
   await expect.poll(() => warmUpOf(api)).toBe('up');
   expect(api.log).toContainEqual(expect.objectContaining({ msg: 'warmed up', orders: 20 }));
+  expect(visits.mock.settledResults.map(({ value }) => value.state)).toEqual(Array(10).fill('waiting'));
   expect([await keys(), api.publisher.calls, api.payments.authorized]).toEqual([before, 0, []]);
   const counts = (await api.app.inject('/metrics')).body.match(
     /^booking_reservation_(requests_total|step_seconds_count).*/gm,

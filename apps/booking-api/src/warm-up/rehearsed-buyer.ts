@@ -1,0 +1,44 @@
+/** A buyer of the rehearsal. Each request has a connection of its own, because accepting connections must be warm too. */
+import { randomUUID } from 'node:crypto';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+export const HOST = '127.0.0.1';
+
+export interface RehearsedBuyer {
+  readonly port: number;
+  readonly eventId: string;
+  readonly seatId: string;
+  /** A browser gets a session and a place in the queue before it orders. A program only orders. */
+  readonly isBrowser: boolean;
+}
+
+/** Rejects if a request fails. */
+export async function buy({ port, eventId, seatId, isBrowser }: RehearsedBuyer): Promise<void> {
+  const headers: string[] = [];
+  if (isBrowser) {
+    const { session } = JSON.parse(await send(port, 'POST /session', [])) as { session: string };
+    headers.push(`authorization: Bearer ${session}`);
+    await send(port, `PUT /waiting-room/${eventId}/place`, headers);
+  }
+  headers.push('content-type: application/json', `idempotency-key: ${randomUUID()}`);
+  const order = { userId: 'rehearsal', seats: [seatId], payment: { method: 'card', cardToken: 'tok_ok' } };
+  await send(port, `POST /events/${eventId}/reservations`, headers, JSON.stringify(order));
+}
+
+/** Returns the body of the response. */
+async function send(port: number, route: string, headers: readonly string[], body = ''): Promise<string> {
+  const head = [
+    `${route} HTTP/1.1`,
+    `host: ${HOST}`,
+    'connection: close',
+    `content-length: ${body.length}`,
+    ...headers,
+  ];
+  const socket = connect(port, HOST);
+  socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
+  const response = await text(socket);
+  const content = response.slice(response.lastIndexOf('\n') + 1);
+  if (!response.startsWith('HTTP/1.1 2')) throw new Error(`The rehearsed request ${route} got ${content}`);
+  return content;
+}
