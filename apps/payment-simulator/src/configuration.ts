@@ -30,6 +30,10 @@ export const configurationSchema = z.object({
   PAYMENT_SIMULATOR_PUBLIC_URL: field.baseUrl
     .optional()
     .describe('Address of the simulated provider for browsers, if it differs from the one that the booking API calls.'),
+  WARM_UP_ORDERS: field
+    .integer({ min: 0 })
+    .default(1500)
+    .describe('Number of orders that the service rehearses when it starts, without storing them, or 0 for no warm-up.'),
   PAYMENT_WEBHOOK_URL: field.httpUrl
     .optional()
     .describe('URL to which the simulated provider sends webhooks: /webhooks/payments of the booking API.'),

@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { serveSimulator } from '@seatlog/payments/simulator';
+import { setFlagsFromString } from 'node:v8';
+import { serveSimulator, warmUpSimulator } from '@seatlog/payments/simulator';
 import { watchParent } from '@seatlog/runtime';
 import { createLogger, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
@@ -28,4 +29,12 @@ try {
 } catch (error) {
   logger.fatal({ error }, 'could not start');
   process.exit(1);
+}
+if (configuration.WARM_UP_ORDERS > 0) {
+  // V8 would discard the code of functions that have not run for a while.
+  setFlagsFromString('--no-flush-bytecode');
+  await warmUpSimulator(configuration.WARM_UP_ORDERS).then(
+    (payments) => logger.info({ payments }, 'warmed up'),
+    (error: unknown) => logger.warn({ error }, 'cannot warm up, so the first payments will be slow'),
+  );
 }
