@@ -20,3 +20,9 @@ it('leaves the priority of the API, and lowers that of another process and of it
   expect([api.pid, api.child, postgres.pid].map((pid) => getPriority(pid))).toEqual([usual, usual, lowered]);
   expect(getPriority(postgres.child)).toBe(process.platform === 'linux' ? lowered : usual);
 });
+
+it('gives the least to a service that no buyer waits for', async () => {
+  const fulfilment = await server();
+  await favourApi(new Map([['refund-notifier', fulfilment]]));
+  expect(getPriority(fulfilment.pid)).toBe(Math.max(8, getPriority()));
+});

@@ -1,6 +1,6 @@
 /**
- * Gives the booking API, Redis and the payment provider three times the CPU share of each other process. Each order waits for
- * these three. The others work in batches, and can catch up. Only root may raise a priority, so this lowers theirs.
+ * Gives the booking API, Redis and the payment provider the largest share of a busy machine. Each order waits for these three.
+ * The others work in batches, and can catch up. Only root may raise a priority, so this lowers theirs.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { getPriority, setPriority } from 'node:os';
@@ -8,8 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ManagedProcess } from '@seatlog/local-stack';
 
 const FAVOURED = new Set(['booking-api', 'redis', 'payment-simulator']);
-/** At 10, the API accepts somewhat more orders, but their confirmations fall behind a crowd by several seconds. */
+/** A third of the API's share. At 10, the API accepts more orders, but their confirmations fall behind by seconds. */
 const NICE = 5;
+/** No buyer waits for these, so they get a sixth. With less, mails fall behind on a slow machine even without a crowd. */
+const GIVING_WAY = new Set(['outbox-relay', 'refund-notifier', 'event-statistics', 'console']);
+const NICE_WHEN_GIVING_WAY = 8;
 /** Linux lets users change the priority of one group of processes per 100 ms. */
 const GROUP_PAUSE_MS = 110;
 
@@ -17,17 +20,18 @@ const GROUP_PAUSE_MS = 110;
 export async function favourApi(processes: ReadonlyMap<string, Pick<ManagedProcess, 'pid'>>): Promise<void> {
   for (const [name, { pid }] of processes) {
     if (FAVOURED.has(name) || pid <= 0) continue;
-    await lowerPriority(pid);
+    const nice = GIVING_WAY.has(name) ? NICE_WHEN_GIVING_WAY : NICE;
+    await lowerPriority(pid, nice);
     // PostgreSQL has a process for each connection, and those that exist keep their priority.
-    for (const child of await childrenOf(pid)) await lowerPriority(child);
+    for (const child of await childrenOf(pid)) await lowerPriority(child, nice);
   }
 }
 
-async function lowerPriority(pid: number): Promise<void> {
+async function lowerPriority(pid: number, nice: number): Promise<void> {
   try {
-    setPriority(pid, Math.max(NICE, getPriority(pid)));
+    setPriority(pid, Math.max(nice, getPriority(pid)));
     // Each of these processes leads its own session. Linux may first share the CPU between those, as "autogroups".
-    await writeFile(`/proc/${pid}/autogroup`, String(NICE), { flag: 'r+' });
+    await writeFile(`/proc/${pid}/autogroup`, String(nice), { flag: 'r+' });
   } catch {
     // The process has ended, or this system has no autogroups.
   }
