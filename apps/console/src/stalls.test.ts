@@ -44,6 +44,8 @@ it('T20, T21: reads past an invalid record, and reports that too many reservatio
   const consumer = {
     assignment: [],
     assign() {},
+    pause() {},
+    resume() {},
     batches: () => [{ partition: 0, records }],
     async [Symbol.asyncDispose]() {},
   };
