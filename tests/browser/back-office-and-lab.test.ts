@@ -156,6 +156,28 @@ describe('the console', { tags: 'chromium' }, () => {
     await page.getByText('€190 sold').waitFor();
   });
 
+  it('sends a click while another one waits for a slow console, and a double click once', async () => {
+    const { page } = await openSale();
+    const [requests, slow] = [[] as string[], Promise.withResolvers<void>()];
+    await page.route('**/api/stage/processes/*', async (route) => {
+      const name = route.request().url().split('/').at(-1)!;
+      requests.push(name);
+      if (name === 'outbox-relay') return route.fulfill({ status: 409, json: { code: 'NO', detail: 'It has ended.' } });
+      await slow.promise;
+      await route.continue();
+    });
+    await page.getByRole('button', { name: 'Pause seat-projector' }).dblclick();
+    await click(page, 'Pause outbox-relay');
+    await page.getByText('It has ended.').waitFor();
+    slow.resolve();
+    await page.getByText('kill -STOP').waitFor();
+    expect(requests).toEqual(['seat-projector', 'outbox-relay']);
+    expect(await page.getByText('It has ended.').isVisible()).toBe(true);
+    await click(page, 'Resume seat-projector');
+    await page.getByText('kill -CONT').waitFor();
+    expect(await page.getByText('It has ended.').isVisible()).toBe(false);
+  });
+
   it('W18, W16: lists a record that cannot be decoded with those behind it, and discards them', {
     tags: 'long',
   }, async () => {

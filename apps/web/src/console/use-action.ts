@@ -4,21 +4,27 @@ import { type Failure, sendRequest } from '../page/http.ts';
 export interface Action {
   readonly isInFlight: boolean;
   readonly failure: Failure | null;
-  /** Resolves with null after a failure, and if the previous request is still in flight. */
+  /** Resolves with null after a failure, and if the same request is still in flight. */
   readonly post: <T>(url: string, body?: object) => Promise<T | null>;
 }
 
-/** Sends the requests of a button, one at a time. */
+/**
+ * Sends the requests of a group of buttons. A double click sends one request. A click on another button is always sent,
+ * because a busy console can need longer for a response than the user for the next click.
+ */
 export function useAction(): Action {
-  const [isInFlight, setInFlight] = useState(false);
+  const [inFlight, setInFlight] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<Failure | null>(null);
   const post = async <T>(url: string, body = {}) => {
-    if (isInFlight) return null;
-    setInFlight(true);
+    const request = JSON.stringify([url, body]);
+    if (inFlight.includes(request)) return null;
+    setInFlight((others) => [...others, request]);
+    // Not after a success, which would hide the failure of another request.
+    setFailure(null);
     const reply = await sendRequest<T>(url, { method: 'POST', body });
-    setInFlight(false);
-    setFailure(reply.ok ? null : reply);
+    setInFlight((all) => all.filter((other) => other !== request));
+    if (!reply.ok) setFailure(reply);
     return reply.ok ? reply.value : null;
   };
-  return { isInFlight, failure, post };
+  return { isInFlight: inFlight.length > 0, failure, post };
 }

@@ -49,14 +49,19 @@ export function RefundActions({ orderId, reference, hasFailed, isNotFound = fals
   };
   const order = <span class="sr-only"> order {orderId.slice(0, 8)}</span>;
   const buttonFor = (decision: Decision) => (
-    <button type="button" class="button small" aria-disabled={isInFlight} onClick={() => ask(decision)}>
+    <button type="button" class="button small" aria-disabled={isInFlight} onClick={() => !isInFlight && ask(decision)}>
       {DECISIONS[decision].label} …{order}
     </button>
   );
   return (
     <>
       <span class={styles['buttons']}>
-        <button type="button" class="button small" aria-disabled={isInFlight} onClick={() => void send('retry')}>
+        <button
+          type="button"
+          class="button small"
+          aria-disabled={isInFlight}
+          onClick={() => !isInFlight && void send('retry')}
+        >
           Retry{order}
         </button>
         {hasFailed && buttonFor('repayment')}
