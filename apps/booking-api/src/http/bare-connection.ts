@@ -7,6 +7,8 @@
  */
 import { readSync, writeSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
+import type { AcceptQueues } from './accept-queues.ts';
+import type { Connections } from './connections.ts';
 
 interface ConnectionHandle {
   readonly fd: number;
@@ -19,9 +21,8 @@ interface ListeningHandle {
 }
 
 interface Owner {
+  readonly connections: Connections;
   createSocket(handle: ConnectionHandle): Socket;
-  /** Is called once, with null if the connection was closed without a socket. */
-  onEnd(socket: Socket | null, since: number): void;
 }
 
 /** All connections share it, because each read copies its bytes. */
@@ -39,6 +40,7 @@ export class BareConnection {
     this.#handle = handle;
     this.since = since;
     this.#owner = owner;
+    owner.connections.bareCount += 1;
   }
 
   /** Reads what has arrived, without waiting. Returns false if the client has closed or reset the connection. */
@@ -63,27 +65,30 @@ export class BareConnection {
 
   close(): void {
     this.#handle.close();
-    this.#owner.onEnd(null, this.since);
+    this.#owner.connections.bareCount -= 1;
   }
 
   /** Passes the connection to the HTTP server, which gets the received bytes after this call has returned. */
   serve(): Socket {
-    const socket = this.#owner.createSocket(this.#handle);
-    this.#owner.onEnd(socket, this.since);
+    const { connections, createSocket } = this.#owner;
+    const socket = createSocket(this.#handle);
+    connections.bareCount -= 1;
+    connections.add(socket, this.since);
     if (this.received !== '') queueMicrotask(() => socket.unshift(this.received, 'latin1'));
     return socket;
   }
 }
 
-export interface AcceptOptions extends Pick<Owner, 'onEnd'> {
-  /** Is called for each connection, and returns its `since`. */
-  onAccepted(): number;
+interface Acceptor {
+  readonly connections: Connections;
+  readonly acceptQueues: AcceptQueues;
   /** Must serve or close the connection. */
   onConnection(connection: BareConnection): void;
 }
 
 /** The server must be listening. */
-export function acceptBareConnections(server: Server, { onAccepted, onConnection, onEnd }: AcceptOptions): void {
+export function acceptBareConnections(server: Server, acceptor: Acceptor): void {
+  const { connections, acceptQueues } = acceptor;
   const listener = (server as Server & { readonly _handle: ListeningHandle })._handle;
   const emitSocket = listener.onconnection.bind(listener);
   let latest: Socket;
@@ -92,9 +97,10 @@ export function acceptBareConnections(server: Server, { onAccepted, onConnection
     emitSocket(0, handle);
     return latest;
   };
-  const owner = { createSocket, onEnd };
+  const owner = { connections, createSocket };
   listener.onconnection = (status, handle) => {
-    if (handle === undefined) emitSocket(status);
-    else onConnection(new BareConnection(handle, onAccepted(), owner));
+    if (handle === undefined) return emitSocket(status);
+    const since = performance.now() - acceptQueues.accept(server);
+    acceptor.onConnection(new BareConnection(handle, since, owner));
   };
 }

@@ -1,5 +1,4 @@
 /** The HTTP server of the booking API, with its limits and its shutdown. */
-import type { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { callbackify } from 'node:util';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -96,22 +95,7 @@ export class HttpAdapter extends FastifyAdapter {
   }
 
   async #listen(address: ListenAddress): Promise<void> {
-    await this.#sockets.listen(this.getInstance(), address, (server) => this.#acceptFrom(server));
+    await this.#sockets.listen(this.getInstance(), address, (server) => acceptBareConnections(server, this));
     this.#ticker = setInterval(() => this.acceptQueues.tick(), TICK_MS).unref();
-  }
-
-  #acceptFrom(server: Server): void {
-    const { connections, acceptQueues } = this;
-    acceptBareConnections(server, {
-      onAccepted() {
-        connections.bareCount += 1;
-        return performance.now() - acceptQueues.accept(server);
-      },
-      onConnection: (connection) => this.onConnection(connection),
-      onEnd(socket, since) {
-        connections.bareCount -= 1;
-        if (socket !== null) connections.add(socket, since);
-      },
-    });
   }
 }
