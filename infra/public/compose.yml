@@ -16,8 +16,13 @@ services:
     cap_drop: [ALL]
     cap_add: [NET_BIND_SERVICE]
     security_opt: ['no-new-privileges:true']
+    # As much as the booking API. With less, a crowd waits in the proxy, where the API cannot see or refuse it.
+    cpu_shares: 16384
     environment:
       SHOP_HOST: ${SHOP_HOST}
+      # TLS handshakes leave much garbage. Caddy collects it less often, until its memory is close to the limit below.
+      GOGC: '400'
+      GOMEMLIMIT: 1700MiB
     # IPv4 only. Unless its network has IPv6, Docker would replace the addresses of those buyers by one of its own.
     ports: ['0.0.0.0:80:80', '0.0.0.0:443:443', '0.0.0.0:8443:8443']
     volumes: ['./infra/public/Caddyfile:/etc/caddy/Caddyfile:ro', 'certificates:/data']

@@ -50,6 +50,12 @@ describe('the public overlay', () => {
     expect(namesWith(project, /"PUBLIC_SHOP":"true"/).toSorted()).toEqual(checked);
   });
 
+  it('gives the proxy as much of a busy machine as the booking API behind it', () => {
+    const { proxy } = readCompose('infra/public/compose.yml', OVERLAY_VARIABLES).services;
+    expect(proxy).toHaveProperty('cpu_shares', 16384);
+    expect(project['booking-api']).toHaveProperty('cpu_shares', 16384);
+  });
+
   it('L26: has no stage, no stagehand and no lab mode', () => {
     const controls = /stagehand|"SEATLOG_LAB"|"STAGE_URL"/;
     expect(namesWith(Object.fromEntries(services), controls)).toHaveLength(7);
