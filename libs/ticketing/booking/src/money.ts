@@ -26,14 +26,16 @@ export function decimalsOf(currency: string): number {
   return /BHD|IQD|JOD|KWD|LYD|OMR|TND/.test(currency) ? 3 : 2;
 }
 
+/** By currency. Creating a format takes far longer than using it. */
+const formats = new Map<string, Intl.NumberFormat>();
+
 /** Such as `€22.50`. */
 export function formatMoney({ amount, currency }: Money): string {
   const minimumFractionDigits = decimalsOf(currency);
-  return (amount / 10 ** minimumFractionDigits).toLocaleString('en-GB', {
-    style: 'currency',
-    currency,
-    minimumFractionDigits,
-  });
+  const format =
+    formats.get(currency) ?? new Intl.NumberFormat('en-GB', { style: 'currency', currency, minimumFractionDigits });
+  formats.set(currency, format);
+  return format.format(amount / 10 ** minimumFractionDigits);
 }
 
 /** Returns minor units as an event file has them, such as `22.50`. */
