@@ -22,6 +22,7 @@ const order = {
   event,
   tickets: [{ state: 'valid', place: '', amount: 0 }],
 };
+const LINKS = { kind: 'links', orderIds: ['o'] };
 const MOVED = { kind: 'moved', previous: { startsAt: '2998', timeZone: 'UTC', venue: null } };
 const stalls = (name: string) =>
   BackgroundLoop.sources.flatMap((each) => (each.name === name && each.stall()?.reason) || []);
@@ -37,9 +38,9 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   const all = [...due];
   const mails = {
     claim: vi.fn(async (limit: number) => ({ due: due.splice(0, limit), postponed: 0 })),
-    readBackground: async () => ({ mails: all.slice(0, 1), payment: null }),
+    readBackgrounds: async (orderIds: string[]) => orderIds.map(() => ({ mails: all.slice(0, 1), payment: null })),
     renew: vi.fn().mockResolvedValue(undefined),
-    saveOutcome: vi.fn(),
+    saveOutcomes: vi.fn(),
   };
   const sent = { has: vi.fn(), add: vi.fn(), readSchedule: vi.fn(), saveSchedule: vi.fn() };
   const [readOrders, isCurrent] = [vi.fn().mockResolvedValue([order]), vi.fn().mockResolvedValue(true)];
@@ -70,7 +71,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     onTestFinished(stop);
     return pass(ms);
   };
-  const outcomes = () => mails.saveOutcome.mock.calls.map(([, outcome]) => outcome);
+  const outcomes = () => mails.saveOutcomes.mock.calls.flat(2).map(({ messageId: _, ...outcome }) => outcome);
   return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, crowd };
 }
 type Delivery = ReturnType<typeof deliveryOf>;
@@ -79,7 +80,7 @@ const ENDED = { kind: 'cancellation', seatIds: ['x'] };
 const SCHEDULE = JSON.stringify({ startsAt: event.startsAt, timeZone: 'UTC', venue: null });
 
 it('F72: sends no mail while it gives way to a crowd, does not call that a stall, and catches up', async () => {
-  const { run, crowd, send } = deliveryOf([{ kind: 'links' }]);
+  const { run, crowd, send } = deliveryOf([LINKS]);
   crowd.isThere = true;
   await run(110_000);
   expect([send.mock.calls, stalls('mails')]).toEqual([[], []]);
@@ -89,10 +90,10 @@ it('F72: sends no mail while it gives way to a crowd, does not call that a stall
 });
 
 it.each<[string, object, (delivery: Delivery) => unknown, string]>([
-  ['a new mail', { kind: 'links' }, () => {}, 'SENT: send, add'],
+  ['a new mail', LINKS, () => {}, 'SENT: send, add'],
   [
     'a mail to a buyer who knows of no move',
-    { kind: 'links' },
+    LINKS,
     (d) => d.sent.readSchedule.mockReturnValue(null),
     'SENT: send, add',
   ],
@@ -134,6 +135,15 @@ it('E10: keeps the mails without a mail server, and counts them', async () => {
   expect(sent.add).not.toHaveBeenCalled();
 });
 
+it('F72: catches up on a backlog in batches', async () => {
+  const { run, outcomes, mails, readOrders } = deliveryOf(Array(1000).fill(LINKS), {});
+  readOrders.mockImplementation(after(10, [order]));
+  mails.saveOutcomes.mockImplementation(after(10, undefined));
+  await run(2000);
+  expect(outcomes().map(({ status }) => status)).toEqual(Array(1000).fill('KEPT'));
+  for (const statement of [readOrders, mails.saveOutcomes]) expect(statement.mock.calls.length).toBeLessThan(100);
+});
+
 it('T15, T20: sends nothing during a replay, and reports that', async () => {
   const { run, isCurrent, send } = deliveryOf([MOVED]);
   isCurrent.mockResolvedValue(false);
@@ -145,7 +155,7 @@ it('T15, T20: sends nothing during a replay, and reports that', async () => {
 });
 
 it('E10: has ten slow mails in flight, renews their leases, and stores no outcome during a renewal', async () => {
-  const { run, send, mails, outcomes } = deliveryOf(Array.from({ length: 11 }, () => ({ kind: 'links' })));
+  const { run, send, mails, outcomes } = deliveryOf(Array.from({ length: 11 }, () => LINKS));
   send.mockImplementation(after(25_000, SENT));
   mails.renew.mockImplementation(after(6000, undefined)).mockRejectedValueOnce(OUTAGE);
   await run(25_999);
@@ -158,7 +168,7 @@ it('E10: has ten slow mails in flight, renews their leases, and stores no outcom
 });
 
 it('sends the next mail as soon as one has ended', async () => {
-  const { run, send, outcomes } = deliveryOf(Array.from({ length: 11 }, () => ({ kind: 'links' })));
+  const { run, send, outcomes } = deliveryOf(Array.from({ length: 11 }, () => LINKS));
   send.mockImplementation(after(100, SENT));
   await run(300);
   expect(outcomes()).toHaveLength(11);
@@ -188,7 +198,7 @@ it.each([
   ['leaves the mail to its lease if that fails too', [new Error('no'), new Error('no')], ['SENT', 'DUE']],
 ])('T21: an outcome %s', async (_, errors, expected) => {
   const { run, mails, outcomes } = deliveryOf([MOVED]);
-  for (const error of errors) mails.saveOutcome.mockRejectedValueOnce(error);
+  for (const error of errors) mails.saveOutcomes.mockRejectedValueOnce(error);
   await run(200_000);
   expect([outcomes().map(({ status }) => status), stalls('mail delivery')]).toEqual([expected, []]);
 });
@@ -197,7 +207,7 @@ it('stores the outcome of a mail in flight at the shutdown, with one try', async
   const { run, send, close, mails, stop, outcomes } = deliveryOf([MOVED]);
   send.mockImplementation(after(1000, SENT));
   close.mockImplementation(() => expect(outcomes()).toEqual([SENT]));
-  mails.saveOutcome.mockRejectedValue(OUTAGE);
+  mails.saveOutcomes.mockRejectedValue(OUTAGE);
   await run(10);
   await stop();
   await pass(60_000);

@@ -4,9 +4,12 @@ import {
   RestoreWatch,
   isOutage,
   type DueMail,
+  type MailBackground,
   type MailOutcome,
   MailRepository,
   scheduleOf,
+  type SettledMail,
+  SharedBatches,
   TicketRepository,
 } from '@seatlog/booking-database';
 import { CrowdWatch } from '@seatlog/booking-database/crowd';
@@ -30,7 +33,15 @@ const QUICK_POLLS = { intervalMs: 100, count: 10 };
 const LEASE_MS = 30_000;
 const RENEWAL_MS = 10_000;
 /** The next mails are written while the connections are busy. */
-const MAX_IN_FLIGHT = 2 * CONNECTIONS;
+const IN_FLIGHT_WITH_SERVER = 2 * CONNECTIONS;
+/** Mails for the mailbox wait for no server, so more of them can share a statement. */
+const MAX_IN_FLIGHT = 50;
+
+interface Stored {
+  readonly background: MailBackground;
+  /** The orders that the mail names, as far as they have an event and an address. */
+  readonly orders: readonly Order[];
+}
 
 /** Sends the due mails. Each has its own outcome and retries, so a bad or slow address delays no other mail. */
 @Injectable()
@@ -44,7 +55,11 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   /** By the id of their mail. */
   readonly #deliveries = new Map<number, Promise<void>>();
   readonly #claims = new DatabaseBatches(MAX_IN_FLIGHT);
-  readonly #saves = new DatabaseBatches(1);
+  readonly #reads = new SharedBatches(MAX_IN_FLIGHT, (mails: readonly DueMail[]) => this.#read(mails));
+  readonly #saves = new SharedBatches(MAX_IN_FLIGHT, async (outcomes: readonly SettledMail[]) => {
+    await this.mails.saveOutcomes(outcomes);
+    return outcomes;
+  });
   #quickPolls = 0;
 
   constructor(
@@ -102,7 +117,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
   }
 
   async #startDeliveries(round: Round): Promise<number> {
-    const free = MAX_IN_FLIGHT - this.#deliveries.size;
+    const free = (this.#server === null ? MAX_IN_FLIGHT : IN_FLIGHT_WITH_SERVER) - this.#deliveries.size;
     if (free === 0) return 0;
     const obstacle = await this.#findObstacle();
     if (obstacle !== null) {
@@ -145,7 +160,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
 
   /** Waits for the database, because a mail whose outcome is not stored is due again. */
   async #save(messageId: string, outcome: MailOutcome): Promise<void> {
-    await retry(() => this.#saves.forEach([messageId], () => this.mails.saveOutcome(messageId, outcome)), {
+    await retry(() => this.#saves.run({ ...outcome, messageId }), {
       isTransient: (error) => isOutage(error) && !this.#loop.signal.aborted,
       onRetry: (error) =>
         this.logger.warn({ cause: errorMessage(error) }, 'cannot store the outcome of a mail, retrying'),
@@ -177,12 +192,22 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
     else this.#progress.finish();
   }
 
+  async #read(mails: readonly DueMail[]): Promise<Stored[]> {
+    // Before the orders, so that an order shows every change for which a mail is listed.
+    const backgrounds = await this.mails.readBackgrounds(mails.map(({ orderId }) => orderId));
+    const named = mails.map(({ orderId, request }) => (request.kind === 'links' ? request.orderIds : [orderId]));
+    const stored = await this.tickets.readOrders([...new Set(named.flat())]);
+    const usable = stored.filter((each): each is Order => each.event !== null && each.email !== null);
+    const byId = new Map(usable.map((order) => [order.orderId, order]));
+    return backgrounds.map((background, index) => ({
+      background,
+      orders: (named[index] ?? []).flatMap((orderId) => byId.get(orderId) ?? []),
+    }));
+  }
+
   async #send(mail: DueMail): Promise<MailOutcome> {
     const { orderId, request } = mail;
-    // Before the order, so that the order shows every change for which a mail is listed.
-    const background = await this.mails.readBackground(orderId);
-    const stored = await this.tickets.readOrders(request.kind === 'links' ? request.orderIds : [orderId]);
-    const orders = stored.filter((each): each is Order => each.event !== null && each.email !== null);
+    const { background, orders } = await this.#reads.run(mail);
     const order = orders.find((each) => each.orderId === orderId);
     if (order === undefined) return { status: 'SKIPPED' };
     const message = writeMessage(mail, { order, orders, background, shop: this.#shop, now: new Date() });

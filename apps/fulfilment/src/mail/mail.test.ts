@@ -106,7 +106,7 @@ it('E17: names the organiser and a restricted view, and their markup stays text'
 it('T15: does not send a mail again that is due in a restored database', async () => {
   const { order, record } = await buy('anna@example.org');
   await hasStatus(order, 'SENT');
-  await mails.saveOutcome(record.messageId, { status: 'DUE', error: 'before the backup', delayMs: 0 });
+  await mails.saveOutcomes([{ messageId: record.messageId, status: 'DUE', error: 'before the backup', delayMs: 0 }]);
   await hasStatus(order, 'SENT');
   expect(received).toHaveLength(1);
 });
@@ -164,11 +164,11 @@ it('E10: a bad address blocks no other, and a postponed mail is sent later', asy
 
 it('T21: a mail that cannot be written is kept with its reason, and delays no other', async () => {
   const [bad, good] = [await place('bad@example.org'), await place('good@example.org')];
-  const read = mails.readBackground.bind(mails);
+  const read = mails.readBackgrounds.bind(mails);
   const spy = vi
-    .spyOn(mails, 'readBackground')
-    .mockImplementation((orderId) =>
-      orderId === bad.order.orderId ? Promise.reject(new TypeError('no \0 logo')) : read(orderId),
+    .spyOn(mails, 'readBackgrounds')
+    .mockImplementation((orderIds) =>
+      orderIds.includes(bad.order.orderId) ? Promise.reject(new TypeError('no \0 logo')) : read(orderIds),
     );
   onTestFinished(() => spy.mockRestore());
   for (const { order } of [bad, good]) await capture(order);
@@ -218,6 +218,30 @@ it('E10: keeps the mails of a test event in the mailbox', async () => {
   expect(await new SentMails(redis).has(record.messageId)).toBe(true);
   expect(await mails.readMailbox()).toMatchObject([{ to: { address: 'anna@example.org' } }]);
   expect(received).toEqual([]);
+});
+
+it('E10: the mailbox keeps the latest hundred mails of a backlog, and waits for none that is locked', async () => {
+  await changeEvent({ test: true });
+  const { order } = await buy('anna@example.org');
+  await hasStatus(order, 'KEPT');
+  const request = { kind: 'links', orderIds: [order.orderId] } as const;
+  const backlog = Array.from({ length: 250 }, () => ({ messageId: randomUUID(), orderId: order.orderId, request }));
+  await mails.add(backlog);
+  await hasStatus(order, Array(251).fill('KEPT').join());
+  const latest = (await mails.ofOrder(order.orderId))
+    .slice(-100)
+    .map(({ mailId }) => mailId)
+    .reverse();
+  await expect.poll(async () => (await mails.readMailbox()).map(({ mailId }) => mailId)).toEqual(latest);
+
+  const message = (await mails.readMessage(latest[0]!))!;
+  const keep = (index: number) => ({ messageId: backlog[index]!.messageId, status: 'KEPT', message }) as const;
+  await stored.database.transaction().execute(async (other) => {
+    await sql`UPDATE mails SET message = '{}' WHERE message_id = ${backlog[0]!.messageId}`.execute(stored.database);
+    await sql`SELECT FROM mails WHERE message_id = ${backlog[0]!.messageId} FOR UPDATE`.execute(other);
+    await mails.saveOutcomes([keep(1), keep(2)]);
+  });
+  expect(await mails.readMailbox()).toHaveLength(101);
 });
 
 async function cancel(order: PlacedOrder) {

@@ -117,7 +117,7 @@ it.each([
   const { order, record } = await place('anna@example.org');
   await consume(record);
   await until(async () => {
-    const [mail] = (await mails.readBackground(order.orderId)).mails;
+    const [mail] = (await mails.readBackgrounds([order.orderId]))[0]!.mails;
     return mail !== undefined && mail.settledAt > mail.createdAt;
   });
   // A later order passes it.

@@ -19,6 +19,7 @@ export {
 export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
 export { DatabaseBatches } from './database-batches.ts';
+export { SharedBatches } from './shared-batches.ts';
 export { Sweep } from './sweep.ts';
 export { isConflict, isOutage, isTransientDatabaseError } from './database-error.ts';
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
@@ -84,6 +85,7 @@ export {
   MailRepository,
   type MailRequest,
   type NewMail,
+  type SettledMail,
   type StoredMail,
 } from './tickets/mail-repository.ts';
 export { refundMailsBetween } from './tickets/refund-mails.ts';

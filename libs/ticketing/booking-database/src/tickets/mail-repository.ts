@@ -93,6 +93,9 @@ export type MailOutcome =
   | { readonly status: 'FAILED'; readonly error: string }
   | { readonly status: 'DUE'; readonly error: string; readonly delayMs: number };
 
+/** It has the message id, because a restore during the delivery can give the id of the row to another mail (T15). */
+export type SettledMail = MailOutcome & Pick<NewMail, 'messageId'>;
+
 /** The mails that buyers are owed, their outcomes, and the built-in mailbox. */
 export class MailRepository {
   readonly #database: BookingDatabase;
@@ -151,22 +154,28 @@ export class MailRepository {
     return { due, postponed: rows.length - due.length };
   }
 
-  async readBackground(orderId: string): Promise<MailBackground> {
+  /** Returns one for each id, in their order. */
+  async readBackgrounds(orderIds: readonly string[]): Promise<MailBackground[]> {
     const { rows } = await sql<MailBackground & { readonly bytes: Buffer | null }>`
       SELECT (
         SELECT coalesce(json_agg(mail ORDER BY id), '[]') FROM (
           SELECT id, message_id AS "messageId", order_id AS "orderId", request, status,
                  extract(epoch FROM created_at) * 1000 AS "createdAt",
                  extract(epoch FROM next_attempt_at) * 1000 AS "settledAt"
-          FROM mails WHERE order_id = ${orderId}
+          FROM mails WHERE order_id = o.id
         ) AS mail
       ) AS mails, (
         SELECT json_build_object('status', status, 'refunds', refunds) FROM payments
-        WHERE order_id = ${orderId} AND reference = (SELECT payment_reference FROM orders WHERE id = ${orderId})
+        WHERE order_id = o.id AND reference = o.payment_reference
       ) AS payment, e.organiser -> 'logo' AS logo, e.logo AS bytes
-      FROM orders AS o LEFT JOIN events AS e ON e.id = o.event_id WHERE o.id = ${orderId}`.execute(this.#database);
-    const { mails = [], payment = null, logo = null, bytes = null } = rows[0] ?? {};
-    return { mails, payment, logo: logo && bytes && { ...logo, bytes } };
+      FROM unnest(${orderIds}::uuid[]) WITH ORDINALITY AS requested (id, position)
+      LEFT JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o ON true
+      LEFT JOIN events AS e ON e.id = o.event_id ORDER BY position`.execute(this.#database);
+    return rows.map(({ mails, payment, logo, bytes }) => ({
+      mails,
+      payment,
+      logo: logo && bytes && { ...logo, bytes },
+    }));
   }
 
   async renew({ mailId, attempts }: Pick<DueMail, 'mailId' | 'attempts'>, leaseMs: number): Promise<void> {
@@ -175,22 +184,28 @@ export class MailRepository {
       WHERE id = ${mailId} AND attempts = ${attempts}`.execute(this.#database);
   }
 
-  /** Takes the message id, because a restore during the delivery can give the id of the row to another mail (T15). */
-  async saveOutcome(messageId: string, outcome: MailOutcome): Promise<void> {
+  async saveOutcomes(outcomes: readonly SettledMail[]): Promise<void> {
+    const messageIds = outcomes.map(({ messageId }) => messageId);
     const statement = sql`
-      UPDATE mails SET
-        status = ${outcome.status},
-        error = ${'error' in outcome ? outcome.error.replaceAll('\0', '') : null},
-        message = ${'message' in outcome ? JSON.stringify(outcome.message) : null}::jsonb,
-        next_attempt_at = now() + ${'delayMs' in outcome ? outcome.delayMs : 0} * interval '1 millisecond'
-      WHERE message_id = ${messageId}`;
+      UPDATE mails SET status = outcome.status, error = outcome.error, message = outcome.message::jsonb,
+                       next_attempt_at = now() + delay_ms * interval '1 millisecond'
+      FROM unnest(
+        ${messageIds}::uuid[],
+        ${outcomes.map(({ status }) => status)}::text[],
+        ${outcomes.map((each) => ('error' in each ? each.error.replaceAll('\0', '') : null))}::text[],
+        ${outcomes.map((each) => ('message' in each ? JSON.stringify(each.message) : null))}::text[],
+        ${outcomes.map((each) => ('delayMs' in each ? each.delayMs : 0))}::float8[]
+      ) AS outcome (message_id, status, error, message, delay_ms)
+      WHERE mails.message_id = outcome.message_id AND mails.message_id = ANY(${messageIds}::uuid[])`;
     await executeAlone(this.#database, statement);
-    if (outcome.status !== 'KEPT') return;
+    if (!outcomes.some(({ status }) => status === 'KEPT')) return;
+    // Two processes that waited for each other's rows would deadlock.
     await sql`
-      UPDATE mails SET message = NULL
-      WHERE id IN (SELECT id FROM mails WHERE message IS NOT NULL ORDER BY id DESC OFFSET ${MAILBOX_SIZE})`.execute(
-      this.#database,
-    );
+      UPDATE mails SET message = NULL WHERE id = ANY(ARRAY(
+        SELECT id FROM mails
+        WHERE id = ANY(ARRAY(SELECT id FROM mails WHERE message IS NOT NULL ORDER BY id DESC OFFSET ${MAILBOX_SIZE}))
+        FOR UPDATE SKIP LOCKED
+      ))`.execute(this.#database);
   }
 
   /** Makes the postponed confirmations of an order due, for example after its address has been corrected. Returns their number. */
