@@ -106,9 +106,9 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
   const shutdown = new Shutdown(logger);
   const providers = [
     { provide: SeatLock, useValue: seatLock },
-    // An order that would store a contact or wait for its bank fails instead.
+    // An order that would wait for its bank fails instead.
     { provide: CheckoutStore, useValue: { addRecent: async () => {} } },
-    { provide: PendingContacts, useValue: {} },
+    { provide: PendingContacts, useValue: { put: async () => {} } },
     { provide: BacklogService, useValue: { lag: null, estimatedDrainMs: () => null } },
     { provide: RecoveryService, useValue: { closure: null } },
     { provide: CrowdWatch, useValue: { measure: () => {} } },

@@ -2,8 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { PRICE } from './stand-ins.ts';
 
 export const HOST = '127.0.0.1';
+/** What the shop's page adds to an order. */
+const FORM = { name: 'Rehearsal', email: 'rehearsal@example.org', expectedTotal: { amount: PRICE, currency: 'EUR' } };
 
 export interface RehearsedBuyer {
   readonly port: number;
@@ -23,7 +26,12 @@ export async function buy({ port, eventId, seatId, isBrowser }: RehearsedBuyer):
   }
   headers.push('content-type: application/json', `idempotency-key: ${randomUUID()}`);
   const order = { userId: 'rehearsal', seats: [seatId], payment: { method: 'card', cardToken: 'tok_ok' } };
-  await send(port, `POST /events/${eventId}/reservations`, headers, JSON.stringify(order));
+  await send(
+    port,
+    `POST /events/${eventId}/reservations`,
+    headers,
+    JSON.stringify(isBrowser ? { ...order, ...FORM } : order),
+  );
 }
 
 /** Returns the body of the response. */

@@ -11,7 +11,7 @@ import type { ReservationProducer } from '../checkout/reservation-publisher.ts';
 import { BuyerLimits } from '../limits/buyer-limits.ts';
 import type { QueueLogService } from '../waiting-room/queue-log.service.ts';
 
-const PRICE = 5000;
+export const PRICE = 5000;
 const FAR_FUTURE = new Date('9999-01-01T00:00:00Z');
 
 const PAYMENT = JSON.stringify({
