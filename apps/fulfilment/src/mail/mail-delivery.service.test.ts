@@ -71,7 +71,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     onTestFinished(stop);
     return pass(ms);
   };
-  const outcomes = () => mails.saveOutcomes.mock.calls.flat(2).map(({ messageId: _, ...outcome }) => outcome);
+  const outcomes = () => mails.saveOutcomes.mock.calls.flat(2).map((each) => ({ ...each, messageId: undefined }));
   return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, crowd };
 }
 type Delivery = ReturnType<typeof deliveryOf>;
@@ -136,7 +136,10 @@ it('E10: keeps the mails without a mail server, and counts them', async () => {
 });
 
 it('F72: catches up on a backlog in batches', async () => {
-  const { run, outcomes, mails, readOrders } = deliveryOf(Array(1000).fill(LINKS), {});
+  const { run, outcomes, mails, readOrders } = deliveryOf(
+    Array.from({ length: 1000 }, () => LINKS),
+    {},
+  );
   readOrders.mockImplementation(after(10, [order]));
   mails.saveOutcomes.mockImplementation(after(10, undefined));
   await run(2000);
