@@ -1,5 +1,6 @@
 /** The waiting room of the booking API. Times are in milliseconds since the epoch. */
 import { z } from 'zod';
+import type { EventSummary } from './events.ts';
 
 /** `GET /waiting-room/:eventId`. The same for all buyers. */
 export const queueStatusSchema = z.object({
@@ -43,3 +44,16 @@ export const placeSchema = z.object({
 
 export type QueueStatus = z.infer<typeof queueStatusSchema>;
 export type Place = z.infer<typeof placeSchema>;
+
+export interface WaitingEvent
+  extends Pick<EventSummary, 'eventId' | 'name' | 'venue' | 'startsAt' | 'timeZone' | 'currency' | 'priceFrom'> {
+  readonly hasQueue: boolean;
+}
+
+/** The data that the API writes into the waiting page. It is the same for all visitors. */
+export interface WaitingDocument {
+  /** All listed events at `/`. At the address of an event, that event, or none if it is unknown. */
+  readonly events: readonly WaitingEvent[];
+  /** False for crawlers and link previews. The page then takes a place only after a click. */
+  readonly takesPlace: boolean;
+}
