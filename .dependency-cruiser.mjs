@@ -128,6 +128,13 @@ export default {
       to: { path: '^apps\\/', pathNot: '^apps\\/booking-api\\/src\\/checkout\\/' },
     },
     {
+      name: 'lab-loads-on-demand',
+      comment: 'A service of the sale loads its folder lab with a dynamic import, and only for experiments.',
+      severity: 'error',
+      from: { path: '^apps\\/(booking-api|reservation-worker)\\/src\\/(?!lab\\/)', pathNot: isTest },
+      to: { path: '^apps\\/$1\\/src\\/lab\\/', dynamic: false },
+    },
+    {
       name: 'no-imports-of-apps',
       comment:
         'Applications run as processes. The command line starts the demo, and the simulated servers of the web pages are made for tests.',

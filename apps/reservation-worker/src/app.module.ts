@@ -1,15 +1,22 @@
 import { Module } from '@nestjs/common';
 import { OrderRepository } from '@seatlog/booking-database';
 import { DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
-import { securityFromEnvironment } from '@seatlog/kafka-client';
+import { type ConsumerOptions, securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry, toClientOptions, toConsumerOptions } from '@seatlog/service';
 import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
-import { labConsumerOptions, WorkPerSeat } from './lab/work-per-seat.ts';
 import { ReservationWorkerModule } from './reservations.module.ts';
+
+/**
+ * The control room can send all orders to the first partitions of the topic. Round robin distributes those as if there
+ * were no others. The default assignors follow, so that the group also accepts workers without this setting.
+ */
+function assignorsOf({ SIMULATED_FILE }: Configuration): Pick<ConsumerOptions, 'assignors'> {
+  return SIMULATED_FILE === undefined ? {} : { assignors: ['roundrobin', 'range', 'cooperative-sticky'] };
+}
 
 @Module({
   imports: [
@@ -22,7 +29,7 @@ import { ReservationWorkerModule } from './reservations.module.ts';
         client: toClientOptions(configuration.CLIENT_ID, configuration, securityFromEnvironment()),
         consumer: {
           ...toConsumerOptions(configuration),
-          ...labConsumerOptions(configuration),
+          ...assignorsOf(configuration),
           maxPollRecords: configuration.BATCH_MAX_RECORDS,
         },
         interceptor: traceConsumer,
@@ -31,7 +38,7 @@ import { ReservationWorkerModule } from './reservations.module.ts';
     }),
     ReservationWorkerModule,
   ],
-  providers: [DiskWatch, WorkPerSeat],
+  providers: [DiskWatch],
 })
 export class AppModule {
   constructor(health: HealthRegistry, orders: OrderRepository, consumers: KafkaConsumers) {

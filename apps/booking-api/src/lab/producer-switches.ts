@@ -25,7 +25,7 @@ export class ProducerSwitches implements ReservationProducer {
   readonly #producers: Partial<Record<Acks, ReservationProducer>> = {};
 
   constructor(
-    @InjectKafkaProducer() readonly producer: ReservationProducer,
+    @InjectKafkaProducer() private readonly producer: ReservationProducer,
     @InjectKafkaClient() private readonly client: KafkaClient,
     @Inject(CONFIGURATION) private readonly configuration: Configuration,
   ) {

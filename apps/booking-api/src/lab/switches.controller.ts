@@ -5,16 +5,20 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import { type ApiSwitches, apiSwitchesSchema } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
+import { DirectReservationWriter } from './direct-reservation-writer.ts';
+import { LabPublisher } from './lab-publisher.ts';
 import { ProducerSwitches } from './producer-switches.ts';
 
-/** What the control room changes in this process, until it ends (L12). Only for an operator, and only in lab mode. */
+/** What the control room changes in this process, until it ends (L12). Only for an operator. */
 @ApiExcludeController()
 @Controller('lab/switches')
 export class SwitchesController {
   constructor(
     private readonly producer: ProducerSwitches,
+    private readonly publisher: LabPublisher,
+    private readonly direct: DirectReservationWriter,
     private readonly queues: QueueLogService,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'SEATLOG_LAB' | 'OPERATOR_SECRET'>,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'OPERATOR_SECRET'>,
   ) {}
 
   @Get()
@@ -24,20 +28,24 @@ export class SwitchesController {
 
   @Patch()
   change(
-    @Body({ schema: apiSwitchesSchema }) { acks, key, partitions, eventWithoutQueue }: ApiSwitches,
+    @Body({ schema: apiSwitchesSchema }) switches: ApiSwitches,
     @Headers('authorization') authorization?: string,
   ): ApiSwitches {
-    const { SEATLOG_LAB, OPERATOR_SECRET } = this.configuration;
-    if (!SEATLOG_LAB || !hasBearerSecret(authorization, OPERATOR_SECRET)) throw new NotFoundException();
+    const { acks, key, partitions, eventWithoutQueue, eventWithoutLog, workPerSeatMs } = switches;
+    if (!hasBearerSecret(authorization, this.configuration.OPERATOR_SECRET)) throw new NotFoundException();
     if (acks !== undefined) this.producer.acks = acks;
     if (key !== undefined) this.producer.key = key;
     if (partitions !== undefined) this.producer.partitions = partitions;
     if (eventWithoutQueue !== undefined) this.queues.eventWithoutQueue = eventWithoutQueue;
+    if (eventWithoutLog !== undefined) this.publisher.eventWithoutLog = eventWithoutLog;
+    if (workPerSeatMs !== undefined) this.direct.workPerSeatMs = workPerSeatMs;
     return {
       acks: this.producer.acks,
       ...(this.producer.key === 'user' ? {} : { key: this.producer.key }),
       partitions: this.producer.partitions,
       eventWithoutQueue: this.queues.eventWithoutQueue,
+      eventWithoutLog: this.publisher.eventWithoutLog,
+      workPerSeatMs: this.direct.workPerSeatMs,
     };
   }
 }

@@ -5,7 +5,7 @@ import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { CheckoutModule } from '../checkout/checkout.module.ts';
 import { BuyerQueue, Catalogue, Crowding, FormerResponses, ProviderGate, SeatLimits } from '../checkout/ports.ts';
-import { LabModule, publisherOfBookingMode } from '../lab/booking-mode.ts';
+import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import { BuyerLimits } from '../limits/buyer-limits.ts';
 import { CardCheck } from '../limits/card-check.ts';
 import { HoldLimits } from '../limits/hold-limits.ts';
@@ -20,10 +20,14 @@ import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { ChallengesController } from './challenges.controller.ts';
 import { CheckoutController } from './checkout.controller.ts';
 import { OrderService } from './order.service.ts';
+import { PublisherOverride } from './publisher-override.ts';
 import { ReservationsController } from './reservations.controller.ts';
+import { SettingsMetrics } from './settings-metrics.ts';
+
+const OWN_PUBLISHER = Symbol('OWN_PUBLISHER');
 
 const checkout = CheckoutModule.register({
-  imports: [CatalogueModule, PaymentsModule, SessionModule, WaitingRoomModule, LabModule],
+  imports: [CatalogueModule, PaymentsModule, SessionModule, WaitingRoomModule],
   providers: [
     { provide: Catalogue, useExisting: CatalogueService },
     { provide: BuyerQueue, useClass: CheckoutQueue },
@@ -31,7 +35,12 @@ const checkout = CheckoutModule.register({
     { provide: SeatLimits, useClass: BuyerLimits },
     { provide: FormerResponses, useClass: SessionlessResponses },
     { provide: ProviderGate, useExisting: ProviderLimit },
-    ...publisherOfBookingMode,
+    { provide: OWN_PUBLISHER, useClass: ReservationPublisher },
+    {
+      provide: ReservationPublisher,
+      inject: [OWN_PUBLISHER, { token: PublisherOverride, optional: true }],
+      useFactory: (own: ReservationPublisher, override?: PublisherOverride) => override ?? own,
+    },
     HoldLimits,
     CardCheck,
   ],
@@ -41,6 +50,6 @@ const checkout = CheckoutModule.register({
 @Module({
   imports: [checkout, BoxOfficeModule.register(checkout), CatalogueModule, CrowdModule, PaymentsModule, SessionModule],
   controllers: [CheckoutController, ChallengesController, ReservationsController, WebhooksController],
-  providers: [OrderService],
+  providers: [OrderService, SettingsMetrics],
 })
 export class ReservationsModule {}

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { StoredPosition } from '@seatlog/booking-database';
-import type { ConsumerOptions } from '@seatlog/kafka-client';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import type { ReservationPosition } from '../reservation-position.ts';
@@ -12,14 +11,6 @@ import type { ReservationPosition } from '../reservation-position.ts';
 const MAX_OVERLAP_MS = 500;
 
 type LabConfiguration = Pick<Configuration, 'SIMULATED_FILE'>;
-
-/**
- * The control room can send all orders to the first partitions of the topic. Round robin distributes those as if there
- * were no others. The default assignors follow, so that the group also accepts workers without this setting.
- */
-export function labConsumerOptions({ SIMULATED_FILE }: LabConfiguration): Pick<ConsumerOptions, 'assignors'> {
-  return SIMULATED_FILE === undefined ? {} : { assignors: ['roundrobin', 'range', 'cooperative-sticky'] };
-}
 
 /** Waits for each record before the transaction that stores it. To the worker, this looks like a slow database. */
 @Injectable()

@@ -29,10 +29,13 @@ export interface HttpOptions {
 
 const signals = [ShutdownSignal.SIGTERM, ShutdownSignal.SIGINT];
 
-/** `http` is for services with controllers. Others serve only the routes of `OperationsModule`. */
+/**
+ * `modules` is the application's module, or selects modules for the configuration. `http` is for services with
+ * controllers. Others serve only the routes of `OperationsModule`.
+ */
 export async function bootstrapService<T extends ServiceConfiguration>(
   name: string,
-  appModule: Type,
+  modules: Type | { readonly select: (configuration: T) => Promise<readonly Type[]> },
   schema: EnvironmentSchema<T>,
   http?: HttpOptions,
 ): Promise<void> {
@@ -52,7 +55,8 @@ export async function bootstrapService<T extends ServiceConfiguration>(
 
   const tracing = await startTracing(name, logger);
   class ServiceModule {}
-  const imports = [OperationsModule.forRoot({ name, configuration, logger, shutdown, tracing }), appModule];
+  const selected = 'select' in modules ? await modules.select(configuration) : [modules];
+  const imports = [OperationsModule.forRoot({ name, configuration, logger, shutdown, tracing }), ...selected];
   const module = { module: ServiceModule, imports };
   const options = { logger: new NestLogger(logger), abortOnError: false };
   try {

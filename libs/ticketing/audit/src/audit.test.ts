@@ -129,6 +129,18 @@ describe('the audit of a damaged sale', () => {
     expect(found(withLog({ reservationEvents }))).toEqual(['accepted-not-in-log', 'row-without-event']);
   });
 
+  it('accepts a row that names no record only if the log has its event', () => {
+    const inserted = rowOf(2, 1);
+    const facts = withDatabase({
+      reservations: reservations.map((row) => (row === inserted ? { ...row, source: null } : row)),
+    });
+    expect(found(facts)).toEqual([]);
+    const reservationEvents = facts.log.reservationEvents.filter(
+      ({ value }) => value.reservationId !== inserted.reservationId,
+    );
+    expect(found({ ...facts, log: { ...facts.log, reservationEvents } })).toContain('row-without-event');
+  });
+
   it('does not report records that retention has deleted', () => {
     const { partition, offset } = rowOf(4, 5).source ?? { partition: 0, offset: 0 };
     const reservationEvents = sound.log.reservationEvents.filter(

@@ -53,6 +53,7 @@ export { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
 export type { ReservationRecord } from './statements/audit-event.ts';
 export { compareSchedules, type Schedule, scheduleOf } from './statements/event-moves.ts';
+export { lockLedger } from './statements/lock-ledger.ts';
 export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/outbox.ts';
 export type { Orphan } from './statements/reconcile-payments.ts';
 export type { ClaimedPayment, DuePayment, SettledPayment } from './statements/payments.ts';

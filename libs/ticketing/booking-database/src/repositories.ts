@@ -3,7 +3,6 @@ import { repositoryOf } from './repository-of.ts';
 import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './statements/after-log-loss.ts';
 import { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
-import { applyUnguarded } from './statements/apply-unguarded.ts';
 import { auditEvents, findRecorded } from './statements/audit-event.ts';
 import { readDeadLetters, resolveDeadLetters } from './statements/dead-letters.ts';
 import { isDiskFull } from './statements/is-disk-full.ts';
@@ -73,7 +72,6 @@ import { announceStalls, readFailing, readStalls } from './statements/stuck-work
 export class OrderRepository extends repositoryOf({
   applyReservationEvents,
   replayReservationEvents,
-  applyUnguarded,
   readSessionOrders,
   findPendingOrders,
   rejectIncompleteOrders,

@@ -24,6 +24,10 @@ export const apiSwitchesSchema = z
     /** Orders go only to the first partitions of the topic. Null uses all. */
     partitions: z.int().min(1).nullable(),
     eventWithoutQueue: eventId.nullable(),
+    /** The orders of this event are inserted during the request. */
+    eventWithoutLog: eventId.nullable(),
+    /** Slows down only the inserts during a request. */
+    workPerSeatMs: simulatedSchema.shape.workPerSeatMs,
   })
   .partial();
 

@@ -54,6 +54,8 @@ function rowWithoutEvent(row: ReservationFact, events: EventsByReservation): rea
   const { reservationId, source } = row;
   if (source === null) {
     if (row.reason === 'INCOMPLETE' || row.isOlderThanLog === true) return [];
+    // The experiment without the log inserts a row first, and publishes its record afterwards.
+    if (events.of(reservationId).length > 0) return [];
     return [
       violation('row-without-event', `${reservationId} is ${row.status}, but has no source record`, [reservationId]),
     ];

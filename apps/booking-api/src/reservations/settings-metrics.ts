@@ -1,11 +1,11 @@
-import { Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationBootstrap, Optional } from '@nestjs/common';
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { addGauge, Gauge, Registry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
-import { ProducerSwitches } from './producer-switches.ts';
+import { PublisherOverride } from './publisher-override.ts';
 
 const TIMEOUT_MS = 900;
 
@@ -19,19 +19,20 @@ export class SettingsMetrics implements OnApplicationBootstrap {
   #workers = Number.NaN;
 
   constructor(
-    switches: ProducerSwitches,
     registry: Registry,
     @InjectKafkaClient() client: KafkaClient,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP' | 'PRODUCER_ACKS'>,
+    @Optional() override?: PublisherOverride,
   ) {
+    const settings = override?.settings ?? { acks: configuration.PRODUCER_ACKS, partitions: null };
     this.#admin = client.admin();
     const gauge = addGauge.bind(null, registry);
     gauge('booking_producer_acks', 'The acks with which orders are published: -1 for all, 1 or 0', () =>
-      switches.acks === 'all' ? -1 : Number(switches.acks),
+      settings.acks === 'all' ? -1 : Number(settings.acks),
     );
     gauge('booking_partitions', 'Partitions of reservation-events that get orders, as of the previous scrape', () => {
       this.#refresh();
-      return Math.min(this.#ofTopic, switches.partitions ?? Infinity);
+      return Math.min(this.#ofTopic, settings.partitions ?? Infinity);
     });
     gauge('booking_replicas', 'Replicas of reservation-events, as of the previous scrape', () => this.#replicas);
     gauge('booking_workers', 'Reservation workers in their group, as of the previous scrape', () => this.#workers);
