@@ -157,6 +157,7 @@ const faultLabels: Readonly<Record<string, string>> = {
   'kill-provider': 'payment provider killed',
   'provider-outage': 'payment provider unavailable',
   'flush-redis': 'Redis emptied',
+  'stall-postgres': 'PostgreSQL stalled',
   'stop-postgres': 'PostgreSQL shut down',
   kill: 'process killed',
   random: 'random faults',

@@ -4,7 +4,7 @@ import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { limitOf, loadReaders, mainAttempt, outcomeOf, wasInterrupted } from '../engine/statistics/load-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { changesBetween, DEFAULT_TOLERANCE, repeatsSentence } from './compare-loads.ts';
-import { figureLabel, formatValue } from './labels.ts';
+import { figureLabel, formatValue, plural } from './labels.ts';
 import { loadHeadline } from './load-headline.ts';
 import type { Headline } from './sentences.ts';
 import { causeName, type Table } from './tables.ts';
@@ -51,6 +51,27 @@ export function attemptTable(load: LoadPlan, summary: RunSummary): Table {
   return isList || rows.length > 1 ? [header, ...rows.map(([name, attempt]) => [name, ...cellsOf(attempt)])] : [];
 }
 
+/** Neither mode is simply faster: the log responds sooner, and confirms later. So this names both times of each. */
+function modeHeadline(values: ReturnType<typeof valuesOf>): Headline {
+  const sides = values.map(({ settings, attempt }) => {
+    const time = (name: 'p99Ms' | 'confirmP50Ms' | 'confirmP99Ms'): string =>
+      formatValue(name, loadReaders[name](attempt) ?? 0);
+    const way = settings.mode === 'sync' ? 'Without the log' : 'With the log';
+    const failed = loadReaders.failedBuyers(attempt);
+    const refused = failed > 0 ? `, and ${plural(failed, 'buyer')} could not order` : '';
+    return {
+      response: `${way}, 99 % of the accepted orders had a response within ${time('p99Ms')}${refused}.`,
+      ticket: `${way}, a typical order was confirmed after ${time('confirmP50Ms')}, and 99 % within ${time('confirmP99Ms')}.`,
+    };
+  });
+  const worst = values.find(({ headline }) => headline.type === 'unexpected') ?? values[0];
+  return {
+    type: worst?.headline.type ?? 'unknown',
+    text: sides.map(({ response }) => response).join(' '),
+    detail: `The log responds before the order is confirmed. ${sides.map(({ ticket }) => ticket).join(' ')}`,
+  };
+}
+
 export function listHeadline(load: LoadPlan, summary: RunSummary): Headline {
   const values = valuesOf(load, summary);
   const failed = values.find(({ attempt }) =>
@@ -58,6 +79,8 @@ export function listHeadline(load: LoadPlan, summary: RunSummary): Headline {
   );
   if (failed !== undefined) return { ...failed.headline, text: `With ${failed.flags}: ${failed.headline.text}` };
   if (wasInterrupted(summary)) return { type: 'unknown', text: 'The comparison was interrupted.', detail: '' };
+  if (summary.plan.dimensions.map(({ name }) => name).join() === 'mode' && !load.findsLimit)
+    return modeHeadline(values);
   const pairs = values.flatMap((from) =>
     values.map((to) => ({ from, to, changes: changesBetween(from.attempts, to.attempts) })),
   );

@@ -9,6 +9,7 @@ import { Redis } from 'ioredis';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { FaultRecord } from '../../engine/run-folder/attempt.ts';
 import { type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
+import { STALL_MS, stallDatabase } from './stall-database.ts';
 
 /** How long the faults `stop-postgres` and `provider-outage` last. */
 const STOPPED_MS = 2000;
@@ -72,6 +73,10 @@ export class FaultInjector implements Disposable {
           await brokers?.inject(fault.fault);
           if (fault.fault.type === 'slow-followers' && fault === faults.at(-1))
             await this.#sleep(durationMs - elapsedMs());
+        } else if (fault.type === 'stall') {
+          this.onMessage(`PostgreSQL stores no reservation for ${STALL_MS / 1000} s`);
+          await stallDatabase(this.#stack.endpoints.databaseUrl);
+          killed.push(fault.process);
         } else {
           await beforeFault();
           if (fault.type === 'flush') await this.#flushRedis();

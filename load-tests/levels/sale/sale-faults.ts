@@ -6,7 +6,7 @@ import { type FaultStep, parseDuration, parseFault } from '../../engine/plan/fau
 import { unknownName } from '../../engine/plan/matrix.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 
-type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage';
+type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage' | 'stall';
 type Action =
   | { readonly type: 'broker'; readonly fault: NamedFault }
   | { readonly type: ProcessAction; readonly process: string };
@@ -26,6 +26,7 @@ export const processFaults: Readonly<Record<string, readonly [ProcessAction, pro
   'kill-provider': ['kill', 'payment-simulator', 'The payment provider crashes, and restarts.'],
   'provider-outage': ['outage', 'payment-simulator', 'The payment provider refuses all requests for a while.'],
   'flush-redis': ['flush', 'redis', 'Redis loses all seat locks.'],
+  'stall-postgres': ['stall', 'postgres', 'A lock in the database blocks all writes of reservations for a while.'],
   'stop-postgres': ['stop', 'postgres', 'The database shuts down, and restarts.'],
 };
 

@@ -261,6 +261,7 @@ export function judgeLoad(load: LoadMeasurement, plan: LoadPlan | undefined, set
     generatorDelayP99Ms,
     missed,
     hasFlags: plan?.target === undefined,
+    isWithoutLog: settings.mode === 'sync',
   });
 }
 

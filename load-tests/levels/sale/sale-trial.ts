@@ -16,6 +16,7 @@ import { quantileOf } from '../../engine/statistics/attempt-figures.ts';
 import { loadReaders } from '../../engine/statistics/load-figures.ts';
 import { median } from '../../engine/statistics/median.ts';
 import { theoryPerSecond } from '../../engine/statistics/worker-theory.ts';
+import { setSwitches } from './api-switches.ts';
 import { type Decisions, PROMPT_MS } from './confirmations.ts';
 import { saleFigures, saleVerdict, withEffect } from './sale-verdict.ts';
 import { FaultInjector } from './fault-injector.ts';
@@ -97,7 +98,9 @@ export class SaleTrial implements Trial {
     let stored = 1;
     // Orders of the warm-up that still wait would take the workers' time away from the measured ones.
     if (this.#hasRehearsed && this.#settings['work-per-seat'] > 0) await waitUntilIdle(this.#stack.endpoints);
-    this.#stack.simulate({ workPerSeatMs: this.#settings['work-per-seat'] });
+    const work = { workPerSeatMs: this.#settings['work-per-seat'] };
+    if (this.#settings.mode === 'sync') await setSwitches(this.#stack.endpoints, work);
+    else this.#stack.simulate(work);
     this.#faults.onMessage = (message) => listener.onFault(message);
     this.#load.generator.onEvent = (event) => {
       if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
@@ -284,7 +287,7 @@ function theoryOf(
   { counts, seconds, otherRequests, shoppers }: LoadResult,
   records?: readonly number[],
 ) {
-  if (settings['work-per-seat'] === 0) return undefined;
+  if (settings['work-per-seat'] === 0 || settings.mode === 'sync') return undefined;
   const oneWorkerPerSecond = 1000 / settings['work-per-seat'] / (1 + parseMix(settings.mix).pairs);
   const offered = (counts.acked + counts.dropped + (shoppers ?? otherRequests).failedBuyers) / seconds;
   return { theoryPerSecond: theoryPerSecond(settings, offered, oneWorkerPerSecond, records), oneWorkerPerSecond };

@@ -109,9 +109,9 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   parseMix(settings.mix);
   if (settings['replica-distance'] > 0 && brokers === 1)
     throw new CommandError('--replica-distance is the delay between brokers, so it needs --brokers 3.');
-  if (settings['work-per-seat'] > 0 && settings.mode === 'sync')
+  if (settings['work-per-seat'] > 0 && settings.mode === 'sync' && /api/.test(settings.fault))
     throw new CommandError(
-      '--work-per-seat slows the workers down, which store no orders with mode=sync. Remove one of them.',
+      'With mode=sync, a restarted booking API forgets its --work-per-seat. Remove that option or the fault.',
     );
   if (!partitionKeyTypes.some((type) => type === key)) {
     throw new CommandError(
@@ -170,6 +170,9 @@ function notes(cells: readonly Settings[]): readonly string[] {
       `The session timeout of ${settings['session-timeout'] / 1000} s determines most of the failover time.`,
     settings.mode === 'sync' &&
       'With mode=sync, the booking API writes the rows itself. Only refunds and the ledger of the simulated payments use the brokers.',
+    settings.mode === 'sync' &&
+      settings['work-per-seat'] > 0 &&
+      'With mode=sync, the 8 database connections of the API share the work per seat. --workers 8 --partitions 8 gives mode=async as many.',
     settings.provider === 'simulated' &&
       'The simulated payment provider runs on the same machine, and its CPU time counts.',
     settings.guards !== 'all' &&

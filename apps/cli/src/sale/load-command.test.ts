@@ -65,6 +65,17 @@ it('L4 plans stages that ramp and hold, for buyers who behave like the page', ()
   expect(parse('--rate 5 --seconds 5').cells[0]?.settings.profile).toBe('constant');
 });
 
+it.each([
+  ['', { rate: 20, seconds: 12, fault: 'stall-postgres' }],
+  [' --rate 50 --duration 8s --fault none', { rate: 50, seconds: 8, fault: 'none' }],
+  [' --work-per-seat 50ms', { 'work-per-seat': 50, fault: 'none' }],
+])('--mode sync,async%s gives both modes the same buyers and the same database', (flags, same) => {
+  expect(parse(`--mode sync,async${flags}`).cells.map(({ settings }) => settings)).toMatchObject([
+    { ...same, mode: 'sync' },
+    { ...same, mode: 'async' },
+  ]);
+});
+
 it('a low rate has a short warm-up', () => {
   const warmUpOf = (rate: number) => parse(`--rate ${rate} --seconds 6`).cells[0]?.settings['warm-up'];
   expect([20, 500].map(warmUpOf)).toEqual([1, 5]);

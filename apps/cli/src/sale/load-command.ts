@@ -114,7 +114,11 @@ export function defineLoad(program: CommandUnknownOpts) {
     )
     .option('--workers <n>', 'number of reservation worker processes (default: 1)')
     .option('--key <key>', 'key of the records: seat (default), section, event or user')
-    .option('--work-per-seat <time>', 'simulated time that a worker waits for each seat, such as 50ms (default: none)')
+    .option(
+      '--mode <mode>',
+      'async stores an order through the log (default), and sync during the request; sync,async compares them, by default with --rate 20 --seconds 12 --fault stall-postgres',
+    )
+    .option('--work-per-seat <time>', 'simulated time that it takes to store each seat, such as 50ms (default: none)')
     .option(
       '--replica-distance <time>',
       'simulated delay between the brokers: one-rack, two-zones, two-regions or a time; implies --brokers 3',

@@ -46,6 +46,7 @@ const OWN_SHOP = [
   'brokers',
   'workers',
   'key',
+  'mode',
   'workPerSeat',
   'replicaDistance',
   'providerLatency',
@@ -62,7 +63,8 @@ const OWN_SHOP = [
 
 const flag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
-export function planLoad(options: LoadOptions, args: readonly string[], note: (line: string) => void = () => {}): Plan {
+export function planLoad(given: LoadOptions, args: readonly string[], note: (line: string) => void = () => {}): Plan {
+  const options = { ...defaultsOfModes(given), ...given };
   checkCombination(options);
   const lists = listsOf(options);
   const load = loadPlanOf(options, note);
@@ -90,6 +92,17 @@ export function planLoad(options: LoadOptions, args: readonly string[], note: (l
   return { ...plan, order, notes, load: { ...load, thresholds: withDefaults(load.thresholds, guardsOf(planned)) } };
 }
 
+/** A list of modes is the experiment "With and without the log". The database stalls, unless it is slow instead. */
+function defaultsOfModes(options: LoadOptions): Partial<LoadOptions> {
+  const { mode, target, findLimit, stages, arrivals, duration, workPerSeat, kill } = options;
+  if (mode === undefined || target !== undefined || findLimit || (listsOf(options)['mode']?.length ?? 0) < 2) return {};
+  const hasCurve = (stages ?? arrivals) !== undefined;
+  return {
+    ...(!hasCurve && { rate: '20', ...(duration === undefined && { seconds: '12' }) }),
+    ...((workPerSeat ?? kill) === undefined && { fault: ['stall-postgres'] }),
+  };
+}
+
 function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string | number | undefined> {
   const { curve, target } = load;
   const { crowd, patience, mix = crowd ? 'pairs=0' : undefined } = options;
@@ -114,6 +127,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'keep-alive': options.keepAlive ? 'on' : 'off',
     crowd: crowd ? 'on' : 'off',
     key: options.key,
+    mode: options.mode,
     'work-per-seat': options.workPerSeat,
     'replica-distance': options.replicaDistance,
     'provider-latency': options.providerLatency,

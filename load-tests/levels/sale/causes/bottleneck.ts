@@ -23,7 +23,9 @@ export function judgeSale(sale: MeasuredSale): { readonly bottleneck: Bottleneck
   );
   return {
     bottleneck: { ...first, ...(facts.backlog.isBehind && { isBehind: true }), others },
-    stages: stagesOf(ways),
+    stages: stagesOf(ways).map((stage) =>
+      sale.isWithoutLog && stage.id === 'publish' ? { ...stage, name: 'insert during the request' } : stage,
+    ),
   };
 }
 

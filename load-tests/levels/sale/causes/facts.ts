@@ -59,7 +59,7 @@ export function factsOf(sale: MeasuredSale, times: Times, batches: readonly Batc
     hasTrouble: times.mean('total', 'slow') >= NOTABLE_MS || sale.failures.length > 0 || sale.missed !== undefined,
     /** The leader alone needs one round trip, which is half of the seat lock's two. */
     replicationMs: Math.max(0, services.publish.time.ms - times.mean('lock', 'typical', 'response') / 2),
-    waitsForFollowers: sale.acks === 'all' && sale.replicas !== 1,
+    waitsForFollowers: sale.acks === 'all' && sale.replicas !== 1 && sale.isWithoutLog !== true,
     members: {
       silentBrokers: silentBrokers(sale.brokers),
       distantBrokers: distantBrokers(sale),

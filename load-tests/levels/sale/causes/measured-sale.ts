@@ -53,6 +53,8 @@ export interface MeasuredSale extends Period, ShopSigns {
   readonly missed?: string | undefined;
   /** Whether options of `seatlog load` can change the shop. */
   readonly hasFlags: boolean;
+  /** Whether the API inserts the orders itself, so that its step `publish` is time in the database. */
+  readonly isWithoutLog?: boolean;
 }
 
 /** Refused buyers wanted to order too. A shop that catches up accepts more orders than arrive, but not for long. */

@@ -85,6 +85,8 @@ function stageCause({ sale, waitsForFollowers }: Facts, stageTime: StageTime): C
         'An order makes two round trips to Redis, so check its load and its distance from the API.',
       );
     case 'publish': {
+      if (sale.isWithoutLog)
+        return causeOf('database', 'database', `the insert during the request, which took ${time}`);
       if (!waitsForFollowers) return causeOf('slow', 'brokers', `the brokers, which took ${time}`);
       const remedy =
         sale.brokers === undefined
