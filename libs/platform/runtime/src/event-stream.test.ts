@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import { Writable } from 'node:stream';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { EventStream } from './event-stream.ts';
 
 /** A client that stops reading while `isReading` is false. */
@@ -38,10 +38,14 @@ let encodings = 0;
 const counted = { toJSON: () => ({ encodings: (encodings += 1) }) };
 
 beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['performance'] });
   encodings = 0;
   stream = new EventStream({ snapshot: () => ({ type: 'snapshot', data: counted }) });
 });
-afterEach(() => stream.close());
+afterEach(() => {
+  stream.close();
+  vi.useRealTimers();
+});
 
 function connect(after?: string): FakeClient {
   const client = new FakeClient();
@@ -87,4 +91,10 @@ it('writes nothing after it is closed, and keeps no client that has already left
   stream.connect(late as unknown as ServerResponse);
   stream.publishSnapshot();
   expect([slow.errored, late.errored, late.writableEnded, stream.clientCount]).toEqual([null, null, true, 0]);
+});
+
+it('gives a later client a new snapshot, even if nothing has happened', () => {
+  connect();
+  vi.advanceTimersByTime(1000);
+  expect(connect().text).toContain('{"encodings":2}');
 });

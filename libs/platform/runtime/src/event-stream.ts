@@ -31,6 +31,8 @@ const HEARTBEAT_MS = 10_000;
 /** Clients can continue after an interruption of this length, unless the events exceed `MAX_STORED_BYTES`. */
 const STORED_MS = 120_000;
 const MAX_STORED_BYTES = 8 * 1024 * 1024;
+/** A snapshot may contain the time, by which pages set their countdowns. */
+const MAX_SNAPSHOT_AGE_MS = 500;
 
 export class EventStream {
   readonly #run = randomUUID().slice(0, 8);
@@ -43,8 +45,9 @@ export class EventStream {
   #storedBytes = 0;
   #lastNumber = 0;
   #isClosed = false;
-  /** Valid until the next event. */
+  /** Valid until the next event, or until it is too old. */
   #encodedSnapshot: Buffer | null = null;
+  #snapshotAt = 0;
 
   constructor({ snapshot }: EventStreamOptions) {
     this.#snapshot = snapshot;
@@ -118,7 +121,10 @@ export class EventStream {
   }
 
   #currentSnapshot(): Buffer {
-    this.#encodedSnapshot ??= this.#encode(this.#snapshot());
+    if (this.#encodedSnapshot === null || performance.now() - this.#snapshotAt > MAX_SNAPSHOT_AGE_MS) {
+      this.#encodedSnapshot = this.#encode(this.#snapshot());
+      this.#snapshotAt = performance.now();
+    }
     return this.#encodedSnapshot;
   }
 
