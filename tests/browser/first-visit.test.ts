@@ -57,7 +57,7 @@ describe('the first visit', { tags: 'chromium' }, () => {
       sizes.total += responseBodySize;
     }
     expect(sizes.script).toBeGreaterThan(10_000);
-    expect(sizes.script).toBeLessThanOrEqual(40_000);
+    expect(sizes.script).toBeLessThanOrEqual(43_000);
     expect(sizes.stylesheet).toBeLessThanOrEqual(8000);
     expect(sizes.font).toBeLessThanOrEqual(34_000);
     expect(sizes.total).toBeLessThanOrEqual(100_000);

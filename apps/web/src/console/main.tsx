@@ -6,6 +6,7 @@ import { render } from 'preact';
 import lazy, { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
+import { followTranslators } from '../page/translated-text.ts';
 import { rememberSecret } from '../page/secret-link.ts';
 import { AuditPage } from './back-office/audit-page.tsx';
 import { SalePage } from './back-office/sale-page.tsx';
@@ -32,6 +33,7 @@ const LabPage = lazy(() => import('./lab/lab-page.tsx'));
 const RunPage = lazy(() => import('./lab/run-page.tsx'));
 
 rememberSecret('seatlog.operator-secret');
+followTranslators();
 void watchCapabilities();
 render(
   <LocationProvider scope={/^\/(?!api\/|shop$)/}>

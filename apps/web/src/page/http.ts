@@ -63,3 +63,6 @@ export function isRefusal({ status }: Failure): boolean {
 }
 
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Waits at least as long as the server has asked. The random rest keeps a crowd from returning all at once. */
+export const pauseAfter = ({ retryAfterMs }: Failure): Promise<void> => pause(retryAfterMs * (1 + Math.random() / 4));

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { pause, sendRequest } from './http.ts';
+import { pauseAfter, sendRequest } from './http.ts';
 
 export type Loaded<T> =
   | { readonly type: 'loading'; readonly hasFailed: boolean }
@@ -19,7 +19,7 @@ export function useLoaded<T>(url: string | null): Loaded<T> {
         if (reply.ok) return setLoaded({ type: 'loaded', value: reply.value });
         if (reply.problem?.code === 'NOT_FOUND') return setLoaded({ type: 'missing' });
         setLoaded({ type: 'loading', hasFailed: true });
-        await pause(reply.retryAfterMs);
+        await pauseAfter(reply);
       }
     };
     if (url !== null) void load(url);

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
-import { type Failure, pause, sendRequest } from './http.ts';
+import { type Failure, pauseAfter, sendRequest } from './http.ts';
 import { secret } from './secret.ts';
+import { pauseUntilWake } from './wake.ts';
 
 export interface Polled<T> {
   /** The latest value, which is kept when a request fails. Null until the first response. */
@@ -25,8 +26,7 @@ export function usePolled<T>(url: string | null, intervalMs: number | null): Pol
         setFailure(reply.ok ? null : reply);
         if (reply.ok) setLoaded({ url: address, value: reply.value });
         if (intervalMs === null) return;
-        do await pause(intervalMs);
-        while (document.hidden);
+        await Promise.all([pauseUntilWake(intervalMs), reply.ok ? Promise.resolve() : pauseAfter(reply)]);
       }
     };
     if (url !== null) void poll(url);

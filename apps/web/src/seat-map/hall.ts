@@ -5,8 +5,7 @@
 import { batch, signal, type Signal } from '@preact/signals';
 import { HallLayout } from '@seatlog/seating-plans';
 import type { HallChange, HallProgress, HallSnapshot, SeatCounts, SeatingPlan, SeatState } from '@seatlog/contracts';
-import type { StreamEvent } from '../stream/event-parser.ts';
-import { EventSubscription } from '../stream/event-stream.ts';
+import { EventSubscription, type StreamEvent } from '../stream/event-stream.ts';
 import { ServerClock } from '../stream/server-clock.ts';
 import type { SeatLook } from './seat-shapes.ts';
 import { applyChange, replaceStates } from './seat-states.ts';
@@ -30,7 +29,7 @@ export class Hall {
   readonly holds = signal(true);
   /** Server time of the last event. */
   readonly updatedAt = signal(0);
-  readonly #clock = new ServerClock(() => performance.now());
+  readonly #clock = new ServerClock();
   /** Seats in the visitor's basket. */
   readonly yours: Signal<ReadonlySet<number>> = signal(new Set());
   /** Free seats by section. */
@@ -127,7 +126,7 @@ export class Hall {
   }
 
   #followConnection(isConnected: boolean): void {
-    if (!isConnected && this.status.value !== 'loading') this.status.value = 'lost';
+    if (!isConnected) this.status.value = 'lost';
     if (isConnected && this.status.value === 'lost') this.status.value = this.isReady ? 'live' : 'building';
   }
 
@@ -152,13 +151,15 @@ export class Hall {
     this.holds.value = snapshot.holds;
     this.progress.value = null;
     this.status.value = 'live';
+    this.#clock.update(snapshot.at);
     this.#update(snapshot, replaceStates(this.#states, snapshot));
     this.#showCounts();
   }
 
   #update({ at, counts }: Pick<HallChange, 'at' | 'counts'>, changed: readonly number[]): void {
     this.updatedAt.value = at;
-    this.#clock.update(at);
+    // A change that is sent again after an interruption has an old time.
+    if (at > this.#clock.now()) this.#clock.update(at);
     this.#latestCounts = counts;
     this.#publish(changed);
   }

@@ -1,12 +1,11 @@
 /** All events that are on sale. If there is only one, its seat map opens directly. */
-import { useSignal } from '@preact/signals';
 import type { EventSummary, HallSummary } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
 import { useEffect } from 'preact/hooks';
 import { DemoIntro } from './demo-intro.tsx';
 import styles from './events-page.module.css';
 import { formatMoney, formatStart } from '../page/formats.ts';
-import { sendRequest } from '../page/http.ts';
+import { usePolled } from '../page/use-polled.ts';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 import { lengthOf } from './text-length.ts';
@@ -70,20 +69,9 @@ function EventList({ events }: { readonly events: readonly EventSummary[] }) {
   );
 }
 
-/** Returns the number of free seats by event, and keeps it up to date. */
+/** Returns the number of free seats by event, or nothing while the numbers cannot be kept up to date. */
 function useFreeSeats(): ReadonlyMap<string, number> {
-  const free = useSignal<ReadonlyMap<string, number>>(new Map());
-  const mapUrl = settings.value?.mapUrl;
-  useEffect(() => {
-    if (mapUrl === undefined) return undefined;
-    const refresh = async () => {
-      if (document.hidden) return;
-      const reply = await sendRequest<readonly HallSummary[]>(`${mapUrl}/halls`);
-      if (reply.ok) free.value = new Map(reply.value.map(({ eventId, counts }) => [eventId, counts.free]));
-    };
-    void refresh();
-    const timer = setInterval(() => void refresh(), REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [mapUrl, free]);
-  return free.value;
+  const shop = settings.value;
+  const { value, failure } = usePolled<readonly HallSummary[]>(shop && `${shop.mapUrl}/halls`, REFRESH_MS);
+  return new Map(failure === null ? value?.map(({ eventId, counts }) => [eventId, counts.free]) : []);
 }

@@ -7,6 +7,7 @@ import { formatNumber } from '../page/formats.ts';
 import styles from './ghost-bar.module.css';
 import { pause, sendRequest } from '../page/http.ts';
 import { useLoaded } from '../page/use-loaded.ts';
+import { usePolled } from '../page/use-polled.ts';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 
@@ -90,17 +91,9 @@ interface AuditStripProps {
 }
 
 function AuditStrip({ url, evidenceUrl }: AuditStripProps) {
-  const audit = useSignal<Audit | null>(null);
-  useEffect(() => {
-    const refresh = () => {
-      if (document.hidden) return;
-      void sendRequest<Audit>(url).then((reply) => reply.ok && (audit.value = reply.value));
-    };
-    refresh();
-    const timer = setInterval(refresh, AUDIT_INTERVAL_MS);
-    return () => clearInterval(timer);
-  }, [url, audit]);
-  if (audit.value === null) return null;
+  const audit = usePolled<Audit>(url, AUDIT_INTERVAL_MS);
+  // An old result must not look like a current one.
+  if (audit.value === null || audit.failure !== null) return null;
   const { oversold, lost, duplicated, missingRefunds, lostOrders = 0 } = audit.value;
   const hasFailed = oversold + lost + duplicated + missingRefunds > 0;
   const hasPassed = !hasFailed && lostOrders === 0;

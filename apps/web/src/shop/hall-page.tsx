@@ -49,7 +49,8 @@ export function HallPage({ params }: { readonly params?: Readonly<Record<string,
   const states = useLoaded<HallSnapshot>(mayBeOver ? `${shop?.mapUrl}/halls/${eventId}/snapshot` : null);
   const isOver = states.type === 'loaded' && states.value.isOver === true;
   if (isOver || (plan.type === 'missing' && shown.current === null)) return <NotFound text={shopTexts.eventNotFound} />;
-  if (shop === null || shown.current === null || turn.type === 'asking') return <Skeleton />;
+  if (shop === null || shown.current === null || turn.type === 'asking')
+    return <Skeleton hasFailed={plan.type === 'loading' && plan.hasFailed} />;
   return (
     <HallView
       key={shown.current.revision}
@@ -145,6 +146,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
               <b>{texts.yourTurn}</b> {texts.turnEnds(turnEndsAt)}
             </p>
           )}
+          {hall.status.value === 'lost' && !hall.isReady && <Unreachable />}
           {hall.progress.value !== null && <Progress {...hall.progress.value} />}
           {!hall.holds.value && <p class={styles['hint']}>{texts.holdsUnavailable}</p>}
           {isMap ? (
@@ -200,14 +202,23 @@ function Progress({ read, of }: { readonly read: number; readonly of: number }) 
   );
 }
 
+function Unreachable() {
+  return (
+    <p class="message" role="status">
+      {texts.unreachable(settings.value?.mapUrl ?? '')}
+    </p>
+  );
+}
+
 /** Appears only if loading takes longer than usual. */
-function Skeleton() {
+function Skeleton({ hasFailed }: { readonly hasFailed: boolean }) {
   return (
     <div class={styles['page']}>
       <TopBar />
-      <main aria-busy="true">
+      <main aria-busy={!hasFailed}>
         <div class={styles['title']} />
         <div class={styles['plan']}>
+          {hasFailed && <Unreachable />}
           <div class={styles['skeleton']} />
         </div>
       </main>

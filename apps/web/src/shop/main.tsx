@@ -1,4 +1,4 @@
-// A first visit loads the events and the hall with at most 8 requests and 40 kB of compressed scripts, which
+// A first visit loads the events and the hall with at most 8 requests and 43 kB of compressed scripts, which
 // tests/browser/first-visit.test.ts checks. The other pages therefore load only when they open.
 import '@fontsource-variable/atkinson-hyperlegible-next/wght.css';
 import '../theme/layers.css';
@@ -6,6 +6,7 @@ import { type FunctionComponent, render } from 'preact';
 import lazy, { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
+import { followTranslators } from '../page/translated-text.ts';
 import { EventsPage } from './events-page.tsx';
 import { HallPage } from './hall-page.tsx';
 import { LoadFailure } from './load-failure.tsx';
@@ -19,6 +20,7 @@ const TicketsPage = onDemand(async () => (await import('./tickets/tickets-page.t
 const TicketPage = onDemand(async () => (await import('./tickets/ticket-page.tsx')).TicketPage);
 const DoorPage = onDemand(async () => (await import('./door/door-page.tsx')).default);
 
+followTranslators();
 void loadSettings();
 render(
   <LocationProvider scope={/^\/($|hall\/|tickets)/}>

@@ -1,14 +1,22 @@
 /**
  * A resumable event stream over HTTP. It reconnects after errors and silence, and continues after the last event that
- * it received. It disconnects while the tab is hidden, because browsers allow only six connections to an origin.
+ * it received. A hidden tab has no connection, because browsers allow only six connections to an origin.
  */
+import { createParser } from 'eventsource-parser';
 import { secretHeaders } from '../page/secret.ts';
-import { EventParser, type StreamEvent } from './event-parser.ts';
+import { onWake } from '../page/wake.ts';
 
+/** Servers send something at least every ten seconds. */
 const SILENCE_MS = 25_000;
-const HIDDEN_MS = 10_000;
+/** A connection that takes longer is reported as lost, so that old values do not look live in the meantime. */
+const CONNECT_MS = 3000;
 const MIN_DELAY_MS = 250;
 const MAX_DELAY_MS = 10_000;
+
+export interface StreamEvent {
+  readonly type: string;
+  readonly data: string;
+}
 
 export interface EventStreamOptions {
   readonly url: string;
@@ -23,28 +31,37 @@ export class EventSubscription {
   #lastId = '';
   #failures = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #hiddenTimer: ReturnType<typeof setTimeout> | undefined;
+  #stopWatching = (): void => {};
 
   constructor(options: EventStreamOptions) {
     this.#options = options;
   }
 
   open(): void {
-    document.addEventListener('visibilitychange', this.#followVisibility);
+    const closed = new AbortController();
+    const { signal } = closed;
+    // After a sleep or a change of network, a dead connection looks open.
+    const stopWaking = onWake((hasSlept) => {
+      // A snapshot has the server's time. The device may only seem to have slept, because its clock was set.
+      if (hasSlept) this.#lastId = '';
+      this.#failures = 0;
+      this.#connect();
+    });
+    document.addEventListener('visibilitychange', () => document.hidden && this.#disconnect(), { signal });
+    addEventListener('pagehide', () => this.#disconnect(), { signal });
+    // A server on the same machine still responds, so only an attempt shows whether the stream is lost.
+    addEventListener('offline', () => this.#connect(), { signal });
+    this.#stopWatching = () => {
+      closed.abort();
+      stopWaking();
+    };
     this.#connect();
   }
 
   close(): void {
-    document.removeEventListener('visibilitychange', this.#followVisibility);
-    clearTimeout(this.#hiddenTimer);
+    this.#stopWatching();
     this.#disconnect();
   }
-
-  readonly #followVisibility = (): void => {
-    clearTimeout(this.#hiddenTimer);
-    if (document.hidden) this.#hiddenTimer = setTimeout(() => this.#disconnect(), HIDDEN_MS);
-    else if (this.#connection === null) this.#connect();
-  };
 
   #disconnect(): void {
     clearTimeout(this.#timer);
@@ -55,6 +72,7 @@ export class EventSubscription {
   #connect(): void {
     const connection = new AbortController();
     this.#disconnect();
+    if (document.hidden) return;
     this.#connection = connection;
     void this.#read(connection.signal).catch(() => {
       if (this.#connection !== connection) return;
@@ -70,23 +88,27 @@ export class EventSubscription {
   async #read(signal: AbortSignal): Promise<never> {
     const { url, onEvent, onConnection } = this.#options;
     this.#expectData();
+    const overdue = setTimeout(() => onConnection(false), CONNECT_MS);
     const response = await fetch(this.#lastId === '' ? url : `${url}?after=${this.#lastId}`, {
       signal,
       headers: secretHeaders(url),
-    });
+    }).finally(() => clearTimeout(overdue));
     if (!response.ok || response.body === null) throw new Error(`status ${response.status}`);
     onConnection(true);
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-    const parser = new EventParser();
+    const parser = createParser({
+      onEvent: ({ id = this.#lastId, event: type = 'message', data }) => {
+        this.#failures = 0;
+        this.#lastId = id;
+        onEvent({ type, data });
+      },
+    });
     for (;;) {
       const { done, value } = await reader.read();
+      signal.throwIfAborted();
       if (done) throw new Error('the stream has ended');
       this.#expectData();
-      for (const event of parser.push(value)) {
-        this.#failures = 0;
-        this.#lastId = event.id;
-        onEvent(event);
-      }
+      parser.feed(value);
     }
   }
 

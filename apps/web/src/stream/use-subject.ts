@@ -2,12 +2,11 @@
 import { signal } from '@preact/signals';
 import type { SubjectEvent } from '@seatlog/view-contracts';
 import { useEffect, useState } from 'preact/hooks';
-import type { StreamEvent } from './event-parser.ts';
-import { EventSubscription } from './event-stream.ts';
+import { EventSubscription, type StreamEvent } from './event-stream.ts';
 import { ServerClock } from './server-clock.ts';
 
 export const isStreamConnected = signal(true);
-export const consoleClock = new ServerClock(() => performance.now());
+export const consoleClock = new ServerClock();
 
 const listeners = new Map<(event: SubjectEvent) => void, string>();
 let stream: EventSubscription | null = null;

@@ -316,7 +316,9 @@ export class Basket {
     if (hold === null) this.timer.stop();
     else this.timer.start(hold);
     const shown = this.notice.peek()?.type;
-    if (shown === 'unreachable' || shown === 'busy') this.notice.value = null;
+    // A hold only seems to have ended if another tab has extended it while this one slept.
+    const isHeldAfterAll = shown === 'expired' && hold !== null;
+    if (shown === 'unreachable' || shown === 'busy' || isHeldAfterAll) this.notice.value = null;
   }
 
   async #pick(wish: SeatWish): Promise<void> {

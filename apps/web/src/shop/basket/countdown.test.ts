@@ -1,17 +1,22 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { ServerClock } from '../../stream/server-clock.ts';
 import { formatCountdown, reachedAnnouncement, secondsUntil } from './countdown.ts';
 
 it('W5: the remaining time depends on the clock of the server, not on that of the device', () => {
-  let monotonic = 5000;
-  const clock = new ServerClock(() => monotonic);
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = new ServerClock();
   const serverNow = 1_790_000_000_000;
   clock.update(serverNow);
   const heldUntil = serverNow + 240_000;
   expect(secondsUntil(heldUntil, clock.now())).toBe(240);
-  monotonic += 19_000;
+  vi.advanceTimersByTime(19_000);
   expect(formatCountdown(secondsUntil(heldUntil, clock.now()))).toBe('3:41');
-  monotonic += 500_000;
+  // The device sleeps for a minute, and later its clock is set back.
+  vi.setSystemTime(Date.now() + 60_000);
+  expect(formatCountdown(secondsUntil(heldUntil, clock.now()))).toBe('2:41');
+  vi.setSystemTime(Date.now() - 3_600_000);
+  vi.advanceTimersByTime(500_000);
   expect(secondsUntil(heldUntil, clock.now())).toBe(0);
 });
 

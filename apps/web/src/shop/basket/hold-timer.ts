@@ -10,7 +10,7 @@ export class HoldTimer {
   /** Null if nothing is held. */
   readonly secondsLeft = signal<number | null>(null);
   readonly extensionsLeft = signal(0);
-  readonly #clock = new ServerClock(() => performance.now());
+  readonly #clock = new ServerClock();
   readonly #onEnd: () => void;
   #heldUntil = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;

@@ -1,4 +1,6 @@
 /** The tabs of a browser share a session, and with it the basket. They tell each other when to read it again. */
+import { onWake } from '../../page/wake.ts';
+
 const channel = new BroadcastChannel('seatlog.basket');
 
 export function notifyTabs(eventId: string): void {
@@ -6,11 +8,11 @@ export function notifyTabs(eventId: string): void {
   channel.postMessage(eventId);
 }
 
-/** Also calls `onChange` when this tab becomes visible, because a frozen tab misses messages. Returns a function that stops. */
+/** Also calls `onChange` when the page wakes, because a frozen tab misses messages. Returns a function that stops. */
 export function watchTabs(eventId: string, onChange: () => void): () => void {
   const stopped = new AbortController();
   const { signal } = stopped;
   channel.addEventListener('message', ({ data }) => data === eventId && onChange(), { signal });
-  document.addEventListener('visibilitychange', () => !document.hidden && onChange(), { signal });
+  signal.addEventListener('abort', onWake(onChange));
   return () => stopped.abort();
 }

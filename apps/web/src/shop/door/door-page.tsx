@@ -125,7 +125,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
     <>
       <p class={styles['when']}>
         {event.when}
-        {counts.value !== null && (
+        {counts.value !== null && counts.failure === null && (
           <b>{`${formatNumber(counts.value.admitted)} of ${formatNumber(counts.value.sold)} admitted`}</b>
         )}
       </p>

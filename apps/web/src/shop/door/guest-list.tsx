@@ -16,7 +16,7 @@ export function GuestList({ found, ...handlers }: Handlers & { readonly found: F
       {found.orders.map(({ number, name, tickets, simulated }) => (
         <section key={number}>
           <h3>
-            <bdi>{name ?? 'No name'}</bdi>{' '}
+            <bdi translate={false}>{name ?? 'No name'}</bdi>{' '}
             <small>
               order {number}
               {simulated && ', test ticket'}

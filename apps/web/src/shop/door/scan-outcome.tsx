@@ -69,7 +69,9 @@ export function ScanOutcome({
             {TITLES[state.result]}
           </h2>
           <b>{state.ticket?.place}</b>
-          <p dir="auto">{state.ticket?.name}</p>
+          <p dir="auto" translate={false}>
+            {state.ticket?.name}
+          </p>
           {state.ticket?.simulated && <p class={styles['simulated']}>Test ticket: the payment was simulated</p>}
           <p>{explain(state)}</p>
           {admitted !== null && (

@@ -2,9 +2,10 @@
 import { signal, type Signal } from '@preact/signals';
 import type { ScanRequest, ScanResult } from '@seatlog/contracts';
 import { type Failure, sendRequest } from '../../page/http.ts';
+import { pauseUntilWake } from '../../page/wake.ts';
 import { randomHex } from '../random.ts';
 
-/** A green result must not stay for the next guest. */
+/** A green result must not stay for the next guest, also not on a phone that was locked in between. */
 const ADMITTED_MS = 6000;
 
 export type ScanState =
@@ -36,9 +37,9 @@ export class Scanner {
     const isAdmitted = reply.ok && reply.value.result === 'ADMITTED';
     if ('vibrate' in navigator) navigator.vibrate(isAdmitted ? 60 : [200, 80, 200]);
     if (!isAdmitted) return;
-    setTimeout(() => {
+    void pauseUntilWake(ADMITTED_MS).then(() => {
       if (this.#latest === body) this.state.value = { type: 'ready' };
-    }, ADMITTED_MS);
+    });
   }
 
   /** Removes the result of the last scan. */

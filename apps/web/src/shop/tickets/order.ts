@@ -1,7 +1,7 @@
 /** Follows an order until its status and its refunds are final, and gives back its seats. */
 import { signal, type Signal } from '@preact/signals';
 import type { Problem, ReservationStatus } from '@seatlog/contracts';
-import { isRefusal, pause, sendRequest, type Reply } from '../../page/http.ts';
+import { isRefusal, pause, pauseAfter, sendRequest, type Reply } from '../../page/http.ts';
 import { ServerClock } from '../../stream/server-clock.ts';
 
 export class Order {
@@ -14,7 +14,7 @@ export class Order {
   readonly isCancelling = signal(false);
   /** Why the order was not cancelled. */
   readonly refusal: Signal<Problem | null> = signal(null);
-  readonly clock = new ServerClock(() => performance.now());
+  readonly clock = new ServerClock();
   readonly #url: string;
   readonly #openedAt = performance.now();
   #isOpen = true;
@@ -39,7 +39,7 @@ export class Order {
       this.hasFailed.value = !reply.ok;
       if (reply.ok) this.clock.update(reply.serverTime ?? Number.NaN);
       if (reply.ok) this.#show(reply.value);
-      if (!reply.ok) await pause(reply.retryAfterMs);
+      if (!reply.ok) await pauseAfter(reply);
       else if (reply.value.status === 'PENDING' || this.#givenBack.length > 0) {
         await pause(reply.value.nextPollMs ?? CANCELLATION_POLL_MS);
       } else if (reply.value.seats.some(({ refund }) => refund === 'on-its-way' || refund === 'failed')) {
@@ -83,7 +83,7 @@ export class Order {
         ? sendRequest(this.#url, { method: 'DELETE' })
         : sendRequest(`${this.#url}/returns`, { method: 'POST', body: { seats } }));
       if (!this.#isOpen || reply.ok || isRefusal(reply)) return reply;
-      await pause(reply.retryAfterMs);
+      await pauseAfter(reply);
     }
   }
 

@@ -43,7 +43,7 @@ export function TicketCodes({ order, isUnavailable, layout, orderId }: TicketCod
                 </p>
               ))}
               <p>
-                <bdi>{order.name}</bdi>
+                <bdi translate={false}>{order.name}</bdi>
               </p>
               {order.details?.map((line) => (
                 <p key={line}>{line}</p>

@@ -12,6 +12,7 @@ import { settings } from '../settings.ts';
 import { TopBar } from '../top-bar.tsx';
 import { useLoaded } from '../../page/use-loaded.ts';
 import { useTitle } from '../../page/use-title.ts';
+import { onWake } from '../../page/wake.ts';
 import { Icon } from '../../theme/icon.tsx';
 import { GiveBack } from './give-back.tsx';
 import { Order } from './order.ts';
@@ -40,6 +41,8 @@ function TicketOrder({ token }: { readonly token: string }) {
     void order.follow();
     return () => order.close();
   }, [order]);
+  // The event may have been cancelled, or the ticket given back on another device.
+  useEffect(() => onWake(() => void order.follow()), [order]);
 
   if (order.isMissing.value) return <NotFound text={texts.notFound} />;
   return (

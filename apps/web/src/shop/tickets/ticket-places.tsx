@@ -15,7 +15,10 @@ interface RowProps extends PlacesProps {
   readonly row: LayoutRow;
 }
 
-/** The seats of one row are shown in large letters, and those of several rows as a table. */
+/**
+ * The seats of one row are shown in large letters, and those of several rows as a table. Browsers must not translate the
+ * labels, because they have to match the signs in the hall.
+ */
 export function TicketPlaces({ layout, seats }: PlacesProps) {
   const rows = [...Map.groupBy(seats, (seat) => layout.rowOf(seat))];
   const [first] = rows;
@@ -35,8 +38,8 @@ export function TicketPlaces({ layout, seats }: PlacesProps) {
         <tbody>
           {rows.map(([row, ofRow]) => (
             <tr key={row.index}>
-              <td>{row.section.label}</td>
-              {hasRows && <td>{rowLabelOf(row)}</td>}
+              <td translate={false}>{row.section.label}</td>
+              {hasRows && <td translate={false}>{rowLabelOf(row)}</td>}
               <td>
                 {row.section.isStanding ? texts.standingPlaces(ofRow.length) : labelsOf(layout, ofRow)}
                 <Flags layout={layout} row={row} seats={ofRow} />
@@ -66,7 +69,7 @@ function OneRow({ layout, row, seats }: RowProps) {
         {parts.map(([name, value], index) => (
           <div key={index}>
             <dt>{name}</dt>
-            <dd>{value}</dd>
+            <dd translate={false}>{value}</dd>
           </div>
         ))}
       </dl>

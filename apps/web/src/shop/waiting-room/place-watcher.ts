@@ -15,7 +15,7 @@ export class PlaceWatcher {
   readonly place = signal<Place | null>(null);
   /** Of the latest request. */
   readonly failure = signal<Failure | null>(null);
-  readonly clock = new ServerClock(() => performance.now());
+  readonly clock = new ServerClock();
   readonly #url: string;
   readonly #closed = new AbortController();
   #isRenewing = false;
