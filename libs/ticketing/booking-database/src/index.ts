@@ -26,11 +26,21 @@ export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
 export { migrate, MigrationError, pendingMigrations, readMigrations } from './migrate.ts';
-export { shopTables, sqlAfterRestore, sqlBeforeRestore } from './restore-script.ts';
+export { shopTables, sqlAfterRestore, sqlBeforeRestore, tablesOf } from './restore-script.ts';
 export { PastEvents } from './past-events.ts';
 export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
-export { countDeleted, countRecords, type Gap, hasLostRecords, type TopicLog } from './positions/gaps.ts';
+export {
+  correctedPositions,
+  countDeleted,
+  countRecords,
+  type Gap,
+  gapsToEnd,
+  hasLostRecords,
+  type Position,
+  type TopicLog,
+} from './positions/gaps.ts';
 export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
+export { readGaps } from './positions/read-gaps.ts';
 export { compareWithLog } from './positions/record-ids.ts';
 export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
 export type { Store } from './positions/replay.ts';

@@ -10,8 +10,12 @@ const LOCK_ATTEMPTS = { count: 100, timeoutMs: 500 };
 
 /** The tables of the shop. The consumers begin their transactions with the first one, so they queue there. */
 export function shopTables(): string[] {
-  const created = readMigrations().flatMap(({ sql }) => sql.match(/(?<=^CREATE TABLE )\w+/gm) ?? []);
-  return [...new Set(['log_positions', ...created, 'schema_migrations'])];
+  return [...new Set(['log_positions', ...tablesOf(readMigrations()), 'schema_migrations'])];
+}
+
+/** The tables that these migrations create. */
+export function tablesOf(migrations: readonly Migration[]): string[] {
+  return migrations.flatMap(({ sql }) => sql.match(/(?<=^CREATE TABLE )\w+/gm) ?? []);
 }
 
 /** Drops those tables of the shop that exist. */

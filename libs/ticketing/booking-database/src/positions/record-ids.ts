@@ -19,7 +19,7 @@ export function recordIdOf(record: Pick<ConsumedRecord, 'offset' | 'timestamp' |
 
 /** Reads the positions of a consumer, and then its log with the records that the positions name. */
 export async function compareWithLog(
-  repository: PositionRepository,
+  repository: Pick<PositionRepository, 'read'>,
   client: KafkaClient,
   { name, topic, group }: ConsumerIdentity,
 ): Promise<{ readonly positions: readonly Position[]; readonly log: TopicLog }> {
