@@ -33,6 +33,12 @@ function lacksContact({ status, body }: ApiResponse | NoResponse): boolean {
   return Array.isArray(issues) && issues.some((issue: { readonly field?: string }) => issue.field === 'email');
 }
 
+/** Each buyer has an address of its own, like the buyers behind the proxy of a real shop. */
+export function addressOf(buyer: string): string {
+  const hash = crc32(buyer);
+  return `10.${hash & 0xff}.${(hash >>> 8) & 0xff}.${(hash >>> 16) & 0xff}`;
+}
+
 export interface ReservationRequest {
   readonly userId: string;
   /** Empty for an order without a session. */
@@ -41,6 +47,8 @@ export interface ReservationRequest {
   readonly idempotencyKey: string;
   readonly seatIds: readonly string[];
   readonly card: Card;
+  /** Where the tickets go. Without it, the order has an address only if its event requires one. */
+  readonly email?: string | undefined;
   /** The basket that holds the seats, if there is one. */
   readonly basketToken?: string;
   /** The total that the buyer was shown. */
@@ -67,7 +75,7 @@ export class BookingApi {
   readonly #options: BookingApiOptions;
   readonly #shop: Shop;
 
-  /** `connections` is the size of its pool. Only `forBuyer` passes the other types. */
+  /** `connections` is the size of its pool. Only `forBuyer` and `through` pass the other types. */
   constructor(url: string | Shop, connections: number | Transport, options: BookingApiOptions = {}) {
     this.#shop = typeof url === 'string' ? { destination: new Destination(url), requireContact: new Set() } : url;
     this.#client =
@@ -84,6 +92,11 @@ export class BookingApi {
   forBuyer(patienceMs: number | undefined, onResponse = this.#options.onResponse): BookingApi {
     const client = patienceMs === undefined ? this.#client : new OwnConnections(this.#shop.destination, patienceMs);
     return new BookingApi(this.#shop, client, { operatorSecret: this.#options.operatorSecret, onResponse });
+  }
+
+  /** Returns a client for the same shop, whose requests go through a fan's browser. */
+  through(browser: Transport): BookingApi {
+    return new BookingApi(this.#shop, browser);
   }
 
   /** Requests that wait for a connection. */
@@ -127,6 +140,7 @@ export class BookingApi {
   #order(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
     const { userId, session, seatIds, card, eventId, idempotencyKey, basketToken, expectedTotal } = request;
     const headers = this.#headersOf(session, userId);
+    const email = request.email ?? (this.#shop.requireContact.has(eventId) ? 'buyer@example.invalid' : undefined);
     headers['idempotency-key'] = idempotencyKey;
     return this.send({
       method: 'POST',
@@ -137,15 +151,20 @@ export class BookingApi {
         seats: seatIds,
         basketToken,
         expectedTotal,
-        ...(this.#shop.requireContact.has(eventId) && { name: userId, email: 'buyer@example.invalid' }),
+        ...(email !== undefined && { name: userId, email }),
         payment: { method: 'card', cardToken: CARD_TOKENS[card] },
       }),
     });
   }
 
   /** Holds these seats, and releases the others in the basket of the session. */
-  putBasket(session: string, eventId: string, seatIds: readonly string[]): Promise<ApiResponse | NoResponse> {
-    const body = JSON.stringify({ seats: seatIds });
+  putBasket(
+    session: string,
+    eventId: string,
+    seatIds: readonly string[],
+    token?: string,
+  ): Promise<ApiResponse | NoResponse> {
+    const body = JSON.stringify({ seats: seatIds, token });
     return this.send({ method: 'PUT', path: `/events/${eventId}/basket`, headers: this.#headersOf(session), body });
   }
 
@@ -200,13 +219,10 @@ export class BookingApi {
     return response;
   }
 
-  /** Each buyer has an address of its own, like the buyers behind the proxy of a real shop. */
   #headersOf(session: string, userId = ''): Record<string, string> {
-    const hash = crc32(session || userId);
-    const address = `10.${hash & 0xff}.${(hash >>> 8) & 0xff}.${(hash >>> 16) & 0xff}`;
     const headers: Record<string, string> = {
       'content-type': 'application/json',
-      'x-forwarded-for': address,
+      'x-forwarded-for': addressOf(session || userId),
     };
     if (session !== '') headers['authorization'] = `Bearer ${session}`;
     if (this.#options.operatorSecret !== undefined) headers['x-operator-secret'] = this.#options.operatorSecret;

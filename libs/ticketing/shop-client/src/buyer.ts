@@ -58,6 +58,8 @@ export interface BuyerOptions {
   readonly patienceMs?: number;
   /** Resolves with false if the buyer must stop. */
   readonly pause?: (ms: number) => Promise<boolean>;
+  /** The pause before an order is repeated. By default it is at most a second, also if the shop asks for more. */
+  readonly retryDelayMs?: (response: ApiResponse | NoResponse) => number;
   /** From the request to the 202 response. */
   readonly acceptMs?: { record(ms: number): void };
   /** From the 202 response until the buyer sees CONFIRMED. */
@@ -108,7 +110,8 @@ export class Buyer {
       this.#record(request, result);
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !RETRIABLE_CODES.has(result.code));
-      if (isFinal || !(await pause(backOffMs(attempt, response)))) return result;
+      if (isFinal || !(await pause(this.#options.retryDelayMs?.(response) ?? backOffMs(attempt, response))))
+        return result;
     }
   }
 

@@ -1,5 +1,6 @@
 /** Sends requests to one origin. Returns network errors as `NoResponse` instead of throwing, and never retries. */
 import { type Dispatcher, Pool } from 'undici';
+import type { ParsedResponse } from './response-parser.ts';
 
 /** Longer than any deadline of the API, so no response can arrive later. */
 const RESPONSE_TIMEOUT_MS = 15_000;
@@ -11,6 +12,11 @@ export interface ApiRequest {
   readonly body?: string;
   /** Discards the body of a successful response. */
   readonly discards?: true;
+  /**
+   * Makes the request a stream, which only own connections support. A successful response arrives with its first bytes,
+   * and the rest is discarded. The function is called when the connection closes after that.
+   */
+  readonly onStreamEnd?: () => void;
 }
 
 export interface ApiResponse {
@@ -24,6 +30,8 @@ export interface ApiResponse {
   readonly timing?: string | undefined;
   /** From the start of the request to the end of the response, without a wait for a shared connection. */
   readonly tookMs?: number;
+  /** The headers and the undecoded body. Only own connections have them. */
+  readonly raw?: ParsedResponse | undefined;
 }
 
 export interface NoResponse {
@@ -122,6 +130,7 @@ export function apiResponse(
   headers: Readonly<Record<string, unknown>>,
   body: string,
   sentAt: number,
+  raw?: ParsedResponse,
 ): ApiResponse {
   const {
     'retry-after': retryAfter,
@@ -136,6 +145,7 @@ export function apiResponse(
     location: status >= 300 && status < 400 ? location?.toString() : undefined,
     timing: timing?.toString(),
     tookMs: performance.now() - sentAt,
+    raw,
   };
 }
 

@@ -1,5 +1,6 @@
 /** The client and the behaviour of the simulated buyers in load tests, the smoke sale and the demo. */
 export { BookingApi, type Card, isBankWorking } from './booking-api.ts';
+export type { FanStep } from './browser.ts';
 export {
   Buyer,
   createSession,
@@ -12,9 +13,11 @@ export {
   sessionIdOf,
 } from './buyer.ts';
 export type { ListedRow } from './choose-seats.ts';
+export { Fan, type FanObserver, type FanState, type FanWait } from './fan.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
 export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
-export { type Habits, Visit, wishOf } from './visit.ts';
+export { Site } from './site.ts';
+export { type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
 export { type QueueVisit, retryTransient, takePlace, waitForTurn } from './wait-for-turn.ts';

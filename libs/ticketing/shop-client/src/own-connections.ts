@@ -16,7 +16,7 @@ import {
 } from './http-client.ts';
 import { type ParsedResponse, ResponseParser } from './response-parser.ts';
 
-/** All sockets read into it, and copy what they got. That is cheaper than a stream for each. */
+/** All sockets read into it, and their parsers copy what they keep. That is cheaper than a stream for each. */
 const READ_BUFFER = Buffer.allocUnsafe(65_536);
 
 /** What the buyers of one shop have in common: its addresses, and the certificates that they trust. */
@@ -34,11 +34,12 @@ export class Destination {
     this.#tls = this.#url.protocol === 'https:' ? createSecureContext() : null;
   }
 
+  /** The bytes are only valid during the call of `onBytes`. */
   connect(onBytes: (bytes: Buffer) => void): Socket {
     const host = this.#url.hostname.replace(/^\[|\]$/g, '');
     const port = Number(this.#url.port || (this.#tls === null ? 80 : 443));
     const callback = (length: number): true => {
-      onBytes(Buffer.from(READ_BUFFER.subarray(0, length)));
+      onBytes(READ_BUFFER.subarray(0, length));
       return true;
     };
     const options = { host, port, lookup: this.#lookup, onread: { buffer: READ_BUFFER, callback } };
@@ -81,6 +82,11 @@ export class OwnConnections implements Transport {
     this.#patienceMs = patienceMs;
   }
 
+  /** Whether the next request uses a connection that an earlier one has opened. */
+  get hasIdleConnection(): boolean {
+    return this.#connections.find(({ state }) => state !== 'busy')?.state === 'idle';
+  }
+
   send(request: ApiRequest): Promise<ApiResponse | NoResponse> {
     const sentAt = performance.now();
     const index = this.#connections.findIndex(({ state }) => state !== 'busy');
@@ -113,6 +119,8 @@ class Connection {
   readonly #destination: Destination;
   readonly #socket: Socket;
   #exchange: Exchange | null = null;
+  /** Set while the rest of a stream arrives. */
+  #onStreamEnd: (() => void) | undefined;
   #isClosed = false;
 
   constructor(destination: Destination) {
@@ -126,7 +134,7 @@ class Connection {
   }
 
   get state(): 'idle' | 'busy' | 'closed' {
-    return this.#isClosed ? 'closed' : this.#exchange === null ? 'idle' : 'busy';
+    return this.#isClosed ? 'closed' : this.#exchange === null && this.#onStreamEnd === undefined ? 'idle' : 'busy';
   }
 
   send(request: ApiRequest, sentAt: number, patienceMs: number): Promise<ApiResponse | NoResponse> {
@@ -135,7 +143,8 @@ class Connection {
         () => this.fail({ message: 'the buyer stopped waiting', code: 'ETIMEDOUT' }),
         patienceMs,
       );
-      this.#exchange = { parser: new ResponseParser(), request, sentAt, timer, resolve };
+      const parser = new ResponseParser(request.onStreamEnd ? 'stream' : request.discards ? 'discard' : 'keep');
+      this.#exchange = { parser, request, sentAt, timer, resolve };
       this.#socket.write(this.#destination.format(request));
     });
   }
@@ -146,9 +155,11 @@ class Connection {
     this.#isClosed = true;
     this.#finish(noResponse(error));
     this.#destination.close(this.#socket);
+    this.#onStreamEnd?.();
   }
 
   #read(bytes: Buffer): void {
+    if (this.#onStreamEnd !== undefined) return;
     try {
       // A server may send an error before it closes an idle connection.
       if (this.#exchange === null) throw new Error('the response has no request');
@@ -162,8 +173,9 @@ class Connection {
     if (response === null || this.#exchange === null) return;
     const { status, headers, body } = response;
     const { request, sentAt } = this.#exchange;
-    this.#finish(apiResponse(status, headers, request.discards && status < 400 ? '' : String(body), sentAt));
-    if (headers['connection']?.toLowerCase() === 'close') this.fail({ message: 'other side closed' });
+    this.#finish(apiResponse(status, headers, 'content-encoding' in headers ? '' : String(body), sentAt, response));
+    if (request.onStreamEnd !== undefined && status < 300) this.#onStreamEnd = request.onStreamEnd;
+    else if (headers['connection']?.toLowerCase() === 'close') this.fail({ message: 'other side closed' });
   }
 
   #finish(response: ApiResponse | NoResponse): void {

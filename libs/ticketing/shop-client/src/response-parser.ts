@@ -13,8 +13,14 @@ const MAX_BODY_BYTES = 64 * 2 ** 20;
 
 type Head = Omit<ParsedResponse, 'body'>;
 
+/** What happens to the body of a successful response. A `stream` counts as complete after its first bytes. */
+type BodyMode = 'keep' | 'discard' | 'stream';
+
+const EMPTY = Buffer.alloc(0);
+
 export class ResponseParser {
-  #bytes: Buffer = Buffer.alloc(0);
+  #mode: BodyMode;
+  #bytes: Buffer = EMPTY;
   #head: Head | null = null;
   readonly #body: Buffer[] = [];
   #bodyBytes = 0;
@@ -22,12 +28,23 @@ export class ResponseParser {
   #missingBytes = 0;
   #isChunked = false;
 
-  /** Returns the response once it is complete. Keeps `bytes`. Throws if they are not HTTP. */
+  constructor(mode: BodyMode = 'keep') {
+    this.#mode = mode;
+  }
+
+  /** Returns the response once it is complete. Copies what it keeps of `bytes`. Throws if they are not HTTP. */
   add(bytes: Buffer): ParsedResponse | null {
     this.#bytes = this.#bytes.length === 0 ? bytes : Buffer.concat([this.#bytes, bytes]);
+    const response = this.#parse();
+    this.#bytes = this.#bytes.length === 0 ? EMPTY : Buffer.from(this.#bytes);
+    return response;
+  }
+
+  #parse(): ParsedResponse | null {
     while (this.#head === null) if (!this.#readHead()) return null;
     for (;;) {
       this.#readBody();
+      if (this.#mode === 'stream' && this.#bodyBytes > 0) return this.#response(this.#head);
       if (this.#missingBytes > 0) return null;
       if (!this.#isChunked) return this.#response(this.#head);
       // The line break after the previous chunk comes first. The last chunk is followed by trailers and an empty line.
@@ -62,6 +79,7 @@ export class ResponseParser {
       headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}, ${value}` : value;
     }
     this.#head = { status, headers };
+    if (status >= 300) this.#mode = 'keep';
     this.#isChunked = headers['transfer-encoding']?.toLowerCase().endsWith('chunked') === true;
     if (this.#isChunked || status === 204 || status === 304) return true;
     this.#missingBytes = Number(headers['content-length'] ?? Infinity);
@@ -75,7 +93,7 @@ export class ResponseParser {
     this.#missingBytes -= part.length;
     this.#bodyBytes += part.length;
     if (this.#bodyBytes > MAX_BODY_BYTES) throw new Error('the response is too large');
-    if (part.length > 0) this.#body.push(part);
+    if (part.length > 0 && this.#mode === 'keep') this.#body.push(Buffer.from(part));
   }
 
   /** For the head of the response or of a chunk. */

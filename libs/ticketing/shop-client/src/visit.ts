@@ -1,7 +1,7 @@
 /**
- * What a simulated person does in the shop, with the requests of its pages: session, waiting room, seat map, best
+ * What a simulated person does in the shop, through the booking API alone: session, waiting room, seat map, best
  * available or own choice, basket, thinking, and then paying or leaving. Ghost buyers, the smoke sale and the load
- * profile `page` all behave like this.
+ * profile `page` all behave like this. A `Fan` adds what a browser requests.
  */
 import type { Random } from '@seatlog/runtime';
 import type { Basket, Place } from '@seatlog/contracts';
@@ -50,6 +50,7 @@ export interface VisitOptions {
   readonly eventId: string;
   /** Unique, because the idempotency keys are derived from it. */
   readonly userId: string;
+  readonly email?: string;
   readonly wish: Wish;
   /** For an own choice, and for when the shop has no best seats left. */
   readonly seatMap?: SeatMap;
@@ -64,14 +65,16 @@ export type VisitEnd =
   | { readonly type: 'left' | 'sold-out' }
   | { readonly type: 'failed'; readonly reason: string };
 
-const failed = (reason: unknown): VisitEnd => ({ type: 'failed', reason: String(reason) });
+export const mayShop = ({ state }: Place): boolean => state === 'admitted' || state === 'not-needed';
+
+export const failed = (reason: unknown): VisitEnd => ({ type: 'failed', reason: String(reason) });
 const reasonOf = (response: ApiResponse | NoResponse): unknown =>
   response.status === null ? response.reason : (response.body['code'] ?? `status ${response.status}`);
 
 export class Visit {
   hasQueued = false;
   readonly #options: VisitOptions;
-  #session: string | null = null;
+  protected session: string | null = null;
   #orders = 0;
 
   constructor(options: VisitOptions) {
@@ -81,58 +84,67 @@ export class Visit {
   /** Creates the session if necessary, and asks for a place. Returns null if the shop fails. */
   async enter(): Promise<Place | null> {
     const { buyer } = this.#options;
-    if (this.#session === null) {
+    if (this.session === null) {
       const { status, body } = await buyer.retry(() => buyer.api.createSession());
       if (status !== 201) return null;
-      this.#session = String(body['session']);
+      this.session = String(body['session']);
     }
     return takePlace(this.#inQueue(buyer.pauseFor()));
   }
 
   /** `first` is the result of an earlier `enter`. */
   async run(first: Place | null = null): Promise<VisitEnd> {
-    const { buyer, eventId } = this.#options;
     let end = failed('other buyers were faster');
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
-      const taken = (round === 0 ? first : null) ?? (await this.enter());
-      this.hasQueued ||= taken !== null && taken.state !== 'not-needed';
-      const place = taken && (await waitForTurn(this.#inQueue(buyer.pauseFor(MAX_WAIT_MS)), taken));
-      const result =
-        place === null
-          ? failed('no place in the waiting room')
-          : place.queue.phase === 'sold-out' && place.state !== 'admitted' && place.state !== 'not-needed'
-            ? ({ type: 'sold-out' } as const)
-            : await this.#shop();
+      const result = (await this.reachSeats(round === 0 ? first : null)) ?? (await this.#shop());
       if (result === 'again') continue;
       end = result;
       break;
     }
-    if (this.hasQueued && this.#session !== null) await buyer.api.place('DELETE', this.#session, eventId);
+    return this.finish(end);
+  }
+
+  /** Returns null once the buyer may choose seats, and otherwise why the visit has ended. */
+  protected async reachSeats(first: Place | null): Promise<VisitEnd | null> {
+    const taken = first ?? (await this.enter());
+    this.hasQueued ||= taken !== null && taken.state !== 'not-needed';
+    const place = taken && (await waitForTurn(this.#inQueue(this.#options.buyer.pauseFor(MAX_WAIT_MS)), taken));
+    if (place === null) return failed('no place in the waiting room');
+    return place.queue.phase === 'sold-out' && !mayShop(place) ? { type: 'sold-out' } : null;
+  }
+
+  protected async abandon(_basket: Basket): Promise<void> {
+    await this.#options.buyer.api.putBasket(this.session ?? '', this.#options.eventId, []);
+  }
+
+  protected async finish(end: VisitEnd): Promise<VisitEnd> {
+    const { buyer, eventId } = this.#options;
+    if (this.hasQueued && this.session !== null) await buyer.api.place('DELETE', this.session, eventId);
     return end;
   }
 
   #inQueue(pause: QueueVisit['pause']): QueueVisit {
     const { buyer, eventId } = this.#options;
-    return { api: buyer.api, eventId, session: this.#session ?? '', pause };
+    return { api: buyer.api, eventId, session: this.session ?? '', pause };
   }
 
   async #shop(): Promise<VisitEnd | 'again'> {
-    const { buyer, eventId, wish, isCalledOff } = this.#options;
-    const response = await this.#fillBasket();
+    const { buyer, wish, isCalledOff } = this.#options;
+    const response = await this.fillBasket();
     if (response === null || response.body['code'] === 'NO_SEATS_AVAILABLE') return { type: 'sold-out' };
     if (response.status !== 200) return reasonOf(response) === 'PLACE_REQUIRED' ? 'again' : failed(reasonOf(response));
     const basket = response.body as unknown as Basket;
     if (basket.refused.length > 0) return 'again';
     const isPaying = (await buyer.pause(wish.thinkMs)) && !wish.leaves && isCalledOff?.() !== true;
-    const end = isPaying ? await this.#pay(basket) : ({ type: 'left' } as const);
-    if (end !== 'again' && end.type !== 'bought') await buyer.api.putBasket(this.#session ?? '', eventId, []);
+    const end = isPaying ? await this.pay(basket) : ({ type: 'left' } as const);
+    if (end !== 'again' && end.type !== 'bought') await this.abandon(basket);
     return end;
   }
 
   /** Returns null if the seat map shows no free seat. */
-  async #fillBasket(): Promise<ApiResponse | NoResponse | null> {
+  protected async fillBasket(): Promise<ApiResponse | NoResponse | null> {
     const { buyer, eventId, wish, seatMap } = this.#options;
-    const [api, session] = [buyer.api, this.#session ?? ''];
+    const [api, session] = [buyer.api, this.session ?? ''];
     // The buyers share the parsed list, but each causes the load of reading it.
     await Promise.all([api.downloadSeats(eventId), seatMap?.refresh()]);
     const { choice, count } = wish;
@@ -146,8 +158,8 @@ export class Visit {
     return seatIds.length === 0 ? null : buyer.retry(() => api.putBasket(session, eventId, seatIds));
   }
 
-  async #pay(basket: Basket): Promise<VisitEnd | 'again'> {
-    const { buyer, eventId, userId, wish, onOrder } = this.#options;
+  protected async pay(basket: Basket): Promise<VisitEnd | 'again'> {
+    const { buyer, eventId, userId, email, wish, onOrder } = this.#options;
     const seatIds = basket.seats.map(({ seatId }) => seatId);
     const card = wish.isDeclined && this.#orders === 0 ? 'declined' : 'good';
     this.#orders += 1;
@@ -155,14 +167,15 @@ export class Visit {
     const startedAt = performance.now();
     const result = await buyer.order({
       ...order,
-      session: this.#session ?? '',
+      email,
+      session: this.session ?? '',
       basketToken: basket.token,
       expectedTotal: basket.total,
     });
     onOrder?.(result, performance.now() - startedAt);
     if (result.type === 'accepted') return { type: 'bought', order: result.order };
     if (result.type === 'gave-up') return failed(result.reason);
-    if (result.code === 'PAYMENT_DECLINED' && this.#orders < MAX_ROUNDS) return this.#pay(basket);
+    if (result.code === 'PAYMENT_DECLINED' && this.#orders < MAX_ROUNDS) return this.pay(basket);
     return ['PLACE_REQUIRED', 'SEAT_TAKEN', 'BASKET_GONE', 'TOTAL_CHANGED'].includes(result.code)
       ? 'again'
       : failed(result.code);

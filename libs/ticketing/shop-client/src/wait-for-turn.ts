@@ -1,5 +1,4 @@
 /** A client of the waiting room that sends the same requests as the waiting page. */
-import { pollDelayMs } from '@seatlog/booking';
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import type { ApiResponse, BookingApi, NoResponse } from './booking-api.ts';
 
@@ -11,6 +10,8 @@ export interface QueueVisit {
   readonly session: string;
   /** Resolves with false if the buyer gives up. */
   readonly pause: (ms: number) => Promise<boolean>;
+  /** Returns the share by which the next poll comes early. */
+  readonly jitter?: () => number;
   readonly onPlace?: (place: Place) => void;
 }
 
@@ -48,7 +49,8 @@ export async function waitForTurn(visit: QueueVisit, first: Place | null): Promi
     const { number, queue } = place;
     if (queue.phase === 'sold-out') break;
     const ahead: number = number === null ? queue.places : (place.ahead ?? number - queue.admitted - 1);
-    const delayMs = pollDelayMs(ahead, queue.admittedPerSecond);
+    const { minMs, maxMs, msPerPlace } = queue.poll;
+    const delayMs = Math.min(maxMs, Math.max(minMs, ahead * msPerPlace)) * (1 - (visit.jitter?.() ?? 0));
     if (!(await visit.pause(delayMs))) return null;
     sinceCheckInMs += delayMs;
     if (number !== null && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity)) {

@@ -1,0 +1,249 @@
+/**
+ * A visit in a browser, from the link of an event to the tickets. A fan requests the pages, their files and the live
+ * seat map as Chromium does, which tests/browser/simulated-fan.test.ts checks. It leaves out what the demo's pages
+ * request from the console.
+ */
+import type { Journal } from '@seatlog/audit';
+import {
+  type Basket,
+  type Place,
+  type ReservationStatus,
+  type ShopSettings,
+  shopSettingsSchema,
+} from '@seatlog/contracts';
+import type { BookingApi } from './booking-api.ts';
+import { Browser, type BrowserOptions, type FanStep, type ResponseListener, RETRY_FACTOR } from './browser.ts';
+import { Buyer, type Order } from './buyer.ts';
+import type { ApiResponse, NoResponse } from './http-client.ts';
+import type { SeatMap } from './seat-map.ts';
+import { failed, mayShop, Visit, type VisitEnd, type VisitOptions } from './visit.ts';
+import { waitForTurn } from './wait-for-turn.ts';
+
+const COMPRESSED = { 'accept-encoding': 'gzip, br' };
+const NAVIGATION = { ...COMPRESSED, accept: 'text/html', 'sec-fetch-mode': 'navigate', 'sec-fetch-dest': 'document' };
+/** The share of the time to think that a fan spends on the seat map. The rest is for the payment form. */
+const CHOOSING_SHARE = 0.25;
+/** After this many choices of seats that others have just taken, a fan lets the shop choose. */
+const MAX_CHOICES = 2;
+/** Ends the visit if the shop and the waiting page keep sending a fan to each other. */
+const MAX_NAVIGATIONS = 8;
+const POLL_JITTER = 0.2;
+const MIN_STATUS_POLL_MS = 100;
+/** While the shop's page waits for the sale, it asks whether a queue has opened. */
+const MIN_CHECK_MS = 2000;
+
+export type FanState = 'waiting' | 'shopping' | 'bought' | 'gone';
+
+/** From the click to the place or the seat map, from the place to the turn, and from *Pay* to the tickets. */
+export type FanWait = 'firstScreen' | 'turn' | 'payToTicket';
+
+export interface FanObserver {
+  readonly onResponse?: ResponseListener;
+  /** The time of a step includes its retries. */
+  readonly onTime?: (name: FanStep | FanWait, ms: number) => void;
+  /** A fan begins as `waiting`. */
+  readonly onState?: (state: FanState) => void;
+  /** The seats stay held, because the fan only closes the page. */
+  readonly onAbandoned?: (basket: Basket) => void;
+}
+
+export interface FanOptions extends BrowserOptions, FanObserver, Omit<VisitOptions, 'buyer'> {
+  readonly api: BookingApi;
+  /** Fans choose from this shared copy, because parsing each fan's stream would cost more CPU time than sending it. */
+  readonly seatMap: SeatMap;
+  readonly journal?: Pick<Journal, 'write'>;
+  /** Milliseconds since the epoch. A page reads it from the seating plan, which a fan does not parse. */
+  readonly saleStartsAt?: number | undefined;
+}
+
+export class Fan extends Visit {
+  readonly #options: FanOptions;
+  readonly #browser: Browser;
+  readonly #api: BookingApi;
+  /** Null once the fan has seen a screen. */
+  #clickedAt: number | null = performance.now();
+  #paidAt = 0;
+  #hasFiles = false;
+  #isOnSeatMap = false;
+
+  constructor(options: FanOptions) {
+    const { wish, pause, userId, patienceMs, journal = null } = options;
+    const browser = new Browser(options, options.onResponse);
+    const buyer = new Buyer(options.api.through(browser), journal, {
+      pause,
+      patienceMs: RETRY_FACTOR * patienceMs,
+      retryDelayMs: (response) => browser.retryDelayMs(response),
+    });
+    const thinkMs = (1 - CHOOSING_SHARE) * wish.thinkMs;
+    super({ ...options, buyer, email: `${userId}@example.invalid`, wish: { ...wish, thinkMs } });
+    this.#options = options;
+    this.#browser = browser;
+    this.#api = buyer.api;
+  }
+
+  /** Closes the browser. */
+  close(): void {
+    void this.#browser.destroy();
+  }
+
+  protected override async reachSeats(): Promise<VisitEnd | null> {
+    if (this.#isOnSeatMap) return null;
+    const hall = `/hall/${this.#options.eventId}`;
+    let path = this.#hasFiles ? `${hall}/queue` : hall;
+    for (let navigation = 0; navigation < MAX_NAVIGATIONS; navigation += 1) {
+      this.#browser.closeMap();
+      const page = await this.#step('page', () => this.#browser.send({ method: 'GET', path, headers: NAVIGATION }));
+      if (page.status !== 200) return failed('the page did not load');
+      this.session = this.#browser.session;
+      const isWaitingPage = path !== hall || page.raw?.headers['x-seatlog-page'] === 'waiting';
+      const next = await (isWaitingPage ? this.#queue() : this.#openShop(page));
+      if (next !== 'navigate') return next;
+      path = isWaitingPage ? hall : `${hall}/queue`;
+    }
+    return failed('the shop and the waiting page kept leading to each other');
+  }
+
+  protected override async fillBasket(): Promise<ApiResponse | NoResponse | null> {
+    const { wish, pause } = this.#options;
+    await pause(CHOOSING_SHARE * wish.thinkMs);
+    const own = wish.choice === 'best' ? null : await this.#chooseSeats();
+    const first = own ?? (await this.#step('basket', () => this.#api.holdBest('', this.#options.eventId, wish.count)));
+    // The best seats leave out some places, such as standing room, so only the map shows that all are sold.
+    const response = first.body['code'] === 'NO_SEATS_AVAILABLE' ? await this.#chooseSeats() : first;
+    this.#isOnSeatMap = response?.body['code'] !== 'PLACE_REQUIRED';
+    return response;
+  }
+
+  protected override pay(basket: Basket): Promise<VisitEnd | 'again'> {
+    this.#paidAt = performance.now();
+    return this.#step('order', () => super.pay(basket));
+  }
+
+  protected override abandon(basket: Basket): Promise<void> {
+    return Promise.resolve(this.#options.onAbandoned?.(basket));
+  }
+
+  protected override async finish(shopped: VisitEnd): Promise<VisitEnd> {
+    this.#browser.closeMap();
+    const end =
+      shopped.type === 'bought' ? await this.#step('ticket', () => this.#openTickets(shopped.order)) : shopped;
+    this.close();
+    this.#options.onState?.(end.type === 'bought' ? 'bought' : 'gone');
+    return end;
+  }
+
+  /** The waiting page. */
+  async #queue(): Promise<VisitEnd | 'navigate'> {
+    const { eventId, pause, random, onState, onTime } = this.#options;
+    onState?.('waiting');
+    const first = await this.#takePlace();
+    if (first === null) return failed('the waiting room gave them no place');
+    this.#seeScreen();
+    this.hasQueued ||= first.state !== 'not-needed';
+    const placedAt = performance.now();
+    const jitter = (): number => POLL_JITTER * random.fraction();
+    const place = await waitForTurn({ api: this.#api, eventId, session: '', pause, jitter }, first);
+    if (place === null) return failed('the queue stopped moving');
+    if (!mayShop(place))
+      return place.queue.phase === 'sold-out' ? { type: 'sold-out' } : failed('their turn had ended');
+    if (place.state === 'admitted') onTime?.('turn', performance.now() - placedAt);
+    return 'navigate';
+  }
+
+  /** The page with the seat map. Returns null when its seats are on sale. */
+  async #openShop({ raw }: ApiResponse): Promise<VisitEnd | 'navigate' | null> {
+    const { site, pause, onState } = this.#options;
+    const document = raw && site.read(raw);
+    if (!document) return failed('the address showed another page than the shop');
+    this.#hasFiles ||= await this.#step('files', () => this.#download(document.files));
+    const settings = this.#hasFiles && (document.settings ?? (await this.#readSettings()));
+    if (!settings) return failed('the files of the page did not load');
+    let place = settings.waitingRoom ? await this.#takePlace() : undefined;
+    if (place === null || (place && !mayShop(place))) return 'navigate';
+    if (!(await this.#step('seatMap', () => this.#openMap(settings)))) return failed('the seat map did not load');
+    this.#seeScreen();
+    for (let ms = this.#untilSaleMs(); ms > 0; ms = this.#untilSaleMs()) {
+      if (!(await pause(Math.min(ms, Math.max(MIN_CHECK_MS, ms / 4))))) return { type: 'left' };
+      place &&= await this.#takePlace();
+      if (place === null || (place && !mayShop(place))) return 'navigate';
+    }
+    onState?.('shopping');
+    return null;
+  }
+
+  #untilSaleMs(): number {
+    return (this.#options.saleStartsAt ?? 0) - Date.now();
+  }
+
+  async #download(paths: readonly string[]): Promise<boolean> {
+    for (const path of paths) {
+      const { status } = await this.#browser.send({ method: 'GET', path, headers: COMPRESSED, discards: true });
+      if (status !== 200) return false;
+    }
+    return true;
+  }
+
+  async #readSettings(): Promise<ShopSettings | undefined> {
+    return shopSettingsSchema.safeParse((await this.#browser.send({ method: 'GET', path: '/shop.json' })).body).data;
+  }
+
+  async #takePlace(): Promise<Place | null> {
+    const { status, body } = await this.#step('place', () => this.#api.place('PUT', '', this.#options.eventId));
+    return status === 200 ? (body as Place) : null;
+  }
+
+  async #openMap(settings: ShopSettings): Promise<boolean> {
+    const [map, path] = [this.#options.site.mapOf(settings), `/halls/${this.#options.eventId}`];
+    const plan = await this.#browser.sendToMap(map, { method: 'GET', path, headers: COMPRESSED, discards: true });
+    if (plan.status !== 200) return false;
+    const stream = await this.#browser.watchMap(map, { method: 'GET', path: `${path}/stream`, headers: COMPRESSED });
+    return stream.status === 200;
+  }
+
+  /** Clicks on one seat after the other. Returns null if none is free, or if others keep being faster. */
+  async #chooseSeats(): Promise<ApiResponse | NoResponse | null> {
+    const { eventId, wish, seatMap } = this.#options;
+    let [held, token]: [string[], string | undefined] = [[], undefined];
+    let result: ApiResponse | null = null;
+    for (let choice = 0; choice < MAX_CHOICES && held.length < wish.count; choice += 1) {
+      await seatMap.refresh();
+      for (const seatId of seatMap.choose(wish.count - held.length)) {
+        const response = await this.#step('basket', () => this.#api.putBasket('', eventId, [...held, seatId], token));
+        if (response.status !== 200) return response;
+        const basket = response.body as unknown as Basket;
+        if (basket.refused.length > 0) continue;
+        [held, token, result] = [basket.seats.map((seat) => seat.seatId), basket.token, response];
+      }
+    }
+    return result;
+  }
+
+  /** The ticket page. */
+  async #openTickets(order: Order): Promise<VisitEnd> {
+    const { pause, onTime } = this.#options;
+    for (;;) {
+      const response = await this.#api.status(order.statusUrl);
+      if (response.status !== 200) return failed('the status of their order did not load');
+      const { status, nextPollMs } = response.body as unknown as ReservationStatus;
+      if (status === 'CONFIRMED') break;
+      if (status !== 'PENDING') return failed(`their order was ${status.toLowerCase()}`);
+      if (!(await pause(nextPollMs ?? MIN_STATUS_POLL_MS))) return failed('their order was not confirmed');
+    }
+    if (!(await this.#download([`${order.statusUrl}/tickets`]))) return failed('their tickets did not load');
+    onTime?.('payToTicket', performance.now() - this.#paidAt);
+    return { type: 'bought', order };
+  }
+
+  #seeScreen(): void {
+    if (this.#clickedAt !== null) this.#options.onTime?.('firstScreen', performance.now() - this.#clickedAt);
+    this.#clickedAt = null;
+  }
+
+  async #step<Result>(step: FanStep, send: () => Promise<Result>): Promise<Result> {
+    const startedAt = performance.now();
+    this.#browser.step = step;
+    const result = await send();
+    this.#options.onTime?.(step, performance.now() - startedAt);
+    return result;
+  }
+}
