@@ -53,6 +53,7 @@ export {
   parseShard,
   parseStages,
   parseThreshold,
+  FAN_THRESHOLDS,
   SEARCH_THRESHOLDS,
   SOLD_OUT_THRESHOLD,
   STALL_THRESHOLD,

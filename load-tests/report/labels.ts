@@ -3,6 +3,7 @@ import { parseFault } from '../engine/plan/fault-steps.ts';
 import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
 import { simulatedText } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
+import { FAN_STEPS } from '../engine/run-folder/rehearsal.ts';
 import { isFromBenchmark } from '../engine/statistics/attempt-figures.ts';
 import type { CellOutcome, Figure } from '../engine/statistics/cell.ts';
 import { formatNumber, formatValue, unitOf } from '../engine/statistics/numbers.ts';
@@ -10,6 +11,13 @@ import { formatNumber, formatValue, unitOf } from '../engine/statistics/numbers.
 export { formatMs, formatNumber, formatPercent, formatValue, plural } from '../engine/statistics/numbers.ts';
 
 const figureLabels: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    Object.entries(FAN_STEPS).flatMap(([step, { name }]) =>
+      [50, 99].map((percent) => [`${step}P${percent}Ms`, `p${percent} of ${name}`] as const),
+    ),
+  ),
+  errorFans: 'number of fans who saw an error',
+  soldOutMs: 'time until sold out',
   offeredPerSecond: 'offered rate',
   ratePerSecond: 'acknowledged rate',
   acked: 'acknowledged',

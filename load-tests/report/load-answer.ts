@@ -7,6 +7,7 @@ import { judgeThresholds, limitOf, loadReaders, wasInterrupted } from '../engine
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { figureLabel, formatMs, formatNumber, formatPercent, listOf, optional, plural } from './labels.ts';
 import { failedChecks, thresholdText } from './load-headline.ts';
+import { rehearsalFacts } from './rehearsal-answer.ts';
 
 const MAX_PUNCTUAL_MS = 500;
 const MIN_P99_SAMPLES = 1000;
@@ -21,6 +22,7 @@ const peakOf = (curve: Curve): number => curve.reduce((max, [, from, to]) => Mat
 
 /** The figures that every reader wants. Those of a search are from the highest rate that held. */
 export function loadFacts(load: LoadPlan, settings: Settings, attempt: Attempt): Fact[] {
+  if (attempt.rehearsal !== undefined) return rehearsalFacts(attempt, attempt.rehearsal);
   const { counts, seconds, series, figures, latencyMs } = attempt;
   const { held } = limitOf(attempt);
   const { p50 = 0, p99 = 0, max = 0, count = 0 } = latencyMs.fromSchedule ?? {};
@@ -103,6 +105,11 @@ function shopText({ target }: LoadPlan, settings: Settings, { shop }: Attempt): 
   return `${acks}, ${shop?.partitions ? plural(shop.partitions, 'partition') : 'partitions not reported by its /metrics'}`;
 }
 
+function leftOutText({ profile }: Settings): string {
+  const steps = profile === 'page' ? [] : profile === 'crowd' ? ['shopping'] : ['shopping', 'the queue'];
+  return `${listOf(['pages', 'files', 'the live map', ...steps], 'and')}; --fans has them`;
+}
+
 /** Sentences by their label, below the facts. */
 export function loadFindings(
   load: LoadPlan,
@@ -138,7 +145,7 @@ export function loadFindings(
   const thresholds = load.findsLimit ? [] : judgeThresholds(load.thresholds, attempt);
   return [
     ['Shop', shopText(load, settings, attempt)],
-    ...(settings.crowd === 'on'
+    ...(settings.crowd === 'on' && settings.profile !== 'fans'
       ? [
           [
             'Crowd',
@@ -146,6 +153,7 @@ export function loadFindings(
           ] as const,
         ]
       : []),
+    ...(settings.profile === 'fans' ? [] : [['Left out', leftOutText(settings)] as const]),
     ['Checked', `${scope}${ofLate}`],
     // The headline has the first one.
     ...problems.slice(1).map((text) => ['Check', `✗ ${text}`] as const),

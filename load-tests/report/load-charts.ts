@@ -6,11 +6,13 @@ import type { Attempt, ConfirmationPoint, SeriesPoint } from '../engine/run-fold
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { MAX_POINTS } from './detail-charts.ts';
+import { fanChart } from './fan-chart.ts';
 import { capitalize, formatMs, optional } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, stepTable } from './load-answer.ts';
 import { attemptTable, valuesOf } from './load-values.ts';
 import { type Content, foldedTable, html, htmlTable, type Markup, section, tableSection } from './markup.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
+import { fanStepTable } from './rehearsal-answer.ts';
 import { stageSection } from './stage-charts.ts';
 
 const MIN_AXIS_END = 10;
@@ -27,6 +29,11 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
     ([label, text]) =>
       html`<dt>${label}<dd class="${text.startsWith('✗') && 'bad'}">${text.startsWith('acks') ? text : capitalize(text)}`,
   );
+  if (attempt.rehearsal !== undefined) {
+    const guide = 'p99 is the time within which 99 of 100 fans finished a step, including their retries.';
+    const steps = section({ title: 'The steps of a fan', guide }, htmlTable('Steps', fanStepTable(attempt)));
+    return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div><dl class="findings">${findings}</dl>`;
+  }
   return html`${attempt.stages?.[0] && stageSection(attempt.stages)}<div class="facts">${facts}</div><dl class="findings">${findings}</dl>`;
 }
 
@@ -42,6 +49,7 @@ export function loadSections(load: LoadPlan, summary: RunSummary, attempt: Attem
   return [
     tableSection('Repeats', ofRepeats, attemptTable(load, summary)),
     tableSection('Failed requests', ofFailures, failureTable(attempt), 'reasons'),
+    attempt.rehearsal && attempt.stages?.[0] && stageSection(attempt.stages),
     attempt.series.length > 1 && seconds(attempt),
     tableSection('Steps of the search', 'A step that missed a threshold was tried twice.', stepTable(attempt)),
   ];

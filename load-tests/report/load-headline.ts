@@ -1,6 +1,7 @@
 /** The first two lines of the report of a load test: what happened, and why. */
 import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
 import type { Attempt, Failure, Run } from '../engine/run-folder/attempt.ts';
+import type { Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import {
@@ -13,6 +14,7 @@ import {
   listOf,
   plural,
 } from './labels.ts';
+import { fanTroubles, saleSentence } from './rehearsal-answer.ts';
 import type { Headline } from './sentences.ts';
 
 /** Below this share of failed buyers or requests, a test still counts as clean. */
@@ -135,6 +137,8 @@ function resultHeadline(load: LoadPlan, attempt: Attempt | undefined): Headline 
     return { type: 'unexpected', text: cause, detail: join('The load test could not run.', rest) };
   }
   const [check] = failedChecks(attempt);
+  const ofFans = attempt.rehearsal && rehearsalHeadline(load, attempt, attempt.rehearsal);
+  if (ofFans) return ofFans;
   if (attempt.counts.acked === 0 && check !== undefined) {
     const detail = `${plural(attempt.counts.offered, 'buyer')} came, and ${plural(loadReaders.failed(attempt), 'request')} failed.`;
     return { type: 'unexpected', text: check, detail: join(detail, causesOf(attempt)) };
@@ -149,6 +153,30 @@ function resultHeadline(load: LoadPlan, attempt: Attempt | undefined): Headline 
     attempt.bottleneck.type !== 'sold-out' &&
     loadReaders.failedBuyerShare(attempt) >= LEADING_FAILED_SHARE;
   return { type, text: areRefusalsFirst ? join(refusals, text) : join(text, refusals), detail };
+}
+
+/** Returns null if something matters more than what the fans saw, such as damage. */
+function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsal): Headline | null {
+  const { counts, bottleneck, fault, isInterrupted } = attempt;
+  const [trouble, ...others] = fanTroubles(load, attempt, rehearsal);
+  // A sale without an order fails one check, which the trouble of the fans explains better.
+  const explainedChecks = counts.acked === 0 && trouble !== undefined ? 1 : 0;
+  if (isInterrupted || failedChecks(attempt).length > explainedChecks) return null;
+  const missed = judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
+  const problem = trouble ?? (missed && `A threshold was missed: ${thresholdText(missed)}.`);
+  if (problem === undefined && fault?.noEffect !== undefined) return null;
+  const { setBy, text: pace = '' } = rehearsal.pace ?? {};
+  const sale = saleSentence(attempt, rehearsal);
+  const remedy = setBy === 'workers' || bottleneck?.cause === 'accept-queue' ? causeSentences(bottleneck, true) : '';
+  const cause = join(fault ? causesOf({ fault }) : '', problem && setBy === 'fans' ? '' : pace, remedy);
+  if (problem !== undefined)
+    return {
+      type: missed || counts.acked === 0 ? 'unexpected' : 'unknown',
+      text: problem,
+      detail: join(...others, sale, cause),
+    };
+  const detail = join(cause, 'No fan saw an error, no order was lost, and no seat was sold twice.');
+  return { type: setBy === 'generator' ? 'unknown' : 'clean', text: sale, detail };
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {

@@ -3,9 +3,11 @@ import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { mainAttempt } from '../engine/statistics/load-figures.ts';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
 import { adviceOf } from './advice/advice.ts';
+import { fanTable } from './fan-chart.ts';
 import { plural, simulatedIn } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';
 import { attemptTable, valuesOf } from './load-values.ts';
+import { fanStepTable } from './rehearsal-answer.ts';
 import {
   caveats,
   describeMachine,
@@ -79,10 +81,10 @@ function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; re
     label,
     `${value} (${remark})`,
   ]);
-  const cpu = load.target === undefined ? cpuTable(summary) : [];
+  const cpu = load.target === undefined && attempt.rehearsal === undefined ? cpuTable(summary) : [];
   const tables = [
     [...facts, ...loadFindings(load, cell.settings, attempt)],
-    stageTable(attempt.stages),
+    ...(attempt.rehearsal ? [fanTable(attempt), fanStepTable(attempt)] : [stageTable(attempt.stages)]),
     attemptTable(load, summary),
     failureTable(attempt),
     stepTable(attempt),

@@ -34,8 +34,9 @@ Each command has its own --help. --help-all lists all commands and options.`,
 Send buyers to a shop, check the sale, and say where the time went.
 
 Buyers:
-  --rate <n>                 buyers per second
-  --seconds <n>              duration of the test
+  --fans <n> --seats <n>     rehearse a whole sale, with pages and a queue
+  --rate <n>                 or only send orders: buyers per second
+  --seconds <n>              the time within which they arrive
   --crowd                    a spike: each buyer has a connection of their own
   --find-limit               raise the rate until it is too high
   --threshold <rule>         fail the test above a limit, such as 'p99Ms<250'
@@ -54,9 +55,8 @@ A running shop:
   --event <id>               one of its test events
 
 Examples:
-  seatlog load --crowd --rate 500 --seconds 10
+  seatlog load --fans 3000 --seconds 10 --seats 5000
   seatlog load --rate 20 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 1,2,4
-  seatlog load --rate 20 --seconds 6 --replica-distance two-regions --acks 1,all
   seatlog load compare       (judges the latest two tests)
 
 --help-all lists all options, and the exit codes.`,

@@ -21,6 +21,8 @@ export interface OpenArrivalsOptions {
   readonly timers: Timers;
   readonly schedule: ArrivalSchedule;
   readonly maxInFlight: number;
+  /** Default: `MAX_START_DELAY_MS`. */
+  readonly maxDelayMs?: number;
   readonly start: (arrival: Arrival) => Promise<void>;
   /** Called when a due arrival is noticed. `latenessMs` is the delay that the generator adds to each latency. */
   readonly onDue?: (arrival: Arrival, latenessMs: number) => void;
@@ -80,7 +82,7 @@ export class OpenArrivals {
   }
 
   #turn(): void {
-    const { clock, onDue, onDropped, maxInFlight, start } = this.#options;
+    const { clock, onDue, onDropped, maxInFlight, start, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
     const now = clock.monotonic();
     for (let next = this.#next; next !== null && next.scheduledAt <= now; next = this.#next) {
       this.#next = this.#arrivalAt(next.index + 1);
@@ -88,7 +90,7 @@ export class OpenArrivals {
       onDue?.(next, now - next.scheduledAt);
     }
     for (let arrival = this.#due[this.#first]; arrival !== undefined; arrival = this.#due[this.#first]) {
-      const isLate = now - arrival.scheduledAt > MAX_START_DELAY_MS;
+      const isLate = now - arrival.scheduledAt > maxDelayMs;
       if (!isLate && this.#inFlight >= maxInFlight) break;
       this.#first += 1;
       if (isLate) onDropped(arrival);
@@ -119,9 +121,9 @@ export class OpenArrivals {
    * end of an arrival triggers a turn by itself.
    */
   #scheduleTurn(): void {
-    const { clock, timers } = this.#options;
-    // One millisecond later, because an arrival that has waited for exactly `MAX_START_DELAY_MS` may still start.
-    const dropAt = (this.#due[this.#first]?.scheduledAt ?? Infinity) + MAX_START_DELAY_MS + 1;
+    const { clock, timers, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
+    // One millisecond later, because an arrival that has waited for exactly `maxDelayMs` may still start.
+    const dropAt = (this.#due[this.#first]?.scheduledAt ?? Infinity) + maxDelayMs + 1;
     const at = Math.min(dropAt, this.#next?.scheduledAt ?? Infinity);
     // An earlier timer stays, because a turn without work is cheaper than a new timer for each arrival.
     if (at !== Infinity && this.#timer !== null && this.#timer.at <= at) return;

@@ -11,6 +11,7 @@ import {
   trimSpaces,
 } from '@seatlog/runtime';
 import type { Curve, Stage } from '../generator/arrival-schedule.ts';
+import { FAN_STEPS } from '../run-folder/rehearsal.ts';
 
 export interface Threshold {
   readonly name: string;
@@ -23,6 +24,15 @@ export interface Threshold {
 /** Without these, a shop that sells nothing would meet all thresholds on latency and failures. */
 export const STALL_THRESHOLD: Threshold = { name: 'stallMs', operator: '<', limit: 10_000, isDefault: true };
 export const SOLD_OUT_THRESHOLD: Threshold = { name: 'soldOutShare', operator: '<', limit: 0.1, isDefault: true };
+
+/** A rehearsal fails if a fan sees an error or gives up, or if a step is slow. */
+export const FAN_THRESHOLDS: readonly Threshold[] = [
+  { name: 'errorFans', operator: '<=', limit: 0, isDefault: true },
+  { name: 'failedBuyers', operator: '<=', limit: 0, isDefault: true },
+  ...Object.entries(FAN_STEPS).map(
+    ([step, { maxMs }]): Threshold => ({ name: `${step}P99Ms`, operator: '<=', limit: maxMs, isDefault: true }),
+  ),
+];
 
 /** The defaults of a search for the limit. */
 export const SEARCH_THRESHOLDS: readonly Threshold[] = [

@@ -184,12 +184,13 @@ export const settingDefinitions = {
       'crowd',
       'queue-polls',
       'page',
+      'fans',
     ),
   ),
   think: setting(
     TICKETING,
-    'mean time from the basket to the payment in the profile page, in ms',
-    time('ms', 2000, 0, 60_000),
+    'mean time from the basket to the payment in the profile page, and from the seat map for fans, in ms',
+    time('ms', 2000, 0, 180_000),
   ),
   seats: setting(TICKETING, 'seats on sale; with 0, the profile decides', integer(0, 0, 200_000)),
   mix: setting(

@@ -6,6 +6,7 @@ import type { Fingerprint } from '../machine/fingerprint.ts';
 import type { Plan, PlannedAttempt } from '../plan/plan.ts';
 import type { Threshold } from '../plan/load-plan.ts';
 import type { Verdict } from '../verdict.ts';
+import type { FanCounts, Rehearsal } from './rehearsal.ts';
 
 /** Records or orders of the measurement, without the warm-up. */
 export interface Counts {
@@ -41,6 +42,8 @@ export interface SeriesPoint {
   readonly failures?: Readonly<Record<string, number>>;
   /** Only in the events of a sale of the demo, for its control room. */
   readonly verdict?: LiveVerdict | undefined;
+  /** Only in a rehearsal: all fans so far, at the end of this second. */
+  readonly fans?: FanCounts | undefined;
   /** Size of the smallest ISR. */
   readonly isr: number | null;
 }
@@ -152,6 +155,7 @@ export interface Measurement {
   /** Of a sale, the most frequent first. */
   readonly failures?: readonly Failure[];
   readonly bottleneck?: Bottleneck;
+  readonly rehearsal?: Rehearsal | undefined;
   readonly stages?: readonly OrderStage[];
   readonly confirmations?: readonly ConfirmationPoint[] | undefined;
   readonly shop?: ShopSettings;

@@ -2,7 +2,7 @@
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { serveObject } from '../../engine/generator/remote-object.ts';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
-import { Generator, type GeneratorJob, type GeneratorPorts, type Phase } from './generator.ts';
+import { Generator, type GeneratorJob, type GeneratorPorts } from './generator.ts';
 
 /** `prepare` must be the first call. */
 function createMethods(emit: GeneratorPorts['emit']) {
@@ -12,7 +12,7 @@ function createMethods(emit: GeneratorPorts['emit']) {
       const now = (): number => steadyNow(job.clockOrigin);
       generator = await Generator.prepare(job, { clock: systemClock, timers: systemTimers, now, emit });
     },
-    offer: (phase: Phase, rate: number, seconds: number) => generator.offer(phase, rate, seconds),
+    offer: (...load: Parameters<Generator['offer']>) => generator.offer(...load),
     stop: () => generator.stop(),
     journal: () => generator.journal,
   };

@@ -4,7 +4,7 @@
  */
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { JournalEntry } from '@seatlog/audit';
-import { BookingApi, createSession, type Order, outcomeOf } from '@seatlog/shop-client';
+import { BookingApi, createSession, type Order, outcomeOf, Site } from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../engine/generator/arrival-schedule.ts';
 import { type Arrival, OpenArrivals } from '../../engine/generator/open-arrivals.ts';
 import type { Shard } from '../../engine/plan/load-plan.ts';
@@ -14,9 +14,10 @@ import type { OrderTimes } from './confirmations.ts';
 import { crowdConnectionLimit } from './connection-limit.ts';
 import { Crowd, FreeSeats } from './crowd.ts';
 import { DirectBuyers } from './direct-buyers.ts';
+import { Fans } from './fans.ts';
 import { parseMix, profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
-import { Shoppers, type VisitOptions } from './shoppers.ts';
+import { Shoppers, type ShoppersOptions, type VisitOptions } from './shoppers.ts';
 import { Tally, type TallyResult, type TallySecond } from './tally.ts';
 import type { SeatsOnSale } from './venue.ts';
 
@@ -39,6 +40,8 @@ export interface GeneratorJob {
     'profile' | 'mix' | 'connections' | 'keep-alive' | 'crowd' | 'patience' | 'warm-up' | 'think'
   >;
   readonly bookingApiUrl: string;
+  /** For fans, if they cannot reach the seat map at the address that the shop gives to browsers. */
+  readonly mapUrl?: string | undefined;
   readonly venues: Readonly<Record<Phase, SeatsOnSale>>;
   /** Later buyers reuse the sessions in the same order. Without any, a buyer who needs one creates it. */
   readonly sessions: number;
@@ -97,6 +100,7 @@ export interface LoadResult extends TallyResult {
   /** Only if the buyers went through the waiting room. */
   readonly crowd: ReturnType<Crowd['figures']> | undefined;
   readonly shoppers: Shoppers['figures'] | undefined;
+  readonly fans?: Awaited<ReturnType<Fans['result']>> | undefined;
 }
 
 export class Generator {
@@ -119,6 +123,8 @@ export class Generator {
   #earlierSeconds = 0;
   #acceptedAt = 0;
   #lastArrivalAt = Infinity;
+  /** When the last abandoned basket expires. */
+  #seatsBlockedUntil = 0;
   #sampledAt = -Infinity;
 
   /** Creates the sessions of the buyers in advance, like visitors who open the shop before the sale. */
@@ -154,8 +160,8 @@ export class Generator {
     this.#ports.timers.schedule(STOP_GRACE_MS, this.#stopped.resolve);
   }
 
-  /** Resolves when all requests have ended. */
-  async offer(phase: Phase, rate: number, plannedSeconds: number): Promise<LoadResult> {
+  /** Resolves when all requests have ended. Only fans wait for `saleStartsAt`. */
+  async offer(phase: Phase, rate: number, plannedSeconds: number, saleStartsAt?: number): Promise<LoadResult> {
     const { clock, timers, now } = this.#ports;
     const { settings, curve, shard } = this.#job;
     const { ramp, queues, shops } = profiles[settings.profile];
@@ -164,7 +170,8 @@ export class Generator {
         ? arrivalSchedule('constant', rate, plannedSeconds)
         : shardOf(curve === undefined ? arrivalSchedule(ramp, rate, plannedSeconds) : curveSchedule(curve), shard);
     const tally = (this.#tally = new Tally());
-    const shoppers = shops && this.#createShoppers(phase);
+    const fans = settings.profile === 'fans' ? this.#createFans(phase, saleStartsAt) : undefined;
+    const shoppers = shops && !fans ? new Shoppers(this.#shoppersOptions(phase)) : undefined;
     const crowd = queues && !shops ? this.#createCrowd(phase) : undefined;
     // Generated in advance, so that they use no CPU time during the measurement.
     const requests = shops ? [] : this.#requests[phase].take(schedule.count, rate / (shard?.count ?? 1));
@@ -184,7 +191,8 @@ export class Generator {
       clock,
       timers,
       schedule,
-      maxInFlight: takeTurns ? schedule.count : this.#connectionLimit,
+      maxInFlight: takeTurns || fans ? schedule.count : this.#connectionLimit,
+      ...(fans && { maxDelayMs: Infinity }),
       onDue: (_, delayMs) => tally.due(delayMs),
       onDropped: () => tally.dropped(),
       start: (arrival) => {
@@ -193,6 +201,7 @@ export class Generator {
         if (shoppers && waiting > settings.connections) return Promise.resolve(tally.dropped());
         tally.started(clock.monotonic() - arrival.scheduledAt);
         lastStartAt = now();
+        if (fans) return fans.visit(this.#buyerName(phase, arrival.index), clock.monotonic() - arrival.scheduledAt);
         return this.#withClient(tally, (api) => visit(api, arrival));
       },
     });
@@ -201,15 +210,19 @@ export class Generator {
     this.#lastArrivalAt = beganAt + plannedSeconds * 1000;
     const running = arrivals.run();
     const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
-    const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping);
+    const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping, fans);
     await Promise.race([Promise.all([running, reporting]), this.#stopped.promise]);
     this.#reportOrders();
     tally.count('heldBackBuyers', arrivals.heldBack);
     const seconds = Math.min(plannedSeconds, Math.max(1, (this.#stoppedAt ?? Infinity) - beganAt) / 1000);
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
-    const figures = { crowd: crowd?.figures(), shoppers: shoppers?.figures };
-    const sellingMs = Math.max(seconds * 1000, this.#acceptedAt - beganAt - (shops ? 2 * settings.think : 0));
+    const figures = {
+      crowd: crowd?.figures(),
+      shoppers: (fans ?? shoppers)?.figures,
+      fans: await fans?.result(this.#stoppedAt !== null),
+    };
+    const sellingMs = Math.max(seconds * 1000, this.#acceptedAt - beganAt - (shoppers ? 2 * settings.think : 0));
     const times = { seconds, sellingMs, beganAt, lastStartAt, endedAt: now() };
     const reported = { orders: this.#times, firstSecond, lastSecond: this.#reportedSeconds };
     return { ...times, ...reported, ...figures, ...tally.result(), connectionLimit: this.#connectionLimit };
@@ -255,20 +268,35 @@ export class Generator {
   }
 
   /** Buyers of the warm-up do not think, because each of its steps should take a second. */
-  #createShoppers(phase: Phase): Shoppers {
+  #shoppersOptions(phase: Phase): ShoppersOptions {
     const { settings, seed } = this.#job;
-    return new Shoppers({
+    return {
       ...this.#visitOptions(phase),
       api: this.#api,
       habits: { ...parseMix(settings.mix), thinkMs: phase === 'warm-up' ? 0 : settings.think },
       seed: seed + this.#earlierBuyers,
       isCalledOff: () => this.#stoppedAt !== null || this.#hasSaleStalled(),
+    };
+  }
+
+  #createFans(phase: Phase, saleStartsAt: number | undefined): Fans {
+    const { bookingApiUrl: url, mapUrl, operatorSecret, settings } = this.#job;
+    return new Fans({
+      ...this.#shoppersOptions(phase),
+      // No fan sees the responses for the shared seat list, so they are not counted.
+      api: this.#api.forBuyer(undefined, () => undefined),
+      site: new Site({ url, mapUrl, operatorSecret }),
+      tally: this.#tally,
+      patienceMs: 1000 * settings.patience,
+      saleStartsAt,
+      onSeatsBlocked: (ms) => (this.#seatsBlockedUntil = this.#ports.now() + ms),
     });
   }
 
   #hasSaleStalled(): boolean {
     const { patienceMs = Infinity, settings } = this.#job;
-    return this.#ports.now() - Math.max(this.#lastArrivalAt, this.#acceptedAt) > patienceMs + 2 * settings.think;
+    const progressAt = Math.max(this.#lastArrivalAt, this.#acceptedAt, this.#seatsBlockedUntil);
+    return this.#ports.now() - progressAt > patienceMs + 2 * settings.think;
   }
 
   #createCrowd(phase: Phase): Crowd | undefined {
@@ -277,7 +305,7 @@ export class Generator {
     return new Crowd({ ...this.#ports, ...this.#visitOptions(phase), seats, isPatient: phase === 'measurement' });
   }
 
-  async #reportSeconds(seconds: number, isShopping: () => boolean): Promise<void> {
+  async #reportSeconds(seconds: number, isShopping: () => boolean, fans?: Fans): Promise<void> {
     const { clock, timers, emit } = this.#ports;
     const beganAt = clock.monotonic();
     for (let second = 1; this.#stoppedAt === null && (second <= seconds || isShopping()); second += 1) {
@@ -285,7 +313,8 @@ export class Generator {
       if (remainingMs > 0) await new Promise<void>((resolve) => timers.schedule(remainingMs, resolve));
       this.#reportOrders();
       this.#reportedSeconds += 1;
-      emit({ type: 'second', point: this.#tally.endSecond(this.#reportedSeconds) });
+      const point = this.#tally.endSecond(this.#reportedSeconds);
+      emit({ type: 'second', point: fans ? { ...point, fans: { ...fans.counts } } : point });
     }
   }
 

@@ -19,7 +19,7 @@ export interface Profile {
   readonly polls: number;
   /** Buyers go through the waiting room, which is off otherwise. */
   readonly queues?: true;
-  /** Buyers send the requests of the page, and choose their seats themselves. */
+  /** Buyers fill a basket, think and retry. */
   readonly shops?: true;
 }
 
@@ -38,11 +38,12 @@ export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   crowd: { ...constant, seats: 5000, queues: true },
   'queue-polls': { ...constant, seats: 1, polls: 10 },
   page: { ...constant, queues: true, shops: true },
+  fans: { ...constant, queues: true, shops: true },
 };
 
 /** These profiles are about buyers who compete for few seats. */
 export function isMeantToSellOut({ profile }: Pick<Settings, 'profile'>): boolean {
-  return profiles[profile].seats !== undefined || profiles[profile].choice === 'zipf';
+  return profile === 'fans' || profiles[profile].seats !== undefined || profiles[profile].choice === 'zipf';
 }
 
 /** Returns null if the free seats are enough. */
@@ -63,12 +64,14 @@ export interface Mix {
   /** Buyers that request one of the few popular seats. Most of them are rejected. */
   readonly popular: number;
   readonly declined: number;
-  /** In the profile `page`: buyers who let the shop choose, and who leave without paying. */
+  /** In the profiles `page` and `fans`: buyers who let the shop choose, and who leave without paying. */
   readonly best: number;
   readonly leaving: number;
+  /** In the profile `fans`: the part of the time of the arrivals that lies before the opening of the sale. */
+  readonly early: number;
 }
 
-export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1 };
+export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1, early: 0.1 };
 
 export function parseMix(text: string): Mix {
   return { ...defaultMix, ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]) };

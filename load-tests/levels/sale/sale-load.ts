@@ -8,12 +8,14 @@ import { CLOCK_ORIGIN, steadyNow } from '../../engine/generator/steady-clock.ts'
 import { type LoadPlan, MAX_LATE_START_MS } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../engine/run-folder/attempt.ts';
+import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import { findCapacity } from '../../engine/runner/load-steps.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
 import { judgeThresholds, limitOf, loadReaders } from '../../engine/statistics/load-figures.ts';
 import { addLoads } from './add-loads.ts';
 import { judgeSale } from './causes/bottleneck.ts';
 import type { MeasuredSale } from './causes/measured-sale.ts';
+import { paceOf } from './causes/pace.ts';
 import { type Confirmations, type Decisions, measureConfirmations, type OrderTimes } from './confirmations.ts';
 import { PLACE_TARGET_MS } from './crowd.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
@@ -47,12 +49,18 @@ export interface DecisionSource {
 }
 
 /** Resolves when `accepted` orders are decided, or none has been for `quietMs`. */
-export async function settle(source: DecisionSource, accepted: number, quietMs: number, signal: AbortSignal) {
+export async function settle(
+  source: Pick<DecisionSource, 'count'>,
+  accepted: number,
+  quietMs: number,
+  signal: AbortSignal,
+  intervalMs = SETTLE_INTERVAL_MS,
+) {
   for (let [decided, progressAt] = [-1, performance.now()]; performance.now() - progressAt < quietMs; ) {
     const current = await source.count();
     if (current >= accepted) return;
     if (current > decided) [decided, progressAt] = [current, performance.now()];
-    await systemSleep(SETTLE_INTERVAL_MS, signal);
+    await systemSleep(intervalMs, signal);
   }
 }
 
@@ -128,9 +136,16 @@ export class SaleLoad implements AsyncDisposable {
     return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: hasKeptUp(load, this.#settings) };
   }
 
-  async measure(rate: number): Promise<LoadResult> {
+  /** How long before the opening of the sale the first fan arrives. */
+  get earlyMs(): number {
+    return 1000 * this.#settings.seconds * parseMix(this.#settings.mix).early;
+  }
+
+  /** `saleStartsAt` is for a rehearsal whose sale has not opened yet. */
+  async measure(rate: number, saleStartsAt?: number): Promise<LoadResult> {
     const { plan, signal, onProgress } = this.#context;
-    const waitMs = plan.load?.startAt === undefined ? 0 : plan.load.startAt - Date.now();
+    const untilFirstFanMs = Math.max(0, (saleStartsAt ?? 0) - this.earlyMs - Date.now());
+    const waitMs = plan.load?.startAt === undefined ? untilFirstFanMs : plan.load.startAt - Date.now();
     if (waitMs < -MAX_LATE_START_MS)
       throw new Error(`It was ready ${Math.round(-waitMs / 1000)} s after --start-at. Choose a later time.`);
     if (waitMs > 0) {
@@ -140,7 +155,7 @@ export class SaleLoad implements AsyncDisposable {
     await this.#observer.start();
     onProgress('selling');
     using _stop = addAbortListener(this.#stopSignal, () => void this.generator.call('stop').catch(() => undefined));
-    return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate));
+    return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate, saleStartsAt));
   }
 
   /** If the user interrupts the test before the check has ended, returns only what has been measured. */
@@ -181,9 +196,10 @@ export class SaleLoad implements AsyncDisposable {
       ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }),
     };
     const { beganAt, sellingMs, orders } = limiting.load;
+    const signs = this.#observer.signs(beganAt, beganAt + sellingMs);
     const verdict = judgeLoad(measurementOf(limiting.load, limiting.confirmations), this.#context.plan.load, settings, {
       ...{ beganAt, sellingMs, observedUntil, decisions, peakCores },
-      ...this.#observer.signs(beganAt, beganAt + sellingMs),
+      ...signs,
       orders: orders.filter(({ orderId }) => !lostOrderIds?.has(orderId)),
       notConfirmed: unfinished?.notConfirmed ?? 0,
     });
@@ -191,6 +207,10 @@ export class SaleLoad implements AsyncDisposable {
       ...measurement,
       figures,
       ...verdict,
+      rehearsal: load.fans && {
+        ...load.fans.rehearsal,
+        pace: paceOf(verdict.bottleneck, signs.admissionRounds, load.fans.figures['turnP99Ms']),
+      },
       steps,
       confirmations: steps ? this.#timelineOfSteps() : confirmations.timeline,
     };
@@ -200,8 +220,8 @@ export class SaleLoad implements AsyncDisposable {
     return this.generator[Symbol.asyncDispose]();
   }
 
-  #offer(rate: number): Promise<LoadResult> {
-    return this.generator.call('offer', 'measurement', rate, this.#settings.seconds);
+  #offer(rate: number, saleStartsAt?: number): Promise<LoadResult> {
+    return this.generator.call('offer', 'measurement', rate, this.#settings.seconds, saleStartsAt);
   }
 
   /** Leaves out the time between the steps, like the series. */
@@ -252,7 +272,9 @@ export function judgeLoad(load: LoadMeasurement, plan: LoadPlan | undefined, set
   const { soldOutBuyers = 0, queuedBuyers: queued = 0 } = figures;
   const soldOut = isMeantToSellOut(settings) ? 0 : soldOutBuyers;
   const buyers = { offered: counts.offered, failed: loadReaders.failedBuyers(load), soldOut, queued };
-  const missed = judgeThresholds(plan?.thresholds ?? [], load).find(({ held, value }) => !held && value !== null)?.name;
+  // The steps of fans are not about the times of orders, which this verdict explains.
+  const thresholds = plan?.thresholds.filter(({ name }) => settings.profile !== 'fans' || !FAN_FIGURES.includes(name));
+  const missed = judgeThresholds(thresholds ?? [], load).find(({ held, value }) => !held && value !== null)?.name;
   return judgeSale({
     ...observed,
     seconds,
@@ -277,6 +299,7 @@ function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMea
       ...load.otherRequests,
       ...load.crowd,
       ...load.shoppers,
+      ...load.fans?.figures,
       ...confirmations?.figures,
     },
     failures,

@@ -32,6 +32,12 @@ const EXTRA_WARM_UP_SECONDS = 5;
 /** The work for a batch shows only at its commit, so long batches would lower the confirmed rate of a short measurement. */
 const WORK_PER_BATCH_MS = 300;
 
+const LIMITS_OF_THE_DEMO = {
+  MAX_HELD_SEATS_PER_ADDRESS: '48',
+  MAX_SEATS_PER_SESSION: '12',
+  CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
+};
+
 /** Timeouts that would otherwise make an attempt with a fault take minutes. */
 const shortTimeouts = [
   {
@@ -114,6 +120,7 @@ export function startSaleStack(
     appEnvironment: {
       SEATLOG_LAB: '1',
       WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
+      ...(settings.profile === 'fans' && LIMITS_OF_THE_DEMO),
       PRODUCER_ACKS: settings.acks,
       PARTITION_KEY: settings.key,
       ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),

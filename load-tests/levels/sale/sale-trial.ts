@@ -22,6 +22,7 @@ import { saleFigures, saleVerdict, withEffect } from './sale-verdict.ts';
 import { FaultInjector } from './fault-injector.ts';
 import { afterReconciliation } from './full-audit.ts';
 import type { LoadResult } from './generator.ts';
+import { mailFigures } from './mail-times.ts';
 import { parseMix, profiles } from './profiles.ts';
 import { placeOpeningOrder } from './opening-order.ts';
 import { OrderWatcher } from './order-watcher.ts';
@@ -35,6 +36,9 @@ import { WorkerCounters } from './worker-counters.ts';
 import type { Venue } from './venue.ts';
 
 const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = $1';
+const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = $1';
+/** The services read the events once a second, and then load the hall of a changed one. */
+const CATALOGUE_MS = 3000;
 const SAMPLE_CONNECTIONS = 4;
 const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
@@ -112,9 +116,10 @@ export class SaleTrial implements Trial {
       });
     };
     const { stopSignal } = this.#context;
+    const saleStartsAt = await this.#postponeSale();
     const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers());
     this.#measured = await Promise.all([
-      this.#load.measure(rate),
+      this.#load.measure(rate, saleStartsAt),
       abortable(injecting, stopSignal).catch((error: unknown) => {
         if (stopSignal?.aborted) return null;
         throw error;
@@ -137,6 +142,16 @@ export class SaleTrial implements Trial {
   #rehearse(rate: number, seconds: number): Promise<CapacityStep> {
     this.#hasRehearsed = true;
     return this.#load.rehearse(rate, seconds);
+  }
+
+  /** Closes the sale again after the opening order, so that fans can come early. Returns when it opens. */
+  async #postponeSale(): Promise<number | undefined> {
+    if (this.#settings.profile !== 'fans' || this.#load.earlyMs === 0) return undefined;
+    const firstFanAt = Math.max(Date.now() + CATALOGUE_MS, this.#context.plan.load?.startAt ?? 0);
+    const opening = new Date(firstFanAt + this.#load.earlyMs);
+    await query(this.#stack.endpoints.databaseUrl, POSTPONE_SALE, [this.#venue.event.eventId, opening]);
+    await systemSleep(CATALOGUE_MS, this.#context.signal);
+    return opening.getTime();
   }
 
   #shopSettings(hasLost: boolean): ShopSettings {
@@ -188,6 +203,7 @@ export class SaleTrial implements Trial {
       seen.flatMap(({ status, at, acceptedAt }) => (status === 'CONFIRMED' ? at - acceptedAt : [])),
     ).figures();
     await this.#workers.readWorkers();
+    const mails = load.fans && (await mailFigures(endpoints.databaseUrl, load.orders, signal));
     const journal = await this.#load.generator.call('journal');
     const facts = await collectFacts(endpoints, [...this.#openingOrders.entries, ...journal, ...seen]);
     const rows = rowTimes(load, observed.decisions);
@@ -218,6 +234,7 @@ export class SaleTrial implements Trial {
       figures: {
         ...figures,
         ...measurement.figures,
+        ...mails,
         ...this.#workers.workerFigures(),
         ...Object.fromEntries(optionalFigures),
       },

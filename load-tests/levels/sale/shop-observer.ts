@@ -110,6 +110,7 @@ export class ShopObserver implements AsyncDisposable {
       ...{ acks, replicas, workers, owners },
       ...this.#brokers?.signs(from, to),
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
+      admissionRounds: roundsIn(samples),
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
@@ -144,6 +145,16 @@ export class ShopObserver implements AsyncDisposable {
   }
 }
 
+/** Adds up the increases, because a restarted API counts from zero. */
+function roundsIn(samples: readonly Sample[]): Record<string, number> {
+  const known = samples.flatMap(({ acks, admissionRounds }) => (acks === undefined ? [] : admissionRounds));
+  const total: Record<string, number> = {};
+  for (const [index, rounds] of known.slice(1).entries())
+    for (const [limit, count] of rounds)
+      total[limit] = (total[limit] ?? 0) + Math.max(0, count - (known[index]?.get(limit) ?? 0));
+  return total;
+}
+
 function sampleOf(at: number, metrics: string) {
   const read = (name: string, label?: string): number | undefined => metricValue(metrics, name, label) ?? undefined;
   const partitions = read('booking_partitions');
@@ -164,6 +175,12 @@ function sampleOf(at: number, metrics: string) {
     replicas: read('booking_replicas'),
     workers: read('booking_workers'),
     limitedPayments: read('booking_payments_limited_total'),
+    admissionRounds: new Map(
+      Array.from(
+        metrics.matchAll(/^booking_admission_rounds_total\{.*limit="([\w-]+)".*\} (\d+)$/gm),
+        ([, limit = '', rounds]) => [limit, Number(rounds)],
+      ),
+    ),
     eventLoopSeconds: read('nodejs_eventloop_lag_p99_seconds'),
     idleMs: sum(times.map(({ idle }) => idle)),
     cpuMs: sum(times.flatMap((one) => Object.values(one))),

@@ -1,5 +1,5 @@
 /**
- * Buyers who behave like the page. Their latency counts from the decision to pay. They do not request the pages
+ * Buyers who send the page's requests to the booking API, and read the seat list. Their latency counts from the decision to pay. They do not request the pages
  * themselves, their assets, or the stream of the live seat map.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -7,10 +7,16 @@ const MAX_NAMED_EVENTS = 5;
 interface ListedEvent {
   readonly eventId: string;
   readonly test?: unknown;
+  readonly saleStartsAt?: string | null;
 }
 
-/** Returns the free seats. */
-export async function openTestEvent(api: BookingApi, target: string, eventId: string | undefined): Promise<string[]> {
+interface TestEvent {
+  readonly free: readonly string[];
+  /** Undefined if the sale has opened. */
+  readonly saleStartsAt: number | undefined;
+}
+
+export async function openTestEvent(api: BookingApi, target: string, eventId: string | undefined): Promise<TestEvent> {
   const response = await api.events();
   const events: unknown = response.body;
   if (response.status === null || response.status >= 500)
@@ -41,5 +47,6 @@ export async function openTestEvent(api: BookingApi, target: string, eventId: st
     throw new Error(`The seats of ${eventId} cannot be read: ${explain(reasonOf(seats) ?? '', seats)}.`);
   const free = seatIdsIn(eventId, seats.body['rows'] as readonly ListedRow[], '.');
   if (free.length === 0) throw new Error(`${eventId} is sold out: it has no free seat. Use another test event.`);
-  return free;
+  const saleStartsAt = Date.parse(event.saleStartsAt ?? '');
+  return { free, saleStartsAt: saleStartsAt > Date.now() ? saleStartsAt : undefined };
 }

@@ -20,6 +20,7 @@ import type { Decisions } from './confirmations.ts';
 import { addFailures, explain } from './failures.ts';
 import { type Stores, withFullAudit } from './full-audit.ts';
 import type { AcceptedOrder, LoadResult } from './generator.ts';
+import { mailFigures } from './mail-times.ts';
 import { OrderWatcher } from './order-watcher.ts';
 import {
   CHECK_CONNECTIONS,
@@ -40,11 +41,14 @@ export const ORDERS_FILE = 'orders.jsonl';
 export const JOURNAL_FILE = 'journal.jsonl';
 /** A shop may limit the seats per session. */
 const SEATS_PER_SESSION = 4;
+const MAX_MINUTES_UNTIL_SALE = 30;
 const [MIN_LIVE_SECONDS, LIVE_SECONDS] = [3, 8];
 
 /** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
 export interface ShopAccess extends ObserverAccess {
   readonly operatorSecret?: string | undefined;
+  /** Replaces the address of the seat map that the shop gives to browsers. */
+  readonly mapUrl?: string | undefined;
   readonly stores?: Stores | undefined;
   /** Whether each second gets a verdict, as the control room shows it. */
   readonly judgesSeconds?: boolean | undefined;
@@ -73,6 +77,7 @@ export class TargetTrial implements Trial {
   /** Whether the times of the decisions come from the database. */
   readonly #readsDecisions: boolean;
   readonly #orders: AcceptedOrder[] = [];
+  #saleStartsAt: number | undefined;
   #result: LoadResult | null = null;
 
   constructor(context: SubjectContext, settings: Settings, round: Round, access: ShopAccess) {
@@ -115,7 +120,7 @@ export class TargetTrial implements Trial {
         listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
       }
     };
-    this.#result = await this.#load.measure(rate);
+    this.#result = await this.#load.measure(rate, this.#saleStartsAt);
   }
 
   async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
@@ -153,6 +158,7 @@ export class TargetTrial implements Trial {
     const ofOrders = outsideVerdict(orders);
     const seatMapViolations = await checkSeatMap(event, orders, options);
     const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
+    const mails = result.fans && (await mailFigures(this.#access.databaseUrl, orders, signal));
     if (stores !== undefined) onProgress('auditing the stores');
     const sale = { journal, settings: this.#settings, settleMs, signal };
     const {
@@ -172,7 +178,7 @@ export class TargetTrial implements Trial {
       ...checked,
       shop: { ...shop, acksOfLost },
       counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
-      figures: { ...load.figures, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
+      figures: { ...load.figures, ...mails, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
       violations: [...checkAccepted(load), ...checked.violations],
       saturated: !hasKeptUp(result),
       details: {
@@ -226,7 +232,12 @@ export class TargetTrial implements Trial {
     const { seed, repeat } = this.#round;
     const { event: eventId, shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
     const { profile, seats, rate, seconds } = this.#settings;
-    const free = await openTestEvent(this.#api, this.#target, eventId);
+    const { free, saleStartsAt } = await openTestEvent(this.#api, this.#target, eventId);
+    if (profile === 'fans') this.#saleStartsAt = saleStartsAt;
+    if ((this.#saleStartsAt ?? 0) > (this.#plan.startAt ?? Date.now()) + MAX_MINUTES_UNTIL_SALE * 60_000)
+      throw new Error(
+        `The sale of ${eventId} opens in more than ${MAX_MINUTES_UNTIL_SALE} minutes. Give it an earlier saleStartsAt.`,
+      );
     const { seats: wanted, choice, queues, shops } = profiles[profile];
     const onSale = free.slice(0, seats || wanted);
     // By the id, because shards may see different seats as free. Buyers who should compete get the same seats.
@@ -238,6 +249,7 @@ export class TargetTrial implements Trial {
     await this.#load.prepare(
       {
         bookingApiUrl: this.#target,
+        mapUrl: this.#access.mapUrl,
         venues: { 'warm-up': venue, measurement: venue },
         sessions: queues ? 0 : Math.min(buyers, Math.ceil(free.length / SEATS_PER_SESSION / shard.count)),
         seed: seed + shard.index - 1,

@@ -3,6 +3,7 @@ import { partitionKeyTypes } from '@seatlog/booking';
 import { buildApps, CommandError } from '@seatlog/local-stack';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
+import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { parseMix } from './profiles.ts';
 import { needs, saleFaults, victimOf } from './sale-faults.ts';
@@ -47,7 +48,7 @@ const figures = [
 export function ticketingLevel({ build = true, access = {} }: { build?: boolean; access?: ShopAccess } = {}): Level {
   return {
     defaults: { key: 'seat', rate: 500 },
-    figures,
+    figures: [...new Set([...figures, ...FAN_FIGURES])],
     normalize,
     notes,
     estimateSeconds(settings, cells = []) {
@@ -95,9 +96,12 @@ function sharedOverheadSeconds(settings: Settings, cells: readonly Settings[]): 
 }
 
 function normalize(requested: Settings, external: ExternalServices): Settings {
-  const { brokers, crowd, guards, profile, rate, seconds, key } = requested;
+  const { brokers, guards, profile, rate, seconds, key } = requested;
+  const crowd = profile === 'fans' ? 'on' : requested.crowd;
   const settings: Settings = {
     ...requested,
+    crowd,
+    'warm-up': profile === 'fans' ? 0 : requested['warm-up'],
     // An external database would keep the payments of a provider that is gone.
     provider: crowd === 'on' && external.databaseUrl === undefined ? 'simulated' : providerOf(requested),
     web: crowd === 'on' ? 'on' : requested.web,
@@ -120,7 +124,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   }
   if (rate === 'max' || rate === 0)
     throw new CommandError('Buyers arrive at a fixed rate. Use --rate auto, or a number above 0.');
-  if (rate === 'auto' && profile === 'crowd') {
+  if (rate === 'auto' && (profile === 'crowd' || profile === 'fans')) {
     throw new CommandError('The waiting room hides the capacity that --rate auto searches for. Use a number.');
   }
   if (rate !== 'auto' && rate * (seconds + settings['warm-up'] * WARM_UP_SHARE) > MAX_BUYERS) {

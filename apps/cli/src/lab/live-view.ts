@@ -91,8 +91,17 @@ export function secondText({
   p99Ms,
   isr,
   failures,
+  fans,
 }: EventOf<'second'>): string {
   const reasons = Object.entries(failures ?? {}).map(([reason, count]) => `${formatNumber(count)} ${reason}`);
+  const failed = reasons.length > 0 && `failed: ${reasons.join(', ')}`;
+  if (fans !== undefined)
+    return joined([
+      `  ${second} s`,
+      ...Object.entries(fans).map(([state, count]) => `${state} ${formatNumber(count)}`),
+      `orders ${formatNumber(acked)}/s`,
+      failed,
+    ]);
   return joined([
     `  ${second} s  offered ${formatNumber(offered)}/s  ${failures ? 'accepted' : 'acked'} ${formatNumber(acked)}/s`,
     failures !== undefined && `confirmed ${formatNumber(delivered)}/s`,
@@ -100,7 +109,7 @@ export function secondText({
     lag !== null && `lag ${formatNumber(lag)}`,
     p99Ms !== null && `p99 ${formatNumber(p99Ms)} ms`,
     isr !== null && `ISR ${isr}`,
-    reasons.length > 0 && `failed: ${reasons.join(', ')}`,
+    failed,
   ]);
 }
 

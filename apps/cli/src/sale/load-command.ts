@@ -1,11 +1,12 @@
 import { type Command, type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { bareValue, inputAt, parseBaseUrl } from '@seatlog/runtime';
-import { acceptOpposites, decimal, optionValue, repeated, seconds, typedArguments } from '../arguments.ts';
+import { acceptOpposites, decimal, integer, optionValue, repeated, seconds, typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 
 const NOTES = `
 Examples:
+  seatlog load --fans 3000 --seconds 10 --seats 5000
   seatlog load --crowd --rate 500 --seconds 20
   seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:0 --threshold 'confirmP99Ms<2s'
   seatlog load --rate 200 --duration 20s --repeats 3 --name after && seatlog load compare before after
@@ -20,6 +21,7 @@ const COMPARE_NOTES = `
 Exit code: 0 not worse, 1 a new loss or failed check, 2 the tests had different loads or no result, 99 a figure is worse.
 Unless the output is a terminal, its last line is JSON.`;
 
+const MAX_FANS = 300_000;
 const OWN_SHOP = 'Without --target:';
 
 export type LoadOptions = ReturnType<ReturnType<typeof defineLoad>['opts']>;
@@ -70,6 +72,11 @@ export function defineLoad(program: CommandUnknownOpts) {
       optionValue(parseBaseUrl),
     )
     .option('--event <id|file>', 'a test event of the target; without --target, an event file')
+    .option(
+      '--fans <n>',
+      'rehearse a whole sale: this many fans arrive within --seconds (10), and do what a browser does',
+      integer(1, MAX_FANS),
+    )
     .option('--rate <n>', 'buyers per second, such as 500 or 0.5; they do not wait for earlier responses')
     .option('--seconds <n>', 'duration of the measurement')
     .option('--duration <time>', 'the same, as in 90s or 5m')
@@ -79,19 +86,22 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--find-limit', 'raise the rate until a threshold breaks, from --rate (100) in steps of --seconds (10)')
     .option(
       '--profile <name>',
-      'page, constant, spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls (default: constant; without --crowd, page for --target, --event, --stages, --arrivals, --find-limit or --think)',
+      'fans, page, constant, spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls (default: constant; without --crowd, page for --target, --event, --stages, --arrivals, --find-limit or --think)',
     )
-    .option('--think <time>', 'mean time from the basket to the payment in the profile page (default: 2s)')
+    .option(
+      '--think <time>',
+      'mean time from the basket to the payment in the profile page (default: 2s), or from the seat map for fans (12s)',
+    )
     .option('--seats <n>', 'seats on sale (default: as in the profile, or enough for all buyers and at least 20000)')
     .option(
       '--mix <shares>',
-      'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, and who leave (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1)',
+      'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1)',
     )
     .option(
       '--crowd',
       'a spike: each buyer orders one seat on a connection of their own, from the whole shop, without a warm-up',
     )
-    .option('--patience <time>', 'how long a buyer of --crowd waits for a response (default: 10s)')
+    .option('--patience <time>', 'how long a buyer of --crowd (default: 10s) or a fan (20s) waits for a response')
     .option('--connections <n>', 'connections that the buyers share without --crowd (default: 512)')
     .option('--no-keep-alive', 'open each of these connections again for every request')
     .option('--seed <n>', 'random seed; the same seed repeats the same requests')
@@ -101,7 +111,7 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--start-at <time>', 'start at this time in ISO 8601, or in seconds since 1970')
     .option(
       '--settle <time>',
-      'how long the test of a target waits at its end while no order is accepted or decided (default: 30s)',
+      'how long the test of a target waits at its end while no order is accepted or decided (default: 30s; 90s for fans)',
       seconds(3600),
     );
   return addOutputOptions(command)

@@ -7,6 +7,7 @@ import {
   type Curve,
   curveSchedule,
   curveSeconds,
+  FAN_THRESHOLDS,
   isMeantToSellOut,
   type LoadPlan,
   loadReaders,
@@ -38,6 +39,8 @@ const DEFAULT_SETTLE_SECONDS = 30;
 const SEARCH = { rate: '100', seconds: '10' };
 /** Cold processes keep up with a low rate, so they only need to open their connections. */
 const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
+/** The patience is that of the shop's pages. Fans in a long queue look at it only once a minute, so `settle` is longer. */
+const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
@@ -63,13 +66,16 @@ const OWN_SHOP = [
 
 const flag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
+const hasFans = ({ fans, profile = '' }: LoadOptions): boolean =>
+  fans !== undefined || bareValue(profile).toLowerCase() === 'fans';
+
 export function planLoad(given: LoadOptions, args: readonly string[], note: (line: string) => void = () => {}): Plan {
   const options = { ...defaultsOfModes(given), ...given };
   checkCombination(options);
   const lists = listsOf(options);
   const load = loadPlanOf(options, note);
   const { target, shard } = load;
-  const settings = { ...settingsOf(options, load), ...lists };
+  const settings = { ...settingsOf(options, load), ...(hasFans(options) && fanSettings(options)), ...lists };
   const matrix = parseMatrix(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)));
   const { name: givenName = 'spike' } = options;
   const name = shard === undefined ? givenName : `${givenName}-${shard.index}of${shard.count}`;
@@ -96,7 +102,7 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
 function defaultsOfModes(options: LoadOptions): Partial<LoadOptions> {
   const { mode, target, findLimit, stages, arrivals, duration, workPerSeat, kill } = options;
   if (mode === undefined || target !== undefined || findLimit || (listsOf(options)['mode']?.length ?? 0) < 2) return {};
-  const hasCurve = (stages ?? arrivals) !== undefined;
+  const hasCurve = (stages ?? arrivals ?? options.fans) !== undefined;
   return {
     ...(!hasCurve && { rate: '20', ...(duration === undefined && { seconds: '12' }) }),
     ...((workPerSeat ?? kill) === undefined && { fault: ['stall-postgres'] }),
@@ -138,6 +144,20 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
   };
 }
 
+function fanSettings(options: LoadOptions): Record<string, string | number> {
+  const {
+    fans,
+    mix,
+    think = FANS.think,
+    patience = FANS.patience,
+    duration = SEARCH.seconds,
+    seconds = duration,
+  } = options;
+  const settings = { profile: 'fans', think, patience, mix: mix === undefined ? FANS.mix : `${FANS.mix}+${mix}` };
+  if (fans === undefined) return settings;
+  return { ...settings, rate: fans / inputAt('--seconds', () => settingDefinitions.seconds.parse(seconds)) };
+}
+
 /** Commands that earlier releases accepted keep their buyers. */
 function defaultProfile({ crowd, think }: LoadOptions, { curve, target, event, findsLimit }: LoadPlan): string {
   const isPlain = [curve, target, event, findsLimit].every((value) => value === undefined);
@@ -157,6 +177,7 @@ export function withDefaults(thresholds: readonly Threshold[], defaults: readonl
 /** A fault is expected to stop the confirmations, and whoever sets `--seats` may want to see them sell out. */
 function guardsOf(settings: Settings): Threshold[] {
   return [
+    ...(settings.profile === 'fans' ? FAN_THRESHOLDS : []),
     ...(settings.fault === 'none' ? [STALL_THRESHOLD] : []),
     ...(settings.seats > 0 || isMeantToSellOut(settings) ? [] : [SOLD_OUT_THRESHOLD]),
   ];
@@ -238,12 +259,20 @@ function checkCombination(options: LoadOptions): void {
   );
   exclude(given('findLimit'), given('shard', 'fault', 'kill'), 'find the limit first, and then use --rate instead');
   if (options.target === undefined) exclude(given('seats'), given('event'), 'the event file has the seats');
+  const fans = hasFans(options) ? [...given('fans'), '--profile fans'] : [];
   exclude(
-    given('crowd'),
+    given('fans'),
+    given('rate', 'stages', 'arrivals', 'profile'),
+    'for other arrivals, use --profile fans instead of --fans',
+  );
+  exclude(fans, given('findLimit', 'shard', 'warmUp'), 'a rehearsal is one whole sale from one machine');
+  if (options.target !== undefined) exclude(fans, given('seats'), "fans buy all seats of the target's event");
+  exclude(
+    [...given('crowd'), ...fans],
     [...given('connections'), ...(options.keepAlive ? [] : ['--no-keep-alive'])],
     'the buyers of a crowd share no connections',
   );
-  need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
+  if (fans.length === 0) need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
   need(given('speed'), 'arrivals', 'it changes the speed of a recording');
   need(
     given('shard', 'check', 'settle'),
@@ -251,19 +280,20 @@ function checkCombination(options: LoadOptions): void {
     'a temporary shop has one generator, and always gets the full audit',
   );
   need(given('shard'), 'startAt', 'give all shards the same time, such as $(date -d +1min +%s)');
-  if (given('stages', 'arrivals', 'findLimit').length > 0) return;
+  if (given('fans', 'stages', 'arrivals', 'findLimit').length > 0) return;
   const missing = (['rate', 'seconds'] as const).find(
     (name) => options[name] === undefined && (name === 'rate' || options.duration === undefined),
   );
   if (missing !== undefined)
     throw new UsageError(
       `required option '--${missing} <n>' not specified`,
-      'use --rate with --seconds or --duration, or --stages, --arrivals or --find-limit',
+      'use --rate with --seconds or --duration, or --fans, --stages, --arrivals or --find-limit',
     );
 }
 
 function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPlan {
-  const { target, event, shard, startAt, findLimit, threshold = [], settle = DEFAULT_SETTLE_SECONDS } = options;
+  const { target, event, shard, startAt, findLimit, threshold = [] } = options;
+  const { settle = hasFans(options) ? FANS.settle : DEFAULT_SETTLE_SECONDS } = options;
   if (target !== undefined && new URL(target).username !== '')
     throw new UsageError(
       '--target contains a user name',

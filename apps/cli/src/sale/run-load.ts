@@ -164,6 +164,8 @@ function loadOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
     repeats: summary.attempts.map((one) => ({ counts: one.counts, figures: one.figures, latencyMs: one.latencyMs })),
     /** One entry for each value of a list. The other keys describe the value with the worst result. */
     values: summary.cells.length < 2 ? [] : summary.cells.map((cell) => valueOutput(summary, cell)),
+    /** Only with fans. Their times are among the `figures`. */
+    rehearsal: attempt.rehearsal ?? null,
     bottleneck: attempt.bottleneck ?? null,
     /** They add up to the time from an order to its confirmation. */
     stages: attempt.stages ?? [],

@@ -25,6 +25,8 @@ export interface ShopSigns {
   readonly replicasBehind?: number | undefined;
   /** How often the rate limit of the payment provider delayed or refused an order. */
   readonly limitedPayments?: number | undefined;
+  /** The rounds of the waiting room, by what limited the number of buyers that they admitted. */
+  readonly admissionRounds?: Readonly<Record<string, number>> | undefined;
   /** Mean number of workers that were in a transaction. */
   readonly workersInDatabase?: number | undefined;
   readonly wasDatabaseDown?: boolean;

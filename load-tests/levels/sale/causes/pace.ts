@@ -1,0 +1,61 @@
+/**
+ * Names what set the pace of a rehearsal. Pure.
+ *
+ * Behind a queue, orders are fast whatever limits the sale, so their times do not show it. The waiting room therefore
+ * counts which limit decided each of its rounds. Without those counts, the verdict on the orders decides.
+ */
+import type { Bottleneck } from '../../../engine/run-folder/attempt.ts';
+import type { Pace } from '../../../engine/run-folder/rehearsal.ts';
+
+/** Fans who wait for less than this were admitted about as they arrived. */
+const MIN_TURN_MS = 3000;
+/** Of the rounds that admit fans at some rate. Those that wait for seats do not count, because every sale ends with them. */
+const MIN_SHARE_OF_ROUNDS = 0.25;
+
+const PACES = {
+  provider: {
+    setBy: 'provider',
+    text: 'The rate limit of the payment provider set the pace, so more machines would not help.',
+  },
+  api: { setBy: 'api', text: 'The booking API set the pace, so more cores or API processes would sell faster.' },
+  workers: { setBy: 'workers', text: 'The workers set the pace, because they could not confirm orders faster.' },
+  shoppers: {
+    setBy: 'queue',
+    text: 'The queue set the pace, because it had reached its limit of fans who shop at the same time.',
+  },
+  seats: { setBy: 'queue', text: 'The queue set the pace, because it admits only as many fans as will find seats.' },
+  growth: { setBy: 'queue', text: 'The queue set the pace, because it raises its rate step by step.' },
+  unknown: {
+    setBy: 'queue',
+    text: "The queue set the pace. The booking API's /metrics did not say what it waited for.",
+  },
+  generator: {
+    setBy: 'generator',
+    text: 'The load generator could not keep up, so this sale does not show what the shop can do.',
+  },
+  fans: { setBy: 'fans', text: 'The fans set the pace, because the shop served them as fast as they came.' },
+} as const satisfies Record<string, Pace>;
+
+type Limit = keyof typeof PACES;
+
+/** `rounds` counts the rounds of the waiting room by their limit. */
+export function paceOf(bottleneck: Bottleneck, rounds: Readonly<Record<string, number>> = {}, turnP99Ms = 0): Pace {
+  const causes = [bottleneck, ...(bottleneck.others ?? [])];
+  const has = (...names: string[]): boolean => causes.some(({ cause = '' }) => names.includes(cause));
+  if (causes.some(({ type }) => type === 'generator')) return PACES.generator;
+  const hasQueued = turnP99Ms >= MIN_TURN_MS;
+  const limit = hasQueued ? mainLimit(rounds) : undefined;
+  if (limit !== undefined) return PACES[limit];
+  if (has('provider-limit')) return PACES.provider;
+  if (bottleneck.isBehind) return PACES.workers;
+  if (has('cpu', 'gate')) return PACES.api;
+  return hasQueued ? PACES.unknown : PACES.fans;
+}
+
+function mainLimit(rounds: Readonly<Record<string, number>>): Limit | undefined {
+  const countOf = (limit: Limit): number => rounds[limit] ?? 0;
+  const mostOf = (...limits: Limit[]): Limit => limits.reduce((a, b) => (countOf(b) > countOf(a) ? b : a));
+  const ofShop = mostOf('provider', 'api', 'workers', 'shoppers');
+  if (countOf(ofShop) > MIN_SHARE_OF_ROUNDS * (countOf(ofShop) + countOf('growth'))) return ofShop;
+  return [mostOf('seats', 'growth')].find((limit) => countOf(limit) > 0);
+}

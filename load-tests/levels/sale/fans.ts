@@ -1,0 +1,157 @@
+/** The fans of a rehearsal, and what they experience. */
+import { SeededRandom } from '@seatlog/runtime/testing';
+import {
+  type ApiResponse,
+  Fan,
+  type FanState,
+  type FanStep,
+  type ListedRow,
+  type NoResponse,
+  SeatMap,
+  type Site,
+  type VisitEnd,
+  wishOf,
+} from '@seatlog/shop-client';
+import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
+import type { Rehearsal } from '../../engine/run-folder/rehearsal.ts';
+import { explain, reasonOf } from './failures.ts';
+import type { ShoppersOptions } from './shoppers.ts';
+import type { Tally } from './tally.ts';
+
+/** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
+const STEADY = { from: 0.1, to: 0.9 };
+const LAST_SEATS_SHARE = 0.05;
+
+export interface FansOptions extends ShoppersOptions {
+  readonly site: Site;
+  readonly tally: Tally;
+  readonly patienceMs: number;
+  /** Milliseconds since the epoch. Undefined if the sale is open. */
+  readonly saleStartsAt: number | undefined;
+  /** Gets the time for which the queue may have to wait for the seats of an abandoned basket. */
+  readonly onSeatsBlocked: (ms: number) => void;
+}
+
+export class Fans {
+  readonly counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
+  readonly figures = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0, errorFans: 0, earlyFans: 0 };
+  readonly #options: FansOptions;
+  readonly #wishes: SeededRandom;
+  readonly #random: SeededRandom;
+  readonly #seatMap: SeatMap;
+  readonly #opensAt: number;
+  readonly #times = new Map<string, LatencyHistogram>();
+  readonly #errors = new Map<FanStep, { step: FanStep; fans: number; explanation: string }>();
+  readonly #gaveUp = new Map<string, number>();
+  /** When each order had its tickets, since the opening of the sale. */
+  readonly #ticketsMs: number[] = [];
+  #boughtSeats = 0;
+
+  constructor(options: FansOptions) {
+    const { api, eventId, seed, saleStartsAt = 0 } = options;
+    this.#options = options;
+    this.#wishes = new SeededRandom(seed);
+    this.#random = new SeededRandom(seed + 1);
+    this.#seatMap = new SeatMap(api, eventId, this.#random);
+    this.#opensAt = performance.now() + Math.max(0, saleStartsAt - Date.now());
+  }
+
+  /** `lateMs` is the time since the fan was due, which counts as waiting for the first screen. */
+  async visit(userId: string, lateMs: number): Promise<void> {
+    const { habits, journal, tally, onSeatsBlocked } = this.#options;
+    const failedSteps: FanStep[] = [];
+    let state: FanState = 'waiting';
+    let wasUnanswered = false;
+    this.counts.waiting += 1;
+    if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
+    const fan = new Fan({
+      ...this.#options,
+      userId,
+      wish: wishOf(habits, this.#wishes),
+      random: this.#random,
+      seatMap: this.#seatMap,
+      pause: this.#pause,
+      journal: { write: (entry) => void journal.push(entry) },
+      onTime: (name, ms) => this.#record(name, name === 'firstScreen' ? ms + lateMs : ms),
+      onAbandoned: ({ heldUntil, now }) => onSeatsBlocked(heldUntil - now),
+      onResponse: (step, response) => {
+        wasUnanswered = response.status === null;
+        if (!tally.request(response, true) || failedSteps.includes(step)) return;
+        if (failedSteps.push(step) === 1) this.figures.errorFans += 1;
+        this.#countError(step, response);
+      },
+      onState: (next) => {
+        this.counts[state] -= 1;
+        this.counts[(state = next)] += 1;
+      },
+    });
+    const end = await fan.run();
+    if (fan.hasQueued) this.figures.queuedBuyers += 1;
+    if (end.type === 'failed' && wasUnanswered) tally.count('noResponseBuyers');
+    this.#countEnd(end);
+  }
+
+  /** Only the shop's seat list shows whether the hall is sold out, because others may have bought seats too. */
+  async result(
+    isStopped: boolean,
+  ): Promise<{ readonly rehearsal: Rehearsal; readonly figures: Record<string, number> }> {
+    const list = isStopped ? null : await this.#options.api.seats(this.#options.eventId);
+    const states = (list?.body['rows'] as ListedRow[] | undefined)?.map((row) => row.states).join('');
+    const count = (state: string): number | null => (states === undefined ? null : states.split(state).length - 1);
+    const seats = { bought: this.#boughtSeats, free: count('.'), held: count('h') };
+    const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
+    for (const [name, times] of this.#times) Object.assign(figures, timeFigures(name, times));
+    const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
+    const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
+    return { rehearsal: { seats, errors, gaveUpBecause }, figures };
+  }
+
+  /** Whole milliseconds, because Node.js keeps a list of timers for each duration. */
+  readonly #pause = (ms: number): Promise<boolean> =>
+    new Promise((resolve) => setTimeout(() => resolve(!this.#options.isCalledOff()), Math.ceil(ms)));
+
+  #record(name: string, ms: number): void {
+    if (!this.#times.has(name)) this.#times.set(name, LatencyHistogram.empty());
+    this.#times.get(name)?.record(ms);
+  }
+
+  #countError(step: FanStep, response: ApiResponse | NoResponse): void {
+    const errors = this.#errors.get(step) ?? { step, fans: 0, explanation: explainStep(step, response) };
+    errors.fans += 1;
+    this.#errors.set(step, errors);
+  }
+
+  #countEnd(end: VisitEnd): void {
+    if (end.type === 'bought') {
+      this.#ticketsMs.push(performance.now() - this.#opensAt);
+      this.#boughtSeats += end.order.request.seatIds.length;
+    } else if (end.type === 'failed') {
+      this.figures.failedBuyers += 1;
+      this.#gaveUp.set(end.reason, (this.#gaveUp.get(end.reason) ?? 0) + 1);
+    } else this.figures[end.type === 'left' ? 'leftBuyers' : 'soldOutBuyers'] += 1;
+  }
+}
+
+export function timeFigures(name: string, times: LatencyHistogram): Record<string, number> {
+  const { count, p50, p99 } = times.figures();
+  return count === 0 ? {} : { [`${name}P50Ms`]: p50, [`${name}P99Ms`]: p99 };
+}
+
+/** The usual explanations are about the booking API, which does not serve the seat map. */
+function explainStep(step: FanStep, response: ApiResponse | NoResponse): string {
+  const explanation = explain(reasonOf(response) ?? '', response);
+  return step === 'seatMap' ? explanation.replace(/the (shop|target|booking API)/, 'the seat projector') : explanation;
+}
+
+function saleTimes(ticketsMs: readonly number[], isSoldOut: boolean): Record<string, number> {
+  const lastTicketMs = ticketsMs.at(-1);
+  if (lastTicketMs === undefined) return {};
+  const indexAt = (share: number): number => Math.floor(share * ticketsMs.length);
+  const msAt = (share: number): number => ticketsMs[indexAt(share)] ?? 0;
+  const steadyMs = msAt(STEADY.to) - msAt(STEADY.from);
+  return {
+    lastTicketMs,
+    ...(steadyMs > 0 && { pacePerSecond: (1000 * (indexAt(STEADY.to) - indexAt(STEADY.from))) / steadyMs }),
+    ...(isSoldOut && { soldOutMs: lastTicketMs, lastSeatsMs: lastTicketMs - msAt(1 - LAST_SEATS_SHARE) }),
+  };
+}

@@ -1,0 +1,120 @@
+/** The answers to an organiser's questions, with which the report of a rehearsal begins. */
+import type { LoadPlan } from '../engine/plan/load-plan.ts';
+import type { Attempt } from '../engine/run-folder/attempt.ts';
+import { FAN_STEPS, type Rehearsal } from '../engine/run-folder/rehearsal.ts';
+import { judgeThresholds } from '../engine/statistics/load-figures.ts';
+import { capitalize, formatMs, formatNumber, plural } from './labels.ts';
+import type { Table } from './tables.ts';
+
+const PACE_NAMES = {
+  fans: 'the fans',
+  queue: 'the queue',
+  provider: 'the provider',
+  api: 'the API',
+  workers: 'the workers',
+  generator: 'the generator',
+};
+
+/** A sale lasts minutes. */
+function duration(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  return seconds < 100 ? formatMs(ms) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}
+
+function unsoldText({ seats: { free, held } }: Rehearsal): string {
+  if (free === null) return 'the seat list was not read at the end';
+  return `${plural(free, 'seat')} stayed free${held ? `, and ${formatNumber(held)} in abandoned baskets` : ''}`;
+}
+
+export function saleSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {
+  const [fans, seats] = [plural(counts.offered, 'fan'), plural(rehearsal.seats.bought, 'seat')];
+  if (soldOutMs !== undefined) return `The hall was sold out after ${duration(soldOutMs)}: ${fans} came for ${seats}.`;
+  if (lastTicketMs === undefined) return 'No fan got a ticket.';
+  return `${fans} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.`;
+}
+
+/** Returns a sentence for each thing that went wrong for fans, with the name of its step. */
+export function fanTroubles(load: LoadPlan, attempt: Attempt, { errors, gaveUpBecause }: Rehearsal): string[] {
+  const { counts, figures } = attempt;
+  const some = (count = 0): string => `${formatNumber(count)} of ${plural(counts.offered, 'fan')}`;
+  const missed = judgeThresholds(load.thresholds, attempt).filter(({ held }) => !held);
+  const slow = Object.entries(FAN_STEPS).flatMap(([step, { name }]) => {
+    const { value, limit = 0 } = missed.find((one) => one.name === `${step}P99Ms`) ?? {};
+    if (!value || errors.some((one) => one.step === step)) return [];
+    return {
+      excess: value / limit,
+      text: `${capitalize(name)} was too slow: it took up to ${formatMs(value)} (p99), and the limit is ${formatMs(limit)}.`,
+    };
+  });
+  return [
+    ...errors.map(
+      ({ step, fans, explanation }) => `${some(fans)} saw an error while ${FAN_STEPS[step].name}: ${explanation}.`,
+    ),
+    ...slow.sort((a, b) => b.excess - a.excess).map(({ text }) => text),
+    ...(gaveUpBecause === null ? [] : [`${some(figures['failedBuyers'])} gave up: ${gaveUpBecause}.`]),
+  ];
+}
+
+export function rehearsalFacts({ figures, counts, seconds }: Attempt, rehearsal: Rehearsal) {
+  const {
+    soldOutMs,
+    lastSeatsMs = 0,
+    pacePerSecond,
+    errorFans = 0,
+    failedBuyers = 0,
+    earlyFans = 0,
+    unsentMails,
+  } = figures;
+  const wait = (label: string, name: string, since: string, otherwise: string) => {
+    const [p50, p99 = 0] = [figures[`${name}P50Ms`], figures[`${name}P99Ms`]];
+    if (p50 === undefined) return { label, value: '–', remark: otherwise };
+    return { label, value: duration(p50), remark: `median ${since}; 99 % within ${duration(p99)}` };
+  };
+  const mail = wait(
+    'Mail',
+    'mail',
+    'after the ticket',
+    unsentMails === undefined ? "not measured, which needs the shop's database" : 'none was sent',
+  );
+  const hasPace = rehearsal.pace !== undefined && pacePerSecond !== undefined;
+  return [
+    soldOutMs === undefined
+      ? { label: 'Sold out', value: rehearsal.seats.free === null ? 'unknown' : 'no', remark: unsoldText(rehearsal) }
+      : {
+          label: 'Sold out',
+          value: `after ${duration(soldOutMs)}`,
+          remark: `the last 5 % took ${duration(lastSeatsMs)}`,
+        },
+    {
+      label: 'Fans',
+      value: formatNumber(counts.offered),
+      remark: `within ${duration(1000 * seconds)}; ${earlyFans === 0 ? 'none' : formatNumber(earlyFans)} before the sale opened`,
+    },
+    {
+      label: 'Saw an error',
+      value: plural(errorFans, 'fan'),
+      remark: `${failedBuyers === 0 ? 'nobody' : formatNumber(failedBuyers)} gave up`,
+    },
+    hasPace
+      ? {
+          label: 'Pace',
+          value: `${formatNumber(pacePerSecond)} orders/s`,
+          remark: `set by ${PACE_NAMES[rehearsal.pace.setBy]}`,
+        }
+      : { label: 'Pace', value: '–', remark: 'too few orders' },
+    wait('First screen', 'firstScreen', 'after the click', 'no fan saw one'),
+    wait('Their turn', 'turn', 'in the queue', figures['queuedBuyers'] ? 'no fan was admitted' : 'no fan had to queue'),
+    wait('Ticket', 'payToTicket', 'after pressing Pay', 'no fan got one'),
+    unsentMails ? { ...mail, remark: `${mail.remark}; ${plural(unsentMails, 'order')} without a mail` } : mail,
+  ];
+}
+
+export function fanStepTable({ figures, rehearsal }: Attempt): Table {
+  if (rehearsal === undefined) return [];
+  const rows = Object.entries(FAN_STEPS).map(([step, { name }]) => [
+    name,
+    ...[figures[`${step}P50Ms`], figures[`${step}P99Ms`]].map((ms) => (ms === undefined ? '–' : formatMs(ms))),
+    formatNumber(rehearsal.errors.find((one) => one.step === step)?.fans ?? 0),
+  ]);
+  return [['Step', 'median', 'p99', 'fans with an error'], ...rows];
+}
