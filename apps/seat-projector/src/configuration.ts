@@ -26,7 +26,7 @@ export const configurationSchema = z.object({
     .optional()
     .describe('Bearer token for `POST /halls/rebuild`, without which that route does not exist.'),
   CATALOGUE_REFRESH_MS: field.delay().default(1000).describe('Interval at which events are read from the database.'),
-  MAX_VIEWERS: field.integer({ min: 1 }).default(5000).describe('Maximum number of open live streams.'),
+  MAX_VIEWERS: field.integer({ min: 1 }).default(15_000).describe('Maximum number of open live streams.'),
 });
 
 export type Configuration = z.infer<typeof configurationSchema>;

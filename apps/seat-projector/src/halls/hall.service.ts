@@ -14,8 +14,8 @@ import { Holds } from './holds.ts';
 /** Changes are collected for this long. */
 const COLLECT_MS = 100;
 const IDLE_MS = 60_000;
-/** Halls with more viewers collect changes for twice as long, because each event costs one write per viewer. */
-const MAX_VIEWERS_AT_FULL_RATE = 500;
+/** For all halls together (Q10). A change costs one write per viewer, so changes are collected for longer if there are many. */
+const MESSAGES_PER_SECOND = 1500;
 /** Spectators share one encoded snapshot for this long. */
 const SNAPSHOT_MS = 1000;
 
@@ -25,6 +25,7 @@ interface LiveHall {
   plan: JsonText;
   readonly holds: Holds;
   readonly stream: EventStream;
+  publishedAt: number;
   encoded?: { readonly at: number; readonly text: Promise<JsonText> };
 }
 
@@ -51,7 +52,6 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   #soldSeats: SeatSet = new Set<string>();
   /** null if the sold seats are complete. */
   #progress: HallProgress | null = { read: 0, of: 0 };
-  #ticks = 0;
 
   constructor(
     private readonly catalogue: CatalogueRepository,
@@ -206,20 +206,23 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
     return { ...hall.snapshot(Date.now(), true), isOver: true };
   }
 
-  /** Returns the pause until a round is needed even if no seat changes: holds expire, and crowded halls skip rounds. */
+  /** Returns the pause until a round is needed even if no seat changes: holds expire, and the budget delays changes. */
   #publishChanges(): number {
     if (this.#progress !== null) return IDLE_MS;
     const now = Date.now();
-    this.#ticks += 1;
-    for (const { hall, holds, stream } of this.#halls.values()) {
-      if (stream.clientCount > MAX_VIEWERS_AT_FULL_RATE && this.#ticks % 2 === 0) continue;
+    const intervalMs = (1000 * this.viewerCount) / MESSAGES_PER_SECOND;
+    const pauses = [...this.#halls.values()].map((live) => {
+      const { hall, holds, stream } = live;
+      const dueInMs = live.publishedAt + intervalMs - performance.now();
+      if (dueInMs > 0) return dueInMs;
       for (const seatId of holds.expire(now)) this.update(seatId);
       const data = holds.areAvailable === null ? null : hall.takeChange(now);
-      if (data !== null) stream.publish({ type: 'change', data });
-    }
-    const pauses = this.#halls
-      .values()
-      .map(({ holds, stream }) => (stream.clientCount > MAX_VIEWERS_AT_FULL_RATE ? 0 : holds.nextDeadline - now));
+      if (data !== null) {
+        live.publishedAt = performance.now();
+        stream.publish({ type: 'change', data });
+      }
+      return holds.nextDeadline - now;
+    });
     return Math.max(COLLECT_MS, Math.min(IDLE_MS, ...pauses));
   }
 
@@ -251,7 +254,7 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
 
   #createLiveHall(hall: ProjectedHall, plan: JsonText): LiveHall {
     const stream = new EventStream({ snapshot: () => this.#snapshotOf(live) });
-    const live: LiveHall = { hall, plan, holds: new Holds(), stream };
+    const live: LiveHall = { hall, plan, holds: new Holds(), stream, publishedAt: -Infinity };
     return live;
   }
 
