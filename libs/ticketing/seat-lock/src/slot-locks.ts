@@ -146,7 +146,7 @@ export class SlotLocks {
         sessionId,
         request.token ?? '',
         scope?.token ?? this.#settings.randomId(),
-        this.#settings.basketHoldMs,
+        Math.min(this.#settings.basketHoldMs, request.maxHoldMs ?? Infinity),
         scope?.hold.extensionsLeft ?? MAX_EXTENSIONS,
         limitsOf(holders),
         seatIds.length,

@@ -99,6 +99,8 @@ export interface BasketRequest {
   readonly holders?: readonly LimitedHolder[];
   /** If a seat is refused, the basket stays as it is. */
   readonly isAllOrNone?: boolean | undefined;
+  /** Shortens the hold of a new basket. */
+  readonly maxHoldMs?: number;
   /** The current prices, which the added seats keep as long as they are in the basket. */
   readonly prices?: Prices;
 }

@@ -22,7 +22,7 @@ export class SectionBaskets {
     const current = findHeld(parts, request.token);
     if (current === undefined && request.token !== undefined) return { type: 'gone' };
     const token = current?.token ?? this.#settings.randomId();
-    const hold = current?.hold ?? this.#holdFrom(parts[0]?.hold.now ?? Date.now(), MAX_EXTENSIONS);
+    const hold = current?.hold ?? this.#holdFrom(parts[0]?.hold.now ?? Date.now(), MAX_EXTENSIONS, request.maxHoldMs);
     const put = (seats: readonly string[], added: readonly string[], into = parts, isAllOrNone = false) =>
       into.map(({ tag }) => {
         const seatIds = seats.filter((seatId) => sectionOf(seatId) === tag);
@@ -79,8 +79,8 @@ export class SectionBaskets {
     return parts.filter(({ tag, token }) => token !== undefined || sections.includes(tag));
   }
 
-  #holdFrom(now: number, extensionsLeft: number): Hold {
-    return { heldUntil: now + this.#settings.basketHoldMs, now, extensionsLeft };
+  #holdFrom(now: number, extensionsLeft: number, maxMs = Infinity): Hold {
+    return { heldUntil: now + Math.min(this.#settings.basketHoldMs, maxMs), now, extensionsLeft };
   }
 }
 
