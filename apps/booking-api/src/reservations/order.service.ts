@@ -24,9 +24,7 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import type { StepTimer } from '../checkout/step-timer.ts';
-
-const MIN_POLL_INTERVAL_MS = 40;
-const MAX_POLL_INTERVAL_MS = 250;
+import { StatusPolls } from './status-polls.ts';
 
 /**
  * Reads and cancels an order, or returns some of its seats, by its status token. The token contains the whole order: a valid token without a row in
@@ -34,6 +32,8 @@ const MAX_POLL_INTERVAL_MS = 250;
  */
 @Injectable()
 export class OrderService {
+  readonly #polls = new StatusPolls();
+
   constructor(
     private readonly orders: OrderRepository,
     private readonly payments: PaymentRepository,
@@ -51,7 +51,7 @@ export class OrderService {
       const state = await this.orders.readOrder(order.orderId);
       const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
       const payment = hasEndedSeats ? await this.payments.readPayment(order.orderId) : null;
-      const status = toStatusView(order, state, payment, Date.now());
+      const status = toStatusView(order, state, payment, this.#polls);
       return this.crowd.shouldGiveWay() ? { ...status, maxSettlementDelayMs: MAX_GIVE_WAY_MS } : status;
     });
   }
@@ -157,7 +157,7 @@ function toStatusView(
   order: PlacedOrder,
   state: OrderState | null,
   payment: Payment | null,
-  now: number,
+  polls: StatusPolls,
 ): ReservationStatus {
   const { orderId, currency } = order;
   const recorded = new Map(state?.seats.map((seat) => [seat.seatId, seat]));
@@ -183,12 +183,11 @@ function toStatusView(
       };
     }),
     ...(issuedAs !== null && { issuedAs }),
-    nextPollMs: status === 'PENDING' ? pollInterval(order, now) : null,
+    nextPollMs: status === 'PENDING' ? polls.nextPollMs(lockedAt(order), Date.now()) : null,
   };
 }
 
-/** Doubles with every poll. An order contains no time, but the epoch of a seat is the time of its lock in microseconds. */
-function pollInterval({ seats }: PlacedOrder, now: number): number {
-  const ageMs = now - Math.min(...seats.map(({ epoch }) => epoch)) / 1000;
-  return Math.round(Math.min(Math.max(ageMs, 0) + MIN_POLL_INTERVAL_MS, MAX_POLL_INTERVAL_MS));
+/** An order contains no time, but the epoch of a seat is the time of its lock in microseconds. */
+function lockedAt({ seats }: PlacedOrder): number {
+  return Math.min(...seats.map(({ epoch }) => epoch)) / 1000;
 }
