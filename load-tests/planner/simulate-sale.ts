@@ -202,9 +202,8 @@ class SaleSimulation {
       waiting: Math.min(this.#waiting, ofProvider),
       shoppers: this.#choosing.size + this.#paying.size + this.#absentShoppers.size,
       maxShoppers: this.#sale.maxShoppers,
-      freeSeats: this.#free * this.#sale.seatsPerOrder,
-      ordersPerSecond: this.#recentRate('accepted'),
-      latencyMs: this.#system.admissionLatencyMs ?? null,
+      vacancies: this.#free - this.#choosing.size - this.#absentShoppers.size,
+      allowance: Math.floor(Math.max(50, 1.5 * this.#recentRate('accepted'))),
     });
     this.#waiting -= count;
     return count;

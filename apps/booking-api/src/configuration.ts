@@ -43,7 +43,9 @@ export const configurationSchema = z
     BASKET_HOLD_MS: field
       .duration()
       .default(240_000)
-      .describe('How long a basket holds its seats, and how much time an extension adds.'),
+      .describe(
+        'How long a basket holds its seats, and how much time an extension adds. A queue for scarce seats can shorten the first hold.',
+      ),
     MAX_HELD_SEATS_PER_SESSION: limit(2 * DEFAULT_SEATS_PER_ORDER).describe(
       'Maximum number of unpaid seats of an event per session, or 0 for no limit.',
     ),
@@ -139,7 +141,7 @@ export const configurationSchema = z
     WAITING_ROOM_THRESHOLD: count(500).describe(
       'Number of sessions that open the queue of an event if they visit this instance within 10 s.',
     ),
-    WAITING_ROOM_MAX_SHOPPERS: count(5000).describe(
+    WAITING_ROOM_MAX_SHOPPERS: count(15_000).describe(
       'Maximum number of admitted buyers who choose seats of an event at the same time, on all instances together.',
     ),
     MAX_DRAWN_PLACES_PER_ADDRESS: limit(0).describe(

@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { withPublicChecks } from '@seatlog/booking/public-shop';
 import { bootstrapService, CONFIGURATION } from '@seatlog/service/nest';
-import { serveAssets } from '@seatlog/service/pages';
+import { Pages } from '@seatlog/service/pages';
 import { AppModule } from './app.module.ts';
 import { ClusterAppModule } from './cluster-app.module.ts';
 import { clusterSchema, type Configuration, configurationSchema } from './configuration.ts';
@@ -20,6 +20,6 @@ await bootstrapService('console', appModule, withPublicChecks('console', schema)
   configure: (app) => {
     restrictAccess(app);
     allowUploads(app);
-    serveAssets(app.getHttpAdapter().getInstance(), app.get<Configuration>(CONFIGURATION).PAGES_FOLDER);
+    new Pages(app.get<Configuration>(CONFIGURATION).PAGES_FOLDER).serveAssets(app.getHttpAdapter().getInstance());
   },
 });

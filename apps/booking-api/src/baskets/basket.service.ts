@@ -73,6 +73,7 @@ export class BasketService {
       holders,
       isAllOrNone,
       prices: entry.prices,
+      maxHoldMs: this.waitingRoom.maxHoldMs(eventId),
     });
     if (result.type === 'over-limit') throw holdLimitProblem(result);
     if (result.type === 'gone') throw new BookingProblem('BASKET_GONE');

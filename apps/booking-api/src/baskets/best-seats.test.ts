@@ -1,7 +1,7 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
 import { bestSeatsSchema } from '@seatlog/contracts';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { apiFixture, type ApiFixture, EVENT, PRICE, reserve, sessionHeader } from '../testing/api-fixture.ts';
 
 const hallOf = (rows: number, perRow: number, section = 'A') =>
@@ -12,7 +12,12 @@ const hallOf = (rows: number, perRow: number, section = 'A') =>
 const options = { maxReservations: 500, holdLimits: { MAX_HELD_SEATS_PER_SESSION: 4 } };
 const first = fixtureOfSuite(() => apiFixture(options));
 const apis = [first, fixtureOfSuite(() => apiFixture({ ...options, redisUrl: first.redisUrl }))] as const;
-beforeEach(() => apis[0].reset());
+beforeEach(() => {
+  // All buyers compete at once, instead of a few per turn.
+  for (const { gates } of apis)
+    vi.spyOn(gates.line, 'join').mockImplementation((_track, request) => void request.start());
+  return apis[0].reset();
+});
 
 async function putOnSale(seats: ApiFixture['repository']['seats']): Promise<void> {
   for (const { repository, catalogue } of apis) {

@@ -27,6 +27,8 @@ const MAX_WAIT_MS = 10_000;
 /** Reading all seats takes time in proportion to their number, so large halls are read less often. */
 const SEATS_PER_MS_OF_AGE = 100;
 const MIN_AGE_MS = 250;
+/** While there are good seats to pick, a read can only find better ones that have become free, so it is this much rarer. */
+const AGES_PER_ROUTINE_READ = 20;
 /**
  * Up to this size, a hall is read again before every refusal. A larger one can miss a seat that has just become free.
  */
@@ -68,7 +70,7 @@ export class SeatAllocator {
     // Reading a large hall takes many round trips, which add up to seconds on a busy machine. So only the buyer who
     // starts a read waits for it, and the others pick from what is known.
     if (this.#reading === null || this.#readAt === -Infinity)
-      await this.#readAll(start - Math.max(MIN_AGE_MS, 2 * ageMs));
+      await this.#readAll(start - Math.max(MIN_AGE_MS, AGES_PER_ROUTINE_READ * ageMs));
     for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
       const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
       const picked = this.#picker.pick(wish, isFree, skip);

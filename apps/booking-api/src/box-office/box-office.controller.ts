@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { unavailable } from '../tickets/ticket-view.ts';
 import { BoxOfficeService } from './box-office.service.ts';
 import { OperatorGuard } from './operator.guard.ts';
+import { InLane } from '../http/lanes.ts';
 
 /** What the console asks of this service, because the console can neither write orders to the log nor sign their links. */
 @ApiExcludeController()
@@ -22,6 +23,7 @@ export class BoxOfficeController {
 
   /** Responds with an `AcceptedReservation`. */
   @Post('events/:id/issued-orders')
+  @InLane('paying')
   @HttpCode(202)
   @Header('content-type', 'application/json; charset=utf-8')
   async issue(
@@ -32,6 +34,7 @@ export class BoxOfficeController {
   }
 
   @Get('orders/:id/token')
+  @InLane('paying')
   @Header('cache-control', 'no-store')
   async token(@Param('id', { schema: z.uuid() }) orderId: string): Promise<{ orderId: string; token: string }> {
     const [order] = await this.tickets.readOrders([orderId]).catch(unavailable);

@@ -130,6 +130,11 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
     throw new BookingProblem('NOT_FOUND', `Event ${eventId} does not exist`);
   }
 
+  /** Like `find`, but returns undefined instead of throwing. */
+  lookUp(eventId: string): CatalogueEntry | undefined {
+    return this.#entries?.get(eventId);
+  }
+
   isOver(eventId: string): boolean {
     return this.#ended.has(eventId) && this.#entries?.has(eventId) === false && !this.#withheld.has(eventId);
   }

@@ -2,15 +2,15 @@ import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common'
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema, featuredFirst } from '@seatlog/booking';
 import { eventSchema, eventsSchema, seatListQuerySchema, seatListSchema } from '@seatlog/contracts';
-import { showOrganiser } from '@seatlog/seating-plans';
 import { respondWithJson } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import type { Configuration } from '../configuration.ts';
 import { ApiProblems } from '../http/api-problems.ts';
-import { type CatalogueEntry, CatalogueService } from './catalogue.service.ts';
+import { CatalogueService } from './catalogue.service.ts';
 import { SeatListService } from './seat-list.service.ts';
+import { describeEvent } from './describe-event.ts';
 
 @ApiTags('events')
 @Controller('events')
@@ -59,33 +59,4 @@ export class EventsController {
     void reply.header('cache-control', 'no-cache');
     return respondWithJson(seats, request, reply);
   }
-}
-
-function describeEvent({ event, seats, prices }: CatalogueEntry): z.infer<typeof eventSchema> {
-  const organiser = showOrganiser(event);
-  return {
-    eventId: event.eventId,
-    name: event.name,
-    venue: event.venue,
-    timeZone: event.timeZone,
-    startsAt: event.startsAt.toISOString(),
-    endsAt: event.endsAt?.toISOString() ?? null,
-    saleStartsAt: event.saleStartsAt?.toISOString() ?? null,
-    saleEndsAt: event.saleEndsAt.toISOString(),
-    refundableUntil: event.refundableUntil.toISOString(),
-    currency: event.currency,
-    seats: seats.length,
-    priceFrom: minPrice(prices.values()),
-    maxSeatsPerOrder: event.maxSeatsPerOrder,
-    test: event.test,
-    ...(event.description ? { description: event.description } : {}),
-    ...(organiser === null ? {} : { organiser }),
-    ...(event.requireContact === true ? { requireContact: true } : {}),
-  };
-}
-
-function minPrice(prices: Iterable<number>): number | null {
-  let min: number | null = null;
-  for (const price of prices) min = min === null ? price : Math.min(min, price);
-  return min;
 }

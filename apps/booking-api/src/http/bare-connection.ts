@@ -1,9 +1,10 @@
 /**
  * A connection that is accepted, but has no `net.Socket` yet. A socket, with its streams and events, is more than half of
- * the cost of refusing a request, and a large crowd is mostly refusals.
+ * the cost of refusing a request, and a heavy overload is mostly refusals.
  *
  * Node.js has no documented way to accept a connection without a socket. This file replaces the callback `onconnection` of
- * the listening handle, as Node's own module `cluster` does. No other file knows about handles.
+ * the listening handle, as Node's own module `cluster` does. No other file knows about handles. If Node.js has no such
+ * callback, or its handles have no file descriptor, every connection gets its socket at once.
  */
 import { readSync, writeSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
@@ -16,6 +17,7 @@ interface ConnectionHandle {
 }
 
 interface ListeningHandle {
+  readonly fd: number;
   /** Creates the socket, and emits it. There is no handle if accepting has failed. */
   onconnection(status: number, handle?: ConnectionHandle): void;
 }
@@ -89,7 +91,15 @@ interface Acceptor {
 /** The server must be listening. */
 export function acceptBareConnections(server: Server, acceptor: Acceptor): void {
   const { connections, acceptQueues } = acceptor;
-  const listener = (server as Server & { readonly _handle: ListeningHandle })._handle;
+  const accept = (): number => performance.now() - acceptQueues.accept(server);
+  const listener = (server as Server & { readonly _handle?: Partial<ListeningHandle> })._handle;
+  if (typeof listener?.onconnection !== 'function' || (listener.fd ?? -1) < 0) {
+    // The HTTP server also emits the connections of the other listening sockets, after those have added them.
+    server.prependListener('connection', (socket: Socket) => {
+      if (!connections.has(socket)) connections.add(socket, accept());
+    });
+    return;
+  }
   const emitSocket = listener.onconnection.bind(listener);
   let latest: Socket;
   server.on('connection', (socket: Socket) => (latest = socket));
@@ -99,8 +109,7 @@ export function acceptBareConnections(server: Server, acceptor: Acceptor): void 
   };
   const owner = { connections, createSocket };
   listener.onconnection = (status, handle) => {
-    if (handle === undefined) return emitSocket(status);
-    const since = performance.now() - acceptQueues.accept(server);
-    acceptor.onConnection(new BareConnection(handle, since, owner));
+    if (handle === undefined) emitSocket(status);
+    else acceptor.onConnection(new BareConnection(handle, accept(), owner));
   };
 }

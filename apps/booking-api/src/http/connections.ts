@@ -1,6 +1,7 @@
 /**
  * The open connections of the HTTP server, and their limit. Each costs memory and a file, so above the limit a new
- * connection replaces the one that has been idle for the longest time. If all are in use, its request is refused.
+ * connection replaces the one that has been idle for the longest time. If all are in use, it is closed after one response,
+ * and a request that would begin a visit is refused.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
@@ -36,6 +37,10 @@ export class Connections {
 
   get isOverLimit(): boolean {
     return this.count > this.limit;
+  }
+
+  has(socket: Socket): boolean {
+    return this.#open.has(socket);
   }
 
   /** `since` is when its client began to wait. */

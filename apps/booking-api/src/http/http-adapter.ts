@@ -6,6 +6,7 @@ import { MAX_TOKEN_LENGTH } from '@seatlog/booking';
 import { systemClock, systemTurns } from '@seatlog/runtime';
 import { type ListenAddress, ListeningSockets } from '@seatlog/service';
 import type { Shutdown } from '@seatlog/service/nest';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { AcceptQueues, TICK_MS } from './accept-queues.ts';
 import { acceptBareConnections, type BareConnection } from './bare-connection.ts';
 import { Connections } from './connections.ts';
@@ -28,6 +29,8 @@ export class HttpAdapter extends FastifyAdapter {
   readonly acceptQueues = new AcceptQueues(systemClock, systemTurns);
   /** Gets each new connection, and must serve or close it. */
   onConnection = (connection: BareConnection): void => void connection.serve();
+  /** Gets each request before all other hooks, and must let it proceed or respond to it. */
+  admit = (_request: FastifyRequest, _reply: FastifyReply, proceed: () => void): void => proceed();
   readonly #shutdown: Shutdown;
   /** Methods of each route, by its path. */
   readonly #methods = new Map<string, readonly string[]>();
@@ -55,6 +58,7 @@ export class HttpAdapter extends FastifyAdapter {
       clientErrorHandler: rejectConnection,
     });
     this.#shutdown = shutdown;
+    this.getInstance().addHook('onRequest', (request, reply, done) => this.admit(request, reply, done));
     this.getInstance().addHook('onRoute', (route) => {
       const { url, method, config } = route;
       if (config?.rawBodyLimit !== undefined) route.bodyLimit = config.rawBodyLimit;
@@ -70,7 +74,12 @@ export class HttpAdapter extends FastifyAdapter {
     const server = this.getInstance();
     for (const [url, allowed] of [...this.#methods]) {
       const method = server.supportedMethods.filter((each) => !allowed.includes(each));
-      server.route({ method, url, handler: (_request, reply) => rejectMethod(reply, allowed) });
+      server.route({
+        method,
+        url,
+        config: { lane: 'express' },
+        handler: (_request, reply) => rejectMethod(reply, allowed),
+      });
     }
     return super.setNotFoundHandler(...args);
   }

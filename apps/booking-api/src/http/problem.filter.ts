@@ -6,6 +6,13 @@ import { SeatLockError } from '@seatlog/seat-lock';
 import { LOGGER } from '@seatlog/service/nest';
 import type { FastifyReply } from 'fastify';
 
+declare module 'fastify' {
+  interface FastifyReply {
+    /** Added by the pages, so that a person sees no problem as JSON. Returns false, and sends nothing, for a program. */
+    sendErrorPage?: (status: number) => boolean;
+  }
+}
+
 const bodyProblems = new Map<number, ProblemCode>([
   [413, 'BODY_TOO_LARGE'],
   [415, 'UNSUPPORTED_MEDIA_TYPE'],
@@ -40,6 +47,7 @@ export class ProblemFilter implements ExceptionFilter {
 }
 
 export function sendProblem(reply: FastifyReply, problem: BookingProblem): FastifyReply {
+  if (reply.sendErrorPage?.(problem.status)) return reply;
   void reply.status(problem.status).header('content-type', 'application/problem+json; charset=utf-8');
   if (problem.retryAfterSeconds !== undefined) {
     void reply.header('retry-after', String(problem.retryAfterSeconds));

@@ -8,6 +8,7 @@ import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { DirectReservationWriter } from './direct-reservation-writer.ts';
 import { LabPublisher } from './lab-publisher.ts';
 import { ProducerSwitches } from './producer-switches.ts';
+import { InLane } from '../http/lanes.ts';
 
 /** What the control room changes in this process, until it ends (L12). Only for an operator. */
 @ApiExcludeController()
@@ -22,11 +23,13 @@ export class SwitchesController {
   ) {}
 
   @Get()
+  @InLane('express')
   read(@Headers('authorization') authorization?: string): ApiSwitches {
     return this.change({}, authorization);
   }
 
   @Patch()
+  @InLane('express')
   change(
     @Body({ schema: apiSwitchesSchema }) switches: ApiSwitches,
     @Headers('authorization') authorization?: string,

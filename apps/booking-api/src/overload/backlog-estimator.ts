@@ -19,6 +19,7 @@ export interface BacklogSample {
 
 /** Number of commits over which the rate is measured. */
 const RATE_SAMPLES = 6;
+const STALLED_MS = 3000;
 
 export class BacklogEstimator {
   #last: BacklogSample | null = null;
@@ -49,8 +50,17 @@ export class BacklogEstimator {
     if (lag === null) return null;
     if (this.#progressAt === null) return 0;
     const stalledMs = this.#progressAt === this.#last?.at ? 0 : now - this.#progressAt;
+    return stalledMs + lag / (this.#perMs ?? Infinity);
+  }
+
+  /** The records per second of a group that is behind; null if it keeps up or has stalled. */
+  perSecond(now: number): number | null {
+    return this.#perMs === null || now - (this.#progressAt ?? 0) > STALLED_MS ? null : 1000 * this.#perMs;
+  }
+
+  get #perMs(): number | null {
     const [first, latest] = [this.#commits[0], this.#commits.at(-1)];
-    if (first === undefined || latest === undefined || latest.committed <= first.committed) return stalledMs;
-    return stalledMs + (lag * (latest.at - first.at)) / (latest.committed - first.committed);
+    if (first === undefined || latest === undefined || latest.committed <= first.committed) return null;
+    return (latest.committed - first.committed) / (latest.at - first.at);
   }
 }

@@ -75,6 +75,11 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
     return this.#isFresh() ? this.#estimator.lag : null;
   }
 
+  /** The rate of workers that are behind; null if they keep up or have stalled. */
+  get recordsPerSecond(): number | null {
+    return this.#estimator.perSecond(performance.now());
+  }
+
   estimatedDrainMs(): number | null {
     this.#askedAt = performance.now();
     return this.#drainMs();

@@ -1,8 +1,9 @@
 /**
- * Picks the orders out of the new connections of a crowd, so that they can wait and be refused without the HTTP server.
+ * During an overload, picks the orders of programs out of the new connections, so that they can wait and be refused without
+ * the HTTP server.
  *
  * This file does not interpret HTTP. It only recognises a connection whose first bytes are exactly one order. All other
- * connections go to the server unchanged, and their requests wait in the same lines.
+ * connections go to the server unchanged, and their requests wait in the same line.
  */
 import type { BareConnection } from '../http/bare-connection.ts';
 
@@ -11,6 +12,8 @@ const READ_DELAY_MS = 20;
 /** A connection that is silent for longer goes to the HTTP server, which has the timeouts. */
 const MAX_READS = 5;
 const END_OF_HEAD = '\r\n\r\n';
+const ORDER = /^POST \/events\/[^/ ]+\/reservations /;
+const COOKIE = /^cookie:/im;
 const CONTENT_LENGTH = /^content-length: (\d+)$/im;
 
 /** `onOrder` must serve or close the connection. */
@@ -27,7 +30,7 @@ export function pickOrder(connection: BareConnection, onOrder: (connection: Bare
 /** An order must be complete, because the kernel resets a closed connection that gets more bytes, and the refusal is lost. */
 function isOneOrder(text: string): boolean {
   const headLength = text.indexOf(END_OF_HEAD);
-  if (headLength < 0 || !text.startsWith('POST /events/')) return false;
+  if (headLength < 0 || !ORDER.test(text) || COOKIE.test(text)) return false;
   const bodyLength = Number(CONTENT_LENGTH.exec(text.slice(0, headLength))?.[1]);
   return text.length === headLength + END_OF_HEAD.length + bodyLength;
 }

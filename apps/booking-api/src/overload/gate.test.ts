@@ -58,6 +58,7 @@ describe('backlog estimate', () => {
     estimator.add({ at: 2000, committed: 4000, end: 10_000 });
     // 2 records per millisecond, 6000 remaining.
     expect(estimator.drainMs(2000)).toBeCloseTo(3000);
+    expect([estimator.perSecond(2000), estimator.perSecond(9000)]).toEqual([2000, null]);
   });
 
   it('T16: has the true rate of a worker that commits only every few seconds', () => {

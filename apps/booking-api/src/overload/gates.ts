@@ -3,6 +3,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { systemClock, systemTimers, systemTurns } from '@seatlog/runtime';
 import { addGauge, HealthRegistry, Registry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
+import type { FastifyRequest } from 'fastify';
 import type { Crowding } from '../checkout/ports.ts';
 import type { Configuration } from '../configuration.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
@@ -11,19 +12,26 @@ import { Line, type Patience } from './line.ts';
 import { BacklogService } from './backlog.service.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 
-/** `visitors` are the requests for pages, sessions and the waiting room. */
-export type Lane = 'reservations' | 'reads' | 'visitors';
+/** A browser has come a long way, and a refusal would only make it send the same request again. */
+const VISIT_PATIENCE: Patience = { burstMs: 6000, overloadMs: 6000, isInVisit: true };
+/** A program begins with its order or its read, so it is told quickly if the shop has no time. */
+export const PROGRAM_PATIENCE: Patience = { burstMs: 750, overloadMs: 250, isInVisit: false };
+/** A refused visitor gets a later place in the queue. */
+const ARRIVAL_PATIENCE: Patience = { burstMs: 8000, overloadMs: 4000, isInVisit: false };
+const NO_GATE = { freeSlots: Infinity };
+const WRITES = ['paying writes', 'shopping writes', 'program writes'] as const;
 
-export const BUYER_PATIENCE: Patience = { burstMs: 750, overloadMs: 250 };
-/** Refusing a visitor's request saves only half of its cost, and the visitor would lose a place in the queue. */
-const VISITOR_PATIENCE: Patience = { burstMs: 8000, overloadMs: 4000 };
+/** The lanes `paying` and `shopping` have a track for each gate. Their requests without a cookie are those of programs. */
+export type TrackName = `${'paying' | 'shopping' | 'program'} ${'writes' | 'reads'}` | 'waiting' | 'arriving';
 
-/** Each lane has a line of its own, so that neither reads nor visitors can keep buyers out. */
+/** The line of this process, and the two gates behind it. */
 @Injectable()
 export class Gates implements Crowding {
   readonly reservations: Gate;
   readonly reads: Gate;
-  readonly lines: Readonly<Record<Lane, Line>>;
+  readonly line: Line<TrackName>;
+  /** Set by the waiting room. A request in the lane `waiting` counts as `arriving` unless its visitor has a place. */
+  hasPlace: (request: FastifyRequest) => boolean = () => true;
 
   constructor(
     adapterHost: HttpAdapterHost<HttpAdapter>,
@@ -44,20 +52,25 @@ export class Gates implements Crowding {
       maxDrainMs: configuration.SEAT_LOCK_TTL_MS / 2,
     });
     this.reads = new Gate({ limit: configuration.MAX_CONCURRENT_READS, stuckAfterMs });
-    const lineOf = (gate: Gate | null, patience: Patience): Line =>
-      new Line({
-        ...patience,
-        freeSlots: () => gate?.freeSlots ?? Infinity,
+    this.line = new Line(
+      {
+        'paying writes': { ...VISIT_PATIENCE, gate: this.reservations },
+        'paying reads': { ...VISIT_PATIENCE, gate: this.reads },
+        'shopping writes': { ...VISIT_PATIENCE, gate: this.reservations },
+        'shopping reads': { ...VISIT_PATIENCE, gate: this.reads },
+        // Reads are cheap, and most of them ask for an order that is already accepted.
+        'program reads': { ...PROGRAM_PATIENCE, gate: this.reads },
+        'program writes': { ...PROGRAM_PATIENCE, gate: this.reservations },
+        waiting: { ...VISIT_PATIENCE, gate: NO_GATE },
+        arriving: { ...ARRIVAL_PATIENCE, gate: NO_GATE },
+      },
+      {
         acceptDelayMs: () => adapterHost.httpAdapter.acceptQueues.delayMs,
         clock: systemClock,
         timers: systemTimers,
         turns: systemTurns,
-      });
-    this.lines = {
-      reservations: lineOf(this.reservations, BUYER_PATIENCE),
-      reads: lineOf(this.reads, BUYER_PATIENCE),
-      visitors: lineOf(null, VISITOR_PATIENCE),
-    };
+      },
+    );
     health.register('reservation admission', () => this.reservations.assertNotStuck());
     health.register('read admission', () => this.reads.assertNotStuck());
 
@@ -65,10 +78,8 @@ export class Gates implements Crowding {
       addGauge(registry, name, help, () => read() ?? Number.NaN);
     gauge('booking_reservations_in_flight', 'Reservation requests in flight', () => this.reservations.inFlight);
     gauge('booking_reservations_limit', 'Limit of reservation requests in flight', () => this.reservations.limit);
-    gauge(
-      'booking_reservations_waiting',
-      'Reservation requests that wait to start',
-      () => this.lines.reservations.length,
+    gauge('booking_reservations_waiting', 'Reservation requests that wait to start', () =>
+      WRITES.reduce((sum, name) => sum + this.line.length(name), 0),
     );
     gauge('booking_connections', 'Open connections of clients', () => adapterHost.httpAdapter.connections.count);
     gauge('booking_reads_in_flight', 'Read requests in flight', () => this.reads.inFlight);
@@ -87,6 +98,6 @@ export class Gates implements Crowding {
   }
 
   get isCrowded(): boolean {
-    return this.lines.reservations.isCrowded;
+    return WRITES.some((name) => this.line.isBehind(name));
   }
 }

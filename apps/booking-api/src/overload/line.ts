@@ -2,9 +2,10 @@
  * The line in which requests wait until the process has time for them (F70). Pure.
  *
  * Node.js accepts connections and reads requests only between two turns of its event loop. If it started every request at
- * once, a crowd would make the turns long, and would wait in the kernel, where nobody can refuse it. So each turn starts
- * only a few requests, and none while connections wait to be accepted. All waiting then happens in this line, which
- * refuses a request that has waited too long.
+ * once, an overload would make the turns long, and clients would wait in the kernel, where nobody can refuse them. So each
+ * turn starts only a few requests. All waiting then happens in this line, which refuses a request that has waited too long.
+ *
+ * The line has several tracks. A turn serves them in their order, but starts one request of each, so that none starves.
  */
 import type { Clock, Timers, Turns } from '@seatlog/runtime';
 
@@ -20,13 +21,18 @@ export interface WaitingRequest {
 export interface Patience {
   /** How long a request may wait. A burst that the process can serve in this time loses nobody. */
   readonly burstMs: number;
-  /** The same from the first refusal until the line is empty. A longer wait would serve no more requests. */
+  /** The same from the first refusal until the track is empty. A longer wait would serve no more requests. */
   readonly overloadMs: number;
+  /** Whether the requests continue a visit. The others let new connections go first, because those are no less urgent. */
+  readonly isInVisit: boolean;
 }
 
-export interface LineOptions extends Patience {
-  /** How many more requests may be in flight. */
-  readonly freeSlots: () => number;
+export interface TrackOptions extends Patience {
+  /** Limits the requests in flight. Tracks can share a gate. */
+  readonly gate: { readonly freeSlots: number };
+}
+
+export interface LineOptions {
   /** How long the oldest connection that is not accepted yet may have waited. */
   readonly acceptDelayMs: () => number;
   readonly clock: Pick<Clock, 'monotonic'>;
@@ -35,90 +41,124 @@ export interface LineOptions extends Patience {
 }
 
 /** The requests of one turn share their round trips to Redis and the brokers. */
-export const STARTS_PER_TURN = 12;
-/** So many requests are no crowd. If they are late, the machine has stalled, and a refusal would only add their retries. */
+const STARTS_PER_TURN = 12;
+/** So many requests are no overload. If they are late, the machine has stalled, and a refusal would only add their retries. */
 export const FEW_REQUESTS = 128;
 export const MAX_WAITING = 10_000;
 const MAX_ACCEPT_DELAY_MS = 50;
 /**
- * While connections wait, requests still start after a pause, so that the shop sells even to a crowd that it cannot refuse
+ * While connections wait, requests still start after a pause, so that the shop sells even if it cannot refuse the excess
  * in time. The pause grows with their wait, because on a slow machine the requests of one turn can fill a short pause.
  */
 const PAUSE = { minMs: 100, maxMs: 500, shareOfAcceptDelay: 0.5 };
-/** A line is crowded once so many requests wait and the oldest has waited this long, and stays so for `lastsMs`. */
-const CROWDED = { requests: 2 * STARTS_PER_TURN, waitMs: 100, lastsMs: 3000 };
+/** A track is behind once so many requests wait and the oldest has waited this long, and stays so for `lastsMs`. */
+const BEHIND = { requests: 2 * STARTS_PER_TURN, waitMs: 100, lastsMs: 3000 };
 /** How often the line looks for a slot while all are in use. */
 const SLOT_POLL_MS = 5;
 
-export class Line {
-  readonly #options: LineOptions;
+interface Track extends TrackOptions {
   /** Oldest first. */
-  readonly #waiting: { readonly request: WaitingRequest; readonly turn: number }[] = [];
+  readonly waiting: { readonly request: WaitingRequest; readonly turn: number }[];
+  startedAt: number;
+  behindAt: number;
+  isRefusing: boolean;
+}
+
+export class Line<Name extends string> {
+  readonly #options: LineOptions;
+  readonly #byName: Readonly<Record<Name, Track>>;
+  readonly #tracks: readonly Track[];
   #turn = 0;
-  #startedAt = -Infinity;
-  #crowdedAt = -Infinity;
-  #isOverloaded = false;
   #isScheduled = false;
 
-  constructor(options: LineOptions) {
+  /** The tracks are served in the order of their keys. */
+  constructor(tracks: Readonly<Record<Name, TrackOptions>>, options: LineOptions) {
+    const entries = Object.entries<TrackOptions>(tracks).map(([name, track]): [string, Track] => [
+      name,
+      { ...track, waiting: [], startedAt: -Infinity, behindAt: -Infinity, isRefusing: false },
+    ]);
     this.#options = options;
+    this.#byName = Object.fromEntries(entries) as Record<Name, Track>;
+    this.#tracks = Object.values(this.#byName);
   }
 
-  get length(): number {
-    return this.#waiting.length;
+  /** How long the oldest request has been waiting. */
+  get delayMs(): number {
+    const now = this.#options.clock.monotonic();
+    return Math.max(...this.#tracks.map((track) => delayOf(track, now)));
   }
 
-  get isCrowded(): boolean {
-    return this.#options.clock.monotonic() - this.#crowdedAt < CROWDED.lastsMs;
+  length(name: Name): number {
+    return this.#byName[name].waiting.length;
   }
 
-  join(request: WaitingRequest): void {
-    if (this.#waiting.length >= MAX_WAITING) return request.refuse();
-    this.#waiting.push({ request, turn: this.#turn });
+  isBehind(name: Name): boolean {
+    return this.#options.clock.monotonic() - this.#byName[name].behindAt < BEHIND.lastsMs;
+  }
+
+  join(name: Name, request: WaitingRequest): void {
+    const { waiting } = this.#byName[name];
+    if (waiting.length >= MAX_WAITING) return request.refuse();
+    waiting.push({ request, turn: this.#turn });
     this.#schedule();
   }
 
   #schedule(): void {
     if (this.#isScheduled) return;
-    this.#isScheduled = true;
-    const { freeSlots, turns, timers } = this.#options;
-    if (freeSlots() > 0) turns.defer(this.#serve);
-    else timers.schedule(SLOT_POLL_MS, this.#serve);
+    const due = this.#tracks.filter(({ waiting }) => waiting.length > 0);
+    this.#isScheduled = due.length > 0;
+    if (due.some(({ gate }) => gate.freeSlots > 0)) this.#options.turns.defer(this.#serve);
+    else if (due.length > 0) this.#options.timers.schedule(SLOT_POLL_MS, this.#serve);
   }
 
   readonly #serve = (): void => {
     const now = this.#options.clock.monotonic();
-    const waitMs = now - (this.#waiting[0]?.request.since ?? now);
-    if (this.#waiting.length > CROWDED.requests && waitMs > CROWDED.waitMs) this.#crowdedAt = now;
-    this.#refuseOverdue(now);
-    if (now - this.#startedAt >= pauseMs(this.#options.acceptDelayMs())) this.#start(now);
+    const pause = pauseMs(this.#options.acceptDelayMs());
+    let started = 0;
+    // A request takes its slot only after its body is read, so the gate does not know those of this turn yet.
+    const slots = new Map<Track['gate'], number>();
+    for (const track of this.#tracks) {
+      if (track.waiting.length === 0) continue;
+      if (track.waiting.length > BEHIND.requests && delayOf(track, now) > BEHIND.waitMs) track.behindAt = now;
+      refuseOverdue(track, now);
+      if (track.isInVisit || now - track.startedAt >= pause) {
+        const free = slots.get(track.gate) ?? track.gate.freeSlots;
+        const count = this.#start(track, Math.min(free, Math.max(1, STARTS_PER_TURN - started)), now);
+        slots.set(track.gate, free - count);
+        started += count;
+      }
+      if (track.waiting.length === 0) track.isRefusing = false;
+    }
     this.#turn += 1;
     this.#isScheduled = false;
-    if (this.#waiting.length > 0) this.#schedule();
-    else this.#isOverloaded = false;
+    this.#schedule();
   };
 
-  #refuseOverdue(now: number): void {
-    const { burstMs, overloadMs, freeSlots } = this.#options;
-    const hasSlot = freeSlots() > 0;
-    for (let [oldest] = this.#waiting; oldest !== undefined; [oldest] = this.#waiting) {
-      const isCrowd = this.#waiting.length > FEW_REQUESTS;
-      const maxWaitMs = isCrowd && this.#isOverloaded ? overloadMs : burstMs;
-      if (now - oldest.request.since <= maxWaitMs || (hasSlot && !isCrowd)) return;
-      this.#waiting.shift();
-      this.#isOverloaded = true;
-      oldest.request.refuse();
-    }
-  }
-
   /** A request of the current turn stays, because only the next turn shows whether its client has closed the connection. */
-  #start(now: number): void {
-    let count = Math.min(STARTS_PER_TURN, this.#options.freeSlots());
-    for (let [oldest] = this.#waiting; count > 0 && oldest && oldest.turn < this.#turn; [oldest] = this.#waiting) {
-      this.#waiting.shift();
-      this.#startedAt = now;
-      if (oldest.request.start()) count -= 1;
+  #start(track: Track, maxCount: number, now: number): number {
+    let count = 0;
+    const { waiting } = track;
+    for (let [oldest] = waiting; count < maxCount && oldest && oldest.turn < this.#turn; [oldest] = waiting) {
+      waiting.shift();
+      track.startedAt = now;
+      if (oldest.request.start()) count += 1;
     }
+    return count;
+  }
+}
+
+function delayOf({ waiting }: Track, now: number): number {
+  return now - (waiting[0]?.request.since ?? now);
+}
+
+function refuseOverdue(track: Track, now: number): void {
+  const { burstMs, overloadMs, gate, waiting } = track;
+  while (waiting.length > 0) {
+    const areMany = waiting.length > FEW_REQUESTS;
+    const maxWaitMs = areMany && track.isRefusing ? overloadMs : burstMs;
+    if (delayOf(track, now) <= maxWaitMs || (gate.freeSlots > 0 && !areMany)) return;
+    track.isRefusing = true;
+    waiting.shift()?.request.refuse();
   }
 }
 

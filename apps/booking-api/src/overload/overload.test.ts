@@ -3,7 +3,7 @@ import { ManualClock } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { AcceptQueues } from '../http/accept-queues.ts';
 import { Gate } from './gate.ts';
-import { BUYER_PATIENCE } from './gates.ts';
+import { PROGRAM_PATIENCE } from './gates.ts';
 import { FEW_REQUESTS, Line, MAX_WAITING } from './line.ts';
 import { ProviderPacer } from './provider-pacer.ts';
 
@@ -18,8 +18,8 @@ function shop({ workMs = 4, acceptMs = 0.2, storeMs = 0, limit = 256, hasLine = 
   const endTurn = () => deferred.splice(0).map((action) => action());
   const gate = new Gate({ limit });
   const queues = new AcceptQueues(clock, turns);
-  const options = { freeSlots: () => gate.freeSlots, acceptDelayMs: () => queues.delayMs, clock, timers: clock, turns };
-  const line = new Line({ ...BUYER_PATIENCE, ...options });
+  const options = { acceptDelayMs: () => queues.delayMs, clock, timers: clock, turns };
+  const line = new Line({ orders: { ...PROGRAM_PATIENCE, gate } }, options);
   const listeners = Array.from({ length: 16 }, () => ({}));
   const offer = (arrivals: readonly number[], { patienceMs = Infinity, stallMs = 0 } = {}) => {
     const kernel = arrivals.map((ms) => clock.monotonic() + ms);
@@ -27,7 +27,7 @@ function shop({ workMs = 4, acceptMs = 0.2, storeMs = 0, limit = 256, hasLine = 
     queues.tick();
     endTurn();
     clock.advance(stallMs);
-    for (let next = 0; next < kernel.length || line.length > 0; clock.advance(0.1)) {
+    for (let next = 0; next < kernel.length || line.length('orders') > 0; clock.advance(0.1)) {
       for (const listener of listeners) {
         const arrivedAt = kernel[next] ?? Infinity;
         if (arrivedAt > clock.monotonic()) break;
@@ -46,7 +46,7 @@ function shop({ workMs = 4, acceptMs = 0.2, storeMs = 0, limit = 256, hasLine = 
           decide(hasLeft ? 'left' : 'start');
           return !hasLeft;
         };
-        if (hasLine) line.join({ since, start, refuse: () => decide('refuse') });
+        if (hasLine) line.join('orders', { since, start, refuse: () => decide('refuse') });
         else decide('start');
       }
       queues.tick();
@@ -61,6 +61,30 @@ function shop({ workMs = 4, acceptMs = 0.2, storeMs = 0, limit = 256, hasLine = 
 const steady = (rate: number, seconds: number) => Array.from({ length: rate * seconds }, (_, n) => (1000 * n) / rate);
 const burst = (count: number) => Array.from({ length: count }, () => 0);
 
+it.each([
+  ['serves the first track first, but one request of the others too', 0, 99, 'ppppppppppppsapppssssssssa'],
+  ['lets only the requests that begin a visit wait for new connections', 500, 99, 'ppppppppppppsapppssssssss'],
+  ['shares the slots of a gate between its tracks', 0, 2, 'ppaaaaaaaaapp'],
+])('Q11: the line %s', (_name, acceptDelayMs, freeSlots, expected) => {
+  const [clock, deferred, gate] = [new ManualClock(), [] as (() => void)[], { freeSlots }];
+  const inVisit = { ...PROGRAM_PATIENCE, isInVisit: true, gate };
+  const line = new Line(
+    { p: inVisit, s: inVisit, a: { ...PROGRAM_PATIENCE, gate: { freeSlots: Infinity } } },
+    {
+      acceptDelayMs: () => acceptDelayMs,
+      clock,
+      timers: clock,
+      turns: { defer: (action) => void deferred.push(action) },
+    },
+  );
+  const started: string[] = [];
+  for (const name of [...Array(9).fill('a'), ...Array(9).fill('s'), ...Array(15).fill('p')]) {
+    line.join(name, { since: clock.monotonic(), start: () => started.push(name) > 0, refuse: expect.unreachable });
+  }
+  for (let turn = 0; turn < 3; turn += 1) deferred.shift()?.();
+  expect(started.join('')).toBe(expected);
+});
+
 describe('the line of a process that serves 250 orders or refuses 5,000 per second', () => {
   it.each([
     [500, 210],
@@ -70,13 +94,13 @@ describe('the line of a process that serves 250 orders or refuses 5,000 per seco
     const { start, refuse, longestMs } = offer(steady(rate, 10));
     expect(start.length + refuse.length).toBe(10 * rate);
     expect(start.length / 10).toBeGreaterThan(sold);
-    expect(longestMs).toBeLessThan(BUYER_PATIENCE.burstMs + 150);
+    expect(longestMs).toBeLessThan(PROGRAM_PATIENCE.burstMs + 150);
     // After the first refusal, a long wait would serve nobody.
     expect(start.toSorted((a, b) => a - b)[Math.floor(start.length / 2)]).toBeLessThan(400);
-    expect(line.isCrowded).toBe(true);
+    expect(line.isBehind('orders')).toBe(true);
     clock.advance(5000);
     expect(offer(steady(100, 5))).toMatchObject({ refuse: [], longestMs: expect.closeTo(0, -1) });
-    expect(line.isCrowded).toBe(false);
+    expect(line.isBehind('orders')).toBe(false);
   });
 
   it('would leave the buyers waiting in the kernel without the line', () => {
@@ -123,15 +147,19 @@ describe('the line of a process that serves 250 orders or refuses 5,000 per seco
 
   it('F70: refuses even a few requests after their time if no slot becomes free', () => {
     const { start, refuse, longestMs } = shop({ storeMs: 60_000, limit: 2 }).offer(burst(5));
-    expect([start.length, refuse.length, longestMs]).toEqual([2, 3, expect.closeTo(BUYER_PATIENCE.burstMs, -2)]);
+    expect([start.length, refuse.length, longestMs]).toEqual([2, 3, expect.closeTo(PROGRAM_PATIENCE.burstMs, -2)]);
   });
 
   it('refuses at once above its length', () => {
     const { line } = shop({});
     const decisions: string[] = [];
     for (let count = 0; count <= MAX_WAITING; count += 1)
-      line.join({ since: 0, start: () => decisions.push('start') > 0, refuse: () => decisions.push('refuse') });
-    expect([line.length, decisions]).toEqual([MAX_WAITING, ['refuse']]);
+      line.join('orders', {
+        since: 0,
+        start: () => decisions.push('start') > 0,
+        refuse: () => decisions.push('refuse'),
+      });
+    expect([line.length('orders'), decisions]).toEqual([MAX_WAITING, ['refuse']]);
   });
 });
 

@@ -1,9 +1,13 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import { connect, type AddressInfo, type Socket } from 'node:net';
+import { connect, type AddressInfo, Server, Socket } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { systemClock, systemTurns } from '@seatlog/runtime';
 import { describe, expect, it, vi } from 'vitest';
+import { AcceptQueues } from '../http/accept-queues.ts';
+import { acceptBareConnections } from '../http/bare-connection.ts';
+import { Connections as OpenConnections } from '../http/connections.ts';
 import {
   apiFixture,
   EVENT,
@@ -121,7 +125,7 @@ describe('admission of requests over sockets', () => {
     });
   }
 
-  it('F70: rejects orders before they are routed, and serves other requests on the same connection', async () => {
+  it('F70: rejects orders before their bodies are read, and serves other requests on the same connection', async () => {
     await whileFull(async ({ app }, { send }) => {
       const socket = send(reservation(1));
       const [head, document = ''] = String((await once(socket, 'data'))[0]).split('\r\n\r\n');
@@ -146,12 +150,42 @@ describe('admission of requests over sockets', () => {
     });
   });
 
-  describe('F70: in a crowd', () => {
-    const crowd = (gates: ApiFixture['gates']) => vi.spyOn(gates, 'isCrowded', 'get').mockReturnValue(true);
+  it('Q11: puts each request on the track of its route, and lets none wait that comes from memory', async () => {
+    await using api = await apiFixture();
+    const join = vi.spyOn(api.gates.line, 'join');
+    const trackOf = async (route: string, headers = {}) => {
+      const [method, url] = route.split(' ') as ['GET', string];
+      join.mockClear();
+      await api.app.inject({ method, url, headers });
+      return join.mock.calls[0]?.[0] ?? null;
+    };
+    for (const [route, ofBrowser, ofProgram = ofBrowser] of [
+      [`POST /events/${EVENT}/reservations`, 'paying writes', 'program writes'],
+      ['GET /reservations/token/tickets', 'paying reads', 'program reads'],
+      [`PUT /events/${EVENT}/basket`, 'shopping writes', 'program writes'],
+      ['GET /events', 'shopping reads', 'program reads'],
+      [`PUT /waiting-room/${EVENT}/place`, 'arriving'],
+      ['POST /session', 'arriving'],
+      ...['/', `/hall/${EVENT}`, '/assets/a.js', '/metrics', '/door/events'].map((url) => [`GET ${url}`, null]),
+    ] as [string, string, string?][]) {
+      expect([await trackOf(route, { cookie: 'a=b' }), await trackOf(route)], route).toEqual([ofBrowser, ofProgram]);
+    }
+  });
+
+  it('F70: counts connections on a Node.js whose servers have no handle to hook into', () => {
+    const [server, connections] = [new Server(), new OpenConnections()];
+    const acceptQueues = new AcceptQueues(systemClock, systemTurns);
+    acceptBareConnections(server, { connections, acceptQueues, onConnection: () => expect.unreachable() });
+    server.emit('connection', new Socket());
+    expect(connections.count).toBe(1);
+  });
+
+  describe('F70: during an overload', () => {
+    const overload = (gates: ApiFixture['gates']) => vi.spyOn(gates.line, 'isBehind').mockReturnValue(true);
 
     it('refuses an order on a new connection without the HTTP server, and closes the connection', async () => {
       await whileFull(async ({ app, gates }, { requests, send }) => {
-        crowd(gates);
+        overload(gates);
         const [head = '', document = ''] = (await readAll(send(reservation(1)))).split('\r\n\r\n');
         expect(head.split('\r\n')).toEqual([
           'HTTP/1.1 503 Service Unavailable',
@@ -167,8 +201,8 @@ describe('admission of requests over sockets', () => {
 
     it('lets an order wait in the line once, and the next one of its connection again', async () => {
       await withServer({}, async ({ gates }, { send }) => {
-        crowd(gates);
-        const join = vi.spyOn(gates.lines.reservations, 'join');
+        overload(gates);
+        const join = vi.spyOn(gates.line, 'join');
         const socket = send(reservation(1));
         expect([await firstLine(socket), join.mock.calls.length]).toEqual(['HTTP/1.1 202 Accepted', 1]);
         socket.write(reservation(2));
@@ -178,7 +212,7 @@ describe('admission of requests over sockets', () => {
 
     it('serves probes, orders that arrive in parts or late, and pipelined ones', async () => {
       await withServer({}, async ({ gates, publisher }, { requests, send }) => {
-        crowd(gates);
+        overload(gates);
         const [late, parts] = [send(''), send(reservation(2).slice(0, -9))];
         send(reservation(3) + reservation(4));
         expect(await firstLine(send('GET /health/live HTTP/1.1\r\nhost: x\r\n\r\n'))).toBe('HTTP/1.1 200 OK');
@@ -192,13 +226,13 @@ describe('admission of requests over sockets', () => {
       });
     });
 
-    /** Keeps the orders of a crowd out of the line, so that a test can start or refuse them. */
+    /** Keeps the orders out of the line, so that a test can start or refuse them. */
     async function hold(gates: ApiFixture['gates'], count: number, open: () => Socket[]) {
-      crowd(gates);
-      const join = vi.spyOn(gates.lines.reservations, 'join').mockImplementation(() => {});
+      overload(gates);
+      const join = vi.spyOn(gates.line, 'join').mockImplementation(() => {});
       const sockets = open();
       await expect.poll(() => join.mock.calls.length).toBe(count);
-      return { sockets, waiting: join.mock.calls.map(([request]) => request) };
+      return { sockets, waiting: join.mock.calls.map(([, request]) => request) };
     }
 
     it('starts no order whose buyer has closed or reset the connection', async () => {

@@ -1,21 +1,22 @@
 /**
- * Puts the lines and the gates in front of the routes, and rejects orders while the process drains.
+ * Puts the line and the gates in front of the routes, and rejects orders while the process drains.
  *
- * A request waits in its line before Fastify sees it, because routing would be a large part of the cost of a refusal. It
+ * A request waits in the line as soon as its route is known, before any other hook has run or its body is read. It
  * takes a slot of its gate only while its handler runs. A client that disconnects, or that sends or reads slowly,
  * therefore cannot keep a slot: the handler settles anyway, because everything it awaits has a timeout.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
-import type { FastifyInstance, RouteOptions } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { BareConnection } from '../http/bare-connection.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
+import type { Lane } from '../http/lanes.ts';
 import { sendProblem } from '../http/problem.filter.ts';
 import { pickOrder } from './bare-orders.ts';
 import { OVERLOADED } from './gate.ts';
-import type { Gates, Lane } from './gates.ts';
+import type { Gates, TrackName } from './gates.ts';
 import { rawResponse } from './raw-response.ts';
 
 export interface SheddingOptions {
@@ -27,8 +28,6 @@ export interface SheddingOptions {
 
 const SHUTTING_DOWN = new BookingProblem('SHUTTING_DOWN');
 const ABANDONED = 'abandoned';
-/** Probes, the door and the provider's webhooks are few, and must not wait behind a crowd. */
-const ALWAYS_SERVED = /^\/(?:health|metrics|door|webhooks)\b/;
 
 const arrivals = new WeakMap<IncomingMessage, number>();
 /** The arrival of each order that has left the line, and that the HTTP server is about to read. */
@@ -43,7 +42,7 @@ export function timeAtGate(request: IncomingMessage): number {
 /** Must be called before the routes are added, because it wraps each route as it is added. */
 export function shedLoad(adapter: HttpAdapter, options: SheddingOptions): void {
   const server = adapter.getInstance<FastifyInstance>();
-  addLines(adapter, options);
+  addLine(adapter, options);
   addBareOrders(adapter, options);
   server.addHook('onRoute', (route) => addGate(route, options));
   // Close each connection with its response while draining, or the server would wait for connections that clients keep open.
@@ -53,43 +52,49 @@ export function shedLoad(adapter: HttpAdapter, options: SheddingOptions): void {
   });
 }
 
-function addLines(adapter: HttpAdapter, options: SheddingOptions): void {
+function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
   const { gates, health, onRejected } = options;
   const { connections } = adapter;
-  const { server, routing } = adapter.getInstance<FastifyInstance>();
-  const reject = (response: ServerResponse, lane: Lane, problem: BookingProblem): void => {
-    if (lane !== 'visitors') onRejected(problem.code);
-    if (health.isDraining || connections.isOverLimit) response.shouldKeepAlive = false;
+  const reject = (reply: FastifyReply, track: TrackName, problem: BookingProblem): void => {
+    if (track !== 'waiting' && track !== 'arriving') onRejected(problem.code);
+    if (reply.sendErrorPage?.(problem.status)) return;
     const { headers, body } = rawResponse(problem);
+    const response = reply.hijack().raw;
+    if (health.isDraining) response.setHeader('connection', 'close');
     response.writeHead(problem.status, headers).end(body, 'latin1');
   };
-  server.off('request', routing).prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
-    const { url = '', method = '', socket } = request;
-    const since = connections.use(socket, response);
+  adapter.admit = (request, reply, proceed) => {
+    const { socket } = request.raw;
+    const since = connections.use(socket, reply.raw);
     const arrivedAt = startedOrders.get(socket);
     startedOrders.delete(socket);
-    if (ALWAYS_SERVED.test(url)) return routing(request, response);
-    const lane = laneOf(url, method);
-    const closure = connections.isOverLimit ? OVERLOADED : closureOf(lane, options);
-    if (closure !== null) return reject(response, lane, closure);
-    if (lane === 'reservations') arrivals.set(request, arrivedAt ?? performance.now());
-    if (arrivedAt !== undefined) return routing(request, response);
+    if (connections.isOverLimit) reply.raw.shouldKeepAlive = false;
+    const track = trackOf(request, gates);
+    if (track === null) return proceed();
+    const isWrite = track.endsWith('writes');
+    const beginsVisit = track === 'arriving' || track.startsWith('program');
+    if (connections.isOverLimit && beginsVisit) return reject(reply, track, OVERLOADED);
+    const closure = isWrite ? closureOf(options) : null;
+    if (closure !== null) return reject(reply, track, closure);
+    if (isWrite) arrivals.set(request.raw, arrivedAt ?? performance.now());
+    if (arrivedAt !== undefined) return proceed();
     const hasLeft = (): boolean => {
-      if (!socket.writable && lane === 'reservations') onRejected(ABANDONED);
-      return !socket.writable;
+      const isClosed = socket.destroyed || socket.writableEnded;
+      if (isClosed && isWrite) onRejected(ABANDONED);
+      return isClosed;
     };
-    gates.lines[lane].join({
+    gates.line.join(track, {
       since,
       start() {
         if (hasLeft()) return false;
-        routing(request, response);
+        proceed();
         return true;
       },
       refuse() {
-        if (!hasLeft()) reject(response, lane, OVERLOADED);
+        if (!hasLeft()) reject(reply, track, OVERLOADED);
       },
     });
-  });
+  };
 }
 
 function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: SheddingOptions): void {
@@ -99,7 +104,7 @@ function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: Shed
       connection.close();
       onRejected(code);
     };
-    gates.lines.reservations.join({
+    gates.line.join('program writes', {
       since: connection.since,
       start() {
         const isOpen = connection.read();
@@ -111,15 +116,16 @@ function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: Shed
     });
   };
   adapter.onConnection = (connection) => {
-    if (gates.isCrowded && !adapter.connections.isOverLimit && !health.isDraining) pickOrder(connection, joinLine);
+    if (gates.line.isBehind('program writes') && !adapter.connections.isOverLimit && !health.isDraining)
+      pickOrder(connection, joinLine);
     else connection.serve();
   };
 }
 
 function addGate(route: RouteOptions, { gates, health, onRejected }: SheddingOptions): void {
-  const lanes = [route.method].flat().map((method) => laneOf(route.url, method));
-  if (lanes.includes('visitors')) return;
-  const isRead = !lanes.includes('reservations');
+  const lane = laneOf(route.config);
+  if (lane !== 'paying' && lane !== 'shopping') return;
+  const isRead = [route.method].flat().every(isReading);
   const gate = isRead ? gates.reads : gates.reservations;
   const { handler } = route;
   route.handler = async function handleWithSlot(request, reply) {
@@ -137,12 +143,23 @@ function addGate(route: RouteOptions, { gates, health, onRejected }: SheddingOpt
   };
 }
 
-function closureOf(lane: Lane, { gates, health }: SheddingOptions): BookingProblem | null {
-  if (lane !== 'reservations') return null;
+function closureOf({ gates, health }: SheddingOptions): BookingProblem | null {
   return health.isDraining ? SHUTTING_DOWN : gates.reservations.closure();
 }
 
-function laneOf(url: string, method: string): Lane {
-  if (!url.startsWith('/events') && !url.startsWith('/reservations')) return 'visitors';
-  return method === 'GET' || method === 'HEAD' ? 'reads' : 'reservations';
+/** Returns null for a request that does not wait. */
+function trackOf(request: FastifyRequest, gates: Gates): TrackName | null {
+  const lane = request.is404 ? 'arriving' : laneOf(request.routeOptions.config);
+  if (lane === 'express') return null;
+  if (lane === 'arriving') return lane;
+  if (lane === 'waiting') return gates.hasPlace(request) ? lane : 'arriving';
+  return `${request.headers.cookie === undefined ? 'program' : lane} ${isReading(request.method) ? 'reads' : 'writes'}`;
+}
+
+function laneOf(config: RouteOptions['config']): Lane {
+  return (config?.lane as Lane | undefined) ?? 'shopping';
+}
+
+function isReading(method: string): boolean {
+  return method === 'GET' || method === 'HEAD';
 }

@@ -1,66 +1,96 @@
-import { Controller, Get, Header, Inject, Req, Res } from '@nestjs/common';
+import { Controller, Get, Header, Inject, Param, Req, Res } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
-import { CONFIGURATION } from '@seatlog/service/nest';
-import { sendPage } from '@seatlog/service/pages';
+import { featuredFirst } from '@seatlog/booking';
 import type { ShopSettings } from '@seatlog/contracts';
+import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
+import { ClientAddress } from '../http/client-address.ts';
+import { InLane } from '../http/lanes.ts';
 import { SessionService } from '../session/session.service.ts';
+import { EntranceService } from '../waiting-room/entrance.service.ts';
+import { isCrawler } from './crawlers.ts';
+import { DocumentsService, type ListedEvent } from './documents.service.ts';
 
-/** What Stripe.js and its wallet Link need, according to Stripe's integration security guide. Banks are reached by a redirect. */
-const STRIPE = {
-  // The path names the release of Stripe's API, which must be that of the package `stripe`.
-  scriptUrl: 'https://js.stripe.com/endive/stripe.js',
-  origins: ['https://link.com', 'https://*.link.com', 'https://api.stripe.com'],
-  directives: [
-    "script-src 'self' https://js.stripe.com https://*.js.stripe.com",
-    'frame-src https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com https://link.com https://*.link.com',
-    "img-src 'self' https://*.link.com",
-  ],
-};
-
+/** Gives each visitor a session, and either the shop or the waiting page (Q9). No route here waits for a store. */
 @ApiExcludeController()
 @Controller()
 export class PagesController {
-  readonly #settings: ShopSettings;
-  readonly #origins: readonly string[];
-
   constructor(
+    private readonly documents: DocumentsService,
     private readonly sessions: SessionService,
-    @Inject(CONFIGURATION)
-    private readonly configuration: Configuration,
-  ) {
-    const { MAP_URL: mapUrl, CONSOLE_URL: consoleUrl = null, STRIPE_PUBLISHABLE_KEY: publishableKey } = configuration;
-    const hasStripe = configuration.STRIPE_SECRET_KEY !== undefined && publishableKey !== undefined;
-    this.#settings = {
-      mapUrl,
-      consoleUrl,
-      baskets: true,
-      waitingRoom: configuration.WAITING_ROOM === 'auto',
-      ...(configuration.PAYMENT_SIMULATOR_URL === undefined ? {} : { challenges: true }),
-      ...(hasStripe ? { stripe: { publishableKey, scriptUrl: STRIPE.scriptUrl } } : {}),
-    };
-    const ownOrigins = [mapUrl, consoleUrl].flatMap((url) => (url === null ? [] : [new URL(url).origin]));
-    this.#origins = [...ownOrigins, ...(hasStripe ? STRIPE.origins : [])];
+    private readonly catalogue: CatalogueService,
+    private readonly entrance: EntranceService,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'FEATURED_EVENTS'>,
+  ) {}
+
+  @Get()
+  @InLane('express')
+  start(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    const sessionId = this.#renewSession(reply);
+    if (isVisitor(request)) this.entrance.arriveAtStart(sessionId);
+    const listed = this.#listed();
+    const isCrowd = listed.some(({ hasQueue }) => hasQueue) || (listed.length > 0 && this.entrance.hasCrowdAtStart);
+    if (isCrowd) this.documents.sendWaitingPage(reply, listed, !isCrawler(request));
+    else this.documents.sendShop(reply);
   }
 
-  @Get([
-    '/',
-    'hall/:eventId',
-    'hall/:eventId/queue',
-    'hall/:eventId/payment/:orderId',
-    'tickets',
-    'tickets/:token',
-    'door',
-  ])
-  page(@Req() { headers }: FastifyRequest, @Res() reply: FastifyReply): void {
-    void reply.header('set-cookie', this.sessions.renewCookie(headers));
-    sendPage(reply, this.configuration.PAGES_FOLDER, this.#origins, this.#settings.stripe && STRIPE.directives);
+  @Get('hall/:eventId')
+  @InLane('express')
+  hall(
+    @Param('eventId') eventId: string,
+    @ClientAddress() address: string,
+    @Req() request: FastifyRequest,
+    @Res() reply: FastifyReply,
+  ): void {
+    const visitor = { eventId, sessionId: this.#renewSession(reply), address };
+    if (this.entrance.mustWait(visitor)) {
+      return this.documents.sendWaitingPage(reply, this.#listed(eventId), !isCrawler(request));
+    }
+    if (isVisitor(request)) this.entrance.arrive(visitor);
+    this.documents.sendShop(reply);
+  }
+
+  @Get('hall/:eventId/queue')
+  @InLane('express')
+  queue(@Param('eventId') eventId: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    this.#renewSession(reply);
+    if (this.catalogue.isLoaded) this.documents.sendWaitingPage(reply, this.#listed(eventId), !isCrawler(request));
+    else this.documents.sendBusyPage(reply);
+  }
+
+  @Get(['hall/:eventId/payment/:orderId', 'tickets', 'tickets/:token', 'door'])
+  @InLane('express')
+  shop(@Res() reply: FastifyReply): void {
+    this.#renewSession(reply);
+    this.documents.sendShop(reply);
   }
 
   @Get('shop.json')
+  @InLane('express')
   @Header('cache-control', 'no-cache')
   settings(): ShopSettings {
-    return this.#settings;
+    return this.documents.settings;
   }
+
+  /** Returns the id of the session. */
+  #renewSession(reply: FastifyReply): string {
+    const { id, cookie } = this.sessions.renew(reply.request.headers);
+    void reply.header('set-cookie', cookie);
+    return id;
+  }
+
+  /** Returns all events in the order of the start page, or only the one with this id. */
+  #listed(only?: string): readonly ListedEvent[] {
+    const listed = (this.catalogue.isLoaded ? this.catalogue.events : [])
+      .filter(({ event }) => event.eventId === (only ?? event.eventId))
+      .map((entry) => ({ entry, eventId: entry.event.eventId, hasQueue: this.entrance.hasCrowd(entry.event.eventId) }));
+    return featuredFirst(listed, this.configuration.FEATURED_EVENTS);
+  }
+}
+
+/** A browser also loads pages that it only expects its user to open. */
+function isVisitor(request: FastifyRequest): boolean {
+  return !isCrawler(request) && request.headers['sec-purpose'] === undefined;
 }

@@ -1,19 +1,29 @@
-import { Inject, Module, type NestModule } from '@nestjs/common';
+import { Module, type NestModule } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { CONFIGURATION } from '@seatlog/service/nest';
-import { serveAssets } from '@seatlog/service/pages';
-import type { Configuration } from '../configuration.ts';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { SessionModule } from '../session/session.module.ts';
+import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
+import { DocumentsService } from './documents.service.ts';
 import { PagesController } from './pages.controller.ts';
 
-@Module({ imports: [SessionModule], controllers: [PagesController] })
+@Module({
+  imports: [CatalogueModule, SessionModule, WaitingRoomModule],
+  controllers: [PagesController],
+  providers: [DocumentsService],
+})
 export class PagesModule implements NestModule {
   constructor(
     private readonly adapterHost: HttpAdapterHost,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PAGES_FOLDER'>,
+    private readonly documents: DocumentsService,
   ) {}
 
   configure(): void {
-    serveAssets(this.adapterHost.httpAdapter.getInstance(), this.configuration.PAGES_FOLDER);
+    const { documents } = this;
+    const server = this.adapterHost.httpAdapter.getInstance<FastifyInstance>();
+    documents.pages.serveAssets(server);
+    server.decorateReply('sendErrorPage', function (this: FastifyReply, status: number): boolean {
+      return documents.sendErrorPage(this, status);
+    });
   }
 }

@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { apiFixture } from '../testing/api-fixture.ts';
 
 const PAGE = '<!doctype html>';
@@ -45,7 +46,7 @@ describe('pages of the shop', () => {
         'content-type': 'text/html; charset=utf-8',
         'cache-control': 'private, no-cache',
         'content-security-policy':
-          "default-src 'self'; connect-src 'self' http://localhost:8082 http://localhost:8081; frame-ancestors 'none'",
+          "default-src 'self'; connect-src 'self' http://localhost:8082 http://localhost:8081; img-src 'self' data:; frame-ancestors 'none'",
       });
       const [cookie] = first.cookies;
       const second = await get(url, { cookie: `${cookie?.name}=${cookie?.value}` });
@@ -62,7 +63,21 @@ describe('pages of the shop', () => {
       'content-type': expect.stringContaining('javascript'),
       'cache-control': 'public, max-age=31536000, immutable',
     });
+    rmSync(path.join(folder, `${url}.br`));
+    expect((await get(url, { 'accept-encoding': 'br;q=0' })).body).toBe('plain');
     expect((await get(url)).body).toBe('plain');
+  });
+
+  it('Q9: explain a refusal or a wrong address to a browser, which gets no JSON', async () => {
+    writeFileSync(path.join(folder, 'busy.html'), '<script>retry()</script>');
+    const navigation = { accept: 'text/html,application/xhtml+xml,*/*;q=0.8' };
+    expect(await get('/hall', navigation)).toMatchObject({ statusCode: 404, body: PAGE });
+    using _full = vi.spyOn(fixture.gates.line, 'join').mockImplementation((_track, request) => request.refuse());
+    const { statusCode, headers, body } = await get('/docs', navigation);
+    expect([statusCode, headers['retry-after'], body]).toEqual([503, '5', '<script>retry()</script>']);
+    expect(headers['content-security-policy']).toContain(`'sha256-${hash('sha256', 'retry()', 'base64')}'`);
+    expect((await get('/docs')).json()).toMatchObject({ code: 'OVERLOADED' });
+    expect((await get('/tickets', navigation)).statusCode).toBe(200);
   });
 
   it.each(['/hall', '/hall/gala/seats', '/index.html', '/assets/old.js', '/assets/%2e%2e/index.html', '/unknown'])(
@@ -73,6 +88,11 @@ describe('pages of the shop', () => {
       expect(response.headers['cache-control']).toBeUndefined();
     },
   );
+
+  it('follow a new build', async () => {
+    writeFileSync(path.join(folder, 'index.html'), '<script type="application/json" id="data">null</script>');
+    await expect.poll(async () => (await get('/')).body).toContain('>{"mapUrl":"http://localhost:8082",');
+  });
 
   it('load the addresses of the map and the console', async () => {
     expect((await get('/shop.json')).json()).toEqual({

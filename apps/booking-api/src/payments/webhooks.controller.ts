@@ -25,7 +25,7 @@ export class WebhooksController {
   /** Idempotent. If it fails, the provider sends the webhook again. */
   @Post('payments')
   @HttpCode(204)
-  @RouteConfig({ rawBodyLimit: MAX_BODY_BYTES })
+  @RouteConfig({ lane: 'express', rawBodyLimit: MAX_BODY_BYTES })
   async receive(@Body() body: Buffer | undefined, @Headers('stripe-signature') signature?: string): Promise<void> {
     const notification = this.#verify(body ?? Buffer.alloc(0), signature);
     if (notification === null) return;

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { ChallengeService } from '../checkout/challenge.service.ts';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
+import { InLane } from '../http/lanes.ts';
 
 const OrderOutcome = (): MethodDecorator =>
   applyDecorators(
@@ -33,6 +34,7 @@ export class ChallengesController {
   constructor(private readonly challenges: ChallengeService) {}
 
   @Post()
+  @InLane('paying')
   @ApiOperation({
     summary: 'Get the outcome of an order that waits for the bank or for 3-D Secure',
     description:
@@ -49,6 +51,7 @@ export class ChallengesController {
   }
 
   @Delete()
+  @InLane('paying')
   @ApiOperation({
     summary: 'Give up 3-D Secure, for example to use another card',
     description:

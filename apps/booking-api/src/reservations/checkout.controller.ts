@@ -18,6 +18,7 @@ import { ClientAddress } from '../http/client-address.ts';
 import { timeAtGate } from '../overload/shed-load.ts';
 import { ApiBuyerSession } from '../session/buyer-session.ts';
 import { SessionService } from '../session/session.service.ts';
+import { InLane } from '../http/lanes.ts';
 
 /** Lets a load test tell the processes behind one address apart, without telling buyers the name of a host. */
 const INSTANCE = randomUUID().slice(0, 8);
@@ -34,6 +35,7 @@ export class CheckoutController {
   ) {}
 
   @Post('events/:id/reservations')
+  @InLane('paying')
   @HttpCode(202)
   @Header('content-type', 'application/json; charset=utf-8')
   @ApiOperation({

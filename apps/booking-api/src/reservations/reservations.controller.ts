@@ -13,6 +13,7 @@ import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { OrderService } from './order.service.ts';
 import { StepTimer } from '../checkout/step-timer.ts';
+import { InLane } from '../http/lanes.ts';
 
 const CANCELLATION_PROBLEMS = [
   'NOT_FOUND',
@@ -32,6 +33,7 @@ export class ReservationsController {
   constructor(private readonly orders: OrderService) {}
 
   @Get('reservations/:token')
+  @InLane('paying')
   @Header('cache-control', 'no-store')
   @ApiOperation({ summary: 'Get the status of a reservation' })
   @ApiResponse({ status: 200, description: 'Status of the reservation', standardSchema: reservationStatusSchema })
@@ -41,6 +43,7 @@ export class ReservationsController {
   }
 
   @Delete('reservations/:token')
+  @InLane('paying')
   @HttpCode(202)
   @ApiOperation({
     summary: 'Cancel a reservation',
@@ -57,6 +60,7 @@ export class ReservationsController {
   }
 
   @Post('reservations/:token/returns')
+  @InLane('paying')
   @HttpCode(202)
   @ApiOperation({
     summary: 'Return single seats of a confirmed order',

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ApiBuyerSession, BuyerSession } from './buyer-session.ts';
 import { MAX_LISTED_ORDERS, SessionOrdersService } from './session-orders.service.ts';
+import { InLane } from '../http/lanes.ts';
 
 @ApiTags('reservations')
 @Controller('reservations')
@@ -12,6 +13,7 @@ export class SessionOrdersController {
   constructor(private readonly orders: SessionOrdersService) {}
 
   @Get()
+  @InLane('paying')
   @Header('cache-control', 'no-store')
   @ApiOperation({
     summary: 'List the orders of the session',

@@ -5,6 +5,7 @@ import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { SessionService } from './session.service.ts';
+import { InLane } from '../http/lanes.ts';
 
 const sessionSchema = z.object({ session: z.string() }).meta({ id: 'Session' });
 
@@ -14,6 +15,7 @@ export class SessionController {
   constructor(private readonly sessions: SessionService) {}
 
   @Post()
+  @InLane('arriving')
   @Header('cache-control', 'no-store')
   @ApiOperation({
     summary: 'Create a session for a buyer',

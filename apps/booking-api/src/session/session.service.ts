@@ -26,13 +26,13 @@ export class SessionService {
   ) {}
 
   create(): string {
-    return signSession(randomBytes(SESSION_ID_BYTES).toString('base64url'), this.configuration.TOKEN_SECRET);
+    return signSession(newSessionId(), this.configuration.TOKEN_SECRET);
   }
 
-  /** Returns a Set-Cookie header with the session of the request, signed with the current secret, or with a new one. */
-  renewCookie(headers: IncomingHttpHeaders): string {
-    const id = this.identify(headers);
-    return this.toCookie(id === null ? this.create() : signSession(id, this.configuration.TOKEN_SECRET), headers);
+  /** Returns the session of the request or a new one, with a Set-Cookie header that is signed with the current secret. */
+  renew(headers: IncomingHttpHeaders): { readonly id: string; readonly cookie: string } {
+    const id = this.identify(headers) ?? newSessionId();
+    return { id, cookie: this.toCookie(signSession(id, this.configuration.TOKEN_SECRET), headers) };
   }
 
   /** Returns the session id, or null if the request has no valid session. A bearer token overrides the cookie. */
@@ -79,6 +79,10 @@ export class SessionService {
       secure: headers['x-forwarded-proto'] === 'https',
     });
   }
+}
+
+function newSessionId(): string {
+  return randomBytes(SESSION_ID_BYTES).toString('base64url');
 }
 
 function readSession({ authorization, cookie }: IncomingHttpHeaders): string | undefined {

@@ -45,6 +45,7 @@ import { ApiProblems } from '../http/api-problems.ts';
 import { doorList } from './door-list.ts';
 import { DoorGuard } from './door.guard.ts';
 import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
+import { InLane } from '../http/lanes.ts';
 
 const MAX_FOUND_ORDERS = 20;
 const searchSchema = z.string().trim().min(1).max(200);
@@ -63,6 +64,7 @@ export class DoorController {
   ) {}
 
   @Post(':id/scans')
+  @InLane('express')
   @HttpCode(200)
   @ApiBearerAuth()
   @ApiOperation({
@@ -93,6 +95,7 @@ export class DoorController {
 
   /** `undone` is false if the ticket does not have this admission, for example in a retry. */
   @Post(':id/undone-admissions')
+  @InLane('express')
   @HttpCode(200)
   @ApiExcludeEndpoint()
   async undo(
@@ -107,6 +110,7 @@ export class DoorController {
   }
 
   @Get()
+  @InLane('express')
   @ApiExcludeEndpoint()
   events(): readonly DoorEvent[] {
     return this.catalogue.events
@@ -116,12 +120,14 @@ export class DoorController {
   }
 
   @Get(':id')
+  @InLane('express')
   @ApiExcludeEndpoint()
   counts(@Param('id', { schema: eventIdSchema }) eventId: string): Promise<DoorCounts> {
     return this.tickets.countAdmissions(eventId).catch(unavailable);
   }
 
   @Get(':id/orders')
+  @InLane('express')
   @ApiExcludeEndpoint()
   async search(
     @Param('id', { schema: eventIdSchema }) eventId: string,
@@ -143,6 +149,7 @@ export class DoorController {
   }
 
   @Get(':id/list.csv')
+  @InLane('express')
   @ApiExcludeEndpoint()
   async list(
     @Param('id', { schema: eventIdSchema }) eventId: string,

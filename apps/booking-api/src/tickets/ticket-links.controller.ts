@@ -8,6 +8,7 @@ import type { Configuration } from '../configuration.ts';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { HoldLimits } from '../limits/hold-limits.ts';
+import { InLane } from '../http/lanes.ts';
 
 const requestSchema = z
   .object({ email: emailSchema.min(1, 'is required').meta({ examples: ['anna@example.org'] }) })
@@ -27,6 +28,7 @@ export class TicketLinksController {
   }
 
   @Post('ticket-links')
+  @InLane('arriving')
   @HttpCode(202)
   @ApiOperation({
     summary: 'Have the links to the tickets of an address sent to it',

@@ -7,22 +7,32 @@ import {
   type TokenSecrets,
   verifyStatusToken,
 } from '@seatlog/booking';
-import { TicketRepository } from '@seatlog/booking-database';
+import { SharedBatches, TicketRepository } from '@seatlog/booking-database';
 import { isSimulatedPayment } from '@seatlog/payments';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { type OrderTickets, orderTicketsSchema } from '@seatlog/contracts';
 import { ApiProblems } from '../http/api-problems.ts';
 import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
+import { InLane } from '../http/lanes.ts';
+
+const ORDERS_PER_READ = 200;
 
 @ApiTags('tickets')
 @Controller()
 export class TicketsController {
+  /** Reading an order takes five statements, and reading a hundred takes no more. */
+  readonly #reads = new SharedBatches(ORDERS_PER_READ, async (orderIds: readonly string[]) => {
+    const orders = await this.tickets.readOrders(orderIds);
+    return orderIds.map((id) => orders.find(({ orderId }) => orderId === id));
+  });
+
   constructor(
     private readonly tickets: TicketRepository,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
   ) {}
 
   @Get('reservations/:token/tickets')
+  @InLane('paying')
   @Header('cache-control', 'no-store')
   @ApiOperation({
     summary: 'Get the ticket of each seat',
@@ -34,7 +44,7 @@ export class TicketsController {
     const { TOKEN_SECRET } = this.configuration;
     const placed = verifyStatusToken(token, acceptedSecrets(this.configuration));
     if (placed === null) throw new BookingProblem('NOT_FOUND', 'No reservation matches this token');
-    const [order] = await this.tickets.readOrders([placed.orderId]).catch(unavailable);
+    const order = await this.#reads.run(placed.orderId).catch(unavailable);
     if (order === undefined) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
     const details = describeDetails(order);
     return {

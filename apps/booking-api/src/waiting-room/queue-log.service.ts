@@ -86,11 +86,19 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     void this.#loop.stop();
   }
 
+  mayQueue(eventId: string): boolean {
+    return this.isEnabled && eventId !== this.eventWithoutQueue;
+  }
+
   /** Returns the open queue of the event, if there is one. Throws `WAITING_ROOM_UNAVAILABLE` until that is known. */
   queueOf(eventId: string): Queue | undefined {
-    if (eventId === this.eventWithoutQueue) return undefined;
-    if (this.#queues === null) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
-    return this.#queues.get(eventId);
+    if (this.mayQueue(eventId) && !this.isLoaded) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
+    return this.knownQueueOf(eventId);
+  }
+
+  /** Like `queueOf`, but returns undefined instead of throwing. */
+  knownQueueOf(eventId: string): Queue | undefined {
+    return this.mayQueue(eventId) ? this.#queues?.get(eventId) : undefined;
   }
 
   /**

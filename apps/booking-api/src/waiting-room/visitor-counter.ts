@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CROWD_WINDOW_MS, LOBBY_MS, SHOPPING_MS } from '@seatlog/booking';
+import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SHOPPING_MS } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -10,7 +10,7 @@ const MAX_REMEMBERED = 5000;
 
 export interface Visit {
   readonly sessionId: string;
-  readonly address: string | undefined;
+  readonly address?: string | undefined;
   readonly isOrder: boolean;
   readonly at: number;
 }
@@ -29,7 +29,7 @@ export class VisitorCounter {
 
   constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD'>) {}
 
-  add({ eventId, saleStartsAt }: CatalogueEvent, visit: Visit): void {
+  add({ eventId, saleStartsAt }: Pick<CatalogueEvent, 'eventId' | 'saleStartsAt'>, visit: Visit): void {
     const { sessionId, at: now } = visit;
     const startsAt = saleStartsAt?.getTime() ?? now;
     if (now < startsAt - LOBBY_MS) return;
@@ -48,13 +48,23 @@ export class VisitorCounter {
     return window === undefined || now >= window.endsAt ? 0 : window.sessions.size;
   }
 
-  /** Returns and forgets the recent visitors. Those who have ordered or been silent have probably gone. */
-  take(eventId: string, now: number): readonly (Visit & { readonly isAway: boolean })[] {
-    const visits = [...(this.#visits.get(eventId)?.values() ?? [])];
-    this.#visits.delete(eventId);
-    return visits
+  isCrowd(eventId: string, now: number, isSaleStrained = false): boolean {
+    return isCrowd(this.count(eventId, now), this.configuration.WAITING_ROOM_THRESHOLD, isSaleStrained);
+  }
+
+  knows(eventId: string, sessionId: string): boolean {
+    return this.#visits.get(eventId)?.has(sessionId) ?? false;
+  }
+
+  /** Returns the recent visitors. Those who have ordered or been silent have probably gone. */
+  recent(eventId: string, now: number): readonly (Visit & { readonly isAway: boolean })[] {
+    return [...(this.#visits.get(eventId)?.values() ?? [])]
       .filter(({ at }) => now - at < REMEMBERED_MS)
       .map((visit) => ({ ...visit, isAway: visit.isOrder || now - visit.at >= SHOPPING_MS }));
+  }
+
+  forget(eventId: string): void {
+    this.#visits.delete(eventId);
   }
 
   #remember(eventId: string, visit: Visit): void {

@@ -7,16 +7,17 @@ import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
 import { WaitingRoomService } from './waiting-room.service.ts';
+import { InLane } from '../http/lanes.ts';
 
 const placeResponse = { status: 200, description: 'Place', standardSchema: placeSchema.meta({ id: 'Place' }) };
 
-/** Not below `/events`, because those routes are rejected when the sale is overloaded. */
 @ApiTags('waiting room')
 @Controller('waiting-room/:id')
 export class WaitingRoomController {
   constructor(private readonly waitingRoom: WaitingRoomService) {}
 
   @Get()
+  @InLane('express')
   @ApiOperation({
     summary: 'Get the progress of the queue',
     description: 'The same for all buyers, and cacheable. Request your place again when `admitted` reaches its number.',
@@ -33,6 +34,7 @@ export class WaitingRoomController {
   }
 
   @Put('place')
+  @InLane('waiting')
   @ApiOperation({
     summary: 'Take a place in the queue, or get the one that you have',
     description:
@@ -51,6 +53,7 @@ export class WaitingRoomController {
   }
 
   @Post('place/renewal')
+  @InLane('waiting')
   @HttpCode(200)
   @ApiOperation({
     summary: 'Join the queue again',
@@ -68,6 +71,7 @@ export class WaitingRoomController {
   }
 
   @Delete('place')
+  @InLane('waiting')
   @HttpCode(204)
   @ApiOperation({ summary: 'Give up your place', description: 'The next buyer is admitted sooner.' })
   @ApiResponse({ status: 204, description: 'Done' })

@@ -4,6 +4,7 @@ import {
   acceptedSecrets,
   type TokenSecrets,
   BookingProblem,
+  maxHoldMs,
   pollSchedule,
   type Queue,
   type QueueRecord,
@@ -15,18 +16,14 @@ import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { CheckIns } from './check-ins.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
+import { EntranceService, type Visitor } from './entrance.service.ts';
 
 /** How long newcomers wait after a queue has opened, so that all processes can place their earlier visitors first. */
 const HEAD_START_MS = 500;
-
-export interface Visitor {
-  readonly eventId: string;
-  readonly sessionId: string;
-  /** Address of the client. */
-  readonly address?: string;
-  /** An order without a session. It cannot take a place, so it does not count towards opening a queue. */
-  readonly isSessionDerived?: boolean;
-}
+/** How long a request waits for a queue that is about to open, or for its first round. */
+const OPENING = { maxMs: 3000, checkMs: 50 };
+/** Polls follow the pace of this time, so that buyers are not late when it rises. */
+const RECENT_PACE_MS = 5000;
 
 export interface JoinCommand extends Visitor {
   readonly address: string;
@@ -51,6 +48,7 @@ export class WaitingRoomService {
   constructor(
     private readonly catalogue: CatalogueService,
     private readonly log: QueueLogService,
+    private readonly entrance: EntranceService,
     private readonly visitors: VisitorCounter,
     private readonly checkIns: CheckIns,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
@@ -70,7 +68,7 @@ export class WaitingRoomService {
       waiting: queue?.waiting ?? 0,
       admittedPerSecond,
       seatsLeft: queue?.lastRound?.seatsLeft ?? null,
-      poll: pollSchedule(admittedPerSecond),
+      poll: pollSchedule(queue?.admittedPerSecond(now, RECENT_PACE_MS) ?? 0, queue?.uncalled),
       saleStartsAt: saleStartsAt?.getTime() ?? null,
       now,
     };
@@ -78,9 +76,14 @@ export class WaitingRoomService {
 
   /** Returns the buyer's place, after taking one if necessary. */
   async join(command: JoinCommand): Promise<Place> {
+    const { eventId } = command;
+    // A newcomer who entered the shop now would be sent back in a moment.
+    const isTooEarly = (): boolean => this.log.queueOf(eventId) === undefined && this.entrance.mustWait(command);
+    if (isTooEarly() && !(await ends(isTooEarly))) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
     const queue = this.#visit(command);
     if (queue === undefined) return this.#placeOf(command);
-    await this.placeEarlierVisitors(queue, command.eventId);
+    await this.placeEarlierVisitors(queue, eventId);
+    if (this.#staysForNow(queue, command)) await ends(() => this.#staysForNow(queue, command));
     const fields = recordFields(queue, command);
     const place = queue.placeOf(command.sessionId, fields.at);
     const hasEnded = place?.state === 'used' || place?.state === 'expired';
@@ -103,7 +106,10 @@ export class WaitingRoomService {
     const earlier = this.#earlier.get(queue) ?? { records: this.#earlierRecords(queue, eventId), appended: null };
     this.#earlier.set(queue, earlier);
     return (earlier.appended ??= Promise.all(earlier.records.map((record) => this.log.append(record))).then(
-      () => void (earlier.records = []),
+      () => {
+        earlier.records = [];
+        this.visitors.forget(eventId);
+      },
       (error: unknown) => {
         earlier.appended = null;
         throw error;
@@ -125,7 +131,14 @@ export class WaitingRoomService {
     // The order that has used the place can start again if Redis has lost its seats.
     if (orderId !== undefined && queue.hasOrder(orderId)) return 'admitted';
     if (queue.placeOf(visitor.sessionId, Date.now())?.state === 'admitted') return 'admitted';
-    return queue.mayFinish(visitor.sessionId) ? 'finishing' : 'denied';
+    if (!queue.mayFinish(visitor.sessionId)) return 'denied';
+    return this.#staysForNow(queue, visitor) ? 'admitted' : 'finishing';
+  }
+
+  /** Returns Infinity unless the queue needs the seats of abandoned baskets. */
+  maxHoldMs(eventId: string): number {
+    const queue = this.log.knownQueueOf(eventId);
+    return queue === undefined ? Infinity : maxHoldMs(queue);
   }
 
   /** Uses the buyer's place for an order. Idempotent. Returns false if another order has used it. */
@@ -138,7 +151,7 @@ export class WaitingRoomService {
   }
 
   #earlierRecords(queue: Queue, eventId: string): readonly QueueRecord[] {
-    return this.visitors.take(eventId, Date.now()).flatMap(({ sessionId, address, at, isAway }) => {
+    return this.visitors.recent(eventId, Date.now()).flatMap(({ sessionId, address, at, isAway }) => {
       const joined = { type: 'Joined', ...recordFields(queue, { eventId, sessionId }), isAway } as const;
       if (queue.phase !== 'before-draw') return joined;
       // A place without an address would be behind the draw, which the visitor can still join.
@@ -146,14 +159,17 @@ export class WaitingRoomService {
     });
   }
 
-  #visit({ eventId, sessionId, address, isSessionDerived = false }: Visitor, isOrder = false): Queue | undefined {
-    if (this.catalogue.isOver(eventId)) return this.log.queueOf(eventId);
-    const { event } = this.catalogue.find(eventId);
-    const queue = this.log.queueOf(eventId);
-    if (queue === undefined && this.log.isEnabled && eventId !== this.log.eventWithoutQueue && !isSessionDerived) {
-      this.visitors.add(event, { sessionId, address, isOrder, at: Date.now() });
-    }
+  #visit(visitor: Visitor, isOrder = false): Queue | undefined {
+    // Throws for an unknown event.
+    this.catalogue.saleTimesOf(visitor.eventId);
+    const queue = this.log.queueOf(visitor.eventId);
+    this.entrance.arrive(visitor, isOrder);
     return queue;
+  }
+
+  /** Visitors who are in the shop when the queue opens go on shopping, until its first round has decided about them. */
+  #staysForNow(queue: Queue, visitor: Visitor): boolean {
+    return queue.phase === 'admitting' && queue.lastRound === undefined && !this.entrance.mustWait(visitor);
   }
 
   #earlyFrom({ eventId, address }: Pick<JoinCommand, 'eventId' | 'address'>, now: number): string | undefined {
@@ -176,6 +192,13 @@ export class WaitingRoomService {
     const ahead = state === 'waiting' && number !== null ? current?.ahead(number) : undefined;
     return { state, number, turnEndsAt, ahead, queue };
   }
+}
+
+/** Resolves to true when the condition no longer holds, or to false if that takes too long. */
+async function ends(condition: () => boolean): Promise<boolean> {
+  for (let waitedMs = 0; waitedMs < OPENING.maxMs && condition(); waitedMs += OPENING.checkMs)
+    await sleep(OPENING.checkMs);
+  return !condition();
 }
 
 function recordFields(queue: Queue, { eventId, sessionId }: Visitor) {

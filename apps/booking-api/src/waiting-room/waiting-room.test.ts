@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { waitingRoom } from '@seatlog/booking';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
@@ -16,6 +18,7 @@ import {
 } from '../testing/api-fixture.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 
+const pagesFolder = folderOfSuite();
 let resources: AsyncDisposableStack;
 let brokers: string;
 
@@ -72,6 +75,57 @@ it('Q1: opens for a crowd, and lets earlier buyers finish', async () => {
   expect((await reserve(api.app)).body).toEqual(earlier.body);
   expect((await reserve(api.app, { key: '2', seats: [seat(2)], basketToken: token })).status).toBe(202);
   expect((await reserve(api.app, { key: '3', seats: [seat(3)], basketToken: token })).status).toBe(403);
+});
+
+async function startWithPages() {
+  writeFileSync(`${pagesFolder}/index.html`, 'shop');
+  writeFileSync(
+    `${pagesFolder}/waiting.html`,
+    '<title>Seatlog</title><script type="application/json" id="data">null</script>',
+  );
+  const api = await startApi({ pagesFolder });
+  const open = async (buyer: string, url = `/hall/${EVENT}`, headers = {}) => {
+    const { body } = await api.app.inject({ url, headers: { ...sessionHeader(buyer), ...headers } });
+    return body === 'shop' ? body : JSON.parse(/^<title>[^<]*<\/title>.*"data">([^<]*)<\/script>$/.exec(body)![1]!);
+  };
+  return { api, open };
+}
+
+it('Q9: counts visitors at their first request, and gives the next one the waiting page and then a place', async () => {
+  const { api, open } = await startWithPages();
+  const [event] = api.repository.events;
+  const name = '</script><b>$& "Gala"';
+  api.repository.events = [{ ...event!, name, revision: event!.revision + 1 }];
+  await expect.poll(() => api.catalogue.refresh().then(() => api.catalogue.find(EVENT).event.name)).toBe(name);
+  expect([await open('ann'), await open('bob')]).toEqual(['shop', 'shop']);
+  const waitingPage = { takesPlace: true, events: [{ eventId: EVENT, name, hasQueue: true }] };
+  expect([await open('cy'), await open('cy', '/')]).toMatchObject([waitingPage, waitingPage]);
+  const [basket, place] = await Promise.all([putBasket(api, 'ann', { seats: [seat(1)] }), join(api, 'cy')]);
+  expect([basket, place]).toMatchObject([{ refused: [] }, { state: 'waiting', number: 3 }]);
+  expect([await open('ann'), await open('cy'), await open('cy', '/tickets')]).toMatchObject([
+    'shop',
+    waitingPage,
+    'shop',
+  ]);
+  for (const buyer of ['ann', 'bob']) await send(api, buyer, 'DELETE');
+  await turnOf(api, 'cy');
+  expect(await open('cy')).toBe('shop');
+});
+
+it('Q9: neither counts nor places crawlers and link previews', async () => {
+  const { api, open } = await startWithPages();
+  const crawlers = ['Twitterbot/1.0', 'WhatsApp/2.23.20.0', 'facebookexternalhit/1.1', 'Slackbot-LinkExpanding 1.0'];
+  const openAs = (agent: string) => open(agent, undefined, { 'user-agent': agent });
+  for (const agent of crawlers) expect(await openAs(agent)).toBe('shop');
+  await openQueue(api);
+  for (const agent of crawlers) expect(await openAs(agent)).toMatchObject({ takesPlace: false });
+  expect(await openAs('Mozilla/5.0 (Linux; Android 10; CUBOT X30) Chrome/130')).toMatchObject({ takesPlace: true });
+  expect(await join(api, 'ann')).toMatchObject({ number: 3 });
+});
+
+it('Q9: gives a crowd at the start page the small page, before any event has a queue', async () => {
+  const { open } = await startWithPages();
+  expect([await open('ann', '/'), await open('bob', '/')]).toMatchObject(['shop', { events: [{ hasQueue: false }] }]);
 });
 
 it('T20, T21: opens and admits although the queue of another event always fails, and a record is invalid', async () => {

@@ -36,6 +36,7 @@ import { CheckoutController } from '../reservations/checkout.controller.ts';
 import { SessionController } from '../session/session.controller.ts';
 import { SessionService } from '../session/session.service.ts';
 import { CheckIns } from '../waiting-room/check-ins.ts';
+import { EntranceService } from '../waiting-room/entrance.service.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
 import { WaitingRoomController } from '../waiting-room/waiting-room.controller.ts';
@@ -141,6 +142,7 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
       { provide: CatalogueService, useValue: catalogue },
       { provide: QueueLogService, useValue: queueLogOf(eventId) },
       CheckIns,
+      EntranceService,
       VisitorCounter,
       WaitingRoomService,
       { provide: APP_FILTER, useClass: ProblemFilter },

@@ -34,7 +34,7 @@ const PAYMENT = JSON.stringify({
 export function catalogueOf(
   eventId: string,
   seatIds: readonly string[],
-): Catalogue & Pick<CatalogueService, 'isOver' | 'saleTimesOf'> {
+): Catalogue & Pick<CatalogueService, 'saleTimesOf'> & { lookUp(): EventOnSale } {
   const entry: EventOnSale = {
     event: {
       eventId,
@@ -55,15 +55,17 @@ export function catalogueOf(
     prices: new Map(seatIds.map((seatId) => [seatId, PRICE])),
     parkedSeats: new Set(),
   };
-  return { find: () => entry, refresh: async () => {}, isOver: () => false, saleTimesOf: () => entry.event };
+  return { find: () => entry, refresh: async () => {}, lookUp: () => entry, saleTimesOf: () => entry.event };
 }
 
 /** Has an open queue, in memory. It encodes and decodes each record, as the way through the topic does. */
-export function queueLogOf(eventId: string): Pick<QueueLogService, 'queueOf' | 'append'> {
+export function queueLogOf(eventId: string): Pick<QueueLogService, 'mayQueue' | 'queueOf' | 'knownQueueOf' | 'append'> {
   const queues = new Map<string, Queue>();
   applyQueueRecord(queues, { type: 'Opened', eventId, queueId: 1, at: Date.now(), draw: null });
   return {
+    mayQueue: () => true,
     queueOf: () => queues.get(eventId),
+    knownQueueOf: () => queues.get(eventId),
     async append(record) {
       const { encode, decode } = waitingRoom.value;
       applyQueueRecord(queues, decode(Buffer.from(encode(record) ?? '')));

@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, Query, Redirect, Res } from '@nestjs/common';
 import { eventIdSchema } from '@seatlog/booking';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import { sendPage } from '@seatlog/service/pages';
+import { Pages } from '@seatlog/service/pages';
 import type { FastifyReply } from 'fastify';
 import type { ClusterConfiguration } from '../configuration.ts';
 
@@ -9,18 +9,23 @@ const SECTIONS = ['sale', 'control', 'orders', 'mailbox', 'cluster', 'topics', '
 
 @Controller()
 export class PagesController {
+  readonly #pages: Pages;
+
   constructor(
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<
       ClusterConfiguration,
       'PAGES_FOLDER' | 'SHOP_URL' | 'MAP_URL' | 'PUBLIC_MAP_URL'
     >,
-  ) {}
+  ) {
+    const { PAGES_FOLDER, MAP_URL, PUBLIC_MAP_URL = MAP_URL } = configuration;
+    const origins = PUBLIC_MAP_URL === undefined ? [] : [new URL(PUBLIC_MAP_URL).origin];
+    this.#pages = new Pages(PAGES_FOLDER, { 'connect-src': origins });
+  }
 
   @Get(SECTIONS.flatMap((section) => [section, `${section}/*`]))
   page(@Res() reply: FastifyReply): void {
-    const { PAGES_FOLDER, MAP_URL, PUBLIC_MAP_URL = MAP_URL } = this.configuration;
-    sendPage(reply, PAGES_FOLDER, PUBLIC_MAP_URL === undefined ? [] : [new URL(PUBLIC_MAP_URL).origin]);
+    this.#pages.send(reply, { file: 'index.html' });
   }
 
   @Get()

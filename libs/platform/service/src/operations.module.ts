@@ -112,9 +112,12 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
   /** Adds the routes to the server itself, so that guards, pipes and filters of the application cannot affect them. */
   #addRoutes(server: FastifyInstance): void {
     const { health, metrics } = this.#operations;
-    server.get('/health/live', async (_request, reply) => sendReport(reply, health.live()));
-    server.get('/health/ready', async (_request, reply) => sendReport(reply, await health.ready()));
-    server.get('/metrics', async (_request, reply) => reply.type(metrics.contentType).send(await metrics.metrics()));
+    const options = { config: { lane: 'express' } };
+    server.get('/health/live', options, async (_request, reply) => sendReport(reply, health.live()));
+    server.get('/health/ready', options, async (_request, reply) => sendReport(reply, await health.ready()));
+    server.get('/metrics', options, async (_request, reply) =>
+      reply.type(metrics.contentType).send(await metrics.metrics()),
+    );
   }
 }
 

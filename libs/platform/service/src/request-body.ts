@@ -7,6 +7,8 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 declare module 'fastify' {
   interface FastifyContextConfig {
     readonly rawBodyLimit?: number;
+    /** For a service that lets requests wait while it is busy. Those in the lane `express` never wait. */
+    readonly lane?: string;
   }
 }
 

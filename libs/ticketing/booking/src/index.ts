@@ -91,10 +91,17 @@ export {
   CROWD_WINDOW_MS,
   isCrowd,
   isStrained,
+  limitOfRound,
   LOBBY_MS,
+  maxHoldMs,
+  mustPause,
   nextRound,
+  type SaleLoad,
+  SEATS_PER_BUYER,
   type SeatCounts,
 } from './waiting-room/admission.ts';
+export { Pace } from './waiting-room/pace.ts';
+export { SHOPPING_MS } from './waiting-room/shoppers.ts';
 export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';
 export {
   applyQueueRecord,
@@ -102,7 +109,6 @@ export {
   MAX_QUEUE_AGE_MS,
   type Queue,
   ROUND_MS,
-  SHOPPING_MS,
 } from './waiting-room/queue.ts';
 export type { QueueRecord } from './waiting-room/queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';

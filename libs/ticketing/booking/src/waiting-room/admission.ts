@@ -8,14 +8,10 @@ export const LOBBY_MS = 30 * 60_000;
 const STRAINED_CROWD_SHARE = 0.2;
 const MAX_DRAIN_MS = 2000;
 const MAX_FAILURES_PER_ORDER = 0.25;
-const SEATS_PER_SHOPPER = 2;
-/** Buyers per round while there are few orders, such as at the start. */
-export const START_RATE = 50;
-const MIN_RATE = 5;
-const MAX_GROWTH = 1.5;
-const MIN_GROWTH = 0.5;
-/** For the 95th percentile in the API. Buyers also wait for the network and the event loop, and their p99 is higher. */
-const TARGET_LATENCY_MS = 125;
+/** Until the baskets show how many seats a buyer takes. */
+export const SEATS_PER_BUYER = 2;
+/** While the seats do not suffice for the queue, a basket lasts this many shopping times, but at least `minMs`. */
+const SHORT_HOLD = { shoppingTimes: 3, minMs: 60_000 };
 /**
  * Admission slows down while orders wait this long for a known limit of the provider. A sudden stop would leave the provider
  * idle afterwards, because admitted buyers take seconds to order.
@@ -29,6 +25,8 @@ const SOLD_OUT_MS = 15 * 60_000;
 export interface SaleLoad {
   /** Estimated time until the workers have processed their backlog; null if unknown. */
   readonly drainMs: number | null;
+  /** Whether the workers make progress with that backlog. */
+  readonly isDraining?: boolean;
   /** Recent orders that were accepted, and that failed because of overload, Redis, payments or the brokers. */
   readonly accepted: number;
   readonly failed: number;
@@ -38,7 +36,12 @@ export function isStrained({ drainMs, accepted, failed }: SaleLoad): boolean {
   return (drainMs ?? 0) > MAX_DRAIN_MS || failed > accepted * MAX_FAILURES_PER_ORDER;
 }
 
-/** `visitors` are the different sessions of one window. */
+/** Workers that are behind but make progress only lower the pace, because a pause would leave them idle afterwards. */
+export function mustPause(load: SaleLoad): boolean {
+  return isStrained(load.isDraining ? { ...load, drainMs: 0 } : load);
+}
+
+/** A crowd is more visitors than the shop lets in without a queue. `visitors` are the different sessions of one window. */
 export function isCrowd(visitors: number, threshold: number, isSaleStrained: boolean): boolean {
   return visitors >= threshold * (isSaleStrained ? STRAINED_CROWD_SHARE : 1);
 }
@@ -48,29 +51,34 @@ export interface AdmissionFacts {
   /** Admitted buyers who are expected to order. */
   readonly shoppers: number;
   readonly maxShoppers: number;
-  /** Neither sold nor held. */
-  readonly freeSeats: number;
-  /** Paid orders. */
-  readonly ordersPerSecond: number;
-  /** Of recent orders, without the provider's time; null if unknown. */
-  readonly latencyMs?: number | null;
-  /** How many more buyers the payment provider can serve. Default: any number. */
-  readonly payments?: number;
+  /** How many buyers would find free seats, after all shoppers have chosen theirs. */
+  readonly vacancies: number;
+  /** How many buyers the pace allows in this round. */
+  readonly allowance: number;
 }
 
-/** Returns how many buyers a round admits if the sale is not strained. There is one round per second. */
-export function admissionCount(facts: AdmissionFacts): number {
-  const { waiting, shoppers, maxShoppers, freeSeats, ordersPerSecond, latencyMs, payments = Infinity } = facts;
-  const vacancies = Math.min(maxShoppers, Math.ceil(freeSeats / SEATS_PER_SHOPPER)) - shoppers;
-  const headroom = TARGET_LATENCY_MS / (latencyMs ?? 0);
-  const growth = Math.min(MAX_GROWTH, Math.max(MIN_GROWTH, headroom));
-  const rate = Math.floor(Math.max(MIN_RATE, START_RATE * Math.min(1, headroom), ordersPerSecond * growth));
-  return Math.max(0, Math.min(waiting, vacancies, rate, payments));
+/** Returns how many buyers a round admits unless the queue is paused. There is one round per second. */
+export function admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance }: AdmissionFacts): number {
+  return Math.max(0, Math.min(waiting, maxShoppers - shoppers, vacancies, allowance));
+}
+
+/**
+ * Returns the longest time for which a new basket may hold its seats. Abandoned baskets have the last seats of a sale, and
+ * the queue waits for them to expire. The buyer sees the shorter time from the start, and can extend it.
+ */
+export function maxHoldMs({ shoppers, waiting, lastRound }: Queue): number {
+  const isScarce = waiting > 0 && (waiting + shoppers.size) * SEATS_PER_BUYER > (lastRound?.seatsLeft ?? Infinity);
+  if (!isScarce || shoppers.shoppingMs === null) return Infinity;
+  return Math.max(SHORT_HOLD.minMs, SHORT_HOLD.shoppingTimes * shoppers.shoppingMs);
 }
 
 export interface SeatCounts {
   readonly free: number;
   readonly unsold: number;
+  /** The sessions that hold seats, in a basket or for an order. */
+  readonly holders?: ReadonlySet<string>;
+  /** How many seats a buyer takes on average. */
+  readonly perBuyer?: number;
   /** When they were counted. */
   readonly at: number;
 }
@@ -79,8 +87,9 @@ export interface RoundFacts {
   readonly now: number;
   /** null if they cannot be counted. */
   readonly seats: SeatCounts | null;
-  readonly isStrained: boolean;
-  readonly latencyMs: number | null;
+  readonly isPaused: boolean;
+  /** The orders per second that the shop can take. */
+  readonly pace: number;
   /** This queue's share of the provider's rate limit; Infinity if the limit is unknown. */
   readonly paymentsPerSecond: number;
   /** How long orders wait for the provider's rate limit. */
@@ -108,29 +117,55 @@ export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly t
   return phase === 'sold-out' && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
 }
 
-function classify(queue: Queue, facts: RoundFacts): { readonly phase: Round['phase']; readonly count: number } {
-  const { now, seats, maxShoppers, latencyMs } = facts;
-  if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0) return { phase: 'sold-out', count: 0 };
-  if (seats === null || facts.isStrained) return { phase: 'paused', count: 0 };
-  const freeSeats = seats.free - SEATS_PER_SHOPPER * queue.ordersSince(seats.at);
-  const shoppers = queue.shoppers(now);
-  if (freeSeats <= shoppers * SEATS_PER_SHOPPER) return { phase: 'last-seats', count: 0 };
-  const waiting = Math.max(queue.waiting, queue.places - queue.admitted);
-  const ordersPerSecond = queue.ordersPerSecond(now);
-  const payments = paymentAllowance(queue, facts);
-  const count = admissionCount({ waiting, shoppers, maxShoppers, freeSeats, ordersPerSecond, latencyMs, payments });
-  return { phase: 'admitting', count };
+type RoundLimit = 'pace' | 'provider' | 'shoppers' | 'seats';
+
+/** Returns why the next round leaves buyers waiting, or null if it does not, or if there is nothing to sell. */
+export function limitOfRound(queue: Queue, facts: RoundFacts): RoundLimit | null {
+  const { count, limit } = classify(queue, facts);
+  return count < queue.waiting ? limit : null;
 }
 
-/** Each admitted buyer gets one payment of the limit. If the buyer does not order, it goes to the next one. */
-function paymentAllowance(queue: Queue, { now, paymentsPerSecond, paymentDelayMs }: RoundFacts): number {
-  // Without a known limit, orders wait only after the provider has responded with 429.
-  if (paymentsPerSecond === Infinity) return paymentDelayMs > PAYMENT_DELAY.fullPaceMs ? 0 : Infinity;
+interface Decision {
+  readonly phase: Round['phase'];
+  readonly count: number;
+  readonly limit: RoundLimit | null;
+}
+
+function classify(queue: Queue, facts: RoundFacts): Decision {
+  const { now, seats, maxShoppers } = facts;
+  if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0)
+    return { phase: 'sold-out', count: 0, limit: null };
+  if (seats === null || facts.isPaused) return { phase: 'paused', count: 0, limit: seats && 'pace' };
+  const { free, holders, perBuyer = SEATS_PER_BUYER } = seats;
+  // The seats of those who had a basket at the count are not among the free ones.
+  const choosing = queue.shoppers.count(now, holders) + queue.shoppers.ordersSince(seats.at, holders);
+  const vacancies = Math.ceil(free / perBuyer) - choosing;
+  if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats' };
+  const waiting = Math.max(queue.waiting, queue.uncalled);
+  // Those who are in the shop when the queue opens stay there.
+  const allowance = Math.max(queue.earlierVisitors, allowanceOf(queue, facts));
+  const count = admissionCount({ waiting, shoppers: queue.shoppers.count(now), maxShoppers, vacancies, allowance });
+  if (count < allowance) return { phase: 'admitting', count, limit: count === vacancies ? 'seats' : 'shoppers' };
+  return { phase: 'admitting', count, limit: facts.paymentsPerSecond <= facts.pace ? 'provider' : 'pace' };
+}
+
+/** Each admitted buyer gets one order of the pace. If the buyer does not order, it goes to the next one. */
+function allowanceOf(queue: Queue, facts: RoundFacts): number {
+  const { now, pace, paymentsPerSecond } = facts;
+  // Those who hear of the draw late enter together with those who were admitted after them.
+  const perSecond = Math.min(paymentsPerSecond, queue.isDrawKnown(now) ? pace : pace / 2);
   // Rounds are not exactly a second apart, and the rate has a fraction.
-  const paymentsUntil = (time: number): number => Math.floor((paymentsPerSecond * (time - queue.id)) / 1000);
-  const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / paymentsPerSecond);
+  const ordersUntil = (time: number): number => Math.floor((perSecond * (time - queue.id)) / 1000);
+  const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / perSecond);
   const since = Math.max(queue.lastRound?.at ?? now - ROUND_MS, now - maxGapMs);
+  // Many buyers can lapse in one round, and their successors must not all come at once.
+  const successors = Math.min(queue.shoppers.lapsed(now), Math.ceil(pace));
+  return Math.round(providerShare(facts) * (ordersUntil(now) - ordersUntil(since) + successors));
+}
+
+function providerShare({ paymentsPerSecond, paymentDelayMs }: RoundFacts): number {
   const { fullPaceMs, stopMs } = PAYMENT_DELAY;
-  const share = Math.min(1, Math.max(0, (stopMs - paymentDelayMs) / (stopMs - fullPaceMs)));
-  return Math.round(share * (paymentsUntil(now) - paymentsUntil(since) + queue.lapsedShoppers(now)));
+  // Without a known limit, orders wait only after the provider has responded with 429.
+  if (paymentsPerSecond === Infinity) return paymentDelayMs > fullPaceMs ? 0 : 1;
+  return Math.min(1, Math.max(0, (stopMs - paymentDelayMs) / (stopMs - fullPaceMs)));
 }

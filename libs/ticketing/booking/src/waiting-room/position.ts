@@ -1,22 +1,28 @@
-import { START_RATE } from './admission.ts';
-import { CHECK_IN_MS } from './presence.ts';
+import { START_PACE } from './pace.ts';
+import { CHECK_IN_MS, maxPollMs } from './presence.ts';
 
-const MIN_POLL_MS = 1000;
-const MAX_POLL_MS = 10_000;
-/** The queue can speed up, so buyers do not sleep for the whole expected wait. */
-const POLLS_PER_WAIT = 3;
+/** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
+const FRONT_FACTOR = 10;
+const SLOWEST_AT_FRONT_MS = 2000;
 
-/**
- * How often buyers read the status of the queue: after `msPerPlace` for each buyer ahead, within the limits. At the
- * back of the queue, every second request is a check-in, which no cache can serve. If these requests saturate the API,
- * buyers learn of their turn late.
- */
-export function pollSchedule(admittedPerSecond: number) {
-  const msPerPlace = 1000 / POLLS_PER_WAIT / Math.max(START_RATE, admittedPerSecond);
-  return { minMs: MIN_POLL_MS, maxMs: MAX_POLL_MS, msPerPlace, checkInMs: CHECK_IN_MS };
+export interface PollSchedule {
+  readonly minMs: number;
+  readonly maxMs: number;
+  readonly msPerPlace: number;
+  readonly checkInMs: number;
 }
 
-export function pollDelayMs(ahead: number, admittedPerSecond: number): number {
-  const { minMs, maxMs, msPerPlace } = pollSchedule(admittedPerSecond);
+/**
+ * How often buyers ask about the queue: after `msPerPlace` for each buyer ahead, within the limits. A buyer thus sleeps
+ * until the turn is expected, and the polls per second depend on the pace instead of the size of the crowd (Q10).
+ */
+export function pollSchedule(admittedPerSecond: number, waiting = 0): PollSchedule {
+  const maxMs = maxPollMs(waiting);
+  const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.round(maxMs / FRONT_FACTOR));
+  return { minMs, maxMs, msPerPlace: 1000 / Math.max(START_PACE, admittedPerSecond), checkInMs: CHECK_IN_MS };
+}
+
+export function pollDelayMs(ahead: number, admittedPerSecond: number, waiting = 0): number {
+  const { minMs, maxMs, msPerPlace } = pollSchedule(admittedPerSecond, waiting);
   return Math.min(maxMs, Math.max(minMs, ahead * msPerPlace));
 }

@@ -29,7 +29,7 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     earlyFrom: z.string().optional(),
     /** Number of the buyer's previous place, which has ended. */
     replaces: count.optional(),
-    /** The place is for a visitor from before the queue, who has probably gone. */
+    /** Only for a visitor from before the queue: whether that visitor has probably gone. */
     isAway: z.boolean().optional(),
   }),
   /** Waiting buyers who have checked in. */

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { admissionCount, isCrowd, isStrained, nextRound, type RoundFacts } from './admission.ts';
 import { draw } from './draw.ts';
-import { applyQueueRecord, MAX_QUEUE_AGE_MS, NO_SHOW_MS, type Queue, SHOPPING_MS, TURN_MS } from './queue.ts';
+import { applyQueueRecord, MAX_QUEUE_AGE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
+import { SHOPPING_MS } from './shoppers.ts';
 import type { QueueRecord } from './queue-record.ts';
 
 const fields = { eventId: 'gala', queueId: 1, at: 0 };
@@ -12,7 +13,7 @@ const admitted = (round: number, upTo: number) =>
   ({ type: 'Admitted', ...fields, round, upTo, phase: 'admitting', seatsLeft: 100 }) as const;
 const three = [opened, ...['ann', 'bob', 'cy'].map(joined)];
 
-const unlimited = { latencyMs: null, paymentsPerSecond: Infinity, paymentDelayMs: 0 };
+const unlimited = { pace: 50, paymentsPerSecond: Infinity, paymentDelayMs: 0 };
 
 function replay(...records: readonly QueueRecord[]): Queue {
   const queues = new Map<string, Queue>();
@@ -80,20 +81,20 @@ describe('a queue', () => {
       { type: 'Entered', ...fields, sessionId: 'ann' },
       { type: 'Left', ...fields, sessionId: 'cy', number: 3 },
     );
-    expect([0, NO_SHOW_MS, SHOPPING_MS].map((now) => queue.shoppers(now))).toEqual([2, 1, 0]);
+    expect([0, NO_SHOW_MS, SHOPPING_MS].map((now) => queue.shoppers.count(now))).toEqual([2, 1, 0]);
     expect([TURN_MS - 1, TURN_MS].map((now) => queue.placeOf('bob', now)?.state)).toEqual(['admitted', 'expired']);
   });
 
   it('measures its recent rates', () => {
     const queue = replay(...three, admitted(1, 3), ordered('ann', 'a'), { ...ordered('bob', 'b'), at: 3000 });
-    expect([4000, 6000, 9000].map((now) => queue.ordersPerSecond(now))).toEqual([0.4, 0.2, 0]);
+    expect([4000, 6000, 9000].map((now) => queue.shoppers.ordersPerSecond(now))).toEqual([0.4, 0.2, 0]);
     expect([0, 2000, 61_000].map((now) => queue.admittedPerSecond(now))).toEqual([3, 1, 0]);
   });
 });
 
 describe('admission', () => {
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts: RoundFacts = { now: 1000, seats, isStrained: false, maxShoppers: 2, threshold: 10, ...unlimited };
+  const facts: RoundFacts = { now: 1000, seats, isPaused: false, maxShoppers: 2, threshold: 10, ...unlimited };
 
   it('Q1: needs a smaller crowd if the sale is strained', () => {
     expect([499, 500].map((visitors) => isCrowd(visitors, 500, false))).toEqual([false, true]);
@@ -105,19 +106,19 @@ describe('admission', () => {
 
   it.each([
     [{}, 50],
-    [{ ordersPerSecond: 200 }, 300],
+    [{ allowance: 300 }, 300],
     [{ waiting: 7 }, 7],
     [{ shoppers: 990 }, 10],
-    [{ freeSeats: 11, shoppers: 2 }, 4],
-    [{ freeSeats: 1, shoppers: 2 }, 0],
+    [{ vacancies: 4 }, 4],
+    [{ vacancies: -1 }, 0],
   ])('Q5: with %j, admits %i buyers', (change, count) => {
-    const plenty = { waiting: 9000, shoppers: 0, maxShoppers: 1000, freeSeats: 9000, ordersPerSecond: 0 };
-    expect(admissionCount({ ...plenty, latencyMs: null, payments: Infinity, ...change })).toBe(count);
+    const plenty = { waiting: 9000, shoppers: 0, maxShoppers: 1000, vacancies: 9000, allowance: 50 };
+    expect(admissionCount({ ...plenty, ...change })).toBe(count);
   });
 
   it.each([
     [{}, 'admitting', 2],
-    [{ isStrained: true }, 'paused', 1],
+    [{ isPaused: true }, 'paused', 1],
     [{ seats: null }, 'paused', 1],
     [{ seats: { ...seats, free: 0 } }, 'last-seats', 1],
     [{ seats: { ...seats, free: 0, unsold: 0 } }, 'sold-out', 1],
@@ -127,6 +128,21 @@ describe('admission', () => {
       phase,
       upTo,
     });
+  });
+
+  it('Q5: keeps no free seats for a shopper who has a basket', () => {
+    const round = (holders: string[]) =>
+      nextRound(replay(...three, admitted(1, 1)), {
+        ...facts,
+        seats: { ...seats, free: 2, holders: new Set(holders) },
+      });
+    expect([round([]), round(['ann'])]).toMatchObject([{ numbers: [] }, { numbers: [2] }]);
+  });
+
+  it('L16: admits all who are in the shop when it opens, whatever the pace', () => {
+    const earlier = ['a', 'b', 'c'].map((buyer) => ({ ...joined(buyer), isAway: false }));
+    const round = nextRound(replay(opened, ...earlier, joined('late')), { ...facts, maxShoppers: 9, pace: 1 });
+    expect(round).toMatchObject({ numbers: [1, 2, 3] });
   });
 
   it('Q1: closes after a calm minute, unless buyers would have to wait', () => {
@@ -163,7 +179,7 @@ function simulate(
     const present = numbers.filter((number) => (number + second) % 20 === 0 && options.present(number, second));
     queue.apply({ type: 'Present', ...fields, at: now, numbers: present });
     const seats = { free: 100_000, unsold: 100_000, at: now };
-    const facts = { now, seats, isStrained: false, maxShoppers: 5000, threshold: 0, ...unlimited };
+    const facts = { now, seats, isPaused: false, maxShoppers: 5000, threshold: 0, ...unlimited };
     const round = nextRound(queue, { ...facts, ...options.facts(second) });
     if (round?.type !== 'Admitted') continue;
     queue.apply({ ...round, ...fields, at: now });
@@ -198,9 +214,9 @@ describe('a queue that buyers leave without notice', () => {
   });
 
   it('L17: calls the numbers of clients that never check in, at the usual pace', () => {
-    const paused = (second: number) => ({ isStrained: second < 50 });
+    const paused = (second: number) => ({ isPaused: second < 50 });
     const { queue, turns } = simulate(1000, { seconds: 52, present: () => false, facts: paused });
-    expect([turns, queue.admitted]).toEqual([[], 100]);
+    expect([turns, queue.admitted]).toEqual([[], 75 + 50]);
   });
 
   it('L17: counts nobody as gone after an outage, or in the records of an older release', () => {
@@ -217,7 +233,7 @@ describe('a queue that buyers leave without notice', () => {
       const round = nextRound(queue, {
         now: 1000,
         seats,
-        isStrained: false,
+        isPaused: false,
         maxShoppers: 9,
         threshold: 9,
         ...unlimited,
@@ -231,18 +247,6 @@ describe('a queue that buyers leave without notice', () => {
 
 describe('the pace of a queue', () => {
   const everybody = { present: () => true, orders: () => true };
-
-  it.each([
-    [60, 200, 300],
-    [125, 200, 200],
-    [200, 200, 125],
-    [5000, 200, 100],
-    [250, 0, 25],
-    [5000, 0, 5],
-  ])('L18: at a latency of %i ms and %i orders per second, is %i', (latencyMs, ordersPerSecond, count) => {
-    const plenty = { waiting: 9000, shoppers: 0, maxShoppers: 1000, freeSeats: 9000, payments: Infinity };
-    expect(admissionCount({ ...plenty, latencyMs, ordersPerSecond })).toBe(count);
-  });
 
   it.each([12.5, 0.25])('P12: is the limit of %d payments per second, also with uneven rounds', (paymentsPerSecond) => {
     const { turns } = simulate(2000, {
@@ -258,7 +262,7 @@ describe('the pace of a queue', () => {
   it('P12: gives the payments of buyers who do not order to others', () => {
     const orders = (number: number) => number % 2 === 0;
     const { queue } = simulate(6000, { ...everybody, orders, seconds: 200, facts: () => ({ paymentsPerSecond: 10 }) });
-    expect(queue.ordersSince(169_000) / 30).toBeCloseTo(10, 0);
+    expect(queue.shoppers.ordersSince(169_000) / 30).toBeCloseTo(10, 0);
   });
 
   it.each([

@@ -13,18 +13,17 @@
  * uses its place even if it loses its seats afterwards.
  */
 import { draw } from './draw.ts';
-import { GONE_MS, PresenceClock } from './presence.ts';
+import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
 import type { QueueRecord, QueueRecordOf } from './queue-record.ts';
+import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */
 export const TURN_MS = 600_000;
-/** How long an admitted buyer counts as a shopper without entering the shop, and after entering it. */
+/** How long an admitted buyer counts as a shopper without entering the shop. */
 export const NO_SHOW_MS = 30_000;
-export const SHOPPING_MS = 120_000;
 /** Half of the topic's retention, so that the log contains all records of an open queue. */
 export const MAX_QUEUE_AGE_MS = 12 * 3_600_000;
 export const MAX_PLACES = 2_000_000;
-const ORDER_RATE_WINDOW_MS = 5000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
 export const ROUND_MS = 1000;
 
@@ -39,10 +38,13 @@ export interface Place {
 }
 
 interface Entry {
+  readonly sessionId: string;
+  /** Whether the buyer was in the shop before the queue opened. */
+  readonly isEarlier: boolean;
   state: PlaceState;
   number: number | null;
   admittedAt: number | null;
-  hasEntered: boolean;
+  enteredAt: number | null;
   /** When the buyer counts as gone, by the presence clock. */
   goneAt: number;
 }
@@ -61,17 +63,17 @@ interface Lobby {
 
 export class Queue {
   readonly id: number;
+  readonly shoppers = new Shoppers();
+  /** Until then, some buyers have not heard of the draw yet. */
+  #drawKnownAt = -Infinity;
   #lobby: Lobby | null;
   readonly #bySession = new Map<string, Entry>();
   readonly #byNumber: Entry[] = [];
-  /** Until when each admitted buyer counts as a shopper. */
-  readonly #shoppers = new Map<Entry, number>();
   readonly #rounds: Round[] = [];
   readonly #presence = new PresenceClock();
   /** Cache of `line`. */
   #line: number[] | null = null;
   readonly #orderIds = new Set<string>();
-  readonly #orderTimes: number[] = [];
   readonly #sessionsWithOrder = new Set<string>();
 
   constructor(opened: QueueRecordOf<'Opened'>) {
@@ -137,10 +139,10 @@ export class Queue {
   placeOf(sessionId: string, now: number): Place | undefined {
     const entry = this.#bySession.get(sessionId);
     if (entry === undefined) return undefined;
-    const { state, number, admittedAt, hasEntered } = entry;
+    const { state, number, admittedAt, enteredAt } = entry;
     const turnEndsAt = admittedAt === null ? null : admittedAt + TURN_MS;
     const isOver = state === 'admitted' && turnEndsAt !== null && now >= turnEndsAt;
-    return { state: isOver ? 'expired' : state, number, turnEndsAt, hasEntered };
+    return { state: isOver ? 'expired' : state, number, turnEndsAt, hasEntered: enteredAt !== null };
   }
 
   /**
@@ -155,21 +157,24 @@ export class Queue {
     return this.#orderIds.has(orderId);
   }
 
-  shoppers(now: number): number {
-    return [...this.#shoppers.values()].filter((until) => until > now).length;
+  wasInShop(sessionId: string): boolean {
+    const entry = this.#bySession.get(sessionId);
+    return entry !== undefined && (entry.isEarlier || entry.admittedAt !== null);
   }
 
-  /** Admitted buyers who have stopped counting as shoppers since the last round, without an order. */
-  lapsedShoppers(now: number): number {
-    return this.#shoppers.size - this.shoppers(now);
+  /** How many buyers at the front of the line were in the shop before the queue opened. */
+  get earlierVisitors(): number {
+    const index = this.line.findIndex((number) => !this.#byNumber[number - 1]?.isEarlier);
+    return index < 0 ? this.line.length : index;
   }
 
-  ordersSince(time: number): number {
-    return this.#orderTimes.length - 1 - this.#orderTimes.findLastIndex((at) => at <= time);
+  /** Places whose numbers have not been called. Their count decides how often buyers poll. */
+  get uncalled(): number {
+    return this.places - this.admitted;
   }
 
-  ordersPerSecond(now: number): number {
-    return (1000 * this.ordersSince(now - ORDER_RATE_WINDOW_MS)) / ORDER_RATE_WINDOW_MS;
+  isDrawKnown(now: number): boolean {
+    return now >= this.#drawKnownAt;
   }
 
   /** Time since the first round. */
@@ -181,8 +186,8 @@ export class Queue {
     return this.turns - (this.#rounds.findLast(({ at }) => at <= time)?.turns ?? 0);
   }
 
-  admittedPerSecond(now: number): number {
-    const windowMs = Math.min(ADMISSION_RATE_WINDOW_MS, this.admittingMs(now) + ROUND_MS);
+  admittedPerSecond(now: number, maxWindowMs = ADMISSION_RATE_WINDOW_MS): number {
+    const windowMs = Math.min(maxWindowMs, this.admittingMs(now) + ROUND_MS);
     return (1000 * this.admittedSince(now - windowMs)) / windowMs;
   }
 
@@ -213,8 +218,17 @@ export class Queue {
   #join({ sessionId, earlyFrom, replaces, isAway }: QueueRecordOf<'Joined'>): void {
     const previous = this.#bySession.get(sessionId);
     if (this.isFull || (previous !== undefined && previous.number !== replaces)) return;
-    const goneAt = isAway === true ? 0 : this.#presence.elapsedMs + GONE_MS;
-    const entry: Entry = { state: 'after-draw', number: null, admittedAt: null, hasEntered: false, goneAt };
+    const goneAt = isAway === true ? 0 : this.#nextGoneAt;
+    const isEarlier = isAway !== undefined && this.#lobby === null;
+    const entry: Entry = {
+      sessionId,
+      isEarlier,
+      state: 'after-draw',
+      number: null,
+      admittedAt: null,
+      enteredAt: null,
+      goneAt,
+    };
     this.#bySession.set(sessionId, entry);
     if (this.#lobby === null) return this.#append(entry);
     const { entries, countByAddress, maxPerAddress } = this.#lobby;
@@ -227,17 +241,24 @@ export class Queue {
 
   #checkIn({ numbers, at }: QueueRecordOf<'Present'>): void {
     this.#presence.advanceTo(at);
-    for (const entry of this.#entriesOf(numbers)) entry.goneAt = this.#presence.elapsedMs + GONE_MS;
+    for (const entry of this.#entriesOf(numbers)) entry.goneAt = this.#nextGoneAt;
     this.#line = null;
+  }
+
+  get #nextGoneAt(): number {
+    return this.#presence.elapsedMs + goneMs(this.uncalled);
   }
 
   #entriesOf(numbers: readonly number[]): readonly Entry[] {
     return numbers.flatMap((number) => this.#byNumber[number - 1] ?? []);
   }
 
-  #draw({ seed }: QueueRecordOf<'Drawn'>): void {
+  #draw({ seed, at }: QueueRecordOf<'Drawn'>): void {
     if (this.#lobby === null) return;
     const { entries } = this.#lobby;
+    this.#drawKnownAt = at + maxPollMs(entries.length);
+    // The crowd has grown since the first buyers joined, and with it the pause until their next request.
+    for (const entry of entries) if (entry.goneAt > 0) entry.goneAt = this.#nextGoneAt;
     const having = (state: PlaceState): Entry[] => entries.filter((entry) => entry.state === state);
     for (const entry of [...draw(having('in-draw'), seed), ...having('after-draw')]) this.#append(entry);
     this.#lobby = null;
@@ -252,15 +273,16 @@ export class Queue {
   #admit({ numbers, ...record }: QueueRecordOf<'Admitted'>): void {
     const { round, upTo, at, phase } = record;
     if (round !== this.#rounds.length + 1) return;
-    for (const [entry, until] of this.#shoppers) if (until <= at) this.#shoppers.delete(entry);
+    this.shoppers.beginRound(at);
     // Those who had their turn have seen that nothing is left, so returned seats must not wait for them.
-    if (phase === 'sold-out') this.#shoppers.clear();
+    if (phase === 'sold-out') this.shoppers.clear();
+    const noShowMs = NO_SHOW_MS + Math.max(0, this.#drawKnownAt - at);
     let { turns } = this;
     for (const entry of numbers === undefined ? this.#byNumber.slice(this.admitted, upTo) : this.#entriesOf(numbers)) {
       if (entry.state !== 'waiting') continue;
       entry.state = 'admitted';
       entry.admittedAt = at;
-      this.#shoppers.set(entry, at + Math.min(NO_SHOW_MS, entry.goneAt - this.#presence.elapsedMs));
+      this.shoppers.expect(entry.sessionId, at + Math.min(noShowMs, entry.goneAt - this.#presence.elapsedMs));
       turns += 1;
     }
     if (turns > this.turns) this.#line = null;
@@ -269,28 +291,26 @@ export class Queue {
 
   #enter({ sessionId, at }: QueueRecordOf<'Entered'>): void {
     const entry = this.#bySession.get(sessionId);
-    if (entry?.state !== 'admitted' || entry.hasEntered) return;
-    entry.hasEntered = true;
-    this.#shoppers.set(entry, at + SHOPPING_MS);
+    if (entry?.state !== 'admitted' || entry.enteredAt !== null) return;
+    entry.enteredAt = at;
+    this.shoppers.enter(sessionId, at);
   }
 
   #leave({ sessionId, number }: QueueRecordOf<'Left'>): void {
     const entry = this.#bySession.get(sessionId);
     if (entry?.number !== number || entry.state === 'used') return;
     entry.state = 'expired';
-    if (this.#shoppers.has(entry)) this.#shoppers.set(entry, -Infinity);
+    this.shoppers.leave(sessionId);
     if (this.#line?.[this.ahead(number)] === number) this.#line.splice(this.ahead(number), 1);
   }
 
   #order({ sessionId, orderId, at }: QueueRecordOf<'Ordered'>): void {
     if (this.hasOrder(orderId) || !this.mayFinish(sessionId)) return;
     this.#orderIds.add(orderId);
-    this.#orderTimes.push(at);
     this.#sessionsWithOrder.add(sessionId);
     const entry = this.#bySession.get(sessionId);
-    if (entry?.state !== 'admitted') return;
-    entry.state = 'used';
-    this.#shoppers.delete(entry);
+    this.shoppers.order(sessionId, at, entry?.enteredAt ?? null);
+    if (entry?.state === 'admitted') entry.state = 'used';
   }
 }
 

@@ -1,0 +1,32 @@
+import { showOrganiser } from '@seatlog/seating-plans';
+import type { EventSummary } from '@seatlog/contracts';
+import type { CatalogueEntry } from './catalogue.service.ts';
+
+export function describeEvent({ event, seats, prices }: CatalogueEntry): EventSummary {
+  const organiser = showOrganiser(event);
+  return {
+    eventId: event.eventId,
+    name: event.name,
+    venue: event.venue,
+    timeZone: event.timeZone,
+    startsAt: event.startsAt.toISOString(),
+    endsAt: event.endsAt?.toISOString() ?? null,
+    saleStartsAt: event.saleStartsAt?.toISOString() ?? null,
+    saleEndsAt: event.saleEndsAt.toISOString(),
+    refundableUntil: event.refundableUntil.toISOString(),
+    currency: event.currency,
+    seats: seats.length,
+    priceFrom: minPrice(prices.values()),
+    maxSeatsPerOrder: event.maxSeatsPerOrder,
+    test: event.test,
+    ...(event.description ? { description: event.description } : {}),
+    ...(organiser === null ? {} : { organiser }),
+    ...(event.requireContact === true ? { requireContact: true } : {}),
+  };
+}
+
+function minPrice(prices: Iterable<number>): number | null {
+  let min: number | null = null;
+  for (const price of prices) min = min === null ? price : Math.min(min, price);
+  return min;
+}

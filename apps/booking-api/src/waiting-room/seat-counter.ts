@@ -1,0 +1,59 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { type Queue, ROUND_MS, type SeatCounts, SEATS_PER_BUYER } from '@seatlog/booking';
+import { errorMessage } from '@seatlog/runtime';
+import { SeatLock } from '@seatlog/seat-lock';
+import type { Logger } from '@seatlog/service';
+import { LOGGER } from '@seatlog/service/nest';
+import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
+
+/** Limits the load on Redis: the 60,000 seats of a stadium are counted every 6 s. */
+const COUNTED_SEATS_PER_MS = 10;
+/** Fewer baskets say little about how many seats the other buyers take. */
+const MIN_HOLDERS = 20;
+
+interface Count {
+  result: Promise<SeatCounts | null>;
+  expiresAt: number;
+}
+
+/** Counts the free and the held seats of the events that have a queue. */
+@Injectable()
+export class SeatCounter {
+  readonly #counts = new WeakMap<Queue, Count>();
+
+  constructor(
+    private readonly seatLock: SeatLock,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
+
+  /**
+   * Returns the latest count, or null if it has failed. Only the first call waits for Redis, because counting a large
+   * hall in a busy process can take longer than a round.
+   */
+  count(queue: Queue, entry: CatalogueEntry): Promise<SeatCounts | null> {
+    const latest = this.#counts.get(queue);
+    const now = Date.now();
+    if (latest !== undefined && now < latest.expiresAt) return latest.result;
+    const result = this.#read(entry, latest?.result).catch((error: unknown) => {
+      this.logger.warn({ cause: errorMessage(error) }, 'cannot count the free seats, so nobody is admitted');
+      return null;
+    });
+    const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS);
+    this.#counts.set(queue, { result: latest?.result ?? result, expiresAt: Infinity });
+    void result.then(() => this.#counts.set(queue, { result, expiresAt }));
+    return latest?.result ?? result;
+  }
+
+  /** Returns null after Redis has lost its data, because all seats then appear to be free. */
+  async #read({ event, seats, parkedSeats }: CatalogueEntry, previous?: Count['result']): Promise<SeatCounts | null> {
+    const at = Date.now();
+    const seatIds = seats.map(({ seatId }) => seatId).filter((seatId) => !parkedSeats.has(seatId));
+    const states = await this.seatLock.readSeats(seatIds);
+    if (!(await this.seatLock.isLoaded(event.eventId, seatIds))) return null;
+    const free = states.filter(({ state }) => state === 'FREE').length;
+    const held = states.filter((seat) => seat.state === 'HELD');
+    const holders = new Set(held.map(({ sessionId }) => sessionId));
+    const perBuyer = holders.size >= MIN_HOLDERS ? held.length / holders.size : (await previous)?.perBuyer;
+    return { free, unsold: free + held.length, holders, perBuyer: perBuyer ?? SEATS_PER_BUYER, at };
+  }
+}

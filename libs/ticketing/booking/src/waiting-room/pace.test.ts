@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import { maxHoldMs, mustPause, nextRound } from './admission.ts';
+import { Pace } from './pace.ts';
+import { pollDelayMs } from './position.ts';
+import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
+import { Queue } from './queue.ts';
+
+/**
+ * Sells pairs of seats, second by second. The API serves `api(second)` orders per second, and the workers `workers`. A buyer
+ * takes a basket after a quarter of the shopping time, and every `leaving`th one abandons it.
+ */
+function sell({
+  shoppingS = 10,
+  api = (_second: number): number => 200,
+  workers = 1e6,
+  pairs = 1e6,
+  leaving = Infinity,
+  seconds = 300,
+}) {
+  const fields = { eventId: 'gala', queueId: 0 };
+  const [queue, pace] = [new Queue({ type: 'Opened', ...fields, at: 0, draw: null }), new Pace()];
+  const due: (() => void)[][] = [];
+  const later = (second: number, action: () => void) => (due[Math.ceil(second)] ??= []).push(action);
+  const [holders, paying, confirmed, paces] = [new Set<string>(), [] as string[], [] as number[], [] as number[]];
+  let [sold, lag, withoutSeats, second] = [0, 0, 0, 0];
+  const shop = (sessionId: string, number: number) => {
+    const takesS = shoppingS * (0.6 + 0.8 * ((number * 0.618) % 1));
+    queue.apply({ type: 'Entered', ...fields, at: 1000 * second, sessionId });
+    later(second + takesS / 4, () => {
+      if (sold + holders.size >= pairs) return void (withoutSeats += 1);
+      holders.add(sessionId);
+      if (number % leaving > 0) later(second + 0.75 * takesS, () => paying.push(sessionId));
+      else later(second + Math.min(240, maxHoldMs(queue) / 1000), () => holders.delete(sessionId));
+    });
+  };
+  for (; second < seconds && sold < pairs; second += 1) {
+    const now = 1000 * second;
+    while (queue.uncalled < (pairs < 1e6 ? pairs : 1000))
+      queue.apply({ type: 'Joined', ...fields, at: now, sessionId: `${queue.places + 1}` });
+    for (const action of due[second] ?? []) action();
+    for (const sessionId of paying.splice(0, api(second))) {
+      queue.apply({ type: 'Ordered', ...fields, at: now, sessionId, orderId: sessionId });
+      holders.delete(sessionId);
+      [sold, lag] = [sold + 1, lag + 1];
+    }
+    confirmed.push(Math.min(lag, workers));
+    lag -= confirmed.at(-1)!;
+    const ordersPerSecond = queue.shoppers.ordersPerSecond(now);
+    pace.adjust({
+      now,
+      ordersPerSecond,
+      utilization: Math.min(1, 0.05 + (0.95 * ordersPerSecond) / (api(second) || 1)),
+      latencyMs: null,
+      isSlow: paying.length > 0.3 * api(second),
+      isProviderSlow: false,
+      confirmedPerSecond: lag > 1.5 * workers ? workers : null,
+      shoppingMs: queue.shoppers.shoppingMs,
+    });
+    paces.push(pace.perSecond);
+    const seats = { free: 2 * (pairs - sold - holders.size), unsold: 2 * (pairs - sold), holders, at: now };
+    const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 1e6, threshold: 0 };
+    const round = nextRound(queue, {
+      now,
+      seats,
+      isPaused: mustPause({ drainMs: (1000 * lag) / workers, isDraining: true, accepted: 1, failed: 0 }),
+      pace: pace.perSecond,
+      ...limits,
+    });
+    if (round?.type !== 'Admitted') continue;
+    queue.apply({ ...round, ...fields, at: now });
+    for (const number of round.numbers ?? []) shop(`${number}`, number);
+  }
+  const sum = (from: number, to: number) => confirmed.slice(from, to).reduce((a, b) => a + b, 0);
+  /** The confirmed orders per second, for each ten seconds from `from` on. */
+  const rates = (from: number) =>
+    Array.from({ length: (second - from) / 10 }, (_, n) => sum(from + 10 * n, from + 10 * n + 10) / 10);
+  const secondOf = (share: number) => confirmed.findIndex((_, to) => sum(0, to + 1) >= share * pairs);
+  return { rates, secondOf, withoutSeats, pace: Math.max(...paces.slice(0.6 * seconds)) };
+}
+
+describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) => {
+  const seconds = 150 + 3 * shoppingS;
+
+  it.each([
+    ['a slow API', 70, { api: () => 70 }],
+    ['a quick API', 250, { api: () => 250 }],
+    ['slow workers', 80, { workers: 80 }],
+  ])('L18: settles close to what %s can take, without swinging', (_name, capacity, shop) => {
+    const { rates, pace } = sell({ shoppingS, seconds, ...shop });
+    expect(Math.min(...rates(0.6 * seconds))).toBeGreaterThan(0.7 * capacity);
+    expect(pace).toBeLessThan(1.25 * capacity);
+  });
+
+  it('Q5: sells the last twentieth within three shopping times, and every admitted buyer finds seats', () => {
+    const { secondOf, withoutSeats } = sell({ shoppingS, seconds, pairs: 10_000 });
+    expect(secondOf(1)).toBeGreaterThan(0);
+    expect(secondOf(1) - secondOf(0.95)).toBeLessThan(3 * shoppingS);
+    expect(withoutSeats).toBe(0);
+  });
+});
+
+it('L18: returns to its pace after an outage', () => {
+  const { rates } = sell({ seconds: 160, api: (second) => (second >= 60 && second < 80 ? 0 : 200) });
+  expect(Math.min(...rates(120))).toBeGreaterThan(140);
+});
+
+it('Q5: does not wait for one whole hold after another if a tenth of the baskets are abandoned', () => {
+  const { secondOf, withoutSeats } = sell({ pairs: 10_000, leaving: 10, seconds: 600 });
+  expect([secondOf(1) > 0, withoutSeats]).toEqual([true, 0]);
+  expect(secondOf(0.95)).toBeLessThan(240);
+});
+
+it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,200 times per second', (waiting) => {
+  const rates = Array.from({ length: waiting }, (_, ahead) => 1000 / pollDelayMs(ahead, 150, waiting));
+  expect(rates.reduce((a, b) => a + b)).toBeLessThan(1200);
+  expect(goneMs(waiting)).toBeGreaterThan(CHECK_IN_MS + maxPollMs(waiting));
+});
