@@ -1,6 +1,7 @@
 /** Reads the secret from the link that the demo and Compose print. */
 import { effect } from '@preact/signals';
 import { secret } from './secret.ts';
+import { browserStorage } from './storage.ts';
 
 /** Accepts the secret itself, or the whole link with it. Returns null for text that no header can carry. */
 export function secretIn(text: string): string | null {
@@ -16,10 +17,10 @@ export function rememberSecret(storageKey: string): void {
     secret.value = secretIn(location.hash) ?? secret.peek();
     history.replaceState(null, '', location.pathname + location.search);
   };
-  secret.value = localStorage.getItem(storageKey);
+  secret.value = browserStorage.getItem(storageKey);
   readLink();
   addEventListener('hashchange', readLink);
   effect(() => {
-    if (secret.value !== null) localStorage.setItem(storageKey, secret.value);
+    if (secret.value !== null) browserStorage.setItem(storageKey, secret.value);
   });
 }

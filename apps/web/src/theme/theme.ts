@@ -1,11 +1,12 @@
 /** The visitor's choice of light or dark. `data-theme` on the root element overrides the system. */
 import { effect, signal } from '@preact/signals';
+import { browserStorage } from '../page/storage.ts';
 
 const KEY = 'seatlog.theme';
 const themes = ['system', 'light', 'dark'] as const;
 export type Theme = (typeof themes)[number];
 
-export const theme = signal<Theme>(themes.find((name) => name === localStorage.getItem(KEY)) ?? 'system');
+export const theme = signal<Theme>(themes.find((name) => name === browserStorage.getItem(KEY)) ?? 'system');
 
 /** Increases when colours have changed, so that canvases repaint. */
 export const appearance = signal(0);
@@ -13,7 +14,7 @@ export const appearance = signal(0);
 effect(() => {
   if (theme.value === 'system') delete document.documentElement.dataset['theme'];
   else document.documentElement.dataset['theme'] = theme.value;
-  localStorage.setItem(KEY, theme.value);
+  browserStorage.setItem(KEY, theme.value);
   appearance.value = appearance.peek() + 1;
 });
 

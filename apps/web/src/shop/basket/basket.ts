@@ -16,6 +16,7 @@ import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 import { describeRefusal } from './refusal-texts.ts';
 import { watchTabs } from './tabs.ts';
+import { tabStorage } from '../../page/storage.ts';
 
 const DEFAULT_MAX_SEATS = 6;
 
@@ -105,7 +106,7 @@ export class Basket {
    * no longer.
    */
   restore(mayHaveBasket: boolean): void {
-    const saved = JSON.parse(sessionStorage.getItem(this.#storageKey) ?? 'null') as SavedBasket | null;
+    const saved = JSON.parse(tabStorage.getItem(this.#storageKey) ?? 'null') as SavedBasket | null;
     if (saved !== null) {
       this.#token = saved.token;
       this.#held = this.#toSeats(saved.heldIds ?? (saved.token === undefined ? [] : saved.seatIds));
@@ -219,7 +220,7 @@ export class Basket {
     this.#held = [];
     this.#prices.value = new Map();
     this.seats.value = this.#sent;
-    sessionStorage.removeItem(this.#storageKey);
+    tabStorage.removeItem(this.#storageKey);
   }
 
   #isStanding(seat: number): boolean {
@@ -416,7 +417,7 @@ export class Basket {
       heldIds: this.#held.map((seat) => this.#options.hall.layout.seatIdOf(seat)),
       token: this.#token,
     };
-    sessionStorage.setItem(this.#storageKey, JSON.stringify(saved));
+    tabStorage.setItem(this.#storageKey, JSON.stringify(saved));
   }
 
   #toSeats(seatIds: readonly string[]): readonly number[] {

@@ -2,15 +2,16 @@
 import { effect, signal } from '@preact/signals';
 import type { OrderDetails } from '@seatlog/contracts';
 import styles from './contact-fields.module.css';
+import { tabStorage } from '../../page/storage.ts';
 
 const KEY = 'seatlog.contact';
 
 /** The order sends all of these, so each detail of an order needs a field below. */
 const EMPTY: Record<'name' | 'email', string> & Record<keyof OrderDetails, string> = { name: '', email: '' };
 
-export const contact = signal({ ...EMPTY, ...(JSON.parse(sessionStorage.getItem(KEY) ?? '{}') as typeof EMPTY) });
+export const contact = signal({ ...EMPTY, ...(JSON.parse(tabStorage.getItem(KEY) ?? '{}') as typeof EMPTY) });
 
-effect(() => sessionStorage.setItem(KEY, JSON.stringify(contact.value)));
+effect(() => tabStorage.setItem(KEY, JSON.stringify(contact.value)));
 
 interface ContactFieldsProps {
   /** The event needs both a name and an address. */

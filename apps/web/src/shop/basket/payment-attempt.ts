@@ -12,6 +12,7 @@ import { storeTicket } from '../tickets/ticket-store.ts';
 import { classifyFailure, hasEndedAttempt } from './payment-outcome.ts';
 import type { Attempt, Payment } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
+import { tabStorage } from '../../page/storage.ts';
 
 /** Returns null if the card is incomplete. */
 type ReadToken = () => Promise<string | null>;
@@ -52,7 +53,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
   let retries = 0;
   basket.lock();
   while (!payment.isClosed) {
-    sessionStorage.setItem(payment.storageKey, JSON.stringify(attempt));
+    tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
     const reply = await sendRequest<AcceptedReservation>(`/events/${eventId}/reservations`, {
       method: 'POST',
       body: attempt.request,
@@ -82,7 +83,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       const request = { ...attempt.request, payment: { method: 'card', cardToken } } as const;
       attempt = { key: randomHex(16), request, isUnknown: false };
     }
-    sessionStorage.setItem(payment.storageKey, JSON.stringify(attempt));
+    tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
     payment.state.value = {
       type: 'waiting',
       failure: waitsForBank ? 'bank' : failure,
@@ -93,13 +94,13 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
 }
 
 function forget(payment: Payment): void {
-  sessionStorage.removeItem(payment.storageKey);
+  tabStorage.removeItem(payment.storageKey);
   payment.options.basket.clear();
 }
 
 function end(payment: Payment, { problem }: Failure): void {
   const { basket } = payment.options;
-  sessionStorage.removeItem(payment.storageKey);
+  tabStorage.removeItem(payment.storageKey);
   payment.state.value = { type: 'ready', problem: problem?.code === 'SEAT_TAKEN' ? null : problem };
   basket.setPrices(problem?.prices ?? []);
   basket.unlock();

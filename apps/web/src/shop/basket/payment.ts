@@ -5,6 +5,7 @@ import type { HallLayout } from '@seatlog/seating-plans';
 import type { Basket } from './basket.ts';
 import { loadCheckout } from './checkout.tsx';
 import type { FailureType } from './payment-outcome.ts';
+import { tabStorage } from '../../page/storage.ts';
 
 export type PaymentState =
   /** The visitor can pay. `problem` ended the previous attempt. */
@@ -45,7 +46,7 @@ export class Payment {
 
   /** Continues an attempt from before a reload. */
   resume(): void {
-    const saved = JSON.parse(sessionStorage.getItem(this.storageKey) ?? 'null') as Attempt | null;
+    const saved = JSON.parse(tabStorage.getItem(this.storageKey) ?? 'null') as Attempt | null;
     if (saved === null) return;
     // The response to the last request was lost with the page.
     this.state.value = { type: 'waiting', failure: saved.waitsForBank === true ? 'bank' : 'unknown', retryAfterMs: 0 };

@@ -5,7 +5,7 @@ const channel = new BroadcastChannel('seatlog.basket');
 
 export function notifyTabs(eventId: string): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no target
-  channel.postMessage(eventId);
+  channel?.postMessage(eventId);
 }
 
 /** Also calls `onChange` when the page wakes, because a frozen tab misses messages. Returns a function that stops. */

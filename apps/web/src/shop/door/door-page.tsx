@@ -15,6 +15,7 @@ import { GuestList } from './guest-list.tsx';
 import { ScanOutcome } from './scan-outcome.tsx';
 import { Scanner } from './scanner.ts';
 import { type AdmittedTicket, UndoDialog } from './undo-dialog.tsx';
+import { browserStorage } from '../../page/storage.ts';
 
 const POLL_MS = 15_000;
 /** A long word with digits and without an @ is a scanned code, whether or not it is one of ours. */
@@ -23,8 +24,8 @@ const SCANNED = /^(?=.*\d)[^\s@]{40,}$/;
 rememberSecret('seatlog.door-secret');
 
 function remembered(key: string) {
-  const value = signal(localStorage.getItem(key) ?? '');
-  effect(() => localStorage.setItem(key, value.value));
+  const value = signal(browserStorage.getItem(key) ?? '');
+  effect(() => browserStorage.setItem(key, value.value));
   return value;
 }
 

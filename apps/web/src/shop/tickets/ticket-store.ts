@@ -3,6 +3,7 @@
  * the tickets of earlier sessions and releases, and what only the page knows about an order.
  */
 import { signal } from '@preact/signals';
+import { browserStorage } from '../../page/storage.ts';
 
 const KEY = 'seatlog.tickets';
 
@@ -41,10 +42,10 @@ export function updateTicket(token: string, changes: Partial<StoredTicket>): voi
 }
 
 function load(): readonly StoredTicket[] {
-  return JSON.parse(localStorage.getItem(KEY) ?? '[]') as readonly StoredTicket[];
+  return JSON.parse(browserStorage.getItem(KEY) ?? '[]') as readonly StoredTicket[];
 }
 
 export function saveTickets(changed: readonly StoredTicket[]): void {
   tickets.value = changed;
-  localStorage.setItem(KEY, JSON.stringify(changed));
+  browserStorage.setItem(KEY, JSON.stringify(changed));
 }

@@ -2,6 +2,7 @@ import type { Place } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { pause, sendRequest } from '../../page/http.ts';
+import { tabStorage } from '../../page/storage.ts';
 
 /** A queue can open while the visitor waits for the sale. Checks become more frequent as its start comes closer. */
 const MIN_CHECK_MS = 2000;
@@ -44,6 +45,6 @@ export function mayShop({ state }: Place): boolean {
 
 /** A basket or a payment from before a reload needs no place. */
 function hasBegunToBuy(eventId: string): boolean {
-  const basket = JSON.parse(sessionStorage.getItem(`seatlog.basket.${eventId}`) ?? '{}') as object;
-  return 'token' in basket || sessionStorage.getItem(`seatlog.payment.${eventId}`) !== null;
+  const basket = JSON.parse(tabStorage.getItem(`seatlog.basket.${eventId}`) ?? '{}') as object;
+  return 'token' in basket || tabStorage.getItem(`seatlog.payment.${eventId}`) !== null;
 }
