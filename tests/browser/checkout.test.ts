@@ -33,19 +33,14 @@ describe('the checkout', { tags: 'chromium' }, () => {
     expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
   });
 
-  it('keeps the seats, and offers a reload, if the payment form cannot be loaded', { tags: 'long' }, async () => {
+  it('restores the basket from the server if the tab has lost its copy', { tags: 'long' }, async () => {
     const shop = await startShop();
-    const page = await openPage('about:blank');
-    let visits = 0;
-    page.on('request', (request) => (visits += Number(request.isNavigationRequest())));
-    await page.route('**/checkout-parts-*.js', (route) => (visits < 2 ? route.abort() : route.continue()));
-    await page.goto(shop.url);
+    const page = await openPage(shop.url);
     await page.getByRole('button', { name: 'Find seats' }).click();
     await heldFor(page).waitFor();
     const seats = await basketSeats(page);
-    // Only the server can tell the reloaded page about the basket.
     await page.evaluate(() => sessionStorage.clear());
-    await page.getByRole('button', { name: 'Load it again' }).click();
+    await page.reload();
     await page.getByRole('form', { name: 'Payment' }).waitFor();
     expect(await basketSeats(page)).toEqual(seats);
     await pay(page);

@@ -1,6 +1,6 @@
 /** The audit of the sale, from the console, and ghost buyers for a test event. */
 import { useSignal } from '@preact/signals';
-import type { EventSummary, Audit, GhostBuyers, GhostCrowd } from '@seatlog/contracts';
+import type { Audit, GhostBuyers, GhostCrowd, SeatingPlan } from '@seatlog/contracts';
 import { useEffect } from 'preact/hooks';
 import { Icon } from '../theme/icon.tsx';
 import { formatNumber } from '../page/formats.ts';
@@ -16,11 +16,9 @@ const CROWD_INTERVAL_MS = 500;
 /** Orders a minute at each position of the slider. */
 const RATES = [0, 10, 30, 60, 120, 200, 300, 450, 600, 1200, 3000, 6000, 12_000];
 
-export function GhostBar({ eventId }: { readonly eventId: string }) {
+export function GhostBar({ plan: { eventId, test: isTest = false } }: { readonly plan: SeatingPlan }) {
   const { consoleUrl = null } = settings.value ?? {};
-  const events = useLoaded<readonly EventSummary[]>(consoleUrl === null ? null : '/events');
   if (consoleUrl === null) return null;
-  const isTest = events.type === 'loaded' && events.value.some((event) => event.eventId === eventId && event.test);
   const stageUrl = (path: string) => `${consoleUrl}/api/stage/${path}?eventId=${eventId}`;
   return (
     <footer class={styles['bar']}>

@@ -5,7 +5,7 @@ import { useLocation } from 'preact-iso/router';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { BasketPanel } from './basket/basket-panel.tsx';
 import { Basket } from './basket/basket.ts';
-import { loadCheckout, LoadedHoldDialog } from './basket/checkout.tsx';
+import { HoldDialog } from './basket/hold-dialog.tsx';
 import { createHolds } from './basket/holds.ts';
 import { Payment } from './basket/payment.ts';
 import { Hall } from '../seat-map/hall.ts';
@@ -14,7 +14,7 @@ import { SeatList } from '../seat-map/seat-list.tsx';
 import { SeatMap } from '../seat-map/seat-map.tsx';
 import { Icon } from '../theme/icon.tsx';
 import { isNarrow } from '../theme/theme.ts';
-import { useTurn } from './waiting-room/use-turn.ts';
+import { openWaitingPage, useTurn } from './waiting-room/use-turn.ts';
 import { identifyBuyer as userId, isKnownBuyer } from './buyer.ts';
 import { formatStart } from '../page/formats.ts';
 import { GhostBar } from './ghost-bar.tsx';
@@ -28,6 +28,7 @@ import { settings } from './settings.ts';
 import { shopTexts } from './shop-texts.ts';
 import { StandingRoom } from './standing-room.tsx';
 import { lengthOf } from './text-length.ts';
+import { refreshTickets } from './tickets/ticket-refresh.ts';
 import { Toolbar, type HallView } from './toolbar.tsx';
 import { TopBar } from './top-bar.tsx';
 import { useLoaded } from '../page/use-loaded.ts';
@@ -78,7 +79,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const openSection = useSignal<number | null>(view.peek() === 'list' ? 0 : null);
   const { hall, basket, payment } = useMemo(() => {
     const hall = new Hall(plan, shop.mapUrl, onNewRevision);
-    const onPlaceRequired = () => navigation.current.route(`/hall/${plan.eventId}/queue`, true);
+    const onPlaceRequired = () => openWaitingPage(plan.eventId);
     const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), onPlaceRequired });
     const onAccepted = (token: string) => {
       if (isOpen.current) navigation.current.route(`/tickets/${token}`);
@@ -100,8 +101,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     payment.resume();
     basket.restore(isKnownBuyer());
     // Only the count in the top bar depends on it, so a failure is not shown.
-    if (isKnownBuyer())
-      import('./tickets/ticket-refresh.ts').then(({ refreshTickets }) => refreshTickets()).catch(() => {});
+    if (isKnownBuyer()) void refreshTickets();
     return () => {
       isOpen.current = false;
       hall.close();
@@ -126,7 +126,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   // On phones, an open section of the map gets the whole screen.
   const hasTools = !isNarrow.value || !isMap || hasOverview;
   return (
-    <div class={styles['page']} onPointerOver={() => void loadCheckout()} onKeyDown={() => void loadCheckout()}>
+    <div class={styles['page']}>
       <TopBar />
       <main>
         <Title plan={plan} />
@@ -172,8 +172,8 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
         <BasketPanel hall={hall} basket={basket} payment={payment} hasHolds={shop.baskets} sale={sale} />
         {!isNarrow.value && <About plan={plan} />}
       </aside>
-      {!isNarrow.value && <GhostBar eventId={plan.eventId} />}
-      <LoadedHoldDialog basket={basket} />
+      {!isNarrow.value && <GhostBar plan={plan} />}
+      <HoldDialog basket={basket} />
     </div>
   );
 }

@@ -12,12 +12,11 @@ import { HallPage } from './hall-page.tsx';
 import { LoadFailure } from './load-failure.tsx';
 import { NotFound } from './not-found.tsx';
 import { loadSettings } from './settings.ts';
+import { TicketPage } from './tickets/ticket-page.tsx';
+import { TicketsPage } from './tickets/tickets-page.tsx';
 
 const onDemand = <Props,>(load: () => Promise<FunctionComponent<Props>>) => lazy(() => load().catch(() => LoadFailure));
 const WaitingPage = onDemand(async () => (await import('./waiting-room/waiting-page.tsx')).WaitingPage);
-const ChallengePage = onDemand(async () => (await import('./basket/challenge-page.tsx')).ChallengePage);
-const TicketsPage = onDemand(async () => (await import('./tickets/tickets-page.tsx')).TicketsPage);
-const TicketPage = onDemand(async () => (await import('./tickets/ticket-page.tsx')).TicketPage);
 const DoorPage = onDemand(async () => (await import('./door/door-page.tsx')).default);
 
 followTranslators();

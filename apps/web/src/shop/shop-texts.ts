@@ -38,6 +38,7 @@ export const shopTexts = {
   available: (free: number) => (free === 0 ? 'Sold out' : `${formatNumber(free)} available`),
   noEvents: 'No event is on sale at the moment.',
   eventsUnavailable: "The events can't be loaded at the moment. We keep trying.",
+  hallUnavailable: "The seats can't be loaded at the moment. We keep trying.",
   notFound: "This page doesn't exist",
   notFoundHint: 'The address may be incomplete.',
   eventNotFound: "This event doesn't exist, or it is no longer on sale.",

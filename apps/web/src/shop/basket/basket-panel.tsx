@@ -9,8 +9,9 @@ import { focusHeading } from '../../page/use-title.ts';
 import { Icon } from '../../theme/icon.tsx';
 import styles from './basket-panel.module.css';
 import type { Basket } from './basket.ts';
-import { LoadedNotice, LoadedPaymentForm } from './checkout.tsx';
 import { formatCountdown, HOLD_SECONDS } from './countdown.ts';
+import { Notice } from './notice.tsx';
+import { PaymentForm } from './payment-form.tsx';
 import type { Payment } from './payment.ts';
 
 interface BasketPanelProps {
@@ -115,7 +116,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
             </li>
           ))}
         </ul>
-        {notice !== null && <LoadedNotice hall={hall} basket={basket} notice={notice} />}
+        {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
         {challenge !== undefined && (
           <p class="message">
             {texts.openChallenge}{' '}
@@ -123,7 +124,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           </p>
         )}
       </section>
-      {seats.length > 0 && <LoadedPaymentForm hall={hall} basket={basket} payment={payment} amount={amount} />}
+      {seats.length > 0 && <PaymentForm hall={hall} basket={basket} payment={payment} amount={amount} />}
     </div>
   );
 }

@@ -4,14 +4,13 @@
  * opens, and whenever another tab may have changed it.
  */
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import type { LayoutSection, SeatWish } from '@seatlog/seating-plans';
+import { type LayoutSection, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
 import type { Basket as BasketContents, CurrentBasket, Problem } from '@seatlog/contracts';
 import type { Hall } from '../../seat-map/hall.ts';
 import { findNearestSeat } from '../../seat-map/nearest-seat.ts';
 import { announce } from '../../page/announcer.tsx';
 import { hallTexts as texts } from '../../seat-map/hall-texts.ts';
 import { isRefusal, pause, type Failure } from '../../page/http.ts';
-import { loadCheckout } from './checkout.tsx';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 import { describeRefusal } from './refusal-texts.ts';
@@ -28,8 +27,6 @@ export type BasketNotice =
   /** No neighbours were free. */
   | { readonly type: 'apart' }
   | { readonly type: 'full' }
-  /** The page cannot load the rules that pick seats. */
-  | { readonly type: 'load-failure' }
   | { readonly type: 'limit'; readonly problem: Problem }
   /** These seats can be bought, but are not held. */
   | { readonly type: 'unheld'; readonly seats: readonly number[] }
@@ -331,16 +328,10 @@ export class Basket {
     if (this.#isClosed) return;
     const isSoldOut = reply?.ok === false && reply.problem?.code === 'NO_SEATS_AVAILABLE';
     if (reply?.ok === false && !isSoldOut && !this.#handleFailure(reply)) return pause(reply.retryAfterMs);
-    // Without holds, the same rules pick from what the map shows.
-    const Picker = reply === null ? (await loadCheckout())?.SeatPicker : null;
-    if (Picker === undefined) {
-      this.#wishes.value = [];
-      this.notice.value = { type: 'load-failure' };
-      return;
-    }
     const isFree = (seat: number) => hall.lookOf(seat) === 'free' || replaced.includes(seat);
     const held = reply?.ok === true ? this.#toSeats(reply.value.seatIds) : [];
-    const picked = Picker === null ? null : new Picker(hall.layout).pick(wish, isFree);
+    // Without holds, the same rules pick from what the map shows.
+    const picked = reply === null ? new SeatPicker(hall.layout).pick(wish, isFree) : null;
     const seats = picked?.seats ?? held.filter((seat) => !before.includes(seat) || replaced.includes(seat));
     batch(() => {
       this.#wishes.value = this.#wishes.peek().slice(1);

@@ -1,4 +1,4 @@
-/** Texts of the basket's notices. They load with the checkout, which keeps them out of the first script. */
+/** Texts of the basket's notices. */
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 
 export const noticeTexts = {

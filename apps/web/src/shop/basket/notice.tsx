@@ -39,9 +39,6 @@ export function Notice({ hall, basket, notice }: NoticeProps) {
       return <p class={styles['notice']}>{texts.full(basket.maxSeats)}</p>;
     case 'none-found':
       return <p class={styles['notice']}>{texts.noneFound(notice.wish)}</p>;
-    case 'load-failure':
-      // The script has been loaded since.
-      return null;
     case 'apart':
       return <p class={styles['notice']}>{texts.apart}</p>;
     case 'limit':

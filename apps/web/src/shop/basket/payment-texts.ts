@@ -34,7 +34,7 @@ function explain(problem: Problem): readonly [cause: string, next: string] {
 }
 
 export const paymentTexts = {
-  // The end of a hold. Its dialog is loaded with the checkout.
+  // The end of a hold.
   moreTime: (canExtend: boolean) => (canExtend ? 'Do you need more time?' : 'Your time is almost over'),
   endsSoon: (canExtend: boolean) =>
     canExtend

@@ -1,9 +1,9 @@
-/** The state of the basket's payment. The code that sends it loads with the checkout (`payment-attempt.ts`). */
+/** The state of the basket's payment. `payment-attempt.ts` sends it. */
 import { signal, type Signal } from '@preact/signals';
 import type { Problem, ReservationRequest } from '@seatlog/contracts';
 import type { HallLayout } from '@seatlog/seating-plans';
 import type { Basket } from './basket.ts';
-import { loadCheckout } from './checkout.tsx';
+import { sendAttempt } from './payment-attempt.ts';
 import type { FailureType } from './payment-outcome.ts';
 import { tabStorage } from '../../page/storage.ts';
 
@@ -51,7 +51,7 @@ export class Payment {
     // The response to the last request was lost with the page.
     this.state.value = { type: 'waiting', failure: saved.waitsForBank === true ? 'bank' : 'unknown', retryAfterMs: 0 };
     this.options.basket.lock();
-    void loadCheckout().then((parts) => parts?.sendAttempt(this, { ...saved, isUnknown: true }, async () => null));
+    void sendAttempt(this, { ...saved, isUnknown: true }, async () => null);
   }
 
   /** Stops repeating requests because the visitor has left the page. Another instance can resume the attempt. */

@@ -1,3 +1,4 @@
+import jsqr from 'jsqr';
 import { useEffect, useRef } from 'preact/hooks';
 import { pause } from '../../page/http.ts';
 import styles from './door.module.css';
@@ -29,7 +30,7 @@ export function Camera(props: CameraProps) {
 }
 
 async function watch(video: HTMLVideoElement, onCode: (code: string) => void, signal: AbortSignal): Promise<void> {
-  const { default: decode } = (await import('jsqr')).default;
+  const { default: decode } = jsqr;
   const stream = await navigator.mediaDevices.getUserMedia({ video: { facingMode: 'environment' } });
   try {
     video.srcObject = stream;

@@ -49,7 +49,7 @@ function TicketOrder({ token }: { readonly token: string }) {
     <div class={styles['page']}>
       <TopBar isTickets />
       <main>
-        {order.hasFailed.value && (
+        {(order.hasFailed.value || (plan.type === 'loading' && plan.hasFailed)) && (
           <p class="message" role="status">
             {texts.unavailable}
           </p>
@@ -58,7 +58,7 @@ function TicketOrder({ token }: { readonly token: string }) {
           <TicketView token={token} order={order} status={status} plan={plan.value} />
         )}
       </main>
-      {status !== null && <GhostBar eventId={status.eventId} />}
+      {plan.type === 'loaded' && <GhostBar plan={plan.value} />}
     </div>
   );
 }

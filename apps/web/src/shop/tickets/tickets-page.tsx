@@ -2,7 +2,10 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { formatStart } from '../../page/formats.ts';
+import type { SeatingPlan } from '@seatlog/contracts';
+import { useLoaded } from '../../page/use-loaded.ts';
 import { GhostBar } from '../ghost-bar.tsx';
+import { settings } from '../settings.ts';
 import { TopBar } from '../top-bar.tsx';
 import { useTitle } from '../../page/use-title.ts';
 import { LostLink } from './lost-link.tsx';
@@ -64,7 +67,13 @@ export function TicketsPage() {
         )}
         {isComplete.value !== null && <LostLink />}
       </main>
-      {latest !== undefined && <GhostBar eventId={latest.eventId} />}
+      {latest !== undefined && <EventGhostBar eventId={latest.eventId} />}
     </div>
   );
+}
+
+function EventGhostBar({ eventId }: { readonly eventId: string }) {
+  const { mapUrl, consoleUrl = null } = settings.value ?? {};
+  const plan = useLoaded<SeatingPlan>(consoleUrl === null ? null : `${mapUrl}/halls/${eventId}`);
+  return plan.type === 'loaded' ? <GhostBar plan={plan.value} /> : null;
 }

@@ -9,14 +9,14 @@ const MIN_CHECK_MS = 2000;
 const MAX_CHECK_MS = 600_000;
 
 export type Turn =
-  | { readonly type: 'asking' }
+  | { readonly type: 'asking'; readonly hasFailed: boolean }
   /** `endsAt` is null without a queue. */
   | { readonly type: 'shopping'; readonly endsAt: number | null };
 
 /** Opens the waiting page unless the visitor may choose seats. */
 export function useTurn(eventId: string, hasWaitingRoom: boolean): Turn {
   const navigation = useRef(useLocation());
-  const [turn, setTurn] = useState<Turn>({ type: 'asking' });
+  const [turn, setTurn] = useState<Turn>({ type: 'asking', hasFailed: false });
   const [isFinishing] = useState(() => hasBegunToBuy(eventId));
   const needsPlace = hasWaitingRoom && !isFinishing;
   useEffect(() => {
@@ -37,6 +37,10 @@ export function useTurn(eventId: string, hasWaitingRoom: boolean): Turn {
     return () => unmounted.abort();
   }, [eventId, needsPlace]);
   return needsPlace ? turn : { type: 'shopping', endsAt: null };
+}
+
+export function openWaitingPage(eventId: string): void {
+  location.replace(`/hall/${eventId}/queue`);
 }
 
 export function mayShop({ state }: Place): boolean {
