@@ -1,9 +1,10 @@
 import { signal } from '@preact/signals';
 import type { ShopSettings } from '@seatlog/contracts';
+import { readDocumentData } from '../page/document-data.ts';
 import { pause, sendRequest } from '../page/http.ts';
 
-/** Null until loaded. */
-export const settings = signal<ShopSettings | null>(null);
+/** The API writes them into the document. With a document from elsewhere, they are null until loaded. */
+export const settings = signal(readDocumentData() as ShopSettings | null);
 
 export async function loadSettings(): Promise<void> {
   while (settings.peek() === null) {

@@ -1,5 +1,6 @@
 /** Derives the progress of a buyer from the place and the queue status. Pure. */
 import type { Place, QueueStatus } from '@seatlog/contracts';
+import type { Failure } from '../../page/http.ts';
 
 /** The wait is shown as a range around the estimate, because the pace of the queue changes. */
 const RANGE = { low: 0.7, high: 1.5 };
@@ -13,7 +14,19 @@ export function withStatus(place: Place, queue: QueueStatus): Place {
   return { ...place, queue, ...(place.ahead !== undefined && { ahead: Math.max(0, place.ahead - admitted) }) };
 }
 
-export function needsCheckIn({ state, queue }: Place, sinceCheckInMs: number): boolean {
+export function mayShop({ state }: Place): boolean {
+  return state === 'not-needed' || state === 'admitted';
+}
+
+/** The status 400 means that the address has no valid id. */
+export function isUnknownEvent({ status, problem }: Failure): boolean {
+  return problem !== null && (status === 400 || status === 404);
+}
+
+/** Returns whether the next request must be for the place, because the shared status is not enough. */
+export function needsCheckIn(place: Place, sinceCheckInMs: number): boolean {
+  const { state, queue } = place;
+  if (mayShop(place) || hasChanged(place, queue)) return true;
   return state === 'waiting' && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity);
 }
 
@@ -33,5 +46,6 @@ export function hasChanged({ state, number, queue }: Place, status: QueueStatus)
 
 export function pollDelayMs(place: Place): number {
   const { minMs, maxMs, msPerPlace } = place.queue.poll;
+  if (place.state === 'used' || place.state === 'expired') return maxMs;
   return Math.min(maxMs, Math.max(minMs, peopleAhead(place) * msPerPlace));
 }

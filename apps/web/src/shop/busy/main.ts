@@ -1,0 +1,4 @@
+import '../../theme/layers.css';
+import { retryNavigation } from '../../page/reload.ts';
+
+void retryNavigation();
