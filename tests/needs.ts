@@ -36,6 +36,10 @@ function canMount(): boolean {
 }
 
 const NEEDS: Readonly<Record<string, Need>> = {
+  caddy: {
+    isMet: () => Number(/2\.(\d+)/.exec(String(spawnSync('caddy', ['version']).stdout))?.[1]) >= 8,
+    remedy: 'Install Caddy 2.8 or later (micromamba install caddy, or see caddyserver.com).',
+  },
   chromium: {
     isMet: () => findChromium() !== undefined,
     remedy: 'Install Chromium (apt-get install chromium-headless-shell), or set CHROMIUM_PATH.',
