@@ -2,6 +2,7 @@ import { createPlan, galaPlan } from '@seatlog/web/testing';
 import type { Request } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
+import { confirmation, heldFor, pay } from './shop-page.ts';
 
 describe('the first visit', { tags: 'chromium' }, () => {
   useBrowser();
@@ -33,33 +34,29 @@ describe('the first visit', { tags: 'chromium' }, () => {
     expect(await page.getByText(/Console|Ghost buyers|Audit/).count()).toBe(0);
   });
 
-  it('is small', async () => {
+  it('loads a document, a script and a font for a whole purchase', async () => {
     const shop = await startShop();
-    // A pointer over the page loads the checkout, and the headless shell has one.
-    const page = await openPage('about:blank', {}, () =>
-      addEventListener('pointerover', (event) => event.stopPropagation(), true),
-    );
-    const finished: Request[] = [];
-    page.on('requestfinished', (request) => finished.push(request));
-    const all = new Set<string>();
-    page.on('request', (request) => all.add(request.url()));
-    await page.goto(`${shop.url}/`);
-    await page.getByText('554 available').waitFor();
-    await page.waitForLoadState('load');
-    // The audit and the ghost buyers exist only next to a console. Browsers load the icon when they are idle.
-    const own = [...all].filter((url) => !url.includes('/api/') && !url.endsWith('.svg'));
-    expect(own.length).toBeLessThanOrEqual(8);
-    const sizes = { script: 0, stylesheet: 0, font: 0, total: 0 };
-    for (const request of finished) {
-      const { responseBodySize } = await request.sizes();
-      const type = request.resourceType();
-      if (type === 'script' || type === 'stylesheet' || type === 'font') sizes[type] += responseBodySize;
-      sizes.total += responseBodySize;
+    const page = await openPage('about:blank');
+    const requests: Request[] = [];
+    page.on('request', (request) => requests.push(request));
+    await page.goto(`${shop.url}/hall/spring-gala`);
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    await heldFor(page).waitFor();
+    await pay(page);
+    await confirmation(page).waitFor();
+    const files = requests.filter((request) => request.resourceType() !== 'fetch');
+    const maxBytes: Readonly<Record<string, number>> = { document: 12_000, font: 34_500, script: 60_000 };
+    expect(files.map((file) => file.resourceType()).toSorted()).toEqual(Object.keys(maxBytes));
+    for (const file of files) {
+      expect((await file.sizes()).responseBodySize, file.url()).toBeLessThanOrEqual(maxBytes[file.resourceType()] ?? 0);
     }
-    expect(sizes.script).toBeGreaterThan(10_000);
-    expect(sizes.script).toBeLessThanOrEqual(43_000);
-    expect(sizes.stylesheet).toBeLessThanOrEqual(8000);
-    expect(sizes.font).toBeLessThanOrEqual(34_000);
-    expect(sizes.total).toBeLessThanOrEqual(100_000);
+    const calls = requests
+      .filter((request) => !files.includes(request) && request.url().startsWith(`${shop.url}/`))
+      .map((request) => new URL(request.url()).pathname);
+    // The rest are the order's status and its tickets.
+    expect(calls.filter((path) => !path.startsWith('/reservations/'))).toEqual([
+      '/events/spring-gala/basket/best',
+      '/events/spring-gala/reservations',
+    ]);
   });
 });

@@ -78,7 +78,11 @@ export class ShopServer {
     const server = new ShopServer(options);
     const map = await server.#listen(server.#mapRoutes());
     const console = await server.#listen(server.#consoleRoutes());
-    const shop = await server.#listen(server.#shopRoutes(), options.port, options.servePages ?? serveBuiltPages);
+    const shop = await server.#listen(
+      server.#shopRoutes(),
+      options.port,
+      options.servePages ?? ((request, response) => serveBuiltPages(request, response, server.#settings())),
+    );
     server.#urls = { shop, map, console };
     return server;
   }
@@ -110,23 +114,27 @@ export class ShopServer {
     await Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))));
   }
 
-  #shopRoutes(): readonly Route[] {
+  #settings(): ShopSettings {
     const { hasBaskets = true, hasConsole = true, hasStripe = false } = this.#options;
-    const settings = (): ShopSettings => ({
+    return {
       mapUrl: this.#urls.map,
       consoleUrl: hasConsole ? this.#urls.console : null,
       baskets: hasBaskets,
       waitingRoom: false,
       challenges: true,
       ...(hasStripe ? { stripe: { publishableKey: 'pk_test_1', scriptUrl: '/stripe.js' } } : {}),
-    });
+    };
+  }
+
+  #shopRoutes(): readonly Route[] {
+    const { hasBaskets = true } = this.#options;
     const events = () =>
       this.halls.map(({ plan: { eventId, name, startsAt, currency, seats, sections } }) => {
         const priceFrom = Math.min(...sections.map(({ price }) => price));
         return { eventId, name, startsAt, currency, seats, priceFrom, test: true };
       });
     return [
-      ['GET', /^\/shop\.json$/, settings],
+      ['GET', /^\/shop\.json$/, () => this.#settings()],
       ['GET', /^\/events$/, events],
       [
         'GET',
@@ -248,7 +256,7 @@ export class ShopServer {
     if (request.method === 'OPTIONS') return void response.writeHead(204).end();
     const route = routes.find(([method, path]) => method === request.method && path.test(url.pathname));
     if (route === undefined) {
-      this.#addPageHeaders(request, response);
+      this.#addSession(request, response);
       return fallback(request, response);
     }
     const [, path, handle] = route;
@@ -272,16 +280,10 @@ export class ShopServer {
     return index === -1 ? undefined : this.#faults.splice(index, 1)[0];
   }
 
-  #addPageHeaders(request: IncomingMessage, response: ServerResponse): void {
+  #addSession(request: IncomingMessage, response: ServerResponse): void {
     if (!SESSION.test(request.headers.cookie ?? '')) {
       response.setHeader('set-cookie', `session=${randomUUID()}; HttpOnly; SameSite=Lax; Path=/`);
     }
-    if (this.#options.servePages !== undefined) return;
-    const { map, console } = this.#urls;
-    response.setHeader(
-      'content-security-policy',
-      `default-src 'self'; connect-src 'self' ${map} ${console}; frame-ancestors 'none'`,
-    );
   }
 
   #hallOf(eventId: string): HallSimulation {
@@ -302,7 +304,7 @@ function raise(error: Error): never {
 }
 
 function sessionOf(request: IncomingMessage): string {
-  return SESSION.exec(request.headers.cookie ?? '')?.[1] ?? raise(new BookingError(401, 'NO_SESSION'));
+  return SESSION.exec(request.headers.cookie ?? '')?.[1] ?? raise(new BookingError(401, 'SESSION_REQUIRED'));
 }
 
 async function readJson(request: IncomingMessage): Promise<unknown> {

@@ -3,9 +3,10 @@ import '@fontsource-variable/atkinson-hyperlegible-next/wght.css';
 import '../theme/layers.css';
 import './console.css';
 import { render } from 'preact';
-import lazy, { ErrorBoundary } from 'preact-iso/lazy';
+import { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
+import { onDemand } from '../page/on-demand.tsx';
 import { followTranslators } from '../page/translated-text.ts';
 import { rememberSecret } from '../page/secret-link.ts';
 import { AuditPage } from './back-office/audit-page.tsx';
@@ -14,27 +15,28 @@ import { watchCapabilities } from './capabilities.ts';
 import { Frame } from './frame.tsx';
 import { NotFound } from './page.tsx';
 
-const ControlPage = lazy(() => import('./control/control-page.tsx'));
-const OrdersPage = lazy(() => import('./orders/orders-page.tsx'));
-const OrderPage = lazy(() => import('./orders/order-page.tsx'));
-const BoxOfficePage = lazy(() => import('./box-office/box-office-page.tsx'));
-const MailboxPage = lazy(() => import('./orders/mailbox-page.tsx'));
-const NewEventPage = lazy(() => import('./event-upload/new-event-page.tsx'));
-const ClusterPage = lazy(() => import('./cluster/cluster-page.tsx'));
-const TopicsPage = lazy(() => import('./topics/topics-page.tsx'));
-const TopicPage = lazy(() => import('./topics/topic-page.tsx'));
-const PartitionPage = lazy(() => import('./partition/partition-page.tsx'));
-const SegmentsPage = lazy(() => import('./segments/segments-page.tsx'));
-const BytesPage = lazy(() => import('./bytes/bytes-page.tsx'));
-const GroupsPage = lazy(() => import('./groups/groups-page.tsx'));
-const GroupPage = lazy(() => import('./groups/group-page.tsx'));
-const WalkPage = lazy(() => import('./walk/walk-page.tsx'));
-const LabPage = lazy(() => import('./lab/lab-page.tsx'));
-const RunPage = lazy(() => import('./lab/run-page.tsx'));
+const ControlPage = onDemand(() => import('./control/control-page.tsx'));
+const OrdersPage = onDemand(() => import('./orders/orders-page.tsx'));
+const OrderPage = onDemand(() => import('./orders/order-page.tsx'));
+const BoxOfficePage = onDemand(() => import('./box-office/box-office-page.tsx'));
+const MailboxPage = onDemand(() => import('./orders/mailbox-page.tsx'));
+const NewEventPage = onDemand(() => import('./event-upload/new-event-page.tsx'));
+const ClusterPage = onDemand(() => import('./cluster/cluster-page.tsx'));
+const TopicsPage = onDemand(() => import('./topics/topics-page.tsx'));
+const TopicPage = onDemand(() => import('./topics/topic-page.tsx'));
+const PartitionPage = onDemand(() => import('./partition/partition-page.tsx'));
+const SegmentsPage = onDemand(() => import('./segments/segments-page.tsx'));
+const BytesPage = onDemand(() => import('./bytes/bytes-page.tsx'));
+const GroupsPage = onDemand(() => import('./groups/groups-page.tsx'));
+const GroupPage = onDemand(() => import('./groups/group-page.tsx'));
+const WalkPage = onDemand(() => import('./walk/walk-page.tsx'));
+const LabPage = onDemand(() => import('./lab/lab-page.tsx'));
+const RunPage = onDemand(() => import('./lab/run-page.tsx'));
 
 rememberSecret('seatlog.operator-secret');
 followTranslators();
 void watchCapabilities();
+document.querySelector('#fallback')?.remove();
 render(
   <LocationProvider scope={/^\/(?!api\/|shop$)/}>
     <Frame>

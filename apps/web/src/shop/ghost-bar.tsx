@@ -6,7 +6,6 @@ import { Icon } from '../theme/icon.tsx';
 import { formatNumber } from '../page/formats.ts';
 import styles from './ghost-bar.module.css';
 import { pause, sendRequest } from '../page/http.ts';
-import { useLoaded } from '../page/use-loaded.ts';
 import { usePolled } from '../page/use-polled.ts';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';

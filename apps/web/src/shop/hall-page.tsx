@@ -14,7 +14,8 @@ import { SeatList } from '../seat-map/seat-list.tsx';
 import { SeatMap } from '../seat-map/seat-map.tsx';
 import { Icon } from '../theme/icon.tsx';
 import { isNarrow } from '../theme/theme.ts';
-import { openWaitingPage, useTurn } from './waiting-room/use-turn.ts';
+import { openWaitingPage } from './waiting-room/hand-over.ts';
+import { type Turn, useTurn } from './waiting-room/use-turn.ts';
 import { identifyBuyer as userId, isKnownBuyer } from './buyer.ts';
 import { formatStart } from '../page/formats.ts';
 import { GhostBar } from './ghost-bar.tsx';
@@ -31,7 +32,7 @@ import { lengthOf } from './text-length.ts';
 import { refreshTickets } from './tickets/ticket-refresh.ts';
 import { Toolbar, type HallView } from './toolbar.tsx';
 import { TopBar } from './top-bar.tsx';
-import { useLoaded } from '../page/use-loaded.ts';
+import { type Loaded, useLoaded } from '../page/use-loaded.ts';
 import { useTitle } from '../page/use-title.ts';
 
 export function HallPage({ params }: { readonly params?: Readonly<Record<string, string>> }) {
@@ -50,8 +51,7 @@ export function HallPage({ params }: { readonly params?: Readonly<Record<string,
   const states = useLoaded<HallSnapshot>(mayBeOver ? `${shop?.mapUrl}/halls/${eventId}/snapshot` : null);
   const isOver = states.type === 'loaded' && states.value.isOver === true;
   if (isOver || (plan.type === 'missing' && shown.current === null)) return <NotFound text={shopTexts.eventNotFound} />;
-  if (shop === null || shown.current === null || turn.type === 'asking')
-    return <Skeleton hasFailed={plan.type === 'loading' && plan.hasFailed} />;
+  if (shop === null || shown.current === null || turn.type === 'asking') return <Skeleton plan={plan} turn={turn} />;
   return (
     <HallView
       key={shown.current.revision}
@@ -211,14 +211,21 @@ function Unreachable() {
 }
 
 /** Appears only if loading takes longer than usual. */
-function Skeleton({ hasFailed }: { readonly hasFailed: boolean }) {
+function Skeleton({ plan, turn }: { readonly plan: Loaded<SeatingPlan>; readonly turn: Turn }) {
+  const lacksMap = plan.type === 'loading' && plan.hasFailed;
+  const lacksTurn = turn.type === 'asking' && turn.hasFailed;
   return (
     <div class={styles['page']}>
       <TopBar />
-      <main aria-busy={!hasFailed}>
+      <main aria-busy={!lacksMap && !lacksTurn}>
         <div class={styles['title']} />
         <div class={styles['plan']}>
-          {hasFailed && <Unreachable />}
+          {lacksMap && <Unreachable />}
+          {lacksTurn && (
+            <p class="message" role="status">
+              {shopTexts.turnUnavailable}
+            </p>
+          )}
           <div class={styles['skeleton']} />
         </div>
       </main>

@@ -38,12 +38,10 @@ export const shopTexts = {
   available: (free: number) => (free === 0 ? 'Sold out' : `${formatNumber(free)} available`),
   noEvents: 'No event is on sale at the moment.',
   eventsUnavailable: "The events can't be loaded at the moment. We keep trying.",
-  hallUnavailable: "The seats can't be loaded at the moment. We keep trying.",
+  turnUnavailable: "The shop is very busy, or it can't be reached. We keep trying.",
   notFound: "This page doesn't exist",
   notFoundHint: 'The address may be incomplete.',
   eventNotFound: "This event doesn't exist, or it is no longer on sale.",
-  loadFailure: "A part of this page can't be loaded. You keep your seats and your place in the queue.",
-  reload: 'Load it again',
   toEvents: 'See all events',
 
   ghosts: 'Ghost buyers',

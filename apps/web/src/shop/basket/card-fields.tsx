@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals';
 import type { Money } from '@seatlog/contracts';
 import type { Ref } from 'preact';
 import { useEffect, useImperativeHandle, useRef } from 'preact/hooks';
+import { backOff } from '../../page/reload.ts';
 import { cards } from '../cards.ts';
 import styles from './payment-form.module.css';
 import { paymentTexts as texts } from './payment-texts.ts';
@@ -54,20 +55,25 @@ export function StripeCard({ field, settings, total: { amount, currency } }: Str
   const node = useRef<HTMLDivElement>(null);
   const element = useSignal<PaymentElement | null>(null);
   const message = useSignal<string | null>(null);
+  const failures = useSignal(0);
   useEffect(() => {
     if (node.current === null) return;
     const mounted = mountPaymentElement(node.current, settings, { amount, currency }).catch(() => null);
     void mounted.then((result) => {
       element.value = result;
-      if (result === null) message.value = texts.stripeUnavailable;
+      message.value = result === null ? texts.stripeNotLoaded : null;
+      if (result === null) void backOff(failures.peek()).then(() => (failures.value += 1));
     });
     return () => void mounted.then((result) => result?.destroy());
-  }, [settings, currency]);
+  }, [settings, currency, failures.value]);
   useEffect(() => element.value?.setTotal({ amount, currency }), [element.value, amount, currency]);
   useImperativeHandle(field, () => ({
     async readToken() {
       const result = await element.value?.createToken().catch(() => ({ message: undefined }));
-      if (result === undefined) return null;
+      if (result === undefined) {
+        message.value = texts.stripeNotLoaded;
+        return null;
+      }
       message.value = 'token' in result ? null : (result.message ?? texts.stripeUnavailable);
       return 'token' in result ? result.token : null;
     },

@@ -55,6 +55,8 @@ export const paymentTexts = {
   extend: 'Extend hold',
   book: 'Book for free',
   booking: 'Booking …',
+  stripeNotLoaded:
+    "The card form hasn't loaded yet, and we keep trying. If you use a blocker, please allow stripe.com.",
   stripeUnavailable:
     "The card form can't be loaded. Please check your connection and any blocker, and reload the page.",
   problem: (problem: Problem, isHeld: boolean): string => {

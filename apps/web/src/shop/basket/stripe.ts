@@ -32,13 +32,16 @@ const FACTORS: Readonly<Record<string, number>> = { ISK: 100, UGX: 100, MGA: 0.0
 
 let loading: Promise<Stripe> | null = null;
 
-/** Rejects if the script cannot be loaded. */
+/** Rejects if the script cannot be loaded. The next call then tries again. */
 export async function mountPaymentElement(
   node: HTMLElement,
   settings: StripeSettings,
   total: Money,
 ): Promise<PaymentElement> {
-  loading ??= loadStripe(settings);
+  loading ??= loadStripe(settings).catch((error: unknown) => {
+    loading = null;
+    throw error;
+  });
   const stripe = await loading;
   const isDark = getComputedStyle(node)
     .color.match(/\d+/g)
@@ -72,7 +75,7 @@ async function loadStripe({ scriptUrl, publishableKey }: StripeSettings): Promis
   await new Promise((resolve, reject) => {
     script.addEventListener('load', resolve);
     script.addEventListener('error', () => {
-      loading = null;
+      script.remove();
       reject(new Error(`Cannot load ${scriptUrl}`));
     });
     document.head.append(script);

@@ -1,7 +1,16 @@
 /** The tabs of a browser share a session, and with it the basket. They tell each other when to read it again. */
 import { onWake } from '../../page/wake.ts';
 
-const channel = new BroadcastChannel('seatlog.basket');
+const channel = openChannel();
+
+/** Firefox can refuse the channel if it blocks the site's storage. */
+function openChannel(): BroadcastChannel | null {
+  try {
+    return new BroadcastChannel('seatlog.basket');
+  } catch {
+    return null;
+  }
+}
 
 export function notifyTabs(eventId: string): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no target
@@ -12,7 +21,7 @@ export function notifyTabs(eventId: string): void {
 export function watchTabs(eventId: string, onChange: () => void): () => void {
   const stopped = new AbortController();
   const { signal } = stopped;
-  channel.addEventListener('message', ({ data }) => data === eventId && onChange(), { signal });
+  channel?.addEventListener('message', ({ data }) => data === eventId && onChange(), { signal });
   signal.addEventListener('abort', onWake(onChange));
   return () => stopped.abort();
 }

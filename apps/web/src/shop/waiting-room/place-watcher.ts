@@ -1,77 +1,101 @@
 /**
  * Follows the visitor's place. It polls the status that all buyers share, and requests the place only if that has
- * changed, or to show that the visitor is still there.
+ * changed, or to show that the visitor is still there. It goes on in a hidden tab, whose visitor is still waiting.
  */
-import { signal } from '@preact/signals';
 import type { Place, QueueStatus } from '@seatlog/contracts';
-import { type Failure, type Reply, sendRequest } from '../../page/http.ts';
+import { type Failure, pauseAfter, type Reply, sendRequest } from '../../page/http.ts';
+import { onWake } from '../../page/wake.ts';
 import { ServerClock } from '../../stream/server-clock.ts';
-import { hasChanged, needsCheckIn, pollDelayMs, withStatus } from './progress.ts';
+import { hasChanged, isUnknownEvent, needsCheckIn, pollDelayMs, withStatus } from './progress.ts';
 
 /** Spreads the requests of buyers who arrived together. */
 const JITTER = 0.2;
 
 export class PlaceWatcher {
-  readonly place = signal<Place | null>(null);
+  place: Place | null = null;
   /** Of the latest request. */
-  readonly failure = signal<Failure | null>(null);
+  failure: Failure | null = null;
+  /** False before `join`, and after a failure that no retry can mend. */
+  isWatching = false;
   readonly clock = new ServerClock();
   readonly #url: string;
-  readonly #closed = new AbortController();
+  readonly #closed: AbortSignal;
+  readonly #onResponse: () => Promise<void>;
   #isRenewing = false;
   #checkedInAt = 0;
   #wake = () => {};
 
-  constructor(eventId: string) {
+  /** The next request waits for `onResponse`. */
+  constructor(eventId: string, closed: AbortSignal, onResponse: () => Promise<void>) {
     this.#url = `/waiting-room/${eventId}`;
+    this.#closed = closed;
+    this.#onResponse = onResponse;
+    const stopWaking = onWake(() => this.#wake());
+    closed.addEventListener('abort', stopWaking);
   }
 
-  async watch(): Promise<void> {
-    const { signal: closed } = this.#closed;
-    // Browsers delay the timers of hidden pages.
-    for (const event of ['visibilitychange', 'online']) addEventListener(event, () => this.#wake(), { signal: closed });
-    while (!closed.aborted) {
+  /** Takes a place and follows it. A further call replaces a place that has ended by one at the end of the queue. */
+  join(): void {
+    this.#isRenewing = this.isWatching;
+    this.place = null;
+    this.failure = null;
+    if (this.isWatching) this.#wake();
+    else void this.#watch();
+  }
+
+  async #watch(): Promise<void> {
+    this.isWatching = true;
+    while (!this.#closed.aborted) {
       const reply = await this.#request();
-      this.failure.value = reply.ok ? null : reply;
-      if (reply.ok) {
-        this.clock.update(reply.value.queue.now);
-        this.place.value = reply.value;
-      }
-      const place = this.place.peek();
-      const delayMs = Math.max(reply.ok ? 0 : reply.retryAfterMs, place === null ? 0 : pollDelayMs(place));
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-        setTimeout(resolve, delayMs * (1 - JITTER * Math.random()));
-      });
+      if (this.#closed.aborted) return;
+      // The visitor has asked for a new place while this request was in flight.
+      if (reply.ok && this.#isRenewing) continue;
+      this.#accept(reply);
+      await this.#onResponse();
+      if (!this.isWatching) return;
+      await Promise.all([this.#untilNextPoll(), reply.ok ? Promise.resolve() : pauseAfter(reply)]);
     }
   }
 
-  /** Takes a place at the end of the queue. */
-  renew(): void {
-    this.#isRenewing = true;
-    this.#wake();
+  #accept(reply: Reply<Place>): void {
+    this.failure = reply.ok ? null : reply;
+    if (reply.ok) {
+      if (reply.value.queue !== this.place?.queue) this.clock.update(reply.value.queue.now);
+      this.place = reply.value;
+    } else if (reply.status === 401 || isUnknownEvent(reply)) this.isWatching = false;
   }
 
-  close(): void {
-    this.#closed.abort();
+  #untilNextPoll(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+      setTimeout(resolve, this.place === null ? 0 : pollDelayMs(this.place) * (1 - JITTER * Math.random()));
+    });
   }
 
   async #request(): Promise<Reply<Place>> {
-    if (this.#isRenewing) {
-      const reply = await sendRequest<Place>(`${this.#url}/place/renewal`, { method: 'POST' });
-      this.#isRenewing = !reply.ok;
-      return reply;
-    }
-    const place = this.place.peek();
-    if (place !== null && !needsCheckIn(place, Date.now() - this.#checkedInAt)) {
+    const { place } = this;
+    // The device's clock may have been set back.
+    if (place !== null && !needsCheckIn(place, Math.abs(Date.now() - this.#checkedInAt))) {
       const reply = await sendRequest<QueueStatus>(this.#url);
       if (!reply.ok) return reply;
       // A cache can return a status that is older than the place.
       const queue = reply.value.now > place.queue.now ? reply.value : place.queue;
       if (!hasChanged(place, queue)) return { ...reply, value: withStatus(place, queue) };
     }
-    const reply = await sendRequest<Place>(`${this.#url}/place`, { method: 'PUT' });
+    const reply = await this.#requestPlace();
+    if (reply.ok || reply.status !== 401) return reply;
+    // The cookie may only have been deleted. If a new one does not arrive either, the browser blocks cookies.
+    const session = await sendRequest('/sessions', { method: 'POST' });
+    return session.ok ? this.#requestPlace() : session;
+  }
+
+  async #requestPlace(): Promise<Reply<Place>> {
+    const isRenewal = this.#isRenewing;
+    const reply = await (isRenewal
+      ? sendRequest<Place>(`${this.#url}/place/renewal`, { method: 'POST' })
+      : sendRequest<Place>(`${this.#url}/place`, { method: 'PUT' }));
     if (reply.ok) this.#checkedInAt = Date.now();
+    if (reply.ok && isRenewal) this.#isRenewing = false;
     return reply;
   }
 }

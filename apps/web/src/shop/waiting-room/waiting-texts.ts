@@ -7,7 +7,11 @@ const joinAgain = 'Join the queue again';
 
 export const waitingTexts = {
   views: {
-    invited: { title: 'There is a queue', lead: 'Many people want seats for this event. Take a place to get your turn.', action: join },
+    invited: {
+      title: 'There is a queue',
+      lead: 'Many people want seats for this event. Take a place to get your turn.',
+      action: join,
+    },
     joining: { title: 'One moment, please', lead: "We're finding your place in the queue." },
     'in-draw': {
       title: "You're in the draw",
@@ -29,14 +33,19 @@ export const waitingTexts = {
     used: {
       title: "You've placed your order",
       lead: 'A place in the queue is for one order. To buy more seats, please join the queue again.',
-action: joinAgain,
+      action: joinAgain,
     },
     expired: {
       title: 'Your turn has ended',
       lead: 'We kept it for 10 minutes. You can join again at the end of the queue.',
-action: joinAgain,},
-'no-cookies': { title: 'Please allow cookies', lead: 'The shop needs one cookie to keep your place and your seats, and this browser blocks it. Allow cookies for this site, then try again.', action: 'Try again' },
-'not-found': { title: "This page doesn't exist", lead: "This event doesn't exist, or it is no longer on sale." },
+      action: joinAgain,
+    },
+    'no-cookies': {
+      title: 'Please allow cookies',
+      lead: 'The shop needs one cookie to keep your place and your seats, and this browser blocks it. Allow cookies for this site, then try again.',
+      action: 'Try again',
+    },
+    'not-found': { title: "This page doesn't exist", lead: "This event doesn't exist, or it is no longer on sale." },
   },
 
   ahead: 'People ahead of you',

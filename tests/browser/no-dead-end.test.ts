@@ -1,0 +1,93 @@
+/** Whatever fails or is blocked, a page says so, and goes on by itself when it can. */
+import { join } from 'node:path';
+import { repositoryRoot } from '@seatlog/local-stack';
+import { galaPlan } from '@seatlog/web/testing';
+import type { Page, Route } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { openPage, startShop, useBrowser } from './browser.ts';
+import { chooseSeats, confirmation, pay } from './shop-page.ts';
+
+/** Runs in the page. */
+function shortenPauses(): void {
+  const original = window.setTimeout.bind(window);
+  Reflect.set(window, 'setTimeout', (run: () => void, ms = 0) => original(run, ms / 50));
+}
+
+/** Returns a page, and the addresses of the documents that it requests from now on. */
+async function openBlankPage(): Promise<readonly [Page, readonly string[]]> {
+  const page = await openPage('about:blank', {}, shortenPauses);
+  const documents: string[] = [];
+  page.on('request', (request) => request.isNavigationRequest() && documents.push(request.url()));
+  return [page, documents];
+}
+
+const abort = (route: Route): Promise<void> => route.abort();
+
+describe('a visitor', { tags: 'chromium' }, () => {
+  useBrowser();
+
+  it('gets from a refused navigation to the shop, and keeps the explanation while the server is down', async () => {
+    const url = `${(await startShop()).url}/hall/spring-gala?view=list`;
+    const [page, documents] = await openBlankPage();
+    const path = join(repositoryRoot, 'apps/web/dist/shop/busy.html');
+    await page.route(url, (route) =>
+      route.request().isNavigationRequest() ? route.fulfill({ status: 503, path }) : abort(route),
+    );
+    await page.goto(url);
+    await page.waitForEvent('requestfailed');
+    await page.getByRole('heading', { name: 'The shop is very busy' }).waitFor();
+    await page.unrouteAll();
+    await page.getByRole('heading', { name: 'Spring Gala' }).waitFor();
+    expect(documents).toEqual([url, url]);
+  });
+
+  it('reads that the script is missing, and gets the shop after an outage and a new deployment', async () => {
+    const [page, documents] = await openBlankPage();
+    let status = 503;
+    await page.route('**/*.js', (route) => (documents.length === 1 ? route.fulfill({ status }) : route.continue()));
+    await page.goto((await startShop()).url);
+    await page.getByRole('heading', { name: 'The shop is loading' }).waitFor();
+    status = 404;
+    await page.getByText('554 available').waitFor();
+    expect(documents).toHaveLength(2);
+  });
+
+  it('gets five more tries for a page that loads on demand, and then advice', async () => {
+    const [page, documents] = await openBlankPage();
+    await page.route('**/door-page-*.js', abort);
+    await page.goto(`${(await startShop()).url}/door`, { waitUntil: 'commit' });
+    await page.getByText('whether a blocker stops it').waitFor();
+    expect(documents).toHaveLength(6);
+    await page.unrouteAll();
+    await page.getByRole('button', { name: 'Load it again' }).click();
+    await page.getByRole('heading', { name: /door/i }).waitFor();
+  });
+
+  it('reads what the shop needs if scripts are off', async () => {
+    const page = await openPage((await startShop()).url, { javaScriptEnabled: false });
+    await expect.poll(() => page.getByText('The shop needs JavaScript').isVisible()).toBe(true);
+  });
+
+  it('buys with blocked storage and fonts, as soon as Stripe.js loads', async () => {
+    const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
+    const page = await openPage('about:blank', {}, () => {
+      for (const name of ['localStorage', 'sessionStorage', 'BroadcastChannel']) {
+        Object.defineProperty(window, name, {
+          get: () => {
+            throw new DOMException('Access is denied', 'SecurityError');
+          },
+        });
+      }
+    });
+    await page.route(/\.woff2|stripe\.js/, abort);
+    await page.goto(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    await page.getByText('please allow stripe.com').waitFor();
+    await page.unrouteAll();
+    await page.getByLabel('Card number').fill('ctoken_1');
+    expect(await page.getByText('please allow stripe.com').count()).toBe(0);
+    await pay(page);
+    await confirmation(page).waitFor();
+    await page.getByRole('link', { name: 'My tickets (1)' }).waitFor();
+  });
+});
