@@ -1,4 +1,6 @@
+import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
+import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BookingApi, createSession } from '@seatlog/shop-client';
 import { Generator } from '@seatlog/load-tests/levels/sale/generator';
@@ -8,16 +10,30 @@ import { expectAccessible } from './axe.ts';
 import { openPage, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, pay } from './shop-page.ts';
 
+function recordRequests(page: Page): readonly string[] {
+  const requests: string[] = [];
+  page.on('request', (request) => requests.push(`${request.method()} ${new URL(request.url()).pathname}`));
+  return requests;
+}
+
+/** Runs in the page. Replaces elements by copies, as some translators do, and hides the tab. */
+function translateAndHide(): void {
+  for (const part of document.querySelectorAll('.card, .actions')) part.replaceWith(part.cloneNode(true));
+  Object.defineProperty(document, 'hidden', { value: true });
+  document.dispatchEvent(new Event('visibilitychange'));
+}
+
 describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   const club = createVenue('club', 19);
   // With two seats, one buyer is admitted at a time.
   const box = { ...club.event, eventId: 'box', sections: [{ name: 'A', rows: 1, seatsPerRow: 2, price: 9500 }] };
+  const loge = { ...box, eventId: 'loge', name: 'Loge </script> & <b>$&' };
   let stack: SaleStack;
   let api: BookingApi;
   useBrowser();
   beforeAll(async () => {
     const appEnvironment = { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: '1' };
-    stack = await SaleStack.start({ seatMap: true, durable: false, events: [box, club.event], appEnvironment });
+    stack = await SaleStack.start({ seatMap: true, durable: false, events: [box, loge, club.event], appEnvironment });
     api = new BookingApi(stack.endpoints.bookingApiUrl, 1);
   });
   afterAll(() => Promise.all([api?.destroy(), stack?.[Symbol.asyncDispose]()]));
@@ -36,6 +52,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await closed.getByText('People ahead of you 0').waitFor();
     const phone = await openPage(url, { viewport: { width: 360, height: 740 } });
     await phone.getByText('People ahead of you 1').waitFor();
+    await phone.getByText('Show the hall').click();
     await phone.getByRole('figure').getByText('2 available').waitFor();
     expect(await phone.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
     await expectAccessible(phone);
@@ -48,14 +65,102 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await page.goto(url);
     await page.getByText('People ahead of you 0').waitFor();
 
+    const requests = recordRequests(page);
     await expect.poll(() => api.place('DELETE', first, 'box')).toMatchObject({ status: 204 });
     await page.getByText('Please choose your seats by').waitFor();
     await chooseSeats(page, 'A-1-1', 'A-1-2');
     await pay(page);
     await confirmation(page).waitFor();
+    // The waiting page hands the place over to the shop.
+    expect(requests.slice(requests.indexOf('GET /hall/box'))).not.toContain('PUT /waiting-room/box/place');
     await phone.getByRole('heading', { name: 'Sold out' }).waitFor();
     await page.goto(url);
     await page.getByRole('heading', { name: "You've placed your order" }).waitFor();
+  });
+
+  describe('behind a buyer who takes their time', () => {
+    const PLACE = 'PUT /waiting-room/loge/place';
+    beforeAll(async () => void (await openQueue('loge')));
+
+    async function visit(
+      path: string,
+      options: BrowserContextOptions = {},
+      prepare?: (page: Page) => Promise<unknown>,
+    ) {
+      const page = await openPage('about:blank', options);
+      const requests = recordRequests(page);
+      await prepare?.(page);
+      await page.goto(stack.endpoints.bookingApiUrl + path, { waitUntil: 'commit' });
+      return { page, requests };
+    }
+
+    it('gives a place with the second request, and follows it after the back button, translated and hidden', async () => {
+      const { page, requests } = await visit('/');
+      await page.getByRole('link', { name: loge.name }).click();
+      await page.getByText('Your number 2').waitFor();
+      expect(requests.slice(0, 2)).toEqual(['GET /', PLACE]);
+      await page.goBack();
+      await page.getByRole('heading', { name: 'Events' }).waitFor();
+      await expectAccessible(page);
+      await page.goForward();
+      await page.getByRole('heading', { name: "You're in the queue" }).waitFor();
+      await page.evaluate(translateAndHide);
+      await page.evaluate(() => fetch('/waiting-room/loge/place', { method: 'DELETE' }));
+      // After a sleep, the next request is for the place.
+      await page.clock.setFixedTime(Date.now() + 60_000);
+      await page.getByRole('button', { name: 'Join the queue again' }).click();
+      await page.getByText('Your number 3').waitFor();
+      expect(requests.filter((request) => !request.includes('/waiting-room/'))).toEqual(['GET /']);
+    });
+
+    it('takes no place for a crawler, unless it clicks', async () => {
+      const { page, requests } = await visit('/hall/loge', { userAgent: 'Mozilla/5.0 (compatible; Googlebot/2.1)' });
+      const join = page.getByRole('button', { name: 'Join the queue' });
+      await join.waitFor();
+      expect([await page.title(), requests]).toEqual([loge.name, ['GET /hall/loge']]);
+      await join.click();
+      await page.getByText('People ahead of you').waitFor();
+    });
+
+    it('explains blocked scripts and cookies, and goes on once cookies are allowed', async () => {
+      const { page: plain } = await visit('/hall/loge', { javaScriptEnabled: false });
+      const { page, requests } = await visit('/hall/loge', {}, (blank) =>
+        blank.addInitScript(() => {
+          const send = fetch;
+          window.fetch = (url, init) =>
+            send(url, { ...init, credentials: 'allowsCookies' in window ? 'include' : 'omit' });
+        }),
+      );
+      await page.getByRole('heading', { name: 'Please allow cookies' }).waitFor();
+      await expect.poll(() => plain.getByText('The shop needs JavaScript').isVisible()).toBe(true);
+      expect(requests).toEqual(['GET /hall/loge', PLACE, 'POST /sessions', PLACE]);
+      await page.context().clearCookies();
+      await page.evaluate(() => Reflect.set(window, 'allowsCookies', true));
+      await page.getByRole('button', { name: 'Try again' }).click();
+      await page.getByText('People ahead of you').waitFor();
+    });
+
+    it('counts down to the draw, and shows the number after it', async () => {
+      const { page } = await visit('/hall/loge', {}, (blank) =>
+        blank.route('**/waiting-room/**', async (route) => {
+          const status = (await (
+            await fetch(`${stack.endpoints.bookingApiUrl}/waiting-room/loge`)
+          ).json()) as QueueStatus;
+          const queue = { ...status, phase: 'before-draw', saleStartsAt: status.now + 600_000 };
+          const place = { state: 'in-draw', number: null, turnEndsAt: null, queue };
+          await route.fulfill({ json: route.request().method() === 'PUT' ? place : queue });
+        }),
+      );
+      await page.getByRole('heading', { name: "You're in the draw" }).waitFor();
+      await page.getByText(/The sale starts in\s+(10:00|9:\d\d)/).waitFor();
+      await page.unrouteAll({ behavior: 'wait' });
+      await page.getByText('People ahead of you').waitFor();
+    });
+
+    it.each(['unknown', 'No%20id'])('says that the event %s does not exist', async (eventId) => {
+      const { page } = await visit(`/hall/${eventId}/queue`);
+      await page.getByText("This event doesn't exist").waitFor();
+    });
   });
 
   it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', async () => {
