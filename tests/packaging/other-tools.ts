@@ -78,8 +78,11 @@ export function testOtherTools(project: string, brokers: () => string): void {
     expect((await tool('attw', '--no-definitely-typed', tarball)).stdout).toContain('No problems found');
   });
 
-  it('Jest loads the client and the test kit without any configuration', async () => {
-    const { stderr } = await tool('jest', `--cacheDirectory=${join(tools, 'cache')}`);
+  it.each([
+    ['without any configuration', []],
+    ['under fake timers', ['--config={"fakeTimers":{"enableGlobally":true}}']],
+  ])('Jest runs the client and the test kit %s', async (_name, args) => {
+    const { stderr } = await tool('jest', `--cacheDirectory=${join(tools, 'cache')}`, ...args);
     expect(stderr).toContain('3 passed');
   });
 

@@ -10,6 +10,14 @@ import {
 } from 'node:tls';
 import { normalizePem } from '@seatlog/kafka-protocol';
 import { sharedLookup } from '@seatlog/runtime/dns';
+import {
+  clearImmediate,
+  clearTimeout,
+  realClock,
+  realTurns,
+  setImmediate,
+  setTimeout,
+} from '@seatlog/runtime/real-time';
 import type { Connector, Link, LinkEvents, Ports } from './ports.ts';
 
 /** Smaller frames are concatenated before they are written, because one small write costs less than a vectored one. */
@@ -111,10 +119,10 @@ const MAX_LATENESS_MS = 50;
  */
 function schedule(delayMs: number, action: () => void): () => void {
   const ms = Math.min(Math.max(delayMs, 0), MAX_NODE_DELAY_MS);
-  const lateAt = performance.now() + ms + MAX_LATENESS_MS;
+  const lateAt = realClock.monotonic() + ms + MAX_LATENESS_MS;
   let deferred: NodeJS.Immediate | undefined;
   const timer = setTimeout(() => {
-    if (performance.now() < lateAt) action();
+    if (realClock.monotonic() < lateAt) action();
     else deferred = setImmediate(action);
   }, ms);
   return () => {
@@ -124,9 +132,9 @@ function schedule(delayMs: number, action: () => void): () => void {
 }
 
 export const nodePorts: Ports = {
-  clock: { now: () => Date.now(), monotonic: () => performance.now() },
+  clock: realClock,
   timers: { schedule },
-  turns: { defer: (action) => void setImmediate(action) },
+  turns: realTurns,
   random: { fraction: () => Math.random() },
   connector: nodeConnector,
 };

@@ -1,5 +1,5 @@
 import type { ClientOptions } from '@seatlog/kafka-client';
-import { systemTimers } from '@seatlog/runtime';
+import { realClock, realTimers } from '@seatlog/runtime/real-time';
 
 /** The time of the client, which a test can make virtual. Pauses follow it, because virtual time waits for no real timer. */
 export interface ClientTime {
@@ -10,9 +10,9 @@ export interface ClientTime {
 }
 
 export function clientTime({ ports }: ClientOptions): ClientTime {
-  const timers = ports?.timers ?? systemTimers;
+  const timers = ports?.timers ?? realTimers;
   return {
-    now: () => ports?.clock?.monotonic() ?? performance.now(),
+    now: () => (ports?.clock ?? realClock).monotonic(),
     async sleep(ms, signal) {
       signal.throwIfAborted();
       const ended = Promise.withResolvers<void>();

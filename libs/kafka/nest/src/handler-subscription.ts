@@ -15,6 +15,7 @@ import {
   type PolledBatches,
 } from '@seatlog/kafka-client';
 import { BatchSizer, withTimeout } from '@seatlog/runtime';
+import { clearTimeout, setTimeout } from '@seatlog/runtime/real-time';
 import type { ClientTime } from './client-time.ts';
 import { HandlerTransactions } from './handler-transactions.ts';
 import type { HandlerConsumerOptions } from './kafka-handler.ts';

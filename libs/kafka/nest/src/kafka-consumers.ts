@@ -1,6 +1,7 @@
 import { type BeforeApplicationShutdown, Dependencies, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import type { KafkaClient, PartitionLag, Producer } from '@seatlog/kafka-client';
+import { clearInterval, setInterval } from '@seatlog/runtime/real-time';
 import { ApplicationPhaseModule } from './application-phase.module.ts';
 import { clientTime } from './client-time.ts';
 import { HandlerFinder } from './handler-finder.ts';

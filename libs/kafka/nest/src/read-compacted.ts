@@ -1,4 +1,5 @@
 import type { AnyTopic, KafkaClient } from '@seatlog/kafka-client';
+import { clearInterval, setInterval } from '@seatlog/runtime/real-time';
 
 const END_CHECK_INTERVAL_MS = 10;
 

@@ -2,10 +2,10 @@
  * Calls a handler with the records of a poll, retries it, and executes its failure action for the records that it cannot
  * process. It stops between two calls if the poll is interrupted, for example by a rebalance or a shutdown.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
 import { KafkaClientError, type Producer, type TopicPartition } from '@seatlog/kafka-client';
 import { type BatchSizer, errorMessage, retry } from '@seatlog/runtime';
+import { realClock, setImmediate } from '@seatlog/runtime/real-time';
 import type { ClientTime } from './client-time.ts';
 import { publishDeadLetter } from './dead-letter-topic.ts';
 import type { HandlerTransactions } from './handler-transactions.ts';
@@ -105,7 +105,7 @@ export class RecordProcessor {
 
   async process(poll: Poll): Promise<void> {
     const { progress } = poll;
-    this.#turnAt = performance.now() + TURN_MS;
+    this.#turnAt = realClock.monotonic() + TURN_MS;
     const groups =
       this.#handler.type === 'batch'
         ? [[progress.batches.flatMap(({ records }) => records)]]
@@ -126,9 +126,9 @@ export class RecordProcessor {
   async #process(records: readonly AnyRecord[], poll: Poll): Promise<void> {
     const { progress, signal } = poll;
     const { options } = this.#handler;
-    if (performance.now() > this.#turnAt) {
-      await nextTurn();
-      this.#turnAt = performance.now() + TURN_MS;
+    if (realClock.monotonic() > this.#turnAt) {
+      await new Promise((resolve) => setImmediate(resolve));
+      this.#turnAt = realClock.monotonic() + TURN_MS;
     }
     const wasRunning = this.#isRunning();
     let attempts = 0;

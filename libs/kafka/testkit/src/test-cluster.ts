@@ -1,7 +1,8 @@
 /** A cluster of real brokers. Their disks and their network are in memory. Their time is real or virtual. */
 import { createLogger, type RunningBroker, silentLogger } from '@seatlog/broker-server/embedded';
 import { type ClientOptions, createClient } from '@seatlog/kafka-client';
-import { type Clock, systemClock, systemTimers, systemTurns, type Timers } from '@seatlog/runtime';
+import type { Clock, Timers } from '@seatlog/runtime';
+import { realClock, realTimers, realTurns } from '@seatlog/runtime/real-time';
 import { MemoryNetwork, SeededRandom } from '@seatlog/runtime/testing';
 import { nodePlaces } from './broker-settings.ts';
 import { ClusterAliases } from './deprecated.ts';
@@ -48,9 +49,9 @@ class EmbeddedCluster extends ClusterAliases implements TestCluster {
     const { brokers = 1, brokerConfig = {}, listen = false, seed = 1, log } = options;
     if (![1, 3].includes(brokers)) throw new Error(`brokers is ${brokers}, but must be 1 or 3`);
     this.#virtual = options.clock === 'virtual' ? new VirtualTime() : null;
-    this.#clock = this.#virtual?.clock ?? systemClock;
-    this.#timers = this.#virtual?.clock ?? systemTimers;
-    const turns = this.#virtual?.turns ?? systemTurns;
+    this.#clock = this.#virtual?.clock ?? realClock;
+    this.#timers = this.#virtual?.clock ?? realTimers;
+    const turns = this.#virtual?.turns ?? realTurns;
     const ports = { clock: this.#clock, timers: this.#timers, turns, random: new SeededRandom(seed) };
     const memory = new MemoryNetwork(turns);
     const environment: NodeEnvironment = {

@@ -6,6 +6,7 @@
  * caller that depends on the outside world (real timers, files, sockets) is not awaited.
  */
 import type { Turns } from '@seatlog/runtime';
+import { setImmediate } from '@seatlog/runtime/real-time';
 import { ManualClock } from '@seatlog/runtime/testing';
 
 /**

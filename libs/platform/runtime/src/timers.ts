@@ -9,18 +9,20 @@ export interface Timers {
 /** Maximum delay of Node's timers. Longer delays would fire immediately. */
 const MAX_NODE_DELAY_MS = 2 ** 31 - 1;
 
-/** Node's timers, but without a maximum delay. */
-export const systemTimers: Timers = {
+/** Returns Node's timers, but without a maximum delay. */
+export const timersOf = (node: Pick<typeof globalThis, 'setTimeout' | 'clearTimeout'>): Timers => ({
   schedule(delayMs, action) {
     let timer: NodeJS.Timeout;
     const arm = (remainingMs: number): void => {
       const stepMs = Math.min(remainingMs, MAX_NODE_DELAY_MS);
-      timer = setTimeout(() => {
+      timer = node.setTimeout(() => {
         if (remainingMs > stepMs) arm(remainingMs - stepMs);
         else action();
       }, stepMs);
     };
     arm(Math.max(0, delayMs));
-    return () => clearTimeout(timer);
+    return () => node.clearTimeout(timer);
   },
-};
+});
+
+export const systemTimers: Timers = timersOf(globalThis);

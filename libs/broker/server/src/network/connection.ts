@@ -8,6 +8,7 @@
  */
 import { ByteWriter, FrameSplitter, ProtocolError } from '@seatlog/kafka-protocol';
 import type { ByteReceiver, ByteStream, Clock } from '@seatlog/runtime';
+import { nextTick } from '@seatlog/runtime/real-time';
 import { type Authenticator, Exchange } from './exchange.ts';
 import { BorrowedFrame, type FrameLease, type FramePool } from './frame-pool.ts';
 import type { SystemCalls } from './system-calls.ts';
@@ -349,7 +350,7 @@ export class Connection implements ByteReceiver {
   #scheduleFlush(): void {
     if (this.#isFlushScheduled || this.#isStarting || this.#isReceiving) return;
     this.#isFlushScheduled = true;
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isFlushScheduled = false;
       this.#flush();
     });

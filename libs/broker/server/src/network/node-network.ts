@@ -23,6 +23,7 @@ import {
   type TlsSettings,
 } from '@seatlog/runtime';
 import { sharedLookup } from '@seatlog/runtime/dns';
+import { nextTick } from '@seatlog/runtime/real-time';
 import { reachableHostname } from './reachable-hostname.ts';
 import { descriptorOf, receiveByEvents, receiveInto } from './socket-receiver.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
@@ -172,7 +173,7 @@ class SocketStream implements ByteStream {
   write(allParts: readonly Uint8Array[], bytes: number, written: () => void): void {
     const socket = this.#socket;
     const parts = this.writeNow(allParts);
-    if (parts.length === 0 && this.#pendingWrites === 0) return process.nextTick(written);
+    if (parts.length === 0 && this.#pendingWrites === 0) return nextTick(written);
     this.#pendingWrites += 1;
     const done = (): void => {
       this.#pendingWrites -= 1;

@@ -1,5 +1,6 @@
 import type { FileRegion } from '@seatlog/commit-log';
 import { type ByteStream, type Clock, errorMessage } from '@seatlog/runtime';
+import { nextTick } from '@seatlog/runtime/real-time';
 import type { SystemCalls } from './system-calls.ts';
 
 /** Size of the part that is copied when the socket is full. */
@@ -86,7 +87,7 @@ export class ZeroCopyStream implements ByteStream {
   /** Returns true if `#send` will be called again, because the socket is full or a region is being loaded. */
   #sendQueued(): boolean {
     for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-      if (typeof next === 'function') process.nextTick(next);
+      if (typeof next === 'function') nextTick(next);
       else if (Array.isArray(next)) {
         const rest = this.#stream.writeNow?.(next) ?? next;
         if (rest.length > 0) return this.#writeAndWait(rest);
