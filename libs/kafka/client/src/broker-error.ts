@@ -10,6 +10,9 @@ export interface BrokerErrorContext {
 
 const HINTS: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'create the topic first, or check its name',
+  INVALID_TOPIC_EXCEPTION: 'use a name of at most 249 letters, digits, dots, underscores and hyphens',
+  COORDINATOR_NOT_AVAILABLE:
+    'if this lasts, check that enough brokers run for offsets.topic.replication.factor and transaction.state.log.replication.factor',
   TOPIC_ALREADY_EXISTS: 'use ifNotExists, or another name',
   MESSAGE_TOO_LARGE: "send smaller records or batches, or raise the topic's max.message.bytes",
   NOT_ENOUGH_REPLICAS: 'fewer replicas are in sync than min.insync.replicas requires: check the brokers',

@@ -1,3 +1,4 @@
+import type { KafkaClientError } from './errors.ts';
 import type { Ports } from './ports.ts';
 import type { SecurityOptions } from './security/types.ts';
 
@@ -30,6 +31,11 @@ export interface ClientOptions extends SecurityOptions {
   readonly allowAutoTopicCreation?: boolean;
   /** Maximum size of a response in bytes. A larger response closes the connection. Default 104857600 (100 MiB). */
   readonly receiveFrameMaxBytes?: number;
+  /**
+   * Called when the client has been retrying for three seconds because a broker, topic, partition, leader or coordinator
+   * is missing, and then once a minute. `hint` has the remedy. Default: `process.emitWarning`, which writes to stderr.
+   */
+  readonly onWarning?: (warning: KafkaClientError) => void;
   /** Replacements for the clock, timers, randomness or network, for tests and simulation. Default: those of Node. */
   readonly ports?: Partial<Ports>;
 }

@@ -3,11 +3,12 @@ import type { Admin } from './admin/types.ts';
 import type { ClientOptions } from './client-options.ts';
 import { parseBrokerAddresses } from './cluster/broker-addresses.ts';
 import { Cluster, type ClusterSettings } from './cluster/cluster.ts';
+import { Warnings } from './cluster/warnings.ts';
 import { isCalledBy } from './consumer/caller-context.ts';
 import { consumerSettings } from './consumer/consumer-options.ts';
 import { KafkaConsumer } from './consumer/kafka-consumer.ts';
 import type { Consumer, ConsumerOptions } from './consumer/types.ts';
-import { nodePorts, tlsConnector } from './node-ports.ts';
+import { emitWarning, nodePorts, tlsConnector } from './node-ports.ts';
 import { rejectUnknownOptions, withDefaults, type Defaults, invalidOption } from './options.ts';
 import type { Ports } from './ports.ts';
 import { KafkaProducer } from './producer/kafka-producer.ts';
@@ -98,21 +99,27 @@ const DEFAULTS = {
   receiveFrameMaxBytes: 104_857_600,
   ssl: false,
   sasl: null,
+  onWarning: emitWarning,
   ports: {},
 } satisfies Defaults<ClientOptions>;
 
 function clusterSettings(options: ClientOptions): ClusterSettings {
-  const { brokers, retryBackoffMs, retryBackoffMaxMs, ssl, sasl, ports, ...settings } = withDefaults(
+  const { brokers, retryBackoffMs, retryBackoffMaxMs, ssl, sasl, onWarning, ports, ...settings } = withDefaults(
     'client',
     options,
     DEFAULTS,
   );
+  if (typeof onWarning !== 'function') {
+    throw invalidOption('client', `onWarning is a ${typeof onWarning}`, 'use a function');
+  }
+  const allPorts = completePorts(ports, ssl);
   return Object.freeze({
     ...settings,
     bootstrap: parseBrokerAddresses(brokers),
     retryBackoff: { initialMs: retryBackoffMs, maxMs: retryBackoffMaxMs },
     sasl: sasl === null ? undefined : createSaslClient(sasl),
-    ports: completePorts(ports, ssl),
+    ports: allPorts,
+    warnings: new Warnings(allPorts.clock, onWarning),
   });
 }
 

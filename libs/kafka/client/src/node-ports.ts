@@ -18,6 +18,7 @@ import {
   setImmediate,
   setTimeout,
 } from '@seatlog/runtime/real-time';
+import type { KafkaClientError } from './errors.ts';
 import type { Connector, Link, LinkEvents, Ports } from './ports.ts';
 
 /** Smaller frames are concatenated before they are written, because one small write costs less than a vectored one. */
@@ -107,6 +108,10 @@ export function secureRandomText(): string {
 }
 
 export const processEnvironment: Readonly<Record<string, string | undefined>> = process.env;
+
+export function emitWarning({ message, hint, code }: KafkaClientError): void {
+  process.emitWarning(`${message}; ${hint}`, { type: 'KafkaClientWarning', code });
+}
 
 export const readFile = (path: string): Buffer => readFileSync(path);
 

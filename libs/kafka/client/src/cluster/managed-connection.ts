@@ -4,14 +4,17 @@
  * broker may be closing it at that moment.
  */
 import { backoffMs } from '../backoff.ts';
-import { KafkaClientError } from '../errors.ts';
+import { asClientError, KafkaClientError } from '../errors.ts';
 import { BrokerConnection, type ConnectionSettings } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import type { BrokerAddress } from './broker-addresses.ts';
+import type { Warnings } from './warnings.ts';
 
 const RECONNECT_BACKOFF = { initialMs: 50, maxMs: 1000 };
 /** One minute less than the default of Kafka's `connections.max.idle.ms`. */
 const MAX_IDLE_MS = 540_000;
+
+type Settings = ConnectionSettings & { readonly warnings: Warnings };
 
 export interface ManagedConnectionListener {
   drained(): void;
@@ -20,7 +23,7 @@ export interface ManagedConnectionListener {
 
 export class ManagedConnection {
   readonly #address: () => BrokerAddress | null;
-  readonly #settings: ConnectionSettings;
+  readonly #settings: Settings;
   readonly #listener: ManagedConnectionListener | null;
   #connection: BrokerConnection | null = null;
   #opening: Promise<BrokerConnection> | null = null;
@@ -32,7 +35,7 @@ export class ManagedConnection {
 
   constructor(
     address: () => BrokerAddress | null,
-    settings: ConnectionSettings,
+    settings: Settings,
     listener: ManagedConnectionListener | null = null,
   ) {
     this.#address = address;
@@ -76,6 +79,20 @@ export class ManagedConnection {
     await this.#backOff();
     const address = this.#address();
     if (address === null) throw unknownBroker();
+    const { ports, warnings } = this.#settings;
+    const subject = `broker ${address.host}:${address.port}`;
+    const begin = ports.clock.monotonic();
+    try {
+      const connection = await this.#connectTo(address);
+      warnings.onSuccess(subject);
+      return connection;
+    } catch (error) {
+      if (this.#closed === null) warnings.onFailure(subject, asClientError(error), begin);
+      throw error;
+    }
+  }
+
+  #connectTo(address: BrokerAddress): Promise<BrokerConnection> {
     return new Promise((resolve, reject) => {
       const settings = { ...this.#settings, probesSasl: this.#probesSasl };
       const connection = new BrokerConnection(address.host, address.port, settings, {

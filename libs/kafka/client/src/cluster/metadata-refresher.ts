@@ -9,13 +9,17 @@ import { asClientError, type KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel, Ports } from '../ports.ts';
 import type { MetadataCache, MetadataResponse } from './metadata-cache.ts';
+import { topicProblem } from './topic-problem.ts';
 import type { TopicUsage } from './topic-usage.ts';
+import type { Warnings } from './warnings.ts';
 
 /**
  * Time limit per broker in milliseconds. After it another broker is tried, which is safe because the request only
  * reads.
  */
 const ATTEMPT_TIMEOUT_MS = 5000;
+/** Maximum age of the metadata while a needed topic is missing. No broker notifies a client when the topic is created. */
+const MISSING_TOPIC_MAX_AGE_MS = 1000;
 
 export interface RefresherSettings {
   readonly clientId: string;
@@ -23,6 +27,7 @@ export interface RefresherSettings {
   readonly metadataMaxAgeMs: number;
   readonly allowAutoTopicCreation: boolean;
   readonly ports: Ports;
+  readonly warnings: Warnings;
 }
 
 export type MetadataListener = (failure: KafkaClientError | null) => void;
@@ -104,7 +109,7 @@ export class MetadataRefresher {
       for (const response of await Promise.all(requests)) this.#cache.apply(response);
       this.#usage.onCreationRequested(creatable);
       this.#failures = 0;
-      this.#armMaxAge();
+      this.#armMaxAge(this.#checkTopics() ? Infinity : MISSING_TOPIC_MAX_AGE_MS);
       return null;
     } catch (cause) {
       this.#failures += 1;
@@ -128,9 +133,24 @@ export class MetadataRefresher {
     });
   }
 
-  #armMaxAge(): void {
+  /** Reports the problems of the topics that are needed, and returns whether there are none. */
+  #checkTopics(): boolean {
+    const { warnings } = this.#settings;
+    let areUsable = true;
+    for (const [name, minPartitions] of this.#usage.held()) {
+      const topic = this.#cache.topic(name);
+      const problem = topic === undefined ? null : topicProblem(topic, minPartitions);
+      if (problem === null) warnings.onSuccess(`topic ${name}`);
+      else warnings.onFailure(`topic ${name}`, problem);
+      areUsable &&= problem === null;
+    }
+    return areUsable;
+  }
+
+  #armMaxAge(limitMs: number): void {
+    const { ports, metadataMaxAgeMs } = this.#settings;
     this.#cancelMaxAge?.();
-    this.#cancelMaxAge = this.#settings.ports.timers.schedule(this.#settings.metadataMaxAgeMs, () => this.request());
+    this.#cancelMaxAge = ports.timers.schedule(Math.min(metadataMaxAgeMs, limitMs), () => this.request());
   }
 }
 

@@ -15,6 +15,8 @@ const MAX_TOPIC_NAME_LENGTH = 249;
 /** Something that needs topics for as long as it lists them, such as a consumer. */
 export interface TopicHolder {
   topics(): Iterable<string>;
+  /** The partitions that it needs, if it names them itself. */
+  partitions?(): Iterable<{ readonly topic: string; readonly partition: number }>;
   /** Whether those that do not exist may be created, because records wait for them. */
   readonly createsTopics: boolean;
 }
@@ -53,6 +55,18 @@ export class TopicUsage {
   hold(holder: TopicHolder): () => void {
     this.#holders.add(holder);
     return () => void this.#holders.delete(holder);
+  }
+
+  /** Returns the topics of all holders, each with the number of partitions that it must have. */
+  held(): ReadonlyMap<string, number> {
+    const held = new Map<string, number>();
+    for (const holder of this.#holders) {
+      for (const name of holder.topics()) held.set(name, held.get(name) ?? 0);
+      for (const { topic, partition } of holder.partitions?.() ?? []) {
+        held.set(topic, Math.max(held.get(topic) ?? 0, partition + 1));
+      }
+    }
+    return held;
   }
 
   /** Forgets the idle topics, also in the cache, and returns the others. No request may be in flight. */

@@ -42,6 +42,11 @@ export function missingGroupId(): KafkaClientError {
   });
 }
 
+export function notSubscribed(topics: readonly string[]): KafkaClientError {
+  const message = `the consumer of ${topics.join(', ')} gets no records, because it has no group and no partitions`;
+  return invalidArgument(message, 'set groupId, or call assign()');
+}
+
 export function invalidArgument(message: string, hint: string): KafkaClientError {
   return new KafkaClientError('INVALID_ARGUMENT', message, { retriable: false, hint });
 }

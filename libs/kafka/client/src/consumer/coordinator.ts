@@ -95,12 +95,17 @@ export class Coordinator {
         : { key: this.#key, ...(version >= 1 ? { keyType } : {}) },
     );
     const found = response.coordinators[0] ?? response;
+    const { warnings } = this.#cluster.settings;
+    const subject = `${this.#type} ${this.#key}`;
     if (found.errorCode !== ErrorCode.NONE) {
-      throw brokerError(found.errorCode, {
-        summary: `cannot find the coordinator of ${this.#type} ${this.#key}`,
+      const error = brokerError(found.errorCode, {
+        summary: `cannot find the coordinator of ${subject}`,
         message: found.errorMessage,
       });
+      warnings.onFailure(subject, error);
+      throw error;
     }
+    warnings.onSuccess(subject);
     const { nodeId, host, port } = found;
     this.#cluster.metadata.updateBroker({ id: nodeId, host, port, rack: null });
     this.#brokerId = nodeId;

@@ -1,5 +1,6 @@
 /** Connects group membership, fetching and the consuming loop, which run independently of each other. */
 import type { Cluster } from '../cluster/cluster.ts';
+import { WARN_AFTER_MS } from '../cluster/warnings.ts';
 import { ConsumerAliases } from '../deprecated.ts';
 import { KafkaClientError } from '../errors.ts';
 import type { AnyTopic } from '../topics/topic.ts';
@@ -14,6 +15,7 @@ import {
   isTransientCommitError,
   missingGroupId,
   notAssigned,
+  notSubscribed,
   topicRecreated,
 } from './consumer-errors.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
@@ -65,6 +67,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   #state: 'idle' | 'running' | 'closing' | 'closed' | 'failed' = 'idle';
   #lastError: KafkaClientError | null = null;
   #onLeft: () => void = () => undefined;
+  #cancelWarning: (() => void) | null = null;
   #closePromise: Promise<void> | null = null;
   readonly #onClosed: (consumer: KafkaConsumer) => void;
 
@@ -104,6 +107,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     });
     this.#releaseTopics = cluster.topics.hold({
       topics: () => [...this.#declarations.keys(), ...this.#fetcher.readers.map(({ topic }) => topic)],
+      partitions: () => this.#fetcher.readers,
       createsTopics: false,
     });
     const { groupId } = settings;
@@ -200,6 +204,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     if (this.#session !== null)
       throw invalidArgument('assign() cannot be combined with a group subscription', 'leave `topics` or `groupId` out');
     if (this.#state === 'closing' || this.#state === 'closed') throw consumerClosed();
+    this.#cancelWarning?.();
     for (const reader of this.#fetcher.readers) {
       if (!partitions.some(({ topic, partition }) => topic === reader.topic && partition === reader.partition)) {
         this.#drop(reader);
@@ -366,6 +371,11 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
       this.#session.start();
     } else if (this.#fetcher.readers.length === 0 && this.#settings.groupId !== null) {
       throw invalidArgument('there are no topics or partitions to consume', 'set `topics`, or call assign()');
+    } else if (this.#fetcher.readers.length === 0 && this.#declarations.size > 0) {
+      // This is no error, because `assign()` may follow.
+      const { ports, warnings } = this.#cluster.settings;
+      const warning = notSubscribed([...this.#declarations.keys()]);
+      this.#cancelWarning = ports.timers.schedule(WARN_AFTER_MS, () => warnings.warn(warning));
     }
     this.#fetcher.wake();
   }
@@ -378,6 +388,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
 
   async #shutDown(timeoutMs: number): Promise<void> {
     if (this.#state !== 'failed') this.#state = 'closing';
+    this.#cancelWarning?.();
     const session = this.#session;
     if (session !== null) {
       const left = new Promise<void>((resolve) => {

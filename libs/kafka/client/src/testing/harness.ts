@@ -32,7 +32,7 @@ export function createHarness(
   const cluster = new ScriptedCluster(mockTime, brokerCount);
   cluster.createTopic('t', partitions);
   const ports = { clock: mockTime, timers: mockTime, turns: mockTime, random: mockTime, connector: cluster.connector };
-  const client = createClient({ brokers: 'bootstrap:9092', ...clientOptions, ports });
+  const client = createClient({ brokers: 'bootstrap:9092', onWarning: () => {}, ...clientOptions, ports });
   const producers: Producer[] = [];
   onTestFinished(async () => {
     await mockTime.until(client.close());
