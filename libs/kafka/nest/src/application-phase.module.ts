@@ -11,8 +11,8 @@ const OUTERMOST_DISTANCE = 0;
  */
 export class ApplicationPhaseModule implements OnApplicationBootstrap, OnModuleDestroy {
   phase: 'starting' | 'running' | 'stopping' = 'starting';
-  /** Awaited before any other `onModuleDestroy`. */
-  beforeDestroy = async (): Promise<void> => {};
+  /** Awaited before any other `onModuleDestroy`. Each `KafkaModule` adds one. */
+  readonly beforeDestroy: (() => Promise<void>)[] = [];
 
   constructor(modules: ModulesContainer) {
     for (const module of modules.values()) {
@@ -24,9 +24,9 @@ export class ApplicationPhaseModule implements OnApplicationBootstrap, OnModuleD
     this.phase = 'running';
   }
 
-  onModuleDestroy(): Promise<void> {
+  async onModuleDestroy(): Promise<void> {
     this.phase = 'stopping';
-    return this.beforeDestroy();
+    await Promise.all(this.beforeDestroy.map((action) => action()));
   }
 }
 

@@ -15,7 +15,13 @@ import { Test } from '@nestjs/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { KafkaConsumers, KafkaHandler, type KafkaHandlerOptions, KafkaModule } from './index.ts';
+import {
+  KafkaConsumers,
+  KafkaHandler,
+  type KafkaHandlerOptions,
+  KafkaModule,
+  type KafkaModuleOptions,
+} from './index.ts';
 
 const options = { topic: 'jobs', retry: { retries: 0 }, onFailure: 'dead-letter' } satisfies KafkaHandlerOptions;
 
@@ -23,10 +29,11 @@ let cluster: TestCluster;
 let resources: AsyncDisposableStack;
 let calls: string[];
 let errors: string[];
+let warnings: string[];
 
 beforeEach(async () => {
   resources = new AsyncDisposableStack();
-  [calls, errors] = [[], []];
+  [calls, errors, warnings] = [[], [], []];
   const topics = ['jobs', 'chores', 'jobs.dlq'].map((name) => ({ name }));
   cluster = resources.use(await createTestCluster({ topics }));
   await using client = createClient(cluster.clientOptions);
@@ -34,13 +41,15 @@ beforeEach(async () => {
 });
 afterEach(() => resources.disposeAsync());
 
-async function createApp({ imports = [], ...metadata }: ModuleMetadata) {
+async function createApp({ imports = [], ...metadata }: ModuleMetadata, overrides: Partial<KafkaModuleOptions> = {}) {
   const logger = new ConsoleLogger({ logLevels: [] });
   vi.spyOn(logger, 'error').mockImplementation((message) => void errors.push(message));
+  vi.spyOn(logger, 'warn').mockImplementation((message) => void warnings.push(message));
   const kafka = KafkaModule.forRoot({
     client: cluster.clientOptions,
     consumer: { groupId: 'workers' },
     drainTimeoutMs: 60_000,
+    ...overrides,
   });
   const app = await Test.createTestingModule({ imports: [kafka, ...imports], ...metadata })
     .setLogger(logger)
@@ -49,7 +58,7 @@ async function createApp({ imports = [], ...metadata }: ModuleMetadata) {
   return app;
 }
 
-const startApp = async (metadata: ModuleMetadata) => (await createApp(metadata)).init();
+const startApp = async (...parameters: Parameters<typeof createApp>) => (await createApp(...parameters)).init();
 
 function moduleOf(metadata: ModuleMetadata): Type {
   @Module(metadata)
@@ -63,11 +72,11 @@ async function committedOffset(): Promise<number | null | undefined> {
   return (await client.admin().fetchOffsets('workers', { partitions }))[0]?.offset;
 }
 
-function createListener() {
+function createListener(overrides: Partial<KafkaHandlerOptions> = {}) {
   class Listener {
     readonly name = 'constructed';
 
-    @KafkaHandler(options)
+    @KafkaHandler({ ...options, ...overrides })
     handle() {
       calls.push(this.name);
     }
@@ -173,7 +182,7 @@ describe('a handler', () => {
   ])('of %s gets the records, with one consumer', async (_name, provide) => {
     const app = await startApp(provide(createListener()));
     await expect.poll(committedOffset).toBe(1);
-    expect({ calls, errors }).toEqual({ calls: ['constructed'], errors: [] });
+    expect({ calls, errors, warnings }).toEqual({ calls: ['constructed'], errors: [], warnings: [] });
     await using client = createClient(cluster.clientOptions);
     expect((await client.admin().describeGroups(['workers']))[0]?.members).toHaveLength(1);
     expect(() => app.get(KafkaConsumers).checkHealth()).not.toThrow();
@@ -277,4 +286,70 @@ describe('a handler', () => {
       expect(() => app.get(KafkaConsumers).checkHealth()).toThrow('Listener.handle');
     },
   );
+});
+
+describe('a warning', () => {
+  const Listener = createListener();
+  class Mailer extends Listener {}
+  class Twice {
+    @KafkaHandler(options)
+    @KafkaHandler({ ...options, groupId: 'others' })
+    handle() {}
+  }
+
+  it.each<[string, ModuleMetadata]>([
+    ['Listener.handle and Mailer.handle split the records of jobs', { providers: [Listener, Mailer] }],
+    ['has several instances', { providers: [Listener], imports: [moduleOf({ providers: [Listener] })] }],
+    ['gets each record of jobs once for each of its groups', { providers: [Twice] }],
+    ['gets its own dead letters', { providers: [createListener({ deadLetterTopic: 'jobs' })] }],
+    ['because it has no group', { providers: [createListener({ groupId: undefined as never })] }],
+  ])('at the start says: %s', async (text, metadata) => {
+    await startApp(metadata);
+    expect(warnings).toEqual([expect.stringContaining(text)]);
+  });
+
+  it('is not needed for other groups, other topics, or a dead letter topic that the broker creates', async () => {
+    cluster = resources.use(await createTestCluster({ clock: 'virtual' }));
+    const providers = [Listener, createListener({ groupId: 'others' }), createListener({ topic: 'chores' })];
+    const app = await startApp({ providers });
+    await cluster.advance(10_000);
+    app.get(KafkaConsumers).checkHealth();
+    await cluster.waitFor(app.close());
+    expect(warnings).toEqual([]);
+  });
+
+  it.each([true, false])('names a second module only if runHandlers is true: %s', async (runHandlers) => {
+    const consumer = { groupId: 'second' };
+    const second = KafkaModule.forRoot({ client: cluster.clientOptions, consumer, isGlobal: false, runHandlers });
+    const app = await startApp({ imports: [second], providers: [Listener] });
+    expect(warnings.some((warning) => warning.includes('set runHandlers: false'))).toBe(runHandlers);
+    const consumers = app.get(KafkaConsumers, { each: true }).flatMap((each) => each.progress());
+    expect(consumers).toHaveLength(runHandlers ? 2 : 1);
+  });
+
+  it('names a missing topic and dead letter topic, and the handler continues when they exist', async () => {
+    const brokerConfig = { 'auto.create.topics.enable': 'false' };
+    cluster = resources.use(await createTestCluster({ clock: 'virtual', brokerConfig }));
+    vi.useFakeTimers();
+    resources.defer(() => void vi.useRealTimers());
+    class Failing {
+      @KafkaHandler(options)
+      handle() {
+        throw new Error('invalid');
+      }
+    }
+    const app = await startApp({ providers: [Failing] });
+    const nextWarnings = () => cluster.advance(5000).then(() => warnings.splice(0));
+    expect(await nextWarnings()).toEqual([expect.stringMatching(/^topic jobs does not exist/)]);
+    await cluster.createTopic('jobs');
+    expect(await nextWarnings()).toEqual([expect.stringMatching(/^Failing.handle will stop.*create jobs.dlq/)]);
+    await using client = createClient(cluster.clientOptions);
+    await cluster.waitFor(client.producer().send({ topic: 'jobs', value: 'a' }));
+    expect(await nextWarnings()).toEqual([expect.stringMatching(/^topic jobs.dlq does not exist/)]);
+    expect(app.get(KafkaConsumers).progress()).toMatchObject([{ reason: 'a dead letter waits for jobs.dlq' }]);
+    await cluster.createTopic('jobs.dlq');
+    expect(await nextWarnings()).toEqual([]);
+    expect(cluster.records('jobs.dlq')).toHaveLength(1);
+    await cluster.waitFor(app.close());
+  });
 });

@@ -84,6 +84,7 @@ export class HandlerFinder {
     return this.#decorated(HANDLER_METADATA, holder).map(({ name, metadata }) => ({
       ...(metadata as HandlerMetadata),
       name: `${className}.${name}`,
+      target,
       call: (records, context) => invoke(name, records, context),
       emit,
     }));

@@ -17,6 +17,7 @@ import {
 import { BatchSizer, withTimeout } from '@seatlog/runtime';
 import { clearTimeout, setTimeout } from '@seatlog/runtime/real-time';
 import type { ClientTime } from './client-time.ts';
+import { deadLetterTopicOf, isMissing } from './dead-letter-topic.ts';
 import { HandlerTransactions } from './handler-transactions.ts';
 import type { HandlerConsumerOptions } from './kafka-handler.ts';
 import type { ConsumerInterceptor, KafkaModuleOptions } from './kafka-options.ts';
@@ -57,6 +58,7 @@ export class HandlerSubscription {
   readonly #options: HandlerConsumerOptions;
   readonly #intercept: ConsumerInterceptor;
   readonly #sizer: BatchSizer;
+  readonly #mayCreateTopics: boolean;
   /** Ends the loop after the running calls of the handler. */
   readonly #stopping = new AbortController();
   /** Aborts the handler as well. */
@@ -64,6 +66,7 @@ export class HandlerSubscription {
   #consumer: Consumer<AnyTopic> | null = null;
   /** The poll in progress, which must know of all seeks. */
   #progress: PollProgress | null = null;
+  #wasAssigned = false;
   #failures = 0;
   #running: Promise<void> = Promise.resolve();
 
@@ -73,6 +76,7 @@ export class HandlerSubscription {
     processor: RecordProcessor,
     time: ClientTime,
     {
+      client: { allowAutoTopicCreation = true },
       consumer: defaults,
       targetBatchMs: defaultTargetMs = Infinity,
       interceptor = (_step, next) => next(),
@@ -83,6 +87,7 @@ export class HandlerSubscription {
     this.#processor = processor;
     this.#time = time;
     this.#intercept = interceptor;
+    this.#mayCreateTopics = allowAutoTopicCreation;
     // The consumer rejects the options of the handler itself.
     const {
       topic: _,
@@ -170,6 +175,8 @@ export class HandlerSubscription {
       ...this.#options,
       topics: [this.#handler.options.topic as AnyTopic],
       onAssigned: async (partitions) => {
+        if (!this.#wasAssigned) void this.#checkDeadLetterTopic();
+        this.#wasAssigned = true;
         this.#sizer.reset();
         this.#processor.onAssigned(partitions);
         await this.#handler.emit('assigned', partitions, {
@@ -187,6 +194,18 @@ export class HandlerSubscription {
     } finally {
       this.#consumer = null;
     }
+  }
+
+  /** Runs at the first assignment, when the brokers are known to respond. The first dead letter may come months later. */
+  async #checkDeadLetterTopic(): Promise<void> {
+    const { name, options } = this.#handler;
+    if (options.onFailure !== 'dead-letter') return;
+    const { signal } = this.#stopping;
+    const topic = deadLetterTopicOf(options);
+    if (!(await isMissing(this.#client.admin(), topic, this.#mayCreateTopics, signal)) || signal.aborted) return;
+    this.#logger.warn(
+      `${name} will stop at its first failed record, because the dead letter topic ${topic} does not exist: create it, for example with \`seatlog topics create ${topic}\``,
+    );
   }
 
   async #process(

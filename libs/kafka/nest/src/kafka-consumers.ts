@@ -7,7 +7,8 @@ import { clientTime } from './client-time.ts';
 import { HandlerFinder } from './handler-finder.ts';
 import { type HandlerProgress, HandlerSubscription } from './handler-subscription.ts';
 import { KAFKA_CLIENT, KAFKA_OPTIONS, KAFKA_PRODUCER, type KafkaModuleOptions } from './kafka-options.ts';
-import { RecordProcessor } from './record-processor.ts';
+import { type BoundHandler, RecordProcessor } from './record-processor.ts';
+import { setUpWarnings } from './set-up-warnings.ts';
 
 const DEFAULT_DRAIN_TIMEOUT_MS = 5000;
 /** Nest calls no hook when it loads a module lazily or creates an instance later, so those are looked for at this interval. */
@@ -22,6 +23,8 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
   readonly #producer: Producer;
   readonly #options: KafkaModuleOptions;
   readonly #subscriptions: HandlerSubscription[] = [];
+  readonly #handlers: BoundHandler[] = [];
+  readonly #warnings = new Set<string>();
   readonly #problems = new Set<string>();
   #lazyModuleTimer: NodeJS.Timeout | undefined;
   #stopped: Promise<void> | undefined;
@@ -41,9 +44,10 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
   }
 
   onApplicationBootstrap(): void {
+    if (this.#options.runHandlers === false) return;
     const application = this.#discovery.getProviders().find(({ token }) => token === ApplicationPhaseModule)
       ?.instance as ApplicationPhaseModule;
-    application.beforeDestroy = () => this.beforeApplicationShutdown();
+    application.beforeDestroy.push(() => this.beforeApplicationShutdown());
     const { onFatalError = rethrow } = this.#options;
     const startNew = async (): Promise<void> => this.#startNew(application, onFatalError);
     this.#startNew(application, onFatalError);
@@ -82,6 +86,9 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
       this.#problems.add(problem);
       this.#logger.error(problem);
     }
+    if (handlers.length === 0) return;
+    this.#handlers.push(...handlers);
+    this.#warnAboutSetUp();
     const time = clientTime(this.#options.client);
     const subscriptions = handlers.map((handler) => {
       const processor = new RecordProcessor(handler, this.#producer, time, () => application.phase === 'running');
@@ -89,6 +96,16 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
     });
     this.#subscriptions.push(...subscriptions);
     for (const subscription of subscriptions) subscription.start(onFatalError);
+  }
+
+  #warnAboutSetUp(): void {
+    const modules = this.#discovery
+      .getProviders()
+      .filter(({ token, instance }) => token === KAFKA_OPTIONS && instance?.runHandlers !== false);
+    for (const warning of setUpWarnings(this.#handlers, this.#options.consumer?.groupId, modules.length)) {
+      if (!this.#warnings.has(warning)) this.#logger.warn(warning);
+      this.#warnings.add(warning);
+    }
   }
 
   async #stop(): Promise<void> {

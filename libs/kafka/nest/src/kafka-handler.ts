@@ -141,6 +141,10 @@ export interface HandlerMetadata {
   readonly options: KafkaHandlerOptions;
 }
 
+export function topicNameOf({ topic }: KafkaHandlerOptions): string {
+  return typeof topic === 'string' ? topic : topic.name;
+}
+
 export const HANDLER_METADATA = 'kafka:handler';
 export const EVENT_METADATA = 'kafka:event';
 

@@ -13,6 +13,7 @@ export interface ConsumerStep {
 export type ConsumerInterceptor = <T>(step: ConsumerStep, next: () => Promise<T>) => Promise<T>;
 
 export interface KafkaModuleOptions {
+  /** Its warnings go to Nest's logger, unless it has an `onWarning`. */
   readonly client: ClientOptions;
   /** For the injectable producer, which also publishes dead letters. */
   readonly producer?: ProducerOptions;
@@ -21,6 +22,11 @@ export interface KafkaModuleOptions {
    * `maxPollIntervalMs` is one hour, and `stallTimeoutMs` is at most five minutes.
    */
   readonly consumer?: HandlerConsumerOptions;
+  /**
+   * Whether this module starts consumers for the handlers of the whole application. Set it to false in a second module,
+   * which only sends to another cluster. Default true.
+   */
+  readonly runHandlers?: boolean;
   /** Default of `targetBatchMs` for all `@KafkaBatch` methods. */
   readonly targetBatchMs?: number;
   /** Wraps the steps of all handlers, for traces or metrics. Default: none. */

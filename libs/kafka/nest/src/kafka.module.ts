@@ -1,6 +1,6 @@
 import { ConfigurableModuleBuilder, Dependencies, Logger, Module, type OnApplicationShutdown } from '@nestjs/common';
 import { DiscoveryModule } from '@nestjs/core';
-import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import { createClient, type KafkaClient, type KafkaClientError } from '@seatlog/kafka-client';
 import { withTimeout } from '@seatlog/runtime';
 import { ApplicationPhaseModule } from './application-phase.module.ts';
 import { KafkaConsumers } from './kafka-consumers.ts';
@@ -39,6 +39,10 @@ export class KafkaModule extends ConfigurableModuleClass implements OnApplicatio
   }
 }
 
+function logWarning({ message, hint }: KafkaClientError): void {
+  new Logger('KafkaClient').warn(`${message}; ${hint}`);
+}
+
 // Not in decorator syntax, because Node.js runs libraries from their sources and cannot parse it.
 Dependencies(KAFKA_CLIENT, KAFKA_OPTIONS)(KafkaModule);
 Module({
@@ -47,7 +51,8 @@ Module({
     {
       provide: KAFKA_CLIENT,
       inject: [KAFKA_OPTIONS],
-      useFactory: ({ client }: KafkaModuleOptions) => createClient(client),
+      useFactory: ({ client }: KafkaModuleOptions) =>
+        createClient({ ...client, onWarning: client.onWarning ?? logWarning }),
     },
     {
       provide: KAFKA_PRODUCER,

@@ -4,10 +4,10 @@
  */
 import { Logger } from '@nestjs/common';
 import { KafkaClientError, type Producer, type TopicPartition } from '@seatlog/kafka-client';
-import { type BatchSizer, errorMessage, retry } from '@seatlog/runtime';
+import { abortable, type BatchSizer, errorMessage, retry } from '@seatlog/runtime';
 import { realClock, setImmediate } from '@seatlog/runtime/real-time';
 import type { ClientTime } from './client-time.ts';
-import { publishDeadLetter } from './dead-letter-topic.ts';
+import { deadLetterTopicOf, publishDeadLetter } from './dead-letter-topic.ts';
 import type { HandlerTransactions } from './handler-transactions.ts';
 import {
   type AnyRecord,
@@ -26,6 +26,8 @@ import type { PollProgress } from './poll-progress.ts';
 export interface BoundHandler extends HandlerMetadata {
   /** For the log: class and method. */
   readonly name: string;
+  /** The instance, or the class of a static method. */
+  readonly target: object;
   readonly call: (
     records: AnyRecord | readonly AnyRecord[],
     context: KafkaCallContext & Partial<KafkaTransactionContext>,
@@ -134,7 +136,7 @@ export class RecordProcessor {
     let attempts = 0;
     try {
       const attempt = (): Promise<void> => this.#call(progress.open(records), (attempts += 1), poll);
-      await this.#retry(signal, options.retry, attempt, () => progress.open(records).length === 0);
+      await this.#retry(signal, options.retry, attempt, { isInterrupted: () => progress.open(records).length === 0 });
     } catch (error) {
       if (signal.aborted) throw error;
       if (!wasRunning || !this.#isRunning()) return this.#postpone(error, attempts, poll);
@@ -187,10 +189,12 @@ export class RecordProcessor {
     const { record, ...cause } = failed;
     const { topic, partition, offset } = record;
     if (options.onFailure === 'dead-letter') {
-      const deadLetterTopic = options.deadLetterTopic ?? `${topic}.dlq`;
-      await this.#retry(signal, { retries: Infinity }, () =>
-        publishDeadLetter(this.#producer, deadLetterTopic, failed),
-      );
+      const deadLetterTopic = deadLetterTopicOf(options);
+      const publish = (): Promise<void> =>
+        abortable(publishDeadLetter(this.#producer, deadLetterTopic, failed), signal);
+      await this.#retry(signal, { retries: Infinity }, publish, {
+        reason: `a dead letter waits for ${deadLetterTopic}`,
+      });
     }
     if (options.onFailure === 'pause') {
       progress.pause(record);
@@ -209,10 +213,10 @@ export class RecordProcessor {
     signal: AbortSignal,
     options: RetryOptions = {},
     action: () => Promise<unknown>,
-    isInterrupted: () => boolean = () => false,
+    { isInterrupted = (): boolean => false, reason = 'its handler does not return' } = {},
   ): Promise<void> {
     const { isTransient = () => true, isTimeout, retries = DEFAULT_RETRIES, backoffMs, maxBackoffMs } = options;
-    const wait: Wait = { since: this.#time.now(), reason: 'its handler does not return' };
+    const wait: Wait = { since: this.#time.now(), reason };
     this.#actions.add(wait);
     let failures = 0;
     try {
