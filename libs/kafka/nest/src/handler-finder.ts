@@ -1,10 +1,17 @@
+import type { Type } from '@nestjs/common';
 import type { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { STATIC_CONTEXT } from '@nestjs/core/injector/constants.js';
-import { EVENT_METADATA, HANDLER_METADATA, type HandlerMetadata, readMethodMetadata } from './kafka-handler.ts';
+import { enhancedCall, type Method } from './enhanced-call.ts';
+import { findEnhancers, type HandlerMethod, hasEnhancers } from './enhancer-lookup.ts';
+import {
+  EVENT_METADATA,
+  HANDLER_METADATA,
+  type HandlerMetadata,
+  type KafkaHandlerOptions,
+  readMethodMetadata,
+} from './kafka-handler.ts';
 import { classesCreatedBy, watchFactory, type Wrapper } from './late-instances.ts';
 import type { BoundHandler } from './record-processor.ts';
-
-type Method = (...parameters: readonly unknown[]) => unknown;
 
 export interface FoundHandlers {
   readonly handlers: readonly BoundHandler[];
@@ -14,6 +21,7 @@ export interface FoundHandlers {
 
 interface UnusableClass {
   readonly type: Function;
+  readonly module: Wrapper['host'];
   readonly cause: string;
 }
 
@@ -21,25 +29,35 @@ interface UnusableClass {
 export class HandlerFinder {
   readonly #discovery: DiscoveryService;
   readonly #scanner: MetadataScanner;
+  readonly #defaultEnhancers: KafkaHandlerOptions['enhancers'];
   /** Searched wrappers, instances and classes. Several tokens can stand for one instance. */
   readonly #searched = new WeakSet<object>();
   readonly #singletonClasses = new WeakSet<Function>();
   /** Providers that are not singletons. */
   readonly #scoped: Wrapper[] = [];
+  #hasSearched = false;
 
-  constructor(discovery: DiscoveryService, scanner: MetadataScanner) {
+  constructor(
+    discovery: DiscoveryService,
+    scanner: MetadataScanner,
+    defaultEnhancers: KafkaHandlerOptions['enhancers'],
+  ) {
     this.#discovery = discovery;
     this.#scanner = scanner;
+    this.#defaultEnhancers = defaultEnhancers;
   }
 
   /** Searches what Nest has instantiated since the last call. */
   findNew(): FoundHandlers {
     const modules = new Set(this.#discovery.getProviders().flatMap(({ host }) => host ?? []));
     const wrappers = [...modules]
+      // A module that is loaded lazily constructs its enhancers after the handlers that need them.
+      .filter(({ injectables }) => !this.#hasSearched || ![...injectables.values()].some(isPending))
       .flatMap(({ providers, controllers, injectables, middlewares }) =>
         [providers, controllers, injectables, middlewares].flatMap((collection) => [...collection.values()]),
       )
       .filter((wrapper) => !wrapper.isAlias && !isPending(wrapper) && this.#isNew(wrapper));
+    this.#hasSearched = true;
     for (const wrapper of wrappers) {
       if (isSingleton(wrapper)) this.#singletonClasses.add(classOf(wrapper) ?? Object);
       else this.#scoped.push(wrapper);
@@ -47,19 +65,21 @@ export class HandlerFinder {
     }
     // A further instance of a singleton's class is no problem, because the singleton gets the records.
     const created = [...modules]
-      .flatMap((module) => [...classesCreatedBy(module)])
-      .filter((type) => !this.#singletonClasses.has(type))
-      .map((type) => ({ type, cause: 'is instantiated by ModuleRef.create' }));
+      .flatMap((module) => [...classesCreatedBy(module)].map((type) => ({ type, module })))
+      .filter(({ type }) => !this.#singletonClasses.has(type))
+      .map((each) => ({ ...each, cause: 'is instantiated by ModuleRef.create' }));
     const unusable = [...this.#scoped.flatMap(scopedClassesOf), ...created];
     // Static methods need no instance.
     const targets = [
-      ...wrappers.filter(isSingleton).flatMap((wrapper) => [wrapper.instance, classOf(wrapper)]),
-      ...unusable.map(({ type }) => type),
+      ...wrappers
+        .filter(isSingleton)
+        .flatMap((wrapper) => [wrapper.instance, classOf(wrapper)].map((target) => ({ target, module: wrapper.host }))),
+      ...unusable.map(({ type, module }) => ({ target: type, module })),
     ];
     return {
       handlers: targets
-        .filter((target): target is object => Object(target) === target && this.#isNew(target as object))
-        .flatMap((target) => this.#bind(target)),
+        .filter(({ target }) => Object(target) === target && this.#isNew(target as object))
+        .flatMap(({ target, module }) => this.#bind(target as object, module)),
       problems: unusable.flatMap((each) => this.#problemsOf(each)),
     };
   }
@@ -71,9 +91,9 @@ export class HandlerFinder {
   }
 
   /** `target` is an instance or a class. */
-  #bind(target: object): BoundHandler[] {
-    const [className, holder] =
-      typeof target === 'function' ? [target.name, target] : [target.constructor?.name, Object.getPrototypeOf(target)];
+  #bind(target: object, module: Wrapper['host']): BoundHandler[] {
+    const type = (typeof target === 'function' ? target : target.constructor) as Type;
+    const holder: object = typeof target === 'function' ? target : Object.getPrototypeOf(target);
     const invoke = (name: string, ...parameters: readonly unknown[]): unknown =>
       (Reflect.get(target, name) as Method).call(target, ...parameters);
     const listeners = this.#decorated(EVENT_METADATA, holder);
@@ -81,13 +101,23 @@ export class HandlerFinder {
       Promise.all(
         listeners.filter(({ metadata }) => metadata === event).map(async ({ name }) => invoke(name, ...parameters)),
       );
-    return this.#decorated(HANDLER_METADATA, holder).map(({ name, metadata }) => ({
-      ...(metadata as HandlerMetadata),
-      name: `${className}.${name}`,
-      target,
-      call: (records, context) => invoke(name, records, context),
-      emit,
-    }));
+    return this.#decorated(HANDLER_METADATA, holder).map(({ name, metadata }) => {
+      const { enhancers = this.#defaultEnhancers, ...options } = (metadata as HandlerMetadata).options;
+      if (![undefined, false, true, 'all'].includes(enhancers)) {
+        throw new RangeError(`enhancers of ${type.name}.${name} is ${enhancers}: use true, false or 'all'`);
+      }
+      const method: HandlerMethod = { type, holder, name, module };
+      const call: Method = (...parameters) => invoke(name, ...parameters);
+      return {
+        ...(metadata as HandlerMetadata),
+        options,
+        name: `${type.name}.${name}`,
+        target,
+        ignoresEnhancers: enhancers === undefined && hasEnhancers(method),
+        call: enhancers ? enhancedCall(method, findEnhancers(method, enhancers === 'all'), call) : call,
+        emit,
+      };
+    });
   }
 
   #problemsOf({ type, cause }: UnusableClass): string[] {
@@ -112,7 +142,7 @@ function scopedClassesOf(wrapper: Wrapper): UnusableClass[] {
     ? 'is transient'
     : 'is request-scoped, or has a request-scoped dependency or enhancer';
   return [classOf(wrapper), ...classesCreatedBy(wrapper)].flatMap((type) =>
-    type === undefined ? [] : { type, cause },
+    type === undefined ? [] : { type, module: wrapper.host, cause },
   );
 }
 

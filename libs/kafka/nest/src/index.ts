@@ -13,6 +13,7 @@ export {
   type KafkaEvents,
   KafkaHandler,
   type KafkaHandlerOptions,
+  KafkaPayload,
   OnKafkaEvent,
   type RetryOptions,
   UnprocessableRecordError,

@@ -37,7 +37,7 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
     options: KafkaModuleOptions,
   ) {
     this.#discovery = discovery;
-    this.#finder = new HandlerFinder(discovery, scanner);
+    this.#finder = new HandlerFinder(discovery, scanner, options.enhancers);
     this.#client = client;
     this.#producer = producer;
     this.#options = options;

@@ -2,8 +2,8 @@
  * Decorators for methods that process records. `KafkaModule` finds them on the singletons of the application and starts
  * a consumer group member for each.
  */
-// Loads the metadata functions of `Reflect`.
-import '@nestjs/common';
+// This import also loads the metadata functions of `Reflect`.
+import { Body } from '@nestjs/common';
 import type {
   AnyTopic,
   ConsumedRecord,
@@ -81,6 +81,11 @@ export interface KafkaHandlerOptions<T extends string | AnyTopic = string | AnyT
    * it may take up to eight times that cost, because smaller calls would only lose throughput. Default: no target.
    */
   readonly targetBatchMs?: number;
+  /**
+   * `true` applies the guards, interceptors, pipes and filters of the method and its class. `'all'` also applies the
+   * global ones. Default: none are applied, because those that were written for HTTP would fail on every record.
+   */
+  readonly enhancers?: boolean | 'all';
 }
 
 export interface KafkaAssignmentContext {
@@ -172,16 +177,21 @@ export function readMethodMetadata(key: string, holder: object, name: string): r
   return Reflect.getOwnMetadata(key, holder, name) ?? Reflect.getMetadata(key, Reflect.get(holder, name)) ?? [];
 }
 
+/** With `enhancers`, pipes and the decorators of parameters decide what the method gets, so its types are not checked. */
+export function KafkaHandler(options: KafkaHandlerOptions & { readonly enhancers: true | 'all' }): MethodDecorator;
 /**
  * The method is called for each record: in order within a partition, and concurrently for different partitions. The
  * offsets are committed afterwards, so it may get a record again.
  */
 export function KafkaHandler<const T extends string | AnyTopic, const Option extends TransactionalOption = undefined>(
   options: KafkaHandlerOptions<T> & { readonly transactional?: Option },
-): Decorator<(record: ConsumedRecord<T>, context: ContextOf<NoInfer<Option>>) => void | Promise<void>> {
+): Decorator<(record: ConsumedRecord<T>, context: ContextOf<NoInfer<Option>>) => void | Promise<void>>;
+export function KafkaHandler(options: KafkaHandlerOptions): Decorator<unknown> {
   return addMethodMetadata(HANDLER_METADATA, { type: 'record', options } satisfies HandlerMetadata);
 }
 
+/** With `enhancers`, pipes and the decorators of parameters decide what the method gets, so its types are not checked. */
+export function KafkaBatch(options: KafkaHandlerOptions & { readonly enhancers: true | 'all' }): MethodDecorator;
 /**
  * The method is called for all records of a poll, over all partitions, so that one transaction can cover them. The
  * records of a partition are in order. The offsets are committed afterwards, so it may get records again.
@@ -192,9 +202,16 @@ export function KafkaHandler<const T extends string | AnyTopic, const Option ext
  */
 export function KafkaBatch<const T extends string | AnyTopic, const Option extends TransactionalOption = undefined>(
   options: KafkaHandlerOptions<T> & { readonly transactional?: Option },
-): Decorator<(records: readonly ConsumedRecord<T>[], context: ContextOf<NoInfer<Option>>) => void | Promise<void>> {
+): Decorator<(records: readonly ConsumedRecord<T>[], context: ContextOf<NoInfer<Option>>) => void | Promise<void>>;
+export function KafkaBatch(options: KafkaHandlerOptions): Decorator<unknown> {
   return addMethodMetadata(HANDLER_METADATA, { type: 'batch', options } satisfies HandlerMetadata);
 }
+
+/**
+ * Gives a parameter the value of the record, or in a `@KafkaBatch` method an array of the values. It needs `enhancers`.
+ * It is Nest's `@Body` under another name, so it takes the same arguments, and validation pipes treat it alike.
+ */
+export const KafkaPayload: typeof Body = Body;
 
 /** The method is called for events of the handlers in the same class. */
 export function OnKafkaEvent<const Name extends keyof KafkaEvents>(

@@ -27,6 +27,8 @@ export interface KafkaModuleOptions {
    * which only sends to another cluster. Default true.
    */
   readonly runHandlers?: boolean;
+  /** Default of `enhancers` for all handlers. */
+  readonly enhancers?: boolean | 'all';
   /** Default of `targetBatchMs` for all `@KafkaBatch` methods. */
   readonly targetBatchMs?: number;
   /** Wraps the steps of all handlers, for traces or metrics. Default: none. */

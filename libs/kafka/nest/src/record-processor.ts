@@ -28,6 +28,8 @@ export interface BoundHandler extends HandlerMetadata {
   readonly name: string;
   /** The instance, or the class of a static method. */
   readonly target: object;
+  /** Whether it has guards, interceptors, pipes or filters, and no option says whether they apply. */
+  readonly ignoresEnhancers: boolean;
   readonly call: (
     records: AnyRecord | readonly AnyRecord[],
     context: KafkaCallContext & Partial<KafkaTransactionContext>,

@@ -1,4 +1,4 @@
-/** Finds the set-ups in which a handler gets no records, only some of them, or each of them twice. */
+/** Finds the set-ups in which a handler gets no records, only some of them, or each of them twice, or skips its enhancers. */
 import { topicNameOf } from './kafka-handler.ts';
 import type { BoundHandler } from './record-processor.ts';
 
@@ -15,7 +15,12 @@ export function setUpWarnings(
     groupId: { groupId: defaultGroupId, ...options }.groupId,
     deadLetterTopic: options.onFailure === 'dead-letter' ? options.deadLetterTopic : undefined,
   }));
-  const warnings: string[] = [];
+  const warnings = handlers
+    .filter(({ ignoresEnhancers }) => ignoresEnhancers)
+    .map(
+      ({ name }) =>
+        `${name} runs without its guards, interceptors, pipes and filters: set enhancers to true to apply them, or to false if they are only for HTTP`,
+    );
   for (const [index, { name, target, topic, groupId, deadLetterTopic }] of readers.entries()) {
     const earlier = readers.slice(0, index).filter((other) => other.topic === topic);
     const rival = earlier.find((other) => other.groupId === groupId);
