@@ -1,10 +1,16 @@
 /**
- * Kysely types of the tables, which `migrations/` creates. bigint columns are returned as numbers (see
- * `openDatabase`).
+ * Kysely types of the tables, which `migrations/` creates and explains. After you add a migration, `schema.test.ts` shows
+ * what to change here. The type check then finds the statements of the builder that are affected.
+ *
+ * Statements that join a batch of rows are SQL text, which only their tests check. bigint columns are returned as
+ * numbers (see `openDatabase`).
  */
 import type { EndReason, OrderSeat, OrderStatus, Payment, PaymentRefund, ReservationStatus } from '@seatlog/booking';
+import type { MailMessage, MailSummary } from '@seatlog/contracts';
 import type { HallDrawing, HallSection, Organiser, SeatFlag, Venue } from '@seatlog/seating-plans';
 import type { ColumnType, Generated, JSONColumnType } from 'kysely';
+import type { Schedule } from './statements/event-moves.ts';
+import type { MailRequest } from './tickets/mail-repository.ts';
 
 type CreatedAt = ColumnType<Date, Date | undefined, never>;
 
@@ -16,12 +22,12 @@ export interface EventsTable {
   sale_ends_at: Date;
   refundable_until: Date;
   cancelled_at: Date | null;
-  sections: JSONColumnType<HallSection[]>;
+  sections: JSONColumnType<HallSection[], string | undefined>;
   drawing: ColumnType<HallDrawing, string | undefined, string>;
   venue: ColumnType<Venue | null, string | null | undefined, string | null>;
   description: string | null;
   organiser: ColumnType<Organiser | null, string | null | undefined, string | null>;
-  logo: Uint8Array | null;
+  logo: ColumnType<Buffer | null, Uint8Array | null, Uint8Array | null>;
   require_contact: Generated<boolean>;
   time_zone: Generated<string>;
   ends_at: Date | null;
@@ -29,6 +35,8 @@ export interface EventsTable {
   test: Generated<boolean>;
   currency: string;
   revision: Generated<number>;
+  edition: Generated<number>;
+  edited_at: Date | null;
   created_at: CreatedAt;
 }
 
@@ -94,6 +102,8 @@ export interface OutboxTable {
   claimed_by: string | null;
   claimed_until: Date | null;
   trace_context: Readonly<Record<string, string>> | null;
+  error: string | null;
+  error_code: string | null;
 }
 
 /** Rows are never deleted, because a message can be delivered again after an outage of any length. */
@@ -138,6 +148,10 @@ export interface PaymentsTable {
   provider_refunds: JSONColumnType<NonNullable<Payment['providerRefunds']>, string | undefined>;
   disputes: JSONColumnType<NonNullable<Payment['disputes']>, string | undefined>;
   due_since: Generated<Date>;
+  error_code: string | null;
+  closed_note: string | null;
+  edition: Generated<number>;
+  edited_at: Date | null;
 }
 
 export interface ParkedRecordsTable {
@@ -155,6 +169,105 @@ export interface ParkedRecordsTable {
   replayed_at: Date | null;
 }
 
+export interface ContactsTable {
+  order_id: string;
+  name: string | null;
+  email: string | null;
+  search_text: string;
+}
+
+export interface MailsTable {
+  id: Generated<number>;
+  message_id: string;
+  order_id: string;
+  request: JSONColumnType<MailRequest>;
+  status: Generated<MailSummary['status']>;
+  attempts: Generated<number>;
+  next_attempt_at: Generated<Date>;
+  error: string | null;
+  message: JSONColumnType<MailMessage | null, string | null, string | null>;
+  created_at: CreatedAt;
+}
+
+export interface AdmissionsTable {
+  reservation_id: string;
+  scan_id: string;
+  gate: string;
+  admitted_at: Date | null;
+}
+
+export interface UndoneAdmissionsTable {
+  reservation_id: string;
+  admitted_at: Date;
+  gate: string;
+  undone_at: CreatedAt;
+  undone_at_gate: string | null;
+}
+
+export interface EventMovesTable {
+  event_id: string;
+  moved_at: Date;
+  previous: JSONColumnType<Schedule>;
+  refundable_until: Date | null;
+}
+
+export interface EventPartsTable {
+  event_id: string;
+  edited_at: Date;
+  part: number;
+  data: string;
+}
+
+export interface LogPositionsTable {
+  consumer: string;
+  partition: number;
+  topic_id: string | null;
+  next_offset: number;
+  record_id: string | null;
+}
+
+export interface LogLossesTable {
+  id: Generated<number>;
+  topic: string;
+  noticed_at: CreatedAt;
+  repaired_at: Date | null;
+  rejected_orders: Generated<number>;
+}
+
+export interface RecoveryTable {
+  is_only_row: Generated<boolean>;
+  published_until: number | null;
+  append_margin_ms: Generated<number>;
+  replay_id: string | null;
+  pending: Generated<string[]>;
+  began_at: Date | null;
+  /** The driver does not parse an array of ranges. */
+  replays: Generated<string>;
+}
+
+export interface PublishedOutcomesTable {
+  order_id: string;
+  seat_id: string;
+  is_confirmed: boolean;
+  reason: EndReason | null;
+  ended_at: Date | null;
+}
+
+export interface TokenSecretsTable {
+  service: string;
+  signs: string;
+  accepts: string[];
+  used_until: Date;
+}
+
+export interface StallsTable {
+  service: string;
+  name: string;
+  since: Date;
+  reason: string;
+  valid_until: Date;
+}
+
 export interface BookingSchema {
   events: EventsTable;
   seats: SeatsTable;
@@ -165,4 +278,16 @@ export interface BookingSchema {
   refunds: RefundsTable;
   payments: PaymentsTable;
   parked_records: ParkedRecordsTable;
+  contacts: ContactsTable;
+  mails: MailsTable;
+  admissions: AdmissionsTable;
+  undone_admissions: UndoneAdmissionsTable;
+  event_moves: EventMovesTable;
+  event_parts: EventPartsTable;
+  log_positions: LogPositionsTable;
+  log_losses: LogLossesTable;
+  recovery: RecoveryTable;
+  published_outcomes: PublishedOutcomesTable;
+  token_secrets: TokenSecretsTable;
+  stalls: StallsTable;
 }
