@@ -1,4 +1,4 @@
-import { type QueryResult, type RawBuilder, sql, type Transaction } from 'kysely';
+import { type Compilable, type QueryResult, type RawBuilder, sql, type Transaction } from 'kysely';
 import type { BookingDatabase } from './database.ts';
 import { isConflict } from './database-error.ts';
 import type { BookingSchema } from './schema.ts';
@@ -36,7 +36,11 @@ export async function inTransaction<T>(
 }
 
 /** Executes one statement. It begins a transaction only if that is needed for a timeout of its own. */
-export function executeAlone<Row>(database: BookingDatabase, statement: RawBuilder<Row>): Promise<QueryResult<Row>> {
-  if (ownTimeoutMs() === undefined) return statement.execute(database);
-  return inTransaction(database, (transaction) => statement.execute(transaction));
+export function executeAlone<Row>(
+  database: BookingDatabase,
+  statement: RawBuilder<Row> | Compilable<Row>,
+): Promise<QueryResult<Row>> {
+  const query = statement.compile(database);
+  if (ownTimeoutMs() === undefined) return database.executeQuery(query);
+  return inTransaction(database, (transaction) => transaction.executeQuery(query));
 }

@@ -68,9 +68,13 @@ export class PositionRepository {
     this.#database = database;
   }
 
-  async read(consumer: string): Promise<Position[]> {
-    const query = sql<Position>`SELECT ${columns} FROM log_positions WHERE consumer = ${consumer} ORDER BY partition`;
-    return (await query.execute(this.#database)).rows;
+  read(consumer: string): Promise<Position[]> {
+    return this.#database
+      .selectFrom('log_positions')
+      .select(['partition', 'topic_id as topicId', 'next_offset as offset', 'record_id as recordId'])
+      .where('consumer', '=', consumer)
+      .orderBy('partition')
+      .execute();
   }
 
   async readRecovery(): Promise<StoredRecovery> {

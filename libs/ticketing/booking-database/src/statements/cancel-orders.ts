@@ -5,8 +5,8 @@ import {
   ReservationLedger,
   type ShopCancellationReason,
 } from '@seatlog/booking';
-import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { lockOrders, readReservations } from './lock-ledger.ts';
 import { refuseDuringReplay } from './replaying.ts';
@@ -58,8 +58,12 @@ export async function cancelEventOfRefund(
   database: BookingDatabase,
   { eventId, occurredAt }: Pick<RefundRequested, 'eventId' | 'occurredAt'>,
 ): Promise<boolean> {
-  const { rows } = await sql`
-    SELECT FROM events WHERE id = ${eventId} AND created_at <= ${new Date(occurredAt)}`.execute(database);
+  const rows = await database
+    .selectFrom('events')
+    .select('id')
+    .where('id', '=', eventId)
+    .where('created_at', '<=', new Date(occurredAt))
+    .execute();
   return rows.length > 0 && cancelEvent(database, eventId);
 }
 
@@ -70,15 +74,23 @@ export async function findOrdersOfCancelledEvents(
 ): Promise<string[]> {
   const events = await database.selectFrom('events').select('id').where('cancelled_at', '>=', since).execute();
   if (events.length === 0) return [];
-  const { rows } = await sql<{ id: string }>`
-    SELECT id FROM orders WHERE event_id = ANY(${events.map(({ id }) => id)}::text[])
-      AND status IN ('PENDING', 'CONFIRMED') LIMIT ${limit}`.execute(database);
+  const rows = await database
+    .selectFrom('orders')
+    .select('id')
+    .where('event_id', '=', anyOf(events.map(({ id }) => id)))
+    .where('status', 'in', ['PENDING', 'CONFIRMED'])
+    .limit(limit)
+    .execute();
   return rows.map(({ id }) => id);
 }
 
 /** Returns the orders of an event that still have seats. */
 export async function findLiveOrders(database: BookingDatabase, eventId: string): Promise<string[]> {
-  const { rows } = await sql<{ id: string }>`
-    SELECT id FROM orders WHERE event_id = ${eventId} AND status IN ('PENDING', 'CONFIRMED')`.execute(database);
+  const rows = await database
+    .selectFrom('orders')
+    .select('id')
+    .where('event_id', '=', eventId)
+    .where('status', 'in', ['PENDING', 'CONFIRMED'])
+    .execute();
   return rows.map(({ id }) => id);
 }

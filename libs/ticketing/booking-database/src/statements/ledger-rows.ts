@@ -3,7 +3,7 @@ import { type RawBuilder, type Selectable, sql } from 'kysely';
 import type { OrdersTable, ReservationsTable } from '../schema.ts';
 
 /** The column of each field. Orders are inserted and read through this table, so no statement can lack a field. */
-const ORDER_COLUMNS = Object.entries({
+const ORDER_COLUMNS = {
   orderId: 'id',
   eventId: 'event_id',
   userId: 'user_id',
@@ -13,17 +13,21 @@ const ORDER_COLUMNS = Object.entries({
   reason: 'reason',
   paymentReference: 'payment_reference',
   sessionId: 'session_id',
-} satisfies Record<keyof StoredOrder, keyof OrdersTable>) as [keyof StoredOrder, string][];
+} as const satisfies Record<keyof StoredOrder, keyof OrdersTable>;
 
-/** Selects a `StoredOrder` from `orders AS o`. */
-export const orderFields = sql.raw(ORDER_COLUMNS.map(([field, column]) => `o."${column}" AS "${field}"`).join());
+type OrderField = keyof typeof ORDER_COLUMNS;
+type OrderSelection = { [Field in OrderField]: `o.${(typeof ORDER_COLUMNS)[Field]} as ${Field}` }[OrderField];
+
+const fields = Object.keys(ORDER_COLUMNS) as OrderField[];
+const columns = sql.raw(fields.map((field) => `"${ORDER_COLUMNS[field]}"`).join());
+
+/** Both select a `StoredOrder` from `orders AS o`: the first in the builder, and the second in SQL text. */
+export const orderSelection = fields.map((field) => `o.${ORDER_COLUMNS[field]} as ${field}` as OrderSelection);
+export const orderFields = sql.raw(fields.map((field) => `o."${ORDER_COLUMNS[field]}" AS "${field}"`).join());
 
 /** Inserts in the order of the ids, like all locks on orders, so that two workers cannot deadlock. */
 export function orderInsertion(orders: readonly StoredOrder[]): RawBuilder<unknown> {
-  const columns = sql.join(ORDER_COLUMNS.map(([, column]) => sql.ref(column)));
-  const rows = orders.map((order) =>
-    Object.fromEntries(ORDER_COLUMNS.map(([field, column]) => [column, order[field]])),
-  );
+  const rows = orders.map((order) => Object.fromEntries(fields.map((field) => [ORDER_COLUMNS[field], order[field]])));
   return sql`
     INSERT INTO orders (${columns}, settled_at)
     SELECT ${columns}, CASE WHEN status <> 'PENDING' THEN now() END

@@ -13,11 +13,12 @@ import {
   type StoredReservation,
   type StoredState,
 } from '@seatlog/booking';
-import { sql } from 'kysely';
+import { type SqlBool, sql } from 'kysely';
+import { anyOf } from '../expressions.ts';
 import type { BookingTransaction } from '../transaction.ts';
 import {
-  orderFields,
   orderInsertion,
+  orderSelection,
   reservationColumns,
   toStoredReservation,
   type StoredReservationRow,
@@ -36,17 +37,20 @@ export async function lockLedger(
     seatIds: unique(events.map((event) => event.seatId)),
     orderIds: orders.map((order) => order.orderId),
   });
-  const cancelledEventIds = seats.flatMap((seat) => seat.cancelled_event_id ?? []);
+  const cancelledEventIds = seats.flatMap((seat) => (seat.isEventCancelled ? seat.event_id : []));
   const [seatIds, blockedSeatIds] = [seatsThatAre('ON_SALE', seats, events), seatsThatAre('BLOCKED', seats, events)];
   return { seatIds, blockedSeatIds, cancelledEventIds, orders, reservations };
 }
 
 /** Locks these orders and returns them. Unknown ids are omitted. */
-export async function lockOrders(transaction: BookingTransaction, orderIds: readonly string[]): Promise<StoredOrder[]> {
-  const { rows } = await sql<StoredOrder>`
-    SELECT ${orderFields} FROM orders AS o WHERE id = ANY(${orderIds}::uuid[])
-    ORDER BY id FOR NO KEY UPDATE`.execute(transaction);
-  return rows;
+export function lockOrders(transaction: BookingTransaction, orderIds: readonly string[]): Promise<StoredOrder[]> {
+  return transaction
+    .selectFrom('orders as o')
+    .select(orderSelection)
+    .where('id', '=', anyOf(orderIds))
+    .orderBy('id')
+    .forNoKeyUpdate()
+    .execute();
 }
 
 /**
@@ -57,7 +61,7 @@ export async function readReservations(
   transaction: BookingTransaction,
   ids: { readonly seatIds: readonly string[]; readonly orderIds: readonly string[] },
 ): Promise<StoredReservation[]> {
-  const columns = sql.join(reservationColumns.map((column) => sql.ref(`r.${column}`)));
+  const columns = sql.raw(reservationColumns.map((column) => `r."${column}"`).join());
   // One index probe per id. With `= ANY(...)`, the planner scans the whole table until it has statistics, which it
   // lacks when a sale starts on an empty table.
   const rows = await sql<StoredReservationRow>`
@@ -80,7 +84,8 @@ interface LockedSeat {
   readonly id: string;
   readonly status: string;
   readonly currency: string | null;
-  readonly cancelled_event_id: string | null;
+  readonly event_id: string;
+  readonly isEventCancelled: SqlBool;
 }
 
 /** Omits seats whose currency was changed while their order was in flight. */
@@ -96,13 +101,21 @@ function seatsThatAre(
   return [...found.keys()];
 }
 
-async function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<LockedSeat[]> {
-  const { rows } = await sql<LockedSeat>`
-    SELECT id, status, currency,
-           CASE WHEN event_id IN (SELECT id FROM events WHERE cancelled_at IS NOT NULL) THEN event_id END
-               AS cancelled_event_id
-    FROM seats WHERE id = ANY(${seatIds}::text[]) ORDER BY id FOR NO KEY UPDATE`.execute(transaction);
-  return rows;
+function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<LockedSeat[]> {
+  const cancelledEvents = transaction.selectFrom('events').select('id').where('cancelled_at', 'is not', null);
+  return transaction
+    .selectFrom('seats')
+    .select((eb) => [
+      'id',
+      'event_id',
+      'status',
+      'currency',
+      eb('event_id', 'in', cancelledEvents).as('isEventCancelled'),
+    ])
+    .where('id', '=', anyOf(seatIds))
+    .orderBy('id')
+    .forNoKeyUpdate()
+    .execute();
 }
 
 /**

@@ -11,6 +11,7 @@ import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { ageMs, anyOf } from '../expressions.ts';
 import { FIRST_MESSAGE, OUTBOX_CHANNEL } from '../outbox-channel.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
 import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
@@ -60,8 +61,11 @@ export async function insertIntoOutbox(
 }
 
 export async function isOutboxEmpty(database: BookingDatabase): Promise<boolean> {
-  const { rows } = await sql<{ id: number | null }>`SELECT max(id) AS id FROM outbox`.execute(database);
-  return rows[0]?.id === null;
+  const { id } = await database
+    .selectFrom('outbox')
+    .select(({ fn }) => fn.max('id').as('id'))
+    .executeTakeFirstOrThrow();
+  return id === null;
 }
 
 export interface ClaimOptions {
@@ -127,17 +131,25 @@ async function storePublishedUntil(
   transaction: BookingTransaction,
   { now, seen }: NonNullable<ClaimOptions['times']>,
 ): Promise<boolean> {
-  const { rows } = await sql`
-    UPDATE recovery SET published_until = greatest(published_until, ${now}::bigint + append_margin_ms)
-    WHERE coalesce(published_until, 0) >= ${seen ?? 0} RETURNING 1`.execute(transaction);
-  return rows.length > 0;
+  const { numUpdatedRows } = await transaction
+    .updateTable('recovery')
+    .set(
+      'published_until',
+      ({ ref }) => sql`greatest(${ref('published_until')}, ${now}::bigint + ${ref('append_margin_ms')})`,
+    )
+    .where(({ fn }) => fn.coalesce('published_until', sql.lit(0)), '>=', seen ?? 0)
+    .executeTakeFirstOrThrow();
+  return numUpdatedRows > 0n;
 }
 
 /** For brokers that replace the timestamps of records by the time of their append, which is up to `marginMs` later. */
 export async function allowForAppendTime(database: BookingDatabase, marginMs: number): Promise<void> {
-  await sql`
-    UPDATE recovery SET append_margin_ms = ${marginMs}, published_until = published_until + ${marginMs}::integer
-    WHERE append_margin_ms < ${marginMs}`.execute(database);
+  await database
+    .updateTable('recovery')
+    .set('append_margin_ms', marginMs)
+    .set('published_until', (eb) => eb('published_until', '+', marginMs))
+    .where('append_margin_ms', '<', marginMs)
+    .execute();
 }
 
 /** Deletes messages that the broker has acknowledged. Returns how many of them this relay still owned. */
@@ -146,7 +158,7 @@ export async function deleteFromOutbox(
   claimant: string,
   ids: readonly number[],
 ): Promise<number> {
-  const statement = sql`DELETE FROM outbox WHERE id = ANY(${ids}::bigint[]) AND claimed_by = ${claimant}`;
+  const statement = database.deleteFrom('outbox').where('id', '=', anyOf(ids)).where('claimed_by', '=', claimant);
   const deleted = await executeAlone(database, statement);
   return Number(deleted.numAffectedRows ?? 0n);
 }
@@ -180,22 +192,25 @@ export interface OutboxBacklog {
   readonly oldestAgeMs: number;
 }
 
-export async function outboxBacklog(database: BookingDatabase): Promise<OutboxBacklog> {
-  const { rows } = await sql<{ messages: number; oldest_age_ms: number }>`
-    SELECT count(*) AS messages,
-           coalesce(extract(epoch FROM now() - min(created_at)) * 1000, 0)::float8 AS oldest_age_ms
-    FROM outbox`.execute(database);
-  return { messages: rows[0]?.messages ?? 0, oldestAgeMs: rows[0]?.oldest_age_ms ?? 0 };
+export function outboxBacklog(database: BookingDatabase): Promise<OutboxBacklog> {
+  return database
+    .selectFrom('outbox')
+    .select(({ fn }) => [fn.countAll<number>().as('messages'), ageMs(fn.min('created_at')).as('oldestAgeMs')])
+    .executeTakeFirstOrThrow();
 }
 
 /** Like `outboxBacklog`, without the keys that a failed message holds up. The relay should have published these. */
-export async function unexplainedBacklog(database: BookingDatabase): Promise<OutboxBacklog> {
-  const { rows } = await sql<OutboxBacklog>`
-    SELECT coalesce(sum(messages), 0)::bigint AS messages,
-           coalesce(extract(epoch FROM now() - min(since)) * 1000, 0)::float8 AS "oldestAgeMs"
-    FROM (
-      SELECT count(*) AS messages, min(created_at) AS since FROM outbox GROUP BY topic, record_key
-      HAVING NOT bool_or(error IS NOT NULL AND attempts >= ${STUCK_AFTER_ATTEMPTS})
-    ) AS keys`.execute(database);
-  return rows[0] ?? { messages: 0, oldestAgeMs: 0 };
+export function unexplainedBacklog(database: BookingDatabase): Promise<OutboxBacklog> {
+  const keys = database
+    .selectFrom('outbox')
+    .select(({ fn }) => [fn.countAll<number>().as('messages'), fn.min('created_at').as('since')])
+    .groupBy(['topic', 'record_key'])
+    .having((eb) => eb.fn<boolean>('bool_and', [eb('error', 'is', null).or('attempts', '<', STUCK_AFTER_ATTEMPTS)]));
+  return database
+    .selectFrom(keys.as('keys'))
+    .select(({ fn }) => [
+      sql<number>`coalesce(${fn.sum('messages')}, 0)::bigint`.as('messages'),
+      ageMs(fn.min('since')).as('oldestAgeMs'),
+    ])
+    .executeTakeFirstOrThrow();
 }

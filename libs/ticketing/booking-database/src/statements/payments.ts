@@ -18,6 +18,7 @@ import {
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { DatabaseBatches } from '../database-batches.ts';
+import { fromNow } from '../expressions.ts';
 import { MailRepository, type NewMail } from '../tickets/mail-repository.ts';
 import { refundMailsBetween } from '../tickets/refund-mails.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
@@ -323,10 +324,16 @@ export async function postponePayment(
   { payment, claim }: ClaimedPayment,
   error: string,
 ): Promise<void> {
-  await sql`
-    UPDATE payments SET claim = NULL, error = ${error}, error_code = 'NOT_STORED',
-      due_at = now() + least(attempts * attempts, 60) * interval '1 second'
-    WHERE ${isPayment(payment)} AND claim = ${claim}`.execute(database);
+  await database
+    .updateTable('payments')
+    .set('claim', null)
+    .set('error', error)
+    .set('error_code', 'NOT_STORED')
+    .set('due_at', ({ ref }) => fromNow(sql`least(${ref('attempts')} ^ 2, 60) * 1000`))
+    .where('order_id', '=', payment.orderId)
+    .where('reference', '=', payment.reference)
+    .where('claim', '=', claim)
+    .execute();
 }
 
 /**

@@ -3,6 +3,7 @@ import { type Hall, type HallSeat, type HallSection, type Logo, type StoredEvent
 import { DEFAULT_DURATION_MS, type StoredHall } from '@seatlog/seating-plans/definitions';
 import { type Selectable, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 import type { SeatsTable } from '../schema.ts';
 
 export type CatalogueEvent = StoredEvent;
@@ -149,7 +150,7 @@ export async function findSeats(
   const rows = await database
     .selectFrom('seats')
     .select([...seatColumns, 'event_id'])
-    .where(sql<boolean>`id = ANY(${seatIds}::text[])`)
+    .where('id', '=', anyOf(seatIds))
     .execute();
   const seats = new Map<string, CatalogueSeat>();
   for (const [eventId, ofEvent] of Map.groupBy(rows, (row) => row.event_id)) {
@@ -214,7 +215,10 @@ export async function readReservationStatuses(
   database: BookingDatabase,
   reservationIds: readonly string[],
 ): Promise<Map<string, ReservationStatus>> {
-  const { rows } = await sql<{ id: string; status: ReservationStatus }>`
-    SELECT id, status FROM reservations WHERE id = ANY(${reservationIds}::uuid[])`.execute(database);
+  const rows = await database
+    .selectFrom('reservations')
+    .select(['id', 'status'])
+    .where('id', '=', anyOf(reservationIds))
+    .execute();
   return new Map(rows.map(({ id, status }) => [id, status]));
 }

@@ -1,9 +1,11 @@
 /** The money of an order or an event, by our record. Only the audit asks the provider. */
 import type { Payment } from '@seatlog/booking';
 import type { EventCancellation, SaleMoney } from '@seatlog/contracts';
-import { sql } from 'kysely';
+import { type SelectQueryBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import { hasFailedRefund, paymentColumns } from './payments.ts';
+import { ageMs } from '../expressions.ts';
+import type { BookingSchema } from '../schema.ts';
+import { hasFailedRefund } from './payments.ts';
 import { isIssued, isUnsettled, orderTotal } from './reconcile-payments.ts';
 import { owedBy, pageOf, problemsOf } from './stuck-payments.ts';
 
@@ -15,23 +17,45 @@ export interface StoredPayment extends Payment {
   readonly settledAt: Date | null;
 }
 
+function selectPayments(
+  database: BookingDatabase,
+  orderId: string,
+): SelectQueryBuilder<BookingSchema, 'payments', StoredPayment> {
+  return database
+    .selectFrom('payments')
+    .select([
+      'order_id as orderId',
+      'reference',
+      'event_id as eventId',
+      'amount',
+      'currency',
+      'status',
+      'refunds',
+      'disputes',
+    ])
+    .select(['capture_failure as captureFailure', 'provider_refunds as providerRefunds', 'settled_at as settledAt'])
+    .where('order_id', '=', orderId);
+}
+
 /** Returns the payment that pays for an order, or null if fulfilment has not recorded it yet. */
 export async function readPayment(database: BookingDatabase, orderId: string): Promise<StoredPayment | null> {
+  const reference = database
+    .selectFrom('orders')
+    .select(({ fn }) => fn.coalesce('payment_reference', sql.lit('')).as('reference'))
+    .where('id', '=', orderId);
+  const ofOrder = selectPayments(database, orderId);
   // The second part scans the table, but runs only for an order whose cancellation is all that reached the log.
-  const reference = sql`(SELECT coalesce(payment_reference, '') FROM orders WHERE id = ${orderId})`;
-  const ofOrder = sql`SELECT ${paymentColumns}, settled_at AS "settledAt" FROM payments WHERE order_id = ${orderId}`;
-  const { rows } = await sql<StoredPayment>`
-    ${ofOrder} AND reference = ${reference} UNION ALL ${ofOrder} AND ${reference} = ''`.execute(database);
-  return rows[0] ?? null;
+  const statement = ofOrder.where('reference', '=', reference).unionAll(ofOrder.where(reference, '=', sql.lit('')));
+  return (await statement.executeTakeFirst()) ?? null;
 }
 
 /** Returns all payments of an order, oldest first. It has more than one if the buyer has paid twice. */
-export async function readPaymentsOfOrder(database: BookingDatabase, orderId: string): Promise<StoredPayment[]> {
-  const { rows } = await sql<StoredPayment>`
-    SELECT ${paymentColumns}, settled_at AS "settledAt" FROM payments
-    WHERE order_id = ${orderId} AND event_id = (SELECT event_id FROM orders WHERE id = ${orderId})
-    ORDER BY created_at, reference`.execute(database);
-  return rows;
+export function readPaymentsOfOrder(database: BookingDatabase, orderId: string): Promise<StoredPayment[]> {
+  return selectPayments(database, orderId)
+    .where('event_id', '=', database.selectFrom('orders').select('event_id').where('id', '=', orderId))
+    .orderBy('created_at')
+    .orderBy('reference')
+    .execute();
 }
 
 export async function readEventMoney(database: BookingDatabase, eventId: string): Promise<SaleMoney> {
@@ -89,11 +113,12 @@ export interface PaymentBacklog {
 }
 
 /** Payments with steps left, including refunds that are pending at the provider. */
-export async function paymentBacklog(database: BookingDatabase): Promise<PaymentBacklog> {
-  const { rows } = await sql<PaymentBacklog>`
-    SELECT count(*) AS payments, greatest(extract(epoch FROM now() - min(due_since)) * 1000, 0)::float8 AS "oldestAgeMs"
-    FROM payments WHERE due_at IS NOT NULL`.execute(database);
-  return onlyRow(rows);
+export function paymentBacklog(database: BookingDatabase): Promise<PaymentBacklog> {
+  return database
+    .selectFrom('payments')
+    .select(({ fn }) => [fn.countAll<number>().as('payments'), ageMs(fn.min('due_since')).as('oldestAgeMs')])
+    .where('due_at', 'is not', null)
+    .executeTakeFirstOrThrow();
 }
 
 function onlyRow<T>([row]: readonly T[]): T {

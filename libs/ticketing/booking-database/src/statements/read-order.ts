@@ -1,6 +1,6 @@
 import type { EndReason, OrderStatus, ReservationStatus } from '@seatlog/booking';
-import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 
 export interface OrderState {
   readonly orderId: string;
@@ -91,6 +91,6 @@ export async function readOrder(database: BookingDatabase, orderId: string): Pro
 
 /** Returns those of the orders of which the database has a record. */
 export async function findRecordedOrders(database: BookingDatabase, orderIds: readonly string[]): Promise<Set<string>> {
-  const { rows } = await sql<{ id: string }>`SELECT id FROM orders WHERE id = ANY(${orderIds})`.execute(database);
+  const rows = await database.selectFrom('orders').select('id').where('id', '=', anyOf(orderIds)).execute();
   return new Set(rows.map(({ id }) => id));
 }

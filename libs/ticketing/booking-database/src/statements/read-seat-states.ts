@@ -1,16 +1,23 @@
 import type { SeatState } from '@seatlog/booking';
-import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 
 /** Returns the states by seat id. Omits seats that were never reserved. */
 export async function readSeatStates(
   database: BookingDatabase,
   seatIds: readonly string[],
 ): Promise<Map<string, SeatState>> {
-  const { rows } = await sql<{ seat_id: string; live: string | null; epoch: number; version: number }>`
-    SELECT seat_id, max(id::text) FILTER (WHERE status = 'CONFIRMED') AS live, max(epoch) AS epoch,
-      count(*) + count(*) FILTER (WHERE status <> 'CONFIRMED') AS version
-    FROM reservations WHERE seat_id = ANY(${seatIds}::text[]) GROUP BY seat_id`.execute(database);
+  const rows = await database
+    .selectFrom('reservations')
+    .select(({ eb, fn, cast }) => [
+      'seat_id',
+      fn.max(cast<string | null>('id', 'text')).filterWhere('status', '=', 'CONFIRMED').as('live'),
+      fn.max('epoch').as('epoch'),
+      eb(fn.countAll<number>(), '+', fn.countAll<number>().filterWhere('status', '<>', 'CONFIRMED')).as('version'),
+    ])
+    .where('seat_id', '=', anyOf(seatIds))
+    .groupBy('seat_id')
+    .execute();
   return new Map(
     rows.map(({ seat_id: seatId, live, ...counters }): [string, SeatState] => [
       seatId,

@@ -1,6 +1,7 @@
 import type { OrderStatus, PlacedOrder } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 
 export interface SessionOrder extends PlacedOrder {
   readonly status: OrderStatus;
@@ -16,13 +17,21 @@ export interface SessionOrdersQuery {
 }
 
 /** Returns the latest orders first. */
-export async function readSessionOrders(database: BookingDatabase, query: SessionOrdersQuery): Promise<SessionOrder[]> {
-  const { rows } = await sql<SessionOrder>`
-    SELECT id AS "orderId", event_id AS "eventId", user_id AS "userId", currency, seats, status,
-           ARRAY(SELECT seat_id FROM reservations WHERE order_id = orders.id AND status <> 'CONFIRMED') AS "endedSeatIds"
-    FROM orders
-    WHERE session_id = ${query.sessionId} OR id = ANY(${query.orderIds}::uuid[])
-    ORDER BY created_at DESC, id
-    LIMIT ${query.limit}`.execute(database);
-  return rows;
+export function readSessionOrders(database: BookingDatabase, query: SessionOrdersQuery): Promise<SessionOrder[]> {
+  return database
+    .selectFrom('orders')
+    .select(['id as orderId', 'event_id as eventId', 'user_id as userId', 'currency', 'seats', 'status'])
+    .select((eb) => {
+      const ended = eb
+        .selectFrom('reservations')
+        .select('seat_id')
+        .whereRef('order_id', '=', 'orders.id')
+        .where('reservations.status', '<>', 'CONFIRMED');
+      return sql<string[]>`ARRAY${ended}`.as('endedSeatIds');
+    })
+    .where((eb) => eb('session_id', '=', query.sessionId).or('id', '=', anyOf(query.orderIds)))
+    .orderBy('created_at', 'desc')
+    .orderBy('id')
+    .limit(query.limit)
+    .execute();
 }

@@ -5,6 +5,7 @@
 import { ReservationLedger, type PartitionKeyType, type SeatUpdate } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { fromNow } from '../expressions.ts';
 import { inTransaction } from '../transaction.ts';
 import { lockOrders, readReservations } from './lock-ledger.ts';
 import { refuseDuringReplay } from './replaying.ts';
@@ -27,10 +28,14 @@ export async function findPendingOrders(
   database: BookingDatabase,
   { olderThanMs, limit }: { readonly olderThanMs: number; readonly limit: number },
 ): Promise<string[]> {
-  const { rows } = await sql<{ id: string }>`
-    SELECT id FROM orders
-    WHERE status = 'PENDING' AND created_at < now() - ${olderThanMs} * interval '1 millisecond'
-    ORDER BY created_at LIMIT ${limit}`.execute(database);
+  const rows = await database
+    .selectFrom('orders')
+    .select('id')
+    .where('status', '=', sql.lit('PENDING'))
+    .where('created_at', '<', fromNow(-olderThanMs))
+    .orderBy('created_at')
+    .limit(limit)
+    .execute();
   return rows.map((row) => row.id);
 }
 

@@ -2,11 +2,16 @@
  * For statements that act. Their callers have asked whether the database is current, but a restore can come between the
  * question and the statement, which then waits for its locks.
  */
-import { sql } from 'kysely';
+import { type Expression, expressionBuilder, type SqlBool, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { DatabaseBehindError } from '../database-error.ts';
+import type { BookingSchema } from '../schema.ts';
 
-export const isReplaying = sql`EXISTS (SELECT FROM recovery WHERE pending <> '{}')`;
+const eb = expressionBuilder<BookingSchema>();
+
+export const isReplaying: Expression<SqlBool> = eb.exists(
+  eb.selectFrom('recovery').select('pending').where('pending', '<>', sql<string[]>`'{}'`),
+);
 
 export async function refuseDuringReplay(database: BookingDatabase): Promise<void> {
   const { rows } = await sql`SELECT WHERE ${isReplaying}`.execute(database);

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type Contact, searchForm } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 import { isCurrent } from '../statements/read-catalogue.ts';
 import { erasureOf, makeChange } from '../statements/shop-changes.ts';
 import { executeAlone, inTransaction } from '../transaction.ts';
@@ -23,10 +24,11 @@ export class ContactRepository {
     pending: { read(orderIds: readonly string[]): Promise<Map<string, Contact>> },
   ): Promise<Map<string, Contact>> {
     const contacts = await pending.read(orderIds);
-    const { rows } = await sql<Contact & { id: string }>`
-      SELECT order_id AS id, name, email FROM contacts WHERE order_id = ANY(${orderIds}::uuid[])`.execute(
-      this.#database,
-    );
+    const rows = await this.#database
+      .selectFrom('contacts')
+      .select(['order_id as id', 'name', 'email'])
+      .where('order_id', '=', anyOf(orderIds))
+      .execute();
     for (const { id, ...contact } of rows) contacts.set(id, contact);
     return contacts;
   }
@@ -46,11 +48,12 @@ export class ContactRepository {
   }
 
   async replace(orderId: string, contact: Contact): Promise<void> {
-    await sql`
-      INSERT INTO contacts (order_id, name, email, search_text)
-      VALUES (${orderId}, ${contact.name}, ${contact.email}, ${searchTextOf(contact)})
-      ON CONFLICT (order_id) DO UPDATE
-      SET name = excluded.name, email = excluded.email, search_text = excluded.search_text`.execute(this.#database);
+    const values = { name: contact.name, email: contact.email, search_text: searchTextOf(contact) };
+    await this.#database
+      .insertInto('contacts')
+      .values({ order_id: orderId, ...values })
+      .onConflict((conflict) => conflict.column('order_id').doUpdateSet(values))
+      .execute();
   }
 
   /** Returns the ids of the orders with this address, in any case, or whose id begins with this text. */

@@ -2,6 +2,7 @@ import type { Payment } from '@seatlog/booking';
 import type { FailedMails, MailboxEntry, MailMessage, MailSummary } from '@seatlog/contracts';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { ageMs, fromNow } from '../expressions.ts';
 import { addMissedNotices, type OrderOfEvent, type Schedule } from '../statements/event-moves.ts';
 import type { StoredLogo } from '../statements/read-catalogue.ts';
 import { isReplaying } from '../statements/replaying.ts';
@@ -179,9 +180,12 @@ export class MailRepository {
   }
 
   async renew({ mailId, attempts }: Pick<DueMail, 'mailId' | 'attempts'>, leaseMs: number): Promise<void> {
-    await sql`
-      UPDATE mails SET next_attempt_at = now() + ${leaseMs} * interval '1 millisecond'
-      WHERE id = ${mailId} AND attempts = ${attempts}`.execute(this.#database);
+    await this.#database
+      .updateTable('mails')
+      .set('next_attempt_at', fromNow(leaseMs))
+      .where('id', '=', mailId)
+      .where('attempts', '=', attempts)
+      .execute();
   }
 
   async saveOutcomes(outcomes: readonly SettledMail[]): Promise<void> {
@@ -244,10 +248,12 @@ export class MailRepository {
   }
 
   async oldestDueSeconds(): Promise<number> {
-    const { rows } = await sql<{ seconds: number | null }>`
-      SELECT extract(epoch FROM now() - min(created_at))::float8 AS seconds
-      FROM mails WHERE status = 'DUE'`.execute(this.#database);
-    return rows[0]?.seconds ?? 0;
+    const { ms } = await this.#database
+      .selectFrom('mails')
+      .select(({ fn }) => ageMs(fn.min('created_at')).as('ms'))
+      .where('status', '=', sql.lit('DUE'))
+      .executeTakeFirstOrThrow();
+    return ms / 1000;
   }
 
   async ofOrder(orderId: string): Promise<MailSummary[]> {
@@ -265,8 +271,7 @@ export class MailRepository {
   }
 
   async readMessage(mailId: number): Promise<MailMessage | null> {
-    const { rows } = await sql<{ message: MailMessage | null }>`
-      SELECT message FROM mails WHERE id = ${mailId}`.execute(this.#database);
-    return rows[0]?.message ?? null;
+    const row = await this.#database.selectFrom('mails').select('message').where('id', '=', mailId).executeTakeFirst();
+    return row?.message ?? null;
   }
 }

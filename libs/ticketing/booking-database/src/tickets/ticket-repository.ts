@@ -3,6 +3,7 @@ import { type Contact, searchForm, searchPattern, sortForm, type StoredOrder, su
 import type { ChannelTotals, DoorListOrder, OrderFigures, UndoneAdmission } from '@seatlog/contracts';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { anyOf } from '../expressions.ts';
 import { orderFields } from '../statements/ledger-rows.ts';
 import { hasOpenDispute } from '../statements/payments.ts';
 import { type CatalogueEvent, findSeats, readEvent } from '../statements/read-catalogue.ts';
@@ -73,11 +74,16 @@ export class TicketRepository {
       JOIN orders AS o USING (id) LEFT JOIN contacts AS c ON c.order_id = o.id
       ORDER BY position`.execute(this.#database);
     if (orders.length === 0) return [];
-    const { rows } = await sql<TicketRow>`
-      SELECT r.order_id AS "orderId", r.id AS "reservationId", r.seat_id AS "seatId", r.price AS amount, r.status,
-             r.reason, r.admitted_at AS "admittedAt", coalesce(a.gate, '') AS gate
-      FROM reservations AS r LEFT JOIN admissions AS a ON a.reservation_id = r.id
-      WHERE r.order_id = ANY(${orderIds}::uuid[]) ORDER BY length(r.seat_id), r.seat_id`.execute(this.#database);
+    const rows: TicketRow[] = await this.#database
+      .selectFrom('reservations as r')
+      .leftJoin('admissions as a', 'a.reservation_id', 'r.id')
+      .select(['r.order_id as orderId', 'r.id as reservationId', 'r.seat_id as seatId', 'r.price as amount'])
+      .select(['r.status', 'r.reason', 'r.admitted_at as admittedAt'])
+      .select(({ fn }) => fn.coalesce('a.gate', sql.lit('')).as('gate'))
+      .where('r.order_id', '=', anyOf(orderIds))
+      .orderBy(({ fn }) => fn('length', ['r.seat_id']))
+      .orderBy('r.seat_id')
+      .execute();
     const seats = await findSeats(
       this.#database,
       rows.map(({ seatId }) => seatId),

@@ -1,0 +1,22 @@
+/**
+ * Expressions for statements of the builder. Those statements are prepared, so two rules apply to them:
+ *
+ * - Compare with `anyOf` instead of `in`, which gives a statement another text for each length of its list.
+ * - Write a constant with `sql.lit` if a partial index depends on it. A plan for any parameter cannot use that index.
+ */
+import { type Expression, type RawBuilder, sql } from 'kysely';
+
+/** For `where(column, '=', anyOf(values))`. */
+export function anyOf<T>(values: readonly T[]): RawBuilder<T> {
+  return sql`ANY(${values})`;
+}
+
+/** A time by the clock of the database. */
+export function fromNow(ms: number | Expression<number>): RawBuilder<Date> {
+  return sql`now() + (${ms}) * interval '1 millisecond'`;
+}
+
+/** Milliseconds since a time. 0 if it is null, or in the future. */
+export function ageMs(time: Expression<Date | null>): RawBuilder<number> {
+  return sql`greatest(extract(epoch FROM now() - ${time}) * 1000, 0)::float8`;
+}
