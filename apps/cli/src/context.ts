@@ -59,7 +59,12 @@ export class Context implements AsyncDisposable {
   /** Returns a client that is closed at the end of the command. Rejects if no bootstrap broker is reachable. */
   async connect(overrides: Partial<ClientOptions> = { allowAutoTopicCreation: false }): Promise<KafkaClient> {
     const options = clientOptions(this.properties(), this.terminal.env);
-    const client = createClient({ clientId: 'seatlog-cli', ...options, ...overrides });
+    const client = createClient({
+      clientId: 'seatlog-cli',
+      onWarning: ({ message, hint }) => this.note(`warning: ${message}; ${hint}`),
+      ...options,
+      ...overrides,
+    });
     this.#clients.push(client);
     try {
       await client.admin().describeCluster({ timeoutMs: FIRST_CONNECTION_MS, signal: this.terminal.signal });

@@ -25,6 +25,8 @@ export const rackOf = (nodeId: number): string => `rack-${nodeId}`;
 
 export function clientFor({ brokers, isExternal, settings }: LoadJob, clientId: string): KafkaClient {
   return createClient({
+    // Brokers are stopped on purpose.
+    onWarning: () => {},
     brokers,
     clientId,
     ...(isExternal ? securityFromEnvironment() : {}),

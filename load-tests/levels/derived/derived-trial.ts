@@ -46,7 +46,13 @@ export class DerivedTrial implements Trial {
     this.#context = context;
     this.#settings = settings;
     this.#stack = this.#resources.use(stack);
-    this.#client = this.#resources.use(createClient({ brokers: stack.endpoints.brokers }));
+    this.#client = this.#resources.use(
+      createClient({
+        brokers: stack.endpoints.brokers,
+        // Brokers are stopped on purpose.
+        onWarning: () => {},
+      }),
+    );
     const api = this.#resources.adopt(new BookingApi(stack.endpoints.bookingApiUrl, ORDERS), (each) => each.destroy());
     this.#buyer = new Buyer(api, new Journal());
   }

@@ -25,7 +25,14 @@ export interface WriterOptions {
 }
 
 export const drillClient = (brokers: string, clientId: string): KafkaClient =>
-  createClient({ brokers, clientId, connectTimeoutMs: 3_000, requestTimeoutMs: 10_000 });
+  createClient({
+    brokers,
+    clientId,
+    connectTimeoutMs: 3_000,
+    requestTimeoutMs: 10_000,
+    // Brokers are stopped on purpose.
+    onWarning: () => {},
+  });
 
 type Writer = Readonly<{ name: string; client: KafkaClient; producer: Producer }>;
 

@@ -49,7 +49,12 @@ export class LabHarness implements AsyncDisposable {
     this.reporter = reporter;
     this.faults = new FaultTarget(cluster, { topic, sessionTimeoutMs: 0, producers: [], print, reportProblem: print });
     this.#topic = topic;
-    this.#client = createClient({ brokers: cluster.bootstrap, clientId: 'lab' });
+    this.#client = createClient({
+      brokers: cluster.bootstrap,
+      clientId: 'lab',
+      // Brokers are stopped on purpose.
+      onWarning: () => {},
+    });
   }
 
   static async start(options: LabHarnessOptions): Promise<LabHarness> {

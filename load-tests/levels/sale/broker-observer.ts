@@ -92,7 +92,13 @@ export class BrokerObserver implements AsyncDisposable {
   }
 
   #connect(brokers: string): KafkaClient {
-    const client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
+    const client = createClient({
+      brokers,
+      clientId: 'seatlog-lab',
+      // Brokers are stopped on purpose.
+      onWarning: () => {},
+      ...securityFromEnvironment(),
+    });
     this.#clients.push(client);
     return client;
   }

@@ -157,6 +157,8 @@ export function createConsoleClient(brokers: string, requestTimeoutMs: number): 
     requestTimeoutMs,
     connectTimeoutMs: requestTimeoutMs,
     clientId: 'console',
+    // The pages show which brokers are down.
+    onWarning: () => {},
     allowAutoTopicCreation: false,
     ...securityFromEnvironment(),
   });

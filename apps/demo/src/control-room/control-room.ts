@@ -64,7 +64,13 @@ export class ControlRoom implements AsyncDisposable {
 
   constructor(sale: ControlledSale) {
     const { brokers, databaseUrl, paymentSimulatorUrl } = sale.stack.endpoints;
-    const kafka = createClient({ brokers, clientId: 'control-room', ...securityFromEnvironment() });
+    const kafka = createClient({
+      brokers,
+      clientId: 'control-room',
+      // Brokers are stopped on purpose.
+      onWarning: () => {},
+      ...securityFromEnvironment(),
+    });
     const admin = kafka.admin();
     let gateway: Promise<PaymentGateway> | undefined;
     const payments = (): Promise<PaymentGateway> =>

@@ -49,7 +49,10 @@ export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_
   ];
 }
 
-/** Creates missing topics, and changes no existing one. `warn` gets a message for each config that the cluster refuses. */
+/**
+ * Creates missing topics, and changes no existing one. `warn` gets a message for each config that the cluster refuses,
+ * and for each broker that cannot be reached.
+ */
 export async function createTicketingTopics(
   brokers: string,
   replicationFactor: number,
@@ -61,6 +64,7 @@ export async function createTicketingTopics(
     clientId: 'seatlog-topics',
     ...securityFromEnvironment(),
     allowAutoTopicCreation: false,
+    onWarning: ({ message, hint }) => warn(`${message}; ${hint}`),
   });
   const topics = ticketingTopics(replicationFactor, partitions);
   const admin = client.admin();
