@@ -26,7 +26,7 @@ const LEADING_FAILED_SHARE = 0.1;
 const NOTABLE_HELD_BACK_SHARE = 0.01;
 
 /** The failures without any response. */
-const SILENT_REASONS = ['TIMEOUT', 'NO_RESPONSE', 'CONNECTION_REFUSED'];
+const SILENT_REASONS = ['TIMEOUT', 'NO_RESPONSE', 'CONNECTION_REFUSED', 'GENERATOR_LIMIT'];
 
 const BROKEN = 'That is a broken guarantee, which no load and no busy machine may cause.';
 
@@ -110,7 +110,9 @@ function offerSentence({ counts, figures, seconds }: Attempt, isCrowd: boolean):
     counts.dropped === 0
       ? 'so they reached the shop late'
       : `so the shop was offered only ${formatNumber(counts.started / seconds)} of ${plural(counts.offered / seconds, 'buyer')} per second`;
-  const remedy = isCrowd ? 'raise `ulimit -n`, or use several machines with `--shard`' : '`--crowd` removes that limit';
+  const remedy = isCrowd
+    ? 'raise `ulimit -n` and the range of local ports, or use several machines with `--shard`'
+    : '`--crowd` removes that limit';
   return `The limit of ${plural(connectionLimit, 'connection')} held back ${formatNumber(heldBack)} of ${plural(counts.offered, 'buyer')}, ${effect} (${remedy}).`;
 }
 
@@ -167,7 +169,10 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
   if (problem === undefined && fault?.noEffect !== undefined) return null;
   const { setBy, text: pace = '' } = rehearsal.pace ?? {};
   const sale = saleSentence(attempt, rehearsal);
-  const remedy = setBy === 'workers' || bottleneck?.cause === 'accept-queue' ? causeSentences(bottleneck, true) : '';
+  const remedy =
+    setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue'
+      ? causeSentences(bottleneck, true)
+      : '';
   const cause = join(fault ? causesOf({ fault }) : '', problem && setBy === 'fans' ? '' : pace, remedy);
   if (problem !== undefined)
     return {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { emptyMeasurement } from '../run-folder/attempt.ts';
 import { quietMachine } from '../testing/synthetic-run.ts';
 import { generatorSigns, machineSigns } from './noise-signs.ts';
-import { CpuMeter, parseStat } from './process-cpu.ts';
+import { CpuMeter, parsePs, parseStat } from './process-cpu.ts';
 
 const quiet = { ...quietMachine, stealShare: 0.01, syncMs: 1 };
 
@@ -65,4 +65,11 @@ describe('CPU time', () => {
     });
     expect(peaks).toEqual([0.9, 0.5, 0.5]);
   });
+});
+
+it('reads CPU times in the format of the `ps` of macOS', () => {
+  expect([...parsePs('    0     0   9:00.00\n  412     1  73:05.27\n98001   412   0:00,03\n')]).toEqual([
+    [412, { parent: 1, ticks: 438_527 }],
+    [98_001, { parent: 412, ticks: 3 }],
+  ]);
 });

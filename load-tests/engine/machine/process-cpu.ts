@@ -1,13 +1,20 @@
 /**
- * Reads the CPU time of processes from /proc. It includes all child processes, because PostgreSQL uses one per
- * connection. Without /proc there is no result; wall time on a shared machine would be misleading.
+ * Reads the CPU time of processes from /proc, or on macOS from `ps`. It includes all child processes, because
+ * PostgreSQL uses one per connection.
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 /** Linux reports CPU times in hundredths of a second, independent of the tick rate of the kernel. */
 export const MS_PER_TICK = 10;
 const PEAK_SECONDS = 3;
 const MIN_WINDOW_MS = 1500;
+const PROGRAM_TIMEOUT_MS = 5000;
+
+interface ProcessTime {
+  readonly parent: number;
+  readonly ticks: number;
+}
 
 /** Returns null if the system has no such file, or its process has exited. */
 export function readProc(file: string): string | null {
@@ -18,6 +25,12 @@ export function readProc(file: string): string | null {
   }
 }
 
+/** Returns no text if the system does not have the program. */
+export function outputOf(program: string, ...args: readonly string[]): string {
+  const { error, stdout } = spawnSync(program, args, { encoding: 'utf8', timeout: PROGRAM_TIMEOUT_MS });
+  return error === undefined ? stdout : '';
+}
+
 /** Returns the first group of `pattern` in a file of /proc. */
 export function procNumber(file: string, pattern: RegExp): number | null {
   const found = pattern.exec(readProc(file) ?? '')?.[1];
@@ -26,24 +39,39 @@ export function procNumber(file: string, pattern: RegExp): number | null {
 
 /** Reads all processes, and returns a function for the CPU time of one with its descendants, in milliseconds. */
 export function readCpuTimes(): (pid: number) => number | null {
-  const pids = existsSync('/proc') ? readdirSync('/proc').filter((name) => /^\d+$/.test(name)) : [];
-  const times = new Map(
-    pids.flatMap((pid) => {
-      const stat = readProc(`${pid}/stat`);
-      return stat === null ? [] : [[Number(pid), parseStat(stat)] as const];
-    }),
-  );
+  const times = existsSync('/proc/self/stat')
+    ? readStats()
+    : parsePs(outputOf('ps', '-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'time='));
   const children = Map.groupBy(times.keys(), (pid) => times.get(pid)?.parent);
   const ticksOf = (pid: number): number =>
     (children.get(pid) ?? []).reduce((sum, child) => sum + ticksOf(child), times.get(pid)?.ticks ?? 0);
   return (pid) => (times.has(pid) ? ticksOf(pid) * MS_PER_TICK : null);
 }
 
+function readStats(): Map<number, ProcessTime> {
+  return new Map(
+    readdirSync('/proc').flatMap((pid) => {
+      const stat = /^\d+$/.test(pid) ? readProc(`${pid}/stat`) : null;
+      return stat === null ? [] : [[Number(pid), parseStat(stat)] as const];
+    }),
+  );
+}
+
+/** Parses lines such as `412 1 73:05.27`. Process 0 is left out, because it is its own parent. */
+export function parsePs(text: string): Map<number, ProcessTime> {
+  return new Map(
+    text.matchAll(/^ *([1-9]\d*) +(\d+) +([\d:.,]+) *$/gm).map(([, pid, parent, time = '']) => {
+      const seconds = time.split(':').reduce((total, part) => 60 * total + Number(part.replace(',', '.')), 0);
+      return [Number(pid), { parent: Number(parent), ticks: Math.round((1000 * seconds) / MS_PER_TICK) }];
+    }),
+  );
+}
+
 /**
  * Parses `pid (name) state ppid ...`. The name may contain any character, so fields are counted from its closing
  * bracket.
  */
-export function parseStat(stat: string): { readonly parent: number; readonly ticks: number } {
+export function parseStat(stat: string): ProcessTime {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const number = (index: number): number => Number(fields[index] ?? 0);
   // User and system time of the process, and of its children that have exited.

@@ -15,9 +15,13 @@ const MAX_DETAIL_LENGTH = 200;
 const OVERLOADED = 'the shop turns requests away to protect itself';
 
 export const NOT_SENT = 'NOT_SENT';
+export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
+/** The machine of the generator could not open the connection, so the shop never saw it. */
+const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE', 'ENOBUFS']);
 
 const explanations: Readonly<Record<string, string>> = {
   [NOT_SENT]: 'the buyer could not start on time',
+  [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
   CONNECTION_REFUSED: 'nothing listens at the address of the target',
   TIMEOUT: 'the shop did not respond in time',
   HTTP_502: 'the proxy cannot reach the booking API',
@@ -38,6 +42,7 @@ const explanations: Readonly<Record<string, string>> = {
 export function reasonOf(response: ApiResponse | NoResponse, queues = false): string | null {
   if (response.status === null) {
     const { code = '' } = response;
+    if (LOCAL_ERRORS.has(code)) return GENERATOR_LIMIT;
     return code === 'ECONNREFUSED' ? 'CONNECTION_REFUSED' : /TIME(D?)OUT/.test(code) ? 'TIMEOUT' : 'NO_RESPONSE';
   }
   if (response.status < 300 || isBankWorking(response)) return null;

@@ -5,6 +5,7 @@ import { abortable, systemSleep } from '@seatlog/runtime';
 import { curveSchedule } from '../../engine/generator/arrival-schedule.ts';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
 import { CLOCK_ORIGIN, steadyNow } from '../../engine/generator/steady-clock.ts';
+import { acceptQueueRemedy } from '../../engine/machine/network-limits.ts';
 import { type LoadPlan, MAX_LATE_START_MS } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../engine/run-folder/attempt.ts';
@@ -117,6 +118,8 @@ export class SaleLoad implements AsyncDisposable {
     const warning =
       plan.load && rate !== 'auto' && sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
     if (warning) onProgress(warning);
+    const queue = this.#observer.shortAcceptQueue;
+    if (queue) onProgress(`! This machine lets only ${queue.size} new connections wait. ${acceptQueueRemedy(queue)}`);
     // Creating sessions would warm the shop up.
     const sessions = this.#settings.crowd === 'on' ? 0 : job.sessions;
     return this.generator.call('prepare', {

@@ -4,6 +4,7 @@ import { systemSleep } from '@seatlog/runtime';
 import type { Acks } from '@seatlog/view-contracts';
 import pg from 'pg';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
+import { type AcceptQueue, shortAcceptQueue } from '../../engine/machine/network-limits.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { fetchMetrics, metricValue } from '../checks/metrics.ts';
 import { AcksHistory } from './api-switches.ts';
@@ -36,6 +37,7 @@ export interface ObserverAccess {
 
 export class ShopObserver implements AsyncDisposable {
   readonly databaseClock = new DatabaseClock();
+  readonly shortAcceptQueue: AcceptQueue | undefined;
   readonly #brokers: BrokerObserver | undefined;
   readonly #url: string;
   readonly #isLocal: boolean;
@@ -49,6 +51,7 @@ export class ShopObserver implements AsyncDisposable {
     this.#brokers = brokers === undefined ? undefined : new BrokerObserver(brokers, isCrowd);
     this.#url = url;
     this.#isLocal = sharesMachine || /^(127\.|localhost$|\[::1\])/.test(new URL(url).hostname);
+    this.shortAcceptQueue = isCrowd && this.#isLocal ? shortAcceptQueue() : undefined;
     if (databaseUrl === undefined) return;
     const timeouts = { connectionTimeoutMillis: TIMEOUT_MS, query_timeout: TIMEOUT_MS };
     // A fault may stop PostgreSQL. The next query opens a new connection.
@@ -110,6 +113,7 @@ export class ShopObserver implements AsyncDisposable {
       ...{ acks, replicas, workers, owners },
       ...this.#brokers?.signs(from, to),
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
+      shortAcceptQueue: this.shortAcceptQueue,
       admissionRounds: roundsIn(samples),
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),

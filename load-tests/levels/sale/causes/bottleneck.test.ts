@@ -82,11 +82,15 @@ const brokers = (second: object = {}) => ({
   replicasBehind: 30,
   brokers: [1, 2, 3].map((id) => ({ id, slowResponseMs: 9, timesBehindAlone: 1, ...(id === 2 && second) })),
 });
+const onMac = (size: number) => ({ shortAcceptQueue: { setting: 'kern.ipc.somaxconn', size } });
 const slow = { seatMs: 100, batchMs: 0 };
 const fast = { rate: 900, workers: 1, seatMs: 2, maxBatch: 100 };
 
 it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ rate: 100 }, {}, 'none', /^Nothing needs to change/],
+  [{}, { ...failing('NO_RESPONSE'), ...onMac(32) }, 'accept-queue', /only 32 new .*kern\.ipc\.somaxconn=4096/],
+  [{}, { ...failing('NO_RESPONSE'), ...onMac(128) }, 'failure', /not the load/],
+  [{}, failing('GENERATOR_LIMIT'), 'generator', /ran out of ports/],
   [{ noiseMs: 40 }, {}, 'none', /^Nothing needs to change/],
   [{ rate: 700, batchMs: 50, maxBatch: 500 }, {}, 'none', /room is left is unknown/],
   [{ ...slow, rate: 10 }, {}, 'none', /room for at least \d\d orders/],

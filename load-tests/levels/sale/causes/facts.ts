@@ -1,6 +1,6 @@
 /** The named facts of a sale. The rules and the sentences read nothing else, so each is computed once. Pure. */
 import { backlogGrowth, waitsOf } from '../confirmations.ts';
-import { NOT_SENT } from '../failures.ts';
+import { GENERATOR_LIMIT, NOT_SENT } from '../failures.ts';
 import { type MeasuredSale, offeredRate } from './measured-sale.ts';
 import { distantBrokers, silentBrokers, slowApis, slowPartitions, slowWorkers } from './members.ts';
 import type { StageId, Times } from './order-stages.ts';
@@ -88,6 +88,12 @@ function buyerFacts(sale: MeasuredSale) {
     /** By the gate of the booking API. */
     areRefused,
     wereNotSent: main?.reason === NOT_SENT,
+    lackedPorts: main?.reason === GENERATOR_LIMIT,
+    /** Connections were reset or ignored while the shop was listening, and a second's buyers exceed the system's queue. */
+    overflowedAcceptQueue:
+      buyers.offered / sale.seconds > (sale.shortAcceptQueue?.size ?? Infinity) &&
+      notable.some(({ reason }) => reason === 'NO_RESPONSE' || reason === 'TIMEOUT') &&
+      !failures.some(({ reason }) => reason === 'CONNECTION_REFUSED'),
     isProviderAtLimit:
       main?.reason === 'PAYMENT_RATE_LIMITED' || limitedPayments > MIN_SHARES.limitedByProvider * buyers.offered,
   };

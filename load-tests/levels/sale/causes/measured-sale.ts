@@ -1,4 +1,5 @@
 /** What a verdict knows about a sale. All of it is measured, so a simulated delay looks like a real one. */
+import type { AcceptQueue } from '../../../engine/machine/network-limits.ts';
 import type { Failure } from '../../../engine/run-folder/attempt.ts';
 import type { Decisions, OrderTimes, Period } from '../confirmations.ts';
 
@@ -33,6 +34,8 @@ export interface ShopSigns {
   /** Records that the workers had not read, at most and at the end. */
   readonly maxLag?: number | undefined;
   readonly lastLag?: number | undefined;
+  /** Only for a crowd at a shop on this machine, if the system lets few new connections wait. */
+  readonly shortAcceptQueue?: AcceptQueue | undefined;
   /** Share of the time in which the cores of the shop's machine were busy with any program. */
   readonly machineShare?: number | undefined;
 }

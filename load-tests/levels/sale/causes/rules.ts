@@ -24,6 +24,8 @@ const QUESTIONS = {
     rules: [
       ['provider-limit', ({ buyers }) => buyers.isProviderAtLimit],
       ['provider-failure', ({ buyers }) => buyers.failure?.reason.startsWith('PAYMENT_') === true],
+      ['ports', ({ buyers }) => buyers.lackedPorts],
+      ['accept-queue', ({ buyers }) => buyers.overflowedAcceptQueue],
       ['failure', ({ buyers }) => buyers.failure !== null],
     ],
   },

@@ -1,4 +1,5 @@
 /** Puts each finding into words, with its remedy. Pure. */
+import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
 import type { Cause, Remedy } from '../../../engine/run-folder/attempt.ts';
 import { formatMs, formatNumber, formatPercent, plural } from '../../../engine/statistics/numbers.ts';
 import { workersFor } from '../../../engine/statistics/worker-theory.ts';
@@ -188,6 +189,20 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
     return causeOf('provider', 'provider-limit', 'the payment provider, which is at its rate limit', remedy);
   },
   'provider-failure': () => causeOf('provider', 'failure', 'the payment provider, which failed'),
+  ports: () =>
+    causeOf(
+      'generator',
+      'generator',
+      'the load generator, which ran out of ports or open files',
+      'Raise `ulimit -n` and the range of local ports, or send fewer buyers.',
+    ),
+  'accept-queue': ({ sale: { shortAcceptQueue: queue } }) =>
+    causeOf(
+      'gate',
+      'accept-queue',
+      `probably this machine, which lets only ${queue?.size} new connections wait and drops the others`,
+      queue && acceptQueueRemedy(queue),
+    ),
   failure: ({ buyers }) => causeOf('failure', 'failure', `not the load, but a failure: ${buyers.failure?.explanation}`),
 
   'silent-broker': ({ members: { silentBrokers: slow }, waitsForFollowers }) =>
