@@ -77,7 +77,13 @@ await runCommand(async (signal) => {
   await containers.listen(HOST, STAGEHAND_PORT);
 
   const ticketFile = join(dataDirectory, 'ghost-tickets.json');
-  const ghostBuyers = new GhostBuyers({ bookingApiUrl, operatorSecret, eventId: demoEvent.eventId, ticketFile });
+  const ghostBuyers = new GhostBuyers({
+    bookingApiUrl,
+    mapUrl: 'http://seat-projector:8080',
+    operatorSecret,
+    eventId: demoEvent.eventId,
+    ticketFile,
+  });
   // Nobody buys in a deployed shop until the user asks for it.
   ghostBuyers.configure({ perMinute: 0 });
   const workers = {

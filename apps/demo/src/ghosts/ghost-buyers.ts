@@ -7,8 +7,8 @@
 import { addAbortListener, setMaxListeners } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Random, systemRandom, systemSleep } from '@seatlog/runtime';
-import type { GhostBuyers as Settings, GhostCrowd, Place } from '@seatlog/contracts';
-import { BookingApi, Buyer, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
+import type { GhostBuyers as Settings, GhostCrowd } from '@seatlog/contracts';
+import { BookingApi, Buyer, Fan, SeatMap, Site, Visit, wishOf } from '@seatlog/shop-client';
 
 const TARGET_SHARE = 0.5;
 const DECLINED_CARDS = 0.05;
@@ -22,7 +22,9 @@ const MAX_VISITORS = 400;
 const MAX_TICKETS = 10_000;
 /** At least twice the default threshold of the waiting room, because the crowd can arrive across two of its windows. */
 const CROWD_SIZE = 1000;
-const QUEUE_OPENING_MS = 500;
+const CROWD_ARRIVAL_MS = 2000;
+/** After this time, the fans of a crowd who still wait go home. */
+const MAX_CROWD_MS = 300_000;
 const ARRIVAL_INTERVAL_MS = 100;
 const MAX_ARRIVAL_INTERVAL_MS = 500;
 const CONNECTIONS = 64;
@@ -30,6 +32,8 @@ const PATIENCE_MS = 10_000;
 
 export interface GhostBuyersOptions {
   readonly bookingApiUrl: string;
+  /** Replaces the address of the seat map that the shop gives to browsers. */
+  readonly mapUrl?: string;
   /** Lifts the limits per address, in a shop that does not trust the header with their addresses. */
   readonly operatorSecret?: string;
   /** The event that they visit first. */
@@ -133,46 +137,53 @@ export class GhostBuyers {
 
   async #visit(): Promise<void> {
     this.#visitors += 1;
-    await this.#shop(this.#arrive(), null);
+    const buyer = new Buyer(this.#api, null, { patienceMs: PATIENCE_MS, pause: (ms) => this.#pause(ms) });
+    await this.#shop(new Visit({ ...this.#nextVisitor(), buyer }));
     this.#visitors -= 1;
   }
 
-  /**
-   * Each buyer has a connection of their own, as in a real crowd. They ask for a place twice, because the first ones
-   * arrive before the queue opens.
-   */
+  /** The fans of a rehearsal. The crowd has arrived when each of them has seen a screen or has given up. */
   async #runCrowd(): Promise<void> {
+    const { bookingApiUrl: url, mapUrl, operatorSecret } = this.#options;
+    const browser = {
+      site: new Site({ url, mapUrl, operatorSecret }),
+      api: this.#api,
+      random: this.#random,
+      patienceMs: PATIENCE_MS,
+    };
+    const pause = async (ms: number): Promise<boolean> => (await this.#pause(ms)) && performance.now() < leavesAt;
+    const leavesAt = performance.now() + MAX_CROWD_MS;
     this.#crowd = 'arriving';
-    const clients = Array.from({ length: CROWD_SIZE }, () => this.#api.forBuyer(PATIENCE_MS));
-    const leave = (): void => clients.forEach((api) => void api.destroy());
-    using _stop = addAbortListener(this.#stopping.signal, leave);
-    const visits = clients.map((api) => this.#arrive(api));
-    await Promise.all(visits.map((visit) => visit.enter()));
-    await this.#pause(QUEUE_OPENING_MS);
-    const places = await Promise.all(visits.map((visit) => visit.enter()));
+    const visits = Array.from({ length: CROWD_SIZE }, (_, index) => {
+      const screen = Promise.withResolvers<void>();
+      const onTime = (name: string): void => (name === 'firstScreen' ? screen.resolve() : undefined);
+      const fan = new Fan({ ...this.#nextVisitor(), ...browser, pause, onTime });
+      const end = this.#pause((index * CROWD_ARRIVAL_MS) / CROWD_SIZE).then(() => this.#shop(fan));
+      return { fan, end, arrival: Promise.race([screen.promise, end]) };
+    });
+    using _stop = addAbortListener(this.#stopping.signal, () => visits.forEach(({ fan }) => fan.close()));
+    await Promise.all(visits.map(({ arrival }) => arrival));
     this.#crowd = 'arrived';
-    await Promise.all(visits.map((visit, index) => this.#shop(visit, places[index] ?? null)));
-    leave();
+    await Promise.all(visits.map(({ end }) => end));
     this.#crowd = 'absent';
   }
 
-  #arrive(api = this.#api): Visit {
+  #nextVisitor() {
     const { perMinute, pairs, abandon } = this.#settings;
     const thinkMs = Math.min(MEAN_DECISION_MS, (AVERAGE_VISITORS * 60_000) / Math.max(1, perMinute));
     const habits = { pairs, best: BEST_AVAILABLE, leaving: abandon, declined: DECLINED_CARDS, thinkMs };
     this.#arrivals += 1;
-    return new Visit({
-      buyer: new Buyer(api, null, { patienceMs: PATIENCE_MS, pause: (ms) => this.#pause(ms) }),
+    return {
       eventId: this.eventId,
       userId: `ghost-${this.#runId}-${this.#arrivals}`,
       wish: wishOf(habits, this.#random),
       seatMap: this.#hall.seatMap,
       isCalledOff: () => this.#settings.perMinute === 0,
-    });
+    };
   }
 
-  async #shop(visit: Visit, place: Place | null): Promise<void> {
-    const end = await visit.run(place);
+  async #shop(visit: Visit): Promise<void> {
+    const end = await visit.run();
     if (end.type !== 'bought') return;
     const { tickets, seatMap } = this.#hallOf(end.order.request.eventId);
     tickets.push(end.order.token);

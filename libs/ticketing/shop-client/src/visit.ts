@@ -82,7 +82,7 @@ export class Visit {
   }
 
   /** Creates the session if necessary, and asks for a place. Returns null if the shop fails. */
-  async enter(): Promise<Place | null> {
+  async #enter(): Promise<Place | null> {
     const { buyer } = this.#options;
     if (this.session === null) {
       const { status, body } = await buyer.retry(() => buyer.api.createSession());
@@ -92,11 +92,10 @@ export class Visit {
     return takePlace(this.#inQueue(buyer.pauseFor()));
   }
 
-  /** `first` is the result of an earlier `enter`. */
-  async run(first: Place | null = null): Promise<VisitEnd> {
+  async run(): Promise<VisitEnd> {
     let end = failed('other buyers were faster');
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
-      const result = (await this.reachSeats(round === 0 ? first : null)) ?? (await this.#shop());
+      const result = (await this.reachSeats()) ?? (await this.#shop());
       if (result === 'again') continue;
       end = result;
       break;
@@ -105,8 +104,8 @@ export class Visit {
   }
 
   /** Returns null once the buyer may choose seats, and otherwise why the visit has ended. */
-  protected async reachSeats(first: Place | null): Promise<VisitEnd | null> {
-    const taken = first ?? (await this.enter());
+  protected async reachSeats(): Promise<VisitEnd | null> {
+    const taken = await this.#enter();
     this.hasQueued ||= taken !== null && taken.state !== 'not-needed';
     const place = taken && (await waitForTurn(this.#inQueue(this.#options.buyer.pauseFor(MAX_WAIT_MS)), taken));
     if (place === null) return failed('no place in the waiting room');
