@@ -45,7 +45,7 @@ export function reasonOf(response: ApiResponse | NoResponse, queues = false): st
     if (LOCAL_ERRORS.has(code)) return GENERATOR_LIMIT;
     return code === 'ECONNREFUSED' ? 'CONNECTION_REFUSED' : /TIME(D?)OUT/.test(code) ? 'TIMEOUT' : 'NO_RESPONSE';
   }
-  if (response.status < 300 || isBankWorking(response)) return null;
+  if (response.status < 300 || response.status === 304 || isBankWorking(response)) return null;
   const { code } = response.body;
   if (typeof code !== 'string' || !/^\w{1,60}$/.test(code)) return `HTTP_${response.status}`;
   return ORDINARY.has(code) || (queues && code === 'PLACE_REQUIRED') ? null : code;

@@ -12,7 +12,7 @@ import type { Site } from './site.ts';
 const USER_AGENT =
   'Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36';
 const DEFAULT_RETRY_MS = 1000;
-const RETRY_JITTER = 0.5;
+const RETRY_JITTER = 0.25;
 /** A fan gives up when a request has kept failing for this many times their patience. */
 export const RETRY_FACTOR = 3;
 

@@ -60,6 +60,8 @@ export interface BuyerOptions {
   readonly pause?: (ms: number) => Promise<boolean>;
   /** The pause before an order is repeated. By default it is at most a second, also if the shop asks for more. */
   readonly retryDelayMs?: (response: ApiResponse | NoResponse) => number;
+  /** Whether an order is also repeated after the error page of a proxy, as the shop's page does. */
+  readonly retriesProxyErrors?: boolean;
   /** From the request to the 202 response. */
   readonly acceptMs?: { record(ms: number): void };
   /** From the 202 response until the buyer sees CONFIRMED. */
@@ -109,7 +111,7 @@ export class Buyer {
       const result = interpretResponse(request, response, performance.now());
       this.#record(request, result);
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
-      const isFinal = result.type === 'accepted' || (result.type === 'refused' && !RETRIABLE_CODES.has(result.code));
+      const isFinal = result.type === 'accepted' || (result.type === 'refused' && !this.#isRetriable(result));
       if (isFinal || !(await pause(this.#options.retryDelayMs?.(response) ?? backOffMs(attempt, response))))
         return result;
     }
@@ -150,6 +152,12 @@ export class Buyer {
       const isFinal = response.status !== null && response.status < 500 && response.status !== 429;
       if (isFinal || !(await pause(backOffMs(attempt, response)))) return accepted;
     }
+  }
+
+  #isRetriable({ code, status }: { readonly code: string; readonly status: number }): boolean {
+    return (
+      RETRIABLE_CODES.has(code) || (code === 'NO_CODE' && status >= 500 && this.#options.retriesProxyErrors === true)
+    );
   }
 
   #record(request: ReservationRequest, result: PurchaseResult): void {

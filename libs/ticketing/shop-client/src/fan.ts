@@ -15,6 +15,7 @@ import type { BookingApi } from './booking-api.ts';
 import { Browser, type BrowserOptions, type FanStep, type ResponseListener, RETRY_FACTOR } from './browser.ts';
 import { Buyer, type Order } from './buyer.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
+import type { Destination } from './own-connections.ts';
 import type { SeatMap } from './seat-map.ts';
 import { failed, mayShop, Visit, type VisitEnd, type VisitOptions } from './visit.ts';
 import { waitForTurn } from './wait-for-turn.ts';
@@ -27,6 +28,10 @@ const CHOOSING_SHARE = 0.25;
 const MAX_CHOICES = 2;
 /** Ends the visit if the shop and the waiting page keep sending a fan to each other. */
 const MAX_NAVIGATIONS = 8;
+/** A page that comes again is loaded later each time. */
+const RELOAD_MS = 1000;
+/** The name on the tickets can reach the database after the order. */
+const NAME_RELOAD_MS = 2000;
 const POLL_JITTER = 0.2;
 const MIN_STATUS_POLL_MS = 100;
 /** While the shop's page waits for the sale, it asks whether a queue has opened. */
@@ -65,6 +70,10 @@ export class Fan extends Visit {
   #paidAt = 0;
   #hasFiles = false;
   #isOnSeatMap = false;
+  /** The seating plan in the browser's cache. */
+  #plan: { readonly map: Destination; readonly etag: string | undefined } | undefined;
+  /** What the ticket page still requests after it has shown the tickets. */
+  #lastRequest: Promise<unknown> = Promise.resolve();
 
   constructor(options: FanOptions) {
     const { wish, pause, userId, patienceMs, journal = null } = options;
@@ -72,6 +81,7 @@ export class Fan extends Visit {
     const buyer = new Buyer(options.api.through(browser), journal, {
       pause,
       patienceMs: RETRY_FACTOR * patienceMs,
+      retriesProxyErrors: true,
       retryDelayMs: (response) => browser.retryDelayMs(response),
     });
     const thinkMs = (1 - CHOOSING_SHARE) * wish.thinkMs;
@@ -90,14 +100,17 @@ export class Fan extends Visit {
     if (this.#isOnSeatMap) return null;
     const hall = `/hall/${this.#options.eventId}`;
     let path = this.#hasFiles ? `${hall}/queue` : hall;
+    let wasWaitingPage = false;
     for (let navigation = 0; navigation < MAX_NAVIGATIONS; navigation += 1) {
       this.#browser.closeMap();
       const page = await this.#step('page', () => this.#browser.send({ method: 'GET', path, headers: NAVIGATION }));
       if (page.status !== 200) return failed('the page did not load');
       this.session = this.#browser.session;
       const isWaitingPage = path !== hall || page.raw?.headers['x-seatlog-page'] === 'waiting';
-      const next = await (isWaitingPage ? this.#queue() : this.#openShop(page));
+      const next = await (isWaitingPage ? this.#queue() : this.#openShop(page, wasWaitingPage));
       if (next !== 'navigate') return next;
+      if (isWaitingPage && wasWaitingPage) await this.#options.pause(navigation * RELOAD_MS);
+      wasWaitingPage = isWaitingPage;
       path = isWaitingPage ? hall : `${hall}/queue`;
     }
     return failed('the shop and the waiting page kept leading to each other');
@@ -119,15 +132,17 @@ export class Fan extends Visit {
     return this.#step('order', () => super.pay(basket));
   }
 
-  protected override abandon(basket: Basket): Promise<void> {
-    return Promise.resolve(this.#options.onAbandoned?.(basket));
+  /** A fan who is called off gives the seats back, because a whole crowd would otherwise block the hall. */
+  protected override async abandon(basket: Basket): Promise<void> {
+    if (this.#options.isCalledOff?.() === true) await super.abandon(basket);
+    else this.#options.onAbandoned?.(basket);
   }
 
   protected override async finish(shopped: VisitEnd): Promise<VisitEnd> {
     this.#browser.closeMap();
     const end =
       shopped.type === 'bought' ? await this.#step('ticket', () => this.#openTickets(shopped.order)) : shopped;
-    this.close();
+    void this.#lastRequest.then(() => this.close());
     this.#options.onState?.(end.type === 'bought' ? 'bought' : 'gone');
     return end;
   }
@@ -151,14 +166,14 @@ export class Fan extends Visit {
   }
 
   /** The page with the seat map. Returns null when its seats are on sale. */
-  async #openShop({ raw }: ApiResponse): Promise<VisitEnd | 'navigate' | null> {
+  async #openShop({ raw }: ApiResponse, hasTurn: boolean): Promise<VisitEnd | 'navigate' | null> {
     const { site, pause, onState } = this.#options;
     const document = raw && site.read(raw);
     if (!document) return failed('the address showed another page than the shop');
     this.#hasFiles ||= await this.#step('files', () => this.#download(document.files));
     const settings = this.#hasFiles && (document.settings ?? (await this.#readSettings()));
     if (!settings) return failed('the files of the page did not load');
-    let place = settings.waitingRoom ? await this.#takePlace() : undefined;
+    let place = settings.waitingRoom && !hasTurn ? await this.#takePlace() : undefined;
     if (place === null || (place && !mayShop(place))) return 'navigate';
     if (!(await this.#step('seatMap', () => this.#openMap(settings)))) return failed('the seat map did not load');
     this.#seeScreen();
@@ -194,10 +209,17 @@ export class Fan extends Visit {
 
   async #openMap(settings: ShopSettings): Promise<boolean> {
     const [map, path] = [this.#options.site.mapOf(settings), `/halls/${this.#options.eventId}`];
-    const plan = await this.#browser.sendToMap(map, { method: 'GET', path, headers: COMPRESSED, discards: true });
-    if (plan.status !== 200) return false;
+    if (!(await this.#loadPlan(map))) return false;
     const stream = await this.#browser.watchMap(map, { method: 'GET', path: `${path}/stream`, headers: COMPRESSED });
     return stream.status === 200;
+  }
+
+  async #loadPlan(map: Destination): Promise<boolean> {
+    const [path, etag] = [`/halls/${this.#options.eventId}`, this.#plan?.etag];
+    const headers = etag === undefined ? COMPRESSED : { ...COMPRESSED, 'if-none-match': etag };
+    const response = await this.#browser.sendToMap(map, { method: 'GET', path, headers, discards: true });
+    if (response.status === 200) this.#plan = { map, etag: response.raw?.headers['etag'] };
+    return response.status === 200 || response.status === 304;
   }
 
   /** Clicks on one seat after the other. Returns null if none is free, or if others keep being faster. */
@@ -221,6 +243,7 @@ export class Fan extends Visit {
   /** The ticket page. */
   async #openTickets(order: Order): Promise<VisitEnd> {
     const { pause, onTime } = this.#options;
+    const loadingPlan = this.#plan && this.#loadPlan(this.#plan.map);
     for (;;) {
       const response = await this.#api.status(order.statusUrl);
       if (response.status !== 200) return failed('the status of their order did not load');
@@ -229,7 +252,10 @@ export class Fan extends Visit {
       if (status !== 'PENDING') return failed(`their order was ${status.toLowerCase()}`);
       if (!(await pause(nextPollMs ?? MIN_STATUS_POLL_MS))) return failed('their order was not confirmed');
     }
-    if (!(await this.#download([`${order.statusUrl}/tickets`]))) return failed('their tickets did not load');
+    const load = (): Promise<ApiResponse | NoResponse> => this.#api.status(`${order.statusUrl}/tickets`);
+    const [tickets] = await Promise.all([load(), loadingPlan]);
+    if (tickets.status !== 200) return failed('their tickets did not load');
+    if (tickets.body['name'] === null) this.#lastRequest = pause(NAME_RELOAD_MS).then(load);
     onTime?.('payToTicket', performance.now() - this.#paidAt);
     return { type: 'bought', order };
   }
