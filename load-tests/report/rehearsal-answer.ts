@@ -23,6 +23,7 @@ function duration(ms: number): string {
 
 function unsoldText({ seats: { free, held } }: Rehearsal): string {
   if (free === null) return 'the seat list was not read at the end';
+  if (free === 0) return held ? `${plural(held, 'seat')} stayed in abandoned baskets` : 'no seat stayed free';
   return `${plural(free, 'seat')} stayed free${held ? `, and ${formatNumber(held)} in abandoned baskets` : ''}`;
 }
 

@@ -44,6 +44,11 @@ it.each([
   ['--rate 1 --duration 2s --seconds 2', 'they mean the same'],
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
   ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
+  ['--fans 0', 'an integer from 1 to 300000'],
+  ['--fans 50 --rate 5', '--fans cannot be used with --rate'],
+  ['--fans 50 --seconds soon', '--seconds must be'],
+  ['--profile fans --find-limit', 'one whole sale from one machine'],
+  ['--fans 50 --seats 9 --target http://127.0.0.1:1', "all seats of the target's event"],
   ['--stages 5s:0', 'no buyer would arrive'],
   ['--stages 1h:1000', 'at most 300000 buyers'],
   ['--stages 5s:5 --threshold p99<5', 'Did you mean p99Ms?'],
@@ -52,6 +57,16 @@ it.each([
 ])('load %s is rejected', (line, message) => {
   const run = () => runSeatlog(`load ${line}`);
   return expect(run()).resolves.toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
+
+it('plans a rehearsal in the whole shop, whose habits and thresholds can be replaced one by one', () => {
+  const { load, cells } = parse('--fans 1000 --duration 1m --mix leaving=0 --threshold filesP99Ms<5s');
+  const { rate, ...settings } = cells[0]!.settings;
+  expect(Number(rate) * 60).toBeCloseTo(1000);
+  expect(settings).toMatchObject({ profile: 'fans', web: 'on', 'warm-up': 0, think: 12_000 });
+  expect(settings.mix).toMatch(/best=0.8.*leaving=0$/);
+  const limits = load?.thresholds.map(({ name, limit }) => `${name} ${limit}`);
+  expect(limits?.filter((text) => /^(files|error|soldOut)/.test(text))).toEqual(['filesP99Ms 5000', 'errorFans 0']);
 });
 
 it('L4 plans stages that ramp and hold, for buyers who behave like the page', () => {

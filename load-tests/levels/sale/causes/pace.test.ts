@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import type { Bottleneck } from '../../../engine/run-folder/attempt.ts';
+import { paceOf } from './pace.ts';
+
+it.each<[string, Record<string, number>, number, Partial<Bottleneck>]>([
+  ['provider', { provider: 30, api: 4, growth: 3, seats: 200 }, 60_000, { cause: 'cpu' }],
+  ['api', { api: 20, workers: 5, growth: 20 }, 60_000, {}],
+  ['workers', { api: 2, workers: 20 }, 60_000, {}],
+  ['queue', { api: 1, growth: 20 }, 60_000, {}],
+  ['queue', {}, 60_000, {}],
+  ['fans', { growth: 2 }, 1500, { type: 'provider', cause: 'provider' }],
+  ['provider', {}, 0, { type: 'provider', cause: 'provider-limit' }],
+  ['workers', {}, 0, { isBehind: true }],
+  ['generator', { api: 20 }, 60_000, { type: 'generator' }],
+])('names the %s after the rounds %j, a wait of %d ms and the verdict %j', (expected, rounds, turnMs, verdict) => {
+  expect(paceOf({ type: 'none', text: '', ...verdict }, rounds, turnMs).setBy).toBe(expected);
+});
