@@ -5,8 +5,14 @@ import type { PageCache } from '@seatlog/commit-log';
 import { errorMessage } from '@seatlog/runtime';
 import type { SystemCalls } from './system-calls.ts';
 
+type NativeFunction = (...parameters: unknown[]) => number;
+
+interface Library {
+  func(declaration: string): NativeFunction;
+}
+
 interface Koffi {
-  load(library: null): { func(declaration: string): (...parameters: unknown[]) => number };
+  load(library: null): Library;
   address(memory: ArrayBufferView): bigint;
   errno(): number;
 }
@@ -25,7 +31,7 @@ export function loadLinuxCalls(platform = process.platform): SystemCalls | strin
   if (platform !== 'linux') return 'it needs Linux';
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
-    const sendfile = koffi.load(null).func('long sendfile64(int, int, int64_t *, size_t)');
+    const sendfile = findSendfile(koffi.load(null));
     const setsockopt = koffi.load(null).func('int setsockopt(int, int, int, void *, unsigned int)');
     const [off, on] = [Int32Array.of(0), Int32Array.of(1)];
     const offset = new BigInt64Array(1);
@@ -43,8 +49,17 @@ export function loadLinuxCalls(platform = process.platform): SystemCalls | strin
   }
 }
 
+/** From version 1.2.4 on, musl has no symbol `sendfile64`. Its `sendfile` always takes an offset of 64 bits. */
+export function findSendfile(library: Library): NativeFunction {
+  try {
+    return library.func('long sendfile64(int, int, int64_t *, size_t)');
+  } catch {
+    return library.func('long sendfile(int, int, int64_t *, size_t)');
+  }
+}
+
 function linuxPageCache(koffi: Koffi): PageCache | undefined {
-  let preadv2: (...parameters: unknown[]) => number;
+  let preadv2: NativeFunction;
   try {
     preadv2 = koffi.load(null).func('long preadv2(int, void *, int, long, int)');
   } catch {
