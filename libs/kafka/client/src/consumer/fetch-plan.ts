@@ -100,11 +100,11 @@ export function fetchRequest(
       Map.groupBy(readers, ({ topic }) => topic),
       ([topic, list]) => ({
         ...(byTopicId ? { topicId: metadata.topic(topic)?.topicId ?? ZERO_UUID } : { topic }),
-        partitions: list.map(({ partition, fetchOffset, fetchBytes }) => ({
+        partitions: list.map(({ partition, fetchOffset, nextFetchBytes }) => ({
           partition,
           fetchOffset,
           currentLeaderEpoch: metadata.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1,
-          partitionMaxBytes: fetchBytes,
+          partitionMaxBytes: nextFetchBytes,
         })),
       }),
     ),

@@ -3,6 +3,7 @@ import {
   encodeTransactionMarkerBatch,
   MemoryRecordsBuilder,
   setBaseOffset,
+  setPartitionLeaderEpoch,
 } from '@seatlog/kafka-protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -35,6 +36,7 @@ function marker(baseOffset: number, producerId: number, outcome: 'abort' | 'comm
     timestamp: 1000,
   });
   setBaseOffset(bytes, 0, baseOffset);
+  setPartitionLeaderEpoch(bytes, 0, 3);
   return bytes;
 }
 
@@ -89,7 +91,19 @@ describe('fetched block', () => {
       completeBytes: 0,
       neededBytes: large.length,
     });
-    expect(extentOf(Buffer.alloc(100, 7), 7)).toMatchObject({ isCorrupt: true });
+    expect(extentOf(Buffer.alloc(100, 7), 7)).toMatchObject({ corruption: 'batch' });
+  });
+
+  it.each([
+    ['gaps between batches in order', [3, 7, 8], 9, null],
+    ['a gap before the only batch', [3], 4, null],
+    ['a gap before the last batch', [0, 1, 9], 2, null],
+    ['a batch that has moved forward', [0, 9, 2], 1, 'offsets'],
+    ['a first batch that has moved forward', [8, 1], 0, 'offsets'],
+    ['a batch that has moved back', [0, 1, 0, 3], 2, 'offsets'],
+  ])('Z8: ends before an offset that the next batch does not confirm: %s', (_, offsets, nextOffset, corruption) => {
+    const bytes = Buffer.concat(offsets.map((baseOffset) => batch({ baseOffset, values: ['a'] })));
+    expect(extentOf(bytes, 0)).toMatchObject({ nextOffset, corruption });
   });
 
   it('F43: skips a batch with a wrong checksum, but returns the records before it', () => {
@@ -116,7 +130,7 @@ describe('fetched block', () => {
     writer.append(1000, null, 'a', undefined, 0);
     writer.append(1000, null, 'd', undefined, 3);
     for (const compression of [Compression.none, Compression.gzip]) {
-      const compacted = writer.build({ compression, baseOffset: 10, lastOffsetDelta: 9 });
+      const compacted = writer.build({ compression, baseOffset: 10, lastOffsetDelta: 9, partitionLeaderEpoch: 3 });
       for (const [parts, nextOffset] of [
         [[compacted], 20],
         [[compacted, marker(20, 7, 'commit')], 21],
@@ -168,7 +182,13 @@ describe('fetched block', () => {
           expected.push(...values.map(Number));
           return batch({ baseOffset, values, compression: zip ? Compression.lz4 : 0 });
         });
-        const seen = readAll(block(parts, start), limit).map((line) => Number(line.split(':')[1]));
+        const seen: number[] = [];
+        for (let next = start; next < offset; ) {
+          const fetched = block(parts, next);
+          seen.push(...readAll(fetched, limit).map((line) => Number(line.split(':')[1])));
+          expect(fetched.nextOffset).toBeGreaterThan(next);
+          next = fetched.nextOffset;
+        }
         expect(seen).toEqual(expected.filter((value) => value >= start));
       }),
     );

@@ -9,8 +9,10 @@ import {
   batchIsControl,
   batchIsTransactional,
   batchLastOffset,
+  batchLastOffsetDelta,
   batchPartitionLeaderEpoch,
   batchProducerId,
+  batchRecordCount,
   batchSizeInBytes,
   batchStateAt,
   ControlRecordType,
@@ -47,24 +49,86 @@ export interface BlockExtent {
    * to make progress.
    */
   readonly neededBytes: number;
-  /** Whether the complete batches are followed by data that is not a record batch. */
-  readonly isCorrupt: boolean;
+  /** What is wrong after the complete batches: data that is no valid batch, or offsets that go backwards. */
+  readonly corruption: 'batch' | 'offsets' | null;
 }
 
+/**
+ * No checksum covers the offset and the leader epoch of a batch (Z8). Both may jump forward, after compaction or an
+ * election. But a batch with such a jump counts only if the next batch follows it in order. Otherwise it is left to the
+ * next fetch. It is then the first batch of the response, whose header Seatlog's broker always verifies.
+ */
 export function extentOf(bytes: Uint8Array, fetchOffset: number): BlockExtent {
-  let position = 0;
-  let nextOffset = fetchOffset;
-  let lastEpoch = -1;
-  let state = batchStateAt(bytes, position);
-  for (; state === 'whole'; state = batchStateAt(bytes, position)) {
-    nextOffset = Math.max(nextOffset, batchLastOffset(bytes, position) + 1);
-    lastEpoch = batchPartitionLeaderEpoch(bytes, position);
-    position += batchSizeInBytes(bytes, position);
+  const scan = scanHeaders(bytes, fetchOffset);
+  let { last, corruption } = scan;
+  if (last >= 0) {
+    const { previous } = scan;
+    const reached = endOffsetOf(bytes, previous, fetchOffset);
+    const followsGap = batchBaseOffset(bytes, last) > reached;
+    const jumps = followsGap || epochOf(bytes, last) !== epochOf(bytes, previous);
+    if (hasCorruptEnd(bytes, last)) [last, corruption] = [previous, 'batch'];
+    else if ((jumps && reached > fetchOffset) || (followsGap && corruption === 'offsets')) last = previous;
   }
-  const isCorrupt = state === 'invalid' && position < bytes.length;
-  const incompleteSize = position === 0 && !isCorrupt && bytes.length >= 12 ? batchSizeInBytes(bytes, 0) : 0;
-  return { nextOffset, completeBytes: position, lastEpoch, neededBytes: incompleteSize, isCorrupt };
+  return {
+    nextOffset: endOffsetOf(bytes, last, fetchOffset),
+    completeBytes: last < 0 ? 0 : last + batchSizeInBytes(bytes, last),
+    lastEpoch: epochOf(bytes, last),
+    neededBytes: last < 0 && corruption === null && bytes.length >= 12 ? batchSizeInBytes(bytes, 0) : 0,
+    corruption,
+  };
 }
+
+interface HeaderScan extends Pick<BlockExtent, 'corruption'> {
+  /** Positions of the last two batches that are complete and in order; -1 if there are fewer. */
+  readonly last: number;
+  readonly previous: number;
+}
+
+function scanHeaders(bytes: Uint8Array, fetchOffset: number): HeaderScan {
+  let previous = -1;
+  let last = -1;
+  let endOffset = 0;
+  let lastEpoch = -1;
+  for (let position = 0; ; position += batchSizeInBytes(bytes, position)) {
+    const state = batchStateAt(bytes, position);
+    if (state !== 'whole') return { last, previous, corruption: state === 'invalid' ? 'batch' : null };
+    const baseOffset = baseOffsetOf(bytes, position);
+    if (baseOffset < endOffset) return { last, previous, corruption: 'offsets' };
+    const epoch = batchPartitionLeaderEpoch(bytes, position);
+    if (epoch < lastEpoch && endOffset > fetchOffset) return { last, previous, corruption: null };
+    endOffset = baseOffset + batchLastOffsetDelta(bytes, position) + 1;
+    lastEpoch = epoch;
+    previous = last;
+    last = position;
+  }
+}
+
+/** The next fetch begins at the end of this batch, and is sent before the checksums are verified. */
+function hasCorruptEnd(bytes: Uint8Array, position: number): boolean {
+  const matchesCount = batchLastOffsetDelta(bytes, position) + 1 === batchRecordCount(bytes, position);
+  return !matchesCount && !isBatchCrcValid(bytes, position);
+}
+
+/** Returns -1 for an offset that is out of range. */
+function baseOffsetOf(bytes: Uint8Array, position: number): number {
+  try {
+    return batchBaseOffset(bytes, position);
+  } catch (error) {
+    if (error instanceof ProtocolError) return -1;
+    throw error;
+  }
+}
+
+function endOffsetOf(bytes: Uint8Array, position: number, fetchOffset: number): number {
+  return position < 0 ? fetchOffset : Math.max(fetchOffset, batchLastOffset(bytes, position) + 1);
+}
+
+function epochOf(bytes: Uint8Array, position: number): number {
+  return position < 0 ? -1 : batchPartitionLeaderEpoch(bytes, position);
+}
+
+export const CORRUPTION_HINT =
+  "the broker's log is corrupt: let an intact replica lead, or restore the file; a seek past the offset loses records";
 
 export class FetchedBlock {
   readonly highWatermark: number;
@@ -212,7 +276,7 @@ export class FetchedBlock {
     }
     return new KafkaClientError('CORRUPT_MESSAGE', `${topic}-${partition} at ${offset}: ${detail}`, {
       retriable: true,
-      hint: "if the error persists, the broker's log is corrupt: seek past the offset, or restore the replica",
+      hint: CORRUPTION_HINT,
       cause,
     });
   }

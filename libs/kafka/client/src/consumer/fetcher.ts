@@ -21,6 +21,7 @@ import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
 import { awaitsNewRecords, fetchRequest, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
+import { CORRUPTION_HINT } from './fetched-block.ts';
 import { partitionKey } from './partition-sets.ts';
 import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from './types.ts';
@@ -258,12 +259,17 @@ export class Fetcher {
     }
     if (errorCode === ErrorCode.NONE && divergingEpoch.epoch < 0) {
       const result = reader.addResponse(partitionData, this.#settings.fetchMaxBytes);
-      if (result !== 'taken') this.#listener.onError(unreadableBatch(reader, result));
+      if (result === 'corrupt') this.#onCorruption(reader, 'the fetched data is corrupt, or older than Kafka 0.11');
+      else if (result === 'too-large') this.#listener.onError(batchTooLarge(reader));
       return;
     }
     if (errorCode !== ErrorCode.NONE && reader.preferredReplica !== null) {
       reader.preferredReplica = null;
       this.#backOff(reader, errorByCode(errorCode).name);
+      return;
+    }
+    if (errorCode === ErrorCode.CORRUPT_MESSAGE) {
+      this.#onCorruption(reader, 'the broker has found a corrupt batch');
       return;
     }
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -286,6 +292,15 @@ export class Fetcher {
     }
     this.#listener.onError(
       brokerError(errorCode, { summary: `${reader.topic}-${reader.partition} cannot be fetched` }),
+    );
+  }
+
+  #onCorruption(reader: PartitionReader, detail: string): void {
+    this.#backOff(reader, 'CORRUPT_MESSAGE');
+    if (!reader.countCorruption()) return;
+    const message = `${reader.topic}-${reader.partition} at ${reader.fetchOffset}: ${detail}`;
+    this.#listener.onError(
+      new KafkaClientError('CORRUPT_MESSAGE', message, { retriable: false, hint: CORRUPTION_HINT }),
     );
   }
 
@@ -318,14 +333,8 @@ export class Fetcher {
   }
 }
 
-function unreadableBatch(reader: PartitionReader, reason: 'too-large' | 'corrupt'): KafkaClientError {
+function batchTooLarge(reader: PartitionReader): KafkaClientError {
   const where = `${reader.topic}-${reader.partition} at ${reader.fetchOffset}`;
-  if (reason === 'corrupt') {
-    return new KafkaClientError('CORRUPT_MESSAGE', `${where}: the fetched data is not a record batch`, {
-      retriable: false,
-      hint: 'the log is corrupt, or its format is older than Kafka 0.11',
-    });
-  }
   return new KafkaClientError('RECORD_TOO_LARGE', `${where}: a batch is larger than fetchMaxBytes`, {
     retriable: false,
     hint: 'raise fetchMaxBytes, or seek past the batch',

@@ -42,6 +42,12 @@ export interface PreferredReplica {
 /** A corrupt batch is fetched again this many times before the error is reported. */
 const CORRUPTION_RETRIES = 3;
 
+/**
+ * Size of the fetch that follows a corrupt batch. Seatlog's broker verifies all reads below 64 KiB. It thus notices the
+ * corruption, and hands the partition over to an intact replica.
+ */
+const VERIFIED_FETCH_BYTES = 32 * 1024;
+
 export class PartitionReader {
   readonly topic: string;
   readonly partition: number;
@@ -60,6 +66,8 @@ export class PartitionReader {
   #bufferedBytes = 0;
   #highWatermark: number | null = null;
   #corruptionCount = 0;
+  /** Offset from which a fetch has returned a corrupt batch; -1 if there is none. */
+  #corruptOffset = -1;
   /** Incremented by each seek, so that responses to earlier fetches are ignored. */
   #seekCount = 0;
   /** Offset of the first record that the loop has received. */
@@ -125,6 +133,12 @@ export class PartitionReader {
     return this.#fetchedEpoch;
   }
 
+  get nextFetchBytes(): number {
+    return this.#fetchOffset === this.#corruptOffset
+      ? Math.min(this.fetchBytes, VERIFIED_FETCH_BYTES)
+      : this.fetchBytes;
+  }
+
   get seekCount(): number {
     return this.#seekCount;
   }
@@ -167,15 +181,19 @@ export class PartitionReader {
 
   /**
    * Buffers a fetch response. If it does not contain a complete batch, the next fetch requests more bytes. Returns an
-   * error if that cannot help: the batch is larger than `maxFetchBytes`, or the data is not a batch.
+   * error if that cannot help: the batch is larger than `maxFetchBytes`, or the data is corrupt.
    */
   addResponse(fetched: FetchedPartition, maxFetchBytes: number): 'taken' | 'too-large' | 'corrupt' {
     this.#highWatermark = fetched.highWatermark;
     const bytes = fetched.records;
     if (bytes === null || bytes.length === 0) return 'taken';
     const extent = extentOf(bytes, this.#fetchOffset);
+    const wasReduced = this.nextFetchBytes < this.fetchBytes;
+    // Wrong offsets are fetched with the full size again, because only the following batch reveals them.
+    this.#corruptOffset = extent.corruption === 'batch' ? extent.nextOffset : -1;
+    if (extent.corruption !== null && extent.nextOffset === this.#fetchOffset) return 'corrupt';
     if (extent.completeBytes === 0) {
-      if (extent.isCorrupt) return ++this.#corruptionCount > CORRUPTION_RETRIES ? 'corrupt' : 'taken';
+      if (wasReduced) return 'taken';
       if (this.fetchBytes >= maxFetchBytes) return 'too-large';
       this.fetchBytes = Math.min(Math.max(extent.neededBytes, this.fetchBytes * 2), maxFetchBytes);
       return 'taken';
@@ -198,6 +216,11 @@ export class PartitionReader {
     return 'taken';
   }
 
+  /** Counts a corrupt response, and returns whether to give up. The records before it are delivered first. */
+  countCorruption(): boolean {
+    return !this.hasRecords && ++this.#corruptionCount > CORRUPTION_RETRIES;
+  }
+
   /**
    * Returns the next records, or null if there are none. Throws CORRUPT_MESSAGE if a batch is still corrupt after
    * `CORRUPTION_RETRIES` fetches.
@@ -213,6 +236,8 @@ export class PartitionReader {
       } catch (error) {
         if (records.length === 0 && ++this.#corruptionCount > CORRUPTION_RETRIES) throw error;
         this.#position = block.nextOffset;
+        this.#corruptOffset = block.nextOffset;
+        if (block.leaderEpoch >= 0) this.#lastEpoch = block.leaderEpoch;
         this.seek({ type: 'offset', offset: this.#position, leaderEpoch: this.#lastEpoch });
         break;
       }
