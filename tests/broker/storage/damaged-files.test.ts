@@ -1,5 +1,4 @@
 import { until } from '@seatlog/local-stack';
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import {
   copyFileSync,
   existsSync,
@@ -42,44 +41,7 @@ function flipByte(path: string, position: number): void {
   closeSync(file);
 }
 
-/** Errors that a client may receive while the broker is starting. */
-const STARTUP_ERRORS = new Set([
-  'FENCED_LEADER_EPOCH',
-  'UNKNOWN_LEADER_EPOCH',
-  'NOT_LEADER_OR_FOLLOWER',
-  'CONNECTION_CLOSED',
-  'CONNECTION_FAILED',
-]);
-
 describe('F3: corruption in a sealed segment', () => {
-  /**
-   * Reads until the expected number of records has arrived and the broker has rejected the next fetch. Returns the
-   * records and the error codes.
-   */
-  async function readUntilError(broker: BrokerOnDisk, expected: number) {
-    const errorSeen = new AbortController();
-    const codes = new Set<string>();
-    let receivedCount = 0;
-    const onRetry = (message: unknown): void => {
-      const { operation, code, partition } = message as Record<string, unknown>;
-      if (operation !== 'fetch' || partition !== 0 || STARTUP_ERRORS.has(String(code))) return;
-      codes.add(String(code));
-      if (receivedCount >= expected) errorSeen.abort();
-    };
-    const isDone = (records: readonly StoredRecord[]): boolean => {
-      receivedCount = records.length;
-      return receivedCount > expected || (receivedCount === expected && codes.size > 0);
-    };
-    subscribe('seatlog:kafka:retry', onRetry);
-    try {
-      const signal = AbortSignal.any([errorSeen.signal, AbortSignal.timeout(READ_TIMEOUT_MS)]);
-      const records = await readUpTo(broker.client, { topic: TOPIC, partition: 0 }, isDone, signal);
-      return { records, codes: [...codes] };
-    } finally {
-      unsubscribe('seatlog:kafka:retry', onRetry);
-    }
-  }
-
   /** Corrupts the second batch of the second segment. Returns the number of records before it. */
   function corruptBatch(broker: BrokerOnDisk): number {
     const [, sealed = ''] = broker.files(TOPIC, 0, '.log');
@@ -106,9 +68,11 @@ describe('F3: corruption in a sealed segment', () => {
       const validRecords = corruptBatch(broker);
       if (when === 'at rest') await broker.restart();
 
-      const { records, codes } = await readUntilError(broker, validRecords);
+      let records: readonly StoredRecord[] = [];
+      const isDone = (received: readonly StoredRecord[]): boolean => (records = received).length > validRecords;
+      const reading = readUpTo(broker.client, { topic: TOPIC, partition: 0 }, isDone, READ_TIMEOUT_MS);
+      await expect(reading).rejects.toMatchObject({ code: 'CORRUPT_MESSAGE' });
       expect(records).toEqual(journal.acked.slice(0, validRecords));
-      expect(codes).toEqual(['KAFKA_STORAGE_ERROR']);
       expect(broker.output()).toContain('batch with bad checksum');
       await expectOtherPartitionWorks(broker, journals[1]);
       if (when === 'live') expect(broker.server.process.pid).toBe(pid);

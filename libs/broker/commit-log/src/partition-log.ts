@@ -181,8 +181,11 @@ export interface ReadOptions {
   readonly upperBound: number;
   /** Returns the first batch even if it is larger than `maxBytes`. Default true. */
   readonly minOneBatch?: boolean;
-  /** Leaves out the batches without records that compaction keeps, as consumers need it (C18). Default false. */
-  readonly hidesEmptyBatches?: boolean | undefined;
+  /**
+   * A consumer does not get the empty batches that compaction keeps (C18), and corruption that its read finds does not
+   * fence the only replica. Default false.
+   */
+  readonly isForConsumer?: boolean | undefined;
   /**
    * Enables zero-copy reads. Large parts of segments are neither read nor verified. `records` contains what this
    * function returns for them instead, and `release` must be called.

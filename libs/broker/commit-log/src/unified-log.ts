@@ -62,7 +62,7 @@ export class UnifiedLog implements CleanableLog {
   #isClosed = false;
 
   constructor(components: LogComponents, start: InitialOffsets, saveRecoveryPoints: SaveRecoveryPoints) {
-    const { environment, local, tail } = components;
+    const { environment, local, tail, epochs } = components;
     this.topic = local.identity.topic;
     this.partition = local.identity.partition;
     this.topicId = local.identity.topicId;
@@ -72,8 +72,8 @@ export class UnifiedLog implements CleanableLog {
       logEndOffsetAdvanced: () => environment.listener.logEndOffsetAdvanced?.(this),
       failed: (error) => environment.listener.failed?.(this, error),
     });
-    this.#reader = new LogReader(local.segments, tail, environment);
-    this.#timeLookup = new TimeLookup(local.segments, environment.openSegments);
+    this.#reader = new LogReader(local.segments, tail, epochs.cache, environment);
+    this.#timeLookup = new TimeLookup(local.segments, environment.openSegments, epochs.cache);
     this.#logStartOffset = start.logStartOffset;
     this.#highWatermark = start.highWatermark;
     this.cleaning = {
@@ -174,30 +174,34 @@ export class UnifiedLog implements CleanableLog {
     // A fetch that waits reads all its partitions again whenever one of them has new records.
     if (offset >= bound)
       return { records: NO_RECORDS, sizeBytes: 0, nextOffset: offset, cachedBytes: 0, release: releaseNothing };
-    const { maxBytes, minOneBatch = true, loadListener } = options;
-    if (options.hidesEmptyBatches === true && this.#components.local.allowsGaps) {
-      return readWithoutEmptyBatches(offset, (from) =>
-        this.read(from, { upperBound: bound, maxBytes, minOneBatch, loadListener }),
-      );
-    }
+    const { maxBytes, minOneBatch = true, loadListener, isForConsumer = false } = options;
+    const isCompacted = isForConsumer && this.#components.local.mayHaveGaps;
     // Once the log is known to be corrupt, all reads verify.
-    const regionAsChunk = this.#readGuard.corruptFrom === null ? options.regionAsChunk : undefined;
-    return this.#readGuard.read(offset, () =>
-      this.#reader.read({ offset, bound, maxBytes, minOneBatch, regionAsChunk, loadListener }),
-    );
+    const regionAsChunk = this.#readGuard.corruptFrom === null && !isCompacted ? options.regionAsChunk : undefined;
+    const readFrom = (from: number): LogRead =>
+      this.#readGuard.read(
+        from,
+        () => this.#reader.read({ offset: from, bound, maxBytes, minOneBatch, regionAsChunk, loadListener }),
+        isForConsumer ? (error) => this.#onCorruptRead(from, error) : undefined,
+      );
+    return isCompacted ? readWithoutEmptyBatches(offset, readFrom) : readFrom(offset);
   }
 
   findByTimestamp(timestamp: number, upperBound = this.logEndOffset, lowerBound = 0): LocatedBatch | null {
     this.#assertOpen();
-    return this.#readGuard.read(this.#logStartOffset, () =>
-      this.#timeLookup.first(timestamp, this.#range(lowerBound, upperBound)),
+    return this.#readGuard.read(
+      this.#logStartOffset,
+      () => this.#timeLookup.first(timestamp, this.#range(lowerBound, upperBound)),
+      (error) => this.#onCorruptRead(this.#logStartOffset, error),
     );
   }
 
   findMaxTimestamp(upperBound = this.logEndOffset, lowerBound = 0): LocatedBatch | null {
     this.#assertOpen();
-    return this.#readGuard.read(this.#logStartOffset, () =>
-      this.#timeLookup.latest(this.#range(lowerBound, upperBound)),
+    return this.#readGuard.read(
+      this.#logStartOffset,
+      () => this.#timeLookup.latest(this.#range(lowerBound, upperBound)),
+      (error) => this.#onCorruptRead(this.#logStartOffset, error),
     );
   }
 
@@ -262,6 +266,7 @@ export class UnifiedLog implements CleanableLog {
     this.#lowerCheckpoints(segments.all[segments.indexOf(corruptFrom)]?.baseOffset ?? this.#logStartOffset);
     // Best effort: without the checkpoint, the next start trusts the data until a read finds the corruption again.
     this.#saveRecoveryPoints(() => {});
+    for (const segment of segments.all) catchLogError(() => segment.invalidateCorruptHeader());
   }
 
   checkFreeSpace(done: FlushCallback): void {
@@ -346,16 +351,25 @@ export class UnifiedLog implements CleanableLog {
     this.#readGuard.onFailure(offset, error);
   }
 
-  /** The only copy of a partition keeps taking appends, because fencing it would repair nothing. */
   onScrubFailed(offset: number, error: LogError): void {
-    const { local, environment } = this.#components;
-    local.report('error', `The background check found corruption: ${error.message}`);
-    if (environment.listener.isReplaceable?.(this) === true) this.#readGuard.onFailure(offset, error);
-    else this.#readGuard.markCorrupt(offset);
+    this.#components.local.report('error', `The background check found corruption: ${error.message}`);
+    this.#fenceIfReplaceable(offset, error);
   }
 
   onEpochsSaved(): void {
     this.#appender.onEpochsSaved();
+  }
+
+  #onCorruptRead(offset: number, error: LogError): void {
+    const isKnown = this.#readGuard.corruptFrom !== null;
+    if (!isKnown) this.#components.local.report('error', `A read found corruption: ${error.message}`);
+    this.#fenceIfReplaceable(offset, error);
+  }
+
+  /** The only copy of a partition keeps taking appends, because fencing it would repair nothing. */
+  #fenceIfReplaceable(offset: number, error: LogError): void {
+    if (this.#components.environment.listener.isReplaceable?.(this) === true) this.#readGuard.onFailure(offset, error);
+    else this.#readGuard.markCorrupt(offset);
   }
 
   #saveAndSync(): void {

@@ -289,7 +289,7 @@ export class LogAppender {
     const { indexIntervalBytes } = config;
     let hasNewEpoch = false;
     for (const batch of batches) {
-      segment.onAppended(batch.size, batch.lastOffset, batch.maxTimestamp, indexIntervalBytes);
+      segment.onAppended(batch, indexIntervalBytes);
       const aborted = batch.producer === null ? null : producers.commit(batch.producer, batch.transactionStep);
       if (aborted !== null) this.#indexAborted(aborted, segment);
       if (batch.leaderEpoch > epochs.cache.latestEpoch) {

@@ -1,16 +1,16 @@
-import { batchLastOffset, batchMaxTimestamp } from '@seatlog/kafka-protocol';
+import { batchBaseOffset, batchLastOffset, batchMaxTimestamp } from '@seatlog/kafka-protocol';
 import type { FileHandle, FileSystem } from '@seatlog/runtime';
 import { LogSegment, type SegmentState } from '../segments/log-segment.ts';
 import type { AbortedTransaction } from '../partition-log.ts';
 import { CLEANED_SUFFIX, segmentFilePath, type SegmentFileType, SWAP_SUFFIX } from '../segments/segment-files.ts';
 import { SegmentIndexes } from '../indexes/segment-indexes.ts';
-import { encodeTransactionIndex } from '../indexes/transaction-index.ts';
+import { encodeChecksums, encodeTransactionIndex } from '../indexes/transaction-index.ts';
 import type { CleaningTask } from './cleaning-task.ts';
 
 const WRITE_BUFFER_BYTES = 128 * 1024;
 /** An index entry stores the position as a signed 32-bit integer. */
 const MAX_SEGMENT_BYTES = 2 ** 31 - 1;
-const FILE_TYPES: readonly SegmentFileType[] = ['log', 'index', 'timeindex', 'txnindex'];
+const FILE_TYPES: readonly SegmentFileType[] = ['log', 'index', 'timeindex', 'txnindex', 'txncrc'];
 
 /** A segment whose files are complete and synced, and still have the suffix `.cleaned`. */
 export interface CleanedSegment {
@@ -67,7 +67,15 @@ export class CleanedSegmentWriter {
       this.#buffer.set(batch, this.#bufferedBytes);
       this.#bufferedBytes += batch.length;
     }
-    this.#segment.onAppended(batch.length, batchLastOffset(batch), batchMaxTimestamp(batch), indexIntervalBytes);
+    this.#segment.onAppended(
+      {
+        size: batch.length,
+        baseOffset: batchBaseOffset(batch),
+        lastOffset: batchLastOffset(batch),
+        maxTimestamp: batchMaxTimestamp(batch),
+      },
+      indexIntervalBytes,
+    );
   }
 
   /** Writes the indexes and syncs all files. */
@@ -77,7 +85,10 @@ export class CleanedSegmentWriter {
     indexes.appendMaxTimestamp(maxTimestamp, offsetOfMaxTimestamp);
     this.#open('index').writeNow([indexes.offsets.encode(0)], 0);
     this.#open('timeindex').writeNow([indexes.times.encode(0)], 0);
-    if (aborted.length > 0) this.#open('txnindex').writeNow([encodeTransactionIndex(aborted)], 0);
+    if (aborted.length > 0) {
+      this.#open('txnindex').writeNow([encodeTransactionIndex(aborted)], 0);
+      this.#open('txncrc').writeNow([encodeChecksums(aborted)], 0);
+    }
     for (const file of this.#handles.values()) yield (done) => file.sync(done);
     const state = { sizeBytes, nextOffset, maxTimestamp, offsetOfMaxTimestamp };
     return { baseOffset, state, paths: [...this.#handles.keys()] };

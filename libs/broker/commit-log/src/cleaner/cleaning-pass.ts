@@ -16,6 +16,7 @@ import {
   CorruptBatchError,
   LocalSegmentCleaner,
   type SegmentCleaner,
+  type SegmentSlice,
 } from './segment-cleaner.ts';
 
 export interface CleaningPassOptions {
@@ -99,12 +100,12 @@ function segmentsBelow(log: CleanableLog, offset: number): LogSegment[] {
 }
 
 function describeJob(log: CleanableLog, { range, config, now }: CleaningPassOptions): CleaningJob {
-  const { environment, local, producers } = log.components;
+  const { environment, local, producers, epochs } = log.components;
   const { firstDirtyOffset, firstUncleanableOffset } = range;
   const dirty = segmentsBelow(log, firstUncleanableOffset).filter(({ nextOffset }) => nextOffset > firstDirtyOffset);
   const firstDirtyPosition = (segment: LogSegment): number => {
     if (firstDirtyOffset <= segment.baseOffset) return 0;
-    const position = segment.indexes.positionFor(firstDirtyOffset);
+    const position = segment.positionFor(firstDirtyOffset);
     environment.openSegments.touch(segment);
     return position;
   };
@@ -112,7 +113,8 @@ function describeJob(log: CleanableLog, { range, config, now }: CleaningPassOpti
     directory: local.identity.directory,
     range,
     now,
-    dirty: dirty.map((each) => ({ baseOffset: each.baseOffset, from: firstDirtyPosition(each), to: each.sizeBytes })),
+    dirty: dirty.map((each) => sliceOf(each, firstDirtyPosition(each))),
+    epochs: epochs.cache.entries,
     aborted: local.segments.all.flatMap((segment) => segment.transactionIndex.entries),
     producers: new Map(Array.from(producers.entries, (entry) => [entry.producerId, entry])),
     dedupeBufferBytes: config.dedupeBufferBytes,
@@ -122,10 +124,14 @@ function describeJob(log: CleanableLog, { range, config, now }: CleaningPassOpti
   };
 }
 
+function sliceOf({ baseOffset, nextOffset, sizeBytes }: LogSegment, from: number): SegmentSlice {
+  return { baseOffset, nextOffset, from, to: sizeBytes };
+}
+
 /** Leaves no files behind if it fails or is aborted. */
 function* cleanGroup(cleaner: SegmentCleaner, log: CleanableLog, group: SegmentGroup): CleaningTask<CleanedGroup> {
   const { environment, local } = log.components;
-  const slices = group.segments.map(({ baseOffset, sizeBytes }) => ({ baseOffset, from: 0, to: sizeBytes }));
+  const slices = group.segments.map((segment) => sliceOf(segment, 0));
   let cleaned: CleanedGroup | null = null;
   try {
     cleaned = yield* cleaner.cleanGroup({ baseOffset: group.baseOffset, nextOffset: group.nextOffset, slices });

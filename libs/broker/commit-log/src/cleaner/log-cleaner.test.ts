@@ -259,7 +259,7 @@ describe('a cleaned batch', () => {
     expect(harness.dump()).toBe('0[] 5[] 6[] 7[] 8[] 9[seat=9]');
     for (const { log } of [harness, harness.replicate()]) {
       const offsetsOf = (maxBytes: number, upperBound: number) =>
-        log.read(0, { maxBytes, upperBound, hidesEmptyBatches: true }).records.map((batch) => batchBaseOffset(batch));
+        log.read(0, { maxBytes, upperBound, isForConsumer: true }).records.map((batch) => batchBaseOffset(batch));
       expect([offsetsOf(1000, 10), offsetsOf(1, 10), offsetsOf(1000, 9)]).toEqual([[9], [9], [8]]);
     }
   });

@@ -7,6 +7,10 @@ import {
   RecordCursor,
 } from '@seatlog/kafka-protocol';
 import type { FileSystem } from '@seatlog/runtime';
+import { OffsetIndex } from '../indexes/offset-index.ts';
+import { SegmentIndexes } from '../indexes/segment-indexes.ts';
+import type { LeaderEpochEntry } from '../partition-log.ts';
+import { HeaderVerifier } from '../segments/header-verifier.ts';
 import { type BatchCorruption, readBatches } from '../segments/batch-walk.ts';
 import { segmentFilePath } from '../segments/segment-files.ts';
 import { BatchCleaner, type BatchCleanerOptions } from './batch-cleaner.ts';
@@ -23,12 +27,14 @@ export interface CleaningJob extends Omit<BatchCleanerOptions, 'offsets' | 'endO
   readonly directory: string;
   readonly range: CleanableRange;
   readonly dirty: readonly SegmentSlice[];
+  readonly epochs: readonly LeaderEpochEntry[];
   readonly indexIntervalBytes: number;
 }
 
 /** `from` and `to` are positions in the log file. */
 export interface SegmentSlice {
   readonly baseOffset: number;
+  readonly nextOffset: number;
   readonly from: number;
   readonly to: number;
 }
@@ -90,7 +96,7 @@ export class LocalSegmentCleaner implements SegmentCleaner {
     const { job, cleaner } = this.#pass;
     const writer = new CleanedSegmentWriter(this.#files, job.directory, baseOffset);
     try {
-      for (const batch of this.#batchesOf(job.directory, slices)) {
+      for (const batch of this.#batchesOf(job, slices)) {
         const retained = cleaner.clean(batch, nextOffset);
         if (retained !== null) writer.append(retained, job.indexIntervalBytes);
         yield batch.length + (retained?.length ?? 0);
@@ -107,10 +113,11 @@ export class LocalSegmentCleaner implements SegmentCleaner {
     this.#pass = null;
   }
 
-  *#mapKeys({ directory, range, dirty, aborted }: CleaningJob, offsets: OffsetMap): CleaningTask<number> {
+  *#mapKeys(job: CleaningJob, offsets: OffsetMap): CleaningTask<number> {
+    const { range, dirty, aborted } = job;
     const { firstDirtyOffset, firstUncleanableOffset } = range;
     const transactions = new CleanedTransactions(aborted);
-    for (const batch of this.#batchesOf(directory, dirty)) {
+    for (const batch of this.#batchesOf(job, dirty)) {
       yield batch.length;
       if (batchLastOffset(batch) >= firstUncleanableOffset) break;
       if (batchLastOffset(batch) < firstDirtyOffset || batchIsControl(batch)) continue;
@@ -127,11 +134,13 @@ export class LocalSegmentCleaner implements SegmentCleaner {
   }
 
   /** Each batch is valid until the next one is requested. */
-  *#batchesOf(directory: string, slices: readonly SegmentSlice[]): Generator<Uint8Array> {
-    for (const { baseOffset, from, to } of slices) {
+  *#batchesOf({ directory, epochs }: CleaningJob, slices: readonly SegmentSlice[]): Generator<Uint8Array> {
+    for (const { baseOffset, nextOffset, from, to } of slices) {
+      const index = SegmentIndexes.load(this.#files, directory, baseOffset)?.offsets ?? new OffsetIndex();
       const file = this.#files.open(segmentFilePath(directory, baseOffset, 'log'), 'read');
       try {
-        const { position, corruption } = yield* readBatches(file, { from, to, expectedOffset: baseOffset });
+        const verifier = new HeaderVerifier({ file, baseOffset, nextOffset, sizeBytes: to }, index, epochs);
+        const { position, corruption } = yield* readBatches(file, { from, to, expectedOffset: baseOffset, verifier });
         if (corruption !== null) throw new CorruptBatchError({ baseOffset, position, corruption });
       } finally {
         file.close();

@@ -28,7 +28,7 @@ export function* openPartitionLog(
   saveRecoveryPoints: SaveRecoveryPoints,
 ): CooperativeTask<UnifiedLog> {
   const loaded = yield* loadLog(identity, environment, { config, ...initialState });
-  const local = new LocalLog(identity, environment, loaded.segments);
+  const local = new LocalLog(identity, environment, loaded.segments, initialState.mayHaveGaps ?? false);
   const epochs = new LeaderEpochFileCache(environment, identity.directory, loaded.epochs, (error) => {
     if (error === null) log.onEpochsSaved();
     else local.report('warn', `Cannot write leader-epoch-checkpoint: ${error.message}`);

@@ -50,7 +50,12 @@ export class OffsetIndex {
 
   /** Returns the largest position of an entry that is not greater than `position`; 0 if there is none. */
   floorPosition(position: number): number {
-    return this.positionAt(this.#largestLowerBoundSlot(this.#positions, position));
+    return this.positionAt(this.floorEntry(position));
+  }
+
+  /** Returns the last entry whose position is not greater than `position`; -1 if there is none. */
+  floorEntry(position: number): number {
+    return this.#largestLowerBoundSlot(this.#positions, position);
   }
 
   truncate(relativeOffset: number): void {

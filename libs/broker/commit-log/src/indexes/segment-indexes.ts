@@ -1,10 +1,14 @@
+import type { BatchHeaderView } from '@seatlog/kafka-protocol';
 import { type FileSystem, readFileIfExists } from '@seatlog/runtime';
 import { OffsetIndex } from './offset-index.ts';
+import { baseOffsetOf, findFrameCorruption } from '../segments/batch-walk.ts';
 import { segmentFilePath } from '../segments/segment-files.ts';
 import { TimeIndex } from './time-index.ts';
 
 /** Maximum number of entries that are not yet in the file. By default this is a write of 64 KiB for 32 MiB of log. */
 const MAX_UNSAVED_ENTRIES = 8192;
+/** Gaps get no entries in an offset index that has reached this size, which is 4 MiB. */
+const MAX_ENTRIES_FOR_GAPS = 512 * 1024;
 
 /**
  * Offset index and time index of a segment, with their files. Both are derived from the log: a start rebuilds files
@@ -22,6 +26,11 @@ export class SegmentIndexes {
   #savedOffsets = 0;
   #savedTimes = 0;
   #hasStaleFiles = false;
+  /** Position at which the current index interval began; -1 if there is no entry. */
+  #intervalStart: number;
+  /** Position and last offset of the latest batch; -1 if unknown. */
+  #latestPosition = -1;
+  #latestOffset = -1;
 
   private constructor(
     files: FileSystem,
@@ -35,6 +44,7 @@ export class SegmentIndexes {
     this.#baseOffset = baseOffset;
     this.offsets = offsets;
     this.times = times;
+    this.#intervalStart = offsets.lastPosition;
   }
 
   /** Returns empty indexes. `save` overwrites existing files. */
@@ -80,8 +90,30 @@ export class SegmentIndexes {
     );
   }
 
+  /** The entry may be corrupt. `LogSegment.positionFor` compares it with the log. */
   positionFor(offset: number): number {
     return this.offsets.lookup(offset - this.#baseOffset);
+  }
+
+  /** Returns whether the entry with this position describes the header that was read from there. */
+  matches(position: number, headers: BatchHeaderView, at: number): boolean {
+    if (findFrameCorruption(headers, at, Number.POSITIVE_INFINITY) !== null) return false;
+    const indexed = this.#baseOffset + this.offsets.offsetAt(this.offsets.floorEntry(position));
+    return baseOffsetOf(headers, at) + headers.lastOffsetDelta(at) === indexed;
+  }
+
+  /**
+   * Adds entries for the batches on both sides of a gap in the offsets, which `HeaderVerifier` needs. Must be called for
+   * every batch, before `maybeAppend`.
+   */
+  indexGap(position: number, baseOffset: number, lastOffset: number): void {
+    const followsGap = baseOffset > this.#latestOffset + 1 && this.#latestPosition >= 0;
+    if (followsGap && this.offsets.entryCount < MAX_ENTRIES_FOR_GAPS) {
+      this.#appendOffset(this.#latestPosition, this.#latestOffset);
+      this.#appendOffset(position, lastOffset);
+    }
+    this.#latestPosition = position;
+    this.#latestOffset = lastOffset;
   }
 
   /** Adds an entry for the first batch of the segment, and then for one batch per interval. */
@@ -92,9 +124,9 @@ export class SegmentIndexes {
     maxTimestamp: number,
     offsetOfMax: number,
   ): void {
-    const lastPosition = this.offsets.lastPosition;
-    if (lastPosition >= 0 && position - lastPosition < intervalBytes) return;
-    this.offsets.append(lastOffset - this.#baseOffset, position);
+    if (this.#intervalStart >= 0 && position - this.#intervalStart < intervalBytes) return;
+    this.#intervalStart = position;
+    this.#appendOffset(position, lastOffset);
     this.appendMaxTimestamp(maxTimestamp, offsetOfMax);
   }
 
@@ -106,6 +138,8 @@ export class SegmentIndexes {
   truncate(offset: number): void {
     this.offsets.truncate(offset - this.#baseOffset);
     this.times.truncate(offset - this.#baseOffset);
+    this.#intervalStart = this.offsets.lastPosition;
+    this.#latestPosition = -1;
     this.#savedOffsets = Math.min(this.#savedOffsets, this.offsets.entryCount);
     this.#savedTimes = Math.min(this.#savedTimes, this.times.entryCount);
     this.#hasStaleFiles = true;
@@ -119,6 +153,10 @@ export class SegmentIndexes {
     this.#savedOffsets = this.offsets.entryCount;
     this.#savedTimes = this.times.entryCount;
     this.#hasStaleFiles = false;
+  }
+
+  #appendOffset(position: number, lastOffset: number): void {
+    if (position > this.offsets.lastPosition) this.offsets.append(lastOffset - this.#baseOffset, position);
   }
 
   #saveFile(type: 'index' | 'timeindex', bytes: Uint8Array, position: number): void {

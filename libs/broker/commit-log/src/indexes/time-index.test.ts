@@ -20,9 +20,9 @@ describe('the time index', () => {
     expect([index.entryCount, index.lastTimestamp, index.lastOffset]).toEqual([2, 101, 5]);
   });
 
-  it('finds the largest entry that is not later than the timestamp, otherwise the start of the segment', () => {
+  it('finds the entry before the largest one that is not later than the timestamp, otherwise the start of the segment', () => {
     const index = indexOf([100, 10], [200, 20], [300, 30]);
-    expect([50, 100, 199, 200, 1000].map((time) => index.lookup(time))).toEqual([0, 10, 10, 20, 30]);
+    expect([50, 100, 199, 200, 1000].map((time) => index.lookup(time))).toEqual([0, 0, 0, 10, 20]);
   });
 
   it('K4: rejects a file that ends within an entry or whose entries are not ascending', () => {

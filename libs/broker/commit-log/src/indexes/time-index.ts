@@ -35,8 +35,8 @@ export class TimeIndex {
   }
 
   /**
-   * Returns the relative offset of the largest entry that is not greater than the timestamp; 0 if there is none. All
-   * batches before that offset are older.
+   * Returns a relative offset before which all batches are older than the timestamp. It is taken from the entry before
+   * the closest one. The entries are in order, so the result is right even if one of the two is corrupt.
    */
   lookup(timestamp: number): number {
     let low = 0;
@@ -46,7 +46,7 @@ export class TimeIndex {
       if ((this.#timestamps[middle] ?? 0) <= timestamp) low = middle + 1;
       else high = middle - 1;
     }
-    return high < 0 ? 0 : (this.#offsets[high] ?? 0);
+    return high < 1 ? 0 : (this.#offsets[high - 1] ?? 0);
   }
 
   truncate(relativeOffset: number): void {

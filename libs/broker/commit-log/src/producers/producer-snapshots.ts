@@ -136,7 +136,7 @@ function* replaySegment(
   producers: ProducerStateManager,
   shouldIndex = false,
 ): CooperativeTask<void> {
-  const from = producers.mapEndOffset <= segment.baseOffset ? 0 : segment.indexes.positionFor(producers.mapEndOffset);
+  const from = producers.mapEndOffset <= segment.baseOffset ? 0 : segment.positionFor(producers.mapEndOffset);
   yield* walkBatchesCooperatively(
     segment.file,
     { from, to: segment.sizeBytes, expectedOffset: segment.baseOffset, depth: 'headers' },

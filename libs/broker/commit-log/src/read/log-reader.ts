@@ -1,12 +1,8 @@
-import {
-  batchBaseOffset,
-  BatchHeaderView,
-  batchLastOffset,
-  batchSizeInBytes,
-  RECORD_BATCH_OVERHEAD,
-} from '@seatlog/kafka-protocol';
+import { BatchHeaderView, RECORD_BATCH_OVERHEAD } from '@seatlog/kafka-protocol';
 import { FileSystemError } from '@seatlog/runtime';
-import { type BatchCorruption, hasValidChecksum, findHeaderCorruption, walkBatches } from '../segments/batch-walk.ts';
+import { type BatchCorruption, hasValidChecksum, findFrameCorruption, walkBatches } from '../segments/batch-walk.ts';
+import { HeaderVerifier } from '../segments/header-verifier.ts';
+import type { LeaderEpochCache } from '../indexes/leader-epoch-cache.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { LogError } from '../log-error.ts';
 import type { LogSegment } from '../segments/log-segment.ts';
@@ -24,7 +20,10 @@ const SEARCH_BYTES = 8 * 1024;
 /** Maximum size of one file read, unless a single batch is larger. Larger results are assembled from several reads. */
 const MAX_READ_BYTES = 4 * 1024 * 1024;
 
-/** Smaller reads are copied, because the additional system calls would cost more than the copy (Z2). */
+/**
+ * Smaller reads are copied, because the additional system calls would cost more than the copy (Z2). Seatlog's client
+ * relies on this to have a corrupt batch verified.
+ */
 const MIN_ZERO_COPY_READ_BYTES = 64 * 1024;
 /** A region ends at an index entry, so it is smaller than its read. */
 const MIN_REGION_BYTES = MIN_ZERO_COPY_READ_BYTES / 2;
@@ -64,13 +63,20 @@ interface BatchRegion extends FileRegion {
 export class LogReader {
   readonly #segments: SegmentList;
   readonly #tail: PartitionTail;
+  readonly #epochs: LeaderEpochCache;
   readonly #openSegments: OpenSegmentCache;
   readonly #buffers: BufferPool;
   readonly #prefetcher: Prefetcher;
 
-  constructor(segments: SegmentList, tail: PartitionTail, { openSegments, readBuffers, prefetcher }: LogEnvironment) {
+  constructor(
+    segments: SegmentList,
+    tail: PartitionTail,
+    epochs: LeaderEpochCache,
+    { openSegments, readBuffers, prefetcher }: LogEnvironment,
+  ) {
     this.#segments = segments;
     this.#tail = tail;
+    this.#epochs = epochs;
     this.#openSegments = openSegments;
     this.#buffers = readBuffers;
     this.#prefetcher = prefetcher;
@@ -97,7 +103,7 @@ export class LogReader {
     if (segment === null) return null;
     const { indexes, baseOffset } = segment;
     const batches: BatchPosition[] = [];
-    const range = { from: indexes.positionFor(offset), to: segment.sizeBytes, expectedOffset: baseOffset };
+    const range = { from: segment.positionFor(offset), to: segment.sizeBytes, expectedOffset: baseOffset };
     walkBatches(segment.file, { ...range, depth: 'headers' }, (_, at, lastOffset, position, headers) => {
       batches.push({ position, sizeBytes: headers.sizeInBytes(at), baseOffset: headers.baseOffset(at), lastOffset });
       return lastOffset < offset;
@@ -126,7 +132,7 @@ export class LogReader {
       return false;
     }
     try {
-      const from = segment.indexes.positionFor(result.nextOffset);
+      const from = Math.min(segment.indexes.positionFor(result.nextOffset), segment.sizeBytes);
       const length = limits.maxBytes + SEARCH_BYTES;
       if (loadListener !== undefined && !this.#prefetcher.isReady(segment, from, length, loadListener)) {
         result.isLoading = true;
@@ -155,43 +161,46 @@ export class LogReader {
   #segmentContaining(offset: number): LogSegment | null {
     const all = this.#segments.all;
     let index = this.#segments.indexOf(offset);
-    while ((all[index]?.nextOffset ?? Number.POSITIVE_INFINITY) <= offset) index += 1;
+    while ((all[index]?.nextOffset ?? Number.POSITIVE_INFINITY) <= offset || all[index]?.sizeBytes === 0) index += 1;
     return all[index] ?? null;
   }
 
-  /** Returns the batches from the offset on, up to an index entry or the end of the segment. */
+  /**
+   * Returns the batches from the offset on, up to an index entry or the end of the segment. Only the first header is
+   * verified. A region has one leader epoch and no gaps, so a client can check the others against it (Z8).
+   */
   #findRegion(segment: LogSegment, from: number, offset: number, { maxBytes, bound }: ReadLimits): BatchRegion | null {
     const { indexes, file, sizeBytes } = segment;
-    const readableEnd = bound >= segment.nextOffset ? sizeBytes : indexes.positionFor(bound);
+    const positionBefore = (end: number): number => (end >= segment.nextOffset ? sizeBytes : indexes.positionFor(end));
+    const readableEnd = positionBefore(bound);
     if (Math.min(maxBytes, readableEnd - from) < MIN_REGION_BYTES) return null;
-    const view = new SegmentView(segment, this.#buffers);
+    const view = new SegmentView(segment, this.#epochs, this.#buffers);
     try {
       view.load(from, SEARCH_BYTES);
-      const position = findBatch(view, from, offset) ?? sizeBytes;
-      const limit = Math.min(position + maxBytes, readableEnd);
+      const position = findBatch(view, from, offset);
+      const limit = Math.min(position + maxBytes, readableEnd, positionBefore(view.verifier.epochEnd), sizeBytes);
       const end = limit === sizeBytes ? limit : indexes.offsets.floorPosition(limit);
       const length = end - position;
-      if (length < MIN_REGION_BYTES) return null;
+      if (length < Math.max(MIN_REGION_BYTES, view.claimedSizeAt(position))) return null;
       const isCachedFrom = (at: number, listener: LoadListener): boolean =>
         this.#prefetcher.probe(segment, file, at, end, listener);
       if (end === sizeBytes)
         return { file, position, length, isCachedFrom, nextOffset: segment.nextOffset, fillsRead: false };
       view.load(end, RECORD_BATCH_OVERHEAD);
-      const next = view.headerAt(end);
-      const fillsRead = length + batchSizeInBytes(view.bytes, next) > maxBytes;
-      return { file, position, length, isCachedFrom, nextOffset: batchBaseOffset(view.bytes, next), fillsRead };
+      if (!view.matchesIndex(end)) return null;
+      const fillsRead = length + view.claimedSizeAt(end) > maxBytes;
+      return { file, position, length, isCachedFrom, nextOffset: view.baseOffsetAt(end), fillsRead };
     } finally {
       view.release();
     }
   }
 
   #readSegment(segment: LogSegment, from: number, offset: number, limits: ReadLimits): BatchChunk | null {
-    const view = new SegmentView(segment, this.#buffers);
+    const view = new SegmentView(segment, this.#epochs, this.#buffers);
     try {
       const bytesToRead = Math.min(MAX_READ_BYTES, Math.max(limits.maxBytes, RECORD_BATCH_OVERHEAD));
       view.load(from, bytesToRead + SEARCH_BYTES);
-      const start = findBatch(view, from, offset);
-      return start === null ? view.release() : takeBatches(view, start, limits);
+      return takeBatches(view, findBatch(view, from, offset), limits);
     } catch (error) {
       view.release();
       throw error;
@@ -207,18 +216,25 @@ function addFromMemory(result: AssembledRead, block: TailBlock, limits: ReadLimi
   return true;
 }
 
-function findBatch(view: SegmentView, from: number, offset: number): number | null {
-  let position = from;
-  while (position < view.segment.sizeBytes) {
-    const at = view.headerAt(position);
-    if (batchLastOffset(view.bytes, at) >= offset) return position;
-    position += batchSizeInBytes(view.bytes, at);
+/** Returns the position of the first batch that ends after the offset. Its header is verified, and in the window. */
+function findBatch(view: SegmentView, indexed: number, offset: number): number {
+  const { segment, verifier } = view;
+  let position = indexed === 0 || view.matchesIndex(indexed) ? indexed : segment.positionFor(offset);
+  let previous = -1;
+  for (; position < segment.sizeBytes; position += view.claimedSizeAt(position)) {
+    view.verifyHeader(position);
+    if (verifier.nextOffset > offset) {
+      // What looks like a gap may be a corrupt length or last offset of the previous batch.
+      if (previous >= 0 && view.baseOffsetAt(position) > offset) view.verifyChecksum(previous, position);
+      return position;
+    }
+    previous = position;
   }
-  return null;
+  throw segment.corruptionError(Math.max(0, previous), 'offset');
 }
 
 function takeBatches(view: SegmentView, start: number, limits: ReadLimits): BatchChunk | null {
-  const first = batchSizeInBytes(view.bytes, view.headerAt(start));
+  const first = view.claimedSizeAt(start);
   if (first > limits.maxBytes && !limits.minOneBatch) return view.release();
   const bytesToRead = Math.min(limits.maxBytes, MAX_READ_BYTES, view.segment.sizeBytes - start);
   view.ensure(start, Math.max(first, bytesToRead));
@@ -226,16 +242,15 @@ function takeBatches(view: SegmentView, start: number, limits: ReadLimits): Batc
   let nextOffset = -1;
   let fillsRead = false;
   while (view.hasBytes(position, RECORD_BATCH_OVERHEAD)) {
-    fillsRead = position > start && position + view.claimedSizeAt(position) - start > limits.maxBytes;
+    const size = view.claimedSizeAt(position);
+    fillsRead = position > start && position + size - start > limits.maxBytes;
     if (fillsRead) break;
-    const corruption = view.findCorruption(position);
-    // Return the valid batches. The next read starts at the corrupt one and throws.
+    const corruption = (position > start ? view.checkHeader(position) : null) ?? view.checkBody(position, size);
+    // Return the valid batches. The next read starts at this one, and throws if it is corrupt.
     if (corruption !== null && position > start) break;
     if (corruption !== null) throw view.segment.corruptionError(position, corruption);
-    const at = view.headerAt(position);
-    const size = batchSizeInBytes(view.bytes, at);
-    if (batchLastOffset(view.bytes, at) >= limits.bound || !view.hasBytes(position, size)) break;
-    nextOffset = batchLastOffset(view.bytes, at) + 1;
+    if (view.verifier.nextOffset > limits.bound) break;
+    nextOffset = view.verifier.nextOffset;
     position += size;
   }
   return position === start ? view.release() : view.take(start, position, nextOffset, fillsRead);
@@ -246,6 +261,7 @@ const NO_HEADERS = new BatchHeaderView(NO_BYTES);
 
 class SegmentView {
   readonly segment: LogSegment;
+  readonly verifier: HeaderVerifier;
   readonly #buffers: BufferPool;
   #buffer = NO_BYTES;
   #headers = NO_HEADERS;
@@ -254,13 +270,10 @@ class SegmentView {
   /** Size of the last load. The pooled buffer can be far larger. */
   #windowBytes = RECORD_BATCH_OVERHEAD;
 
-  constructor(segment: LogSegment, buffers: BufferPool) {
+  constructor(segment: LogSegment, epochs: LeaderEpochCache, buffers: BufferPool) {
     this.segment = segment;
+    this.verifier = new HeaderVerifier(segment, segment.indexes.offsets, epochs.entries);
     this.#buffers = buffers;
-  }
-
-  get bytes(): Uint8Array {
-    return this.#buffer;
   }
 
   load(position: number, length: number): void {
@@ -283,23 +296,40 @@ class SegmentView {
     if (!this.hasBytes(position, length)) this.load(position, length);
   }
 
-  /** Returns the position in `bytes` of the batch header at the file position; throws if there is no valid header. */
-  headerAt(position: number): number {
-    if (!this.hasBytes(position, RECORD_BATCH_OVERHEAD)) this.load(position, this.#windowBytes);
-    const at = position - this.#start;
-    const available = this.hasBytes(position, RECORD_BATCH_OVERHEAD) ? this.segment.sizeBytes - position : 0;
-    const corruption = findHeaderCorruption(this.#headers, at, available, this.segment.baseOffset);
-    if (corruption !== null) throw this.segment.corruptionError(position, corruption);
-    return at;
+  matchesIndex(position: number): boolean {
+    if (!this.hasBytes(position, RECORD_BATCH_OVERHEAD)) return false;
+    return this.segment.indexes.matches(position, this.#headers, position - this.#start);
   }
 
-  /** Returns what is wrong with the batch, or null. The CRC is checked only if the window contains the whole batch. */
-  findCorruption(position: number): BatchCorruption | null {
+  /** Loads the header of the next batch, and throws if it is corrupt. */
+  verifyHeader(position: number): void {
+    if (!this.hasBytes(position, RECORD_BATCH_OVERHEAD)) this.load(position, this.#windowBytes);
+    const corruption = this.hasBytes(position, RECORD_BATCH_OVERHEAD) ? this.checkHeader(position) : 'truncated';
+    if (corruption !== null) throw this.segment.corruptionError(position, corruption);
+  }
+
+  /** Loads a batch together with the header at its `end`, and throws if the batch is corrupt. */
+  verifyChecksum(position: number, end: number): void {
+    this.ensure(position, end - position + RECORD_BATCH_OVERHEAD);
+    const corruption = this.checkBody(position, end - position);
+    if (corruption !== null) throw this.segment.corruptionError(position, corruption);
+  }
+
+  /** Must be called once for each batch, in order. The header must be in the window. */
+  checkHeader(position: number): BatchCorruption | null {
     const at = position - this.#start;
-    const remaining = this.segment.sizeBytes - position;
-    const corruption = findHeaderCorruption(this.#headers, at, remaining, this.segment.baseOffset);
-    if (corruption !== null || !this.hasBytes(position, batchSizeInBytes(this.#buffer, at))) return corruption;
+    const corruption = findFrameCorruption(this.#headers, at, this.segment.sizeBytes - position);
+    return corruption ?? this.verifier.verify(this.#headers, at, position, this.#length);
+  }
+
+  checkBody(position: number, size: number): BatchCorruption | null {
+    if (!this.hasBytes(position, size)) return 'truncated';
+    const at = position - this.#start;
     return hasValidChecksum(this.#buffer, at) ? null : 'checksum';
+  }
+
+  baseOffsetAt(position: number): number {
+    return this.#headers.baseOffset(position - this.#start);
   }
 
   /** The header must be in the window. It is not validated. */

@@ -1,6 +1,6 @@
 /**
- * Verifies the checksums and offsets of all stored batches in the background (Z3). Zero-copy reads verify nothing, and
- * most old records have no reader at all.
+ * Verifies the checksums and headers of all stored batches in the background (Z3). Zero-copy reads verify only their
+ * first header, and most old records have no reader at all.
  *
  * A pass reads one log after another at a limited rate. The pause after it is ten times as long as the pass, so that an
  * idle broker stays nearly idle whatever its size.
@@ -11,6 +11,7 @@ import type { LogEnvironment } from '../log-environment.ts';
 import { LogError } from '../log-error.ts';
 import { shortageOf, toLogError } from '../log-error-conversion.ts';
 import { SLICE_BYTES, walkBatchesCooperatively, type WalkEnd } from '../segments/batch-walk.ts';
+import { HeaderVerifier } from '../segments/header-verifier.ts';
 import type { LogSegment } from '../segments/log-segment.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 
@@ -95,15 +96,17 @@ export class LogScrubber {
   /** Gives up without an error if the segment is deleted, replaced or truncated meanwhile. */
   *#scrubSegment(log: UnifiedLog, segment: LogSegment): Generator<Step, LogError | null> {
     const { prefetcher, openSegments } = this.#environment;
-    const { baseOffset, nextOffset, sizeBytes, truncations } = segment;
+    const { baseOffset, sizeBytes, truncations } = segment;
     let position = 0;
     segment.pin();
     try {
+      if (!prefetcher.canOpen(segment, this)) yield 'loading';
+      if (segment.isClosed) return null;
+      const verifier = new HeaderVerifier(segment, segment.indexes.offsets, log.leaderEpochs);
       const walk: CooperativeTask<WalkEnd> = walkBatchesCooperatively(
         segment.file,
-        { from: 0, to: sizeBytes, expectedOffset: baseOffset, depth: 'bodies' },
-        // No checksum covers the offset of a batch.
-        (_bytes, _at, lastOffset) => lastOffset < nextOffset,
+        { from: 0, to: sizeBytes, expectedOffset: baseOffset, depth: 'bodies', verifier },
+        () => true,
       );
       for (;;) {
         if (!prefetcher.isReady(segment, position, 2 * SLICE_BYTES, this)) yield 'loading';
@@ -112,8 +115,8 @@ export class LogScrubber {
         const bytes = Math.min(SLICE_BYTES, sizeBytes - position);
         position += bytes;
         this.stats.verifiedBytes += bytes;
-        if (step.done === true && step.value.position < sizeBytes) {
-          return segment.corruptionError(step.value.position, step.value.corruption ?? 'offset');
+        if (step.done === true && step.value.corruption !== null) {
+          return segment.corruptionError(step.value.position, step.value.corruption);
         }
         yield bytes;
         if (step.done === true || segment.isClosed) return null;

@@ -17,12 +17,14 @@ export class ReadGuard {
     return this.#corruptFrom;
   }
 
-  read<Result>(offset: number, action: () => Result): Result {
+  /** `onCorrupt` decides what follows from corruption, if it is given. */
+  read<Result>(offset: number, action: () => Result, onCorrupt?: (failure: LogError) => void): Result {
     try {
       return action();
     } catch (cause) {
       const failure = toLogError(cause);
-      this.onFailure(offset, failure);
+      if (failure.code === 'LOG_CORRUPT' && onCorrupt !== undefined) onCorrupt(failure);
+      else this.onFailure(offset, failure);
       throw failure;
     }
   }

@@ -226,7 +226,7 @@ it('Z7: a read opens a closed segment only after its indexes are loaded in the b
       { sizeBytes: 0, isLoading: true },
       { sizeBytes: 0, isLoading: true },
     ]);
-    const files = ['log 0', 'index Infinity', 'timeindex Infinity', 'txnindex Infinity'];
+    const files = ['log 0', 'index Infinity', 'timeindex Infinity', 'txnindex Infinity', 'txncrc Infinity'];
     expect([...loads.keys()]).toEqual(files.map((file) => `${base}.${file}`));
     for (const done of loads.values()) {
       expect(notifications).toBe(round);

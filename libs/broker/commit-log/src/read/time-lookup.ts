@@ -6,6 +6,8 @@ import {
   batchSizeInBytes,
 } from '@seatlog/kafka-protocol';
 import { walkBatches } from '../segments/batch-walk.ts';
+import type { LeaderEpochCache } from '../indexes/leader-epoch-cache.ts';
+import { HeaderVerifier } from '../segments/header-verifier.ts';
 import type { LogSegment } from '../segments/log-segment.ts';
 import type { OpenSegmentCache } from '../segments/open-segment-cache.ts';
 import type { LocatedBatch } from '../partition-log.ts';
@@ -20,8 +22,10 @@ export interface OffsetRange {
 export class TimeLookup {
   readonly #segments: SegmentList;
   readonly #openSegments: OpenSegmentCache;
+  readonly #epochs: LeaderEpochCache;
 
-  constructor(segments: SegmentList, openSegments: OpenSegmentCache) {
+  constructor(segments: SegmentList, openSegments: OpenSegmentCache, epochs: LeaderEpochCache) {
+    this.#epochs = epochs;
     this.#segments = segments;
     this.#openSegments = openSegments;
   }
@@ -56,7 +60,7 @@ export class TimeLookup {
 
   #searchSegment(segment: LogSegment, timestamp: number, range: OffsetRange): LocatedBatch | null {
     const { times } = segment.indexes;
-    const from = segment.indexes.positionFor(segment.baseOffset + times.lookup(timestamp));
+    const from = segment.positionFor(segment.baseOffset + times.lookup(timestamp));
     let position = -1;
     this.#walk(segment, from, range, (candidate, candidatePosition) => {
       if (candidate.maxTimestamp >= timestamp) position = candidatePosition;
@@ -84,9 +88,11 @@ export class TimeLookup {
     range: OffsetRange,
     visit: (batch: { maxTimestamp: number }, position: number) => boolean,
   ): void {
+    const verifier = new HeaderVerifier(segment, segment.indexes.offsets, this.#epochs.entries);
+    // The checksums are verified, because a corrupt timestamp would make the search pass over its batch.
     const end = walkBatches(
       segment.file,
-      { from, to: segment.sizeBytes, expectedOffset: segment.baseOffset, depth: 'headers' },
+      { from, to: segment.sizeBytes, expectedOffset: segment.baseOffset, depth: 'bodies', verifier },
       (bytes, at, lastOffset, position) => {
         if (lastOffset >= range.bound) return false;
         return lastOffset < range.from || visit({ maxTimestamp: batchMaxTimestamp(bytes, at) }, position);

@@ -24,6 +24,8 @@ import {
 import { parseSegmentFileName, segmentFilePath } from '../segments/segment-files.ts';
 import type { LogIdentity } from '../segments/local-log.ts';
 import type { CooperativeTask } from '../cooperative-task.ts';
+import { SegmentIndexes } from '../indexes/segment-indexes.ts';
+import { hasCorruptLength, verifyTail } from './segment-end.ts';
 import { rewriteTail } from './tail-rewrite.ts';
 
 export interface LoadOptions {
@@ -282,7 +284,10 @@ class LogLoader {
   ): CooperativeTask<boolean> {
     const isLast = nextBaseOffset === undefined;
     const isTrusted = isLast ? this.#options.hadCleanShutdown : nextBaseOffset <= this.#trustedEnd;
-    const scan = yield* isTrusted ? this.#sanityCheck(segment) : this.#recoverSegment(segment, loadedSegments);
+    const expectedEnd = nextBaseOffset ?? this.#options.recoveryPoint;
+    const scan = yield* isTrusted
+      ? this.#sanityCheck(segment, expectedEnd)
+      : this.#recoverSegment(segment, loadedSegments);
     if (scan === null) return true;
     const isComplete = yield* this.#applyScan(segment, scan, isLast);
     if (isTrusted && this.#hasScannedMarker) yield* this.#snapshots.rebuildTransactionIndex(loadedSegments, segment);
@@ -290,10 +295,11 @@ class LogLoader {
   }
 
   /** Returns null if the indexes match the segment. Otherwise rebuilds them. */
-  *#sanityCheck(segment: LogSegment): CooperativeTask<SegmentScan | null> {
+  *#sanityCheck(segment: LogSegment, expectedEnd: number): CooperativeTask<SegmentScan | null> {
     const { files } = this.#environment;
     const { directory } = this.#identity;
     const checked = sanityCheckSegment(files, directory, segment, this.#options.config.indexIntervalBytes);
+    if (checked?.nextOffset !== expectedEnd) yield* this.#verifyTail(segment, expectedEnd);
     if (checked === null || segment.transactionIndex.isMalformed) {
       this.#report('info', `Rebuilding the indexes of ${segment.path}, because they do not match the log`);
       return yield* rebuildSegment(files, directory, segment, this.#scanOptions(segment, false));
@@ -303,12 +309,20 @@ class LogLoader {
     return null;
   }
 
+  /** After a crash, the indexes may describe truncated batches, unless the cleaner has written them. */
+  *#verifyTail(segment: LogSegment, expectedEnd: number): CooperativeTask<void> {
+    const { hadCleanShutdown, cleanedOffset } = this.#options;
+    if (expectedEnd <= segment.baseOffset || (!hadCleanShutdown && expectedEnd > (cleanedOffset ?? 0))) return;
+    const indexes = SegmentIndexes.load(this.#environment.files, this.#identity.directory, segment.baseOffset);
+    if (indexes !== null) yield* verifyTail(segment, indexes, expectedEnd);
+  }
+
   *#recoverSegment(segment: LogSegment, loadedSegments: readonly LogSegment[]): CooperativeTask<SegmentScan> {
     const { files } = this.#environment;
     const { directory } = this.#identity;
     const { config, mayHaveGaps = false } = this.#options;
     const options = this.#scanOptions(segment, config.cleanupPolicy === 'delete' && !mayHaveGaps);
-    const isPartlyTrusted = segment.baseOffset < this.#trustedEnd;
+    const isPartlyTrusted = segment.baseOffset < this.#trustedEnd && !segment.transactionIndex.isMalformed;
     const hasTrustedPart = isPartlyTrusted && restoreBelow(files, directory, segment, this.#options.recoveryPoint);
     if (!hasTrustedPart) segment.restore({ ...EMPTY, nextOffset: segment.baseOffset });
     segment.transactionIndex.truncate(this.#trustedEnd);
@@ -368,7 +382,7 @@ class LogLoader {
 
   #assertRecoverable(segment: LogSegment, scan: SegmentScan, corruption: BatchCorruption, isLast: boolean): void {
     if (scan.nextOffset >= this.#trustedEnd) return;
-    if (isLast && corruption === 'truncated') return;
+    if (isLast && corruption === 'truncated' && !hasCorruptLength(segment.file, scan.validBytes)) return;
     throw this.#corrupt(`${segment.path} at position ${scan.validBytes}: batch with bad ${corruption}`);
   }
 
@@ -401,7 +415,7 @@ class LogLoader {
     if (first === undefined || first.sizeBytes === 0) return true;
     let isKnown = true;
     const options = {
-      from: first.indexes.positionFor(this.#options.logStartOffset),
+      from: first.positionFor(this.#options.logStartOffset),
       to: first.sizeBytes,
       expectedOffset: first.baseOffset,
       depth: 'headers',
@@ -409,7 +423,7 @@ class LogLoader {
     walkBatches(first.file, options, (bytes, position) => {
       const epoch = batchPartitionLeaderEpoch(bytes, position);
       const at = Math.max(batchBaseOffset(bytes, position), this.#options.logStartOffset);
-      isKnown = epoch < 0 || this.#epochs.epochAt(at) === epoch;
+      isKnown = epoch < 0 || this.#epochs.epochAt(at) >= 0;
       return false;
     });
     return isKnown;

@@ -4,6 +4,7 @@ import { type BatchCorruption, walkBatches, walkBatchesCooperatively } from '../
 import type { LogSegment, SegmentState } from '../segments/log-segment.ts';
 import { SegmentIndexes } from '../indexes/segment-indexes.ts';
 import type { CooperativeTask } from '../cooperative-task.ts';
+import { NeighbourCheck } from './neighbour-check.ts';
 
 export interface CheckedSegment extends SegmentState {
   readonly indexes: SegmentIndexes;
@@ -148,10 +149,16 @@ export function* scanFromEnd(segment: LogSegment, options: ScanOptions): Coopera
       to: segment.file.size(),
       expectedOffset: segment.nextOffset,
       isContiguous,
+      verifier: new NeighbourCheck(segment.file, segment.nextOffset),
       depth: 'bodies',
     },
     (bytes, position, lastOffset, filePosition, headers) => {
-      indexer.add(filePosition, lastOffset, headers.maxTimestamp(position));
+      indexer.add(
+        filePosition,
+        lastOffset - headers.lastOffsetDelta(position),
+        lastOffset,
+        headers.maxTimestamp(position),
+      );
       replay(bytes, position, headers, lastOffset);
       return true;
     },
@@ -161,7 +168,7 @@ export function* scanFromEnd(segment: LogSegment, options: ScanOptions): Coopera
 }
 
 /**
- * Collects index entries and the largest timestamp during a scan. Most batches cost only two comparisons, because
+ * Collects index entries and the largest timestamp during a scan. Most batches cost only a few comparisons, because
  * there can be millions of small ones.
  */
 class ScanIndexer {
@@ -184,7 +191,8 @@ class ScanIndexer {
     return { maxTimestamp: this.#maxTimestamp, offsetOfMaxTimestamp: this.#offsetOfMaxTimestamp };
   }
 
-  add(filePosition: number, lastOffset: number, timestamp: number): void {
+  add(filePosition: number, baseOffset: number, lastOffset: number, timestamp: number): void {
+    this.#indexes.indexGap(filePosition, baseOffset, lastOffset);
     if (timestamp > this.#maxTimestamp) {
       this.#maxTimestamp = timestamp;
       this.#offsetOfMaxTimestamp = lastOffset;

@@ -2,7 +2,7 @@ import { type Cancel, type FileSystem, FileSystemError, type Timers } from '@sea
 import type { LogListener } from '../directory/log-directory.ts';
 import { DELETED_SUFFIX, type SegmentFileType, segmentFilePath } from '../segments/segment-files.ts';
 
-const FILE_TYPES: readonly SegmentFileType[] = ['log', 'txnindex', 'index', 'timeindex', 'snapshot'];
+const FILE_TYPES: readonly SegmentFileType[] = ['log', 'txnindex', 'txncrc', 'index', 'timeindex', 'snapshot'];
 
 /**
  * Deletes segments in two steps. The files are renamed immediately, so that the next start ignores them. They are

@@ -11,7 +11,7 @@ import type { CooperativeTask } from '../cooperative-task.ts';
 import { isNewerBinaryVersion, newerVersionError } from '../format-version.ts';
 
 /** What is wrong with a batch; `truncated` if the bytes end before it does. */
-export type BatchCorruption = 'truncated' | 'length' | 'magic' | 'offset' | 'checksum';
+export type BatchCorruption = 'truncated' | 'length' | 'magic' | 'offset' | 'epoch' | 'checksum';
 
 /** The CRC covers everything from the attributes to the end of the batch. */
 const ATTRIBUTES_OFFSET = 21;
@@ -20,23 +20,12 @@ const MAGIC = 2;
 const COMMON_HEADER_BYTES = 17;
 const MAX_OFFSET_GAP = 2 ** 31;
 
-/**
- * Returns what is wrong with the header of the batch at `position`, or null. `available` is the number of bytes from
- * there to the end, `expectedOffset` the minimum base offset.
- */
-export function findHeaderCorruption(
+/** Checks length and magic of the batch at `position`. `available` is the number of bytes from there to the end. */
+export function findFrameCorruption(
   headers: BatchHeaderView,
   position: number,
   available: number,
-  expectedOffset: number,
 ): BatchCorruption | null {
-  const corruption = findFrameCorruption(headers, position, available);
-  if (corruption !== null) return corruption;
-  const isInOrder = baseOffsetOf(headers, position) >= expectedOffset;
-  return isInOrder && headers.lastOffsetDelta(position) >= 0 ? null : 'offset';
-}
-
-function findFrameCorruption(headers: BatchHeaderView, position: number, available: number): BatchCorruption | null {
   if (available < RECORD_BATCH_OVERHEAD) return 'truncated';
   const size = headers.sizeInBytes(position);
   if (size < RECORD_BATCH_OVERHEAD) return 'length';
@@ -48,7 +37,8 @@ export function hasValidChecksum(bytes: Uint8Array, position: number): boolean {
   return batchCrc(bytes, position) === computeBatchCrc(bytes, position);
 }
 
-function baseOffsetOf(headers: BatchHeaderView, position: number): number {
+/** Returns -1 for an offset that is out of range. */
+export function baseOffsetOf(headers: BatchHeaderView, position: number): number {
   try {
     return headers.baseOffset(position);
   } catch (error) {
@@ -70,6 +60,11 @@ export type BatchVisitor = (
   headers: BatchHeaderView,
 ) => boolean | undefined;
 
+export interface HeaderCheck {
+  /** The batch is at `position` in the file, and at `at` in the buffer, whose bytes are valid up to `bufferEnd`. */
+  verify(headers: BatchHeaderView, at: number, position: number, bufferEnd: number): BatchCorruption | null;
+}
+
 export interface WalkOptions {
   readonly from: number;
   readonly to: number;
@@ -77,6 +72,7 @@ export interface WalkOptions {
   readonly expectedOffset: number;
   /** Requires each batch to begin exactly at the end offset of the previous one. */
   readonly isContiguous?: boolean;
+  readonly verifier?: HeaderCheck;
   /** `bodies` loads whole batches and checks their CRC; `headers` skips the records, except those of control batches. */
   readonly depth: 'headers' | 'bodies';
 }
@@ -149,7 +145,7 @@ class BatchWalk {
   }
 
   to(bound: number): WalkEnd {
-    const { to, depth, isContiguous = false } = this.#options;
+    const { to, depth, verifier, isContiguous = false } = this.#options;
     const visit = this.#visit;
     const window = this.#window;
     const hasBodies = depth === 'bodies';
@@ -173,6 +169,7 @@ class BatchWalk {
       if (offsetDelta < 0 || baseOffset < expected || (isContiguous && baseOffset !== expected)) corruption = 'offset';
       else if (hasBodies && headers.crc(at) !== crc32c(bytes, at + ATTRIBUTES_OFFSET, at + size))
         corruption = 'checksum';
+      else if (verifier !== undefined) corruption = verifier.verify(headers, at, position, window.length);
       const lastOffset = baseOffset + offsetDelta;
       if (corruption !== null || visit(bytes, at, lastOffset, position, headers) === false) break;
       expected = lastOffset + 1;
@@ -212,6 +209,10 @@ class FileWindow {
     this.#end = end;
     this.bytes = new Uint8Array(Math.min(size, Math.max(end, RECORD_BATCH_OVERHEAD)));
     this.headers = new BatchHeaderView(this.bytes);
+  }
+
+  get length(): number {
+    return this.#length;
   }
 
   /** Loads `length` bytes from `filePosition` unless they are buffered. Returns their position in `bytes`. */

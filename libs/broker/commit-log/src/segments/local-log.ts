@@ -22,9 +22,16 @@ export class LocalLog {
   readonly identity: LogIdentity;
   readonly segments: SegmentList;
   readonly #environment: LogEnvironment;
+  readonly #hadGaps: boolean;
   #allowsGaps = false;
 
-  constructor(identity: LogIdentity, environment: LogEnvironment, segments: readonly [LogSegment, ...LogSegment[]]) {
+  constructor(
+    identity: LogIdentity,
+    environment: LogEnvironment,
+    segments: readonly [LogSegment, ...LogSegment[]],
+    mayHaveGaps: boolean,
+  ) {
+    this.#hadGaps = mayHaveGaps;
     this.identity = identity;
     this.#environment = environment;
     this.segments = new SegmentList(segments);
@@ -33,6 +40,11 @@ export class LocalLog {
   /** Offset after the last written batch. */
   get endOffset(): number {
     return this.segments.active.nextOffset;
+  }
+
+  /** Whether compaction may have removed offsets, also before the log was opened. */
+  get mayHaveGaps(): boolean {
+    return this.#hadGaps || this.#allowsGaps;
   }
 
   /** Whether this process has synced the gap marker. */
@@ -185,7 +197,7 @@ function findTruncationPoint(segment: LogSegment, offset: number): { position: n
   const { position } = walkBatches(
     segment.file,
     {
-      from: segment.indexes.positionFor(offset - 1),
+      from: segment.positionFor(offset - 1),
       to: segment.sizeBytes,
       expectedOffset: segment.baseOffset,
       depth: 'headers',

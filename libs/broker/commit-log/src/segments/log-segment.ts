@@ -1,4 +1,4 @@
-import { batchMaxTimestamp } from '@seatlog/kafka-protocol';
+import { batchBaseOffset, batchMaxTimestamp } from '@seatlog/kafka-protocol';
 import type { Clock, FileHandle, FileSystem, FileSystemError } from '@seatlog/runtime';
 import { type BatchCorruption, walkBatches } from './batch-walk.ts';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config.ts';
@@ -8,10 +8,13 @@ import { segmentFilePath } from './segment-files.ts';
 import { SegmentIndexes } from '../indexes/segment-indexes.ts';
 import { TransactionIndex } from '../indexes/transaction-index.ts';
 import { type CooperativeTask, runSync } from '../cooperative-task.ts';
+import { readHeader } from './header-verifier.ts';
 import { replaceWithPrefix } from './file-prefix.ts';
 
 /** An index entry stores the offset relative to the base offset as a signed 32-bit integer. */
 export const MAX_RELATIVE_OFFSET = 2 ** 31 - 1;
+
+const MAGIC_OFFSET = 16;
 
 export interface RollCandidate {
   readonly size: number;
@@ -62,6 +65,8 @@ export class LogSegment implements SegmentState {
   #firstTimestamp = -1;
   readonly #createdAt: number;
   readonly #replacedFiles: FileHandle[] = [];
+  /** Position of the first batch that was found to be corrupt in a field without a checksum. */
+  #corruptHeaderAt: number | null = null;
   #pinCount = 0;
   #isClosed = false;
 
@@ -71,7 +76,7 @@ export class LogSegment implements SegmentState {
     this.baseOffset = baseOffset;
     this.nextOffset = baseOffset;
     this.#createdAt = createdAt;
-    this.transactionIndex = new TransactionIndex(files, segmentFilePath(directory, baseOffset, 'txnindex'));
+    this.transactionIndex = new TransactionIndex(files, directory, baseOffset);
   }
 
   static create(files: FileSystem, directory: string, baseOffset: number, createdAt: number): LogSegment {
@@ -96,7 +101,7 @@ export class LogSegment implements SegmentState {
   }
 
   get indexPaths(): string[] {
-    const types = ['index', 'timeindex', 'txnindex'] as const;
+    const types = ['index', 'timeindex', 'txnindex', 'txncrc'] as const;
     return types.map((type) => segmentFilePath(this.#directory, this.baseOffset, type));
   }
 
@@ -125,6 +130,15 @@ export class LogSegment implements SegmentState {
 
   get memoryBytes(): number {
     return this.#indexes?.memoryBytes ?? 0;
+  }
+
+  /** Returns the position from which to search for the offset. Ignores index entries that do not match the log. */
+  positionFor(offset: number, indexes: SegmentIndexes = this.indexes): number {
+    let position = indexes.positionFor(offset);
+    while (position > 0 && !indexes.matches(position, readHeader(this.file, position), 0)) {
+      position = indexes.offsets.floorPosition(position - 1);
+    }
+    return position;
   }
 
   replaceIndexes(indexes: SegmentIndexes): void {
@@ -156,9 +170,11 @@ export class LogSegment implements SegmentState {
     return age <= config.segmentMs;
   }
 
-  onAppended(size: number, lastOffset: number, maxTimestamp: number, indexIntervalBytes: number): void {
+  onAppended(batch: RollCandidate & { readonly baseOffset: number }, indexIntervalBytes: number): void {
+    const { size, baseOffset, lastOffset, maxTimestamp } = batch;
     this.#updateMaxTimestamp(maxTimestamp, lastOffset);
     if (this.sizeBytes === 0) this.#firstTimestamp = maxTimestamp;
+    this.indexes.indexGap(this.sizeBytes, baseOffset, lastOffset);
     this.indexes.maybeAppend(
       this.sizeBytes,
       lastOffset,
@@ -199,8 +215,22 @@ export class LogSegment implements SegmentState {
     if (this.#pinCount === 0) this.#closeReplacedFiles();
   }
 
+  /** Also remembers the position for `invalidateCorruptHeader`. */
   corruptionError(position: number, corruption: BatchCorruption): LogError {
+    if (corruption === 'offset' || corruption === 'epoch' || corruption === 'magic') {
+      this.#corruptHeaderAt = Math.min(position, this.#corruptHeaderAt ?? position);
+    }
     return new LogError('LOG_CORRUPT', `${this.path} at position ${position}: batch with bad ${corruption}`);
+  }
+
+  /**
+   * Clears the magic of a batch with a corrupt header, so that a recovery cuts the log there. The recovery could
+   * otherwise mistake the corruption for a gap, a new epoch or a newer format.
+   */
+  invalidateCorruptHeader(): void {
+    if (this.#corruptHeaderAt === null || this.#isClosed) return;
+    this.file.writeNow([Uint8Array.of(0)], this.#corruptHeaderAt + MAGIC_OFFSET);
+    this.file.syncNow();
   }
 
   /** Completes and saves the indexes, because the segment receives no more batches. */
@@ -214,7 +244,9 @@ export class LogSegment implements SegmentState {
    * remaining batches.
    */
   truncate(position: number, nextOffset: number): void {
+    this.transactionIndex.assertIntact();
     this.truncations += 1;
+    this.#corruptHeaderAt = null;
     // This is rare, because consumers read only committed records. It takes an unclean election.
     if (position < this.sentBytes) runSync(this.detachReaders(position));
     this.file.truncate(position);
@@ -275,7 +307,7 @@ export class LogSegment implements SegmentState {
     const { times } = this.indexes;
     this.maxTimestamp = times.lastTimestamp;
     this.offsetOfMaxTimestamp = times.entryCount === 0 ? -1 : this.baseOffset + times.lastOffset;
-    const from = times.entryCount === 0 ? 0 : this.indexes.positionFor(this.offsetOfMaxTimestamp);
+    const from = times.entryCount === 0 ? 0 : this.positionFor(this.offsetOfMaxTimestamp);
     walkBatches(
       this.file,
       { from, to: this.sizeBytes, expectedOffset: this.baseOffset, depth: 'headers' },
@@ -305,6 +337,7 @@ export class LogSegment implements SegmentState {
           maxTimestamp = batchMaxTimestamp(bytes, position);
           offsetOfMax = lastOffset;
         }
+        indexes.indexGap(filePosition, batchBaseOffset(bytes, position), lastOffset);
         indexes.maybeAppend(filePosition, lastOffset, DEFAULT_LOG_CONFIG.indexIntervalBytes, maxTimestamp, offsetOfMax);
         return true;
       },

@@ -2,7 +2,7 @@
  * Type of a segment file. The name of the file is the base offset in twenty digits, so that the sorted names are
  * enough to find the segment of an offset.
  */
-export type SegmentFileType = 'log' | 'index' | 'timeindex' | 'snapshot' | 'txnindex';
+export type SegmentFileType = 'log' | 'index' | 'timeindex' | 'snapshot' | 'txnindex' | 'txncrc';
 
 export const DELETED_SUFFIX = '.deleted';
 /** Suffix of unfinished segments written by compaction. */
@@ -11,7 +11,7 @@ export const CLEANED_SUFFIX = '.cleaned';
 export const SWAP_SUFFIX = '.swap';
 
 const OFFSET_DIGITS = 20;
-const SEGMENT_FILE = /^(\d{20})\.(log|index|timeindex|snapshot|txnindex)$/;
+const SEGMENT_FILE = /^(\d{20})\.(log|index|timeindex|snapshot|txnindex|txncrc)$/;
 
 export interface SegmentFileName {
   readonly baseOffset: number;

@@ -168,30 +168,39 @@ describe('a fenced log of the only replica in sync', () => {
 });
 
 describe('a leader with corrupt batches on its disk', () => {
-  it('F3: hands over its leadership when a fetch finds the corruption, and cannot lead until it has fetched the batches again', async () => {
-    // A checkpoint covers the synced part of the log, so a start does not verify it.
-    const cluster = await threeBrokers({ 'flush.messages': '1' }, [1, 2, 3], {
-      'seatlog.log.tail.cache.bytes': '0',
-      'log.flush.offset.checkpoint.interval.ms': '100',
-    });
-    const sound = cluster.logBytes(2, 'seats');
-    cluster.disk(1).editFile('/logs/seats-0/00000000000000000000.log', (contents) => {
-      contents[65] = (contents[65] ?? 0) ^ 1;
-      return contents;
-    });
-    const rejected = await cluster.fetch(1, 'seats');
-    await cluster.advance(600);
-    expect(rejected()).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
-    expect(rejected()?.records).toHaveLength(0);
-    expect(cluster.image.topics.get('seats')?.partitions[0]).toMatchObject({
-      leader: 2,
-      isr: [2, 3],
-    });
-    expect(await cluster.values(2, 'seats')).toEqual(['a', 'b']);
-    await cluster.advance(5000);
-    expect(new Set(cluster.isr('seats'))).toEqual(new Set([1, 2, 3]));
-    expect(cluster.logBytes(1, 'seats')).toEqual(sound);
-  });
+  it.each([
+    ['record', 65],
+    ['offset', 7],
+    ['length', 9],
+    ['epoch', 15],
+    ['magic', 16],
+  ])(
+    'F3: hands over its leadership when a fetch finds a corrupt %s, and cannot lead until it has fetched the batches again',
+    async (_, at) => {
+      // A checkpoint covers the synced part of the log, so a start does not verify it.
+      const cluster = await threeBrokers({ 'flush.messages': '1' }, [1, 2, 3], {
+        'seatlog.log.tail.cache.bytes': '0',
+        'log.flush.offset.checkpoint.interval.ms': '100',
+      });
+      const sound = cluster.logBytes(2, 'seats');
+      cluster.disk(1).editFile('/logs/seats-0/00000000000000000000.log', (contents) => {
+        contents[at] = (contents[at] ?? 0) ^ 1;
+        return contents;
+      });
+      const rejected = await cluster.fetch(1, 'seats');
+      await cluster.advance(600);
+      expect(rejected()).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+      expect(rejected()?.records).toHaveLength(0);
+      expect(cluster.image.topics.get('seats')?.partitions[0]).toMatchObject({
+        leader: 2,
+        isr: [2, 3],
+      });
+      expect(await cluster.values(2, 'seats')).toEqual(['a', 'b']);
+      await cluster.advance(5000);
+      expect(new Set(cluster.isr('seats'))).toEqual(new Set([1, 2, 3]));
+      expect(cluster.logBytes(1, 'seats')).toEqual(sound);
+    },
+  );
 });
 
 it.each([

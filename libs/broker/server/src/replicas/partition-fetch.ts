@@ -66,7 +66,7 @@ export function fetchPartition(
       bound,
       regionAsChunk: params.regionAsChunk,
       loadListener: limits.loadListener,
-      hidesEmptyBatches: params.replicaId === CONSUMER,
+      isForConsumer: params.replicaId === CONSUMER,
     });
     const needsAborted = bound === 'last-stable' && read.sizeBytes > 0;
     const aborted = needsAborted ? partition.log.abortedTransactions(fetchOffset, read.nextOffset) : null;
@@ -74,7 +74,10 @@ export function fetchPartition(
   } catch (error) {
     read?.release();
     if (!(error instanceof LogError)) throw error;
-    return withoutRecords(partition, error.kafkaErrorCode);
+    // Consumers retry a storage error without end, which helps only if another replica can take over.
+    const isFinal =
+      error.code === 'LOG_CORRUPT' && params.replicaId === CONSUMER && partition.isLeader && partition.isr.length <= 1;
+    return withoutRecords(partition, isFinal ? ErrorCode.CORRUPT_MESSAGE : error.kafkaErrorCode);
   }
 }
 

@@ -150,7 +150,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
       upperBound: this.boundOf(options.bound),
       regionAsChunk: options.regionAsChunk,
       loadListener: options.loadListener,
-      hidesEmptyBatches: options.hidesEmptyBatches,
+      isForConsumer: options.isForConsumer,
       minOneBatch: options.minOneBatch ?? true,
     });
   }

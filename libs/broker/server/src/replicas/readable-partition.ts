@@ -6,8 +6,7 @@ import type { DelayedFetches } from './delayed-fetches.ts';
 
 export type { FetchIsolation } from '@seatlog/replication';
 
-export interface PartitionReadOptions
-  extends Pick<ReadOptions, 'regionAsChunk' | 'hidesEmptyBatches' | 'loadListener'> {
+export interface PartitionReadOptions extends Pick<ReadOptions, 'regionAsChunk' | 'isForConsumer' | 'loadListener'> {
   readonly maxBytes: number;
   readonly bound: FetchIsolation;
   /** Return the first batch even if it is larger than `maxBytes`. Default true. */

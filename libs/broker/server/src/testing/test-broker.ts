@@ -8,6 +8,7 @@ import { type RunningBroker, startBroker } from '../broker.ts';
 import { nodePorts } from '../broker-ports.ts';
 import { loadConfig } from '../config/load.ts';
 import { createLogger, type Logger, silentLogger } from '../logger.ts';
+import type { SystemCalls } from '../network/system-calls.ts';
 import { newTopic, type Produced, type ProduceOptions, produceRequest } from './requests.ts';
 import { WireClient } from './wire-client.ts';
 
@@ -28,9 +29,14 @@ export interface TestBroker extends AsyncDisposable {
 export interface TestBrokerOptions {
   readonly settings?: Readonly<Record<string, string>>;
   readonly fileSystem?: MemoryFileSystem;
+  readonly systemCalls?: SystemCalls;
 }
 
-export async function startTestBroker({ settings = {}, fileSystem }: TestBrokerOptions = {}): Promise<TestBroker> {
+export async function startTestBroker({
+  settings = {},
+  fileSystem,
+  systemCalls,
+}: TestBrokerOptions = {}): Promise<TestBroker> {
   const disk = fileSystem ?? new MemoryFileSystem();
   const logLines: Record<string, unknown>[] = [];
   const overrides = new Map(
@@ -48,7 +54,7 @@ export async function startTestBroker({ settings = {}, fileSystem }: TestBrokerO
   const broker = await startBroker({
     config: loadConfig({ overrides }).config,
     log: recording(logLines),
-    ports: { ...nodePorts, fileSystem: disk },
+    ports: { ...nodePorts, fileSystem: disk, ...(systemCalls && { systemCalls }) },
     onFatal: (error) => {
       throw error;
     },
