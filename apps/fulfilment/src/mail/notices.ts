@@ -20,8 +20,9 @@ const STILL_OWED = 'The organiser can see this, and still owes you the money. We
 
 const MONEY: Readonly<Record<EndingNews['money'], (money: string) => string>> = {
   'to-refund': (money) => `You will get ${money} back. We will write again when the refund has been made.`,
+  // The card may be charged although the database does not show it: during a capture, and after a restore.
   'to-release': (money) =>
-    `You do not have to pay the ${money}. We will write again when the amount has been released.`,
+    `If your card has been charged, you will get ${money} back. Otherwise the amount will be released. We will write again when that is done.`,
   refunded: (money) => `We have refunded ${money} to your card. Your bank may need some days to show it.`,
   released: (money) => `Your card has not been charged. We have released the ${money} that were reserved on it.`,
   repaid: (money) => `The refund to your card has failed, so the organiser has paid you ${money} in another way.`,
