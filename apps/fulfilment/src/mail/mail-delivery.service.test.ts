@@ -63,7 +63,8 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   );
   const stop = async () => {
     process.exitCode = 0;
-    await Promise.all([service.onApplicationShutdown(), pass(2000)]);
+    service.onModuleDestroy();
+    await Promise.all([service.beforeApplicationShutdown(), pass(9000)]);
     expect(process.exitCode).toBe(0);
   };
   const run = (ms: number) => {
@@ -208,8 +209,7 @@ it.each([
 
 it('stores the outcome of a mail in flight at the shutdown, with one try', async () => {
   const { run, send, close, mails, stop, outcomes } = deliveryOf([MOVED]);
-  send.mockImplementation(after(1000, SENT));
-  close.mockImplementation(() => expect(outcomes()).toEqual([SENT]));
+  send.mockImplementation(after(6000, SENT));
   mails.saveOutcomes.mockRejectedValue(OUTAGE);
   await run(10);
   await stop();

@@ -1,4 +1,11 @@
-import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown, Optional } from '@nestjs/common';
+import {
+  type BeforeApplicationShutdown,
+  Inject,
+  Injectable,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+  Optional,
+} from '@nestjs/common';
 import {
   DatabaseBatches,
   RestoreWatch,
@@ -36,6 +43,9 @@ const RENEWAL_MS = 10_000;
 const IN_FLIGHT_WITH_SERVER = 2 * CONNECTIONS;
 /** Mails for the mailbox wait for no server, so more of them can share a statement. */
 const MAX_IN_FLIGHT = 50;
+/** How long a stop waits for the responses of the mail server, and in all. A shutdown has ten seconds. */
+const LAST_RESPONSE_MS = 7000;
+const STOP_TIMEOUT_MS = 9000;
 
 interface Stored {
   readonly background: MailBackground;
@@ -45,7 +55,7 @@ interface Stored {
 
 /** Sends the due mails. Each has its own outcome and retries, so a bad or slow address delays no other mail. */
 @Injectable()
-export class MailDeliveryService implements OnApplicationBootstrap, OnApplicationShutdown {
+export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDestroy, BeforeApplicationShutdown {
   readonly #shop: Shop;
   readonly #limits: MailLimits;
   readonly #server: MailServer | null;
@@ -103,12 +113,18 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnApplicatio
     });
   }
 
-  async onApplicationShutdown(): Promise<void> {
-    await this.shutdown.step('mail', 2000, async () => {
+  /** The last mails finish while the rest of the service stops. */
+  onModuleDestroy(): void {
+    void this.#loop.stop();
+    this.#server?.close(LAST_RESPONSE_MS);
+  }
+
+  /** Their outcomes need Redis and the database, which close after this hook. */
+  beforeApplicationShutdown(): Promise<void> {
+    return this.shutdown.step('mail', STOP_TIMEOUT_MS, async () => {
       await this.#loop.stop();
       await Promise.all(this.#deliveries.values());
     });
-    this.#server?.close();
   }
 
   /** Looks for due mails without waiting for the poll interval. */

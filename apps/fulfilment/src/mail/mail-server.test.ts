@@ -1,5 +1,8 @@
-import { expect, it } from 'vitest';
-import { delayAfter, isFinal } from './mail-server.ts';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { SMTPServer } from 'smtp-server';
+import { expect, it, onTestFinished } from 'vitest';
+import { delayAfter, isFinal, MailServer } from './mail-server.ts';
 
 const refusal = (command: string, response: string) => ({
   command,
@@ -54,3 +57,36 @@ it.each([
 it('E10: doubles the delay up to 15 minutes', () => {
   expect([1, 2, 50].map(delayAfter)).toEqual([2000, 4000, 900_000]);
 });
+
+it.each([
+  ['responds in time', 60_000, 'SENT'],
+  ['responds too late', 0, 'FAILED'],
+])(
+  'E10: a stop leaves exactly those mails due that the server does not get, if it %s',
+  async (_, timeoutMs, status) => {
+    const [recipients, texts]: [(() => void)[], (() => void)[]] = [[], []];
+    const smtp = new SMTPServer({
+      disabledCommands: ['STARTTLS', 'AUTH'],
+      disableReverseLookup: true,
+      closeTimeout: 1,
+      onRcptTo: ({ address }, _session, done) => (address.startsWith('quick') ? done() : void recipients.push(done)),
+      onData: (stream, _session, done) => void stream.resume().on('end', () => texts.push(done)),
+    }).on('error', () => {});
+    const socket = smtp.listen(0, '127.0.0.1');
+    await once(socket, 'listening');
+    onTestFinished(() => new Promise<void>((resolve) => smtp.close(resolve)));
+    const server = new MailServer(`smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`, 'shop@example.org');
+    const send = async (name: string): Promise<string> => {
+      const message = { to: `${name}@example.org`, text: 'Tickets', attachments: [] };
+      return (await server.send(message as never, { messageId: name, attempts: 1 } as never)).status;
+    };
+    const outcomes = ['quick1', 'quick2', 'slow1', 'slow2', 'slow3', 'queued'].map(send);
+    await expect.poll(() => [texts.length, recipients.length], { timeout: 60_000 }).toEqual([2, 3]);
+    server.close(timeoutMs);
+    if (timeoutMs === 0) await Promise.all(outcomes);
+    for (const respond of [...recipients, ...texts]) respond();
+    expect(await Promise.all([...outcomes, send('late')])).toEqual([status, status, ...Array(5).fill('DUE')]);
+    await expect.poll(() => smtp.connections.size, { timeout: 60_000 }).toBe(0);
+    expect(texts).toHaveLength(2);
+  },
+);

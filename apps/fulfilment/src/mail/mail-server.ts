@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { domainToASCII } from 'node:url';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
 import { backoffMs, errorMessage } from '@seatlog/runtime';
@@ -32,10 +33,27 @@ interface SmtpError {
   readonly responseCode?: number;
 }
 
+const NOT_SENT: MailOutcome = { status: 'DUE', error: 'The service stopped before it sent the mail', delayMs: 0 };
+/** The server probably delivers it, so only an operator may send it again. */
+const UNCONFIRMED: MailOutcome = {
+  status: 'FAILED',
+  error:
+    'The service stopped before the mail server responded. The server has the whole mail, so it has probably arrived',
+};
+
+interface Transfer {
+  /** Whether the server may have the end of the text, after which the mail cannot be taken back. */
+  isHandedOver: boolean;
+  readonly resolve: (outcome: MailOutcome) => void;
+}
+
 /** Sends by SMTP, and decides from a failure whether and when to retry. */
 export class MailServer {
   readonly #transport: Transporter;
   readonly #from: string;
+  /** By the header Message-ID. */
+  readonly #transfers = new Map<string, Transfer>();
+  #isClosed = false;
 
   constructor(url: string, from: string) {
     this.#from = from;
@@ -43,15 +61,46 @@ export class MailServer {
     // refuses. A `name` in the URL takes precedence.
     const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(from)?.[1] ?? '');
     this.#transport = createTransport({ url, name, pool: true, maxConnections: CONNECTIONS, ...TIMEOUTS });
+    this.#transport.use('stream', ({ message }, done) => {
+      message.processFunc((text) => Readable.from(this.#handOver(message.messageId(), text), { objectMode: false }));
+      done();
+    });
   }
 
-  async send(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
+  send(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
+    if (this.#isClosed) return Promise.resolve(NOT_SENT);
+    // The same in every attempt, so that mail programs can drop a duplicate.
+    const id = `<${messageId}@seatlog>`;
+    const { promise, resolve } = Promise.withResolvers<MailOutcome>();
+    this.#transfers.set(id, { isHandedOver: false, resolve });
+    void this.#transmit(message, id, attempts).then(resolve);
+    return promise.finally(() => this.#transfers.delete(id));
+  }
+
+  /** Gives back the mails that the server does not have yet. The others wait up to `timeoutMs` for its response. */
+  close(timeoutMs: number): void {
+    this.#isClosed = true;
+    for (const { isHandedOver, resolve } of this.#transfers.values()) {
+      if (isHandedOver) setTimeout(() => resolve(UNCONFIRMED), timeoutMs).unref();
+      else resolve(NOT_SENT);
+    }
+    this.#transport.close();
+  }
+
+  /** Runs when the server asks for the text. A server discards a text that does not end. */
+  async *#handOver(id: string, text: AsyncIterable<unknown>): AsyncGenerator {
+    yield* text;
+    if (this.#isClosed) throw new Error('The service is stopping');
+    const transfer = this.#transfers.get(id);
+    if (transfer !== undefined) transfer.isHandedOver = true;
+  }
+
+  async #transmit(message: MailMessage, messageId: string, attempts: number): Promise<MailOutcome> {
     try {
       await this.#transport.sendMail({
         ...message,
         from: this.#from,
-        // The same in every attempt, so that mail programs can drop a duplicate.
-        messageId: `<${messageId}@seatlog>`,
+        messageId,
         attachments: message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' })),
       });
       return { status: 'SENT' };
@@ -60,10 +109,6 @@ export class MailServer {
       if (isFinal(cause as SmtpError, attempts)) return { status: 'FAILED', error };
       return { status: 'DUE', error, delayMs: delayAfter(attempts) };
     }
-  }
-
-  close(): void {
-    this.#transport.close();
   }
 }
 

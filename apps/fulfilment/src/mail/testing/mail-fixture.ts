@@ -120,7 +120,8 @@ async function start(): Promise<void> {
     clearInterval,
   );
   resources.defer(() => mailRedis.onApplicationShutdown());
-  resources.defer(() => delivery.onApplicationShutdown());
+  resources.defer(() => delivery.beforeApplicationShutdown());
+  resources.defer(() => delivery.onModuleDestroy());
 }
 
 export function useMailFixture(): void {
