@@ -15,7 +15,7 @@ import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { OutboxMetrics } from './outbox-metrics.ts';
 import { MAX_DELAY_MS, OutboxService } from './outbox.service.ts';
 
@@ -124,6 +124,30 @@ describe('with a database', () => {
     expect((await claimed.execute()).length).toBeLessThanOrEqual(21);
   });
 
+  it.each([
+    ['relay', 3],
+    ['database', 0.5],
+  ])('T15: a restore is noticed once, although the clock of the %s has been %d hours off', async (whose, hours) => {
+    await using resources = new AsyncDisposableStack();
+    const { database, client, outbox, put, relayUntil } = await start(resources, 60_000);
+    const positions = new PositionRepository(database);
+    const publish = () => put(TOPIC, 'a').then(() => relayUntil(() => outbox.isOutboxEmpty()));
+    const wrongTime = Date.now() + hours * 3_600_000;
+    const clock = resources.use(vi.spyOn(Date, 'now'));
+    if (whose === 'database') await positions.transition((stored) => ({ ...stored, publishedUntil: wrongTime }));
+    else {
+      clock.mockReturnValue(wrongTime);
+      await relayUntil(() => true);
+      clock.mockRestore();
+    }
+    await publish();
+    const backup = await snapshotOf(database);
+    for (let count = 0; count < 5; count += 1) await publish();
+    await backup.restore();
+    const [first, second] = [new RestoreWatch(positions, client, []), new RestoreWatch(positions, client, [])];
+    expect([(await first.check()).standing, (await second.inspect()).standing]).toEqual(['replaying', 'replaying']);
+  });
+
   it('T21: keeps a failing message with its reason, and publishes its key once the cause is gone', async () => {
     await using resources = new AsyncDisposableStack();
     const { database, cluster, client, outbox, registry, put, relayUntil } = await start(resources, 100);
@@ -170,7 +194,7 @@ it.each(['CreateTime', 'LogAppendTime'])(
     expect([cluster.records('payment-events').length, await watch().isCurrent()]).toEqual([1, true]);
     const { publishedUntil: seen } = await positions.readRecovery();
     await backup.restore();
-    await outbox.claimOutbox({ claimant: 'late', limit: 1, leaseMs: 1, times: { now: Date.now(), seen } });
+    await outbox.claimOutbox({ claimant: 'late', limit: 1, leaseMs: 1, seen: seen ?? 0 });
     expect(await watch().isCurrent()).toBe(false);
   },
 );

@@ -91,20 +91,19 @@ export class OutboxService {
     const { stored, evidence } = await this.watch.check();
     // A restored database gives the ids of the messages in flight to other messages.
     if (stored.replayId !== this.#replayId) this.#inFlight.clear();
-    const now = Date.now();
     const messages = await this.outbox.claimOutbox({
       claimant: this.#claimant,
       limit,
       leaseMs: this.configuration.LEASE_MS,
       exceptTopics: this.#congestedTopics(),
-      times: { now, seen: Math.max(evidence.publishedAt ?? 0, stored.publishedUntil ?? 0) },
+      seen: Math.max(evidence.publishedAt ?? 0, stored.publishedUntil ?? 0),
     });
     this.#replayId = stored.replayId;
     if (messages.length === 0) return 0;
     const started: Promise<void>[] = [];
     for (const [key, sameKey] of Map.groupBy(messages, ({ topic, recordKey }) => `${topic} ${recordKey}`)) {
       // A key that has outlasted its lease is claimed again, and must not overtake itself.
-      if (!this.#inFlight.has(key)) started.push(this.#start(key, sameKey, now));
+      if (!this.#inFlight.has(key)) started.push(this.#start(key, sameKey));
     }
     await withTimeout(BATCH_WAIT_MS, () => Promise.all(started)).catch(() => {});
     await this.#storeOutcomes();
@@ -118,16 +117,17 @@ export class OutboxService {
       .map(([topic]) => topic);
   }
 
-  #start(key: string, messages: readonly OutboxMessage[], timestamp: number): Promise<void> {
-    const done = this.#publishInOrder(messages, timestamp).then((outcome) => void (publication.outcome = outcome));
+  #start(key: string, messages: readonly OutboxMessage[]): Promise<void> {
+    const done = this.#publishInOrder(messages).then((outcome) => void (publication.outcome = outcome));
     const publication: Publication = { topic: messages[0]?.topic ?? '', messages, done };
     this.#inFlight.set(key, publication);
     return done;
   }
 
   /** Publishes messages with the same key in order, and stops at the first failure. */
-  async #publishInOrder(sameKey: readonly OutboxMessage[], timestamp: number): Promise<Outcome> {
-    for (const [index, { messageId, topic, recordKey, payload, attempts, traceContext }] of sameKey.entries()) {
+  async #publishInOrder(sameKey: readonly OutboxMessage[]): Promise<Outcome> {
+    for (const [index, message] of sameKey.entries()) {
+      const { messageId, topic, recordKey, payload, attempts, traceContext, timestamp = Date.now() } = message;
       this.progress.begin();
       try {
         // Consumers can detect duplicates by the header, without decoding the value.

@@ -46,14 +46,14 @@ export async function relayOutbox(
   publish: (message: OutboxMessage, timestamp: number) => Promise<unknown>,
   isRefused: (message: OutboxMessage) => boolean = () => false,
 ): Promise<void> {
-  const times = { seen: (await watch.check()).evidence.publishedAt, now: Date.now() };
+  const seen = (await watch.check()).evidence.publishedAt ?? 0;
   // Ends the leases of the last call, also those in a restored backup.
   await database.updateTable('outbox').set({ claimed_until: null }).execute();
   const [published, blocked] = [[] as number[], new Set<string>()];
-  for (const message of await claimOutbox(database, { claimant: 'test', limit: 10_000, leaseMs: 0, times })) {
+  for (const message of await claimOutbox(database, { claimant: 'test', limit: 10_000, leaseMs: 0, seen })) {
     const key = `${message.topic} ${message.recordKey}`;
     if (blocked.has(key) || isRefused(message)) blocked.add(key);
-    else await publish(message, times.now).then(() => published.push(message.id));
+    else await publish(message, message.timestamp ?? 0).then(() => published.push(message.id));
   }
   await deleteFromOutbox(database, 'test', published);
 }

@@ -3,7 +3,7 @@ import type { BookingDatabase } from '../database.ts';
 import { DatabaseBehindError } from '../database-error.ts';
 import { DeadLetterRepository, OrderRepository, PaymentRepository } from '../repositories.ts';
 import { repositoryOf } from '../repository-of.ts';
-import { isReplaying } from '../statements/replaying.ts';
+import { databaseTime, isReplaying } from '../statements/replaying.ts';
 import { applyShopChanges } from '../statements/shop-changes.ts';
 import { ContactRepository } from '../tickets/contact-repository.ts';
 import { MailRepository } from '../tickets/mail-repository.ts';
@@ -81,11 +81,12 @@ export class PositionRepository {
     return toRecovery((await selectRecovery(sql`log_positions`).execute(this.#database)).rows);
   }
 
-  /** Stores the state that `next` returns. Transitions wait for each other. */
-  transition(next: (stored: StoredRecovery) => RecoveryState): Promise<void> {
+  /** Stores the state that `next` returns. `now` is the time of the database. Transitions wait for each other. */
+  transition(next: (stored: StoredRecovery, now: number) => RecoveryState): Promise<void> {
     return inTransaction(this.#database, async (transaction) => {
-      await sql`SELECT FROM recovery FOR NO KEY UPDATE`.execute(transaction);
-      const { publishedUntil, replayId, pending } = next(await new PositionRepository(transaction).readRecovery());
+      const lock = sql<{ now: number }>`SELECT ${databaseTime} AS now FROM recovery FOR NO KEY UPDATE`;
+      const now = (await lock.execute(transaction)).rows[0]?.now ?? 0;
+      const { publishedUntil, replayId, pending } = next(await new PositionRepository(transaction).readRecovery(), now);
       const isCurrent = sql`${pending.length === 0}::boolean`;
       await sql`
         UPDATE recovery SET published_until = ${publishedUntil}, replay_id = ${replayId}, pending = ${pending}::text[],

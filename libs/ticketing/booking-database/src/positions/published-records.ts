@@ -27,6 +27,18 @@ export class PublishedRecords {
     return times.length === 0 ? null : Math.max(...times);
   }
 
+  /** Returns the latest timestamp of all records, or `known` if none is later. The steps grow, and then shrink again. */
+  async findLatest(known: number): Promise<number> {
+    let [latest, limit] = [known, Infinity];
+    for (let step = 1; latest < limit; step *= 8) {
+      const probe = Math.min(latest + step - 1, Math.floor((latest + limit) / 2));
+      const found = await this.findAfter(probe, false);
+      if (found === null) limit = probe;
+      else latest = Math.max(found, probe + 1);
+    }
+    return latest;
+  }
+
   async #list(): Promise<TopicPartition[]> {
     const skip = (error: unknown): TopicPartition[] => {
       if (error instanceof KafkaClientError && UNWATCHED.includes(error.code)) return [];

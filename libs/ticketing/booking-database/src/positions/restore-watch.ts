@@ -77,8 +77,17 @@ export class RestoreWatch {
     const verdict = await this.inspect(ownLogs);
     if (verdict.standing !== 'restored') return verdict;
     const consumers = [...requiredConsumers, ...verdict.evidence.logs.keys()];
-    const replay = { replayId: randomUUID(), consumers, now: Date.now() };
-    await this.#positions.transition((stored) => beginIfRestored(stored, verdict.evidence, replay)).catch(() => {});
+    // A replay that does not cover the latest record would begin again at each later one.
+    const { publishedAt } = verdict.evidence;
+    const latest =
+      publishedAt === null || this.#areBrokersUnavailable
+        ? publishedAt
+        : await this.#published.findLatest(publishedAt).catch(() => publishedAt);
+    const evidence = { ...verdict.evidence, publishedAt: latest };
+    const replay = { replayId: randomUUID(), consumers };
+    await this.#positions
+      .transition((stored, now) => beginIfRestored(stored, evidence, { ...replay, now }))
+      .catch(() => {});
     return this.#judge(ownLogs);
   }
 

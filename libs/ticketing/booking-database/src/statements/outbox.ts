@@ -14,10 +14,13 @@ import type { BookingDatabase } from '../database.ts';
 import { ageMs, anyOf } from '../expressions.ts';
 import { FIRST_MESSAGE, OUTBOX_CHANNEL } from '../outbox-channel.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
+import { databaseTime } from './replaying.ts';
 import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 const CLAIM_LOCK = 7_345_002;
+/** By default, brokers refuse a record whose timestamp is more than an hour ahead. */
+const MAX_AHEAD_MS = 55 * 60_000;
 
 export interface OutboxMessage {
   readonly id: number;
@@ -28,6 +31,8 @@ export interface OutboxMessage {
   /** Number of earlier claims. */
   readonly attempts: number;
   readonly createdAt: Date;
+  /** The timestamp that its record must have, which the database has stored (T15). Set by a claim with `seen`. */
+  readonly timestamp?: number;
   readonly traceContext?: TraceContext | undefined;
 }
 
@@ -76,10 +81,10 @@ export interface ClaimOptions {
   readonly leaseMs: number;
   readonly exceptTopics?: readonly string[];
   /**
-   * `now` is the timestamp that the records will get, which the database stores first (T15). Nothing is claimed if the
-   * database has an earlier one than `seen`, because that is the evidence of a restore, and the claim would hide it.
+   * The latest `publishedUntil` that the relay knows of. Nothing is claimed if the database has an earlier one, because
+   * that is the evidence of a restore, and the claim would hide it.
    */
-  readonly times?: { readonly now: number; readonly seen: number | null };
+  readonly seen?: number;
 }
 
 type OutboxRow = Omit<OutboxMessage, 'traceContext'> & { readonly traceContext: TraceContext | null };
@@ -92,10 +97,12 @@ type OutboxRow = Omit<OutboxMessage, 'traceContext'> & { readonly traceContext: 
  * not see it.
  */
 export async function claimOutbox(database: BookingDatabase, options: ClaimOptions): Promise<OutboxMessage[]> {
-  const { claimant, limit, leaseMs, exceptTopics = [], times } = options;
+  const { claimant, limit, leaseMs, exceptTopics = [], seen } = options;
+  let stamp: Pick<OutboxMessage, 'timestamp'> | undefined = {};
   const claimed = await inTransaction(database, async (transaction) => {
     await sql`SELECT pg_advisory_xact_lock(${CLAIM_LOCK})`.execute(transaction);
-    if (times !== undefined && !(await storePublishedUntil(transaction, times))) return { rows: [] };
+    if (seen !== undefined) stamp = await raisePublishedUntil(transaction, seen);
+    if (stamp === undefined) return { rows: [] };
     // No joins, only index probes. The outbox is usually empty when it is analyzed, so the planner would join a backlog
     // with itself row by row.
     return sql<OutboxRow>`
@@ -123,23 +130,31 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
                 created_at AS "createdAt", trace_context AS "traceContext"`.execute(transaction);
   });
   return claimed.rows
-    .map((row) => ({ ...row, traceContext: row.traceContext ?? undefined }))
+    .map((row) => ({ ...row, ...stamp, traceContext: row.traceContext ?? undefined }))
     .sort((a, b) => a.id - b.id);
 }
 
-async function storePublishedUntil(
+/**
+ * Each claim gets a later timestamp than the one before, also after the clock has gone back. A backup would otherwise
+ * cover records that are published after it, and its restore would go unnoticed.
+ */
+function raisePublishedUntil(
   transaction: BookingTransaction,
-  { now, seen }: NonNullable<ClaimOptions['times']>,
-): Promise<boolean> {
-  const { numUpdatedRows } = await transaction
+  seen: number,
+): Promise<{ timestamp: number } | undefined> {
+  return transaction
     .updateTable('recovery')
     .set(
       'published_until',
-      ({ ref }) => sql`greatest(${ref('published_until')}, ${now}::bigint + ${ref('append_margin_ms')})`,
+      ({ ref }) => sql`greatest(${ref('published_until')} + 1, ${databaseTime} + ${ref('append_margin_ms')})`,
     )
-    .where(({ fn }) => fn.coalesce('published_until', sql.lit(0)), '>=', seen ?? 0)
-    .executeTakeFirstOrThrow();
-  return numUpdatedRows > 0n;
+    .where(({ fn }) => fn.coalesce('published_until', sql.lit(0)), '>=', seen)
+    .returning(({ ref }) =>
+      sql<number>`least(${ref('published_until')} - ${ref('append_margin_ms')}, ${databaseTime} + ${MAX_AHEAD_MS})`.as(
+        'timestamp',
+      ),
+    )
+    .executeTakeFirst();
 }
 
 /** For brokers that replace the timestamps of records by the time of their append, which is up to `marginMs` later. */

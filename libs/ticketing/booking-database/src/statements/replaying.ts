@@ -13,6 +13,12 @@ export const isReplaying: Expression<SqlBool> = eb.exists(
   eb.selectFrom('recovery').select('pending').where('pending', '<>', sql<string[]>`'{}'`),
 );
 
+/** When the latest replay ended. */
+export const replayEnd = sql`coalesce((SELECT upper(replays[cardinality(replays)]) FROM recovery), '-infinity')`;
+
+/** The clock behind `published_until`, in milliseconds since the epoch. The clocks of the services may be wrong. */
+export const databaseTime = sql`floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint`;
+
 export async function refuseDuringReplay(database: BookingDatabase): Promise<void> {
   const { rows } = await sql`SELECT WHERE ${isReplaying}`.execute(database);
   if (rows.length > 0) throw new DatabaseBehindError('The database is catching up with the log; see `seatlog recover`');
