@@ -25,6 +25,10 @@ const IS_IDLE = `
     )
   END AS "isIdle"`;
 
+const REPLAYED_PAYMENTS = `
+  SELECT count(*) FROM payments
+  WHERE due_at IS NOT NULL AND due_since <= (SELECT upper(replays[cardinality(replays)]) FROM recovery)`;
+
 /**
  * Waits until the system is idle: no consumer lag, no unpublished message, no pending order, no missing refund, no
  * payment with steps left, no replay and no loss of records to repair. Returns false after the timeout; the audit then reports what is unfinished.
@@ -45,8 +49,20 @@ export async function waitUntilIdle(
     (await query(endpoints.databaseUrl, IS_IDLE, [scope?.eventIds ?? null])).rows[0]?.['isIdle'] === true;
   // Work moves between the topics and the database in both directions, so one look can miss it.
   const isIdle = async (): Promise<boolean> => (await seemsIdle()) && seemsIdle();
+  const countReplayed = (): Promise<number> =>
+    query(endpoints.databaseUrl, REPLAYED_PAYMENTS).then(
+      ({ rows }) => Number(rows[0]?.['count']),
+      () => 0,
+    );
   try {
-    return await until('the system is idle', isIdle, { timeoutMs, intervalMs: POLL_INTERVAL_MS }).catch(() => false);
+    // After a restore, each payment is looked up within the provider's rate limit. That may take any time while it advances.
+    for (let previous = Infinity; ; ) {
+      if (await until('the system is idle', isIdle, { timeoutMs, intervalMs: POLL_INTERVAL_MS }).catch(() => false))
+        return true;
+      const remaining = await countReplayed();
+      if (timeoutMs === 0 || remaining === 0 || remaining >= previous) return false;
+      previous = remaining;
+    }
   } finally {
     await client.close();
   }

@@ -51,6 +51,19 @@ it('T15: claims nothing during a replay, and afterwards says that the provider m
   expect(await claimPayments(fixture.database, options)).toMatchObject([{ mayBeBehind: true }]);
 });
 
+it('T15: claims new work before the payments that a replay has brought back', async () => {
+  const { database } = fixture;
+  const positions = new PositionRepository(database);
+  for (const pending of [['mail'], []]) await positions.transition((stored) => ({ ...stored, pending }));
+  const replayed = ['replayed', 'cancelled'].map((reference) => ({ ...due, reference, since: 1 }));
+  await wakePayments(database, replayed);
+  for (const reference of ['new', 'cancelled']) await wakePayments(database, [{ ...due, reference }]);
+  await wakePayments(database, replayed);
+  const claim = async (limit: number) =>
+    (await claimPayments(database, { ...options, limit })).map(({ payment }) => payment.reference).sort();
+  expect([await claim(1), await claim(2), await claim(2)]).toEqual([['new'], ['cancelled', 'pi_1'], ['replayed']]);
+});
+
 it('T15: does not bring a payment back without its order if the database is restored during a step', async () => {
   const [claimed] = await claimPayments(fixture.database, options);
   await backup.restore();

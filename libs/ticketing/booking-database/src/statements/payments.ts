@@ -24,7 +24,7 @@ import { refundMailsBetween } from '../tickets/refund-mails.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
 import { cancelOrdersIn } from './cancel-orders.ts';
 import { insertIntoOutbox, toPaymentMessage } from './outbox.ts';
-import { isReplaying, refuseDuringReplay } from './replaying.ts';
+import { isReplaying, refuseDuringReplay, replayEnd } from './replaying.ts';
 import { announce } from './shop-changes.ts';
 import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
 
@@ -79,7 +79,10 @@ const lookUpSoon = sql`
   must_look_up = true, due_at = CASE WHEN claim IS NULL THEN now() ELSE due_at END,
   due_since = CASE WHEN ${keepsAge} THEN due_since ELSE now() END`;
 
-/** Records new payments, and makes known ones due. It shortens neither a claim nor the pause after an error. */
+/**
+ * Records new payments, and makes known ones due. It shortens neither a claim nor the pause after an error. Work from
+ * before the end of a replay gets that end as its due time, by which `claimPayments` tells it from new work.
+ */
 export function wakePayments(database: BookingDatabase, payments: readonly DuePayment[]): Promise<void> {
   return wakeWhere(database, payments, sql`true`);
 }
@@ -99,15 +102,19 @@ async function wakeWhere(
 ): Promise<void> {
   if (payments.length === 0) return;
   const statement = sql`
-    INSERT INTO payments (order_id, reference, event_id, amount, currency, due_since)
-    SELECT DISTINCT ON (1, 2) "orderId", reference, "eventId", amount, currency, least(to_timestamp(since / 1000), now())
+    INSERT INTO payments (order_id, reference, event_id, amount, currency, due_since, due_at)
+    SELECT DISTINCT ON (1, 2) "orderId", reference, "eventId", amount, currency, least(to_timestamp(since / 1000), now()),
+           CASE WHEN bool_and(coalesce(to_timestamp(since / 1000), now()) <= ${replayEnd})
+                     OVER (PARTITION BY "orderId", reference) THEN ${replayEnd} ELSE now() END
     FROM jsonb_to_recordset(${JSON.stringify(payments)}::jsonb)
       AS due ("orderId" uuid, reference text, "eventId" text, amount bigint, currency text, since float8)
     WHERE ${condition} ORDER BY 1, 2, 6
     ON CONFLICT (order_id, reference) DO UPDATE SET
       is_woken = true,
       due_since = CASE WHEN ${keepsAge} THEN payments.due_since ELSE excluded.due_since END,
-      due_at = CASE WHEN payments.attempts = 0 THEN least(payments.due_at, now()) ELSE payments.due_at END`;
+      due_at = CASE WHEN payments.due_at <= ${replayEnd} THEN excluded.due_at
+                    WHEN payments.attempts > 0 OR payments.due_at <= now() THEN payments.due_at
+                    ELSE excluded.due_at END`;
   await executeAlone(database, statement);
 }
 
@@ -222,19 +229,27 @@ export interface PaymentClaimOptions {
   readonly ownClaims: readonly string[];
 }
 
-/** Claims the payments that have been due the longest. */
+/**
+ * Claims the payments that have been due the longest. Those that a replay has brought back come last, because most of
+ * them are settled at the provider, and no buyer waits for them (T15).
+ */
 export async function claimPayments(
   database: BookingDatabase,
   { limit, leaseMs, ownClaims }: PaymentClaimOptions,
 ): Promise<ClaimedPayment[]> {
   const claim = randomUUID();
+  const oldest = (isDue: RawBuilder<unknown>): RawBuilder<unknown> => sql`
+    SELECT ctid FROM (
+      SELECT ctid FROM payments WHERE ${isDue} AND (claim IS NULL OR claim <> ALL(${ownClaims}::uuid[]))
+        AND NOT ${isReplaying}
+      ORDER BY due_at LIMIT ${limit} FOR NO KEY UPDATE SKIP LOCKED
+    ) AS oldest`;
   const statement = sql<Payment & { attempts: number; isClosed: boolean }>`
     UPDATE payments SET claim = ${claim}, due_at = now() + ${leaseMs} * interval '1 millisecond',
       attempts = greatest(attempts, must_look_up::integer) + 1, is_woken = false, must_look_up = false
     WHERE ctid = ANY(ARRAY(
-      SELECT ctid FROM payments WHERE due_at <= now() AND (claim IS NULL OR claim <> ALL(${ownClaims}::uuid[]))
-        AND NOT ${isReplaying}
-      ORDER BY due_at LIMIT ${limit} FOR NO KEY UPDATE SKIP LOCKED
+      ${oldest(sql`due_at > ${replayEnd} AND due_at <= now()`)}
+      UNION ALL ${oldest(sql`due_at <= least(${replayEnd}, now())`)} LIMIT ${limit}
     ))
     RETURNING ${paymentColumns}, attempts - 1 AS attempts, closed_note IS NOT NULL AS "isClosed"`;
   const { rows } = await executeAlone(database, statement);
@@ -247,7 +262,7 @@ export async function claimPayments(
     SELECT index, (
       SELECT json_build_object('status', status, 'seats', seats, 'liveSeatIds',
                                ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL),
-                               'mayBeBehind', created_at <= (SELECT upper(replays[cardinality(replays)]) FROM recovery))
+                               'mayBeBehind', created_at <= ${replayEnd})
       FROM (SELECT * FROM orders WHERE id = key."orderId" OFFSET 0) AS o WHERE payment_reference = key.reference
     ) AS "order"
     FROM jsonb_to_recordset(${JSON.stringify(keys)}::jsonb) AS key ("orderId" uuid, reference text, index integer)
