@@ -186,6 +186,14 @@ describe('a virtual clock', () => {
     );
   });
 
+  it.each([1, 3] as const)('needs no waitFor for the first send to %i brokers, and stands still', async (brokers) => {
+    await using cluster = await createTestCluster({ clock: 'virtual', brokers, topics: [{ name: 'jobs' }] });
+    await using client = clientOf(cluster);
+    const before = cluster.now();
+    await client.producer().send({ topic: 'jobs', value: 'a' });
+    expect([cluster.records('jobs').length, cluster.now()]).toEqual([1, before]);
+  });
+
   it('rejects with the error of the promise', async () => {
     await using cluster = await createTestCluster({ clock: 'virtual' });
     await expect(cluster.waitFor(Promise.reject(new Error('mine')))).rejects.toThrow('mine');

@@ -50,7 +50,7 @@ class EmbeddedCluster extends ClusterAliases implements TestCluster {
     if (![1, 3].includes(brokers)) throw new Error(`brokers is ${brokers}, but must be 1 or 3`);
     this.#virtual = options.clock === 'virtual' ? new VirtualTime() : null;
     this.#clock = this.#virtual?.clock ?? realClock;
-    this.#timers = this.#virtual?.clock ?? realTimers;
+    this.#timers = this.#virtual?.timers ?? realTimers;
     const turns = this.#virtual?.turns ?? realTurns;
     const ports = { clock: this.#clock, timers: this.#timers, turns, random: new SeededRandom(seed) };
     const memory = new MemoryNetwork(turns);
