@@ -1,6 +1,6 @@
 import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { limitOf } from '../engine/statistics/load-figures.ts';
-import { sum } from '../engine/statistics/sum.ts';
+import { median } from '../engine/statistics/median.ts';
 import {
   type Calibration,
   calibrationSchema,
@@ -12,7 +12,6 @@ import {
   toSteps,
 } from './calibration.ts';
 import { labSale } from './check-forecast.ts';
-import { ordersPerSecond } from './forecast.ts';
 import { meanUtilization } from './latency.ts';
 import type { MeasureSale, SaleSettings } from './measure-sale.ts';
 import type { Sale } from './sale.ts';
@@ -28,8 +27,6 @@ const CROWD_SECONDS = 15;
 const MIN_CROWD_RATE = 100;
 /** With their polls, buyers at this share of the capacity use most of the machine. */
 const POLLING_SHARE = 0.4;
-/** From 0 to 500 ms, at which the waiting room admits only a dozen buyers per second. */
-const ADMISSION_LATENCIES_MS = Array.from({ length: 101 }, (_, index) => 5 * index);
 
 interface MeasuredSale {
   readonly settings: SaleSettings;
@@ -87,22 +84,10 @@ export async function calibrate(
       ...(broken ? [] : ['The machine is faster than the highest rate that was tried.']),
     ],
   });
-  calibration.admissionLatencyMs = fitAdmissionLatency(calibration, crowds);
+  calibration.admissionLatencyMs = median(crowds.map(({ attempts }) => toStep(attempts).latencyMs.p95));
   const queueLatencies = crowds.map(({ sale, attempts }) => ({
     utilization: meanUtilization(simulateSale(sale, labSystem(calibration))),
     latencyMs: toStep(attempts).latencyMs,
   }));
   return { ...calibration, queueLatencies: queueLatencies.toSorted((a, b) => a.utilization - b.utilization) };
-}
-
-/** Returns the lowest latency with which the simulated rates of orders come closest to the measured ones. */
-function fitAdmissionLatency(calibration: Calibration, crowds: readonly (MeasuredSale & { sale: Sale })[]): number {
-  const fits = ADMISSION_LATENCIES_MS.map((admissionLatencyMs) => {
-    const system = labSystem({ ...calibration, admissionLatencyMs });
-    const ratios = crowds.map(
-      ({ sale, attempts }) => ordersPerSecond(simulateSale(sale, system)) / toStep(attempts).acceptedPerSecond,
-    );
-    return { admissionLatencyMs, error: sum(ratios.map((ratio) => Math.log(ratio) ** 2)) };
-  });
-  return fits.reduce((best, fit) => (fit.error < best.error ? fit : best)).admissionLatencyMs;
 }

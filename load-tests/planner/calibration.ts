@@ -36,10 +36,7 @@ export const calibrationSchema = z.object({
   pollCpuMs: costSchema,
   /** Orders behind a queue take longer, because they write a record to use their place. Sorted by utilization. */
   queueLatencies: z.array(z.object({ utilization: amount, latencyMs: latencySchema })),
-  /**
-   * The waiting room admits fewer buyers while orders are slow. With this latency, the simulated room is as slow as the real
-   * one was on this machine. It is fitted, because the room judges the time inside the API, which buyers do not see.
-   */
+  /** The p95 of an order behind the queue. The model does not use it, but programs may read it. */
   admissionLatencyMs: amount.optional(),
   warnings: z.array(z.string()),
 });

@@ -1,3 +1,4 @@
+import { Pace } from '@seatlog/booking';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
@@ -10,7 +11,8 @@ import { latencyQuantileMs } from './latency.ts';
 import type { SaleSettings } from './measure-sale.ts';
 import { planCapacity, TARGET_UTILIZATION } from './plan-capacity.ts';
 import type { Sale } from './sale.ts';
-import { dedicatedSystem } from './system.ts';
+import { simulateSale } from './simulate-sale.ts';
+import { dedicatedSystem, labSystem } from './system.ts';
 
 const template = syntheticRun({ acks: ['all'] }).attempts[0]!;
 
@@ -90,19 +92,6 @@ describe('the calibration', () => {
     expect(await calibrate(slowAtFirst, machine, 3)).toEqual(calibration);
   });
 
-  it('learns how far the waiting room slows down on this machine', async () => {
-    // Orders per second behind the queue, by the buyers who arrive per second.
-    const measured: Record<string, number> = { 100: 54, 200: 59, 400: 75, 600: 85 };
-    const slowRoom = await calibrate(async (settings) => {
-      const attempt = await measure(settings);
-      const rate = settings.profile === 'crowd' && measured[settings.rate];
-      return rate ? { ...attempt, figures: { lastRowMs: (1000 * attempt.counts.acked) / rate } } : attempt;
-    }, machine);
-    const { sale } = labSale({ ...stadium, buyers: 6000, seats: 5000, seconds: 30 });
-    expect(forecastSale(sale, slowRoom).ordersPerSecond).toSatisfy((rate: number) => rate > 60 && rate < 85);
-    expect(forecastSale(sale, calibration).ordersPerSecond).toBeGreaterThan(100);
-  });
-
   it('warns about a busy machine', async () => {
     const busy = await calibrate(async (settings) => ({ ...(await measure(settings)), signs: ['others'] }), machine);
     expect(busy.warnings).toEqual([expect.stringContaining('Other processes')]);
@@ -147,6 +136,21 @@ describe('a forecast', () => {
     expect(inLab({ buyers: 20_000 })).toMatchObject({ ordersPerSecond: 1000, gaveUp: 10_000 });
     const { sale } = labSale({ ...stadium, buyers: 20_000, seconds: 10, waitingRoom: false });
     expect(forecastSale({ ...sale, retries: true }, calibration).orders).toBeGreaterThan(18_000);
+  });
+
+  it('follows the pace of the waiting room, which rises only after the first buyers have paid', () => {
+    const sale = {
+      ...stadium,
+      buyers: 40_000,
+      seconds: 60,
+      rush: 0.1,
+      shoppingSeconds: 20,
+      maxShoppers: 15_000,
+      abandoned: 0,
+    };
+    const timeline = simulateSale(sale, labSystem(calibration));
+    expect(timeline.slice(3, 10).map(({ admitted }) => admitted)).toEqual(Array(7).fill(new Pace().perSecond));
+    expect(forecastSale(sale, calibration).peakOrdersPerSecond).toBeGreaterThan(1.5 * new Pace().perSecond);
   });
 
   it('accounts for each buyer, never oversells, and repeats with its seed', () => {
@@ -239,8 +243,11 @@ describe('a plan', () => {
     expect(plan({ rush: 0.1, seconds: 3600 }).firstLimit).toEqual({ cause: 'queue', buyers: 2_000_000 });
   });
 
-  it('needs more APIs without a cache', () => {
-    expect(plan({ cache: false }).processes['booking-api']).toBeGreaterThan(processes['booking-api']);
+  it('loads the APIs more without a cache', () => {
+    const uncached = plan({ cache: false });
+    expect(uncached.processes['booking-api'] * uncached.utilization['booking-api']).toBeGreaterThan(
+      processes['booking-api'] * utilization['booking-api'],
+    );
   });
 
   it('sells out later with abandoned baskets, declined cards or fewer shoppers', () => {

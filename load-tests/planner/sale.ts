@@ -32,7 +32,7 @@ export function maxPaymentsPerSecond({ providerLimit }: Sale): number {
 }
 
 /** The default of the booking API, which the lab uses. */
-export const LAB_MAX_SHOPPERS = 5000;
+export const LAB_MAX_SHOPPERS = 15_000;
 /** With this `rush`, buyers arrive evenly. */
 export const RUSH_PERIOD = 0.1;
 /** The lab's buyers request one or two seats. */

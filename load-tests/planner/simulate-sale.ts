@@ -6,7 +6,18 @@
  * queue. An overloaded system keeps its highest throughput, although a real one spends time on rejections. Requests
  * above the capacity of a second fail, although a real system only delays them during a short peak.
  */
-import { admissionCount, CROWD_WINDOW_MS, isCrowd, isStrained, pollDelayMs, SHOPPING_MS } from '@seatlog/booking';
+import {
+  admissionCount,
+  CROWD_WINDOW_MS,
+  isCrowd,
+  isStrained,
+  maxHoldMs,
+  mustPause,
+  Pace,
+  pollDelayMs,
+  type SaleLoad,
+  SHOPPING_MS,
+} from '@seatlog/booking';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { sum } from '../engine/statistics/sum.ts';
 import type { Role } from './calibration.ts';
@@ -18,6 +29,7 @@ export const MAX_SALE_SECONDS = 86_400;
 /** Defaults of the booking API. */
 const BASKET_HOLD_SECONDS = 240;
 const CROWD_THRESHOLD = 500;
+const SLOW_BACKLOG_SECONDS = 1.5;
 const RATE_WINDOW_SECONDS = 5;
 /** Until the API has noticed a crowd and written the record that opens the queue. */
 const OPENING_SECONDS = 0.1;
@@ -91,6 +103,9 @@ class SaleSimulation {
   readonly #abandonedBaskets = new Schedule();
   /** The waiting room expects their orders until their time is up. */
   readonly #absentShoppers = new Schedule();
+  readonly #pace = new Pace();
+  /** The share of the last second's orders that the workers could store. */
+  #storedShare = 1;
   #queueOpenedAt = Infinity;
   #waiting = 0;
   #unsold: number;
@@ -109,6 +124,16 @@ class SaleSimulation {
 
   get #free(): number {
     return this.#unsold - this.#paying.size - this.#abandonedBaskets.size;
+  }
+
+  get #shoppers(): number {
+    return this.#choosing.size + this.#paying.size + this.#absentShoppers.size;
+  }
+
+  /** The time within which all buyers pay. The waiting room knows it after one and a half times as long. */
+  get #shoppingMs(): number | null {
+    const seconds = 1.5 * this.#sale.shoppingSeconds;
+    return this.#now - this.#queueOpenedAt >= 1.5 * seconds ? 1000 * seconds : null;
   }
 
   run(): readonly Second[] {
@@ -189,24 +214,42 @@ class SaleSimulation {
     const earlier = arrivedBy(this.#sale, this.#now) - arrivedBy(this.#sale, windowStart);
     // Each process counts its own visitors.
     const threshold = CROWD_THRESHOLD * this.#system.processes['booking-api'];
-    if (!this.#sale.waitingRoom || !isCrowd(earlier + arrived, threshold, this.#isStrained())) return arrived;
+    if (!this.#sale.waitingRoom || !isCrowd(earlier + arrived, threshold, isStrained(this.#load()))) return arrived;
     this.#queueOpenedAt = this.#now + 1;
     return Math.min(arrived, threshold - earlier + Math.floor(arrived * OPENING_SECONDS));
   }
 
   #admit(): number {
-    if (this.#isStrained()) return 0;
+    if (this.#now < this.#queueOpenedAt) return 0;
+    this.#adjustPace();
+    if (mustPause(this.#load())) return 0;
     const { abandoned, declined } = this.#sale;
-    const ofProvider = Math.ceil((maxPaymentsPerSecond(this.#sale) * (1 - declined)) / (1 - abandoned));
+    // The turn of a buyer who does not order goes to the next one.
+    const ordersPerSecond = Math.min(this.#pace.perSecond, maxPaymentsPerSecond(this.#sale) * (1 - declined));
     const count = admissionCount({
-      waiting: Math.min(this.#waiting, ofProvider),
-      shoppers: this.#choosing.size + this.#paying.size + this.#absentShoppers.size,
+      waiting: this.#waiting,
+      shoppers: this.#shoppers,
       maxShoppers: this.#sale.maxShoppers,
-      vacancies: this.#free - this.#choosing.size - this.#absentShoppers.size,
-      allowance: Math.floor(Math.max(50, 1.5 * this.#recentRate('accepted'))),
+      vacancies: this.#free - this.#choosing.size,
+      allowance: Math.ceil(ordersPerSecond / (1 - abandoned)),
     });
     this.#waiting -= count;
     return count;
+  }
+
+  #adjustPace(): void {
+    const { utilization = 0, backlogSeconds = 0 } = this.#timeline.at(-1) ?? {};
+    const ordersPerSecond = this.#recentRate('accepted');
+    this.#pace.adjust({
+      now: 1000 * this.#now,
+      ordersPerSecond,
+      utilization,
+      latencyMs: null,
+      isSlow: utilization > 1 || isStrained(this.#load()),
+      isProviderSlow: false,
+      confirmedPerSecond: backlogSeconds > SLOW_BACKLOG_SECONDS ? ordersPerSecond * this.#storedShare : null,
+      shoppingMs: this.#shoppingMs,
+    });
   }
 
   /** Buyers at the front poll once a second, so half of them notice their turn in the next step. Returns the others. */
@@ -216,9 +259,9 @@ class SaleSimulation {
     return admitted - late;
   }
 
-  #isStrained(): boolean {
+  #load(): SaleLoad {
     const { backlogSeconds = 0, accepted = 0, failedOrders = 0 } = this.#timeline.at(-1) ?? {};
-    return isStrained({ drainMs: backlogSeconds * 1000, accepted, failed: failedOrders });
+    return { drainMs: backlogSeconds * 1000, isDraining: this.#storedShare > 0, accepted, failed: failedOrders };
   }
 
   /** The queue knows nothing about the time before it opened. */
@@ -230,7 +273,8 @@ class SaleSimulation {
   #polls(): number {
     const [size, rate] = [this.#waiting / POLL_SAMPLES, this.#recentRate('admitted')];
     let polls = 0;
-    for (let ahead = size / 2; ahead < this.#waiting; ahead += size) polls += (size * 1000) / pollDelayMs(ahead, rate);
+    for (let ahead = size / 2; ahead < this.#waiting; ahead += size)
+      polls += (size * 1000) / pollDelayMs(ahead, rate, this.#waiting);
     return polls;
   }
 
@@ -252,6 +296,7 @@ class SaleSimulation {
     };
     const isStoring = down !== 'postgres' && down !== 'reservation-worker';
     const growth = isStoring ? shares.orders * Math.max(load['reservation-worker'], load.postgres) - 1 : 1;
+    this.#storedShare = isStoring ? Math.min(1, 1 / (1 + growth)) : 0;
     return { shares, utilization, backlogSeconds: Math.max(0, (this.#timeline.at(-1)?.backlogSeconds ?? 0) + growth) };
   }
 
@@ -259,7 +304,12 @@ class SaleSimulation {
   #fillBaskets(buyers: number): void {
     const { abandoned, shoppingSeconds } = this.#sale;
     const leaving = this.#portion(buyers, abandoned);
-    this.#abandonedBaskets.add(this.#now + BASKET_HOLD_SECONDS, leaving);
+    const holdMs = maxHoldMs({
+      waiting: this.#waiting,
+      shoppers: { size: this.#shoppers, shoppingMs: this.#shoppingMs },
+      lastRound: { seatsLeft: this.#unsold * this.#sale.seatsPerOrder },
+    });
+    this.#abandonedBaskets.add(this.#now + Math.min(BASKET_HOLD_SECONDS, Math.ceil(holdMs / 1000)), leaving);
     this.#absentShoppers.add(this.#now + SHOPPING_MS / 1000, leaving);
     for (let buyer = leaving; buyer < buyers; buyer += 1) {
       this.#paying.add(this.#now + Math.ceil(shoppingSeconds * (0.5 + this.#random.fraction())), 1);

@@ -23,8 +23,6 @@ export type Processes = Readonly<Record<Role, number>>;
 
 export interface System {
   readonly processes: Processes;
-  /** See the calibration. Without it, orders are fast enough for the waiting room's full pace. */
-  readonly admissionLatencyMs?: number | undefined;
   /** 1 is saturated. */
   utilization(demand: Demand): Record<Role, number>;
 }
@@ -73,7 +71,6 @@ export function labSystem(calibration: Calibration): System {
   const available = totalCores({ orders: capacityOf(calibration), locks: 0, places: 0, sessions: 0, polls: 0 });
   return {
     processes: { ...byRole(() => 1), broker: REPLICAS },
-    admissionLatencyMs: calibration.admissionLatencyMs,
     utilization(demand) {
       // On a machine with many cores, the single API process is the limit.
       const utilization = Math.max(totalCores(demand) / available, busyCores(calibration, demand)['booking-api']);

@@ -36,7 +36,7 @@ export function planLines(sale: Sale, plan: CapacityPlan, calibration: Calibrati
   return [
     `${plural(sale.buyers, 'buyer')} in ${duration(sale.seconds)} for ${plural(sale.seats, 'seat')}:`,
     plan.onOneMachine.failedRequests === 0
-      ? `one machine like the calibrated one is enough. To survive failures, plan for ${size}.`
+      ? `one machine like the calibrated one is enough for the orders and the queue. To survive failures, plan for ${size}.`
       : `plan for ${size}.`,
     ...(forecast.failedRequests > 0 || processLimit.buyers < sale.buyers
       ? ['Even then, requests fail: see what breaks first.']
@@ -56,8 +56,10 @@ export function planLines(sale: Sale, plan: CapacityPlan, calibration: Calibrati
       `${formatPercent(sale.abandoned)} of the baskets expire, and ${formatPercent(sale.declined)} of the cards are declined. See --help to change this.`,
       ...calibrationLines(calibration),
       'Latencies show only the order of magnitude.',
-      'Figures for several machines are extrapolated from CPU times. To measure your own shop, run:',
-      '  seatlog load --target URL --event ID --find-limit',
+      'Figures for several machines are extrapolated from CPU times.',
+      'The model leaves out pages, files, live seat maps and mails. Without a CDN, it therefore cannot say whether',
+      'the machines suffice, and a sale can take longer than shown. A rehearsal includes them:',
+      '  seatlog load --target URL --event ID --fans N --seconds N',
     ]),
   ];
 }

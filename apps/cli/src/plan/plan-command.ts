@@ -34,7 +34,7 @@ export function addPlanCommand(program: CommandUnknownOpts, context: Context): v
     .option('--shopping-seconds <n>', 'mean time from choosing seats to paying', seconds(160), 60)
     .option('--abandoned <share>', 'baskets that expire', decimal(0, 0.9), 0.1)
     .option('--declined <share>', 'payments that are declined', decimal(0, 0.9), 0.05)
-    .option('--max-shoppers <n>', 'WAITING_ROOM_MAX_SHOPPERS of the booking API', integer(1, 100_000), 5000)
+    .option('--max-shoppers <n>', 'WAITING_ROOM_MAX_SHOPPERS of the booking API', integer(1, 100_000), 15_000)
     .option(
       '--provider-limit <n>',
       'requests per second that the payment provider allows; 0 is unlimited',

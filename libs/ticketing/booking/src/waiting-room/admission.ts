@@ -62,11 +62,18 @@ export function admissionCount({ waiting, shoppers, maxShoppers, vacancies, allo
   return Math.max(0, Math.min(waiting, maxShoppers - shoppers, vacancies, allowance));
 }
 
+/** What `maxHoldMs` reads of a queue. The planner has only these counts. */
+interface Demand {
+  readonly waiting: number;
+  readonly shoppers: Pick<Queue['shoppers'], 'size' | 'shoppingMs'>;
+  readonly lastRound: Pick<Round, 'seatsLeft'> | null | undefined;
+}
+
 /**
  * Returns the longest time for which a new basket may hold its seats. Abandoned baskets have the last seats of a sale, and
  * the queue waits for them to expire. The buyer sees the shorter time from the start, and can extend it.
  */
-export function maxHoldMs({ shoppers, waiting, lastRound }: Queue): number {
+export function maxHoldMs({ shoppers, waiting, lastRound }: Demand): number {
   const isScarce = waiting > 0 && (waiting + shoppers.size) * SEATS_PER_BUYER > (lastRound?.seatsLeft ?? Infinity);
   if (!isScarce || shoppers.shoppingMs === null) return Infinity;
   return Math.max(SHORT_HOLD.minMs, SHORT_HOLD.shoppingTimes * shoppers.shoppingMs);
