@@ -24,7 +24,14 @@ let stack: SaleStack;
 let api: BookingApi;
 beforeAll(async () => {
   // With two seats, one buyer is admitted at a time.
-  const events = [hall('open', 10), hall('queued-1', 2), hall('queued-2', 2), hall('club', 6), hall('faulty', 20)];
+  const events = [
+    hall('open', 10),
+    hall('queued-1', 2),
+    hall('queued-2', 2),
+    hall('slow', 2),
+    hall('club', 6),
+    hall('faulty', 20),
+  ];
   const appEnvironment = { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: String(THRESHOLD), SEND_MAIL: 'true' };
   stack = await SaleStack.start({ seatMap: true, durable: false, events, appEnvironment });
   api = new BookingApi(stack.endpoints.bookingApiUrl, 8);
@@ -92,6 +99,19 @@ describe('a simulated fan sends the requests of Chromium', { tags: 'chromium' },
     expect(expected[0]).toEqual(['GET /hall/:id', 'GET /waiting-room/:id', 'PUT /waiting-room/:id/place']);
     expect(sent).toEqual(expected);
   });
+});
+
+it('a fan who thinks for longer than the hold extends it', async () => {
+  const [eventId, random, paths] = ['slow', new SeededRandom(1), [] as string[]];
+  const fan = new Fan({
+    ...{ api, eventId, random, userId: 'slow-fan', patienceMs: 60_000, pause: () => sleep(20, true) },
+    site: new Site({ url: stack.endpoints.bookingApiUrl }),
+    seatMap: new SeatMap(api, eventId, random),
+    wish: { count: 2, choice: 'best', thinkMs: 360_000, leaves: false, isDeclined: false },
+    onResponse: (_step, { status }, { path }) => void paths.push(`${status} ${path}`),
+  });
+  expect(await fan.run()).toMatchObject({ type: 'bought' });
+  expect(paths).toContain('200 /events/slow/basket/extension');
 });
 
 describe('a rehearsal', () => {

@@ -64,10 +64,12 @@ export class Fans {
     let wasUnanswered = false;
     this.counts.waiting += 1;
     if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
+    const wish = wishOf(habits, this.#wishes);
     const fan = new Fan({
       ...this.#options,
       userId,
-      wish: wishOf(habits, this.#wishes),
+      // Nobody fills in a form at once, so fans need from half to one and a half times the mean.
+      wish: { ...wish, thinkMs: (wish.thinkMs + habits.thinkMs) / 2 },
       random: this.#random,
       seatMap: this.#seatMap,
       pause: this.#pause,

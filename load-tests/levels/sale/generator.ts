@@ -289,7 +289,7 @@ export class Generator {
       tally: this.#tally,
       patienceMs: 1000 * settings.patience,
       saleStartsAt,
-      onSeatsBlocked: (ms) => (this.#seatsBlockedUntil = this.#ports.now() + ms),
+      onSeatsBlocked: (ms) => (this.#seatsBlockedUntil = Math.max(this.#seatsBlockedUntil, this.#ports.now() + ms)),
     });
   }
 

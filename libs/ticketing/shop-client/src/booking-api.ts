@@ -174,6 +174,11 @@ export class BookingApi {
     return this.send({ method: 'POST', path, headers: this.#headersOf(session), body: JSON.stringify({ count }) });
   }
 
+  extendHold(session: string, eventId: string, token: string): Promise<ApiResponse | NoResponse> {
+    const path = `/events/${eventId}/basket/extension`;
+    return this.send({ method: 'POST', path, headers: this.#headersOf(session), body: JSON.stringify({ token }) });
+  }
+
   /** Takes or reads the place of the session in the waiting room, or gives it up. */
   place(method: 'PUT' | 'DELETE', session: string, eventId: string): Promise<ApiResponse | NoResponse> {
     const { 'content-type': _, ...headers } = this.#headersOf(session);

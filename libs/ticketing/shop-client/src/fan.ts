@@ -6,6 +6,7 @@
 import type { Journal } from '@seatlog/audit';
 import {
   type Basket,
+  type Extension,
   type Place,
   type ReservationStatus,
   type ShopSettings,
@@ -24,6 +25,8 @@ const COMPRESSED = { 'accept-encoding': 'gzip, br' };
 const NAVIGATION = { ...COMPRESSED, accept: 'text/html', 'sec-fetch-mode': 'navigate', 'sec-fetch-dest': 'document' };
 /** The share of the time to think that a fan spends on the seat map. The rest is for the payment form. */
 const CHOOSING_SHARE = 0.25;
+/** A fan who is still thinking extends the hold after this share of it. */
+const EXTENDING_SHARE = 0.75;
 /** After this many choices of seats that others have just taken, a fan lets the shop choose. */
 const MAX_CHOICES = 2;
 /** Ends the visit if the shop and the waiting page keep sending a fan to each other. */
@@ -76,7 +79,7 @@ export class Fan extends Visit {
   #lastRequest: Promise<unknown> = Promise.resolve();
 
   constructor(options: FanOptions) {
-    const { wish, pause, userId, patienceMs, journal = null } = options;
+    const { pause, userId, patienceMs, journal = null } = options;
     const browser = new Browser(options, options.onResponse);
     const buyer = new Buyer(options.api.through(browser), journal, {
       pause,
@@ -84,8 +87,7 @@ export class Fan extends Visit {
       retriesProxyErrors: true,
       retryDelayMs: (response) => browser.retryDelayMs(response),
     });
-    const thinkMs = (1 - CHOOSING_SHARE) * wish.thinkMs;
-    super({ ...options, buyer, email: `${userId}@example.invalid`, wish: { ...wish, thinkMs } });
+    super({ ...options, buyer, email: `${userId}@example.invalid` });
     this.#options = options;
     this.#browser = browser;
     this.#api = buyer.api;
@@ -125,6 +127,21 @@ export class Fan extends Visit {
     const response = first.body['code'] === 'NO_SEATS_AVAILABLE' ? await this.#chooseSeats() : first;
     this.#isOnSeatMap = response?.body['code'] !== 'PLACE_REQUIRED';
     return response;
+  }
+
+  protected override async think(basket: Basket): Promise<boolean> {
+    const { eventId, wish, pause } = this.#options;
+    let remainingMs = (1 - CHOOSING_SHARE) * wish.thinkMs;
+    for (let hold: Extension = basket; hold.extensionsLeft > 0 && !wish.leaves; ) {
+      const safeMs = EXTENDING_SHARE * (hold.heldUntil - hold.now);
+      if (remainingMs <= safeMs) break;
+      if (!(await pause(safeMs))) return false;
+      remainingMs -= safeMs;
+      const { status, body } = await this.#step('basket', () => this.#api.extendHold('', eventId, basket.token));
+      if (status !== 200) break;
+      hold = body as Extension;
+    }
+    return pause(remainingMs);
   }
 
   protected override pay(basket: Basket): Promise<VisitEnd | 'again'> {

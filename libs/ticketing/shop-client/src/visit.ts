@@ -112,6 +112,11 @@ export class Visit {
     return place.queue.phase === 'sold-out' && !mayShop(place) ? { type: 'sold-out' } : null;
   }
 
+  /** Returns false if the buyer must stop. */
+  protected think(_basket: Basket): Promise<boolean> {
+    return this.#options.buyer.pause(this.#options.wish.thinkMs);
+  }
+
   protected async abandon(_basket: Basket): Promise<void> {
     await this.#options.buyer.api.putBasket(this.session ?? '', this.#options.eventId, []);
   }
@@ -128,13 +133,13 @@ export class Visit {
   }
 
   async #shop(): Promise<VisitEnd | 'again'> {
-    const { buyer, wish, isCalledOff } = this.#options;
+    const { wish, isCalledOff } = this.#options;
     const response = await this.fillBasket();
     if (response === null || response.body['code'] === 'NO_SEATS_AVAILABLE') return { type: 'sold-out' };
     if (response.status !== 200) return reasonOf(response) === 'PLACE_REQUIRED' ? 'again' : failed(reasonOf(response));
     const basket = response.body as unknown as Basket;
     if (basket.refused.length > 0) return 'again';
-    const isPaying = (await buyer.pause(wish.thinkMs)) && !wish.leaves && isCalledOff?.() !== true;
+    const isPaying = (await this.think(basket)) && !wish.leaves && isCalledOff?.() !== true;
     const end = isPaying ? await this.pay(basket) : ({ type: 'left' } as const);
     if (end !== 'again' && end.type !== 'bought') await this.abandon(basket);
     return end;
