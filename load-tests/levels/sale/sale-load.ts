@@ -212,7 +212,7 @@ export class SaleLoad implements AsyncDisposable {
       ...verdict,
       rehearsal: load.fans && {
         ...load.fans.rehearsal,
-        pace: paceOf(verdict.bottleneck, signs.admissionRounds, load.fans.figures['turnP99Ms']),
+        pace: paceOf(verdict.bottleneck, signs, load.fans.figures),
       },
       steps,
       confirmations: steps ? this.#timelineOfSteps() : confirmations.timeline,

@@ -104,13 +104,13 @@ export class ShopObserver implements AsyncDisposable {
   signs(from: number, to: number): ShopSigns {
     const samples = this.#samples.filter(({ at }) => at >= from - INTERVAL_MS && at <= to + INTERVAL_MS);
     const [first, last] = [samples[0], samples.findLast(({ at }) => at <= to)];
-    const { acks, replicas, workers, owners } = samples.findLast((one) => one.acks !== undefined) ?? {};
+    const { acks, replicas, workers, owners, maxPaymentRate } = samples.findLast((one) => one.acks !== undefined) ?? {};
     const limited = samples.flatMap(({ limitedPayments }) => limitedPayments ?? []);
     const lags = this.#samples.flatMap(({ at, lag }) => (at >= from ? (lag ?? []) : []));
     const counts = this.#transactions.filter(({ at }) => at >= from && at <= to).map(({ count }) => count);
     const known = counts.filter((count) => count !== null);
     return {
-      ...{ acks, replicas, workers, owners },
+      ...{ acks, replicas, workers, owners, maxPaymentRate },
       ...this.#brokers?.signs(from, to),
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
       shortAcceptQueue: this.shortAcceptQueue,
@@ -178,6 +178,7 @@ function sampleOf(at: number, metrics: string) {
     lag: read('booking_backlog_records'),
     replicas: read('booking_replicas'),
     workers: read('booking_workers'),
+    maxPaymentRate: read('booking_payments_max_rate'),
     limitedPayments: read('booking_payments_limited_total'),
     admissionRounds: new Map(
       Array.from(

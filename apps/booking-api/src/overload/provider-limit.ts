@@ -42,6 +42,13 @@ export class ProviderLimit implements ProviderGate {
     });
     const help = 'Requests that wait for the payment provider or its rate limit';
     addGauge(registry, 'booking_payments_in_flight', help, () => this.#inFlight);
+    const ofLimit = "Orders per second that the payment provider's rate limit allows; 0 if it is unknown";
+    addGauge(
+      registry,
+      'booking_payments_max_rate',
+      ofLimit,
+      () => configuration.PAYMENT_RATE_LIMIT * AUTHORIZATION_SHARE,
+    );
   }
 
   /** How long authorizations wait for the rate limit. */

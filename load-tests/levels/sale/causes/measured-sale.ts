@@ -26,6 +26,8 @@ export interface ShopSigns {
   readonly replicasBehind?: number | undefined;
   /** How often the rate limit of the payment provider delayed or refused an order. */
   readonly limitedPayments?: number | undefined;
+  /** The orders per second that this limit allows. 0 if the shop does not know it. */
+  readonly maxPaymentRate?: number | undefined;
   /** The rounds of the waiting room, by what limited the number of buyers that they admitted. */
   readonly admissionRounds?: Readonly<Record<string, number>> | undefined;
   /** Mean number of workers that were in a transaction. */

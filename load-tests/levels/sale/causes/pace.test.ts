@@ -13,5 +13,14 @@ it.each<[string, Record<string, number>, number, Partial<Bottleneck>]>([
   ['workers', {}, 0, { isBehind: true }],
   ['generator', { api: 20 }, 60_000, { type: 'generator' }],
 ])('names the %s after the rounds %j, a wait of %d ms and the verdict %j', (expected, rounds, turnMs, verdict) => {
-  expect(paceOf({ type: 'none', text: '', ...verdict }, rounds, turnMs).setBy).toBe(expected);
+  expect(paceOf({ type: 'none', text: '', ...verdict }, { admissionRounds: rounds }, { turnP99Ms: turnMs }).setBy).toBe(
+    expected,
+  );
+});
+
+it('names the provider if a busy API still sells nearly all that the provider allows', () => {
+  const signs = { admissionRounds: { api: 20, provider: 10 }, maxPaymentRate: 50 };
+  const setBy = (pacePerSecond: number) =>
+    paceOf({ type: 'cpu', text: '' }, signs, { turnP99Ms: 30_000, pacePerSecond }).setBy;
+  expect([setBy(48), setBy(30)]).toEqual(['provider', 'api']);
 });

@@ -6,11 +6,15 @@
  */
 import type { Bottleneck } from '../../../engine/run-folder/attempt.ts';
 import type { Pace } from '../../../engine/run-folder/rehearsal.ts';
+import { formatNumber } from '../../../engine/statistics/numbers.ts';
+import type { ShopSigns } from './measured-sale.ts';
 
 /** Fans who wait for less than this were admitted about as they arrived. */
 const MIN_TURN_MS = 3000;
 /** Of the rounds that admit fans at some rate. Those that wait for seats do not count, because every sale ends with them. */
 const MIN_SHARE_OF_ROUNDS = 0.25;
+/** A sale that comes this close to the provider's limit would gain little from anything else. */
+const NEAR_LIMIT_SHARE = 0.8;
 
 const PACES = {
   provider: {
@@ -38,13 +42,19 @@ const PACES = {
 
 type Limit = keyof typeof PACES;
 
-/** `rounds` counts the rounds of the waiting room by their limit. */
-export function paceOf(bottleneck: Bottleneck, rounds: Readonly<Record<string, number>> = {}, turnP99Ms = 0): Pace {
+export function paceOf(bottleneck: Bottleneck, signs: ShopSigns, figures: Readonly<Record<string, number>>): Pace {
+  const { admissionRounds = {}, maxPaymentRate = 0 } = signs;
+  const { turnP99Ms = 0, pacePerSecond = 0 } = figures;
+  if (maxPaymentRate > 0 && pacePerSecond >= NEAR_LIMIT_SHARE * maxPaymentRate)
+    return {
+      ...PACES.provider,
+      text: `${PACES.provider.text} The limit allows ${formatNumber(maxPaymentRate)} orders per second.`,
+    };
   const causes = [bottleneck, ...(bottleneck.others ?? [])];
   const has = (...names: string[]): boolean => causes.some(({ cause = '' }) => names.includes(cause));
   if (causes.some(({ type }) => type === 'generator')) return PACES.generator;
   const hasQueued = turnP99Ms >= MIN_TURN_MS;
-  const limit = hasQueued ? mainLimit(rounds) : undefined;
+  const limit = hasQueued ? mainLimit(admissionRounds) : undefined;
   if (limit !== undefined) return PACES[limit];
   if (has('provider-limit')) return PACES.provider;
   if (bottleneck.isBehind) return PACES.workers;
