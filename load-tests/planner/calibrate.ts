@@ -14,7 +14,6 @@ import {
 import { labSale } from './check-forecast.ts';
 import { meanUtilization } from './latency.ts';
 import type { MeasureSale, SaleSettings } from './measure-sale.ts';
-import type { Sale } from './sale.ts';
 import { simulateSale } from './simulate-sale.ts';
 import { labSystem } from './system.ts';
 
