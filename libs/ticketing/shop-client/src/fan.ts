@@ -121,10 +121,13 @@ export class Fan extends Visit {
   protected override async fillBasket(): Promise<ApiResponse | NoResponse | null> {
     const { wish, pause } = this.#options;
     await pause(CHOOSING_SHARE * wish.thinkMs);
+    const holdBest = async (count: number): Promise<ApiResponse | NoResponse | null> => {
+      const best = await this.#step('basket', () => this.#api.holdBest('', this.#options.eventId, count));
+      return best.body['code'] === 'NO_SEATS_AVAILABLE' ? null : best;
+    };
     const own = wish.choice === 'best' ? null : await this.#chooseSeats();
-    const first = own ?? (await this.#step('basket', () => this.#api.holdBest('', this.#options.eventId, wish.count)));
-    // The best seats leave out some places, such as standing room, so only the map shows that all are sold.
-    const response = first.body['code'] === 'NO_SEATS_AVAILABLE' ? await this.#chooseSeats() : first;
+    // The best seats leave out some places, such as standing room. The shared map can be too old to show the last seat.
+    const response = own ?? (await holdBest(wish.count)) ?? (await this.#chooseSeats()) ?? (await holdBest(1));
     this.#isOnSeatMap = response?.body['code'] !== 'PLACE_REQUIRED';
     return response;
   }
@@ -149,10 +152,11 @@ export class Fan extends Visit {
     return this.#step('order', () => super.pay(basket));
   }
 
-  /** A fan who is called off gives the seats back, because a whole crowd would otherwise block the hall. */
+  /** A fan who is called off gives the seats and the turn back, because a whole crowd would otherwise block the hall. */
   protected override async abandon(basket: Basket): Promise<void> {
-    if (this.#options.isCalledOff?.() === true) await super.abandon(basket);
-    else this.#options.onAbandoned?.(basket);
+    if (this.#options.isCalledOff?.() !== true) return this.#options.onAbandoned?.(basket);
+    await super.abandon(basket);
+    await this.#api.place('DELETE', '', this.#options.eventId);
   }
 
   protected override async finish(shopped: VisitEnd): Promise<VisitEnd> {
