@@ -45,7 +45,7 @@ export function fanChart(attempt: Attempt): Content {
   ]);
   const title = 'Where the fans were';
   const chart = plot(title, {
-    x: { ticks: Math.min(points.length, 6), tickFormat: (second: number) => `${second} s`, label: null },
+    x: { ticks: Math.min(points.length, 5), tickFormat: (second: number) => `${second} s`, label: null },
     y: { label: null },
     color: { type: 'identity' },
     marks: [Plot.areaY(areas, { x: 'second', y: 'fans', fill: 'fill', stroke: 'var(--paper)', strokeWidth: 0.5 })],

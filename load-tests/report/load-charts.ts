@@ -10,7 +10,16 @@ import { fanChart } from './fan-chart.ts';
 import { capitalize, formatMs, optional } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, stepTable } from './load-answer.ts';
 import { attemptTable, valuesOf } from './load-values.ts';
-import { type Content, foldedTable, html, htmlTable, type Markup, section, tableSection } from './markup.ts';
+import {
+  type Content,
+  foldedTable,
+  html,
+  htmlTable,
+  type Markup,
+  section,
+  tableSection,
+  unbrokenUnits,
+} from './markup.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
 import { fanStepTable } from './rehearsal-answer.ts';
 import { stageSection } from './stage-charts.ts';
@@ -23,7 +32,8 @@ type Reader = (point: Second) => number | null | undefined;
 
 export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt): Markup {
   const facts = loadFacts(load, settings, attempt).map(
-    ({ label, value, remark }) => html`<p><span>${label}</span><b>${value}</b><span>${remark}</span></p>`,
+    ({ label, value, remark }) =>
+      html`<p><span>${label}</span><b>${value}</b><span>${unbrokenUnits(remark)}</span></p>`,
   );
   const findings = loadFindings(load, settings, attempt).map(
     ([label, text]) =>
@@ -31,7 +41,13 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
   );
   if (attempt.rehearsal !== undefined) {
     const guide = 'p99 is the time within which 99 of 100 fans finished a step, including their retries.';
-    const steps = section({ title: 'The steps of a fan', guide }, htmlTable('Steps', fanStepTable(attempt)));
+    const steps = section(
+      { title: 'The steps of a fan', guide },
+      htmlTable(
+        'Steps',
+        fanStepTable(attempt).map((row) => row.map(unbrokenUnits)),
+      ),
+    );
     return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div><dl class="findings">${findings}</dl>`;
   }
   return html`${attempt.stages?.[0] && stageSection(attempt.stages)}<div class="facts">${facts}</div><dl class="findings">${findings}</dl>`;

@@ -33,6 +33,9 @@ export function foldedTable(label: string, table: Table): Markup {
   return html`<details><summary>${label}</summary>${htmlTable(label, table)}</details>`;
 }
 
+/** Keeps each number on one line with its unit. */
+export const unbrokenUnits = (text: string): string => text.replace(/(?<=\d) (?=m?s\b|%)/g, '\u00a0');
+
 /** Marks what is between backticks as code. */
 export function withCode(text: string): Content {
   return text.split('`').map((part, index) => (index % 2 === 0 ? part : html`<code>${part}</code>`));

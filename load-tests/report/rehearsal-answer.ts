@@ -44,7 +44,7 @@ export function fanTroubles(load: LoadPlan, attempt: Attempt, { errors, gaveUpBe
     if (!value || errors.some((one) => one.step === step)) return [];
     return {
       excess: value / limit,
-      text: `${capitalize(name)} was too slow: it took up to ${formatMs(value)} (p99), and the limit is ${formatMs(limit)}.`,
+      text: `${capitalize(name)} was too slow: the slowest 1 % took ${formatMs(value)} or more, and the limit is ${formatMs(limit)}.`,
     };
   });
   return [

@@ -19,7 +19,7 @@ const NEAR_LIMIT_SHARE = 0.8;
 const PACES = {
   provider: {
     setBy: 'provider',
-    text: 'The rate limit of the payment provider set the pace, so more machines would not help.',
+    text: 'The rate limit of the payment provider set the pace, so more machines would not sell faster.',
   },
   api: { setBy: 'api', text: 'The booking API set the pace, so more cores or API processes would sell faster.' },
   workers: { setBy: 'workers', text: 'The workers set the pace, because they could not confirm orders faster.' },
