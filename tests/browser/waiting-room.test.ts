@@ -1,7 +1,7 @@
 import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import type { BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { BookingApi, createSession } from '@seatlog/shop-client';
 import { Generator } from '@seatlog/load-tests/levels/sale/generator';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
@@ -41,7 +41,11 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   /** Returns the session that has the first place. */
   async function openQueue(eventId: string): Promise<string> {
     const session = await createSession(api);
-    await expect.poll(() => api.place('PUT', session, eventId)).toMatchObject({ body: { state: 'admitted' } });
+    // A hook calls this too, where `expect.poll` is not available.
+    await vi.waitFor(
+      async () => expect(await api.place('PUT', session, eventId)).toMatchObject({ body: { state: 'admitted' } }),
+      { timeout: 60_000 },
+    );
     return session;
   }
 
