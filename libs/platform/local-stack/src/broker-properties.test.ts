@@ -12,7 +12,7 @@ describe('broker properties', () => {
   it('configure a single node as its own quorum', () => {
     expect(brokerProperties(plan)).toMatchObject({
       'node.id': '2',
-      listeners: 'PLAINTEXT://127.0.0.1:20001,CONTROLLER://127.0.0.1:20002',
+      listeners: 'PLAINTEXT://localhost:20001,CONTROLLER://127.0.0.1:20002',
       'advertised.listeners': 'PLAINTEXT://127.0.0.1:20001',
       'log.dirs': '/data/broker-2',
       'seatlog.http.listener': '127.0.0.1:20003',
@@ -39,7 +39,7 @@ describe('broker properties', () => {
     expect(broker).toMatchObject({
       'process.roles': 'broker',
       'cluster.id': 'cccccccccccccccccccccQ',
-      listeners: 'PLAINTEXT://127.0.0.1:20001',
+      listeners: 'PLAINTEXT://localhost:20001',
       'advertised.listeners': 'PLAINTEXT://127.0.0.1:20009',
       'min.insync.replicas': '2',
     });

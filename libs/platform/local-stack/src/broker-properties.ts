@@ -27,7 +27,8 @@ export function brokerProperties(options: BrokerPropertiesOptions): Readonly<Rec
   const isBroker = roles.includes('broker');
   const isController = roles.includes('controller');
   const listeners = [
-    ...(isBroker ? [`PLAINTEXT://127.0.0.1:${kafka}`] : []),
+    // Users type `localhost`, which may be 127.0.0.1 or ::1.
+    ...(isBroker ? [`PLAINTEXT://localhost:${kafka}`] : []),
     ...(replication === undefined ? [] : [`REPLICATION://127.0.0.1:${replication.port}`]),
     ...(isController ? [`CONTROLLER://127.0.0.1:${controller}`] : []),
   ];

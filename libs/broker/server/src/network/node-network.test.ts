@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os';
 import type { ByteReceiver, ByteStream, ConnectingReceiver } from '@seatlog/runtime';
 import { expect, it } from 'vitest';
 import { nodeNetwork } from './node-network.ts';
@@ -75,4 +76,22 @@ it('reports nothing after the stream is destroyed', async () => {
   await expect.poll(() => server.events).toBe('ended;');
   expect(client.events === '' || client.events === 'connected;').toBe(true);
   listener.close();
+});
+
+it('listens on each address of localhost that the machine has, until it is closed', async () => {
+  const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
+  const listener = await nodeNetwork.listen(
+    { host: 'localhost', port: 0, backlog: 1 },
+    { accepted: (incoming) => incoming.destroy(), failed: () => {} },
+  );
+  const expectEverywhere = async (event: string): Promise<void> => {
+    for (const host of own.includes('::1') ? [HOST, '::1'] : [HOST]) {
+      const client = new Receiver();
+      nodeNetwork.connect({ host, port: listener.port }, client);
+      await expect.poll(() => client.events).toContain(event);
+    }
+  };
+  await expectEverywhere('connected');
+  listener.close();
+  await expectEverywhere('refused');
 });

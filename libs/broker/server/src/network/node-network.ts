@@ -24,6 +24,7 @@ import {
 } from '@seatlog/runtime';
 import { sharedLookup } from '@seatlog/runtime/dns';
 import { nextTick } from '@seatlog/runtime/real-time';
+import { listenOnLocalhost } from './localhost-listener.ts';
 import { reachableHostname } from './reachable-hostname.ts';
 import { descriptorOf, receiveByEvents, receiveInto } from './socket-receiver.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
@@ -44,7 +45,10 @@ export const nodeNetworkByEvents: Network = createNetwork(receiveByEvents);
 function createNetwork(receive: Receive): Network {
   return {
     hostname: reachableHostname,
-    listen: (address, events) => listen(address, events, receive),
+    listen: (address, events) =>
+      address.host === 'localhost'
+        ? listenOnLocalhost(address.port, events, (host, port) => listen({ ...address, host, port }, events, receive))
+        : listen(address, events, receive),
     connect,
   };
 }
