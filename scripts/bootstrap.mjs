@@ -10,6 +10,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureNode, installationAt } from './toolchain/node-release.mjs';
 import { ensurePackages } from './toolchain/packages.mjs';
+import { forLocalServers } from './toolchain/shell-variables.mjs';
 
 const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
 const { isCheckout, cache } = installationAt(root);
@@ -55,7 +56,7 @@ function run(node, file, parameters) {
     cwd: name === 'seatlog' ? process.cwd() : root,
     stdio: 'inherit',
     env: {
-      ...process.env,
+      ...forLocalServers(process.env),
       PATH: `${path.dirname(node)}${path.delimiter}${path.join(root, 'node_modules', '.bin')}${path.delimiter}${process.env.PATH ?? ''}`,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(cache, 'compiled'),
       // Otherwise Nx starts a process per plugin, which takes longer than a cached build.

@@ -2,9 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { readText, repository } from './compose-file.ts';
 
-/** The module is plain JavaScript without types, so it is called in another process. */
+/** The modules are plain JavaScript without types, so they are called in another process. */
 function evaluate(expression: string): unknown {
   const script = `import { isSupported, packageFor } from './scripts/toolchain/node-release.mjs';
+    import { forLocalServers } from './scripts/toolchain/shell-variables.mjs';
     console.log(JSON.stringify(${expression}));`;
   return JSON.parse(
     execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: repository, encoding: 'utf8' }),
@@ -24,5 +25,26 @@ describe('the toolchain', () => {
       packages: Record<string, unknown>;
     };
     expect(packages[`node_modules/${name}`]).toMatchObject({ os, cpu, version: release });
+  });
+});
+
+describe('a shell that is set up for other work', () => {
+  const adapted = (variables: object): unknown => evaluate(`forLocalServers(${JSON.stringify(variables)})`);
+
+  it('keeps its proxy and its exceptions, and reaches loopback directly', () => {
+    const proxy = { https_proxy: 'http://proxy.test' };
+    const exceptions = '.corp.test,localhost,127.0.0.1,::1,[::1]';
+    expect(adapted({ ...proxy, NO_PROXY: '.corp.test' })).toEqual({
+      ...proxy,
+      NO_PROXY: exceptions,
+      no_proxy: exceptions,
+    });
+    expect(adapted({ ...proxy, no_proxy: '*' })).toEqual({ ...proxy, no_proxy: '*' });
+  });
+
+  it('keeps the variables of PostgreSQL only together with DATABASE_URL', () => {
+    const variables = { PGSSLMODE: 'require', PGOPTIONS: '-c role=other', DATABASE_URL: 'postgres://db.test/shop' };
+    expect(adapted(variables)).toEqual(variables);
+    expect(adapted({ ...variables, DATABASE_URL: '' })).toEqual({ DATABASE_URL: '' });
   });
 });
