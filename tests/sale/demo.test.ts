@@ -22,6 +22,8 @@ const SETTINGS = {
   PAYMENT_SIMULATOR_SECRET: 'sk_test_of_my_own',
   PAYMENT_RATE_LIMIT: '700',
   HTTP_PORT: '1',
+  SHOP_URL: 'http://localhost:9080/',
+  MAP_URL: 'http://localhost:9082',
 };
 const WAIT = { timeout: 60_000, interval: 100 };
 
@@ -142,6 +144,21 @@ describe('the demo', () => {
       headers: { authorization: `Bearer ${operatorSecret}` },
     });
     expect(await room.json()).toMatchObject({ settings: { providerLimit: 700 } });
+  });
+
+  it('gives browsers the addresses of forwarded ports, and uses the real ones itself', async () => {
+    const { apps, bookingApiUrl } = runningStack().endpoints;
+    expect(running.output).toContain('http://localhost:9080/door#');
+    expect(await getJson(`${bookingApiUrl}/shop.json`)).toMatchObject({ mapUrl: SETTINGS.MAP_URL });
+    const sale = () => getJson(`${apps['console']}/api/sale/${EVENT_ID}`);
+    await expect.poll(sale, WAIT).toEqual(expect.objectContaining({ building: null, unavailable: {} }));
+    const mayStream = async (origin: string): Promise<boolean> => {
+      const response = await fetch(`${apps['seat-projector']}/halls/${EVENT_ID}/stream`, { headers: { origin } });
+      await response.body?.cancel();
+      return response.headers.has('access-control-allow-origin');
+    };
+    expect(await mayStream('http://127.0.0.1:9999')).toBe(true);
+    expect(await mayStream('http://localhost.other.test')).toBe(false);
   });
 
   it('leaves no processes behind after Ctrl-C', async () => {

@@ -2,8 +2,10 @@ import { once } from 'node:events';
 import { join, relative } from 'node:path';
 import { claimPort, CommandError, print, supervise, type SupervisedProcess } from '@seatlog/local-stack';
 import {
+  type BrowserUrls,
   externalServices,
   printProgress,
+  readBrowserUrls,
   type Stack,
   type StackPorts,
   startTicketing,
@@ -65,6 +67,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   const ownIds = (options.ownEvents ?? []).map(({ details }) => details.eventId);
   const { settings, warnings } = demoSettings({ ...options, eventIds: ownIds });
   for (const warning of warnings) print(`  ! ${warning}`);
+  const browserUrls = readBrowserUrls();
   await using stage = options.console ? await Stage.open() : null;
   const stack = await startTicketing({
     fresh: options.fresh,
@@ -72,6 +75,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     brokers: options.brokers,
     workers: options.workers,
     ports: await usualPorts(),
+    browserUrls,
     seatMap: true,
     expectsCrowd: true,
     simulated: options.simulated,
@@ -94,7 +98,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   const { controlRoom, ghostBuyers } = stage === null ? {} : openStage(stack, stage, processes, signal);
   // Their orders would bury those of the organiser. The shop's slider starts them.
   if (ownIds.length > 0) ghostBuyers?.configure({ perMinute: 0 });
-  print(welcome(stack, ownIds));
+  print(welcome(stack, ownIds, browserUrls));
   if (!signal.aborted) await once(signal, 'abort');
   await Promise.all([ghostBuyers?.stop(), controlRoom?.[Symbol.asyncDispose]()]);
   await stack.stop();
@@ -118,11 +122,16 @@ async function configureSale(stack: Stack, { minIsr, partitions, key }: DemoOpti
 /** Adds the workers that it starts to `processes`. */
 function openStage(stack: Stack, stage: Stage, processes: SupervisedProcess[], signal: AbortSignal) {
   const {
-    endpoints: { bookingApiUrl },
+    endpoints: { bookingApiUrl, apps },
     dataDirectory,
   } = stack;
   const ticketFile = join(dataDirectory, 'ghost-tickets.json');
-  const ghostBuyers = new GhostBuyers({ bookingApiUrl, eventId: demoEvent.eventId, ticketFile });
+  const ghostBuyers = new GhostBuyers({
+    bookingApiUrl,
+    mapUrl: apps['seat-projector'],
+    eventId: demoEvent.eventId,
+    ticketFile,
+  });
   const named = (prefix: string): readonly SupervisedProcess[] =>
     processes.filter(({ status }) => status.name.startsWith(prefix));
   const add = async (): Promise<void> => {
@@ -157,21 +166,23 @@ async function usualPorts(): Promise<StackPorts> {
   return { bookingApi, console, seatProjector, eventStatistics, paymentSimulator, brokers };
 }
 
-function welcome({ endpoints, dataDirectory, simulated }: Stack, ownIds: readonly string[]): string {
+function welcome(
+  { endpoints, dataDirectory, simulated }: Stack,
+  ownIds: readonly string[],
+  browserUrls: BrowserUrls,
+): string {
   const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl, operatorSecret, doorSecret } = endpoints;
+  const { 'booking-api': shopUrl = bookingApiUrl, console: consoleUrl = apps['console'] } = browserUrls;
   const brokerPorts = BROKER_PORTS.slice(0, brokerHttpUrls.length);
   const addresses = [
-    ['API', `${bookingApiUrl}/docs`],
+    ['API', `${shopUrl}/docs`],
     ...(apps['console'] === undefined
       ? []
       : [
-          [
-            'Control',
-            `${apps['console']}/control#secret=${operatorSecret}  (guided experiments on partitions and acks)`,
-          ],
-          ['Console', `${apps['console']}/sale#secret=${operatorSecret}  (back office, mailbox, brokers, lab)`],
+          ['Control', `${consoleUrl}/control#secret=${operatorSecret}  (guided experiments on partitions and acks)`],
+          ['Console', `${consoleUrl}/sale#secret=${operatorSecret}  (back office, mailbox, brokers, lab)`],
         ]),
-    ['Door', `${bookingApiUrl}/door#secret=${doorSecret}  (scans tickets)`],
+    ['Door', `${shopUrl}/door#secret=${doorSecret}  (scans tickets)`],
     ['Statistics', `${apps['event-statistics']}/statistics/${ownIds[0] ?? demoEvent.eventId}`],
     ['Payments', `${endpoints.paymentSimulatorUrl}/metrics  (simulated provider)`],
     ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],
@@ -182,13 +193,16 @@ function welcome({ endpoints, dataDirectory, simulated }: Stack, ownIds: readonl
     ...(simulated.replicaDistanceMs > 0
       ? [['Simulated', `${simulated.replicaDistanceMs} ms between the brokers`]]
       : []),
+    ...Object.entries(browserUrls).flatMap(([name, url]) =>
+      name in apps ? [['Forwarded', `${url} → ${apps[name]}`]] : [],
+    ),
     ['Data, logs', relative(process.cwd(), dataDirectory) || dataDirectory],
   ];
   return `
 Seatlog is running. Open the ticket shop and buy a seat:
 
-  ${bookingApiUrl}${portNote([PORTS.bookingApi], bookingApiUrl)}
-${ownIds.map((eventId) => `  ${bookingApiUrl}/hall/${eventId}\n`).join('')}
+  ${shopUrl}${shopUrl === bookingApiUrl ? portNote([PORTS.bookingApi], shopUrl) : ''}
+${ownIds.map((eventId) => `  ${shopUrl}/hall/${eventId}\n`).join('')}
 Behind it:
 
 ${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join('\n')}

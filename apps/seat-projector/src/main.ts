@@ -1,5 +1,5 @@
 import { FastifyAdapter } from '@nestjs/platform-fastify';
-import { originsOf } from '@seatlog/service';
+import { originsOnAnyLocalPort } from '@seatlog/service';
 import { bootstrapService, CONFIGURATION } from '@seatlog/service/nest';
 import { AppModule } from './app.module.ts';
 import { type Configuration, configurationSchema } from './configuration.ts';
@@ -12,6 +12,6 @@ await bootstrapService('seat-projector', AppModule, configurationSchema, {
     new FastifyAdapter({ logger: false, connectionTimeout: CONNECTION_TIMEOUT_MS, forceCloseConnections: true }),
   configure: (app) => {
     const { SHOP_URL } = app.get<Configuration>(CONFIGURATION);
-    app.enableCors({ origin: [...originsOf(SHOP_URL)], methods: ['GET'] });
+    app.enableCors({ origin: originsOnAnyLocalPort(SHOP_URL), methods: ['GET'] });
   },
 });

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
+import { BROWSER_URL_VARIABLES } from '@seatlog/ticketing-stack';
 import { brokerDefinitions, configurationSchemas, fieldsOf } from './programs.ts';
 import { TRACING_VARIABLES, UPDATE_REFERENCE } from './reference.ts';
 import { ofClient } from './variables.ts';
@@ -21,7 +22,7 @@ const CHOSEN_BY_LAUNCHER = [
 const INTERNAL = /^IGNORED_/;
 /** Both read these themselves, to use a server of the user instead of their own. */
 const SERVERS = ['BROKERS', 'DATABASE_URL', 'REDIS_URL'];
-const OF_STACK = [...SERVERS, 'ALLOW_OTHER_TABLES'];
+const OF_STACK = [...SERVERS, 'ALLOW_OTHER_TABLES', ...Object.values(BROWSER_URL_VARIABLES)];
 const WITHOUT_SCHEMA = ['SEATLOG_CLUSTER_ONLY', 'CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID'];
 /** Variables of commands, which Compose sets for its container `seatlog`. */
 const OF_COMMANDS = ['SEATLOG_TARGET', 'SEATLOG_COMMAND', 'STAGE_FOLDER'];

@@ -69,7 +69,7 @@ async function startConsole(cluster: LocalCluster, dataDirectory: string, signal
   const environment = {
     BROKERS: cluster.bootstrap,
     BROKER_HTTP_URLS: cluster.nodes.map(({ httpUrl }) => httpUrl).join(','),
-    CONSOLE_URL: `http://127.0.0.1:${port}`,
+    CONSOLE_URL: process.env['CONSOLE_URL'] || `http://127.0.0.1:${port}`,
     SEATLOG_CLUSTER_ONLY: 'true',
     SEATLOG_LAB: 'true',
   };

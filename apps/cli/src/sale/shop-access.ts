@@ -22,7 +22,7 @@ export function accessTo(target: string, check: 'outside' | 'full' | undefined, 
     brokers: demo?.endpoints.brokers ?? brokers,
     simulated: stageFolder ? () => readSimulated(stageFolder) : undefined,
     sharesMachine: isServiceInCompose(target, env),
-    mapUrl: isServiceInCompose(target, env) ? 'http://seat-projector:8080' : undefined,
+    mapUrl: isServiceInCompose(target, env) ? 'http://seat-projector:8080' : demo?.endpoints.apps['seat-projector'],
     pids: demo && (() => readRunningStack(demo.dataDirectory)?.processes ?? {}),
   };
 }

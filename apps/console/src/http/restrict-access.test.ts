@@ -67,6 +67,14 @@ describe('the console', () => {
     expect(response.headers['access-control-allow-origin']).toBeUndefined();
   });
 
+  it.each([
+    ['localhost:9081', 'http://localhost:9081', 200],
+    ['localhost:9081', 'http://localhost:9082', 403],
+    ['evil.test:9081', 'http://evil.test:9081', 421],
+  ])('responds through the forwarded port %s to a page of %s with %i', async (host, origin, status) => {
+    expect((await request('/api/stage/processes', { host, origin })).statusCode).toBe(status);
+  });
+
   it('allows the shop to change the ghost buyers', async () => {
     const origin = 'http://127.0.0.1:8080';
     const response = await request('/api/stage/ghosts', { origin }, 'OPTIONS');

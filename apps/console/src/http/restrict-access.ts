@@ -31,13 +31,14 @@ export function restrictAccess(app: NestFastifyApplication): void {
       return reject(reply, 421, 'UNKNOWN_HOST', `Use ${CONSOLE_URL}, or set CONSOLE_URL to the address in use.`);
     }
     const { origin } = request.headers;
-    if (origin === undefined || own.includes(origin)) return;
+    // Behind a forwarded port, the console's own pages have another port, which the Host header has too.
+    if (origin === undefined || own.includes(origin) || URL.parse(origin)?.host === request.host) return;
     if (!shop.includes(origin) || !sharedRoutes.test(path)) {
       return reject(
         reply,
         403,
         'FOREIGN_ORIGIN',
-        `Pages of ${origin} cannot use this route. SHOP_URL is ${SHOP_URL ?? 'not set'}.`,
+        `Pages of ${origin} cannot use this route. SHOP_URL is ${SHOP_URL ?? 'not set'}, and CONSOLE_URL is ${CONSOLE_URL}. Set them to the addresses in use.`,
       );
     }
     void reply.header('access-control-allow-origin', origin).header('vary', 'origin');

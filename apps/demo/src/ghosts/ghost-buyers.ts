@@ -33,7 +33,7 @@ const PATIENCE_MS = 10_000;
 export interface GhostBuyersOptions {
   readonly bookingApiUrl: string;
   /** Replaces the address of the seat map that the shop gives to browsers. */
-  readonly mapUrl?: string;
+  readonly mapUrl?: string | undefined;
   /** Lifts the limits per address, in a shop that does not trust the header with their addresses. */
   readonly operatorSecret?: string;
   /** The event that they visit first. */

@@ -34,3 +34,9 @@ export function securityVariables(): Readonly<Record<string, string>> {
     variables.map(([name, value = '']) => [name, value !== '' && name.endsWith('_LOCATION') ? resolve(value) : value]),
   );
 }
+
+/** Returns the variables that complete the URL of a user's own PostgreSQL, such as PGPASSWORD. */
+export function postgresVariables(): Readonly<Record<string, string>> {
+  const variables = Object.entries(process.env).filter(([name]) => /^PG[A-Z]/.test(name));
+  return Object.fromEntries(variables.map(([name, value = '']) => [name, value]));
+}

@@ -6,7 +6,7 @@
  *     await using broker = await startBroker({ dataDirectory });
  *     await using cluster = await startCluster({ dataDirectory, nodes: combinedNodes(3), proxied: true });
  */
-export { childEnvironment, securityVariables } from './child-environment.ts';
+export { childEnvironment, postgresVariables, securityVariables } from './child-environment.ts';
 export { CommandError, print, runCommand } from './run-command.ts';
 export { until } from './until.ts';
 export { isCheckout, layoutDirectory, repositoryRoot } from './repository.ts';

@@ -19,6 +19,6 @@ export { HealthRegistry } from './health-registry.ts';
 export { encodeJson, type JsonText, respondWithJson } from './json-text.ts';
 export { LISTENING_SOCKET_COUNT, type ListenAddress, ListeningSockets } from './listening-sockets.ts';
 export { createLogger, type Logger } from './logger.ts';
-export { LOOPBACK_HOSTS, originsOf } from './origins.ts';
+export { LOOPBACK_HOSTS, originsOf, originsOnAnyLocalPort } from './origins.ts';
 export { Progress, type Stall, toReason } from './progress.ts';
 export { addGauge, addLabelledGauge, Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from './metrics.ts';

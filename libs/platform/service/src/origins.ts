@@ -6,3 +6,9 @@ export function originsOf(url: string): readonly string[] {
   if (!LOOPBACK_HOSTS.includes(hostname)) return [origin];
   return LOOPBACK_HOSTS.map((name) => new URL(`${protocol}//${name}:${port}`).origin);
 }
+
+/** Like `originsOf`, but on loopback any port matches, because a forwarded port may have another number. Only for public data. */
+export function originsOnAnyLocalPort(url: string): (string | RegExp)[] {
+  const { hostname, origin } = new URL(url);
+  return [LOOPBACK_HOSTS.includes(hostname) ? /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/ : origin];
+}

@@ -1,5 +1,6 @@
 import type { Simulated } from '@seatlog/view-contracts';
 import type { LocalCluster, ManagedProcess } from '@seatlog/local-stack';
+import type { BrowserUrls } from './browser-urls.ts';
 import type { ExternalServices } from './external-services.ts';
 
 /** null or a missing port selects a free one. */
@@ -77,6 +78,8 @@ export interface StackOptions {
   /** Simulated waiting. `Stack.simulate` can change only the values that are given here, so pass 0 to prepare one. */
   readonly simulated?: Partial<Simulated>;
   readonly ports?: StackPorts;
+  /** Default: the addresses on which the services listen. */
+  readonly browserUrls?: BrowserUrls;
   readonly external?: ExternalServices;
   /** Also starts the seat projector, which the web pages need. Default false. */
   readonly seatMap?: boolean;

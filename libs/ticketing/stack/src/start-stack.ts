@@ -20,6 +20,7 @@ import {
   LocalStackError,
   localUrl,
   type ManagedProcess,
+  postgresVariables,
   securityVariables,
   separateNodes,
   startApp,
@@ -28,6 +29,7 @@ import {
   startRedis,
   waitForAll,
 } from '@seatlog/local-stack';
+import type { BrowserUrls } from './browser-urls.ts';
 import { NOTHING_SIMULATED, simulatedFile, writeSimulated } from './simulated.ts';
 import { StackFolder } from './stack-folder.ts';
 import { removeStackFile, writeStackFile } from './stack-file.ts';
@@ -209,23 +211,31 @@ class StackStarter {
   ): Promise<Readonly<Record<string, string>>> {
     const { appEnvironment, console, simulated, workers = 1, seatMap = false } = this.#options;
     const ports = await this.#httpPorts();
+    const inBrowsers = (service: keyof BrowserUrls): string =>
+      this.#options.browserUrls?.[service] ?? localUrl(ports[service]);
     const environment = {
       DATABASE_URL: services.databaseUrl,
+      ...(this.#options.external?.databaseUrl !== undefined && postgresVariables()),
       REDIS_URL: services.redisUrl,
       BROKERS: services.brokers,
       ...securityVariables(),
       TOKEN_SECRET: this.#folder.secret('token'),
       OPERATOR_SECRET: services.operatorSecret,
       DOOR_SECRET: services.doorSecret,
-      SHOP_URL: localUrl(ports['booking-api']),
-      ...(seatMap ? { MAP_URL: localUrl(ports['seat-projector']) } : {}),
-      ...(console === undefined ? {} : { CONSOLE_URL: localUrl(ports['console']), CONSOLE_KEY: randomUUID() }),
+      SHOP_URL: inBrowsers('booking-api'),
+      ...(seatMap ? { MAP_URL: inBrowsers('seat-projector') } : {}),
+      ...(console === undefined ? {} : { CONSOLE_URL: inBrowsers('console'), CONSOLE_KEY: randomUUID() }),
       ...(brokerHttpUrls.length === 0 ? {} : { BROKER_HTTP_URLS: brokerHttpUrls.join(',') }),
       ...(simulated?.workPerSeatMs === undefined ? {} : { SIMULATED_FILE: simulatedFile(this.#dataDirectory) }),
       ...this.#paymentVariables(ports),
       ...appEnvironment,
     };
     this.#appEnvironment = environment;
+    const ofConsole = {
+      BOOKING_API_URL: localUrl(ports['booking-api']),
+      ...(seatMap && { MAP_URL: localUrl(ports['seat-projector']), PUBLIC_MAP_URL: inBrowsers('seat-projector') }),
+      ...console,
+    };
     const start = async (service: string, index: number): Promise<readonly [string, string]> => {
       const name = index === 0 ? service : `${service}-${index + 1}`;
       const options = {
@@ -233,7 +243,7 @@ class StackStarter {
         app: appOf(service),
         name,
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
-        environment: { GROUP_INSTANCE_ID: name, ...environment, ...(service === 'console' && console) },
+        environment: { GROUP_INSTANCE_ID: name, ...environment, ...(service === 'console' && ofConsole) },
       };
       const server = await this.#step(name, () => startApp(options));
       this.#parts.add(server.process, service === 'booking-api' ? STOP_RANK.api : STOP_RANK.app);
@@ -259,6 +269,7 @@ class StackStarter {
     if (settings === undefined) return {};
     return {
       PAYMENT_SIMULATOR_URL: localUrl(ports['payment-simulator']),
+      PAYMENT_SIMULATOR_PUBLIC_URL: this.#options.browserUrls?.['payment-simulator'] ?? '',
       PAYMENT_SIMULATOR_FOLDER: resolve(this.#dataDirectory, 'payment-simulator'),
       PAYMENT_SIMULATOR_SETTINGS: JSON.stringify(settings),
       PAYMENT_RATE_LIMIT: String(settings['rateLimit'] ?? 0),
