@@ -13,5 +13,6 @@ WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/dist dist
+COPY migrations migrations
 ENV NODE_ENV=production NODE_OPTIONS=--enable-source-maps
 USER node

@@ -6,11 +6,14 @@ x-service: &service
   pull_policy: never
   init: true
   restart: unless-stopped
+  # Longer than DATABASE_DEADLINE_MS, because a shutdown waits for the statements in flight.
+  stop_grace_period: 20s
   environment:
     BROKERS: broker:19092
     DATABASE_URL: postgres://postgres@postgres/postgres
     REDIS_URL: redis://redis
     HOST: 0.0.0.0
+    HEALTH_PORT: 3001
   depends_on:
     set-up: { condition: service_completed_successfully }
 
@@ -26,10 +29,14 @@ services:
   worker:
     <<: *service
     command: [node, dist/worker/main.js]
+    healthcheck: &progress
+      <<: *health
+      test: [CMD, node, -e, "fetch('http://127.0.0.1:3001/health').then(({ ok }) => process.exit(ok ? 0 : 1))"]
 
   relay:
     <<: *service
     command: [node, dist/relay/main.js]
+    healthcheck: *progress
 
   set-up:
     <<: *service

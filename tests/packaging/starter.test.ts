@@ -1,14 +1,19 @@
 /**
- * Copies the NestJS starter as its README says, installs it outside the repository, and runs its own test.
+ * Copies the NestJS starter as its README says, installs it outside the repository, and changes it.
  *
  * @module-tag long
  */
-import { readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { repositoryRoot } from '@seatlog/local-stack';
+import { createClient } from '@seatlog/kafka-client';
+import { createTestCluster } from '@seatlog/kafka-testkit';
+import { query, repositoryRoot } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { testServices } from '@seatlog/test-services';
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { lockAsRepository, runIn } from './install.ts';
 
 const project = join(folderOfSuite(), 'my sale');
@@ -20,14 +25,108 @@ beforeAll(async () => {
   await runIn(project, 'npm', ['install', '--prefer-offline', '--ignore-scripts', '--no-audit']);
 });
 
-it('passes its own test', async () => {
+const read = (file: string): string => readFileSync(join(project, file), 'utf8');
+const PATIENT = { timeout: 90_000, interval: 200 };
+
+async function expectPassingTests(count: number): Promise<void> {
   await using services = await testServices();
   const env = { DATABASE_URL: services.databaseUrl, REDIS_URL: services.redisUrl, BROKERS: undefined, NO_COLOR: '1' };
   const { stdout } = await runIn(project, 'npm', ['test'], env).catch((error) => {
     throw new Error(error.stdout + error.stderr);
   });
-  expect(stdout).toMatch(/Tests +4 passed \(4\)/);
-});
+  expect(stdout).toContain(`${count} passed (${count})`);
+}
+
+/** Makes the edits of the README's code blocks in these languages. The first line of a block ends with its file. */
+function followReadme(languages: readonly string[]): void {
+  for (const [, language = '', file = '', code = ''] of read('README.md').matchAll(
+    /```(\w+)\n.* (\S+)\n([\s\S]*?)```/g,
+  )) {
+    if (!languages.includes(language)) continue;
+    if (language !== 'diff') appendFileSync(join(project, file), code);
+    else for (const hunk of code.split('@@\n')) applyHunk(file, hunk);
+  }
+}
+
+function applyHunk(file: string, hunk: string): void {
+  const without = (lines: RegExp): string => hunk.replaceAll(lines, '').replaceAll(/^./gm, '');
+  const parts = read(file).split(without(/^\+.*\n/gm));
+  expect(parts, hunk).toHaveLength(2);
+  writeFileSync(join(project, file), parts.join(without(/^-.*\n/gm)));
+}
+
+/** A proxy whose present connections can stop responding, like those to a machine that has failed. */
+async function proxyTo(databaseUrl: string): Promise<{ url: string; silence: () => void }> {
+  const [target, url] = [new URL(databaseUrl), new URL(databaseUrl)];
+  const sockets: Socket[] = [];
+  const server = createServer((client) => {
+    const upstream = connect(Number(target.port), target.hostname);
+    for (const socket of [client, upstream]) sockets.push(socket.on('error', () => {}));
+    client.pipe(upstream).pipe(client);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  url.host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { url: url.href, silence: () => sockets.forEach((socket) => void socket.unpipe()) };
+}
+
+it('follows the change of its README while it runs, gets past silent connections, and passes its tests', async () => {
+  await using services = await testServices();
+  await using cluster = await createTestCluster({ listen: true });
+  await using kafka = createClient({ brokers: cluster.bootstrapServers });
+  await using cleanUp = new AsyncDisposableStack();
+  const proxy = await proxyTo(services.databaseUrl);
+  const servers = { DATABASE_URL: proxy.url, REDIS_URL: services.redisUrl, BROKERS: cluster.bootstrapServers };
+  const env = { ...servers, SALE: `sale_${Date.now()}`, PORT: '0', DATABASE_DEADLINE_MS: '3000', NO_COLOR: '1' };
+  await kafka.admin().createTopics([{ name: `${env.SALE}.orders`, partitions: 1 }]);
+
+  const dev = spawn('npm', ['run', 'dev'], { cwd: project, env: { ...process.env, ...env } });
+  const closed = once(dev, 'close');
+  cleanUp.defer(async () => void (dev.kill() && (await closed)));
+  let output = '';
+  for (const stream of [dev.stdout, dev.stderr]) stream.on('data', (text: Buffer) => (output += text));
+  onTestFailed(() => console.log(output));
+  const send = async (path: string, init?: RequestInit): Promise<Record<string, unknown>> => {
+    const response = await fetch(`${output.match(/(?<=Selling seats at )\S+/g)?.at(-1)}${path}`, init);
+    return { code: response.status, ...((await response.json()) as object) };
+  };
+  let order = '';
+  const buy = async (buyer: string): Promise<unknown> => {
+    const headers = { 'content-type': 'application/json', 'idempotency-key': 'key' };
+    order = String(
+      (await send('/orders', { method: 'POST', headers, body: JSON.stringify({ seat: 'A1', buyer }) }))['statusUrl'],
+    );
+    return send(order);
+  };
+  await expect.poll(() => buy('ann@example.org'), PATIENT).toMatchObject({ status: 'CONFIRMED' });
+  expect((await kafka.admin().describeTopics([`${env.SALE}.orders`]))[0]?.partitions).toHaveLength(6);
+
+  const setUp = () => runIn(project, 'npm', ['run', 'set-up'], env);
+  const first = 'migrations/001-orders.sql';
+  const applied = read(first);
+  writeFileSync(join(project, first), applied.replace("'REJECTED'", "'REJECTED', 'CANCELLED'"));
+  await expect(setUp()).rejects.toMatchObject({ stderr: expect.stringContaining('001-orders.sql has changed') });
+  writeFileSync(join(project, first), `\uFEFF${applied.replaceAll('\n', '\r\n')}`);
+
+  followReadme(['sql']);
+  await setUp();
+  followReadme(['ts', 'diff']);
+  const cancel = () => send(`${order}/cancellation`, { method: 'POST' }).then(() => send(order));
+  await expect.poll(cancel, PATIENT).toMatchObject({ status: 'CANCELLED' });
+
+  proxy.silence();
+  await expect.poll(() => buy('bob@example.org'), PATIENT).toMatchObject({ status: 'CONFIRMED' });
+  await expect
+    .poll(() => query(services.databaseUrl, `SELECT id FROM ${env.SALE}.outbox`), PATIENT)
+    .toMatchObject({ rows: [] });
+  expect(output).toContain('PostgreSQL was silent');
+
+  await cleanUp.disposeAsync();
+  await expectPassingTests(8);
+}, 400_000);
 
 it('is not copied over a project', async () => {
   const before = readFileSync(join(project, 'package-lock.json'), 'utf8');

@@ -2,26 +2,26 @@
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { Redis } from 'ioredis';
-import { sql } from 'kysely';
+import { Kysely, sql } from 'kysely';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { config } from '../src/sale/config.js';
-import { Database } from '../src/sale/database.js';
-import { type Decision, decisions, orders } from '../src/sale/topics.js';
+import { postgres, type Tables } from '../src/sale/database.js';
+import { type Decision, decisions, orders, topicNames } from '../src/sale/topics.js';
 import { type Service, start, stop } from './services.js';
 
 const cluster = process.env['BROKERS'] ? undefined : await createTestCluster({ listen: true });
 const brokers = (process.env['BROKERS'] ||= cluster?.bootstrapServers ?? '');
 const kafka: KafkaClient = createClient({ brokers, ...securityFromEnvironment() });
-const database = new Database();
+const database = new Kysely<Tables>(postgres({ deadlineMs: 0 }));
 const redis = new Redis(config.REDIS_URL, { lazyConnect: true });
 const published: Decision[] = [];
 let services: Record<'api' | 'worker' | 'relay', Service>;
 let url: string | undefined;
 
-async function buy(seat: string, name: string) {
+async function buy(seat: string, name: string, key = `${name}-${seat}`) {
   const response = await fetch(`${url}/orders`, {
     method: 'POST',
-    headers: { 'content-type': 'application/json', 'idempotency-key': name },
+    headers: { 'content-type': 'application/json', 'idempotency-key': key },
     body: JSON.stringify({ seat, buyer: `${name}@example.org` }),
   });
   return { name, status: response.status, id: ((await response.json()) as { id: string }).id };
@@ -45,7 +45,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all(Object.values(services ?? {}).map((service) => stop(service)));
   if (url !== undefined) {
-    await kafka.admin().deleteTopics([orders.name, `${orders.name}.dlq`, decisions.name]);
+    await kafka.admin().deleteTopics(topicNames);
     await sql`DROP SCHEMA ${sql.id(config.SALE)} CASCADE`.execute(database);
     for (const key of await redis.keys(`${config.SALE}:*`)) await redis.del(key);
   }
@@ -73,6 +73,31 @@ it('treats a repeated request as one order, and rejects a second buyer whom Redi
   await expect.poll(buyWithoutLock).toMatchObject({ status: 202 });
   await expect.poll(() => publishedFor('B1')).toEqual(['CONFIRMED', 'REJECTED']);
   expect(await statusOf(first.id)).toBe('CONFIRMED');
+});
+
+it('accepts a retry whose lock has gone to another buyer, but not its key for another seat', async () => {
+  const first = await buy('B2', 'dan', 'one-key');
+  await expect.poll(() => publishedFor('B2')).toEqual(['CONFIRMED']);
+  await redis.set(`${config.SALE}:seat:B2`, 'another order');
+  expect(await buy('B2', 'dan', 'one-key')).toEqual(first);
+  expect(await buy('B3', 'dan', 'one-key')).toEqual({ ...first, status: 422 });
+});
+
+it.each([
+  ['E1', "CHECK (buyer <> 'eve@example.org' OR seat <> 'E1')"],
+  ['E2', "EXCLUDE (buyer WITH =) WHERE (seat IN ('E2', 'E20'))"],
+])('rejects an order for %s that a constraint refuses, and frees its seat', async (seat, constraint) => {
+  await sql`ALTER TABLE orders ADD CONSTRAINT of_this_test ${sql.raw(constraint)}`.execute(database);
+  await buy(`${seat}0`, 'eve');
+  await expect.poll(() => publishedFor(`${seat}0`)).toEqual(['CONFIRMED']);
+  const { id } = await buy(seat, 'eve');
+  await expect.poll(() => statusOf(id)).toBe('REJECTED');
+
+  // The status is final, even if a retry would pass.
+  await sql`ALTER TABLE orders DROP CONSTRAINT of_this_test`.execute(database);
+  await buy(seat, 'eve');
+  await expect.poll(() => buy(seat, 'bob')).toMatchObject({ status: 202 });
+  await expect.poll(() => publishedFor(seat)).toEqual(['REJECTED', 'CONFIRMED']);
 });
 
 it('refuses an invalid request, and gets past an invalid record', async () => {

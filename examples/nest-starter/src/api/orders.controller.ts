@@ -1,6 +1,6 @@
 import { BadRequestException, Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
 import { type Order, orderSchema } from '../sale/topics.js';
-import { OrdersService, type OrderStatus } from './orders.service.js';
+import { OrdersService, type OrderStatus, type Receipt } from './orders.service.js';
 
 @Controller('orders')
 export class OrdersController {
@@ -9,17 +9,16 @@ export class OrdersController {
   /** Responds with 202 as soon as the order is in the log. The worker decides on it later. */
   @Post()
   @HttpCode(202)
-  async place(
+  place(
     @Body({ schema: orderSchema.omit({ id: true }) }) request: Omit<Order, 'id'>,
     @Headers('idempotency-key') key: string | undefined,
-  ): Promise<{ id: string; statusUrl: string }> {
+  ): Promise<Receipt> {
     if (!key) throw new BadRequestException('Send a random Idempotency-Key, and the same one with each retry');
-    const id = await this.orders.place(key, request);
-    return { id, statusUrl: `/orders/${id}` };
+    return this.orders.place(key, request);
   }
 
   @Get(':id')
-  async status(@Param('id', { schema: orderSchema.shape.id }) id: string): Promise<{ status: OrderStatus }> {
-    return { status: await this.orders.statusOf(id) };
+  status(@Param('id', { schema: orderSchema.shape.id }) id: string): Promise<OrderStatus> {
+    return this.orders.statusOf(id);
   }
 }

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { Database } from '../sale/database.js';
+import { serveHealth } from '../sale/health.js';
 import { client } from '../sale/kafka.js';
 import { OutboxService } from './outbox.service.js';
 
@@ -11,4 +12,5 @@ const producer = { maxBlockMs: 3000, requestTimeoutMs: 3000, deliveryTimeoutMs: 
 @Module({ imports: [KafkaModule.forRoot({ client, producer })], providers: [OutboxService, Database] })
 class RelayModule {}
 
-(await NestFactory.createApplicationContext(RelayModule)).enableShutdownHooks();
+const app = (await NestFactory.createApplicationContext(RelayModule)).enableShutdownHooks();
+serveHealth(() => app.get(OutboxService).checkHealth());

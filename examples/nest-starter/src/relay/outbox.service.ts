@@ -16,6 +16,7 @@ const RETRY_MS = 1000;
 @Injectable()
 export class OutboxService implements OnApplicationBootstrap, OnModuleDestroy {
   private isStopping = false;
+  private failure: string | undefined;
   private loop: Promise<void> | undefined;
 
   constructor(
@@ -32,12 +33,19 @@ export class OutboxService implements OnApplicationBootstrap, OnModuleDestroy {
     await this.loop;
   }
 
+  /** Throws if the latest round has failed. Every step of a round has a deadline, so none can hang. */
+  checkHealth(): void {
+    if (this.failure !== undefined) throw new Error(this.failure);
+  }
+
   private async run(): Promise<void> {
     while (!this.isStopping) {
       try {
         if ((await this.publish()) < MAX_ROWS) await sleep(POLL_MS);
+        this.failure = undefined;
       } catch (error) {
-        Logger.warn(String(error), 'Relay');
+        this.failure = String(error);
+        Logger.warn(this.failure, 'Relay');
         await sleep(RETRY_MS);
       }
     }
@@ -47,8 +55,9 @@ export class OutboxService implements OnApplicationBootstrap, OnModuleDestroy {
   private async publish(): Promise<number> {
     const rows = await this.database.selectFrom('outbox').selectAll().orderBy('id').limit(MAX_ROWS).execute();
     if (rows.length === 0) return 0;
-    const records = rows.map(({ decision }) => ({ key: decision.seat, value: decision }));
-    await this.producer.sendAll(decisions, records);
+    // Not validated, because a row from before a change of the schema would block all later ones.
+    const records = rows.map(({ decision }) => ({ key: decision.seat, value: JSON.stringify(decision) }));
+    await this.producer.sendAll(decisions.name, records);
     // By their ids, and not up to the highest one, because a row with a lower id may have been committed since.
     const ids = rows.map(({ id }) => id);
     await this.database.deleteFrom('outbox').where('id', 'in', ids).execute();

@@ -4,9 +4,13 @@ import { z } from 'zod';
 const schema = z.object({
   BROKERS: z.string().default('localhost:9092'),
   DATABASE_URL: z.url().default('postgres://postgres@localhost/postgres'),
+  /** A connection that is silent for this long is closed. A statement may take four fifths of it. */
+  DATABASE_DEADLINE_MS: z.coerce.number().int().min(100).default(10_000),
   REDIS_URL: z.url().default('redis://localhost'),
   HOST: z.string().default('127.0.0.1'),
   PORT: z.coerce.number().int().min(0).max(65_535).default(3000),
+  /** If set, the worker or the relay says at `/health` whether it makes progress. */
+  HEALTH_PORT: z.coerce.number().int().min(1).max(65_535).optional(),
   /** Names the topics, the consumer group, the database schema and the keys in Redis, so that sales can share servers. */
   SALE: z
     .string()

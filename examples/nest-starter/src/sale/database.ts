@@ -1,11 +1,14 @@
+import type { Socket } from 'node:net';
 import { Injectable, Logger, type OnApplicationShutdown } from '@nestjs/common';
-import { type Generated, Kysely, PostgresDialect, WithSchemaPlugin } from 'kysely';
-import { Pool } from 'pg';
+import { type Generated, Kysely, type KyselyConfig, PostgresDialect } from 'kysely';
+import { type Client, DatabaseError, Pool } from 'pg';
 import { config } from './config.js';
-import type { Decision } from './topics.js';
+import type { DecidedOrder, Decision } from './topics.js';
 
-interface Tables {
-  orders: Decision;
+/** What the files in `migrations` create. */
+export interface Tables {
+  orders: DecidedOrder;
+  refusals: { id: string; reason: string };
   /** Decisions that are committed, and that the relay has yet to publish. */
   outbox: { id: Generated<string>; decision: Decision };
 }
@@ -13,18 +16,40 @@ interface Tables {
 @Injectable()
 export class Database extends Kysely<Tables> implements OnApplicationShutdown {
   constructor() {
-    const pool = new Pool({
-      connectionString: config.DATABASE_URL,
-      connectionTimeoutMillis: 5000,
-      statement_timeout: 30_000,
-    });
-    // Without a listener, a broken connection would end the process. Its next query fails instead.
-    const warn = (error: Error): void => Logger.warn(error.message, 'Database');
-    pool.on('error', warn).on('connect', (client) => client.on('error', warn));
-    super({ dialect: new PostgresDialect({ pool }), plugins: [new WithSchemaPlugin(config.SALE)] });
+    super(postgres({ deadlineMs: config.DATABASE_DEADLINE_MS }));
   }
 
   onApplicationShutdown(): Promise<void> {
     return this.destroy();
   }
 }
+
+/** A pool of connections to the schema of this sale. With a deadline of 0, a statement may take any time. */
+export function postgres({ deadlineMs }: { deadlineMs: number }): KyselyConfig {
+  const pool = new Pool({
+    connectionString: config.DATABASE_URL,
+    connectionTimeoutMillis: 5000,
+    // These two come before the deadline, so that only a failed connection reaches it.
+    idleTimeoutMillis: deadlineMs / 2,
+    statement_timeout: Math.ceil(deadlineMs * 0.8),
+    // Frees the locks of a service that has vanished.
+    idle_in_transaction_session_timeout: deadlineMs,
+    onConnect: (client): unknown => {
+      // A server that hangs enforces no timeout, and its connection looks healthy for minutes. So close a silent one.
+      const socket = (client as Client).connection.stream as Socket;
+      socket.setTimeout(deadlineMs, () => socket.destroy(new Error(`PostgreSQL was silent for ${deadlineMs} ms`)));
+      client.on('error', (error) => Logger.warn(error.message, 'Database'));
+      return client.query(`SET search_path TO "${config.SALE}", public`);
+    },
+  });
+  // Without a listener, a broken idle connection would end the process. The pool replaces it instead.
+  pool.on('error', () => {});
+  return { dialect: new PostgresDialect({ pool }) };
+}
+
+const codeOf = (error: unknown): string => (error instanceof DatabaseError && error.code) || '';
+
+/** Whether a retry cannot help: a value is invalid (22) or too large (54), or a constraint (23) or trigger (P0) objects. */
+export const isRefusal = (error: unknown): boolean => /^(22|23|54|P0)/.test(codeOf(error));
+
+export const isTimeout = (error: unknown): boolean => codeOf(error) === '57014';

@@ -2,20 +2,26 @@ import { defineTopic, json, string } from '@seatlog/kafka-client';
 import { z } from 'zod';
 import { config } from './config.js';
 
-/** The worker retries every error of the database, so this must refuse whatever PostgreSQL would refuse. */
+/** Make a new field `.nullish()` or give it a default, because the orders that wait in the log do not have it. */
 export const orderSchema = z.object({
   id: z.string().regex(/^[0-9a-f]{32}$/),
   seat: z.string().regex(/^[A-Z]{1,2}[1-9]\d{0,3}$/, 'expected a seat such as A1'),
   buyer: z.email().max(254),
 });
 
-const decisionSchema = orderSchema.extend({ status: z.enum(['CONFIRMED', 'REJECTED']) });
+const statusSchema = z.enum(['CONFIRMED', 'REJECTED']);
+const decisionSchema = orderSchema.extend({ status: statusSchema, messageId: z.uuid() });
 
 export type Order = z.infer<typeof orderSchema>;
+export type Status = z.infer<typeof statusSchema>;
+export type DecidedOrder = Order & { status: Status };
 export type Decision = z.infer<typeof decisionSchema>;
 
 /** Keyed by seat, so the orders of a seat are in one partition, where one worker reads them in order. */
 export const orders = defineTopic({ name: `${config.SALE}.orders`, key: string, value: json(orderSchema) });
 
-/** For your other services, such as mail. A decision can appear twice, so they must skip an id that they have seen. */
+/** For your other services, such as mail. A message can appear twice, so skip a `messageId` that you have seen. */
 export const decisions = defineTopic({ name: `${config.SALE}.decisions`, key: string, value: json(decisionSchema) });
+
+/** The set-up creates these. The worker copies each record that it cannot process to the dead letter topic, `.dlq`. */
+export const topicNames = [orders.name, `${orders.name}.dlq`, decisions.name];

@@ -1,38 +1,27 @@
-/** Creates the tables and the topics, and exits. It can run again at any time. */
+/** Brings the tables and the topics up to date, and exits. It can run again at any time. */
+import { Logger } from '@nestjs/common';
 import { createClient } from '@seatlog/kafka-client';
-import { sql } from 'kysely';
-import { config } from '../sale/config.js';
-import { Database } from '../sale/database.js';
 import { client } from '../sale/kafka.js';
-import { decisions, orders } from '../sale/topics.js';
+import { topicNames } from '../sale/topics.js';
+import { migrate } from './migrate.js';
 
-/** The number of workers that can share the orders. */
+/** The number of workers that can share the orders. Kafka can add partitions to a topic, but cannot remove any. */
 const PARTITIONS = 6;
 
-const database = new Database();
-const schema = sql.id(config.SALE);
-await sql`
-  CREATE SCHEMA IF NOT EXISTS ${schema};
+await migrate();
 
-  CREATE TABLE IF NOT EXISTS ${schema}.orders (
-    id     text PRIMARY KEY,
-    seat   text NOT NULL,
-    buyer  text NOT NULL,
-    status text NOT NULL CHECK (status IN ('CONFIRMED', 'REJECTED'))
-  );
-
-  -- This index alone makes it impossible to sell a seat twice.
-  CREATE UNIQUE INDEX IF NOT EXISTS one_order_per_seat ON ${schema}.orders (seat) WHERE status = 'CONFIRMED';
-
-  CREATE TABLE IF NOT EXISTS ${schema}.outbox (
-    id       bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-    decision jsonb NOT NULL
-  );
-`.execute(database);
-await database.destroy();
-
-// The topics get the cluster's default number of replicas.
 const kafka = createClient(client);
-const topics = [orders.name, `${orders.name}.dlq`, decisions.name].map((name) => ({ name, partitions: PARTITIONS }));
-await kafka.admin().createTopics(topics, { ifNotExists: true });
+const admin = kafka.admin();
+// The topics get the cluster's default number of replicas.
+const topics = topicNames.map((name) => ({ name, partitions: PARTITIONS }));
+await admin.createTopics(topics, { ifNotExists: true });
+for (const { name, partitionCount } of await admin.listTopics()) {
+  if (!topicNames.includes(name) || partitionCount === PARTITIONS) continue;
+  const canGrow = partitionCount < PARTITIONS;
+  if (canGrow) await admin.createPartitions({ [name]: PARTITIONS });
+  Logger.warn(
+    `${name} had ${partitionCount} partition(s), and ${canGrow ? `gets ${PARTITIONS}` : 'keeps them'}`,
+    'SetUp',
+  );
+}
 await kafka.close();

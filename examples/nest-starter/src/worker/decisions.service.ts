@@ -1,10 +1,11 @@
-import { Injectable, Logger } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import type { ConsumedRecord } from '@seatlog/kafka-client';
-import { KafkaBatch } from '@seatlog/kafka-nest';
+import { type FailedRecord, KafkaBatch, OnKafkaEvent } from '@seatlog/kafka-nest';
 import { config } from '../sale/config.js';
-import { Database } from '../sale/database.js';
+import { Database, isRefusal, isTimeout } from '../sale/database.js';
 import { SeatLocks } from '../sale/seat-locks.js';
-import { type Decision, type Order, orders } from '../sale/topics.js';
+import { type Order, orders } from '../sale/topics.js';
+import { place, refuse } from './statements.js';
 
 /** Decides who gets each seat. */
 @Injectable()
@@ -27,40 +28,39 @@ export class DecisionsService {
     heartbeatIntervalMs: 1000,
     // A slow database gets smaller transactions, and an outage delays the orders without giving one up.
     targetBatchMs: 1000,
-    retry: { retries: Number.POSITIVE_INFINITY },
-    // Only for a record that is no valid order.
+    retry: { retries: Number.POSITIVE_INFINITY, isTimeout, isTransient: (error) => !isRefusal(error) },
+    // The health check fails after this time without progress.
+    stallTimeoutMs: 15_000,
+    // A refused batch is halved until the record that causes it is found. All other records are processed.
     onFailure: 'dead-letter',
   })
   async decide(records: readonly ConsumedRecord<typeof orders>[]): Promise<void> {
-    const sold = await this.store(records.map(({ value }) => value));
-    // Without the mark, the lock expires. The next order for the seat is then rejected here, and sets the mark.
-    await this.locks.markSold(sold).catch((error: unknown) => Logger.warn(String(error), 'Worker'));
+    const batch = records.map(({ value }) => value);
+    await this.database.transaction().execute(async (transaction) => {
+      await place(transaction, batch);
+    });
+    await this.updateLocks(batch);
   }
 
-  /** Stores the decisions together with their messages, or nothing. Returns the orders that own the seats. */
-  private store(batch: readonly Order[]): Promise<Order[]> {
-    return this.database.transaction().execute(async (transaction) => {
-      const insert = (status: Decision['status']): Promise<Decision[]> =>
-        transaction
-          .insertInto('orders')
-          .values(batch.map((order) => ({ ...order, status })))
-          .onConflict((conflict) => conflict.doNothing())
-          .returningAll()
-          .execute();
-
-      // The unique index lets the first order of a free seat through. The second statement then stores only the others,
-      // because the primary key stops every order that has a decision, including a repeated one.
-      const decided = [...(await insert('CONFIRMED')), ...(await insert('REJECTED'))];
-      const messages = decided.map((decision) => ({ decision }));
-      if (messages.length > 0) await transaction.insertInto('outbox').values(messages).execute();
-
-      const seats = batch.map(({ seat }) => seat);
-      return transaction
-        .selectFrom('orders')
-        .selectAll()
-        .where('seat', 'in', seats)
-        .where('status', '=', 'CONFIRMED')
-        .execute();
+  /** Gives the order of a dead letter its final status, before the offset is committed. */
+  @OnKafkaEvent('failed')
+  async reject({ record, code, message }: FailedRecord): Promise<void> {
+    if (record.topic !== orders.name || code === 'DECODE_FAILED') return;
+    const order = record.value as Order;
+    await this.database.transaction().execute((transaction) => refuse(transaction, order, message));
+    // The database may refuse even to search for such a seat, and then nobody has bought it.
+    await this.updateLocks([order]).catch((error: unknown) => {
+      if (!isRefusal(error)) throw error;
     });
+  }
+
+  /** Makes Redis agree with the database. A failure is retried, because a free seat could otherwise stay locked. */
+  private async updateLocks(batch: readonly Order[]): Promise<void> {
+    const seats = batch.map(({ seat }) => seat);
+    const query = this.database.selectFrom('orders').selectAll().where('seat', 'in', seats);
+    const sold = await query.where('status', '=', 'CONFIRMED').execute();
+    const soldSeats = new Set(sold.map(({ seat }) => seat));
+    await this.locks.markSold(sold);
+    await this.locks.unlock(batch.filter(({ seat }) => !soldSeats.has(seat)));
   }
 }
