@@ -142,7 +142,10 @@ export class GhostBuyers {
     this.#visitors -= 1;
   }
 
-  /** The fans of a rehearsal. The crowd has arrived when each of them has seen a screen or has given up. */
+  /**
+   * The fans of a rehearsal. The crowd has arrived when each of them has asked for a place or has given up. Their seat
+   * maps can take much longer, and the queue could be gone by then.
+   */
   async #runCrowd(): Promise<void> {
     const { bookingApiUrl: url, mapUrl, operatorSecret } = this.#options;
     const browser = {
@@ -155,11 +158,11 @@ export class GhostBuyers {
     const leavesAt = performance.now() + MAX_CROWD_MS;
     this.#crowd = 'arriving';
     const visits = Array.from({ length: CROWD_SIZE }, (_, index) => {
-      const screen = Promise.withResolvers<void>();
-      const onTime = (name: string): void => (name === 'firstScreen' ? screen.resolve() : undefined);
+      const place = Promise.withResolvers<void>();
+      const onTime = (name: string): void => (name === 'place' ? place.resolve() : undefined);
       const fan = new Fan({ ...this.#nextVisitor(), ...browser, pause, onTime });
       const end = this.#pause((index * CROWD_ARRIVAL_MS) / CROWD_SIZE).then(() => this.#shop(fan));
-      return { fan, end, arrival: Promise.race([screen.promise, end]) };
+      return { fan, end, arrival: Promise.race([place.promise, end]) };
     });
     using _stop = addAbortListener(this.#stopping.signal, () => visits.forEach(({ fan }) => fan.close()));
     await Promise.all(visits.map(({ arrival }) => arrival));
