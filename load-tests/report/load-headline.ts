@@ -24,6 +24,7 @@ const NOTABLE_FAILED_SHARE = 0.01;
 const LEADING_FAILED_SHARE = 0.1;
 /** Below this share of buyers who had to wait for a connection, the shop still had the planned load. */
 const NOTABLE_HELD_BACK_SHARE = 0.01;
+const SLOW_RESPONSE_MS = 1000;
 
 /** The failures without any response. */
 const SILENT_REASONS = ['TIMEOUT', 'NO_RESPONSE', 'CONNECTION_REFUSED', 'GENERATOR_LIMIT'];
@@ -228,6 +229,10 @@ function troubleOf(attempt: Attempt): string | null {
     return `The hall sold out: ${formatNumber(figures['soldOutBuyers'] ?? 0)} of ${plural(counts.offered, 'buyer')} found no free seat.`;
   if (bottleneck?.isBehind)
     return `Orders waited up to ${formatMs(figures['confirmMaxMs'] ?? 0)} for their confirmation, and the backlog reached ${plural(figures['maxBacklog'] ?? 0, 'order')}.`;
+  // Without the log, a slow database causes no backlog. The buyers wait instead.
+  const p99Ms = loadReaders.p99Ms(attempt) ?? 0;
+  if (bottleneck?.type === 'database' && p99Ms >= SLOW_RESPONSE_MS)
+    return `The slowest buyers waited ${formatMs(p99Ms)} for a response.`;
   if (bottleneck?.type === 'generator')
     return 'The load generator could not keep up, so this test does not show what the shop can do.';
   const failedShare = Math.max(loadReaders.failedBuyerShare(attempt), loadReaders.failedShare(attempt));

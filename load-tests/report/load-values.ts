@@ -64,9 +64,11 @@ function modeHeadline(values: ReturnType<typeof valuesOf>): Headline {
       ticket: `${way}, a typical order was confirmed after ${time('confirmP50Ms')}, and 99 % within ${time('confirmP99Ms')}.`,
     };
   });
-  const worst = values.find(({ headline }) => headline.type === 'unexpected') ?? values[0];
+  // Waiting is what this comparison is meant to show, so only failures spoil it.
+  const hasRefusals = values.some(({ attempt }) => loadReaders.failedBuyers(attempt) > 0);
+  const hasFailed = values.some(({ headline }) => headline.type === 'unexpected');
   return {
-    type: worst?.headline.type ?? 'unknown',
+    type: hasFailed ? 'unexpected' : hasRefusals ? 'unknown' : 'clean',
     text: sides.map(({ response }) => response).join(' '),
     detail: `The log responds before the order is confirmed. ${sides.map(({ ticket }) => ticket).join(' ')}`,
   };

@@ -1,6 +1,8 @@
 /** The `details` of an attempt at the ticketing level. */
 import { audit, type AuditFacts, type AuditReport, type JournalEntry } from '@seatlog/audit';
 import type { LatencyFigures } from '../../engine/generator/latency-histogram.ts';
+import type { Settings } from '../../engine/plan/settings.ts';
+import { rulesOfLog } from './sale-verdict.ts';
 
 const MAX_LISTED = 20;
 
@@ -26,14 +28,15 @@ export interface SaleDetails extends ReturnType<typeof orderDetails> {
   readonly loadAverage: number | null;
   /** Whether all work was done before the audit. */
   readonly isIdle: boolean;
-  /** Unlike the verdict, it includes the rules that do not apply to the settings. */
+  /** Unlike the verdict, it includes the damage that the settings allow. */
   readonly audit: Omit<AuditReport, 'money' | 'warnings'> & { readonly byRule: Readonly<Record<string, number>> };
 }
 
-export function auditDetails(facts: AuditFacts): SaleDetails['audit'] {
-  const { ok, figures, violations } = audit(facts);
+export function auditDetails(facts: AuditFacts, { mode }: Settings): SaleDetails['audit'] {
+  const { figures, violations: all } = audit(facts);
+  const violations = all.filter(({ rule }) => mode !== 'sync' || !rulesOfLog.includes(rule));
   const byRule = countBy(violations.map(({ rule }) => rule));
-  return { ok, figures, byRule, violations: violations.slice(0, MAX_LISTED) };
+  return { ok: violations.length === 0, figures, byRule, violations: violations.slice(0, MAX_LISTED) };
 }
 
 /** Returns the number of seats in accepted orders, and the number of undecided requests by reason. */

@@ -268,7 +268,7 @@ export class SaleTrial implements Trial {
         maxEventLoopP99Ms: { 'booking-api': this.#observer.maxEventLoopP99Ms },
         loadAverage,
         isIdle,
-        audit: auditDetails(reconciled),
+        audit: auditDetails(reconciled, this.#settings),
       } satisfies SaleDetails,
       ...(fault === null ? {} : { fault: withEffect(fault, this.#settings, { ...load, ...observed, ...harm }) }),
     };

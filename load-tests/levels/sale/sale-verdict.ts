@@ -62,10 +62,13 @@ function expectations(settings: Settings): Readonly<Record<Damage, Expectation>>
   };
 }
 
+/** With mode=sync, no order is meant to be in the log. */
+export const rulesOfLog: readonly Rule[] = ['accepted-not-in-log', 'row-without-event'];
+
 /** Returns the rules that do not apply to a sale with these settings. */
 function suspendedRules({ mode, guards }: Settings, lost: Expectation): readonly Rule[] {
   const rules: Rule[] = [];
-  if (mode === 'sync') rules.push('accepted-not-in-log', 'row-without-event');
+  if (mode === 'sync') rules.push(...rulesOfLog);
   if (guards !== 'all') rules.push('redis-differs');
   // The ledger of the simulated payment provider is a topic, so it loses records as well.
   if (lost !== 'none') rules.push('payment-unaccounted');
