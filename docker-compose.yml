@@ -427,6 +427,8 @@ services:
     image: postgres:18-bookworm
     init: true
     restart: unless-stopped
+    # Lets the control room measure when an order was confirmed.
+    command: [postgres, -c, track_commit_timestamp=on]
     environment:
       POSTGRES_USER: seatlog
       POSTGRES_DB: seatlog

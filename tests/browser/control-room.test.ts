@@ -63,7 +63,7 @@ describe('the control room', { tags: 'chromium' }, () => {
       await page.screenshot({ path: join(PICTURES, 'stages.png') });
     });
 
-  it('L10, L11, L13, L25: a guided experiment shows that a killed leader loses orders with acks=1 and none with acks=all', async () => {
+  it('L10, L11, L13, L25: guided experiments show what the log does, and that a killed leader loses orders with acks=1 and none with acks=all', async () => {
     const data = join(isolateLab(), 'data');
     const demo = new Command('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data, '--partitions', '3']);
     onTestFinished(async () => {
@@ -87,6 +87,13 @@ describe('the control room', { tags: 'chromium' }, () => {
     };
     await page.getByRole('link', { name: 'Experiment with partitions and acks' }).click();
     if (UPDATES_PICTURES) await runExperiment('More partitions', 'control-room.png');
+
+    await runExperiment('With and without the log', 'control-room-log.png');
+    const { steps, note } = (await read('control')).experiment!;
+    // Only with the log does a response come before the confirmation.
+    const waitsAfterResponse = steps.map(({ result }) => result && result.ticketMs! > result.value);
+    expect(waitsAfterResponse, note).toEqual([false, false, expect.any(Boolean), true]);
+    await expectAccessible(page);
 
     await runExperiment('acks=all or 1, across regions', 'control-room-acks.png');
     const { experiment, lost, lostCount } = await read('control');
@@ -124,8 +131,9 @@ describe('the control room', { tags: 'chromium' }, () => {
     // The ghost buyers are at another event.
     const visitor = await openPage(`${endpoints.bookingApiUrl}/hall/the-magic-flute`);
     await visitor.getByRole('button', { name: 'Send a crowd' }).click();
-    await visitor.getByText(/^People ahead of you [1-9]/).waitFor();
+    await visitor.getByText(/^People ahead of you\s*[1-9]/).waitFor();
     expect(new URL(visitor.url()).pathname).toBe('/hall/the-magic-flute/queue');
+    await visitor.getByText('Show the hall').click();
     await visitor.getByText(/^[1-9][\d,]* sold$/).waitFor();
   }, 480_000);
 });

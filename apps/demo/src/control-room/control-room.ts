@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type BookingDatabase, OrderRepository, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
+import { stallDatabase } from '@seatlog/load-tests/levels/sale/stall-database';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
 import type {
@@ -220,6 +221,9 @@ export class ControlRoom implements AsyncDisposable {
       mark: (text) => this.#record.mark('setting', text),
       openSale: () => openExperimentSale(stack.endpoints, plan.title, spike.rate * spike.seconds),
       startSpike: (eventId) => this.#startSpike({ eventId, ...spike }),
+      bypassLog: (eventWithoutLog) => this.#controls.setSwitches({ eventWithoutLog }),
+      stallDatabase: () => stallDatabase(stack.endpoints.databaseUrl),
+      placedBetween: (from, to) => this.#record.placedBetween(from, to),
       holdAndKill: async () => {
         let replicas = this.#replicas.latest;
         await this.#faults.killLeader(true, plan.settings.partitions, async () => {
@@ -234,7 +238,8 @@ export class ControlRoom implements AsyncDisposable {
         this.#spike = null;
         // One at a time, so that a service that does not respond keeps only its own setting.
         const restored = Object.entries(before).map(([name, value]) => this.#change({ [name]: value }));
-        await Promise.allSettled([...restored, closeExperimentSales(this.#database)]);
+        const logged = this.#controls.setSwitches({ eventWithoutLog: null });
+        await Promise.allSettled([...restored, logged, closeExperimentSales(this.#database)]);
         ghostBuyers.configure(ghosts);
       },
     });

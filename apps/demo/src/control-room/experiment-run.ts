@@ -1,9 +1,12 @@
 /** Runs one guided experiment (L25) with the controls that a visitor has, and puts them back afterwards. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { median } from '@seatlog/load-tests/engine/statistics/median';
 import { sum } from '@seatlog/load-tests/engine/statistics/sum';
+import { STALL_MS } from '@seatlog/load-tests/levels/sale/stall-database';
 import { errorMessage } from '@seatlog/runtime';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
 import { conclusionOf, type ExperimentPlan, type StepPlan } from './experiments.ts';
+import type { TimedOrder } from './tickets.ts';
 
 /** Longer than any experiment. It ends its spike itself. */
 export const SPIKE_SECONDS = 150;
@@ -12,6 +15,8 @@ const WARM_UP_MS = 4000;
 const SETTLE_MS = 2000;
 /** Workers confirm in batches, so a rate needs longer than a response time. */
 const WINDOW_MS = { confirmed: 12_000, response: 8000, added: 8000, lost: 0 } as const;
+/** After a stall, the orders that have waited need this long at most to get their responses. */
+const RECOVERY_MS = 5000;
 const PATIENCE_MS = 60_000;
 const POLL_MS = 200;
 
@@ -22,6 +27,11 @@ export interface ExperimentControls {
   readonly mark: (text: string) => number;
   readonly openSale: () => Promise<string>;
   readonly startSpike: (eventId: string) => Promise<void>;
+  /** The API inserts the orders of this event during the request. Null sends all orders through the log. */
+  readonly bypassLog: (eventId: string | null) => Promise<unknown>;
+  /** Resolves when the stall has ended. */
+  readonly stallDatabase: () => Promise<void>;
+  readonly placedBetween: (from: number, to: number) => readonly TimedOrder[] | null;
   /** Returns the replicas at the moment before the kill. */
   readonly holdAndKill: () => Promise<OrderReplicas>;
   /** Ends the spike and the sale, and restores the settings. */
@@ -38,7 +48,13 @@ export class ExperimentRun {
 
   constructor(plan: ExperimentPlan, controls: ExperimentControls) {
     const { id, question, expectation, rate, settings } = plan;
-    const steps = plan.steps.map((step) => ({ ...step, change: undefined, markId: null, result: null }));
+    const steps = plan.steps.map(({ name, figure, expected }) => ({
+      name,
+      figure,
+      expected,
+      markId: null,
+      result: null,
+    }));
     const times = { startedAt: Date.now(), endedAt: null };
     this.#plan = plan;
     this.#controls = controls;
@@ -53,9 +69,11 @@ export class ExperimentRun {
 
   async #run(): Promise<void> {
     try {
-      await this.#prepare();
-      for (const [index, step] of this.#plan.steps.entries())
-        await (step.figure === 'lost' ? this.#kill(index, step) : this.#measure(index, step));
+      const eventId = await this.#prepare();
+      for (const [index, step] of this.#plan.steps.entries()) {
+        if (step.storage !== undefined) await this.#timeOrders(index, { ...step, ...step.storage }, eventId);
+        else await (step.figure === 'lost' ? this.#kill(index, step) : this.#measure(index, step));
+      }
       this.#end(...conclusionOf(this.#plan, this.status.steps));
     } catch (error) {
       if (this.#stopping.signal.aborted) this.#end('stopped', 'The experiment was stopped.');
@@ -64,7 +82,8 @@ export class ExperimentRun {
     await this.#controls.cleanUp();
   }
 
-  async #prepare(): Promise<void> {
+  /** Returns the id of the event. */
+  async #prepare(): Promise<string> {
     const { settings } = this.#plan;
     this.#note('Setting the controls…');
     // Work per seat comes last, so that the workers first finish what is waiting.
@@ -75,9 +94,41 @@ export class ExperimentRun {
     await this.#untilGroupIsReady(settings);
     await this.#untilNoBacklog();
     await this.#controls.change({ workPerSeatMs: settings.workPerSeatMs });
+    if (this.#plan.steps[0]?.storage?.usesLog === false) await this.#controls.bypassLog(eventId);
     this.#note('The buyers are on their way…');
     await this.#controls.startSpike(eventId);
     await this.#until('No buyer has arrived', ({ seconds }) => seconds.some(({ accepted }) => accepted > 0));
+    return eventId;
+  }
+
+  /** Measures the orders that are placed during a stall, or during some seconds without one. */
+  async #timeOrders(
+    index: number,
+    { name, usesLog, stalls }: StepPlan & NonNullable<StepPlan['storage']>,
+    eventId: string,
+  ): Promise<void> {
+    const { bypassLog, mark, stallDatabase, placedBetween } = this.#controls;
+    await bypassLog(usesLog ? null : eventId);
+    this.#setStep(index, { markId: mark(name) });
+    const way = usesLog ? 'The API writes each order to the log…' : 'The API inserts each order during its request…';
+    this.#note(stalls ? `PostgreSQL stores no order for ${STALL_MS / 1000} s…` : way);
+    if (stalls) await stallDatabase();
+    else await sleep(WARM_UP_MS + WINDOW_MS.response, undefined, { signal: this.#stopping.signal });
+    const to = Date.now();
+    const from = to - (stalls ? STALL_MS : WINDOW_MS.response);
+    if (stalls) this.#note('The stall has ended, and PostgreSQL catches up…');
+    const countedAt = to + (stalls ? RECOVERY_MS : 0);
+    await this.#until(
+      'The orders were not confirmed',
+      ({ tickets }) => (tickets.at(-1)?.at ?? 0) >= countedAt && placedBetween(from, to) !== null,
+    );
+    const orders = placedBetween(from, to) ?? [];
+    if (orders.length === 0) throw new Error('The shop accepted no order.');
+    this.#setResult(index, median(orders.map(({ responseMs }) => responseMs)), {
+      ticketMs: median(orders.map(({ ticketMs }) => ticketMs)),
+      waitMs: Math.max(...orders.map(({ ticketMs, responseMs }) => ticketMs - responseMs)),
+      accepted: (1000 * orders.length) / (to - from),
+    });
   }
 
   async #measure(index: number, { name, figure, change }: StepPlan): Promise<void> {
@@ -167,7 +218,7 @@ export class ExperimentRun {
   #setResult(
     index: number,
     value: number,
-    more: Pick<NonNullable<ExperimentStep['result']>, 'waitMs' | 'accepted' | 'replicas'>,
+    more: Pick<NonNullable<ExperimentStep['result']>, 'waitMs' | 'ticketMs' | 'accepted' | 'replicas'>,
   ): void {
     const { min = 0, max = 0 } = this.#plan.steps[index]?.expected ?? {};
     const { group, settings, spike } = this.#controls.read();

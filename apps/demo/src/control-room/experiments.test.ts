@@ -15,3 +15,18 @@ it.each([
   });
   expect(conclusionOf(plan, steps)).toEqual([state, expect.stringContaining(text)]);
 });
+
+it.each([
+  [60, 'The price is a later ticket: without a stall, it took 60 ms instead of 25 ms.'],
+  [20, 'too small to measure'],
+])('L25 the experiment on the log names its price only if it was measured: %d ms', (loggedMs, text) => {
+  const plan = EXPERIMENTS[0]!;
+  const steps = plan.steps.map((step, index) => {
+    const [value, ticketMs] = [[25, 1700, 15, 14][index]!, [25, 1700, loggedMs, 1600][index]!];
+    const result = { value, ticketMs, agrees: true, accepted: 20, waitMs: 0, group: null, settings: {} };
+    return { ...step, markId: 1, result };
+  });
+  const answer = conclusionOf(plan, steps)[1].replaceAll('\u00a0', ' ');
+  expect(answer).toContain('after 14 ms instead of 1.7 s, but their tickets still took 1.6 s');
+  expect(answer).toContain(text);
+});

@@ -1,5 +1,6 @@
 /** The guided experiments (L25): their questions, their steps, and what theory expects of each step. Pure. */
 import { priceOfAcksAll } from '@seatlog/load-tests/engine/statistics/acks-theory';
+import { STALL_MS } from '@seatlog/load-tests/levels/sale/stall-database';
 import { REPLICA_DISTANCES } from '@seatlog/view-contracts';
 import type { Experiment, ExperimentId, ExperimentStep, SaleSettings } from '@seatlog/contracts';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
@@ -18,6 +19,8 @@ const PRICE = priceOfAcksAll(DISTANT_BUYERS, REPLICA_DISTANCES['two-regions']);
 /** A step whose figure is `lost` kills the leader. */
 export interface StepPlan extends Pick<ExperimentStep, 'name' | 'figure' | 'expected'> {
   readonly change?: SaleSettings;
+  /** Only in the experiment on the log: how orders reach the database, and whether it stalls. */
+  readonly storage?: { readonly usesLog: boolean; readonly stalls: boolean };
 }
 
 export interface ExperimentPlan {
@@ -32,7 +35,7 @@ export interface ExperimentPlan {
   readonly settings: SaleSettings;
   readonly steps: readonly StepPlan[];
   /** Gets the measured figure of each step, rounded. It is shown only if all of them agree with theory. */
-  readonly answer: (figures: readonly number[]) => string;
+  readonly answer: (figures: readonly number[], steps: readonly ExperimentStep[]) => string;
 }
 
 const PLAIN = {
@@ -55,7 +58,39 @@ const SLOW = { brokers: 1, rate: BUYERS } as const;
 const SLOW_SALE = `${BUYERS} buyers arrive per second. At ${WORK_MS} ms per seat, a worker confirms ${PER_WORKER} orders per second.`;
 const HELD_ORDERS = (DISTANT_BUYERS * HOLD_BEFORE_KILL_MS) / 1000;
 
+const STALLED_BUYERS = 20;
+const PROMPT = { text: 'under 0.5 s', min: 0, max: 500 };
+/** The typical buyer arrives in the middle of the stall, and then also waits for the inserts of the earlier ones. */
+const STALLED = { text: `${STALL_MS / 2000} s or more`, min: (STALL_MS / 2) * (1 - TIME_TOLERANCE), max: 60_000 };
+
+function answerOnLog([, without = 0, , withLog = 0]: readonly number[], steps: readonly ExperimentStep[]): string {
+  const time = (ms: number): string =>
+    ms < 1000 ? `${Math.round(ms)}\u00a0ms` : `${Math.round(ms / 100) / 10}\u00a0s`;
+  const [direct = 0, , logged = 0, stalled = 0] = steps.map(({ result }) => result?.ticketMs);
+  const price =
+    Math.round(logged) > Math.round(direct)
+      ? `The price is a later ticket: without a stall, it took ${time(logged)} instead of ${time(direct)}.`
+      : 'The price, a later ticket, was too small to measure.';
+  return `The log keeps the shop responding. In the stall, buyers had a response after ${time(withLog)} instead of ${time(without)}, but their tickets still took ${time(stalled)}. ${price}`;
+}
+
 export const EXPERIMENTS: readonly ExperimentPlan[] = [
+  {
+    id: 'log',
+    title: 'With and without the log',
+    question: 'What does the log do for buyers when the database stalls?',
+    expectation: `${STALLED_BUYERS} buyers arrive per second. Twice, a real lock stops PostgreSQL from storing orders for ${STALL_MS / 1000} s. Without the log, expect buyers to wait for the rest of the stall. With it, expect a response at once, and the ticket later.`,
+    brokers: 1,
+    rate: STALLED_BUYERS,
+    settings: PLAIN,
+    steps: [
+      { name: 'No log', storage: { usesLog: false, stalls: false }, figure: 'response', expected: PROMPT },
+      { name: 'No log, stall', storage: { usesLog: false, stalls: true }, figure: 'response', expected: STALLED },
+      { name: 'Log', storage: { usesLog: true, stalls: false }, figure: 'response', expected: PROMPT },
+      { name: 'Log, stall', storage: { usesLog: true, stalls: true }, figure: 'response', expected: PROMPT },
+    ],
+    answer: answerOnLog,
+  },
   {
     ...SLOW,
     id: 'idle-workers',
@@ -143,7 +178,14 @@ export function conclusionOf(
 ): readonly [Experiment['state'], string] {
   const differing = steps.flatMap(({ result, ...step }) => (result?.agrees === false ? { ...step, ...result } : []));
   const [first] = differing;
-  if (first === undefined) return ['agrees', plan.answer(steps.map(({ result }) => Math.round(result?.value ?? 0)))];
+  if (first === undefined)
+    return [
+      'agrees',
+      plan.answer(
+        steps.map(({ result }) => Math.round(result?.value ?? 0)),
+        steps,
+      ),
+    ];
   const broken = differing.find(({ figure, expected }) => figure === 'lost' && expected.max === 0);
   if (broken !== undefined)
     return [

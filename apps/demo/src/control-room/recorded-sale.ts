@@ -1,5 +1,5 @@
 /** What the control room remembers of the sale (L10, L13): its seconds, its changes, and the fate of each order. */
-import { type BookingDatabase, CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
+import { type BookingDatabase, CatalogueRepository, committedAt, OrderRepository } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { explain } from '@seatlog/load-tests/levels/sale/failures';
 import type { PaymentGateway } from '@seatlog/payments';
@@ -10,7 +10,7 @@ import { LostOrders } from './lost-orders.ts';
 import { readOrderIds, readUnread } from './order-log.ts';
 import type { SpikeOrder } from './spike.ts';
 import type { OrderCounts } from './spike-outcome.ts';
-import { type DecidedOrder, Tickets } from './tickets.ts';
+import { type DecidedOrder, Tickets, type TimedOrder } from './tickets.ts';
 
 const SECOND_MS = 1000;
 const HISTORY_MS = 600_000;
@@ -80,6 +80,10 @@ export class RecordedSale {
     return { lost, waiting, unchecked: open.length - waiting };
   }
 
+  placedBetween(from: number, to: number): readonly TimedOrder[] | null {
+    return this.#tickets.placedBetween(from, to);
+  }
+
   addSecond(second: SpikeSecond): void {
     this.#seconds = [...this.#seconds.filter(({ at }) => at > second.at - HISTORY_MS), second];
   }
@@ -143,12 +147,12 @@ export class RecordedSale {
 async function readDecisions(database: BookingDatabase, orderIds: readonly string[]): Promise<readonly DecidedOrder[]> {
   const rows = await database
     .selectFrom('reservations')
-    .select(['order_id', 'recorded_at', 'status'])
+    .select(['order_id', committedAt.as('at'), 'status'])
     .where((where) => where('order_id', '=', where.fn.any(where.val([...orderIds]))))
     .execute();
   return rows.map((row) => ({
     orderId: row.order_id,
-    at: row.recorded_at.getTime(),
+    at: row.at.getTime(),
     isConfirmed: row.status === 'CONFIRMED',
   }));
 }

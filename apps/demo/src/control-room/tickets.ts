@@ -3,6 +3,8 @@ import type { TicketSecond } from '@seatlog/contracts';
 import type { SpikeOrder } from './spike.ts';
 
 const HISTORY_MS = 600_000;
+/** More orders than a step of an experiment has. */
+const MAX_TIMED_ORDERS = 2000;
 
 export interface DecidedOrder {
   readonly orderId: string;
@@ -10,7 +12,14 @@ export interface DecidedOrder {
   readonly isConfirmed: boolean;
 }
 
-type FollowedOrder = Pick<SpikeOrder, 'orderId' | 'acceptedAt'>;
+type FollowedOrder = Pick<SpikeOrder, 'orderId' | 'orderedAt' | 'acceptedAt'>;
+
+/** Both durations begin with the order. */
+export interface TimedOrder {
+  readonly orderedAt: number;
+  readonly responseMs: number;
+  readonly ticketMs: number;
+}
 
 /** Returns those of the orders that the workers have decided. */
 export type DecisionReader = (orderIds: readonly string[]) => Promise<readonly DecidedOrder[]>;
@@ -24,6 +33,7 @@ export class Tickets {
   readonly #undecided = new Map<string, FollowedOrder>();
   /** The wait of each confirmed order, by the end of its second. Seconds in which nothing could happen are missing. */
   readonly #waits = new Map<number, number[]>();
+  readonly #timed: TimedOrder[] = [];
 
   constructor(read: DecisionReader) {
     this.#read = read;
@@ -42,6 +52,13 @@ export class Tickets {
         waitMs: waits.length === 0 ? null : waits.reduce((max, ms) => Math.max(max, ms)),
       }))
       .sort((one, other) => one.at - other.at);
+  }
+
+  /** Returns the confirmed orders that were placed in a recent period, or null while one has no decision. */
+  placedBetween(from: number, to: number): readonly TimedOrder[] | null {
+    const isWithin = ({ orderedAt = 0 }: { readonly orderedAt?: number }): boolean =>
+      orderedAt >= from && orderedAt < to;
+    return this.undecided.some(isWithin) ? null : this.#timed.filter(isWithin);
   }
 
   add(orders: readonly FollowedOrder[]): void {
@@ -63,11 +80,15 @@ export class Tickets {
   async check(knownUntil: number, expectsTickets: boolean): Promise<readonly DecidedOrder[]> {
     const decided = this.#undecided.size === 0 ? [] : await this.#read([...this.#undecided.keys()]);
     for (const { orderId, at, isConfirmed } of decided) {
-      const { acceptedAt = at } = this.#undecided.get(orderId) ?? {};
-      // A fast worker can store an order before its buyer has the response.
-      if (isConfirmed) this.#waitsAt(at).push(Math.max(0, at - acceptedAt));
+      const { acceptedAt = at, orderedAt = acceptedAt } = this.#undecided.get(orderId) ?? {};
       this.#undecided.delete(orderId);
+      if (!isConfirmed) continue;
+      // A fast worker can store an order before its buyer has the response.
+      const [responseMs, waitMs] = [acceptedAt - orderedAt, Math.max(0, at - acceptedAt)];
+      this.#waitsAt(at).push(waitMs);
+      this.#timed.push({ orderedAt, responseMs, ticketMs: responseMs + waitMs });
     }
+    this.#timed.splice(0, this.#timed.length - MAX_TIMED_ORDERS);
     const from = Math.max(this.countedUntil, knownUntil - HISTORY_MS);
     if (expectsTickets && this.countedUntil > 0) for (let at = from; at <= knownUntil; at += 1000) this.#waitsAt(at);
     this.countedUntil = Math.max(this.countedUntil, knownUntil);

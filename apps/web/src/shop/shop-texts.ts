@@ -23,7 +23,7 @@ export const shopTexts = {
     brokers: (canStop: boolean) => ({
       title: canStop ? 'Experiment with partitions and acks' : 'Look into the brokers',
       text: canStop
-        ? 'Four guided experiments, each with one click and in about a minute.'
+        ? 'Five guided experiments, each with one click and in about a minute.'
         : 'See where the copies of each record are.',
     }),
     own: {

@@ -82,7 +82,7 @@ export {
   type StoredLogo,
 } from './statements/read-catalogue.ts';
 export type { OrderState } from './statements/read-order.ts';
-export type { ReservationTimes } from './statements/read-order-times.ts';
+export { committedAt, type ReservationTimes } from './statements/read-order-times.ts';
 export { type DeadLetter, readDeadLetters, resolveDeadLetters } from './statements/dead-letters.ts';
 export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
 export { recordRefunds } from './statements/record-refunds.ts';

@@ -12,7 +12,7 @@ const acks = z.enum(['all', '1', '0']);
 const key = z.enum(['seat', 'section', 'event']);
 const eventId = z.string().regex(/^[\w-]{1,48}$/);
 
-const experimentId = z.enum(['idle-workers', 'more-partitions', 'hot-key', 'acks']);
+const experimentId = z.enum(['log', 'idle-workers', 'more-partitions', 'hot-key', 'acks']);
 
 export type ExperimentId = z.infer<typeof experimentId>;
 
@@ -147,6 +147,8 @@ export interface ExperimentStep {
     readonly agrees: boolean;
     /** The longest wait for a ticket at the end of the step. */
     readonly waitMs: number | null;
+    /** Only in the experiment on the log: the typical time from an order to its confirmation. */
+    readonly ticketMs?: number;
     /** Orders per second. */
     readonly accepted: number | null;
     /** At the end of the step. */

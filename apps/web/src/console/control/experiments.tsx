@@ -13,6 +13,7 @@ import { ReplicaPicture } from './replica-picture.tsx';
 import { SaleChart } from './sale-chart.tsx';
 import { ACTIONS, isRunning } from './spike-form.tsx';
 import { StagePicture } from './stage-picture.tsx';
+import { WaysPicture } from './ways-picture.tsx';
 
 export function ExperimentButtons({ room }: { readonly room: ControlRoom }) {
   const { post, failure, isInFlight } = useAction();
@@ -50,14 +51,17 @@ interface ExperimentProps {
 export function ExperimentView({ room, experiment }: ExperimentProps) {
   const [chosen, setChosen] = useState(Infinity);
   const isAboutAcks = experiment.id === 'acks';
+  const isAboutLog = experiment.id === 'log';
   const hasPicture = ({ result }: ExperimentStep) => (isAboutAcks ? result?.replicas : result?.group);
-  const measured = experiment.state === 'running' ? [] : experiment.steps.filter(hasPicture);
+  const measured = experiment.state === 'running' || isAboutLog ? [] : experiment.steps.filter(hasPicture);
   const shown = measured[chosen] ?? measured.at(-1);
   const { group, settings, replicas = null } = shown?.result ?? room;
   return (
     <div class={styles['view']}>
       <div class={styles['picture']}>
-        {replicas === null ? (
+        {isAboutLog ? (
+          <WaysPicture />
+        ) : replicas === null ? (
           <GroupPicture group={group} settings={settings} />
         ) : (
           <ReplicaPicture replicas={replicas} acks={settings.acks} isBeforeKill={shown !== undefined} />
@@ -76,36 +80,54 @@ export function ExperimentView({ room, experiment }: ExperimentProps) {
       </div>
       <div class={`${shared['stack']} ${styles['side']}`}>
         <Result room={room} experiment={experiment} />
-        {!isAboutAcks && <StagePicture stages={(shown?.result ?? room.spike)?.verdict?.stages} />}
+        {!isAboutAcks && !isAboutLog && <StagePicture stages={(shown?.result ?? room.spike)?.verdict?.stages} />}
       </div>
       <SaleChart room={room} />
     </div>
   );
 }
 
+interface Columns {
+  readonly caption: string;
+  readonly measured: string;
+  /** A further duration of each step. */
+  readonly time?: { readonly heading: string; readonly field: 'waitMs' | 'ticketMs' };
+}
+
+function columnsOf({ id }: Experiment): Columns {
+  if (id === 'acks') return { caption: 'Response time and lost orders', measured: 'measured' };
+  if (id === 'log')
+    return {
+      caption: 'How long a typical buyer waits',
+      measured: 'response',
+      time: { heading: 'ticket', field: 'ticketMs' },
+    };
+  return { caption: 'Confirmed orders', measured: 'measured', time: { heading: 'longest wait', field: 'waitMs' } };
+}
+
 function Result({ room, experiment }: ExperimentProps) {
   const { post, failure } = useAction();
   const { expectation, steps, state, note, settings, startedAt, endedAt } = experiment;
-  const hasRates = steps.some(({ figure }) => figure === 'confirmed');
+  const { caption, measured, time } = columnsOf(experiment);
   return (
     <section class={`${shared['stack']} ${styles['result']}`} aria-label="Result">
       <h2>What to expect</h2>
       <p>{expectation}</p>
       <table class="rows">
         <caption>
-          <b>{hasRates ? 'Confirmed orders' : 'Response time and lost orders'}</b> <SimulatedTag simulated={settings} />
+          <b>{caption}</b> <SimulatedTag simulated={settings} />
         </caption>
         <thead>
           <tr>
             <th>step</th>
             <th class="num">expected</th>
-            <th class="num">measured</th>
-            {hasRates && <th class="num">longest wait</th>}
+            <th class="num">{measured}</th>
+            {time && <th class="num">{time.heading}</th>}
           </tr>
         </thead>
         <tbody>
           {steps.map((step, index) => (
-            <StepRow key={index} step={step} number={index + 1} hasWait={hasRates} isRunning={state === 'running'} />
+            <StepRow key={index} step={step} number={index + 1} time={time} isRunning={state === 'running'} />
           ))}
         </tbody>
       </table>
@@ -141,11 +163,12 @@ const FORMATS: Readonly<Record<ExperimentStep['figure'], (value: number) => stri
 interface StepRowProps {
   readonly step: ExperimentStep;
   readonly number: number;
-  readonly hasWait: boolean;
+  readonly time: Columns['time'];
   readonly isRunning: boolean;
 }
 
-function StepRow({ step: { name, figure, expected, markId, result }, number, hasWait, isRunning }: StepRowProps) {
+function StepRow({ step: { name, figure, expected, markId, result }, number, time, isRunning }: StepRowProps) {
+  const ms = time && result?.[time.field];
   const isAlarm = result !== null && (!result.agrees || (figure === 'lost' && result.value > 0));
   return (
     <tr>
@@ -166,7 +189,7 @@ function StepRow({ step: { name, figure, expected, markId, result }, number, has
           </b>
         )}
       </td>
-      {hasWait && <td class="num">{typeof result?.waitMs === 'number' ? formatDuration(result.waitMs) : '–'}</td>}
+      {time && <td class="num">{typeof ms === 'number' ? formatDuration(ms) : '–'}</td>}
     </tr>
   );
 }

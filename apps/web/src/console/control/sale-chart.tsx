@@ -84,7 +84,9 @@ function pointsOf<Name extends string>(
 /** A guided experiment has only the lanes that answer its question. */
 function lanesOf(room: ControlRoom): readonly Lane[] {
   const { seconds, lagSamples, explanations, experiment } = room;
-  const isAboutRates = experiment !== null && experiment.id !== 'acks';
+  const isAboutRates = experiment !== null && experiment.steps.some(({ figure }) => figure === 'confirmed');
+  // A mean would blur the few seconds of a stall.
+  const smooth = experiment?.id === 'log' ? (points: readonly Point[]) => points : smoothed;
   const tickets = room.tickets.filter(({ at }) => !isAboutRates || stepAt(room, experiment, at));
   const colour = (index: number) => `price-${(index % COLOURS) + 1}`;
   const rates: Lane = {
@@ -95,9 +97,9 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
       {
         name: 'accepted',
         colour: isAboutRates ? 'line-strong' : 'ink',
-        points: smoothed(pointsOf(seconds, 'accepted')),
+        points: smooth(pointsOf(seconds, 'accepted')),
       },
-      { name: 'confirmed', colour: 'price-2', points: smoothed(pointsOf(tickets, 'confirmed')) },
+      { name: 'confirmed', colour: 'price-2', points: smooth(pointsOf(tickets, 'confirmed')) },
     ],
   };
   const wait: Lane = {
@@ -120,6 +122,12 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
     height: 52,
     series: [{ name: 'accepted, but in no log', colour: 'accent', shape: 'bars', points: pointsOf(seconds, 'lost') }],
   };
+  if (experiment?.id === 'log')
+    return [
+      { ...rates, height: 108 },
+      { ...response, unit: 'duration', height: 96 },
+      { ...wait, height: 96 },
+    ];
   if (experiment?.id === 'acks')
     return [
       { ...rates, height: 84 },

@@ -1,5 +1,5 @@
 import type { EndReason, OrderStatus, ReservationStatus } from '@seatlog/booking';
-import { sql } from 'kysely';
+import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 
 /** When the rows of a reservation were written. */
@@ -31,3 +31,10 @@ export async function readOrderTimes(database: BookingDatabase, orderId: string)
     ORDER BY seat_id`.execute(database);
   return rows;
 }
+
+/**
+ * When the latest change of a row of `reservations` was committed. Without `track_commit_timestamp`, it is the start of
+ * the row's first transaction, which is too early if the database is slow.
+ */
+export const committedAt: RawBuilder<Date> = sql`coalesce(
+  CASE WHEN current_setting('track_commit_timestamp')::boolean THEN pg_xact_commit_timestamp(xmin) END, recorded_at)`;
