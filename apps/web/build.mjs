@@ -30,7 +30,7 @@ async function bundle(entry, overrides = {}) {
     style: textOf('.css'),
     script: output.find(({ isEntry }) => isEntry),
     assets: output
-      .filter(({ fileName }) => !/\.(html|css|svg)$/.test(fileName))
+      .filter(({ fileName }) => !/\.(html|css)$/.test(fileName))
       .map(({ fileName, code, source }) => [fileName, code ?? source]),
   };
 }
