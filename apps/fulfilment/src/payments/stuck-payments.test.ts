@@ -73,6 +73,18 @@ const hurryUntil = (isDone: () => Promise<boolean>) =>
 const untilNotFound = (paid: Paid) => hurryUntil(async () => (await problemsOf(paid))[0]?.isNotFound === true);
 const untilSettled = () => until(async () => (await payments.paymentBacklog()).payments === 0);
 
+/** A payment that is closed during a step is due only after the lease of that step. This skips the wait. */
+async function close(paid: Paid, note: string): Promise<boolean> {
+  const isClosed = await payments.closePayment(paid, note);
+  const waiting = fixture.database.updateTable('payments').where('claim', 'is', null).where('due_at', 'is not', null);
+  await waiting
+    .where('order_id', '=', paid.orderId)
+    .set({ due_at: new Date(0) })
+    .execute();
+  settlement.wake();
+  return isClosed;
+}
+
 function reconcile(search: object, settings = configuration) {
   const searches = [search, search] as [never, never];
   const service = new ReconciliationService(
@@ -117,7 +129,7 @@ it('P19, T20: a payment that the provider never finds is reported, and closing i
     clock.mockRestore();
     return stall?.reason.startsWith('No such payment') === true;
   });
-  expect(await payments.closePayment(lost, 'made in test mode')).toBe(true);
+  expect(await close(lost, 'made in test mode')).toBe(true);
   await untilSettled();
   expect(await orders.readOrder(lost.orderId)).toMatchObject({ status: 'CANCELLED', reason: 'PAYMENT_FAILED' });
   expect(await statusOf(lost)).toBe('CANCELLED');
@@ -136,7 +148,7 @@ it.each(['repay', 'retry'])(
     await fixture.apply(...cancelled(paid));
     await payments.wakePayments([paid]);
     await untilNotFound(paid);
-    await payments.closePayment(paid, 'account closed');
+    await close(paid, 'account closed');
     await untilSettled();
     expect(await problemsOf(paid)).toMatchObject([{ problem: 'refund-failed', amount: PRICE, isNotFound: false }]);
     if (action === 'retry') vi.restoreAllMocks();
