@@ -10,6 +10,7 @@ import {
   seatIds,
   seatLockFixture,
   THIRD_SEAT,
+  topologies,
   until,
 } from './testing/seat-lock-fixture.ts';
 import { basketKey, seatKey } from './keys.ts';
@@ -198,5 +199,23 @@ describe('baskets', () => {
     await fixture.redis.flushdb();
     const request = { eventId: EVENT, sessionId: 'ann', seatIds: [SEAT] };
     expect(await lock.putBasket(request)).toEqual({ type: 'not-loaded' });
+  });
+});
+
+describe.each(topologies)('maxHoldMs (%s)', (topology) => {
+  const fixture = fixtureOfSuite(() => seatLockFixture(topology));
+  const put = async (sessionId: string, seats: string[], maxHoldMs: number, token?: string) =>
+    (await fixture.lock.putBasket({ eventId: EVENT, sessionId, seatIds: seats, maxHoldMs, token })) as HeldBasket;
+
+  it('shortens only the first hold of a new basket', { tags: topology === 'cluster' ? ['long'] : [] }, async () => {
+    const usual = await put('ann', [SEAT], Infinity);
+    const short = await put('bob', [OTHER_SEAT], 30_000);
+    expect(short.hold.heldUntil - short.hold.now).toBeLessThanOrEqual(30_000);
+    expect(short.hold.heldUntil).toBeLessThan(usual.hold.heldUntil);
+    expect((await put('ann', [SEAT, THIRD_SEAT], 1, usual.token)).hold.heldUntil).toBe(usual.hold.heldUntil);
+    await fixture.lock.extendBasket(EVENT, 'bob', short.token);
+    expect((await put('bob', [OTHER_SEAT], 1, short.token)).hold.heldUntil).toBeGreaterThanOrEqual(
+      usual.hold.heldUntil,
+    );
   });
 });
