@@ -22,12 +22,12 @@ services:
       SHOP_HOST: ${SHOP_HOST}
       # TLS handshakes leave much garbage. Caddy collects it less often, until its memory is close to the limit below.
       GOGC: '400'
-      GOMEMLIMIT: 1700MiB
+      GOMEMLIMIT: 2600MiB
     # IPv4 only. Unless its network has IPv6, Docker would replace the addresses of those buyers by one of its own.
     ports: ['0.0.0.0:80:80', '0.0.0.0:443:443', '0.0.0.0:8443:8443']
     volumes: ['./infra/public/Caddyfile:/etc/caddy/Caddyfile:ro', 'certificates:/data']
-    # A connection takes about 45 KiB, and a request in flight 65 KiB more.
-    deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
+    # A connection takes about 45 KiB, and a request in flight 65 KiB more. 15,000 live seat maps thus take 1.6 GiB.
+    deploy: { resources: { limits: { memory: 3g, pids: 128 } } }
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: '3' }
