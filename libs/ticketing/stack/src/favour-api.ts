@@ -15,15 +15,29 @@ const GIVING_WAY = new Set(['outbox-relay', 'refund-notifier', 'event-statistics
 const NICE_WHEN_GIVING_WAY = 8;
 /** Linux lets users change the priority of one group of processes per 100 ms. */
 const GROUP_PAUSE_MS = 110;
+const CHILD_CHECK_INTERVAL_MS = 2000;
+
+type Process = Pick<ManagedProcess, 'pid' | 'isRunning'>;
 
 /** Never rejects, because the shop also works without it. A process that is restarted has the usual priority again. */
-export async function favourApi(processes: ReadonlyMap<string, Pick<ManagedProcess, 'pid'>>): Promise<void> {
+export async function favourApi(processes: ReadonlyMap<string, Process>): Promise<void> {
   for (const [name, { pid }] of processes) {
     if (FAVOURED.has(name) || pid <= 0) continue;
     const nice = GIVING_WAY.has(name) ? NICE_WHEN_GIVING_WAY : NICE;
     await lowerPriority(pid, nice);
-    // PostgreSQL has a process for each connection, and those that exist keep their priority.
-    for (const child of await childrenOf(pid)) await lowerPriority(child, nice);
+  }
+  const postgres = processes.get('postgres');
+  if (postgres !== undefined) void lowerConnections(postgres);
+}
+
+/** PostgreSQL starts a process for each connection. Each begins a session, and so gets an autogroup with the full share. */
+async function lowerConnections(postgres: Process): Promise<void> {
+  let lowered = new Set<number>();
+  while (postgres.isRunning) {
+    const children = new Set(await childrenOf(postgres.pid));
+    for (const child of children.difference(lowered)) await lowerPriority(child, NICE);
+    lowered = children;
+    await sleep(CHILD_CHECK_INTERVAL_MS, undefined, { ref: false });
   }
 }
 
