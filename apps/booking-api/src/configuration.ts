@@ -6,7 +6,7 @@ import {
   partitionKeyTypes,
 } from '@seatlog/booking';
 import { paymentFields } from '@seatlog/payments';
-import { bearerSecretField, field, redisFields, serviceFields } from '@seatlog/service';
+import { bearerSecretField, field, giveWayFields, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 const count = (fallback: number) => field.integer({ min: 1, max: 100_000 }).default(fallback);
@@ -20,6 +20,7 @@ export const configurationSchema = z
   .object({
     ...serviceFields(3000),
     ...redisFields,
+    ...giveWayFields,
     ...paymentFields,
     TOKEN_SECRET: field
       .secret(MIN_TOKEN_SECRET_LENGTH)

@@ -1,6 +1,8 @@
 import { Module } from '@nestjs/common';
 import { CatalogueRepository } from '@seatlog/booking-database';
-import { CrowdModule } from '@seatlog/booking-database/crowd';
+import { reservationEvents } from '@seatlog/booking';
+import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
+import { GiveWayModule } from '@seatlog/service/give-way';
 import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry } from '@seatlog/service';
@@ -26,7 +28,13 @@ import { SaleService } from './sale/sale.service.ts';
 import { StageController } from './stage/stage.controller.ts';
 
 @Module({
-  imports: [...clusterApp.imports, CrowdModule, DatabaseModule, RestoreWatchModule, SeatLockModule],
+  imports: [
+    ...clusterApp.imports,
+    GiveWayModule.register(KAFKA_CLIENT, reservationEvents),
+    DatabaseModule,
+    RestoreWatchModule,
+    SeatLockModule,
+  ],
   controllers: [
     ...clusterApp.controllers,
     AuditController,

@@ -1,11 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { featuredEventsField, partitionKeyTypes } from '@seatlog/booking';
-import { bearerSecretField, field, redisFields, serviceFields } from '@seatlog/service';
+import { bearerSecretField, field, giveWayFields, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 export const configurationSchema = z.object({
   ...serviceFields(3005),
   ...redisFields,
+  ...giveWayFields,
   SHOP_URL: field.httpUrl.describe(
     'Address of the shop in browsers, whose pages may read journeys and audits and set the ghost buyers.',
   ),

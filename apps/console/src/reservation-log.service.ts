@@ -1,6 +1,6 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { authorizedAmount, decodeOrNull, reservationEvents, type ReservationEvent } from '@seatlog/booking';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { listPartitions, OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
@@ -40,7 +40,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
     @Inject(LOGGER) private readonly logger: Logger,
-    private readonly crowd: CrowdWatch,
+    private readonly giveWay: GiveWayPolicy,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -115,7 +115,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     for await (const { partition, records } of round.follow(consumer.batches({ signal }))) {
       // Otherwise the consumer would go on fetching, and the brokers would respond to each group of orders.
       consumer.pause(consumer.assignment);
-      await this.crowd.giveWay(signal);
+      await this.giveWay.wait(signal);
       consumer.resume(consumer.assignment);
       for (const { offset, valueBytes } of records) {
         const event = decodeOrNull(reservationEvents, valueBytes);

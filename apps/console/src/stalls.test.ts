@@ -1,5 +1,5 @@
 import { created, orderOf } from '@seatlog/booking-database/testing';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
@@ -59,7 +59,7 @@ it('T20, T21: reads past an invalid record, and reports that too many reservatio
     new Shutdown(logger),
     { CONSUMER_GROUP: 'db-writer' },
     logger,
-    CrowdWatch.of(kafka),
+    new GiveWayPolicy({ countOrders: async () => 0, readBusyShare: () => 0, clock: { monotonic: () => 0 } }),
   );
   service.onApplicationBootstrap();
   await using _ = { [Symbol.asyncDispose]: () => service.beforeApplicationShutdown() };

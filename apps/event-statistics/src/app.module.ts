@@ -1,8 +1,9 @@
 import { Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
-import { CrowdModule, giveWayBeforePoll } from '@seatlog/booking-database/crowd';
-import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
+import { reservationEvents } from '@seatlog/booking';
+import { GiveWayModule, giveWayBeforePoll } from '@seatlog/service/give-way';
+import { KAFKA_CLIENT, KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { HealthRegistry, toClientOptions, toConsumerOptions } from '@seatlog/service';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
@@ -13,7 +14,7 @@ import { StoredStatistics } from './stored-statistics.service.ts';
 
 @Module({
   imports: [
-    CrowdModule,
+    GiveWayModule.register(KAFKA_CLIENT, reservationEvents),
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION, ModuleRef],
       useFactory: (clientId: string, configuration: Configuration, modules: ModuleRef) => ({

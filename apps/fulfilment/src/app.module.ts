@@ -1,10 +1,11 @@
 import { Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
 import { OrderRepository, StuckWorkRepository } from '@seatlog/booking-database';
-import { CrowdModule, giveWayBeforePoll } from '@seatlog/booking-database/crowd';
+import { reservationEvents } from '@seatlog/booking';
+import { GiveWayModule, giveWayBeforePoll } from '@seatlog/service/give-way';
 import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
-import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
+import { KAFKA_CLIENT, KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { HealthRegistry, Registry, toClientOptions, toConsumerOptions } from '@seatlog/service';
 import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
@@ -17,7 +18,7 @@ import { SeatEndingsModule } from './seat-endings/seat-endings.module.ts';
 
 @Module({
   imports: [
-    CrowdModule,
+    GiveWayModule.register(KAFKA_CLIENT, reservationEvents),
     DatabaseModule,
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION, ModuleRef],

@@ -1,12 +1,13 @@
 import { partitionKeyTypes } from '@seatlog/booking';
 import { paymentFields } from '@seatlog/payments';
-import { field, groupFields, serviceFields } from '@seatlog/service';
+import { field, giveWayFields, groupFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 import { mailFields } from './mail/configuration.ts';
 
 export const configurationSchema = z.object({
   ...serviceFields(3003),
   ...groupFields('refund-notifier'),
+  ...giveWayFields,
   METADATA_MAX_AGE_MS: field
     .duration()
     .default(5000)

@@ -1,9 +1,10 @@
 import { Module } from '@nestjs/common';
 import { APP_FILTER } from '@nestjs/core';
 import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
-import { CrowdModule } from '@seatlog/booking-database/crowd';
+import { reservationEvents } from '@seatlog/booking';
+import { GiveWayModule } from '@seatlog/service/give-way';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
-import { KafkaModule } from '@seatlog/kafka-nest';
+import { KAFKA_CLIENT, KafkaModule } from '@seatlog/kafka-nest';
 import { toClientOptions } from '@seatlog/service';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
@@ -16,7 +17,7 @@ import { TopicReader } from './topics/topic-reader.service.ts';
 
 @Module({
   imports: [
-    CrowdModule,
+    GiveWayModule.register(KAFKA_CLIENT, reservationEvents),
     DatabaseModule,
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],

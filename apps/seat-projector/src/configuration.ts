@@ -1,5 +1,5 @@
 import { partitionKeyTypes } from '@seatlog/booking';
-import { field, redisFields, serviceFields } from '@seatlog/service';
+import { field, giveWayFields, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 /** Shorter keys could be guessed. */
@@ -8,6 +8,7 @@ const MIN_KEY_LENGTH = 16;
 export const configurationSchema = z.object({
   ...serviceFields(3004),
   ...redisFields,
+  ...giveWayFields,
   CONSUMER_GROUP: field.name
     .default('seat-map')
     .describe('Group whose committed offsets only show the lag, and which must differ between instances.'),

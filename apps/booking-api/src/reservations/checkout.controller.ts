@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Body, Controller, Header, Headers, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
 import { ApiHeader, ApiOperation, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 import { BookingProblem, eventIdSchema } from '@seatlog/booking';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import {
   acceptedReservationSchema,
   idempotencyKeySchema,
@@ -31,7 +31,7 @@ export class CheckoutController {
     private readonly checkout: CheckoutService,
     private readonly sessions: SessionService,
     private readonly metrics: CheckoutMetrics,
-    private readonly crowd: CrowdWatch,
+    private readonly giveWay: GiveWayPolicy,
   ) {}
 
   @Post('events/:id/reservations')
@@ -109,8 +109,8 @@ export class CheckoutController {
     const sentId = basketToken === undefined ? this.sessions.requireIfSent(headers) : this.sessions.require(headers);
     const idempotencyKey = parseIdempotencyKey(header);
     const sessionId = sentId ?? this.sessions.derive({ userId, idempotencyKey, cardToken: payment?.cardToken ?? '' });
-    // The ticket page of this order will ask whether there is a crowd.
-    this.crowd.measure();
+    // The ticket page of this order will ask whether its capture gives way.
+    this.giveWay.measure();
     const gateMs = timeAtGate(raw);
     const timer = new StepTimer();
     const command = {

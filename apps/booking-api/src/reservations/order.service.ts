@@ -16,7 +16,7 @@ import {
   type PlacedOrder,
 } from '@seatlog/booking';
 import { OrderRepository, PaymentRepository, CatalogueRepository, type OrderState } from '@seatlog/booking-database';
-import { CrowdWatch, MAX_GIVE_WAY_MS } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy, MAX_GIVE_WAY_MS } from '@seatlog/service/give-way';
 import type { ReservationStatus } from '@seatlog/contracts';
 import { errorMessage } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
@@ -40,7 +40,7 @@ export class OrderService {
     private readonly catalogueRepository: CatalogueRepository,
     private readonly catalogue: CatalogueService,
     private readonly publisher: ReservationPublisher,
-    private readonly crowd: CrowdWatch,
+    private readonly giveWay: GiveWayPolicy,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -52,7 +52,7 @@ export class OrderService {
       const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
       const payment = hasEndedSeats ? await this.payments.readPayment(order.orderId) : null;
       const status = toStatusView(order, state, payment, this.#polls);
-      return this.crowd.shouldGiveWay() ? { ...status, maxSettlementDelayMs: MAX_GIVE_WAY_MS } : status;
+      return this.giveWay.isActive() ? { ...status, maxSettlementDelayMs: MAX_GIVE_WAY_MS } : status;
     });
   }
 

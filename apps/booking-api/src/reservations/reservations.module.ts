@@ -1,5 +1,7 @@
 import { Module } from '@nestjs/common';
-import { CrowdModule } from '@seatlog/booking-database/crowd';
+import { reservationEvents } from '@seatlog/booking';
+import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
+import { GiveWayModule } from '@seatlog/service/give-way';
 import { BoxOfficeModule } from '../box-office/box-office.module.ts';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
@@ -48,7 +50,14 @@ const checkout = CheckoutModule.register({
 
 /** The routes of orders, and the checkout with everything that this shop plugs into it. */
 @Module({
-  imports: [checkout, BoxOfficeModule.register(checkout), CatalogueModule, CrowdModule, PaymentsModule, SessionModule],
+  imports: [
+    checkout,
+    BoxOfficeModule.register(checkout),
+    CatalogueModule,
+    GiveWayModule.register(KAFKA_CLIENT, reservationEvents),
+    PaymentsModule,
+    SessionModule,
+  ],
   controllers: [CheckoutController, ChallengesController, ReservationsController, WebhooksController],
   providers: [OrderService, SettingsMetrics],
 })

@@ -10,7 +10,7 @@ import type { AddressInfo } from 'node:net';
 import type { DynamicModule } from '@nestjs/common';
 import { APP_FILTER, APP_PIPE, NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
 import { CheckoutStore, PendingContacts, SeatLock } from '@seatlog/seat-lock';
@@ -112,7 +112,7 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
     { provide: PendingContacts, useValue: { put: async () => {} } },
     { provide: BacklogService, useValue: { lag: null, estimatedDrainMs: () => null } },
     { provide: RecoveryService, useValue: { closure: null } },
-    { provide: CrowdWatch, useValue: { measure: () => {} } },
+    { provide: GiveWayPolicy, useValue: { measure: () => {} } },
     Gates,
     ProviderLimit,
     SessionService,

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { CatalogueRepository, OutboxRepository } from '@seatlog/booking-database';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { ControlRoom, LagSample, SaleStatistics, ServiceLag, StagedSale } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
@@ -25,7 +25,7 @@ export class ControlService {
     private readonly lags: LagService,
     private readonly catalogue: CatalogueRepository,
     private readonly outboxRepository: OutboxRepository,
-    private readonly crowd: CrowdWatch,
+    private readonly giveWay: GiveWayPolicy,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'MAP_URL' | 'PUBLIC_MAP_URL'>,
   ) {}
 
@@ -45,7 +45,7 @@ export class ControlService {
         this.#lag ?? [],
         this.#outbox && { outbox: this.#outbox, failing: [], stalls: [] },
         [],
-        this.crowd.delayMs,
+        this.giveWay.delayMs,
       ),
     };
   }

@@ -1,6 +1,6 @@
 import { Controller, Get, Param } from '@nestjs/common';
 import { eventIdSchema } from '@seatlog/booking';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
 import { peerTimeout } from '@seatlog/runtime';
 import type { Audit } from '@seatlog/contracts';
@@ -25,14 +25,14 @@ export class AuditController {
     private readonly lags: LagService,
     private readonly stage: StageService,
     catalogue: CatalogueRepository,
-    crowd: CrowdWatch,
+    giveWay: GiveWayPolicy,
     stream: StreamService,
   ) {
     // The live audit leaves out the rows of events that are over, so that old sales do not slow it down.
     // It starts from the log, so it learns of orders that the log has lost only from the control room. Unlike
     // `seatlog audit`, it does not compare the payments with the provider.
     const currentIds = async (): Promise<string[]> => (await catalogue.readEvents()).map(({ eventId }) => eventId);
-    stream.poll('audit', MAX_AGE_MS, async () => this.#run(null, await currentIds()), crowd);
+    stream.poll('audit', MAX_AGE_MS, async () => this.#run(null, await currentIds()), giveWay);
   }
 
   /** Audits all events now. */

@@ -20,12 +20,12 @@ const REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = {
 /** The consumer groups that give way to a crowd. */
 const GIVING_WAY = ['event-statistics', 'seat-states'];
 
-/** Returns causes before their effects. `crowdDelayMs` is how far a crowd has delayed the work that gives way to it. */
+/** Returns causes before their effects. `giveWayDelayMs` is how far the work that gives way may be behind. */
 export function findStuck(
   lags: readonly ServiceLag[],
   work: StuckWork | undefined,
   orders: readonly PendingOrder[],
-  crowdDelayMs = 0,
+  giveWayDelayMs = 0,
 ): readonly StuckItem[] {
   const items = [
     ...(work?.failing.map(failingGroup) ?? []),
@@ -37,7 +37,7 @@ export function findStuck(
     ...orders.map(pendingOrder),
   ];
   const excusedMs = ({ type, id }: StuckItem): number =>
-    type === 'group-stalled' && GIVING_WAY.includes(id) ? crowdDelayMs : 0;
+    type === 'group-stalled' && GIVING_WAY.includes(id) ? giveWayDelayMs : 0;
   return items.filter((item) => item.sinceMs >= STUCK_AFTER_MS + excusedMs(item));
 }
 

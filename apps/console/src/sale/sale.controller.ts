@@ -1,6 +1,6 @@
 import { Body, Controller, Get, HttpCode, Param, Post, UseGuards } from '@nestjs/common';
 import type { ParkedKey, ResolvedKey, Sale } from '@seatlog/contracts';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { z } from 'zod';
 import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
 import { LabModeGuard } from '../http/lab-mode.guard.ts';
@@ -18,10 +18,10 @@ export class SaleController {
     private readonly sales: SaleService,
     private readonly deadLetters: DeadLetterService,
     private readonly seatMap: SeatMapService,
-    crowd: CrowdWatch,
+    giveWay: GiveWayPolicy,
     stream: StreamService,
   ) {
-    stream.poll('sale', INTERVAL_MS, (eventId) => sales.read(eventId), crowd);
+    stream.poll('sale', INTERVAL_MS, (eventId) => sales.read(eventId), giveWay);
   }
 
   @Get('sale/:eventId')

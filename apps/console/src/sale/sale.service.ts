@@ -1,6 +1,6 @@
 import { Inject, Injectable, NotFoundException } from '@nestjs/common';
 import { featuredFirst } from '@seatlog/booking';
-import { CrowdWatch, MAX_GIVE_WAY_MS } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy, MAX_GIVE_WAY_MS } from '@seatlog/service/give-way';
 import {
   OutboxRepository,
   OrderRepository,
@@ -77,7 +77,7 @@ export class SaleService {
     private readonly log: ReservationLog,
     private readonly stage: StageService,
     private readonly health: HealthRegistry,
-    private readonly crowd: CrowdWatch,
+    private readonly giveWay: GiveWayPolicy,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'FEATURED_EVENTS'>,
   ) {}
 
@@ -118,9 +118,9 @@ export class SaleService {
       unrecorded: { waiting: stored?.waiting ?? 0, lost: lostAmount, lostOrders },
       cancellation: stored?.cancellation ?? null,
       lag,
-      attention: findStuck(lag ?? [], stored?.work, pendingOrders, this.crowd.delayMs),
-      ...(this.crowd.shouldGiveWay() && {
-        crowd: { delayMs: Math.round(this.crowd.delayMs), maxDelayMs: MAX_GIVE_WAY_MS },
+      attention: findStuck(lag ?? [], stored?.work, pendingOrders, this.giveWay.delayMs),
+      ...(this.giveWay.isActive() && {
+        crowd: { delayMs: Math.round(this.giveWay.delayMs), maxDelayMs: MAX_GIVE_WAY_MS },
       }),
       parked: stored?.parked.slice(0, MAX_PARKED_KEYS) ?? [],
       parkedCount: stored?.parked.length ?? 0,

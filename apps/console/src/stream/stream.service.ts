@@ -9,8 +9,8 @@ type Reader = () => object | Promise<object>;
 interface Source {
   readonly intervalMs: number;
   readonly open: (argument: string) => Reader;
-  /** Lengthens the interval while a crowd needs the CPU time. */
-  readonly crowd?: { giveWay(): Promise<void> } | undefined;
+  /** Lengthens the interval while orders need the CPU time. */
+  readonly giveWay?: { wait(): Promise<void> } | undefined;
 }
 
 interface Watch {
@@ -35,9 +35,9 @@ export class StreamService {
     name: string,
     intervalMs: number,
     read: (argument: string) => object | Promise<object>,
-    crowd?: Source['crowd'],
+    giveWay?: Source['giveWay'],
   ): void {
-    this.#sources.set(name, { intervalMs, open: (argument) => () => read(argument), crowd });
+    this.#sources.set(name, { intervalMs, open: (argument) => () => read(argument), giveWay });
   }
 
   /** Like `poll`, for readers with a state. `open` is called when the first tab starts to watch. */
@@ -60,7 +60,7 @@ export class StreamService {
   }
 
   async #run(subject: string, watch: Watch): Promise<void> {
-    const { intervalMs, open, crowd } = this.#sourceOf(subject);
+    const { intervalMs, open, giveWay } = this.#sourceOf(subject);
     let read: Reader | undefined;
     let value: object | null = null;
     let previous = '';
@@ -78,7 +78,7 @@ export class StreamService {
       previous = current;
       sendLatest(watch);
       await setTimeout(intervalMs);
-      await crowd?.giveWay();
+      await giveWay?.wait();
     }
     this.#watches.delete(subject);
   }

@@ -48,7 +48,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   const close = vi.spyOn(MailServer.prototype, 'close');
   const redis = { sentMails: async () => sent, mailCounts: async () => ({ readAddress: async () => null }) };
   const registry = new Registry();
-  const crowd = { isThere: false };
+  const giveWay = { isOn: false };
   const service = new MailDeliveryService(
     mails as never,
     { readOrders } as never,
@@ -59,7 +59,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     registry,
     { TOKEN_SECRET: 's', ...settings } as never,
     logger,
-    { shouldGiveWay: () => crowd.isThere } as never,
+    { isActive: () => giveWay.isOn } as never,
   );
   const stop = async () => {
     process.exitCode = 0;
@@ -73,7 +73,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     return pass(ms);
   };
   const outcomes = () => mails.saveOutcomes.mock.calls.flat(2).map((each) => ({ ...each, messageId: undefined }));
-  return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, crowd };
+  return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, giveWay };
 }
 type Delivery = ReturnType<typeof deliveryOf>;
 
@@ -81,11 +81,11 @@ const ENDED = { kind: 'cancellation', seatIds: ['x'] };
 const SCHEDULE = JSON.stringify({ startsAt: event.startsAt, timeZone: 'UTC', venue: null });
 
 it('F72: sends no mail while it gives way to a crowd, does not call that a stall, and catches up', async () => {
-  const { run, crowd, send } = deliveryOf([LINKS]);
-  crowd.isThere = true;
+  const { run, giveWay, send } = deliveryOf([LINKS]);
+  giveWay.isOn = true;
   await run(110_000);
   expect([send.mock.calls, stalls('mails')]).toEqual([[], []]);
-  crowd.isThere = false;
+  giveWay.isOn = false;
   await pass(2000);
   expect(send).toHaveBeenCalledOnce();
 });

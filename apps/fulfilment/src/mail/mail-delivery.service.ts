@@ -19,7 +19,7 @@ import {
   SharedBatches,
   TicketRepository,
 } from '@seatlog/booking-database';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { SecretWatch } from '@seatlog/booking-database/nest';
 import type { MailMessage } from '@seatlog/contracts';
 import { errorMessage, retry, systemSleep } from '@seatlog/runtime';
@@ -83,7 +83,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     registry: Registry,
     @Inject(CONFIGURATION) configuration: MailConfiguration,
     @Inject(LOGGER) private readonly logger: Logger,
-    @Optional() private readonly crowd?: CrowdWatch,
+    @Optional() private readonly giveWay?: GiveWayPolicy,
   ) {
     const { SHOP_URL: url = '', TOKEN_SECRET: tokenSecret = '', SMTP_URL, MAIL_FROM = '' } = configuration;
     this.#shop = { url, tokenSecret };
@@ -103,7 +103,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     this.#loop.start({
       name: 'mails',
       run: async (_signal, round) => {
-        if (this.crowd?.shouldGiveWay() === true) return POLL_INTERVAL_MS;
+        if (this.giveWay?.isActive() === true) return POLL_INTERVAL_MS;
         if ((await this.#startDeliveries(round)) > 0) return 0;
         if (this.#quickPolls-- > 0) return QUICK_POLLS.intervalMs;
         return this.#progress.hasWork ? undefined : 'idle';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
 import { OrderRepository, PaymentRepository, DatabaseBatches, RestoreWatch, isOutage } from '@seatlog/booking-database';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { BackgroundLoop, FailingItems, type Logger, type Round, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -24,7 +24,7 @@ const SEARCH_STALL_MS = 5 * 60_000;
  * month, and Stripe allows 10,000 to a shop that sells nothing.
  */
 const NO_SALES_MS = 3_600_000;
-const CROWD_CHECK_INTERVAL_MS = 1000;
+const GIVE_WAY_CHECK_INTERVAL_MS = 1000;
 const STOP_TIMEOUT_MS = 1000;
 
 /** Periodic work that no message announces. It stores nothing of its own, so a restart only repeats it. */
@@ -56,7 +56,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'PARTITION_KEY' | 'PAYMENT_RECONCILE_INTERVAL_MS'>,
     @Inject(LOGGER) private readonly logger: Logger,
-    @Optional() private readonly crowd?: CrowdWatch,
+    @Optional() private readonly giveWay?: GiveWayPolicy,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -135,7 +135,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
         if (!(await this.watch.isCurrent(signal))) return round.waitFor('the replay of the log');
         this.#startOverAfterReplay();
         // An operator waits for the cancellation of an event.
-        if (task !== 'cancelled events' && this.crowd?.shouldGiveWay() === true) return CROWD_CHECK_INTERVAL_MS;
+        if (task !== 'cancelled events' && this.giveWay?.isActive() === true) return GIVE_WAY_CHECK_INTERVAL_MS;
         return run(round);
       },
       stallMs: SEARCH_STALL_MS,

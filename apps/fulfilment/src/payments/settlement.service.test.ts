@@ -51,7 +51,7 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     PAYMENT_TIMEOUT_MS: 2000,
     ...settings,
   };
-  const crowd = { isThere: false };
+  const giveWay = { isOn: false };
   const service = new SettlementService(
     payments as never,
     { isCurrent } as never,
@@ -60,7 +60,7 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     new Shutdown(logger),
     configuration as never,
     logger,
-    { shouldGiveWay: () => crowd.isThere } as never,
+    { isActive: () => giveWay.isOn } as never,
   );
   /** Returns the exit code, and clears it, because test files share a process. */
   const stop = async () => {
@@ -75,15 +75,15 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     onTestFinished(async () => expect(await stop()).toBe(0));
     return pass(ms);
   };
-  return { service, due, stored, payments, gateway, isCurrent, report, run, stop, crowd };
+  return { service, due, stored, payments, gateway, isCurrent, report, run, stop, giveWay };
 }
 
 it('F72: moves no money while it gives way to a crowd, does not call that a stall, and catches up', async () => {
-  const { run, crowd, stored } = settlementOf(2);
-  crowd.isThere = true;
+  const { run, giveWay, stored } = settlementOf(2);
+  giveWay.isOn = true;
   await run(110_000);
   expect([stored, stalls('payments'), stalls('payment steps')]).toEqual([[], [], []]);
-  crowd.isThere = false;
+  giveWay.isOn = false;
   await pass(1000);
   expect(stored).toEqual(['c0', 'c1']);
 });

@@ -8,7 +8,7 @@ import {
   isOutage,
   type SettledPayment,
 } from '@seatlog/booking-database';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { PaymentGateway, providerOf } from '@seatlog/payments';
 import { errorMessage } from '@seatlog/runtime';
 import { BackgroundLoop, isolateFailures, type Logger, Progress, toReason } from '@seatlog/service';
@@ -63,7 +63,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Settings,
     @Inject(LOGGER) private readonly logger: Logger,
-    @Optional() private readonly crowd?: CrowdWatch,
+    @Optional() private readonly giveWay?: GiveWayPolicy,
   ) {
     const budget = new RateBudget((configuration.PAYMENT_RATE_LIMIT * configuration.PAYMENT_SETTLEMENT_PERCENT) / 100);
     this.#budget = budget;
@@ -84,7 +84,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
       run: async (signal, round) => {
         await this.#save();
         await this.#renew();
-        if (this.crowd?.shouldGiveWay() === true) return MAX_ROUND_MS;
+        if (this.giveWay?.isActive() === true) return MAX_ROUND_MS;
         if (await this.watch.isCurrent(signal)) await this.#startSteps();
         else round.waitFor('the replay of the log');
         return this.#progress.hasWork ? undefined : 'idle';

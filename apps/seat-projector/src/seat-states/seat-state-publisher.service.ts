@@ -8,7 +8,7 @@ import {
 } from '@nestjs/common';
 import { decodeOrNull, eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
 import { CatalogueRepository, RestoreWatch, listPartitions, Sweep } from '@seatlog/booking-database';
-import { CrowdWatch } from '@seatlog/booking-database/crowd';
+import { GiveWayPolicy } from '@seatlog/service/give-way';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
@@ -56,7 +56,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WORKER_GROUP' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
-    @Optional() private readonly crowd?: CrowdWatch,
+    @Optional() private readonly giveWay?: GiveWayPolicy,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -102,7 +102,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
       fetchMinBytes: 256 * 1024,
     });
     for await (const { batches } of round.follow(consumer.polls({ signal }))) {
-      await this.crowd?.giveWay(signal);
+      await this.giveWay?.wait(signal);
       const applied = await this.#appliedParts(batches, signal);
       const offsets = applied.flatMap(({ batch: { topic, partition, records, nextOffset }, count }) =>
         count === 0 ? [] : [{ topic, partition, offset: records[count]?.offset ?? nextOffset }],

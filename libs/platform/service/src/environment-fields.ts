@@ -38,6 +38,12 @@ export const redisFields = {
   REDIS_URL: field.url('redis', 'rediss').describe('URL of the Redis server, or of a node of a Redis Cluster.'),
 };
 
+export const giveWayFields = {
+  GIVE_WAY: field.boolean
+    .default(true)
+    .describe('Whether captures, mails and other background work pause while orders need the CPU time.'),
+};
+
 export function groupFields(consumerGroup: string) {
   return {
     CONSUMER_GROUP: field.name.default(consumerGroup).describe('Consumer group that the service joins.'),

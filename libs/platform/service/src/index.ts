@@ -7,6 +7,7 @@ export { bearerSecretField, hasBearerSecret, linkWithSecret } from './bearer-sec
 export { exitCodeOf, readConfiguration, readConfigurationOrExit } from './configuration.ts';
 export {
   clientFields,
+  giveWayFields,
   groupFields,
   redisFields,
   serviceFields,

@@ -1,41 +1,41 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';
-import { CrowdWatch, MAX_GIVE_WAY_MS } from './crowd-watch.ts';
+import { GiveWayPolicy, MAX_GIVE_WAY_MS } from './give-way-policy.ts';
 
 const CROWD = { rate: 400, busy: 1 };
 
 function machine(countOrders?: () => Promise<number>) {
   const clock = new ManualClock();
-  const totals = { orders: 0, busy: 0, total: 0, counts: 0 };
+  const totals = { orders: 0, busy: 0, counts: 0 };
   const count = async () => {
     totals.counts += 1;
     return totals.orders;
   };
-  const watch = new CrowdWatch({ clock, readCpu: () => ({ ...totals }), countOrders: countOrders ?? count });
+  const policy = new GiveWayPolicy({ clock, readBusyShare: () => totals.busy, countOrders: countOrders ?? count });
   /** Returns for how many of these seconds the work gave way. */
   const pass = async (seconds: number, { rate, busy }: typeof CROWD) => {
     let givenWay = 0;
     for (let step = 0; step < 2 * seconds; step += 1) {
       clock.advance(500);
-      Object.assign(totals, { orders: totals.orders + rate / 2, busy: totals.busy + busy, total: totals.total + 1 });
-      watch.measure();
+      Object.assign(totals, { orders: totals.orders + rate / 2, busy });
+      policy.measure();
       await nextTurn();
-      if (watch.shouldGiveWay()) givenWay += 0.5;
+      if (policy.isActive()) givenWay += 0.5;
     }
     return givenWay;
   };
-  return { watch, pass, totals, clock };
+  return { policy, pass, totals, clock };
 }
 
 it('F72: work gives way to a crowd on a busy machine, and continues when the crowd has gone', async () => {
-  const { watch, pass } = machine();
+  const { policy, pass } = machine();
   expect(await pass(10, CROWD)).toBe(9);
   // The machine is less busy because the work gives way.
   expect(await pass(5, { rate: 400, busy: 0.7 })).toBe(5);
-  expect(watch.delayMs).toBe(13_500);
+  expect(policy.delayMs).toBe(13_500);
   expect(await pass(20, { rate: 5, busy: 1 })).toBe(2);
-  expect(watch.delayMs).toBe(0);
+  expect(policy.delayMs).toBe(0);
 });
 
 it('F72: does not give way on a machine with room, and does not ask the brokers there', async () => {
@@ -68,8 +68,8 @@ it.each([
 });
 
 it('does not give way because of an old measurement', async () => {
-  const { watch, pass, clock } = machine();
+  const { policy, pass, clock } = machine();
   await pass(5, CROWD);
   clock.advance(6000);
-  expect([watch.shouldGiveWay(), watch.delayMs]).toEqual([false, 0]);
+  expect([policy.isActive(), policy.delayMs]).toEqual([false, 0]);
 });
