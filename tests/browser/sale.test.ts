@@ -247,6 +247,29 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     expect(await secondsLeft(page)).toBeGreaterThan(60);
   });
 
+  it('W6: shows a short hold as a full bar, and offers more time only in its second half', {
+    tags: 'long',
+  }, async () => {
+    const { shop } = await openHall();
+    const page = await openPage('about:blank');
+    await page.clock.install();
+    await page.route('**/basket', async (route) => {
+      const response = await route.fetch();
+      const json = await response.json();
+      if (json.heldUntil) json.heldUntil -= 180_000;
+      await route.fulfill({ response, json });
+    });
+    await page.goto(addressOf(shop));
+    await chooseSeats(page, 'A-4-10');
+    await expect.poll(() => secondsLeft(page)).toBeLessThanOrEqual(60);
+    const bar = await page.locator('[style*="--left"]').first().getAttribute('style');
+    expect(Number(/[\d.]+/.exec(bar ?? ''))).toBeGreaterThan(50);
+    expect(await page.getByRole('dialog').count()).toBe(0);
+    await page.clock.fastForward('00:30');
+    await page.getByRole('dialog', { name: 'Do you need more time?' }).waitFor();
+    await page.screenshot({ path: '/tmp/mend-hold.png' });
+  });
+
   it('W6: reports the end of a hold, and the seat becomes available to others', { tags: 'long' }, async () => {
     const { shop, page: other } = await openHall();
     const impatient = await stack.startAnother('booking-api', 'booking-api-2', {

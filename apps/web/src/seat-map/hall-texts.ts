@@ -153,8 +153,8 @@ export const hallTexts = {
 
   // Basket
   basket: 'Your basket',
-  hint: (isHeld: boolean, holdSeconds: number, max: number) =>
-    `Choose up to ${max} seats.${isHeld ? ` They are held for ${duration(holdSeconds)} from the first one.` : ''}`,
+  hint: (isHeld: boolean, max: number) =>
+    `Choose up to ${max} seats.${isHeld ? ' A timer then shows how long they are held.' : ''}`,
   /** Null while seats are available. */
   shortage: (counts: SeatCounts | null) => {
     if (counts?.free !== 0) return null;

@@ -9,7 +9,7 @@ import { focusHeading } from '../../page/use-title.ts';
 import { Icon } from '../../theme/icon.tsx';
 import styles from './basket-panel.module.css';
 import type { Basket } from './basket.ts';
-import { formatCountdown, HOLD_SECONDS } from './countdown.ts';
+import { formatCountdown } from './countdown.ts';
 import { Notice } from './notice.tsx';
 import { PaymentForm } from './payment-form.tsx';
 import type { Payment } from './payment.ts';
@@ -61,7 +61,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
         if ((event.target as HTMLElement).closest('[data-leaves]') !== null) hasFocusLeft.current = true;
       }}
     >
-      {secondsLeft !== null && <TimeBar secondsLeft={secondsLeft} />}
+      {secondsLeft !== null && <TimeBar share={secondsLeft / basket.timer.totalSeconds.value} />}
       {seats.length > 0 && (
         <div class={styles['summary']}>
           <button type="button" aria-expanded={isOpen} onClick={() => (isOpen.value = !isOpen.value)}>
@@ -87,12 +87,10 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
             </p>
           )}
         </header>
-        {secondsLeft !== null && <TimeBar secondsLeft={secondsLeft} />}
+        {secondsLeft !== null && <TimeBar share={secondsLeft / basket.timer.totalSeconds.value} />}
         {isEmpty && (
           <p class={styles['hint']}>
-            {isOnSale
-              ? (shortage.value ?? texts.hint(hasHolds, HOLD_SECONDS, basket.maxSeats))
-              : texts.notOnSale(sale.value)}
+            {isOnSale ? (shortage.value ?? texts.hint(hasHolds, basket.maxSeats)) : texts.notOnSale(sale.value)}
           </p>
         )}
         <ul>
@@ -129,7 +127,6 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   );
 }
 
-function TimeBar({ secondsLeft }: { readonly secondsLeft: number }) {
-  const share = Math.min(100, (secondsLeft / HOLD_SECONDS) * 100);
-  return <div class={styles['time']} style={`--left:${share}%`} />;
+function TimeBar({ share }: { readonly share: number }) {
+  return <div class={styles['time']} style={`--left:${Math.min(100, 100 * share)}%`} />;
 }

@@ -16,5 +16,7 @@ export function reachedAnnouncement(before: number, after: number): number | nul
   return ANNOUNCED_AT.findLast((seconds) => before > seconds && after <= seconds && after > 0) ?? null;
 }
 
-/** Expected duration of a hold, for texts and for the bar. The server determines the actual one. */
-export const HOLD_SECONDS = 240;
+/** Returns how long before its end a hold offers more time. A short hold must not ask as soon as it begins. */
+export function warningSeconds(holdSeconds: number): number {
+  return holdSeconds >= 120 ? 60 : 30;
+}

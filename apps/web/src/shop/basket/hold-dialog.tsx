@@ -3,16 +3,15 @@ import { hallTexts as texts } from '../../seat-map/hall-texts.ts';
 import { paymentTexts } from './payment-texts.ts';
 import { Dialog } from '../../theme/dialog.tsx';
 import type { Basket } from './basket.ts';
-
-/** The dialog appears this long before the end of a hold. */
-const WARNING_SECONDS = 60;
+import { warningSeconds } from './countdown.ts';
 
 /** Asks for more time before a hold ends. Escape closes it without a decision. */
 export function HoldDialog({ basket }: { readonly basket: Basket }) {
-  const { secondsLeft, extensionsLeft } = basket.timer;
+  const { secondsLeft, totalSeconds, extensionsLeft } = basket.timer;
   const isDismissed = useSignal(false);
   const isEnding = useComputed(
-    () => !basket.isLocked.value && secondsLeft.value !== null && secondsLeft.value <= WARNING_SECONDS,
+    () =>
+      !basket.isLocked.value && secondsLeft.value !== null && secondsLeft.value <= warningSeconds(totalSeconds.value),
   );
   useSignalEffect(() => {
     if (!isEnding.value) isDismissed.value = false;

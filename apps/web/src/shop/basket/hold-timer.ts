@@ -9,6 +9,8 @@ import { reachedAnnouncement, secondsUntil } from './countdown.ts';
 export class HoldTimer {
   /** Null if nothing is held. */
   readonly secondsLeft = signal<number | null>(null);
+  /** The length of the hold, from the moment at which this page learned of it. The server shortens it if seats are scarce. */
+  readonly totalSeconds = signal(0);
   readonly extensionsLeft = signal(0);
   readonly #clock = new ServerClock();
   readonly #onEnd: () => void;
@@ -21,6 +23,7 @@ export class HoldTimer {
 
   start({ heldUntil, now, extensionsLeft }: Extension): void {
     this.#clock.update(now);
+    if (heldUntil !== this.#heldUntil) this.totalSeconds.value = secondsUntil(heldUntil, now);
     this.#heldUntil = heldUntil;
     this.extensionsLeft.value = extensionsLeft;
     this.secondsLeft.value = null;

@@ -38,8 +38,8 @@ export const paymentTexts = {
   moreTime: (canExtend: boolean) => (canExtend ? 'Do you need more time?' : 'Your time is almost over'),
   endsSoon: (canExtend: boolean) =>
     canExtend
-      ? 'Your seats are held for one more minute.'
-      : 'Your seats are held for one more minute. They cannot be held any longer.',
+      ? 'Your seats are held for less than a minute.'
+      : 'Your seats are held for less than a minute. They cannot be held any longer.',
   letGo: 'Let them go',
 
   payment: 'Payment',
