@@ -42,7 +42,7 @@ it.each([
     for (const stream of streams) vi.spyOn(stream, 'clientCount', 'get').mockReturnValue(viewers / streams.length);
     const sold = new Set<string>();
     halls.startBuilding(sold);
-    halls.updateHolds({ type: 'unavailable', error: new Error('no Redis') });
+    halls.updateHolds({ type: 'unavailable', error: new Error('no Redis') as never });
     halls.finishBuilding();
     const publishers = streams.map((stream) => vi.spyOn(stream, 'publish'));
 

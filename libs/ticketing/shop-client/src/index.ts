@@ -13,7 +13,7 @@ export {
   sessionIdOf,
 } from './buyer.ts';
 export type { ListedRow } from './choose-seats.ts';
-export { Fan, type FanObserver, type FanState, type FanWait } from './fan.ts';
+export { Fan, type FanState, type FanWait } from './fan.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
 export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
