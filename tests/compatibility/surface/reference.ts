@@ -183,6 +183,7 @@ export function routesPage(): string {
     '## Booking API',
     'A running shop describes the bodies and the errors at `/docs`, and as OpenAPI at `/docs-json`.',
     ...table(['route', 'purpose'], shopRoutes()),
+    'The table omits the pages, and the internal routes of [the payment webhook](../../apps/booking-api/src/payments/webhooks.controller.ts),\n[the door](../../apps/booking-api/src/tickets/door.controller.ts), [the box office](../../apps/booking-api/src/box-office/box-office.controller.ts)\nand [the lab](../../apps/booking-api/src/lab/switches.controller.ts).',
     '## Console',
     'Send the operator secret as `Authorization: Bearer <secret>`. With `PROTECT_CONSOLE`, every route needs it. Lab mode is\n`SEATLOG_LAB=true`, which the demo and Compose set.',
     ...table(head, controllerRoutes('console')),
