@@ -208,6 +208,7 @@ describe.each(topologies)('maxHoldMs (%s)', (topology) => {
     (await fixture.lock.putBasket({ eventId: EVENT, sessionId, seatIds: seats, maxHoldMs, token })) as HeldBasket;
 
   it('shortens only the first hold of a new basket', { tags: topology === 'cluster' ? ['long'] : [] }, async () => {
+    await fixture.reset();
     const usual = await put('ann', [SEAT], Infinity);
     const short = await put('bob', [OTHER_SEAT], 30_000);
     expect(short.hold.heldUntil - short.hold.now).toBeLessThanOrEqual(30_000);
