@@ -97,10 +97,7 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--mix <shares>',
       'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1)',
     )
-    .option(
-      '--crowd',
-      'a spike: each buyer orders one seat on a connection of their own, from the whole shop, without a warm-up',
-    )
+    .option('--crowd', 'a spike: each buyer orders one seat on a connection of their own, with no orders before it')
     .option('--patience <time>', 'how long a buyer of --crowd (default: 10s) or a fan (20s) waits for a response')
     .option('--connections <n>', 'connections that the buyers share without --crowd (default: 512)')
     .option('--no-keep-alive', 'open each of these connections again for every request')
