@@ -109,3 +109,15 @@ it('E21: expects no money at the provider for the orders of the box office', () 
   const payments = orders.map(({ orderId }) => ({ orderId, reference: 'box-office', isDue: false }));
   expect(audit({ ...facts, database: { ...facts.database, orders, payments } })).toMatchObject({ ok: true, money: [] });
 });
+
+it.each([
+  ['simulator', 'pi_sim_', 0],
+  ['stripe', 'pi_', 1],
+] as const)('P13: on a new machine, only simulated payments may be unknown: %s', (name, prefix, violations) => {
+  const facts = withProvider([], prefix);
+  const reservations = facts.database.reservations.map((row) => ({ ...row, isOlderThanLog: true }));
+  const provider = { asked: [name], notAsked: [], payments: [], orphansBefore: 0 };
+  expect(audit({ ...facts, provider, database: { ...facts.database, reservations } }).violations).toHaveLength(
+    violations,
+  );
+});

@@ -163,6 +163,9 @@ function accountsOf({ database, log, provider }: AuditFacts): readonly Account[]
       const mayBeDeleted = (payment?.orderId ?? null) === null && log.truncatedTopics.has(simulatedPayments.name);
       if (isUntouched || mayBeDeleted) continue;
     }
+    // The simulator keeps its payments on the machine of the shop, so it can have lost them together with the log.
+    const isOlderThanLog = liveSeats.get(orderId)?.[0]?.isOlderThanLog === true;
+    if (payment === null && isOlderThanLog && providerOf(reference) === 'simulator') continue;
     const sold = (liveSeats.get(orderId) ?? []).reduce((sum, { price }) => sum + price.amount, 0);
     const eventId = eventIdOf(seats[0]?.seatId ?? '');
     accounts.set(reference, {
