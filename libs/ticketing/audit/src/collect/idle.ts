@@ -1,9 +1,11 @@
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { reservationEvents } from '@seatlog/booking';
+import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
 import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
 import type { AuditFacts, LagFact } from '../facts.ts';
 import { type AuditedShop, collectFacts } from './collect-facts.ts';
 import { collectLags } from './lag-facts.ts';
+import { fetchOffsetRanges } from './log-facts.ts';
 import type { Scope } from './scopes.ts';
 
 export const IDLE_TIMEOUT_MS = 120_000;
@@ -38,12 +40,7 @@ export async function waitUntilIdle(
   timeoutMs = IDLE_TIMEOUT_MS,
   scope?: Scope,
 ): Promise<boolean> {
-  const client = createClient({
-    brokers: endpoints.brokers,
-    clientId: 'seatlog-audit',
-    ...securityFromEnvironment(),
-    allowAutoTopicCreation: false,
-  });
+  const client = connect(endpoints.brokers);
   const seemsIdle = async (): Promise<boolean> =>
     hasNoLag(await collectLags(client)) &&
     (await query(endpoints.databaseUrl, IS_IDLE, [scope?.eventIds ?? null])).rows[0]?.['isIdle'] === true;
@@ -88,6 +85,21 @@ export async function collectWhenIdle(
     const isIdle = wasIdle && hasNoLag(facts.lags) && !hasWork && facts.hasDiverged !== true;
     if (isIdle || !wasIdle || performance.now() >= deadline) return { facts, isIdle };
   }
+}
+
+/** Includes deleted records, so it changes only while the shop accepts orders or cancellations. */
+export async function countOrderRecords(brokers: string): Promise<number> {
+  await using client = connect(brokers);
+  return (await fetchOffsetRanges(client.admin(), reservationEvents.name)).reduce((sum, { end }) => sum + end, 0);
+}
+
+function connect(brokers: string): KafkaClient {
+  return createClient({
+    brokers,
+    clientId: 'seatlog-audit',
+    ...securityFromEnvironment(),
+    allowAutoTopicCreation: false,
+  });
 }
 
 function hasNoLag(lags: readonly LagFact[]): boolean {
