@@ -173,7 +173,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
       ok(existsSync(join(repository, relative('/checkout', report ?? ''))), `${report} is not in the checkout.`);
       const backup = join(results, 'seatlog.dump');
       await project.seatlog('backup', backup);
-      match(await project.seatlog('restore', backup, '--yes'), /^Restored .*no violations/s);
+      match(await project.seatlog('restore', backup, '--yes', '--save-to', results), /^Restored .*no violations/ms);
       match(await project.seatlog('doctor'), /PostgreSQL works/);
     },
   },

@@ -68,7 +68,7 @@ describe('T15: seatlog restore', { tags: 'pg-dump' }, () => {
     const after = dump();
     expect(seatlog('restore seatlog.dump --check')).toMatchObject({
       status: 0,
-      stdout: expect.stringContaining('0 orders of 1 events'),
+      stdout: expect.stringContaining('0 orders of 1 event'),
     });
     expect(dump()).toBe(after);
     expect(seatlog(RESTORE)).toMatchObject({

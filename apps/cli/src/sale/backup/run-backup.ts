@@ -1,48 +1,41 @@
-import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { errorMessage } from '@seatlog/runtime';
+import { devNull } from 'node:os';
 import type { Context } from '../../context.ts';
 import { OperationError } from '../../failures.ts';
-import { findShop } from '../shop-database.ts';
+import { destinationOf, fileIn, writeTo } from './backup-destination.ts';
+import { explainUnreadable, readDump } from './dump-file.ts';
 import { installRemedy, PostgresPrograms } from './postgres-programs.ts';
-import { describeDatabase, quoteName } from './target-database.ts';
+import { describeDatabase, quoteName, type TargetDatabase } from './target-database.ts';
+import { findTargetShop, whereSecretIs } from './target-shop.ts';
 
 export async function runBackup(context: Context, path = '.', options: { readonly data?: string }): Promise<void> {
-  const { databaseUrl } = findShop(options.data);
-  const { name, major, schema, tables, isShop } = await describeDatabase(databaseUrl);
+  const shop = findTargetShop(context, options.data);
+  const database = await describeDatabase(shop.databaseUrl);
+  const { name, major, schema, isShop } = database;
   if (!isShop)
     throw new OperationError(`the database ${name} has no shop in the schema ${schema}`, 'check DATABASE_URL');
-  using programs = new PostgresPrograms(databaseUrl, major, context.terminal);
+  using programs = new PostgresPrograms(shop.databaseUrl, major, context.terminal);
+  await checkPgDump(programs, database);
+  const destination = destinationOf(context, fileIn(path, 'seatlog'), programs.folder);
+  const size = await writeTo(destination, async (file) => {
+    await dumpTables(programs, database, file);
+    await readDump(programs, file, schema);
+    await programs.run('pg_restore', [`--file=${devNull}`, file]).catch(explainUnreadable);
+  });
+  const kilobytes = Math.ceil(size / 1000);
+  if (destination.isStdout) context.note(`Wrote ${kilobytes} kB to the standard output.`);
+  else await context.write(`Wrote ${destination.name} (${kilobytes} kB).\n`);
+  context.note(`A new machine also needs these, so keep a copy of them elsewhere:
+  - TOKEN_SECRET, without which no ticket opens the door. ${whereSecretIs(shop, context.terminal.env)}
+  - your event files, and your other variables, such as FORMER_TOKEN_SECRETS and the keys of Stripe
+\`seatlog restore --check\` tests the backup.`);
+}
+
+export async function checkPgDump(programs: PostgresPrograms, { major }: TargetDatabase): Promise<void> {
   const own = await programs.majorOf('pg_dump');
   if (own < major) throw new OperationError(`pg_dump ${own} cannot back up PostgreSQL ${major}`, installRemedy(major));
-  const time = new Date().toISOString().slice(0, 19).replace('T', '-').replaceAll(':', '');
-  const file = existsSync(path) && statSync(path).isDirectory() ? join(path, `seatlog-${time}.dump`) : path;
-  // An earlier backup with this name stays until the new one is complete.
-  const partial = `${file}.${process.pid}.partial`;
-  try {
-    // Only its owner may read it, because it has the names and addresses of the buyers.
-    writeFileSync(partial, '', { mode: 0o600 });
-  } catch (error) {
-    throw new OperationError(
-      `cannot write ${file}: ${errorMessage(error)}`,
-      'name a file in a folder that you can write to',
-    );
-  }
-  try {
-    const selected = tables.map((table) => `--table=${quoteName(schema)}.${table}`);
-    await programs.run('pg_dump', [
-      '--format=custom',
-      '--no-password',
-      ...selected,
-      `--file=${partial}`,
-      programs.database,
-    ]);
-    renameSync(partial, file);
-  } finally {
-    rmSync(partial, { force: true });
-  }
-  await context.write(`Wrote ${file} (${Math.ceil(statSync(file).size / 1000)} kB).\n`);
-  context.note(
-    'Also keep TOKEN_SECRET, with which the tickets are signed. `seatlog restore --check` tests the backup.',
-  );
+}
+
+export async function dumpTables(programs: PostgresPrograms, database: TargetDatabase, file: string): Promise<void> {
+  const selected = database.tables.map((table) => `--table=${quoteName(database.schema)}.${table}`);
+  await programs.run('pg_dump', ['--format=custom', '--no-password', ...selected, `--file=${file}`, programs.database]);
 }

@@ -1,139 +1,161 @@
-import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+/** `seatlog restore` (T22). It prints a plan, refuses a harmful one, saves the present tables, and only then replaces them. */
+import { accessSync, constants, existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { pipeline } from 'node:stream/promises';
-import { sqlAfterRestore, sqlBeforeRestore } from '@seatlog/booking-database';
-import { externalServices } from '@seatlog/ticketing-stack';
+import { errorMessage, terminalLines } from '@seatlog/runtime';
 import type { Context } from '../../context.ts';
 import { OperationError, UsageError } from '../../failures.ts';
-import { findShop } from '../shop-database.ts';
-import { type DumpFile, explainUnreadable, fitScript, readDump } from './dump-file.ts';
+import { fileDestination, fileIn, writeTo } from './backup-destination.ts';
+import { openBackup } from './backup-source.ts';
+import { type DumpFile, readDump } from './dump-file.ts';
+import { replaceTables, tryDump } from './load-dump.ts';
+import { describeHarm, describePlan, summarize } from './plan-text.ts';
 import { PostgresPrograms } from './postgres-programs.ts';
-import { describeDatabase, quoteName, type TargetDatabase } from './target-database.ts';
+import { previewReplay, type ReplayPreview } from './replay-preview.ts';
+import { findHarms, type Harm, type PlanFacts, undoHarm } from './restore-plan.ts';
+import { checkPgDump, dumpTables } from './run-backup.ts';
+import { readContents, type ShopContents } from './shop-contents.ts';
+import { checkReplaceable, describeDatabase, type TargetDatabase } from './target-database.ts';
+import { configuredSecrets, findTargetShop, type TargetShop } from './target-shop.ts';
 
 interface RestoreOptions {
   readonly check?: true;
   readonly yes?: true;
-  readonly data?: string;
+  readonly accept?: readonly string[] | undefined;
+  readonly saveTo?: string;
+  readonly workerGroup: string;
 }
 
-const PSQL = ['--no-psqlrc', '--quiet', '--no-password', '--set=ON_ERROR_STOP=1', '--tuples-only', '--no-align'];
+interface Restore {
+  readonly context: Context;
+  readonly options: RestoreOptions;
+  readonly shop: TargetShop;
+  readonly target: TargetDatabase;
+  readonly programs: PostgresPrograms;
+  readonly dump: DumpFile;
+}
 
-/** Returns whether `seatlog recover` can follow. */
-export async function runRestore(context: Context, path: string, options: RestoreOptions): Promise<boolean> {
-  const { databaseUrl, shopUrl } = findShop(options.data);
-  const [file, target] = [resolve(path), await describeDatabase(databaseUrl)];
-  using programs = new PostgresPrograms(databaseUrl, target.major, context.terminal);
-  const dump = await readDump(programs, file, target.schema);
-  await programs.majorOf('psql');
-  checkTarget(target);
-  const where = `the database ${target.name} at ${new URL(databaseUrl).host}`;
-  if (options.check === true) {
-    // In a schema of its own, the trial locks nothing that the shop uses.
-    const schema = target.mayCreateSchema ? `seatlog_check_${randomBytes(6).toString('hex')}` : target.schema;
-    if (!target.mayCreateSchema) context.note('This user cannot create a schema, so the shop waits during the check.');
-    const before = target.mayCreateSchema ? `CREATE SCHEMA ${schema};` : sqlBeforeRestore(schema);
-    const contents = await load(context, programs, { file, dump, schema, before, end: 'ROLLBACK' });
-    await context.write(
-      `${path} can be restored into ${where}. It has ${contents} from ${dump.createdAt}. Nothing has changed.\n`,
-    );
-    return false;
-  }
-  context.note(`This replaces the shop in ${where} by its backup from ${dump.createdAt}.`);
-  if (options.yes !== true) await confirm(context);
-  const { schema } = target;
-  const contents = await load(context, programs, {
-    file,
-    dump,
-    schema,
-    before: sqlBeforeRestore(schema),
-    end: 'COMMIT',
-  });
-  await context.write(`Restored ${contents}${dump.pending.length > 0 ? ', and migrated them' : ''}.\n`);
-  const { redisUrl, brokers } = externalServices();
-  if (shopUrl !== null || (redisUrl !== undefined && brokers !== undefined)) return true;
+/** Returns whether `seatlog recover` should follow. */
+export async function runRestore(
+  context: Context,
+  path: string,
+  options: RestoreOptions & { readonly data?: string; readonly wait: boolean },
+): Promise<boolean> {
+  const shop = findTargetShop(context, options.data);
+  const { replay } = await restoreShop(context, shop, path, options);
+  if (options.check === true) return false;
+  const hasServers = shop.redisUrl !== undefined && replay.failure === undefined;
+  if (options.wait && hasServers && replay.orders.topicId !== null) return true;
   context.note(
-    'The services replay the log next. To follow them, also set REDIS_URL and BROKERS, and run `seatlog recover`.',
+    hasServers
+      ? 'Start the shop if it is not running. It opens when its services have replayed the log.'
+      : 'The services replay the log next. To follow them, also set REDIS_URL and BROKERS, and run `seatlog recover`.',
   );
   return false;
 }
 
-function checkTarget({ name, schema, tables, isShop, dependents, mayReplaceTables }: TargetDatabase): void {
-  if (tables.length > 0 && !isShop)
-    throw new OperationError(
-      `the database ${name} has tables of another application: ${tables.join(', ')}`,
-      'check DATABASE_URL',
+export async function restoreShop(
+  context: Context,
+  shop: TargetShop,
+  path: string,
+  options: RestoreOptions,
+): Promise<PlanFacts> {
+  const target = await describeDatabase(shop.databaseUrl);
+  using programs = new PostgresPrograms(shop.databaseUrl, target.major, context.terminal);
+  const dump = await readDump(programs, await openBackup(path, programs.folder, context.terminal), target.schema);
+  await programs.majorOf('psql');
+  checkReplaceable(target);
+  const restore = { context, options, shop, target, programs, dump };
+  const facts = await collectFacts(restore);
+  const database = `the database ${target.name} at ${new URL(shop.databaseUrl).host}`;
+  const saveTo = hasData(facts.present) ? resolve(options.saveTo ?? '.') : null;
+  await context.write(terminalLines(describePlan(facts, { createdAt: dump.createdAt, database, saveTo })));
+  await judge(restore, findHarms(facts));
+  if (options.check === true) await context.write('The backup can be restored. Nothing has changed.\n');
+  else await execute(restore, facts);
+  return facts;
+}
+
+async function collectFacts(restore: Restore): Promise<PlanFacts> {
+  const { context, shop, target, programs, dump } = restore;
+  if (!target.mayCreateSchema) context.note('This user cannot create a schema, so the shop waits during the check.');
+  const { contents: backup, warnings } = await tryDump(programs, dump, target);
+  for (const warning of warnings) context.note(`warning: ${warning}`);
+  const present = await readContents(shop.databaseUrl);
+  const [api] = present.secrets;
+  return {
+    backup,
+    present,
+    replay: await readLog(restore, backup),
+    // A running API has announced its secrets. A stopped one can get others at its next start.
+    secrets: api?.isRunning ? api.accepts : (configuredSecrets(shop, context.terminal.env) ?? api?.accepts ?? null),
+    tablesWithoutRows: dump.tablesWithoutRows,
+    undoProblem: hasData(present) ? await chooseUndoFile(restore).then(() => null, errorMessage) : null,
+  };
+}
+
+/** Prints the harms, and throws unless the operator has accepted all of them. */
+async function judge({ context, options: { accept = [] } }: Restore, harms: readonly Harm[]): Promise<void> {
+  for (const harm of harms) await context.write(terminalLines(describeHarm(harm, accept.includes(harm.name))));
+  const names = harms.map(({ name }) => name);
+  if (names.every((name) => accept.includes(name))) return;
+  throw new OperationError(
+    'this restore would do harm, so nothing has changed',
+    `to restore anyway, use --accept ${[...new Set([...accept, ...names])].join(',')}`,
+  );
+}
+
+async function execute(restore: Restore, facts: PlanFacts): Promise<void> {
+  const { context, options, shop, target, programs, dump } = restore;
+  if (options.yes !== true && hasData(facts.present)) await confirm(context);
+  const undoFile = hasData(facts.present) && facts.undoProblem === null ? await savePresentTables(restore) : null;
+  // Since the plan was made, the shop may have sold seats, and retention may have deleted records.
+  const present = await readContents(shop.databaseUrl);
+  await replaceTables(programs, dump, target, async () => {
+    const harms = findHarms({ ...facts, present, replay: await readLog(restore, facts.backup) });
+    await judge(
+      restore,
+      harms.filter(({ name }) => !options.accept?.includes(name)),
     );
-  if (!mayReplaceTables)
-    throw new OperationError(
-      `this user cannot replace the tables in the schema ${schema}`,
-      'put their owner into DATABASE_URL',
-    );
-  if (dependents.length > 0)
-    throw new OperationError(
-      `the tables of the shop are used by ${dependents.join(', ')}`,
-      'drop that, and create it again after the restore',
-    );
+  });
+  await context.write(`Restored ${summarize(facts.backup)}${dump.pending.length > 0 ? ', and migrated them' : ''}.\n`);
+  if (undoFile !== null) await context.write(`To undo this, restore ${undoFile}\n`);
+}
+
+function readLog({ context, shop, options }: Restore, backup: ShopContents): Promise<ReplayPreview> {
+  return previewReplay(shop.brokers, options.workerGroup, backup, context.terminal.signal);
+}
+
+function hasData({ events, reservations, contacts }: ShopContents): boolean {
+  return events.length + reservations.length + contacts.length > 0;
+}
+
+/** Throws if the present tables cannot be saved there. */
+async function chooseUndoFile({ options, programs, target }: Restore): Promise<string> {
+  await checkPgDump(programs, target);
+  const file = fileIn(options.saveTo ?? '.', 'before-restore');
+  if (existsSync(file)) throw new Error(`${file} exists already`);
+  accessSync(dirname(file), constants.W_OK);
+  return file;
+}
+
+/** Returns the file, or null after a failure that the operator has accepted. */
+async function savePresentTables(restore: Restore): Promise<string | null> {
+  try {
+    const file = await chooseUndoFile(restore);
+    await writeTo(fileDestination(file), (partial) => dumpTables(restore.programs, restore.target, partial));
+    return file;
+  } catch (error) {
+    restore.context.terminal.signal.throwIfAborted();
+    await judge(restore, [undoHarm(errorMessage(error))]);
+    return null;
+  }
 }
 
 async function confirm({ terminal: { stdin, stderr } }: Context): Promise<void> {
-  if (stdin.isTTY !== true) throw new UsageError('nothing was restored, because this cannot be undone', 'add --yes');
+  if (stdin.isTTY !== true) throw new UsageError('nothing was restored, because nobody can confirm it', 'add --yes');
   const terminal = createInterface({ input: stdin, output: stderr });
-  const answer = await terminal.question('Names and addresses since then are lost. Restore it? [y/N] ').catch(() => '');
+  const answer = await terminal.question('Restore it? [y/N] ').catch(() => '');
   terminal.close();
   if (!/^y(es)?$/i.test(answer.trim())) throw new OperationError('nothing was restored', 'answer yes, or add --yes');
-}
-
-interface Load {
-  readonly file: string;
-  readonly dump: DumpFile;
-  readonly schema: string;
-  /** SQL that makes room for the tables. */
-  readonly before: string;
-  readonly end: 'COMMIT' | 'ROLLBACK';
-}
-
-/** Runs the dump in one transaction, whose end is sent only if pg_restore has read all of it. Returns what it contains. */
-async function load(
-  context: Context,
-  programs: PostgresPrograms,
-  { file, dump, schema, before, end }: Load,
-): Promise<string> {
-  const list = join(programs.folder, 'entries');
-  writeFileSync(list, dump.entries.join('\n'));
-  const reader = programs.start('pg_restore', [
-    `--use-list=${list}`,
-    '--no-owner',
-    '--no-tablespaces',
-    '--file=-',
-    file,
-  ]);
-  const psql = programs.start('psql', [...PSQL, programs.database]);
-  let output = '';
-  psql.stdout.on('data', (chunk) => (output += chunk));
-  let unreadable: unknown;
-  async function* script(): AsyncGenerator<string | Buffer> {
-    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${before}\n`;
-    for await (const text of fitScript(reader.stdout.setEncoding('latin1'), dump.schema, schema))
-      yield Buffer.from(text, 'latin1');
-    unreadable = await reader.done.then(
-      () => undefined,
-      (error: unknown) => error,
-    );
-    if (unreadable !== undefined) return;
-    yield `SET client_encoding = 'UTF8'; ${sqlAfterRestore(schema, dump.pending)}
-      SELECT (SELECT count(*) FROM ${quoteName(schema)}.orders) || ' orders of ' || count(*) || ' events' FROM events;
-      ${end};\n`;
-  }
-  // If psql has ended early, its error says more than the broken pipe.
-  await pipeline(script, psql.stdin).catch(() => reader.stop());
-  await psql.done.catch(() => {});
-  if (unreadable !== undefined) explainUnreadable(unreadable);
-  const warnings = await psql.done;
-  const contents = /^\d+ orders of .*/m.exec(output)?.[0];
-  if (contents === undefined)
-    throw new OperationError('psql has not received the whole backup', 'nothing has changed; try again');
-  for (const line of new Set(warnings.match(/WARNING: .*/g))) context.note(line.replace(/WARNING: +/, 'warning: '));
-  return contents;
 }

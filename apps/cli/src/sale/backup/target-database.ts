@@ -1,6 +1,7 @@
 import { shopTables } from '@seatlog/booking-database';
 import { CommandError, query } from '@seatlog/local-stack';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
+import { OperationError } from '../../failures.ts';
 
 /** The database that a backup is taken of, or restored into. */
 export interface TargetDatabase {
@@ -42,6 +43,24 @@ export async function describeDatabase(databaseUrl: string): Promise<TargetDatab
   const [row] = (await query(databaseUrl, DESCRIBE, [shopTables()])).rows as unknown as TargetDatabase[];
   if (!row?.schema) throw new CommandError('No schema of the search_path exists in the database. Create it first.');
   return row;
+}
+
+export function checkReplaceable({ name, schema, tables, isShop, dependents, mayReplaceTables }: TargetDatabase): void {
+  if (tables.length > 0 && !isShop)
+    throw new OperationError(
+      `the database ${name} has tables of another application: ${tables.join(', ')}`,
+      'check DATABASE_URL',
+    );
+  if (!mayReplaceTables)
+    throw new OperationError(
+      `this user cannot replace the tables in the schema ${schema}`,
+      'put their owner into DATABASE_URL',
+    );
+  if (dependents.length > 0)
+    throw new OperationError(
+      `the tables of the shop are used by ${dependents.join(', ')}`,
+      'drop that, and create it again after the restore',
+    );
 }
 
 export function quoteName(name: string): string {

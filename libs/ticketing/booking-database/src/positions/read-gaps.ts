@@ -9,15 +9,19 @@ import type { Gap } from './gaps.ts';
 const BUFFERED_BYTES_PER_PARTITION = 1024 * 1024;
 const END_CHECK_INTERVAL_MS = 100;
 
+/** Leaves out the records that retention has deleted. */
 export async function* readGaps<T extends AnyTopic>(
   client: KafkaClient,
   topic: T,
   gaps: readonly Gap[],
   signal: AbortSignal,
 ): AsyncGenerator<ConsumedRecord<T>> {
-  if (gaps.length === 0) return;
+  const readable = gaps
+    .map((gap) => ({ ...gap, from: gap.from + gap.deleted }))
+    .filter(({ from, until }) => from < until);
+  if (readable.length === 0) return;
   const ended = new AbortController();
-  const readers = gaps.map((gap) => readGap(client, topic, gap, AbortSignal.any([signal, ended.signal])));
+  const readers = readable.map((gap) => readGap(client, topic, gap, AbortSignal.any([signal, ended.signal])));
   try {
     const heads = await Promise.all(readers.map(async (reader) => ({ reader, record: (await reader.next()).value })));
     for (;;) {

@@ -33,9 +33,6 @@ export async function replayGaps<T extends AnyTopic>(
   gaps: readonly Gap[],
   { topic, replay, storeUntil, onApplied, signal }: Replay<T>,
 ): Promise<void> {
-  const readable = gaps
-    .map((gap) => ({ ...gap, from: gap.from + gap.deleted }))
-    .filter(({ from, until }) => from < until);
   const batches = new DatabaseBatches(MAX_BATCH);
   const waiting: ConsumedRecord<T>[] = [];
   /** A record that can never be applied is parked again. */
@@ -61,7 +58,7 @@ export async function replayGaps<T extends AnyTopic>(
       if (failure !== undefined) throw failure[1];
       return batch.length;
     });
-  for await (const record of readGaps(client, topic, readable, signal)) {
+  for await (const record of readGaps(client, topic, gaps, signal)) {
     if (waiting.push(record) === MAX_BATCH) await applyBatch();
   }
   while (waiting.length > 0) await applyBatch();

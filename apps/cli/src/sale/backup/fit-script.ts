@@ -1,0 +1,62 @@
+/** Fits the script of pg_restore to the database that runs it. */
+import type { DumpFile } from './dump-file.ts';
+import { quoteName } from './target-database.ts';
+
+/** The comment that pg_restore writes before each object, and after the last one. */
+const HEADING = /^-- (?:(?:Data for )?Name: (.*); Type: ([A-Z ]+); Schema: |PostgreSQL database dump complete)/;
+/** An operator can add such objects to the shop's tables, and they can use a function, table or role outside the dump. */
+const MAY_USE_OTHERS = /^(TRIGGER|POLICY|INDEX|FK CONSTRAINT|STATISTICS|COMMENT|PUBLICATION TABLE)$/;
+const BEGIN_OPTIONAL = 'DO $optional$ BEGIN';
+
+function endOptional(what: string): string {
+  return `EXCEPTION WHEN undefined_object OR undefined_function OR undefined_table OR invalid_schema_name THEN
+    RAISE WARNING '% is left out: %', '${what.replaceAll("'", "''")}', SQLERRM; END $optional$;`;
+}
+
+/** Moves the objects of the dump into `schema`, and leaves its rows as they are. Each character is one byte of the script. */
+export async function* fitScript(
+  script: AsyncIterable<string>,
+  dump: DumpFile,
+  schema: string,
+): AsyncGenerator<string> {
+  const move = mover(dump, schema);
+  let [rest, endOfObject, isInRows] = ['', '', false];
+  const fit = (line: string): string => {
+    if (isInRows) {
+      isInRows = line !== '\\.';
+      return line;
+    }
+    isInRows = /^COPY .* FROM stdin;$/.test(line);
+    const [heading, name, type = ''] = HEADING.exec(line) ?? [];
+    if (heading !== undefined) {
+      const endOfPrevious = endOfObject;
+      endOfObject = MAY_USE_OTHERS.test(type) ? endOptional(`the ${type.toLowerCase()} "${name}"`) : '';
+      return `${endOfPrevious} ${endOfObject && BEGIN_OPTIONAL}`;
+    }
+    // Clients from version 17 on set this, and older servers do not know it.
+    if (line.startsWith('SET transaction_timeout')) return '';
+    return /^(GRANT|REVOKE) /.test(line) ? `${BEGIN_OPTIONAL} ${move(line)} ${endOptional('a grant')}` : move(line);
+  };
+  for await (const chunk of script) {
+    const lines = (rest + chunk).split('\n');
+    rest = lines.pop() ?? '';
+    yield lines.map((line) => `${fit(line)}\n`).join('');
+  }
+}
+
+/** Names that the dump only uses, such as the function of a trigger, keep their schema. */
+function mover(dump: DumpFile, schema: string): (line: string) => string {
+  const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
+  const [source, target] = [asBytes(dump.schema), quoteName(asBytes(schema))];
+  const relations = asBytes(
+    dump.entries.filter((entry) => /\d (TABLE|SEQUENCE|INDEX|STATISTICS) /.test(entry)).join('\n'),
+  );
+  const qualified = new RegExp(
+    `(?<![\\w"])(?:${RegExp.escape(quoteName(source))}|${RegExp.escape(source)})\\.(\\w+|"[^"]+")`,
+    'g',
+  );
+  return (line) =>
+    line.replace(qualified, (whole, name: string) =>
+      relations.includes(` ${source} ${name.replaceAll('"', '')} `) ? `${target}.${name}` : whole,
+    );
+}

@@ -1,0 +1,91 @@
+/** Runs a dump and its missing migrations in one transaction, either as a trial or in place of the shop's tables. */
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { pipeline } from 'node:stream/promises';
+import { sqlAfterRestore, sqlBeforeRestore } from '@seatlog/booking-database';
+import { OperationError } from '../../failures.ts';
+import { type DumpFile, explainUnreadable } from './dump-file.ts';
+import { fitScript } from './fit-script.ts';
+import type { PostgresPrograms } from './postgres-programs.ts';
+import { CONTENTS_SCRIPT, parseContents, type ShopContents } from './shop-contents.ts';
+import type { TargetDatabase } from './target-database.ts';
+
+const PSQL = ['--no-psqlrc', '--quiet', '--no-password', '--set=ON_ERROR_STOP=1', '--tuples-only', '--no-align'];
+/** psql prints this when it has run the whole script. */
+const LOADED = 'loaded';
+
+interface Load {
+  readonly schema: string;
+  /** SQL that makes room for the tables. */
+  readonly before: string;
+  /** SQL that reads them. */
+  readonly after: string;
+  /** If it rejects, the transaction is rolled back. */
+  decide(): Promise<'COMMIT' | 'ROLLBACK'>;
+}
+
+/** Changes nothing. Returns what the backup contains, and a warning for each object that a restore leaves out. */
+export async function tryDump(
+  programs: PostgresPrograms,
+  dump: DumpFile,
+  target: TargetDatabase,
+): Promise<{ readonly contents: ShopContents; readonly warnings: readonly string[] }> {
+  // In a schema of its own, the trial locks nothing that the shop uses.
+  const schema = target.mayCreateSchema ? `seatlog_check_${randomBytes(6).toString('hex')}` : target.schema;
+  const before = target.mayCreateSchema ? `CREATE SCHEMA ${schema};` : sqlBeforeRestore(schema);
+  const decide: Load['decide'] = () => Promise.resolve('ROLLBACK');
+  const { lines, messages } = await load(programs, dump, { schema, before, after: CONTENTS_SCRIPT, decide });
+  return { contents: parseContents(lines), warnings: [...new Set(messages.match(/(?<=WARNING: +)\S.*/g))] };
+}
+
+/** `lastCheck` runs while the tables are locked, so the shop confirms no order between it and the commit. */
+export async function replaceTables(
+  programs: PostgresPrograms,
+  dump: DumpFile,
+  { schema }: TargetDatabase,
+  lastCheck: () => Promise<void>,
+): Promise<void> {
+  const decide: Load['decide'] = () => lastCheck().then(() => 'COMMIT');
+  await load(programs, dump, { schema, before: sqlBeforeRestore(schema), after: '', decide });
+}
+
+async function load(
+  programs: PostgresPrograms,
+  dump: DumpFile,
+  { schema, before, after, decide }: Load,
+): Promise<{ readonly lines: readonly string[]; readonly messages: string }> {
+  const list = join(programs.folder, 'entries');
+  writeFileSync(list, dump.entries.join('\n'));
+  const options = [`--use-list=${list}`, '--no-owner', '--no-tablespaces', '--file=-'];
+  const reader = programs.start('pg_restore', [...options, dump.file]);
+  const psql = programs.start('psql', [...PSQL, programs.database]);
+  const lines: string[] = [];
+  const isLoaded = new Promise<boolean>((resolve) => {
+    createInterface({ input: psql.stdout })
+      .on('line', (line) => (line === LOADED ? resolve(true) : lines.push(line)))
+      .on('close', () => resolve(false));
+  });
+  let failure: unknown;
+  async function* script(): AsyncGenerator<string | Buffer> {
+    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${before}\n`;
+    for await (const text of fitScript(reader.stdout.setEncoding('latin1'), dump, schema))
+      yield Buffer.from(text, 'latin1');
+    try {
+      await reader.done.catch(explainUnreadable);
+      yield `SET client_encoding = 'UTF8'; ${sqlAfterRestore(schema, dump.pending)} ${after} SELECT '${LOADED}';\n`;
+      if (await isLoaded) yield `${await decide()};\n`;
+    } catch (error) {
+      // psql gets no end of the transaction, so the server rolls it back.
+      failure = error;
+    }
+  }
+  // If psql has ended early, its error says more than the broken pipe.
+  await pipeline(script, psql.stdin).catch(() => reader.stop());
+  await psql.done.catch(() => {});
+  if (failure !== undefined) throw failure;
+  const messages = await psql.done;
+  if (await isLoaded) return { lines, messages };
+  throw new OperationError('psql has not received the whole backup', 'nothing has changed; try again');
+}
