@@ -47,7 +47,7 @@ export interface StackSteps {
   /** Runs when the brokers are ready. `replicationFactor` is the number of brokers. */
   createTopics(endpoints: Pick<ServiceEndpoints, 'brokers'> & { readonly replicationFactor: number }): Promise<void>;
   /** Runs after `migrate` and `createTopics`. */
-  seed(endpoints: ServiceEndpoints): Promise<void>;
+  seed(endpoints: ServiceEndpoints, dataDirectory: string): Promise<void>;
 }
 
 export interface StackProgress {

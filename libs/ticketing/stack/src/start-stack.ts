@@ -108,7 +108,7 @@ class StackStarter {
       this.#brokersWithTopics(),
     ]);
     const services = { databaseUrl, redisUrl, brokers };
-    await this.#step('seed', () => this.#options.steps.seed(services));
+    await this.#step('seed', () => this.#options.steps.seed(services, this.#dataDirectory));
     const { OPERATOR_SECRET, DOOR_SECRET } = this.#options.appEnvironment ?? {};
     const secrets = {
       operatorSecret: OPERATOR_SECRET ?? this.#folder.secret('operator'),

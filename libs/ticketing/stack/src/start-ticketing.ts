@@ -21,7 +21,7 @@ import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { checkExternalServices } from './external-services.ts';
 import { favourApi } from './favour-api.ts';
-import type { Stack, StackOptions, StackProgress } from './stack-types.ts';
+import type { Stack, StackOptions, StackProgress, StackSteps } from './stack-types.ts';
 import { startStack } from './start-stack.ts';
 import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
@@ -36,10 +36,12 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
   readonly partitions?: number;
   /** The booking API warms up before it is ready, which takes seconds, and gets a larger share of the CPU. */
   readonly expectsCrowd?: boolean;
+  /** Fills the database from a backup, before an event is applied or an app starts. */
+  readonly restore?: StackSteps['seed'] | undefined;
 }
 
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
-  const { events, ownEvents = [], partitions, expectsCrowd = false, ...stack } = options;
+  const { events, ownEvents = [], partitions, expectsCrowd = false, restore, ...stack } = options;
   await checkExternalServices(stack.external ?? {});
   let isNewDatabase = false;
   const started = await startStack({
@@ -64,15 +66,18 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
         }
         await createTicketingTopics(brokers, replicationFactor, partitions);
       },
-      seed: async ({ databaseUrl, brokers }) => {
-        if (isNewDatabase && stack.external?.brokers !== undefined) await ignoreEarlierSales(databaseUrl, brokers);
+      seed: async (endpoints, dataDirectory) => {
+        const { databaseUrl, brokers } = endpoints;
+        await restore?.(endpoints, dataDirectory);
+        const isNewShop = isNewDatabase && restore === undefined;
+        if (isNewShop && stack.external?.brokers !== undefined) await ignoreEarlierSales(databaseUrl, brokers);
         await putEventsOnSale(databaseUrl, ownEvents).catch((error: unknown) => {
           throw error instanceof EventRefusedError ? new CommandError(error.message) : error;
         });
         if (events === undefined) await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
         for (const event of events ?? []) await putOnSale(databaseUrl, event);
         const { redisUrl } = stack.external ?? {};
-        if (isNewDatabase && redisUrl !== undefined) await forgetEarlierSeats(databaseUrl, redisUrl);
+        if (isNewShop && redisUrl !== undefined) await forgetEarlierSeats(databaseUrl, redisUrl);
       },
     },
   });
