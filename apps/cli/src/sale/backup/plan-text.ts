@@ -52,6 +52,8 @@ function describeLog({ backup, replay: { orders, failure } }: PlanFacts): string
     return `It does not reach back to the backup: retention has deleted ${counted(orders.deleted, 'record')} of orders.`;
   const known = idsOf(backup.reservations);
   const added = countOrders([...orders.found].flatMap(([id, order]) => (known.has(id) ? [] : order)));
+  if (!orders.hasDiverged && backup.positions.every(({ topicId }) => topicId === null))
+    return `The backup does not say which log it belongs to. The replay of this one adds ${added}.`;
   if (!orders.hasDiverged) return `It continues the backup, and its replay brings back ${added}.`;
   if (backup.positions.some(({ topicId }) => topicId !== null && topicId === orders.topicId))
     return `It has lost records that the backup has. The orders of the backup stay, and its replay adds ${added}.`;
