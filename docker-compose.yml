@@ -339,7 +339,7 @@ services:
   # The command line, for example `docker compose run --rm seatlog audit`. Its paths are relative to this folder.
   # It has no `depends_on`, because a command must not start a service that you have stopped.
   # `load` tests the running shop. A temporary shop and `lab` start servers of their own, so they need `npx seatlog`.
-  seatlog:
+  seatlog: &seatlog
     <<: *process
     profiles: [tools]
     image: seatlog-tools:0.7.0
@@ -382,12 +382,26 @@ services:
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
     volumes: ['secrets:/var/lib/seatlog/secrets', './events:/var/lib/seatlog/events:ro']
-    depends_on:
+    depends_on: &after-stores
       broker-1: { condition: service_healthy }
       broker-2: { condition: service_healthy }
       broker-3: { condition: service_healthy }
       postgres: { condition: service_healthy }
       redis: { condition: service_healthy }
+
+  # Restores a backup on a new machine, before the first `up`. It starts only the stores, so nothing is on sale.
+  # `up` leaves it out, so its build does not race with that of `stage`. See docs/recovery.md.
+  restore:
+    <<: *seatlog
+    build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
+    entrypoint: [node, --disable-warning=ExperimentalWarning, /app/infra/docker/restore.mjs]
+    environment:
+      <<: *stores
+      REDIS_URL: *redis-url
+      TOKEN_SECRET:
+      FORMER_TOKEN_SECRETS:
+    volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets']
+    depends_on: *after-stores
 
   broker-1:
     <<: *broker

@@ -81,7 +81,7 @@ COPY load-tests load-tests
 COPY examples/events examples/events
 COPY apps apps
 COPY --from=programs /app/apps/reservation-worker apps/reservation-worker
-COPY infra/docker/seatlog.mjs infra/docker/
+COPY infra/docker/seatlog.mjs infra/docker/restore.mjs infra/docker/
 CMD ["node", "apps/cli/src/main.ts"]
 
 FROM runtime AS ticketing

@@ -21,3 +21,4 @@ services:
   stage: *trusting
   seatlog: *trusting
   set-up: *trusting
+  restore: *trusting

@@ -25,6 +25,7 @@ export interface Dependency {
 export interface Service {
   readonly image: string;
   readonly build?: { readonly context: string; readonly dockerfile: string; readonly target: string };
+  readonly profiles?: readonly string[];
   readonly pull_policy?: string;
   readonly command?: readonly string[];
   /** Null: taken from the environment of Docker Compose, if it is set there. */

@@ -29,8 +29,8 @@ import type { Probe } from './configuration-probe.ts';
 const COMPOSE = 'docker-compose.yml';
 const PUBLISHED_STORES = 'infra/docker/published-stores.yml';
 const compose = readCompose(COMPOSE);
-/** Without the command line, which `up` does not start. */
-const services = servicesOf(compose).filter(([name]) => name !== 'seatlog');
+/** Without the commands, which `up` does not start. */
+const services = servicesOf(compose).filter(([, { profiles }]) => profiles === undefined);
 const ownServices = builtServicesOf(compose).filter(([, { image }]) => !image.startsWith('seatlog-tools:'));
 const service = (name: string): Service => {
   const found = compose.services[name];

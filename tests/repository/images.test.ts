@@ -12,7 +12,9 @@ import { Dockerfile, type Stage } from './dockerfile.ts';
 const FILE = 'infra/docker/Dockerfile';
 const dockerfile = new Dockerfile(readText(FILE));
 /** Without the command line, which has the image of the stage. */
-const ownServices = builtServicesOf(readCompose('docker-compose.yml')).filter(([name]) => name !== 'seatlog');
+const ownServices = builtServicesOf(readCompose('docker-compose.yml')).filter(
+  ([, { profiles }]) => profiles === undefined,
+);
 
 interface Manifest {
   readonly name: string;
