@@ -267,7 +267,6 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     expect(await page.getByRole('dialog').count()).toBe(0);
     await page.clock.fastForward('00:30');
     await page.getByRole('dialog', { name: 'Do you need more time?' }).waitFor();
-    await page.screenshot({ path: '/tmp/mend-hold.png' });
   });
 
   it('W6: reports the end of a hold, and the seat becomes available to others', { tags: 'long' }, async () => {
