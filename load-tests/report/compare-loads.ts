@@ -1,11 +1,11 @@
 /** Compares two load tests, and decides whether the later one is worse. Pure. */
 import { CommandError } from '@seatlog/local-stack';
 import { terminalLines } from '@seatlog/runtime';
+import { countToExceedNoise, exceedsNoise, type Spread, spreadOf } from '@seatlog/view-contracts/noise';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { ExitCode } from '../engine/runner/exit-code.ts';
 import { medianAndRange, MIN_ROUNDS } from '../engine/statistics/difference.ts';
 import { limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
-import { sum } from '../engine/statistics/sum.ts';
 import { figureLabel, formatNumber, formatPercent, formatValue, listOf, plural, simulationNotes } from './labels.ts';
 import { failedChecks } from './load-headline.ts';
 import { alignedText, bullets, paragraphs } from './tables.ts';
@@ -30,8 +30,6 @@ const FIGURES = {
   limitPerSecond: { min: 0, noise: 0.12 },
 } as const;
 type FigureName = keyof typeof FIGURES;
-/** A difference exceeds the noise if it is this many standard errors. */
-const MIN_T = 3;
 
 /** With other values of these, the shop had another task, so its speeds cannot be judged. */
 const OF_THE_BUYERS = new Set([
@@ -150,21 +148,16 @@ export function changesBetween(
   });
 }
 
-function varianceOf(name: FigureName, values: readonly number[]): number {
-  const mean = sum(values) / values.length;
-  const measured = sum(values.map((value) => (value - mean) ** 2)) / Math.max(1, values.length - 1);
-  return values.length < MIN_ROUNDS ? Math.max(measured, (FIGURES[name].noise * mean) ** 2) : measured;
-}
-
 function changeOf(name: FigureName, earlier: number[], later: number[], tolerance: number): FigureChange {
   const [[before, lowBefore, highBefore], [after, low, high]] = [medianAndRange(earlier), medianAndRange(later)];
   const [figure, difference] = [{ name, before, after }, Math.abs(after - before)];
   if (difference <= Math.max(tolerance * before, FIGURES[name].min)) return { ...figure, change: 'no clear change' };
-  const [from, to] = [varianceOf(name, earlier), varianceOf(name, later)];
+  const spread = (values: number[]): Spread => spreadOf(values, values.length < MIN_ROUNDS ? FIGURES[name].noise : 0);
+  const [from, to] = [spread(earlier), spread(later)];
   const overlaps = low <= highBefore && lowBefore <= high;
-  if (!overlaps && difference > MIN_T * Math.sqrt(from / earlier.length + to / later.length))
+  if (!overlaps && exceedsNoise(difference, from, to))
     return { ...figure, change: after > before === name.endsWith('PerSecond') ? 'better' : 'worse' };
-  const repeats = Math.ceil((MIN_T ** 2 * (from + to)) / difference ** 2);
+  const repeats = countToExceedNoise(difference, from, to);
   return {
     ...figure,
     change: 'no clear change',

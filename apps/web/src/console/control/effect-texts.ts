@@ -1,5 +1,6 @@
 /** What a change did to the sale (L12). It names only differences that exceed the noise. Pure. */
 import type { ControlMark, ControlRoom, SpikeSecond } from '@seatlog/contracts';
+import { exceedsNoise, spreadOf } from '@seatlog/view-contracts/noise';
 import { countOf, formatDuration, formatNumber } from '../../page/formats.ts';
 import { failuresOf, mean, sum } from './control-texts.ts';
 
@@ -12,9 +13,7 @@ const FAILOVER_MS = 10_000;
 /** The followers may have been held for this long before a kill. */
 const HOLD_MS = 3500;
 const MIN_SECONDS = 4;
-/** Two means differ if they are this many standard errors apart (Welch's t). */
-const MIN_T = 3;
-/** Neighbouring seconds share their noise, which the test cannot see. So a difference must also be this large. */
+/** Neighbouring seconds share their noise, which the test for noise cannot see. So a difference must also be this large. */
 const [MIN_RATE_FACTOR, MIN_TIME_FACTOR] = [1.25, 2];
 const [MIN_RESPONSE_MS, MIN_WAIT_MS] = [20, 500];
 
@@ -39,11 +38,9 @@ function samplesOf({ seconds: all, tickets: allTickets }: History, from: number,
 
 type Side = ReturnType<typeof samplesOf>;
 
-function exceedsNoise(before: Samples, after: Samples): boolean {
+function meansDiffer(before: Samples, after: Samples): boolean {
   if (Math.min(before.length, after.length) < MIN_SECONDS) return false;
-  const errorOf = (values: Samples): number =>
-    sum(values.map((value) => (value - mean(values)) ** 2)) / (values.length - 1) / values.length;
-  return Math.abs(mean(after) - mean(before)) > MIN_T * Math.sqrt(errorOf(before) + errorOf(after));
+  return exceedsNoise(mean(after) - mean(before), spreadOf(before), spreadOf(after));
 }
 
 const differsBy = (factor: number, one: number, other: number): boolean =>
@@ -53,7 +50,7 @@ const whole = (value: number): string => formatNumber(Math.round(value));
 
 function rateClause(name: string, before: Samples, after: Samples): string | false {
   const [from, to] = [mean(before), mean(after)];
-  const isClear = exceedsNoise(before, after) && differsBy(MIN_RATE_FACTOR, from, to) && Math.abs(to - from) >= 1;
+  const isClear = meansDiffer(before, after) && differsBy(MIN_RATE_FACTOR, from, to) && Math.abs(to - from) >= 1;
   return isClear && `${name} went from ${whole(from)} to ${whole(to)} per second`;
 }
 
@@ -61,7 +58,7 @@ function timeClause(name: string, minMs: number, before: Samples, after: Samples
   const logs = (values: Samples): Samples => values.map((value) => Math.log(1 + value));
   const [from, to] = [median(before), median(after)];
   const isClear =
-    exceedsNoise(logs(before), logs(after)) && differsBy(MIN_TIME_FACTOR, from, to) && Math.abs(to - from) >= minMs;
+    meansDiffer(logs(before), logs(after)) && differsBy(MIN_TIME_FACTOR, from, to) && Math.abs(to - from) >= minMs;
   return isClear && `${name} went from ${formatDuration(from)} to ${formatDuration(to)}`;
 }
 
