@@ -45,6 +45,8 @@ export class SeatAllocator {
   /** Seats whose hold is in flight. The promises never reject. */
   readonly #pending = new Map<number, Promise<unknown>>();
   readonly #lookaheads = new Map<string, Promise<void>>();
+  /** The blocks whose seats are all taken. Late in a sale, each pick would otherwise pass nearly the whole hall. */
+  #fullBlocks = new WeakSet<readonly number[]>();
   #reading: Promise<void> | null = null;
   /** When the last complete read began. */
   #readAt = -Infinity;
@@ -73,7 +75,7 @@ export class SeatAllocator {
       await this.#readAll(start - Math.max(MIN_AGE_MS, AGES_PER_ROUTINE_READ * ageMs));
     for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
       const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
-      const picked = this.#picker.pick(wish, isFree, skip);
+      const picked = this.#picker.pick(wish, isFree, skip, own.size === 0 ? this.#isFull : undefined);
       if (picked?.isTogether !== true && this.#readAt < certainFrom) await this.#readAll(certainFrom);
       else if (picked === null) await this.#waitForPending(wish, isUnsold);
       else {
@@ -104,8 +106,20 @@ export class SeatAllocator {
     }
   }
 
-  #learn(seat: number, isTaken: boolean): void {
+  readonly #isFull = (block: readonly number[]): boolean => {
+    if (this.#fullBlocks.has(block)) return true;
+    const isFull = block.every((seat) => this.#taken[seat] === 1);
+    if (isFull) this.#fullBlocks.add(block);
+    return isFull;
+  };
+
+  #mark(seat: number, isTaken: boolean): void {
+    if (!isTaken && this.#taken[seat] === 1) this.#fullBlocks = new WeakSet();
     this.#taken[seat] = Number(isTaken);
+  }
+
+  #learn(seat: number, isTaken: boolean): void {
+    this.#mark(seat, isTaken);
     this.#learnedAt[seat] = performance.now();
   }
 
@@ -143,7 +157,7 @@ export class SeatAllocator {
     const at = performance.now();
     const states = await this.#locks.readSeats(seats.map((seat) => this.#seatIds[seat] ?? ''));
     seats.forEach((seat, index) => {
-      if ((this.#learnedAt[seat] ?? 0) <= at) this.#taken[seat] = states[index]?.state === 'FREE' ? 0 : 1;
+      if ((this.#learnedAt[seat] ?? 0) <= at) this.#mark(seat, states[index]?.state !== 'FREE');
     });
   }
 

@@ -69,11 +69,12 @@ export class SeatPicker {
 
   /**
    * Returns null only if fewer seats than wanted are free. `skip` passes over that many fitting blocks, if there are
-   * enough, so that a buyer who keeps losing the best seats to others gets the next ones.
+   * enough, so that a buyer who keeps losing the best seats to others gets the next ones. `isFull` saves the search in
+   * blocks that are known to have no free seat. It gets the same array for the same block.
    */
-  pick(wish: SeatWish, isFree: IsFree, skip = 0): PickedSeats | null {
+  pick(wish: SeatWish, isFree: IsFree, skip = 0, isFull?: (block: readonly number[]) => boolean): PickedSeats | null {
     const { count } = wish;
-    const blocks = this.#blocksFor(wish);
+    const blocks = this.#blocksFor(wish).filter(({ seats }) => !isFull?.(seats));
     if (this.#isStanding(blocks)) {
       const free = this.candidates(wish, isFree, count * (skip + 1));
       return free.length < count ? null : { seats: free.slice(-count), isTogether: true };
