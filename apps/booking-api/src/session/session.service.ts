@@ -1,4 +1,4 @@
-import { createHmac, randomBytes } from 'node:crypto';
+import { createHmac, randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { Inject, Injectable } from '@nestjs/common';
 import { acceptedSecrets, BookingProblem, signSession, type TokenSecrets, verifySession } from '@seatlog/booking';
@@ -16,11 +16,15 @@ export interface OrderIdentity {
 
 const SESSION_ID_BYTES = 16;
 const COOKIE_MAX_AGE_SECONDS = 30 * 24 * 60 * 60;
+const MAX_ISSUED = 50_000;
 const BEARER = /^Bearer +(\S+)$/i;
 
 /** Sessions are signed and not stored, so every instance with the same secret accepts them. */
 @Injectable()
 export class SessionService {
+  /** The ids of the sessions that went out with recent pages. Verifying a signature is a tenth of the cost of a place. */
+  readonly #issued = new Map<string, string>();
+
   constructor(
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'REQUIRE_SESSION'> & TokenSecrets,
   ) {}
@@ -32,13 +36,16 @@ export class SessionService {
   /** Returns the session of the request or a new one, with a Set-Cookie header that is signed with the current secret. */
   renew(headers: IncomingHttpHeaders): { readonly id: string; readonly cookie: string } {
     const id = this.identify(headers) ?? newSessionId();
-    return { id, cookie: this.toCookie(signSession(id, this.configuration.TOKEN_SECRET), headers) };
+    const session = signSession(id, this.configuration.TOKEN_SECRET);
+    this.#remember(session, id);
+    return { id, cookie: this.toCookie(session, headers) };
   }
 
   /** Returns the session id, or null if the request has no valid session. A bearer token overrides the cookie. */
   identify(headers: IncomingHttpHeaders): string | null {
     const session = readSession(headers);
-    return session === undefined ? null : verifySession(session, acceptedSecrets(this.configuration));
+    if (session === undefined) return null;
+    return this.#issued.get(session) ?? verifySession(session, acceptedSecrets(this.configuration));
   }
 
   /** Returns the session id. Throws `SESSION_REQUIRED` if the request has no valid session. */
@@ -79,10 +86,16 @@ export class SessionService {
       secure: headers['x-forwarded-proto'] === 'https',
     });
   }
+
+  #remember(session: string, id: string): void {
+    if (this.#issued.size >= MAX_ISSUED) this.#issued.clear();
+    this.#issued.set(session, id);
+  }
 }
 
+/** Node.js draws the random bytes of many UUIDs at once, whereas each call of `randomBytes` costs as much as a signature. */
 function newSessionId(): string {
-  return randomBytes(SESSION_ID_BYTES).toString('base64url');
+  return Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64url');
 }
 
 function readSession({ authorization, cookie }: IncomingHttpHeaders): string | undefined {
