@@ -31,9 +31,10 @@ import { BacklogService } from '../overload/backlog.service.ts';
 import { Gates } from '../overload/gates.ts';
 import { ProviderLimit } from '../overload/provider-limit.ts';
 import { shedLoad } from '../overload/shed-load.ts';
+import { DocumentsService } from '../pages/documents.service.ts';
+import { PagesController } from '../pages/pages.controller.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 import { CheckoutController } from '../reservations/checkout.controller.ts';
-import { SessionController } from '../session/session.controller.ts';
 import { SessionService } from '../session/session.service.ts';
 import { CheckIns } from '../waiting-room/check-ins.ts';
 import { EntranceService } from '../waiting-room/entrance.service.ts';
@@ -137,11 +138,12 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
       { module: class StandIns {}, global: true, providers, exports: providers },
       checkout,
     ],
-    controllers: [CheckoutController, SessionController, WaitingRoomController],
+    controllers: [CheckoutController, PagesController, WaitingRoomController],
     providers: [
       { provide: CatalogueService, useValue: catalogue },
       { provide: QueueLogService, useValue: queueLogOf(eventId) },
       CheckIns,
+      DocumentsService,
       EntranceService,
       VisitorCounter,
       WaitingRoomService,

@@ -1,7 +1,7 @@
 /** A buyer of the rehearsal. Each request has a connection of its own, because accepting connections must be warm too. */
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { PRICE } from './stand-ins.ts';
 
 export const HOST = '127.0.0.1';
@@ -12,7 +12,7 @@ export interface RehearsedBuyer {
   readonly port: number;
   readonly eventId: string;
   readonly seatId: string;
-  /** A browser gets a session and a place in the queue before it orders. A program only orders. */
+  /** A browser gets the waiting page and a place in the queue before it orders. A program only orders. */
   readonly isBrowser: boolean;
 }
 
@@ -20,9 +20,10 @@ export interface RehearsedBuyer {
 export async function buy({ port, eventId, seatId, isBrowser }: RehearsedBuyer): Promise<void> {
   const headers: string[] = [];
   if (isBrowser) {
-    const { session } = JSON.parse(await send(port, 'POST /session', [])) as { session: string };
-    headers.push(`authorization: Bearer ${session}`);
+    const page = await send(port, `GET /hall/${eventId}`, ['accept-encoding: gzip, br']);
+    headers.push(`cookie: ${/^set-cookie: ([^;]+)/m.exec(page)?.[1]}`);
     await send(port, `PUT /waiting-room/${eventId}/place`, headers);
+    await send(port, `GET /waiting-room/${eventId}`, headers);
   }
   headers.push('content-type: application/json', `idempotency-key: ${randomUUID()}`);
   const order = { userId: 'rehearsal', seats: [seatId], payment: { method: 'card', cardToken: 'tok_ok' } };
@@ -34,7 +35,7 @@ export async function buy({ port, eventId, seatId, isBrowser }: RehearsedBuyer):
   );
 }
 
-/** Returns the body of the response. */
+/** Returns the whole response. */
 async function send(port: number, route: string, headers: readonly string[], body = ''): Promise<string> {
   const head = [
     `${route} HTTP/1.1`,
@@ -45,8 +46,8 @@ async function send(port: number, route: string, headers: readonly string[], bod
   ];
   const socket = connect(port, HOST);
   socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
-  const response = await text(socket);
-  const content = response.slice(response.lastIndexOf('\n') + 1);
-  if (!response.startsWith('HTTP/1.1 2')) throw new Error(`The rehearsed request ${route} got ${content}`);
-  return content;
+  const response = (await buffer(socket)).toString('latin1');
+  // Pages that are not built still set the session.
+  if (/^HTTP\/1\.1 2|^set-cookie:/m.test(response)) return response;
+  throw new Error(`The rehearsed request ${route} got ${response.slice(response.lastIndexOf('\n') + 1)}`);
 }

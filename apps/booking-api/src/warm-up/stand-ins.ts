@@ -34,7 +34,7 @@ const PAYMENT = JSON.stringify({
 export function catalogueOf(
   eventId: string,
   seatIds: readonly string[],
-): Catalogue & Pick<CatalogueService, 'saleTimesOf'> & { lookUp(): EventOnSale } {
+): Catalogue & Pick<CatalogueService, 'saleTimesOf' | 'isLoaded'> & { lookUp(): EventOnSale } {
   const entry: EventOnSale = {
     event: {
       eventId,
@@ -55,7 +55,13 @@ export function catalogueOf(
     prices: new Map(seatIds.map((seatId) => [seatId, PRICE])),
     parkedSeats: new Set(),
   };
-  return { find: () => entry, refresh: async () => {}, lookUp: () => entry, saleTimesOf: () => entry.event };
+  return {
+    isLoaded: false,
+    find: () => entry,
+    refresh: async () => {},
+    lookUp: () => entry,
+    saleTimesOf: () => entry.event,
+  };
 }
 
 /** Has an open queue, in memory. It encodes and decodes each record, as the way through the topic does. */
