@@ -44,7 +44,7 @@ export class PagesController {
     @Req() request: FastifyRequest,
     @Res() reply: FastifyReply,
   ): void {
-    const visitor = { eventId, sessionId: this.#renewSession(reply), address };
+    const visitor = { eventId, sessionId: this.#renewSession(reply), address, isPage: true };
     if (this.entrance.mustWait(visitor)) {
       return this.documents.sendWaitingPage(reply, this.#listed(eventId), !isCrawler(request));
     }

@@ -14,6 +14,8 @@ export interface Visitor {
   readonly address?: string;
   /** An order without a session. It cannot take a place, so it does not count towards opening a queue. */
   readonly isSessionDerived?: boolean;
+  /** Whether the request is for a page. */
+  readonly isPage?: boolean;
 }
 
 /** Counts visitors from their first request, and tells who gets the waiting page instead of the shop. It never throws. */
@@ -30,15 +32,15 @@ export class EntranceService {
   }
 
   arriveAtStart(sessionId: string): void {
-    if (this.log.isEnabled) this.visitors.add(START_PAGE, { sessionId, isOrder: false, at: Date.now() });
+    if (this.log.isEnabled) this.visitors.add(START_PAGE, { sessionId, isOrder: false, isPage: true, at: Date.now() });
   }
 
   /** Counts a visitor who is let into the shop because the event has no queue. */
-  arrive({ eventId, sessionId, address, isSessionDerived }: Visitor, isOrder = false): void {
+  arrive({ eventId, sessionId, address, isSessionDerived, isPage }: Visitor, isOrder = false): void {
     const event = this.catalogue.lookUp(eventId)?.event;
     if (event === undefined || isSessionDerived || !this.log.mayQueue(eventId)) return;
     if (this.log.knownQueueOf(eventId) !== undefined) return;
-    this.visitors.add(event, { sessionId, address, isOrder, at: Date.now() });
+    this.visitors.add(event, { sessionId, address, isOrder, isPage, at: Date.now() });
   }
 
   /** Returns whether the visitor has a place, or was let into the shop without one. */

@@ -7,11 +7,22 @@ import type { Configuration } from '../configuration.ts';
 /** As long as a turn lasts. Pages that wait for the start of a sale ask at least this often. */
 const REMEMBERED_MS = 600_000;
 const MAX_REMEMBERED = 5000;
+/** Pages that open this quickly reach the threshold within seconds. The queue opens before all of them are in the shop. */
+const RUSH = { shareOfThreshold: 0.2, minVisitors: 100, withinMs: 600 };
+
+interface Window {
+  readonly endsAt: number;
+  readonly sessions: Set<string>;
+  /** When the sessions came that began with a page. */
+  readonly pagesAt: number[];
+  isRush: boolean;
+}
 
 export interface Visit {
   readonly sessionId: string;
   readonly address?: string | undefined;
   readonly isOrder: boolean;
+  readonly isPage?: boolean | undefined;
   readonly at: number;
 }
 
@@ -23,7 +34,7 @@ export interface Visit {
 export class VisitorCounter {
   /** Is called when the count of an event rises from zero. */
   onFirstVisit = (): void => {};
-  readonly #windows = new Map<string, { readonly endsAt: number; readonly sessions: Set<string> }>();
+  readonly #windows = new Map<string, Window>();
   /** The latest visit of each session, in the order of their first visits. */
   readonly #visits = new Map<string, Map<string, Visit>>();
 
@@ -36,11 +47,16 @@ export class VisitorCounter {
     this.#remember(eventId, visit);
     let window = this.#windows.get(eventId);
     if (window === undefined || now >= window.endsAt) {
-      window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set() };
+      window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set(), pagesAt: [], isRush: false };
       this.#windows.set(eventId, window);
       this.onFirstVisit();
     }
-    if (window.sessions.size < this.configuration.WAITING_ROOM_THRESHOLD) window.sessions.add(sessionId);
+    const { WAITING_ROOM_THRESHOLD: threshold } = this.configuration;
+    if (window.sessions.size >= threshold || window.sessions.has(sessionId)) return;
+    window.sessions.add(sessionId);
+    if (visit.isPage) window.pagesAt.push(now);
+    const rushBeganAt = window.pagesAt.at(-Math.max(RUSH.minVisitors, RUSH.shareOfThreshold * threshold));
+    window.isRush ||= now - (rushBeganAt ?? -Infinity) < RUSH.withinMs;
   }
 
   count(eventId: string, now: number): number {
@@ -49,7 +65,9 @@ export class VisitorCounter {
   }
 
   isCrowd(eventId: string, now: number, isSaleStrained = false): boolean {
-    return isCrowd(this.count(eventId, now), this.configuration.WAITING_ROOM_THRESHOLD, isSaleStrained);
+    const count = this.count(eventId, now);
+    if (count > 0 && this.#windows.get(eventId)?.isRush) return true;
+    return isCrowd(count, this.configuration.WAITING_ROOM_THRESHOLD, isSaleStrained);
   }
 
   knows(eventId: string, sessionId: string): boolean {
