@@ -138,7 +138,7 @@ describe('a forecast', () => {
     expect(forecastSale({ ...sale, retries: true }, calibration).orders).toBeGreaterThan(18_000);
   });
 
-  it('follows the pace of the waiting room, which rises only after the first buyers have paid', () => {
+  it('follows the pace of the waiting room, which stays near its start until the first buyers have paid', () => {
     const sale = {
       ...stadium,
       buyers: 40_000,
@@ -149,7 +149,8 @@ describe('a forecast', () => {
       abandoned: 0,
     };
     const timeline = simulateSale(sale, labSystem(calibration));
-    expect(timeline.slice(3, 10).map(({ admitted }) => admitted)).toEqual(Array(7).fill(new Pace().perSecond));
+    const early = timeline.slice(3, 10).map(({ admitted }) => admitted / new Pace().perSecond);
+    expect(early.map(Math.round)).toEqual(Array(7).fill(1));
     expect(forecastSale(sale, calibration).peakOrdersPerSecond).toBeGreaterThan(1.5 * new Pace().perSecond);
   });
 

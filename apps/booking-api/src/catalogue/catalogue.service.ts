@@ -235,7 +235,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
         seats.values().map(({ seatId }) => seatId),
       );
     const last = this.#reconciledAt.get(eventId) ?? -Infinity;
-    const intervals = this.gates.isCrowded ? INTERVALS_WHILE_OVERLOADED : 1;
+    const intervals = this.gates.isUnderPressure ? INTERVALS_WHILE_OVERLOADED : 1;
     const isDue = performance.now() - last >= intervals * this.configuration.RECONCILE_INTERVAL_MS;
     if (!isDue && (await isLoaded())) return;
     // A restored database does not know the seats that were sold or returned since its backup (T15).

@@ -9,7 +9,7 @@ import { ChallengeService } from './challenge.service.ts';
 import { CheckoutMetrics } from './checkout-metrics.ts';
 import { CheckoutService } from './checkout.service.ts';
 import { CheckoutFailures } from './failures.ts';
-import { BuyerQueue, Crowding, FormerResponses, ProviderGate, SeatLimits } from './ports.ts';
+import { BuyerQueue, ProcessLoad, FormerResponses, ProviderGate, SeatLimits } from './ports.ts';
 import { ProviderCalls } from './provider-calls.ts';
 import { ReservationPublisher } from './reservation-publisher.ts';
 
@@ -26,7 +26,7 @@ export class CheckoutModule {
    */
   static register({ imports = [], providers = [] }: Pick<ModuleMetadata, 'imports' | 'providers'>): DynamicModule {
     const steps = [CheckStep, LockStep, PayStep, PublishStep, RespondStep, CheckoutFailures, ProviderCalls];
-    const defaults = [BuyerQueue, Crowding, SeatLimits, FormerResponses, ProviderGate, ReservationPublisher];
+    const defaults = [BuyerQueue, ProcessLoad, SeatLimits, FormerResponses, ProviderGate, ReservationPublisher];
     return {
       module: CheckoutModule,
       imports: [CheckoutStateModule, ...imports],

@@ -39,9 +39,9 @@ export class BuyerQueue {
   }
 }
 
-/** Tells whether more orders arrive than this process can serve. By default, that is never the case. */
-export class Crowding {
-  get isCrowded(): boolean {
+/** Tells whether this process should save CPU time rather than milliseconds. By default, that is never the case. */
+export class ProcessLoad {
+  get isUnderPressure(): boolean {
     return false;
   }
 }

@@ -1,14 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';
-import { LINGERS_IN_CROWD, PublishGroups } from './publish-groups.ts';
+import { LINGERS_UNDER_PRESSURE, PublishGroups } from './publish-groups.ts';
 
 /** Publishes 200 orders at a constant rate. Returns the longest wait, and at how many moments the last 100 were sent. */
-async function publish({ gapMs = 2, brokerMs = 5, lingerMs = 20, isCrowded = false }) {
+async function publish({ gapMs = 2, brokerMs = 5, lingerMs = 20, isUnderPressure = false }) {
   const clock = new ManualClock();
   const groups = new PublishGroups(lingerMs, clock);
   const sends: { at: number; waitMs: number }[] = [];
-  for (let ms = 0; ms < 200 * gapMs + LINGERS_IN_CROWD * lingerMs; ms += 1) {
+  for (let ms = 0; ms < 200 * gapMs + LINGERS_UNDER_PRESSURE * lingerMs; ms += 1) {
     if (ms % gapMs === 0 && ms < 200 * gapMs) {
       void groups.join(
         ms,
@@ -16,7 +16,7 @@ async function publish({ gapMs = 2, brokerMs = 5, lingerMs = 20, isCrowded = fal
           sends.push({ at: clock.monotonic(), waitMs: clock.monotonic() - ms });
           return new Promise<void>((resolve) => clock.schedule(brokerMs, resolve));
         },
-        isCrowded,
+        isUnderPressure,
       );
     }
     clock.advance(1);
@@ -36,11 +36,11 @@ it('publishes the orders of a busy shop in groups, and none waits longer than th
 });
 
 it('publishes larger groups in a crowd', async () => {
-  expect(await publish({ isCrowded: true })).toEqual({ maxWaitMs: LINGERS_IN_CROWD * 20, requests: 3 });
+  expect(await publish({ isUnderPressure: true })).toEqual({ maxWaitMs: LINGERS_UNDER_PRESSURE * 20, requests: 3 });
 });
 
 it.each([
-  ['a crowded shop without a linger', { lingerMs: 0, isCrowded: true }],
+  ['a shop under pressure without a linger', { lingerMs: 0, isUnderPressure: true }],
   ['a quiet shop with slow brokers', { gapMs: 25, brokerMs: 100 }],
   ['a client that waits for each response', { gapMs: 3, brokerMs: 2 }],
   ['a shop without a linger', { gapMs: 2, brokerMs: 5, lingerMs: 0 }],

@@ -4,8 +4,8 @@ import type { Timers } from '@seatlog/runtime';
 const MIN_EXPECTED_ORDERS = 3;
 /** Weight of the latest gap between two orders in their moving average. */
 const SMOOTHING = 0.1;
-/** In a crowd, orders wait this many lingers. Every consumer then gets large batches, and leaves CPU time to the orders. */
-export const LINGERS_IN_CROWD = 6;
+/** Under pressure, orders wait this many lingers. Every consumer then gets large batches, and leaves CPU time to the orders. */
+export const LINGERS_UNDER_PRESSURE = 6;
 
 /**
  * Lets the orders of a busy shop write their records together. A request costs the brokers far more than a record, because
@@ -27,11 +27,11 @@ export class PublishGroups {
   }
 
   /** Calls `publish` at once, or after the linger and in the same turn as those of the other waiting orders. */
-  async join<T>(now: number, publish: () => Promise<T>, isCrowded = false): Promise<T> {
+  async join<T>(now: number, publish: () => Promise<T>, isUnderPressure = false): Promise<T> {
     this.#meanGapMs += SMOOTHING * (Math.min(now - this.#arrivedAt, this.#lingerMs) - this.#meanGapMs);
     this.#arrivedAt = now;
     const isBusy = this.#publishing > 0 && this.#meanGapMs * MIN_EXPECTED_ORDERS < this.#lingerMs;
-    const lingerMs = this.#lingerMs * (isCrowded ? LINGERS_IN_CROWD : Number(isBusy));
+    const lingerMs = this.#lingerMs * (isUnderPressure ? LINGERS_UNDER_PRESSURE : Number(isBusy));
     if (lingerMs > 0) this.#waiting ??= this.#linger(lingerMs);
     this.#publishing += 1;
     try {

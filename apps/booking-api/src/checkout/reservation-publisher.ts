@@ -6,7 +6,7 @@ import { errorMessage, systemTimers } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { traceSend } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import { type CheckoutSettings, Crowding } from './ports.ts';
+import { type CheckoutSettings, ProcessLoad } from './ports.ts';
 import { PublishGroups } from './publish-groups.ts';
 
 export interface WrittenRecord {
@@ -36,14 +36,14 @@ export class ReservationPublisher {
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<CheckoutSettings, 'PARTITION_KEY' | 'PUBLISH_LINGER_MS'>,
     @Inject(LOGGER) private readonly logger: Logger,
-    private readonly crowding: Crowding = new Crowding(),
+    private readonly load: ProcessLoad = new ProcessLoad(),
   ) {
     this.#groups = new PublishGroups(configuration.PUBLISH_LINGER_MS ?? 0, systemTimers);
   }
 
   /** Never rejects, and resolves within the linger and the producer's delivery timeout. */
   publish(events: readonly ReservationEvent[]): Promise<PublishOutcome> {
-    return this.#groups.join(performance.now(), () => this.#publish(events), this.crowding.isCrowded);
+    return this.#groups.join(performance.now(), () => this.#publish(events), this.load.isUnderPressure);
   }
 
   async #publish(events: readonly ReservationEvent[]): Promise<PublishOutcome> {

@@ -1,7 +1,7 @@
 /**
  * The open connections of the HTTP server, and their limit. Each costs memory and a file, so above the limit a new
  * connection replaces the one that has been idle for the longest time. If all are in use, it is closed after one response,
- * and a request that would begin a visit is refused.
+ * and the request of a program is refused.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
@@ -12,6 +12,7 @@ import type { Logger } from '@seatlog/service';
 const MIN_IDLE_MS = 1000;
 /** Above the limit, this share of further connections can be open for their refusal. Others are closed at once. */
 const REFUSING_SHARE = 0.25;
+const NEAR_LIMIT_SHARE = 0.8;
 /** The other files are for refusals, and for the connections to the stores and the payment provider. */
 const SHARE_OF_FILES = 0.6;
 const LIMITS_FILE = '/proc/self/limits';
@@ -39,6 +40,10 @@ export class Connections {
     return this.count > this.limit;
   }
 
+  get isNearLimit(): boolean {
+    return this.count > NEAR_LIMIT_SHARE * this.limit;
+  }
+
   has(socket: Socket): boolean {
     return this.#open.has(socket);
   }
@@ -58,7 +63,10 @@ export class Connections {
     const connection = this.#open.get(socket);
     if (connection === undefined) return now;
     this.#open.delete(socket);
-    this.#open.set(socket, { delayMs: 0, usedAt: now, response });
+    const used: Connection = { delayMs: 0, usedAt: now, response };
+    this.#open.set(socket, used);
+    // Thousands of idle connections would otherwise keep their last requests in memory.
+    response.on('finish', () => (used.response = null));
     return now - connection.delayMs;
   }
 
@@ -73,7 +81,8 @@ export class Connections {
       this.#open.delete(socket);
       if (isIdle(connection)) return void socket.destroy();
       // It goes to the end, so that the next search does not pass it again.
-      this.#open.set(socket, { ...connection, usedAt: now });
+      connection.usedAt = now;
+      this.#open.set(socket, connection);
     }
   }
 }

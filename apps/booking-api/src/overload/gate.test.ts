@@ -170,7 +170,7 @@ it('F70: compares the seats less often in a crowd, unless Redis has lost them', 
   const now = performance.now.bind(performance);
   let aheadMs = 0;
   using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
-  const isCrowded = vi.spyOn(gates, 'isCrowded', 'get');
+  const isUnderPressure = vi.spyOn(gates, 'isUnderPressure', 'get');
   const reconcile = vi.spyOn(seatLock, 'reconcile');
   const comparesAfter = async (minutes: number) => {
     reconcile.mockClear();
@@ -179,7 +179,7 @@ it('F70: compares the seats less often in a crowd, unless Redis has lost them', 
     return reconcile.mock.calls.length > 0;
   };
   expect(await comparesAfter(1)).toBe(true);
-  isCrowded.mockReturnValue(true);
+  isUnderPressure.mockReturnValue(true);
   expect([await comparesAfter(2), await comparesAfter(2)]).toEqual([false, true]);
   await redis.flushdb();
   expect(await comparesAfter(0)).toBe(true);

@@ -1,24 +1,32 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { systemClock, systemTimers, systemTurns } from '@seatlog/runtime';
-import { addGauge, HealthRegistry, Registry } from '@seatlog/service';
+import { addGauge, HealthRegistry, LISTENING_SOCKET_COUNT, Registry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyRequest } from 'fastify';
-import type { Crowding } from '../checkout/ports.ts';
+import type { ProcessLoad } from '../checkout/ports.ts';
 import type { Configuration } from '../configuration.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { Gate } from './gate.ts';
-import { Line, type Patience } from './line.ts';
+import { Line, type Patience, type TrackOptions } from './line.ts';
 import { BacklogService } from './backlog.service.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 
 /** A browser has come a long way, and a refusal would only make it send the same request again. */
-const VISIT_PATIENCE: Patience = { burstMs: 6000, overloadMs: 6000, isInVisit: true };
+const VISIT_TRACK = { burstMs: 6000, overloadMs: 6000, yieldsToConnections: false };
 /** A program begins with its order or its read, so it is told quickly if the shop has no time. */
-export const PROGRAM_PATIENCE: Patience = { burstMs: 750, overloadMs: 250, isInVisit: false };
-/** A refused visitor gets a later place in the queue. */
-const ARRIVAL_PATIENCE: Patience = { burstMs: 8000, overloadMs: 4000, isInVisit: false };
-const NO_GATE = { freeSlots: Infinity };
+export const PROGRAM_PATIENCE: Patience = { burstMs: 750, overloadMs: 250, yieldsToConnections: true };
+/**
+ * A place costs little more than a refusal, so these requests wait nearly as long as a page does. A turn starts more of
+ * them than it accepts connections, or they would pile up.
+ */
+const QUEUE_TRACK: TrackOptions = {
+  burstMs: 12_000,
+  overloadMs: 12_000,
+  yieldsToConnections: false,
+  gate: { freeSlots: Infinity },
+  startsPerTurn: 2 * LISTENING_SOCKET_COUNT,
+};
 const WRITES = ['paying writes', 'shopping writes', 'program writes'] as const;
 
 /** The lanes `paying` and `shopping` have a track for each gate. Their requests without a cookie are those of programs. */
@@ -26,12 +34,14 @@ export type TrackName = `${'paying' | 'shopping' | 'program'} ${'writes' | 'read
 
 /** The line of this process, and the two gates behind it. */
 @Injectable()
-export class Gates implements Crowding {
+export class Gates implements ProcessLoad {
   readonly reservations: Gate;
   readonly reads: Gate;
   readonly line: Line<TrackName>;
   /** Set by the waiting room. A request in the lane `waiting` counts as `arriving` unless its visitor has a place. */
   hasPlace: (request: FastifyRequest) => boolean = () => true;
+  /** Set by the waiting room, while hundreds wait or shop. */
+  hasCrowd = false;
 
   constructor(
     adapterHost: HttpAdapterHost<HttpAdapter>,
@@ -54,15 +64,15 @@ export class Gates implements Crowding {
     this.reads = new Gate({ limit: configuration.MAX_CONCURRENT_READS, stuckAfterMs });
     this.line = new Line(
       {
-        'paying writes': { ...VISIT_PATIENCE, gate: this.reservations },
-        'paying reads': { ...VISIT_PATIENCE, gate: this.reads },
-        'shopping writes': { ...VISIT_PATIENCE, gate: this.reservations },
-        'shopping reads': { ...VISIT_PATIENCE, gate: this.reads },
+        'paying writes': { ...VISIT_TRACK, gate: this.reservations },
+        'paying reads': { ...VISIT_TRACK, gate: this.reads },
+        'shopping writes': { ...VISIT_TRACK, gate: this.reservations },
+        'shopping reads': { ...VISIT_TRACK, gate: this.reads },
         // Reads are cheap, and most of them ask for an order that is already accepted.
         'program reads': { ...PROGRAM_PATIENCE, gate: this.reads },
         'program writes': { ...PROGRAM_PATIENCE, gate: this.reservations },
-        waiting: { ...VISIT_PATIENCE, gate: NO_GATE },
-        arriving: { ...ARRIVAL_PATIENCE, gate: NO_GATE },
+        waiting: QUEUE_TRACK,
+        arriving: QUEUE_TRACK,
       },
       {
         acceptDelayMs: () => adapterHost.httpAdapter.acceptQueues.delayMs,
@@ -97,7 +107,12 @@ export class Gates implements Crowding {
     );
   }
 
-  get isCrowded(): boolean {
-    return WRITES.some((name) => this.line.isBehind(name));
+  /** How long orders and baskets wait in the line. */
+  get delayMs(): number {
+    return Math.max(...WRITES.map((name) => this.line.delayMs(name)));
+  }
+
+  get isUnderPressure(): boolean {
+    return this.hasCrowd || WRITES.some((name) => this.line.isBehind(name));
   }
 }

@@ -23,13 +23,15 @@ export interface Patience {
   readonly burstMs: number;
   /** The same from the first refusal until the track is empty. A longer wait would serve no more requests. */
   readonly overloadMs: number;
-  /** Whether the requests continue a visit. The others let new connections go first, because those are no less urgent. */
-  readonly isInVisit: boolean;
+  /** Whether new connections go first. Their requests are just as urgent, and can only be refused once they are accepted. */
+  readonly yieldsToConnections: boolean;
 }
 
 export interface TrackOptions extends Patience {
   /** Limits the requests in flight. Tracks can share a gate. */
   readonly gate: { readonly freeSlots: number };
+  /** How many requests of this track fill a turn, if they cost less than an order. */
+  readonly startsPerTurn?: number;
 }
 
 export interface LineOptions {
@@ -82,10 +84,9 @@ export class Line<Name extends string> {
     this.#tracks = Object.values(this.#byName);
   }
 
-  /** How long the oldest request has been waiting. */
-  get delayMs(): number {
-    const now = this.#options.clock.monotonic();
-    return Math.max(...this.#tracks.map((track) => delayOf(track, now)));
+  /** How long the oldest request of a track has been waiting. */
+  delayMs(name: Name): number {
+    return delayOf(this.#byName[name], this.#options.clock.monotonic());
   }
 
   length(name: Name): number {
@@ -114,18 +115,19 @@ export class Line<Name extends string> {
   readonly #serve = (): void => {
     const now = this.#options.clock.monotonic();
     const pause = pauseMs(this.#options.acceptDelayMs());
-    let started = 0;
+    let shareLeft = 1;
     // A request takes its slot only after its body is read, so the gate does not know those of this turn yet.
     const slots = new Map<Track['gate'], number>();
     for (const track of this.#tracks) {
       if (track.waiting.length === 0) continue;
       if (track.waiting.length > BEHIND.requests && delayOf(track, now) > BEHIND.waitMs) track.behindAt = now;
       refuseOverdue(track, now);
-      if (track.isInVisit || now - track.startedAt >= pause) {
+      if (!track.yieldsToConnections || now - track.startedAt >= pause) {
         const free = slots.get(track.gate) ?? track.gate.freeSlots;
-        const count = this.#start(track, Math.min(free, Math.max(1, STARTS_PER_TURN - started)), now);
+        const { startsPerTurn = STARTS_PER_TURN } = track;
+        const count = this.#start(track, Math.min(free, Math.max(1, Math.round(shareLeft * startsPerTurn))), now);
         slots.set(track.gate, free - count);
-        started += count;
+        shareLeft -= count / startsPerTurn;
       }
       if (track.waiting.length === 0) track.isRefusing = false;
     }

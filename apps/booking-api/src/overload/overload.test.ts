@@ -67,7 +67,7 @@ it.each([
   ['shares the slots of a gate between its tracks', 0, 2, 'ppaaaaaaaaapp'],
 ])('Q11: the line %s', (_name, acceptDelayMs, freeSlots, expected) => {
   const [clock, deferred, gate] = [new ManualClock(), [] as (() => void)[], { freeSlots }];
-  const inVisit = { ...PROGRAM_PATIENCE, isInVisit: true, gate };
+  const inVisit = { ...PROGRAM_PATIENCE, yieldsToConnections: false, gate };
   const line = new Line(
     { p: inVisit, s: inVisit, a: { ...PROGRAM_PATIENCE, gate: { freeSlots: Infinity } } },
     {

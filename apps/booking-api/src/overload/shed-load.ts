@@ -71,9 +71,10 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
     if (connections.isOverLimit) reply.raw.shouldKeepAlive = false;
     const track = trackOf(request, gates);
     if (track === null) return proceed();
+    // The back of a queue is silent for a long time. Its connections must not replace those of shoppers.
+    if ((track === 'arriving' || track === 'waiting') && connections.isNearLimit) reply.raw.shouldKeepAlive = false;
     const isWrite = track.endsWith('writes');
-    const beginsVisit = track === 'arriving' || track.startsWith('program');
-    if (connections.isOverLimit && beginsVisit) return reject(reply, track, OVERLOADED);
+    if (connections.isOverLimit && track.startsWith('program')) return reject(reply, track, OVERLOADED);
     const closure = isWrite ? closureOf(options) : null;
     if (closure !== null) return reject(reply, track, closure);
     if (isWrite) arrivals.set(request.raw, arrivedAt ?? performance.now());

@@ -24,6 +24,8 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import type { StepTimer } from '../checkout/step-timer.ts';
+import { Gates } from '../overload/gates.ts';
+import { OrderReads } from '../overload/order-reads.ts';
 import { StatusPolls } from './status-polls.ts';
 
 /**
@@ -33,6 +35,7 @@ import { StatusPolls } from './status-polls.ts';
 @Injectable()
 export class OrderService {
   readonly #polls = new StatusPolls();
+  readonly #reads: OrderReads<OrderState>;
 
   constructor(
     private readonly orders: OrderRepository,
@@ -43,12 +46,15 @@ export class OrderService {
     private readonly giveWay: GiveWayPolicy,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
     @Inject(LOGGER) private readonly logger: Logger,
-  ) {}
+    gates: Gates,
+  ) {
+    this.#reads = new OrderReads(gates, (orderIds) => orders.readOrderStates(orderIds));
+  }
 
   async status(token: string): Promise<ReservationStatus> {
     const order = this.#verifyToken(token);
     return this.#read(order, async () => {
-      const state = await this.orders.readOrder(order.orderId);
+      const state = await this.#reads.read(order.orderId);
       const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
       const payment = hasEndedSeats ? await this.payments.readPayment(order.orderId) : null;
       const status = toStatusView(order, state, payment, this.#polls);

@@ -6,7 +6,7 @@ import { BoxOfficeModule } from '../box-office/box-office.module.ts';
 import { CatalogueModule } from '../catalogue/catalogue.module.ts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { CheckoutModule } from '../checkout/checkout.module.ts';
-import { BuyerQueue, Catalogue, Crowding, FormerResponses, ProviderGate, SeatLimits } from '../checkout/ports.ts';
+import { BuyerQueue, Catalogue, ProcessLoad, FormerResponses, ProviderGate, SeatLimits } from '../checkout/ports.ts';
 import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import { BuyerLimits } from '../limits/buyer-limits.ts';
 import { CardCheck } from '../limits/card-check.ts';
@@ -33,7 +33,7 @@ const checkout = CheckoutModule.register({
   providers: [
     { provide: Catalogue, useExisting: CatalogueService },
     { provide: BuyerQueue, useClass: CheckoutQueue },
-    { provide: Crowding, useExisting: Gates },
+    { provide: ProcessLoad, useExisting: Gates },
     { provide: SeatLimits, useClass: BuyerLimits },
     { provide: FormerResponses, useClass: SessionlessResponses },
     { provide: ProviderGate, useExisting: ProviderLimit },

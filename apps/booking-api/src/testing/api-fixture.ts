@@ -179,6 +179,10 @@ class FakeRepository {
     return order;
   }
 
+  async readOrderStates(orderIds: readonly string[]): Promise<OrderState[]> {
+    return (await Promise.all(orderIds.map((id) => this.readOrder(id)))).filter((order) => order !== null);
+  }
+
   async recheckPayment(): Promise<void> {}
 
   async readPayment(): Promise<null> {

@@ -7,29 +7,28 @@ import {
   type TokenSecrets,
   verifyStatusToken,
 } from '@seatlog/booking';
-import { SharedBatches, TicketRepository } from '@seatlog/booking-database';
+import { TicketRepository } from '@seatlog/booking-database';
 import { isSimulatedPayment } from '@seatlog/payments';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { type OrderTickets, orderTicketsSchema } from '@seatlog/contracts';
 import { ApiProblems } from '../http/api-problems.ts';
 import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
 import { InLane } from '../http/lanes.ts';
-
-const ORDERS_PER_READ = 200;
+import { Gates } from '../overload/gates.ts';
+import { OrderReads } from '../overload/order-reads.ts';
 
 @ApiTags('tickets')
 @Controller()
 export class TicketsController {
-  /** Reading an order takes five statements, and reading a hundred takes no more. */
-  readonly #reads = new SharedBatches(ORDERS_PER_READ, async (orderIds: readonly string[]) => {
-    const orders = await this.tickets.readOrders(orderIds);
-    return orderIds.map((id) => orders.find(({ orderId }) => orderId === id));
-  });
+  readonly #reads: OrderReads<Awaited<ReturnType<TicketRepository['readOrders']>>[number]>;
 
   constructor(
-    private readonly tickets: TicketRepository,
+    tickets: TicketRepository,
+    gates: Gates,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
-  ) {}
+  ) {
+    this.#reads = new OrderReads(gates, (orderIds) => tickets.readOrders(orderIds));
+  }
 
   @Get('reservations/:token/tickets')
   @InLane('paying')
@@ -44,8 +43,8 @@ export class TicketsController {
     const { TOKEN_SECRET } = this.configuration;
     const placed = verifyStatusToken(token, acceptedSecrets(this.configuration));
     if (placed === null) throw new BookingProblem('NOT_FOUND', 'No reservation matches this token');
-    const order = await this.#reads.run(placed.orderId).catch(unavailable);
-    if (order === undefined) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
+    const order = await this.#reads.read(placed.orderId).catch(unavailable);
+    if (order === null) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
     const details = describeDetails(order);
     return {
       ...describeEvent(order),

@@ -1,6 +1,6 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { Inject, Injectable } from '@nestjs/common';
-import { isStrained, Pace, type SaleLoad, type Queue, ROUND_MS, SEATS_PER_BUYER } from '@seatlog/booking';
+import { isLarge, isStrained, Pace, type SaleLoad, type Queue, ROUND_MS, SEATS_PER_BUYER } from '@seatlog/booking';
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
@@ -44,7 +44,8 @@ export class LoadMeter {
     return { drainMs, isDraining, accepted: totals.accepted - before.accepted, failed: totals.failed - before.failed };
   }
 
-  sample(): void {
+  sample(queues: readonly Queue[]): void {
+    this.gates.hasCrowd = queues.some(isLarge);
     const now = performance.now();
     const recent = this.#samples.filter(({ at }) => now - at < UTILIZATION_WINDOW_MS);
     this.#samples = [...recent, { at: now, ...this.metrics.totals, loop: performance.eventLoopUtilization() }];
@@ -61,9 +62,10 @@ export class LoadMeter {
     const load = {
       now,
       ordersPerSecond: queue.shoppers.ordersPerSecond(now),
+      places: queue.places,
       utilization: performance.eventLoopUtilization(this.#samples[0]?.loop).utilization,
       latencyMs: this.metrics.latency.p95(performance.now()),
-      isSlow: isStrained(this.sale) || this.gates.line.delayMs > SLOW.lineMs,
+      isSlow: isStrained(this.sale) || this.gates.delayMs > SLOW.lineMs,
       isProviderSlow: meetsUnknownLimit,
       confirmedPerSecond: drainMs > SLOW.drainMs ? (this.backlog.recordsPerSecond ?? 0) / seatsPerBuyer : null,
       shoppingMs: queue.shoppers.shoppingMs,

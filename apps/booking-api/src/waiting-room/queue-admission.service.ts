@@ -76,7 +76,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       name: 'queue admission',
       run: async (_signal, round) => {
         const entries = this.log.isLoaded && this.catalogue.isLoaded ? this.catalogue.events : [];
-        this.load.sample();
+        this.load.sample(entries.flatMap(({ event }) => this.log.knownQueueOf(event.eventId) ?? []));
         this.#isIdle = entries.length > 0;
         const failed = await Promise.all(entries.map((entry) => this.#advance(entry)));
         for (const failure of failed) if (failure !== null) round.waitFor(failure);
@@ -148,7 +148,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       now,
       seats,
       isPaused: mustPause(this.load.sale),
-      pace: pace.perSecond,
+      pace: pace.besideArrivals,
       paymentsPerSecond: this.provider.authorizationsPerSecond / (1 + this.#otherBusyQueues(queue)),
       paymentDelayMs: this.provider.delayMs,
       maxShoppers,

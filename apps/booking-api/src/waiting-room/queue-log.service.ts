@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import {
   applyQueueRecord,
   BookingProblem,
+  isLarge,
   NewerRecordError,
   type Queue,
   type QueueRecord,
@@ -9,17 +11,16 @@ import {
 } from '@seatlog/booking';
 import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { errorMessage, systemTimers, withTimeout } from '@seatlog/runtime';
+import { errorMessage, withTimeout } from '@seatlog/runtime';
 import { BackgroundLoop, HealthRegistry, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import { PublishGroups } from '../checkout/publish-groups.ts';
 import type { Configuration } from '../configuration.ts';
 
 const PARTITION = { topic: waitingRoom.name, partition: 0 };
 /** Limits the brokers' work to 40 batches per second and process, whatever the size of the crowd. */
 const LINGER_MS = 25;
-/** The newcomers of a crowd are written in larger batches, because they are going to wait anyway. */
-const JOIN_LINGER_MS = 150;
+/** The records of a large queue wait this long for each other. Its orders then reach all later steps in batches too. */
+const LARGE_LINGER_MS = 250;
 const APPEND_TIMEOUT_MS = 4000;
 const MAX_APPENDS_IN_FLIGHT = 10_000;
 const RETRY_DELAY_MS = 1000;
@@ -39,7 +40,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   #nextOffset = 0;
   #nextBatch = Promise.withResolvers<void>();
   #appendsInFlight = 0;
-  readonly #joins = new PublishGroups(JOIN_LINGER_MS, systemTimers);
+  #lingering: Promise<void> | null = null;
   readonly #loop = new BackgroundLoop();
 
   constructor(
@@ -117,8 +118,10 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   async #append(value: QueueRecord): Promise<void> {
-    const send = () => this.#producer.send({ ...PARTITION, topic: waitingRoom, key: value.eventId, value });
-    const { offset } = await (value.type === 'Joined' ? this.#joins.join(performance.now(), send) : send());
+    const queue = this.#queues?.get(value.eventId);
+    if (queue !== undefined && isLarge(queue))
+      await (this.#lingering ??= sleep(LARGE_LINGER_MS).then(() => void (this.#lingering = null)));
+    const { offset } = await this.#producer.send({ ...PARTITION, topic: waitingRoom, key: value.eventId, value });
     while (this.#nextOffset <= offset) await this.#nextBatch.promise;
   }
 

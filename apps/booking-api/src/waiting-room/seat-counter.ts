@@ -8,6 +8,8 @@ import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
 
 /** Limits the load on Redis: the 60,000 seats of a stadium are counted every 6 s. */
 const COUNTED_SEATS_PER_MS = 10;
+/** A count lasts longer while many seats are free, because the queue subtracts those that its buyers have taken since. */
+const PLENTY = { msPerFreeSeat: 1, maxMs: 10_000 };
 /** Fewer baskets say little about how many seats the other buyers take. */
 const MIN_HOLDERS = 20;
 
@@ -38,9 +40,12 @@ export class SeatCounter {
       this.logger.warn({ cause: errorMessage(error) }, 'cannot count the free seats, so nobody is admitted');
       return null;
     });
-    const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS);
     this.#counts.set(queue, { result: latest?.result ?? result, expiresAt: Infinity });
-    void result.then(() => this.#counts.set(queue, { result, expiresAt }));
+    void result.then((counts) => {
+      const plentyMs = Math.min(PLENTY.maxMs, PLENTY.msPerFreeSeat * (counts?.free ?? 0));
+      const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS, plentyMs);
+      this.#counts.set(queue, { result, expiresAt });
+    });
     return latest?.result ?? result;
   }
 

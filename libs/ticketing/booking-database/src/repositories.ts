@@ -27,7 +27,7 @@ import {
   readReservationStatuses,
   readSeats,
 } from './statements/read-catalogue.ts';
-import { findRecordedOrders, readOrder } from './statements/read-order.ts';
+import { findRecordedOrders, readOrder, readOrderStates } from './statements/read-order.ts';
 import { readOrderTimes } from './statements/read-order-times.ts';
 import { readSale } from './statements/read-sale.ts';
 import { readSessionOrders } from './statements/read-session-orders.ts';
@@ -79,6 +79,7 @@ export class OrderRepository extends repositoryOf({
   rejectLostOrders,
   requestMissingMails,
   readOrder,
+  readOrderStates,
   findRecordedOrders,
   findLiveOrders,
   readOrderTimes,

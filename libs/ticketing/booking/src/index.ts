@@ -93,6 +93,7 @@ export {
   isStrained,
   limitOfRound,
   LOBBY_MS,
+  isLarge,
   maxHoldMs,
   mustPause,
   nextRound,

@@ -31,10 +31,20 @@ export interface OrderedSeat {
 
 /** Returns null if nothing has been recorded for the order yet. Seats without a recorded reservation are omitted. */
 export async function readOrder(database: BookingDatabase, orderId: string): Promise<OrderState | null> {
-  const rows = await database
+  return toOrder(await selectRows(database, [orderId]));
+}
+
+/** Like `readOrder`, for several orders. Those without a record are left out. */
+export async function readOrderStates(database: BookingDatabase, orderIds: readonly string[]): Promise<OrderState[]> {
+  const byOrder = Map.groupBy(await selectRows(database, orderIds), (row) => row.order_id);
+  return [...byOrder.values()].flatMap((rows) => toOrder(rows) ?? []);
+}
+
+function selectRows(database: BookingDatabase, orderIds: readonly string[]) {
+  return database
     .selectFrom('orders')
     .leftJoin('reservations', 'reservations.order_id', 'orders.id')
-    .where('orders.id', '=', orderId)
+    .where('orders.id', '=', anyOf(orderIds))
     .select([
       'orders.id as order_id',
       'orders.event_id',
@@ -58,6 +68,9 @@ export async function readOrder(database: BookingDatabase, orderId: string): Pro
     ])
     .orderBy('reservations.seat_id')
     .execute();
+}
+
+function toOrder(rows: Awaited<ReturnType<typeof selectRows>>): OrderState | null {
   const [order] = rows;
   if (order === undefined) return null;
   const seats = rows.flatMap((row): OrderedSeat[] => {

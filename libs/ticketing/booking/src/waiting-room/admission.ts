@@ -6,6 +6,7 @@ import { type Queue, ROUND_MS } from './queue.ts';
 export const CROWD_WINDOW_MS = 10_000;
 export const LOBBY_MS = 30 * 60_000;
 const STRAINED_CROWD_SHARE = 0.2;
+const LARGE_QUEUE = 300;
 const MAX_DRAIN_MS = 2000;
 const MAX_FAILURES_PER_ORDER = 0.25;
 /** Until the baskets show how many seats a buyer takes. */
@@ -44,6 +45,11 @@ export function mustPause(load: SaleLoad): boolean {
 /** A crowd is more visitors than the shop lets in without a queue. `visitors` are the different sessions of one window. */
 export function isCrowd(visitors: number, threshold: number, isSaleStrained: boolean): boolean {
   return visitors >= threshold * (isSaleStrained ? STRAINED_CROWD_SHARE : 1);
+}
+
+/** Returns whether so many wait or shop that the shop should save CPU time rather than milliseconds. */
+export function isLarge({ phase, uncalled, shoppers }: Queue): boolean {
+  return shoppers.size + (phase === 'sold-out' ? 0 : uncalled) >= LARGE_QUEUE;
 }
 
 export interface AdmissionFacts {

@@ -104,14 +104,37 @@ it('L18: returns to its pace after an outage', () => {
   expect(Math.min(...rates(120))).toBeGreaterThan(140);
 });
 
+describe('an API whose time goes into polls and small batches', () => {
+  const load = { utilization: 1, isSlow: false, isProviderSlow: false, confirmedPerSecond: null, shoppingMs: 15_000 };
+
+  it('L18: admits few during a rush of arrivals, and has its whole pace back afterwards', () => {
+    const pace = new Pace();
+    const admitted = Array.from({ length: 12 }, (_, second) => {
+      const places = 1200 * Math.min(10, second + 1);
+      pace.adjust({ ...load, now: 1000 * second, places, ordersPerSecond: 10, latencyMs: 1500 });
+      return pace.besideArrivals;
+    });
+    expect(admitted).toEqual([...Array(10).fill(12), 60, 60]);
+  });
+
+  it('L18: gets more buyers while its orders are quick, and fewer only if they stay slow', () => {
+    const pace = new Pace();
+    const paces = [400, 400, 400, 2000, 2000, 2000].map((latencyMs, second) => {
+      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 60, latencyMs });
+      return Math.round(pace.perSecond);
+    });
+    expect(paces).toEqual([66, 73, 75, 75, 75, 64]);
+  });
+});
+
 it('Q5: does not wait for one whole hold after another if a tenth of the baskets are abandoned', () => {
   const { secondOf, withoutSeats } = sell({ pairs: 10_000, leaving: 10, seconds: 600 });
   expect([secondOf(1) > 0, withoutSeats]).toEqual([true, 0]);
   expect(secondOf(0.95)).toBeLessThan(240);
 });
 
-it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,200 times per second', (waiting) => {
+it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,000 times per second', (waiting) => {
   const rates = Array.from({ length: waiting }, (_, ahead) => 1000 / pollDelayMs(ahead, 150, waiting));
-  expect(rates.reduce((a, b) => a + b)).toBeLessThan(1200);
+  expect(rates.reduce((a, b) => a + b)).toBeLessThan(1000);
   expect(goneMs(waiting)).toBeGreaterThan(CHECK_IN_MS + maxPollMs(waiting));
 });

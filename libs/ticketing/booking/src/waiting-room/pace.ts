@@ -7,7 +7,12 @@
  */
 
 /** Orders per second before the shop has shown what it can take. */
-export const START_PACE = 130;
+export const START_PACE = 60;
+/**
+ * Entering the shop is about half of the work of a purchase. While the API is idle enough for the other half, the pace
+ * rises this far without waiting for orders.
+ */
+const UNPROVEN = { maxPace: 130, utilization: 0.4 };
 const MIN_PACE = 5;
 /** The share of its time that the API should work. */
 const TARGET_UTILIZATION = 0.85;
@@ -18,13 +23,27 @@ const STEP = { up: 1.1, down: 0.85 };
 /** A slow shop gets this share of what it serves, so that it catches up. */
 const CATCH_UP_SHARE = 0.8;
 /** For the 95th percentile of orders in the API, without the provider's time. */
-const MAX_LATENCY_MS = 700;
-const MIN_PROBE_MS = 20_000;
+const LATENCY = { quickMs: 750, maxMs: 1000 };
+/** The API counts as slow after so many slow seconds in a row. A shorter time is a stall. */
+const SLOW_SECONDS = 3;
+/**
+ * A busy API that is still quick can often take more, because its batches grow. The pace tries this share more, but no
+ * more than would leave a backlog of `backlogMs` after a shopping time.
+ */
+const TRIAL = { maxShare: 0.25, backlogMs: 4000 };
+const MIN_PROBE_MS = 30_000;
+/**
+ * So many new visitors cost as much as a whole purchase. They take at most `maxShare` of the pace.
+ * In a rush, `rushFactor` times the start pace arrive.
+ */
+const ARRIVALS = { perOrder: 8, maxShare: 0.8, rushFactor: 4, lastsMs: 4000 };
 
 export interface ShopLoad {
   readonly now: number;
   /** Recent paid orders. */
   readonly ordersPerSecond: number;
+  /** How many visitors have taken a place so far. */
+  readonly places?: number;
   /** The share of its time in which the API has worked, or waited for a core. */
   readonly utilization: number;
   /** null if there were too few orders. */
@@ -47,11 +66,29 @@ export class Pace {
   limit: PaceLimit = 'growth';
   /** What the shop served when it was last slow. */
   #ceiling: { readonly perSecond: number; readonly at: number; readonly limit: PaceLimit } | null = null;
+  #places = 0;
+  #arrivals = 0;
+  #rushEndsAt = -Infinity;
+  #slowSeconds = 0;
+
+  /** The pace, less what new visitors take of the shop. Their rush lasts seconds, and they see nothing until they have a place. */
+  get besideArrivals(): number {
+    // One arrival is part of each purchase.
+    const extra = Math.max(0, this.#arrivals - this.perSecond);
+    return this.perSecond - Math.min(extra / ARRIVALS.perOrder, ARRIVALS.maxShare * this.perSecond);
+  }
 
   /** Call it once per second. */
   adjust(load: ShopLoad): void {
+    const { places = 0 } = load;
+    [this.#arrivals, this.#places] = [places - this.#places, places];
     const limit = slowPart(load);
+    if (this.#arrivals > ARRIVALS.rushFactor * START_PACE) this.#rushEndsAt = load.now + ARRIVALS.lastsMs;
+    this.#slowSeconds = limit === null ? 0 : this.#slowSeconds + 1;
     if (limit === null) return this.#rise(load);
+    // A rush says nothing about what the shop can take afterwards.
+    const isExcused = load.now < this.#rushEndsAt && this.perSecond <= START_PACE;
+    if (isExcused || (limit === 'api' && this.#slowSeconds < SLOW_SECONDS)) return;
     const served = load.confirmedPerSecond ?? load.ordersPerSecond;
     const target = CATCH_UP_SHARE * served;
     this.perSecond = Math.max(MIN_PACE, STEP.down * this.perSecond, Math.min(STEP.up * this.perSecond, target));
@@ -60,9 +97,12 @@ export class Pace {
     if (this.perSecond <= target) this.#ceiling = { perSecond: served, at: load.now, limit };
   }
 
-  #rise({ now, ordersPerSecond, utilization, shoppingMs }: ShopLoad): void {
+  #rise({ now, ordersPerSecond, utilization, latencyMs, shoppingMs }: ShopLoad): void {
     const growth = Math.min(MAX_GROWTH, TARGET_UTILIZATION / utilization);
-    let target = Math.max(START_PACE, ordersPerSecond * growth);
+    const isQuick = latencyMs !== null && latencyMs < LATENCY.quickMs;
+    const trial = isQuick ? 1 + Math.min(TRIAL.maxShare, TRIAL.backlogMs / (shoppingMs ?? Infinity)) : 0;
+    const unproven = Math.min(UNPROVEN.maxPace, (this.perSecond * UNPROVEN.utilization) / utilization);
+    let target = Math.max(START_PACE, unproven, ordersPerSecond * Math.max(growth, trial));
     this.limit = growth <= STEP.up ? 'api' : 'growth';
     if (this.#ceiling !== null) {
       // The pace stays just below the ceiling for two shopping times. Then it rises ever faster, because the cause may be gone.
@@ -79,5 +119,5 @@ export class Pace {
 function slowPart({ confirmedPerSecond, isProviderSlow, isSlow, latencyMs }: ShopLoad): PaceLimit | null {
   if (confirmedPerSecond !== null) return 'workers';
   if (isProviderSlow) return 'provider';
-  return isSlow || (latencyMs ?? 0) > MAX_LATENCY_MS ? 'api' : null;
+  return isSlow || (latencyMs ?? 0) > LATENCY.maxMs ? 'api' : null;
 }

@@ -1,9 +1,10 @@
-import { START_PACE } from './pace.ts';
 import { CHECK_IN_MS, maxPollMs } from './presence.ts';
 
 /** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
 const FRONT_FACTOR = 10;
-const SLOWEST_AT_FRONT_MS = 2000;
+const SLOWEST_AT_FRONT_MS = 4000;
+/** A queue that is slower than this, or that stands still, can speed up at any moment. */
+const MIN_EXPECTED_PACE = 85;
 
 export interface PollSchedule {
   readonly minMs: number;
@@ -19,7 +20,7 @@ export interface PollSchedule {
 export function pollSchedule(admittedPerSecond: number, waiting = 0): PollSchedule {
   const maxMs = maxPollMs(waiting);
   const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.round(maxMs / FRONT_FACTOR));
-  return { minMs, maxMs, msPerPlace: 1000 / Math.max(START_PACE, admittedPerSecond), checkInMs: CHECK_IN_MS };
+  return { minMs, maxMs, msPerPlace: 1000 / Math.max(MIN_EXPECTED_PACE, admittedPerSecond), checkInMs: CHECK_IN_MS };
 }
 
 export function pollDelayMs(ahead: number, admittedPerSecond: number, waiting = 0): number {

@@ -4,20 +4,21 @@
 export const CHECK_IN_MS = 15_000;
 /** Leaves time for the next buyer to get the turn within a minute. */
 const MIN_GONE_MS = 45_000;
-/** The back of a queue polls so often per second in total. The longest pause is half of a turn, so that nobody misses one. */
-const BACK = { pollsPerSecond: 400, minMs: 10_000, maxMs: 300_000 };
+const RESPONSE_MS = 1000;
+/** The back of a queue polls less often than this per second in total. The longest pause is half of a turn, so that nobody misses one. */
+const BACK = { pollsPerSecond: 250, baseMs: 9000, minMs: 10_000, maxMs: 300_000 };
 /** While buyers wait, the log gets a record of presence at least this often. */
 const MAX_SILENCE_MS = 4000;
 const MAX_COUNTED_GAP_MS = 6000;
 
 /** The longest pause between two requests of a buyer, while so many wait. */
 export function maxPollMs(waiting: number): number {
-  return Math.round(Math.min(BACK.maxMs, Math.max(BACK.minMs, (1000 * waiting) / BACK.pollsPerSecond)));
+  return Math.round(Math.min(BACK.maxMs, Math.max(BACK.minMs, BACK.baseMs + (1000 * waiting) / BACK.pollsPerSecond)));
 }
 
 /** How long a buyer may go without a check-in, while so many wait. */
 export function goneMs(waiting: number): number {
-  return Math.max(MIN_GONE_MS, maxPollMs(waiting) + 2 * CHECK_IN_MS);
+  return Math.max(MIN_GONE_MS, maxPollMs(waiting) + CHECK_IN_MS + RESPONSE_MS);
 }
 
 /**

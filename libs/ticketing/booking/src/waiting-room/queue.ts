@@ -69,7 +69,8 @@ export class Queue {
   #lobby: Lobby | null;
   readonly #bySession = new Map<string, Entry>();
   readonly #byNumber: Entry[] = [];
-  readonly #rounds: Round[] = [];
+  #lastRound: Round | undefined;
+  readonly #rounds: Pick<Round, 'at' | 'turns'>[] = [];
   readonly #presence = new PresenceClock();
   /** Cache of `line`. */
   #line: number[] | null = null;
@@ -86,7 +87,7 @@ export class Queue {
   }
 
   get lastRound(): Round | undefined {
-    return this.#rounds.at(-1);
+    return this.#lastRound;
   }
 
   get places(): number {
@@ -286,7 +287,8 @@ export class Queue {
       turns += 1;
     }
     if (turns > this.turns) this.#line = null;
-    this.#rounds.push({ ...record, turns });
+    this.#lastRound = { ...record, turns };
+    this.#rounds.push({ at, turns });
   }
 
   #enter({ sessionId, at }: QueueRecordOf<'Entered'>): void {

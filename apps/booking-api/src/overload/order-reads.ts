@@ -1,0 +1,29 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { SharedBatches } from '@seatlog/booking-database';
+import type { ProcessLoad } from '../checkout/ports.ts';
+
+const ORDERS_PER_READ = 200;
+const LINGER_MS = 100;
+
+/** Lets the buyers of a busy shop share their statements, because reading a hundred orders costs little more than one. */
+export class OrderReads<Order extends { readonly orderId: string }> {
+  readonly #load: ProcessLoad;
+  readonly #read: (orderIds: readonly string[]) => Promise<readonly Order[]>;
+  readonly #batches = new SharedBatches(ORDERS_PER_READ, async (orderIds: readonly string[]) => {
+    const orders = await this.#read(orderIds);
+    return orderIds.map((id) => orders.find(({ orderId }) => orderId === id));
+  });
+  #lingering: Promise<void> | null = null;
+
+  constructor(load: ProcessLoad, read: (orderIds: readonly string[]) => Promise<readonly Order[]>) {
+    this.#load = load;
+    this.#read = read;
+  }
+
+  /** Returns null if the order is not recorded yet. */
+  async read(orderId: string): Promise<Order | null> {
+    if (!this.#load.isUnderPressure) return (await this.#read([orderId]))[0] ?? null;
+    await (this.#lingering ??= sleep(LINGER_MS).then(() => void (this.#lingering = null)));
+    return (await this.#batches.run(orderId)) ?? null;
+  }
+}
