@@ -35,6 +35,9 @@ const shared = {
   },
 };
 
+/** `nx test` names the folder of its project. */
+const projectFolder = process.env['VITEST_FOLDER'];
+const unitFolders = projectFolder ? [projectFolder] : ['libs/*/*/src', 'apps/*/src', 'tests/repository', 'load-tests'];
 /** Some tests wait for servers, and the additional worker uses that time. */
 const unitWorkers = availableParallelism() + 1;
 const systemTimeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
@@ -53,12 +56,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'unit',
-          include: [
-            'libs/*/*/src/**/*.test.ts',
-            'apps/*/src/**/*.test.ts',
-            'tests/repository/**/*.test.ts',
-            'load-tests/**/*.test.ts',
-          ],
+          include: unitFolders.map((folder) => `${folder}/**/*.test.ts`),
           setupFiles: ['./tests/property-seed.ts'],
           testTimeout: 120_000,
           hookTimeout: 180_000,

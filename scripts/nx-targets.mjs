@@ -1,24 +1,37 @@
-// Nx plugin that adds the targets `lint`, `typecheck` and `test` to each project, and `serve` to each Nest app.
-// nx.json defines their inputs.
-import { readFileSync } from 'node:fs';
+// Nx plugin that adds the targets `lint`, `typecheck` and `test` to each project, and `serve` to each app that keeps
+// running. nx.json defines their inputs.
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
 
 export const name = 'project-targets';
 
-function isNestApp(root, workspaceRoot) {
-  const { dependencies = {} } = JSON.parse(readFileSync(path.join(workspaceRoot, root, 'package.json'), 'utf8'));
-  return root.startsWith('apps/') && '@nestjs/common' in dependencies;
+/** These apps do their work and exit. */
+const COMMANDS = ['apps/cli', 'apps/provision'];
+
+const bootstrap = (command) => ({ command: `node scripts/bootstrap.mjs ${command}` });
+
+function testTarget(root, workspaceRoot) {
+  const hasTests = readdirSync(path.join(workspaceRoot, root), { recursive: true }).some((file) =>
+    file.endsWith('.test.ts'),
+  );
+  return {
+    ...bootstrap(`vitest run --project unit${hasTests ? '' : ' --passWithNoTests'}`),
+    // As an argument, the folder would select all of its tests in addition to a file that the user names.
+    options: { env: { VITEST_FOLDER: root === 'tests' ? 'tests/repository' : root } },
+  };
 }
 
-function targetsOf(root, workspaceRoot) {
-  const bootstrap = (command) => ({ command: `node scripts/bootstrap.mjs ${command}` });
+function projectAt(root, workspaceRoot) {
+  const isApp = root.startsWith('apps/');
+  const serve = bootstrap(root === 'apps/demo' ? 'serve' : `serve ${path.basename(root)}`);
   return {
-    lint: bootstrap(`oxlint ${root}`),
-    typecheck: bootstrap(`typecheck ${root}`),
-    test: bootstrap(`vitest run --project unit --passWithNoTests ${root}/`),
-    ...(isNestApp(root, workspaceRoot) && {
-      serve: { ...bootstrap(`serve ${path.basename(root)}`), continuous: true },
-    }),
+    projectType: isApp ? 'application' : 'library',
+    targets: {
+      lint: bootstrap(`oxlint ${root}`),
+      typecheck: bootstrap(`typecheck ${root}`),
+      test: testTarget(root, workspaceRoot),
+      ...(isApp && !COMMANDS.includes(root) && { serve: { ...serve, continuous: true } }),
+    },
   };
 }
 
@@ -27,6 +40,6 @@ export const createNodes = [
   (manifests, _options, { workspaceRoot }) =>
     manifests.map((manifest) => {
       const root = path.posix.dirname(manifest);
-      return [manifest, { projects: { [root]: { targets: targetsOf(root, workspaceRoot) } } }];
+      return [manifest, { projects: { [root]: projectAt(root, workspaceRoot) } }];
     }),
 ];
