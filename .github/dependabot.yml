@@ -3,7 +3,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /scripts/packaging/tools]
+    directories: [/, /scripts/dev/prefresh, /scripts/packaging/tools]
     schedule: { interval: weekly }
     groups:
       compatible: { update-types: [minor, patch] }

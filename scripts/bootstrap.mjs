@@ -28,7 +28,7 @@ const commands = {
   format: 'scripts/format.ts',
   oxlint: 'node_modules/oxlint/bin/oxlint',
   pack: 'scripts/pack.ts',
-  serve: 'apps/demo/src/serve-main.ts',
+  serve: 'scripts/dev/main.ts',
   simulate: 'tests/simulation/main.ts',
   starter: 'scripts/starter.ts',
   test: 'scripts/test.ts',

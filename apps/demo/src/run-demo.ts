@@ -68,6 +68,11 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   const { settings, warnings } = demoSettings({ ...options, eventIds: ownIds });
   for (const warning of warnings) print(`  ! ${warning}`);
   const browserUrls = readBrowserUrls();
+  const processes: SupervisedProcess[] = [];
+  // `npm run dev` sends this signal when it has new code.
+  process.on('SIGUSR2', () => {
+    for (const supervised of processes) supervised.skipBackoff();
+  });
   await using stage = options.console ? await Stage.open() : null;
   const stack = await startTicketing({
     fresh: options.fresh,
@@ -94,7 +99,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   });
   await configureSale(stack, options);
   recordDemo(stack.dataDirectory);
-  const processes = [...supervise(stack, signal, print)];
+  processes.push(...supervise(stack, signal, print));
   const { controlRoom, ghostBuyers } = stage === null ? {} : openStage(stack, stage, processes, signal);
   // Their orders would bury those of the organiser. The shop's slider starts them.
   if (ownIds.length > 0) ghostBuyers?.configure({ perMinute: 0 });
@@ -194,7 +199,7 @@ function welcome(
       ? [['Simulated', `${simulated.replicaDistanceMs} ms between the brokers`]]
       : []),
     ...Object.entries(browserUrls).flatMap(([name, url]) =>
-      name in apps ? [['Forwarded', `${url} → ${apps[name]}`]] : [],
+      name in apps ? [['Forwarded', `${url} → ${name} at ${apps[name]}`]] : [],
     ),
     ['Data, logs', relative(process.cwd(), dataDirectory) || dataDirectory],
   ];

@@ -7,10 +7,14 @@ import { until } from './until.ts';
 const LEFTOVER_STOP_MS = 30_000;
 const LEFTOVER_KILL_MS = 30_000;
 
-export async function endProcess(identity: ProcessIdentity, stopSignal: NodeJS.Signals): Promise<void> {
+export async function endProcess(
+  identity: ProcessIdentity,
+  stopSignal: NodeJS.Signals,
+  stopWithinMs = LEFTOVER_STOP_MS,
+): Promise<void> {
   send(identity, stopSignal);
   send(identity, 'SIGCONT');
-  if (await waitForEnd(identity, LEFTOVER_STOP_MS)) return;
+  if (await waitForEnd(identity, stopWithinMs)) return;
   send(identity, 'SIGKILL');
   if (await waitForEnd(identity, LEFTOVER_KILL_MS)) return;
   throw new LocalStackError('DID_NOT_STOP', `Process ${identity.pid} of an earlier run does not stop`, {

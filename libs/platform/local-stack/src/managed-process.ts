@@ -31,7 +31,7 @@ export interface ProcessExit {
 export interface ProcessSpecification {
   readonly name: string;
   readonly command: string;
-  /** Read again for each start. */
+  /** Read again for each start, like `environment`. */
   readonly args: readonly string[];
   /** Complete environment of the child. Only SEATLOG_PARENT_PID is added. */
   readonly environment: Readonly<Record<string, string | undefined>>;

@@ -30,10 +30,10 @@ export function removeProcessRecord(dataDirectory: string, name: string, pid: nu
   if (readRecord(file)?.pid === pid) rmSync(file, { force: true });
 }
 
-/** Asks the process with this name to shut down, if it is running. Does not wait. */
-export function requestStop(dataDirectory: string, name: string): void {
+/** Returns the process with this name, if it is running. */
+export function runningProcess(dataDirectory: string, name: string): ProcessIdentity | undefined {
   const record = readRecord(fileOf(dataDirectory, name));
-  if (record !== undefined && isAlive(record)) process.kill(record.pid, record.stopSignal);
+  return record !== undefined && isAlive(record) ? record : undefined;
 }
 
 function readRecord(file: string): ProcessRecord | undefined {

@@ -6,8 +6,8 @@ import { portOrFree } from './free-port.ts';
 import { LocalStackError } from './local-stack-error.ts';
 import { type ChildServer, childServer, StackProcess } from './managed-process.ts';
 import { type Machine, onMachine } from './network/machines.ts';
+import { launchOf } from './overrides.ts';
 import { endOrphans } from './process-file.ts';
-import { programFile } from './programs.ts';
 import { untilHttpOk } from './until.ts';
 
 const APP_START_DEADLINE_MS = 60_000;
@@ -38,7 +38,7 @@ export function localUrl(port: number | undefined): string {
 export async function startApp(options: AppOptions): Promise<AppServer> {
   const { app, name = app } = options;
   const dataDirectory = resolve(options.dataDirectory);
-  const program = programFile(app);
+  const program = launchOf(app, name).args.at(-1) ?? '';
   if (!existsSync(program)) {
     throw new LocalStackError('APP_NOT_BUILT', `${app} has not been built: ${program} does not exist`, {
       hint: 'Run npm run build.',
@@ -49,20 +49,23 @@ export async function startApp(options: AppOptions): Promise<AppServer> {
   const port = await portOrFree(options.port, name);
   const host = options.machine?.address ?? '127.0.0.1';
   const url = `http://${host}:${port}`;
-  // A restart must not use a bundle whose sources have changed since.
-  const commandLine = () => onMachine(options.machine, process.execPath, ['--enable-source-maps', programFile(app)]);
+  const commandLine = () =>
+    onMachine(options.machine, process.execPath, ['--enable-source-maps', ...launchOf(app, name).args]);
   const child = new StackProcess({
     name,
     command: commandLine().command,
     get args() {
       return commandLine().args;
     },
-    environment: childEnvironment({
-      NODE_ENV: 'production',
-      ...options.environment,
-      HTTP_HOST: host,
-      HTTP_PORT: String(port),
-    }),
+    get environment() {
+      return childEnvironment({
+        NODE_ENV: 'production',
+        ...options.environment,
+        ...launchOf(app, name).environment,
+        HTTP_HOST: host,
+        HTTP_PORT: String(port),
+      });
+    },
     dataDirectory,
     ready: (_, signal) => untilHttpOk(`${url}/health/ready`, signal),
     readyWithinMs: APP_START_DEADLINE_MS,

@@ -13,8 +13,8 @@ import {
 import { childEnvironment } from './child-environment.ts';
 import { portOrFree } from './free-port.ts';
 import { type ChildServer, childServer, StackProcess } from './managed-process.ts';
+import { launchOf } from './overrides.ts';
 import { endOrphans } from './process-file.ts';
-import { programFile } from './programs.ts';
 import { untilHttpOk } from './until.ts';
 
 /** Includes recovery of the logs after a crash. */
@@ -89,7 +89,7 @@ export async function startBroker(options: LocalBrokerOptions): Promise<BrokerSe
     name,
     command: process.execPath,
     get args() {
-      return [...(options.nodeArguments ?? []), programFile('broker'), '--config', file];
+      return [...(options.nodeArguments ?? []), ...launchOf('broker', name).args, '--config', file];
     },
     environment: childEnvironment({}),
     dataDirectory,

@@ -27,6 +27,7 @@ export class SupervisedProcess {
   #isExitRequested = false;
   /** Set while the process must stay down. */
   #startRequest: PromiseWithResolvers<void> | null = null;
+  #endBackoff = (): void => {};
 
   constructor(process: ManagedProcess, stopping: AbortSignal, print: (line: string) => void) {
     this.#process = process;
@@ -65,6 +66,11 @@ export class SupervisedProcess {
     this.#startRequest = null;
   }
 
+  /** Restarts a crashed process at once, for example because its code has changed. */
+  skipBackoff(): void {
+    this.#endBackoff();
+  }
+
   #keepDown(): void {
     this.#startRequest ??= Promise.withResolvers();
     if (this.#state === 'down') return;
@@ -86,7 +92,10 @@ export class SupervisedProcess {
       if (code === 0 || performance.now() - runningSince > STABLE_AFTER_MS) backoffMs = MIN_BACKOFF_MS;
       if (!stopping.aborted && !this.#isExitRequested) {
         print(`  ! ${process.name} exited (${signal ?? `code ${code}`}); restarting it. Log: ${process.logFile}`);
-        await unlessStopping(new Promise((resolve) => setTimeout(resolve, backoffMs)));
+        const backoff = Promise.withResolvers<void>();
+        this.#endBackoff = backoff.resolve;
+        setTimeout(backoff.resolve, backoffMs);
+        await unlessStopping(backoff.promise);
         backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
       }
       this.#isExitRequested = false;
