@@ -123,7 +123,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       await join.waitFor();
       expect([await page.title(), requests]).toEqual([loge.name, ['GET /hall/loge']]);
       await join.click();
-      await page.getByText('People ahead of you').waitFor();
+      await page.getByText('People ahead of you', { exact: true }).waitFor();
     });
 
     it('explains blocked scripts and cookies, and goes on once cookies are allowed', async () => {
@@ -137,11 +137,11 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       );
       await page.getByRole('heading', { name: 'Please allow cookies' }).waitFor();
       await expect.poll(() => plain.getByText('The shop needs JavaScript').isVisible()).toBe(true);
-      expect(requests).toEqual(['GET /hall/loge', PLACE, 'POST /sessions', PLACE]);
+      expect(requests).toEqual(['GET /hall/loge', PLACE, 'POST /session', PLACE]);
       await page.context().clearCookies();
       await page.evaluate(() => Reflect.set(window, 'allowsCookies', true));
       await page.getByRole('button', { name: 'Try again' }).click();
-      await page.getByText('People ahead of you').waitFor();
+      await page.getByText('People ahead of you', { exact: true }).waitFor();
     });
 
     it('counts down to the draw, and shows the number after it', async () => {
@@ -158,7 +158,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       await page.getByRole('heading', { name: "You're in the draw" }).waitFor();
       await page.getByText(/The sale starts in\s+(10:00|9:\d\d)/).waitFor();
       await page.unrouteAll({ behavior: 'wait' });
-      await page.getByText('People ahead of you').waitFor();
+      await page.getByText('People ahead of you', { exact: true }).waitFor();
     });
 
     it.each(['unknown', 'No%20id'])('says that the event %s does not exist', async (eventId) => {

@@ -85,7 +85,7 @@ export class PlaceWatcher {
     const reply = await this.#requestPlace();
     if (reply.ok || reply.status !== 401) return reply;
     // The cookie may only have been deleted. If a new one does not arrive either, the browser blocks cookies.
-    const session = await sendRequest('/sessions', { method: 'POST' });
+    const session = await sendRequest('/session', { method: 'POST' });
     return session.ok ? this.#requestPlace() : session;
   }
 
