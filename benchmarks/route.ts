@@ -7,10 +7,12 @@
  * Runs the real processes with a real Redis and a real broker. Both servers receive the same requests, interleaved.
  * The result is the CPU time of the server process per request. Prints a table and a JSON line.
  */
+import { createRequire } from 'node:module';
+import { signSession } from '@seatlog/booking';
+import { until } from '@seatlog/local-stack';
 import { timed } from './broker/process-cpu.ts';
 import { afterWarmUp, medians } from './rounds.ts';
-import { Buyers } from './route/buyers.ts';
-import { startRouteServers, type ServerUnderTest } from './route/route-servers.ts';
+import { startRouteServers, type ServerUnderTest, TOKEN_SECRET } from './route/route-servers.ts';
 import { median, printReport, table, times } from './report.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -33,18 +35,19 @@ const DEFAULT_ROUNDS = 7;
 const DEFAULT_REQUESTS = 3000;
 /** Seats for the requests that are sent before the sale is open. */
 const SPARE_SEATS = 500;
+const CONNECTIONS = 16;
+
+const autocannon = createRequire(import.meta.url)('autocannon') as (options: object) => Promise<{ '2xx': number }>;
 
 async function run(rounds: number, requests: number): Promise<RouteReport> {
   using directory = temporaryFolder('route');
-  await using servers = await startRouteServers(directory.path, (rounds + 1) * requests + SPARE_SEATS);
-  const [api, raw] = [new Buyers(servers.api), new Buyers(servers.raw)];
-  await api.waitUntilOnSale();
-  await raw.waitUntilOnSale();
+  await using servers = await startRouteServers(directory.path, (rounds + 1) * (requests + CONNECTIONS) + SPARE_SEATS);
+  for (const server of [servers.api, servers.raw])
+    await until(`${server.name} accepts reservations`, async () => (await order(server, 1)) === 1, { intervalMs: 100 });
   const measured = await afterWarmUp(rounds, async () => ({
-    api: await measure(servers.api, api, requests),
-    raw: await measure(servers.raw, raw, requests),
+    api: await measure(servers.api, requests),
+    raw: await measure(servers.raw, requests),
   }));
-  await Promise.all([api.close(), raw.close()]);
   return {
     benchmark: 'route',
     node: process.version,
@@ -56,9 +59,29 @@ async function run(rounds: number, requests: number): Promise<RouteReport> {
   };
 }
 
-async function measure(server: ServerUnderTest, buyers: Buyers, requests: number): Promise<RouteMeasurement> {
-  const { seconds, cpuMicros } = await timed([server.processId], () => buyers.buy(requests));
+async function measure(server: ServerUnderTest, requests: number): Promise<RouteMeasurement> {
+  const { seconds, cpuMicros } = await timed([server.processId], async () => {
+    if ((await order(server, requests)) < requests) throw new Error(`${server.name} rejected a reservation`);
+  });
   return { cpuMicros: cpuMicros / requests, perSecond: requests / seconds };
+}
+
+/** Orders that many seats as fast as the server responds, and returns the number of accepted orders. */
+async function order({ url, eventId, seatIds }: ServerUnderTest, amount: number): Promise<number> {
+  const setupRequest = (request: object): object => {
+    const userId = String(seatIds.length).padStart(22, '0');
+    const authorization = `Bearer ${signSession(userId, TOKEN_SECRET)}`;
+    return {
+      ...request,
+      headers: { 'content-type': 'application/json', 'idempotency-key': userId, authorization },
+      body: JSON.stringify({ userId, seats: [seatIds.pop()], payment: { method: 'card', cardToken: 'tok_ok' } }),
+    };
+  };
+  const requests = [{ method: 'POST', path: `/events/${eventId}/reservations`, setupRequest }];
+  // autocannon notices that it has finished only when it takes a sample.
+  return (await autocannon({ url, amount, requests, connections: Math.min(CONNECTIONS, amount), sampleInt: 10 }))[
+    '2xx'
+  ];
 }
 
 function formatReport(report: RouteReport): string {

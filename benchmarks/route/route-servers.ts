@@ -11,9 +11,9 @@ export interface ServerUnderTest {
   readonly name: 'booking-api' | 'raw';
   readonly url: string;
   readonly processId: number;
-  /** Event whose seats can be reserved once each. */
   readonly eventId: string;
-  readonly seatIds: readonly string[];
+  /** The seats that have not been requested yet. */
+  readonly seatIds: string[];
 }
 
 export interface RouteServers extends AsyncDisposable {
@@ -71,7 +71,7 @@ export async function startRouteServers(dataDirectory: string, seatsPerVenue: nu
   };
 }
 
-export function createVenue(eventId: string, seats: number) {
+function createVenue(eventId: string, seats: number) {
   const rows = Math.ceil(seats / SEATS_PER_ROW);
   return {
     eventId,
@@ -82,7 +82,7 @@ export function createVenue(eventId: string, seats: number) {
   };
 }
 
-export function seatsOf(eventId: string, seats: number): readonly string[] {
+function seatsOf(eventId: string, seats: number): string[] {
   return Array.from({ length: seats }, (_, index) =>
     formatSeatId({
       eventId,

@@ -20,7 +20,10 @@ const SESSIONS = 2000;
 const MAX_SEATS_PER_EVENT = 100_000;
 
 export interface SaleOptions
-  extends Pick<TicketingOptions, 'appEnvironment' | 'paymentSimulator' | 'seatMap' | 'console'> {
+  extends Pick<
+    TicketingOptions,
+    'appEnvironment' | 'paymentSimulator' | 'seatMap' | 'console' | 'ports' | 'expectsCrowd'
+  > {
   /** Default: this one. It must be installed and built. */
   readonly checkout?: string | undefined;
   readonly seats: number;
@@ -71,7 +74,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
     const opening = { bookingApiUrl, eventId: venue.event.eventId, seatId: venue.openingSeatId };
     if (hasSessions) await placeOpeningOrder(opening, new Journal());
     const job = { settings, bookingApiUrl, venues: { 'warm-up': venue, measurement: venue }, seed: 1 };
-    await generator.call('prepare', { ...job, sessions: hasSessions ? SESSIONS : 0 });
+    await generator.call('prepare', { ...job, sessions: hasSessions && settings.crowd === 'off' ? SESSIONS : 0 });
     seatsLeft = venue.seatIds.length;
   };
   await openNextEvent();
