@@ -1,41 +1,59 @@
 /**
- * Measures the figures of the README, docs/performance.md and docs/reference/benchmarks.md, and writes them there:
+ * Measures all published figures, and writes them into the README and docs/performance.md:
  *
- *     npm run bench -- figures [--headline]
+ *     npm run bench -- figures [sale] [crowd] [kafka] [compose] [--runs 3] [--mix SHARES] [--max-warm-up 20]
  *
- * `--headline` measures only the README's figures, and prints them without changing a file. A full run that was interrupted
- * continues with the outputs in .cache/figures, which it keeps per commit until it ends.
+ * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
+ * an interruption. Named figures are measured again. The pages show only runs of the current code.
+ *
+ * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. Two options print the
+ * figures and change no file: `--headline` measures only `sale` and `crowd`, and `--small` tries the set-up with few buyers.
  */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { repositoryRoot } from '@seatlog/local-stack';
-import { crowdsOf, headline, PAGES } from './figures/blocks.ts';
-import { Commands, OUTPUTS } from './figures/commands.ts';
-import { crowdChart } from './figures/crowd-chart.ts';
+import { errorMessage, parseChoice, parseInteger } from '@seatlog/runtime';
+import { headline, writePages } from './figures/blocks.ts';
+import { FIGURE_NAMES, type FigureName, MEASUREMENTS, type Results } from './figures/measurements.ts';
+import { readResults, saveResults } from './figures/saved-results.ts';
 import { printReport } from './report.ts';
 
-const { values } = parseArgs({ options: { headline: { type: 'boolean', default: false } } });
+const { values, positionals } = parseArgs({
+  options: {
+    runs: { type: 'string', default: '3' },
+    mix: { type: 'string' },
+    'max-warm-up': { type: 'string', default: '20' },
+    headline: { type: 'boolean', default: false },
+    small: { type: 'boolean', default: false },
+  },
+  allowPositionals: true,
+});
+const runs = parseInteger(values.runs, { min: 1 });
+const maxWarmUp = parseInteger(values['max-warm-up'], { min: 0 });
+const named = positionals.map((name) => parseChoice(name, FIGURE_NAMES));
+const isPublished = !values.headline && !values.small;
+const results: Results = isPublished ? readResults() : {};
 
-function replaceBlocks(name: string, texts: Readonly<Record<string, string>>): void {
-  const file = path.join(repositoryRoot, name);
-  let text = readFileSync(file, 'utf8');
-  for (const [block, content] of Object.entries(texts)) {
-    const pattern = new RegExp(`(?<=<!-- figures: ${block} -->\\n)[^]*?(?=<!-- end -->)`);
-    if (!pattern.test(text)) throw new Error(`${name} has no block "${block}"`);
-    if (content.includes('NaN')) throw new Error(`The block "${block}" lacks a figure:\n${content}`);
-    text = text.replace(pattern, () => `${content}\n`);
+function measure(name: FigureName): void {
+  const { command, run } = MEASUREMENTS[name]({ runs, maxWarmUp, mix: values.mix, isSmall: values.small });
+  const saved = results[name];
+  const done = saved?.command === command && !named.includes(name) ? [...saved.runs] : [];
+  if (done.length >= runs) return console.error(`— ${name} is already measured; name it to measure it again`);
+  for (const figures of run(runs - done.length)) {
+    console.error(`— ${name}, run ${done.push(figures)} of ${runs}: ${JSON.stringify(figures)}`);
+    results[name] = { command, runs: done };
+    if (!isPublished) continue;
+    saveResults(results);
+    writePages(results);
   }
-  writeFileSync(file, text);
 }
 
-const commands = new Commands(values.headline ? null : OUTPUTS);
-const summary = headline(commands);
-if (!values.headline) {
-  for (const [page, blocks] of Object.entries(PAGES)) {
-    replaceBlocks(page, Object.fromEntries(Object.entries(blocks).map(([name, write]) => [name, write(commands)])));
+const defaults: readonly FigureName[] = values.headline ? ['sale', 'crowd'] : FIGURE_NAMES;
+for (const name of named.length > 0 ? named : defaults) {
+  try {
+    measure(name);
+  } catch (error) {
+    console.error(`— ${name} failed: ${errorMessage(error)}`);
+    process.exitCode = 1;
   }
-  writeFileSync(path.join(repositoryRoot, 'docs/images/crowd.svg'), crowdChart(crowdsOf(commands)));
-  rmSync(OUTPUTS, { recursive: true });
 }
-printReport(summary, { benchmark: 'figures', headline: summary });
+if (isPublished && Object.keys(results).length > 0) writePages(results);
+printReport(headline(results), { benchmark: 'figures', headline: headline(results), results });

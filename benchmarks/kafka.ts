@@ -158,6 +158,7 @@ for (const { row, workload } of selected) {
   const candidates = workload.isFirstRead === true ? pairs : [...warmUpPairs, ...pairs];
   results.push({
     row,
+    pairs,
     warmUpRounds: warmUpPairs.length,
     isWarm: isWarm(warmUpPairs),
     compilerShare: compilerShare(pairs.map(([, second]) => second)),

@@ -1,165 +1,131 @@
 /** The generated parts of the pages with figures, by the names in their comments. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { describeMachine, fingerprint } from '@seatlog/load-tests';
-import { thousands, times } from '../report.ts';
-import { crowdRows, type CrowdsReport } from '../sale/crowds.ts';
-import type { Commands } from './commands.ts';
+import { medianAndRange } from '@seatlog/load-tests/engine/statistics/difference';
+import { repositoryRoot } from '@seatlog/local-stack';
+import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
+import { thousands } from '../report.ts';
+import { ARRIVAL_SECONDS, type Result, type Results } from './measurements.ts';
 
-interface LoadReport {
-  readonly counts: { readonly offered: number; readonly acked: number };
-  readonly latencyMs: { readonly fromSchedule: { readonly p50: number; readonly p99: number } };
-  readonly figures: Readonly<Record<'confirmedPerSecond' | 'confirmP50Ms' | 'confirmP99Ms', number>>;
-}
+type Row = readonly string[];
+type Format = (value: number) => string;
 
-interface DrillReport {
-  readonly acked: number;
-  readonly failoverMs: Readonly<Record<'leader' | 'controller', { readonly p50: number; readonly max: number } | null>>;
-}
+const wholeSeconds: Format = (ms) => thousands(ms / 1000);
+const seconds: Format = (ms) => (ms / 1000).toFixed(1);
+const ratio: Format = (value) => value.toFixed(2);
 
-type Pair = Readonly<Record<'own' | 'peer', number>>;
-
-interface KafkaReport {
-  readonly peer: string;
-  readonly results: readonly {
-    readonly row: string;
-    readonly bestRecordsPerSecond: Pair;
-    readonly bestCpuMicros: Pair;
-  }[];
-}
-
-const CROWD = 'overload --crowd --seconds 12';
-/** The size of the crowd that the README names. */
-const HEADLINE_RATE = 1000;
-const LOADS = [
-  '--brokers 3 --seconds 15 --rate 100',
-  '--brokers 3 --seconds 15 --rate 200',
-  '--brokers 3 --seconds 12 --rate 200 --kill broker-1@4',
-];
-const DRILL = '--faults kill-leader --rounds 10 --session-timeout 3000';
-const ORDER_COST = 'order-cost --rate 200 --seconds 5 --rounds 5';
-const KAFKA_ROWS: Readonly<Record<string, string>> = {
-  kcat: 'reading with kcat',
-  'kcat-first': 'a first read with kcat',
-  consume: "reading with Kafka's tool",
-  'consume-first': "a first read with Kafka's tool",
-};
-const KAFKA = `kafka --rows ${Object.keys(KAFKA_ROWS).join()}`;
-
-function markdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
-}
-
-/** A benchmark's command and its own report. */
-function printed(args: string): (commands: Commands) => string {
-  return (commands) => ['```', `$ npm run bench -- ${args}`, commands.bench(args).text.trimEnd(), '```'].join('\n');
-}
-
-export const crowdsOf = (commands: Commands): CrowdsReport => commands.bench<CrowdsReport>(CROWD).report;
-
-function crowds(commands: Commands): string {
-  const [header = [], ...rows] = crowdRows(crowdsOf(commands));
-  return `${markdownTable(header, rows)}\n\nThe command is \`npm run bench -- ${CROWD}\`.`;
-}
-
-function sale(commands: Commands): string {
-  const rows = LOADS.map((args) => {
-    const { counts, figures, latencyMs } = commands.seatlog<LoadReport>(`load ${args}`).report;
-    return [
-      `\`${args}\``,
-      `${thousands(counts.acked)} of ${thousands(counts.offered)}`,
-      thousands(figures.confirmedPerSecond),
-      `${thousands(latencyMs.fromSchedule.p50)} / ${thousands(latencyMs.fromSchedule.p99)}`,
-      `${thousands(figures.confirmP50Ms)} / ${thousands(figures.confirmP99Ms)}`,
-    ];
-  });
-  return markdownTable(
-    ['`seatlog load`', 'accepted', 'confirmed per second', 'response, ms', 'confirmation, ms'],
-    rows,
-  );
-}
-
-function failover(commands: Commands): string {
-  const { acked, failoverMs } = commands.seatlog<DrillReport>(`lab drill ${DRILL}`).report;
-  const cells = [failoverMs.leader, failoverMs.controller].map((ms) =>
-    ms ? `${thousands(ms.p50)} / ${thousands(ms.max)}` : '',
-  );
-  const header = [
-    '`seatlog lab drill`',
-    'acknowledged records',
-    'leader killed, ms',
-    'leader and active controller killed, ms',
-  ];
-  return markdownTable(header, [[`\`${DRILL}\``, thousands(acked), ...cells]]);
-}
-
-/** The ratio is that of the rounded figures, so that a reader gets it by division. */
-function withRatio({ own, peer }: Pair, digits: number): string[] {
-  const format = (value: number): string => (digits === 0 ? thousands(value) : value.toFixed(digits));
-  return [`${format(own)} / ${format(peer)}`, times(Number(own.toFixed(digits)) / Number(peer.toFixed(digits)))];
-}
-
-function kafkaSummary(commands: Commands): string {
-  const { peer, results } = commands.bench<KafkaReport>(KAFKA).report;
-  const table = markdownTable(
-    [`Seatlog / ${peer}`, 'records per second', 'ratio', 'CPU µs per record', 'ratio'],
-    results.map(({ row, bestRecordsPerSecond, bestCpuMicros }) => [
-      KAFKA_ROWS[row] ?? row,
-      ...withRatio(bestRecordsPerSecond, 0),
-      ...withRatio(bestCpuMicros, 2),
-    ]),
-  );
-  return `${table}\n\nThe command is \`npm run bench -- ${KAFKA}\`.`;
-}
-
-export const PAGES: Readonly<Record<string, Readonly<Record<string, (commands: Commands) => string>>>> = {
+const PAGES: Readonly<Record<string, Readonly<Record<string, (results: Results) => string>>>> = {
   'README.md': { headline },
   'docs/performance.md': {
     machine: () => `Measured on ${describeMachine(fingerprint())}.`,
-    yardstick: printed('yardstick'),
-    crowds,
-    sale,
-    failover,
-    'kafka-summary': kafkaSummary,
-  },
-  'docs/reference/benchmarks.md': {
-    'order-cost': printed(ORDER_COST),
-    idle: printed('idle --warm-up 35 --seconds 10'),
-    'old-sales': printed('old-sales'),
-    backlog: printed('backlog --seconds 5 --rounds 2'),
-    sdk: printed('sdk 3 0.5'),
-    footprint: printed('footprint 3'),
-    followers: printed('followers 10'),
+    sale: saleBlock,
+    crowd: crowdBlock,
+    kafka: kafkaBlock,
   },
 };
 
-export function headline(commands: Commands): string {
-  const yardstick = commands.bench<{ readonly cpuMicros: number }>('yardstick').report.cpuMicros;
-  const { shop, minimal } = crowdsOf(commands);
-  const index = shop.findIndex(({ offeredPerSecond }) => offeredPerSecond === HEADLINE_RATE);
-  const [sold, soldByMinimal] = [shop, minimal].map((all) => thousands(all[index]?.acceptedPerSecond ?? Number.NaN));
-  const [wait, settled] = [shop[index]?.waitMs.p99, shop[index]?.settledMs].map((ms = Number.NaN) =>
-    (ms / 1000).toFixed(1),
-  );
-  const [cost] = commands.bench<{ readonly results: readonly { readonly total: number }[] }>(ORDER_COST).report.results;
-  const { leader } = commands.seatlog<DrillReport>(`lab drill ${DRILL}`).report.failoverMs;
-  return markdownTable(
-    [`on ${fingerprint().cores} cores that all processes share`, 'command'],
+export function writePages(results: Results): void {
+  for (const [page, blocks] of Object.entries(PAGES)) {
+    const file = path.join(repositoryRoot, page);
+    let text = readFileSync(file, 'utf8');
+    for (const [name, write] of Object.entries(blocks)) {
+      const pattern = new RegExp(`(?<=<!-- figures: ${name} -->\\n)[^]*?(?=<!-- end -->)`);
+      if (!pattern.test(text)) throw new Error(`${page} has no block "${name}"`);
+      text = text.replace(pattern, () => `${write(results)}\n`);
+    }
+    writeFileSync(file, text);
+  }
+}
+
+export function headline({ sale, crowd, kafka, compose }: Results): string {
+  const soldOut = (result: Result | undefined): string =>
+    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold in ${figure(result, 'soldOutMs', wholeSeconds, ' s**')}, and none twice.`;
+  const speed = (name: string): string => `**${figure(kafka, name, ratio, ' times**')}`;
+  const rows = [
+    [sale, soldOut(sale)],
     [
-      [
-        `**${sold} orders per second** from ${thousands(HEADLINE_RATE)} buyers per second, of whom 99 % have a response within ${wait} s. All orders are confirmed and captured ${settled} s after the crowd. The minimal sale accepts ${soldByMinimal}.`,
-        `\`npm run bench -- ${CROWD}\``,
-      ],
-      [
-        `**${((cost?.total ?? Number.NaN) / 1000).toFixed(1)} ms of CPU time** per confirmed and captured order`,
-        `\`npm run bench -- ${ORDER_COST}\``,
-      ],
-      [
-        `**${((leader?.p50 ?? Number.NaN) / 1000).toFixed(1)} s to fail over**, and no acknowledged record is lost`,
-        `\`seatlog lab drill ${DRILL}\``,
-      ],
-      [
-        `The yardstick: a bare Fastify route takes ${yardstick.toFixed(0)} µs of CPU time`,
-        '`npm run bench -- yardstick`',
-      ],
+      crowd,
+      `Without pages or a queue, the shop accepts **${figure(crowd, 'acceptedPerSecond', thousands, ' orders per second**')}.`,
+    ],
+    [
+      kafka,
+      `The broker reads ${speed('readRatio')} and writes ${speed('writeRatio')} as fast as Apache Kafka, after a short warm-up.`,
+    ],
+    [compose, `In Compose, ${soldOut(compose)}`],
+  ] as const;
+  return markdownTable([
+    [`median (range) on ${fingerprint().cores} cores that all processes share`, 'command'],
+    ...rows.flatMap(([result, text]) => (result === undefined ? [] : [[text, `\`${result.command}\``]])),
+  ]);
+}
+
+function saleBlock({ sale, compose }: Results): string {
+  const row = (label: string, name: string, format?: Format): Row => [
+    label,
+    figure(sale, name, format),
+    figure(compose, name, format),
+  ];
+  return withCommands(
+    [sale, compose],
+    [
+      ['', 'one broker', 'Compose, three brokers'],
+      row('fans', 'fans'),
+      row('seats', 'seats'),
+      row('sold out after, s', 'soldOutMs', wholeSeconds),
+      row('orders per second in mid-sale', 'pacePerSecond'),
+      row('p99 of a page, s', 'pageP99Ms', seconds),
+      row('p99 of an order, s', 'orderP99Ms', seconds),
+      row('fans who saw an error', 'errorFans'),
     ],
   );
+}
+
+function crowdBlock({ crowd }: Results): string {
+  return withCommands(
+    [crowd],
+    [
+      ['buyers per second', figure(crowd, 'rate')],
+      ['accepted orders per second', figure(crowd, 'acceptedPerSecond')],
+      ['p99 until accepted, s', figure(crowd, 'acceptP99Ms', seconds)],
+      ['p99 until confirmed, s', figure(crowd, 'confirmP99Ms', seconds)],
+      ['buyers without a response', figure(crowd, 'unservedBuyers')],
+    ],
+  );
+}
+
+function kafkaBlock({ kafka }: Results): string {
+  const row = (label: string, name: string, format?: Format): Row => [
+    label,
+    figure(kafka, `read${name}`, format),
+    figure(kafka, `write${name}`, format),
+  ];
+  return withCommands(
+    [kafka],
+    [
+      ['', 'reading', 'writing'],
+      row('Seatlog, records per second', 'Own'),
+      row(`Kafka ${KAFKA_VERSION}, records per second`, 'Peer'),
+      row('ratio of the rates', 'Ratio', ratio),
+      row('ratio of the CPU times', 'CpuRatio', ratio),
+      row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
+    ],
+  );
+}
+
+/** Returns the median with its unit, and the range if the runs differ. */
+function figure(result: Result | undefined, name: string, format: Format = thousands, unit = ''): string {
+  const values = result?.runs.flatMap((run) => run[name] ?? []) ?? [];
+  if (values.length === 0) return 'not measured';
+  const [median, low, high] = medianAndRange(values).map(format);
+  return `${median}${unit}${low === high ? '' : ` (${low}–${high})`}`;
+}
+
+function withCommands(results: readonly (Result | undefined)[], rows: readonly Row[]): string {
+  const commands = results.flatMap((one) => (one === undefined ? [] : `${one.command}  # runs: ${one.runs.length}`));
+  return commands.length === 0 ? 'Not measured.' : [markdownTable(rows), '', '```', ...commands, '```'].join('\n');
+}
+
+function markdownTable([header = [], ...rows]: readonly Row[]): string {
+  return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }

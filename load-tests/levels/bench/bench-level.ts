@@ -26,7 +26,7 @@ function argumentsOf({ script }: Settings): readonly string[] {
   const [name = '', ...options] = script.split(/ +/);
   const file = join(repositoryRoot, 'benchmarks', `${name}.ts`);
   if (/^[a-z-]+$/.test(name) && existsSync(file)) return [file, ...options];
-  throw new CommandError(`Unknown benchmark ${name}. docs/performance.md lists them.`);
+  throw new CommandError(`Unknown benchmark ${name}. npm run bench -- --help lists them.`);
 }
 
 function createTrial(settings: Settings, signal: AbortSignal): Trial {

@@ -1,0 +1,121 @@
+/** The commands behind the published figures, and the numbers that are taken from their reports. */
+import type { Attempt } from '@seatlog/load-tests';
+import type { Round } from '../kafka/contender.ts';
+import { reportOf } from './commands.ts';
+import { applyEvent, SEATLOG_IN_COMPOSE, startComposeShop } from './compose-shop.ts';
+
+export const FIGURE_NAMES = ['sale', 'crowd', 'kafka', 'compose'] as const;
+export type FigureName = (typeof FIGURE_NAMES)[number];
+
+/** The numbers of one run. */
+type Run = Readonly<Record<string, number | undefined>>;
+
+export interface Result {
+  /** As a user types it. */
+  readonly command: string;
+  readonly runs: readonly Run[];
+}
+
+export type Results = Partial<Record<FigureName, Result>>;
+
+interface Options {
+  readonly runs: number;
+  readonly mix: string | undefined;
+  readonly maxWarmUp: number;
+  readonly isSmall: boolean;
+}
+
+interface Measurement {
+  readonly command: string;
+  /** Yields each run as soon as it has ended. Throws if an audit finds anything. */
+  readonly run: (count: number) => Iterable<Run>;
+}
+
+type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'rehearsal' | 'check'>;
+
+interface KafkaRow {
+  readonly pairs: readonly (readonly [own: Round, peer: Round])[];
+}
+
+const SMALL_SALE = { fans: 50, seats: 50 };
+export const ARRIVAL_SECONDS = 10;
+
+export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
+  sale,
+  crowd,
+  kafka,
+  compose,
+};
+
+function sale(options: Options): Measurement {
+  const { fans, seats } = options.isSmall ? SMALL_SALE : { fans: 12_000, seats: 20_000 };
+  const command = `seatlog load ${fanOptions(fans, options)} --seats ${seats}`;
+  return { command, run: (count) => repeat(count, () => rehearse(command)) };
+}
+
+function compose(options: Options): Measurement {
+  const { fans, seats } = options.isSmall ? SMALL_SALE : { fans: 3000, seats: 5000 };
+  const load = `load ${fanOptions(fans, options)} --event`;
+  function* run(count: number): Iterable<Run> {
+    using _shop = startComposeShop();
+    yield* repeat(count, (number) => {
+      applyEvent(`sale-${number}`, seats);
+      return rehearse(`${SEATLOG_IN_COMPOSE} ${load} sale-${number}`);
+    });
+  }
+  return { command: `docker compose run --rm seatlog ${load} ID`, run };
+}
+
+function crowd({ isSmall }: Options): Measurement {
+  const rate = isSmall ? 20 : 1000;
+  const command = `seatlog load --crowd --rate ${rate} --seconds ${ARRIVAL_SECONDS}`;
+  const send = (): Run => {
+    const { counts, figures, latencyMs } = reportOf<LoadReport>(command);
+    return {
+      ...figures,
+      rate,
+      acceptedPerSecond: (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * ARRIVAL_SECONDS),
+      acceptP99Ms: latencyMs.fromSchedule?.p99,
+      unservedBuyers: (figures['noResponseBuyers'] ?? 0) + counts.dropped,
+    };
+  };
+  return { command, run: (count) => repeat(count, send) };
+}
+
+/** The runs are rounds on the same two clusters, because Kafka needs minutes to warm up. */
+function kafka({ runs, maxWarmUp, isSmall }: Options): Measurement {
+  const warmUpRounds = isSmall ? 0 : maxWarmUp;
+  const command = `npm run bench -- kafka --rows acks-all,consume --rounds ${runs} --max-warm-up ${warmUpRounds}`;
+  const run = (count: number): Iterable<Run> => {
+    const [write, read] = reportOf<{ readonly results: readonly KafkaRow[] }>(command).results;
+    return repeat(count, (round) => ({ ...compare('write', write, round), ...compare('read', read, round) }));
+  };
+  return { command, run };
+}
+
+function compare(name: string, row: KafkaRow | undefined, round: number): Run {
+  const [own, peer] = row?.pairs[round - 1] ?? [];
+  if (own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
+  return {
+    [`${name}Own`]: own.recordsPerSecond,
+    [`${name}Peer`]: peer.recordsPerSecond,
+    [`${name}Ratio`]: own.recordsPerSecond / peer.recordsPerSecond,
+    [`${name}CpuRatio`]: own.cpuMicros / peer.cpuMicros,
+    [`${name}CompilerPercent`]: (100 * peer.compilerMicros) / peer.cpuMicros,
+  };
+}
+
+function fanOptions(fans: number, { isSmall, mix = isSmall ? 'leaving=0' : undefined }: Options): string {
+  return `--fans ${fans} --seconds ${ARRIVAL_SECONDS}${isSmall ? ' --think 1s' : ''}${mix ? ` --mix ${mix}` : ''}`;
+}
+
+function rehearse(command: string): Run {
+  const { counts, figures, rehearsal, check } = reportOf<LoadReport>(command);
+  if (check !== 'full') throw new Error('The stores were not audited');
+  if (figures['soldOutMs'] === undefined) throw new Error('The hall was not sold out');
+  return { ...figures, fans: counts.offered, seats: rehearsal?.seats.bought };
+}
+
+function* repeat(count: number, measure: (number: number) => Run): Iterable<Run> {
+  for (let number = 1; number <= count; number += 1) yield measure(number);
+}
