@@ -7,7 +7,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
-import type { DynamicModule } from '@nestjs/common';
+import type { Abstract, DynamicModule, ValueProvider } from '@nestjs/common';
 import { APP_FILTER, APP_PIPE, NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
@@ -102,6 +102,10 @@ interface Parts {
   readonly logger: Logger;
 }
 
+function standIn<Service>(provide: Abstract<Service>, useValue: NoInfer<Partial<Service>>): ValueProvider {
+  return { provide, useValue };
+}
+
 async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
   const { configuration, seatLock, gateway, eventId, seatIds, logger } = parts;
   const catalogue = catalogueOf(eventId, seatIds);
@@ -109,11 +113,11 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
   const providers = [
     { provide: SeatLock, useValue: seatLock },
     // An order that would wait for its bank fails instead.
-    { provide: CheckoutStore, useValue: { addRecent: async () => {} } },
-    { provide: PendingContacts, useValue: { put: async () => {} } },
-    { provide: BacklogService, useValue: { lag: null, estimatedDrainMs: () => null } },
-    { provide: RecoveryService, useValue: { closure: null } },
-    { provide: GiveWayPolicy, useValue: { measure: () => {} } },
+    standIn(CheckoutStore, { addRecent: async () => {} }),
+    standIn(PendingContacts, { put: async () => {} }),
+    standIn(BacklogService, { lag: null, estimatedDrainMs: () => null }),
+    standIn(RecoveryService, { closure: null }),
+    standIn(GiveWayPolicy, { measure: () => {} }),
     Gates,
     ProviderLimit,
     SessionService,
@@ -126,7 +130,7 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
       { provide: ProviderGate, useExisting: ProviderLimit },
       { provide: ReservationPublisher, useValue: new ReservationPublisher(droppingProducer, configuration, logger) },
       // The real one would complete the orders of real buyers who wait for their bank.
-      { provide: ChallengeService, useValue: {} },
+      standIn(ChallengeService, {}),
       HoldLimits,
       CardCheck,
     ],

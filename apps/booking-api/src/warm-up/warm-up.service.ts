@@ -67,7 +67,8 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
       const orders = await rehearse({ configuration, seatLock, kafka, signal });
       logger.info({ orders, tookMs: Math.round(performance.now() - startedAt) }, 'warmed up');
     } catch (error) {
-      logger.warn({ error }, 'cannot warm up, so the first orders will be slow');
+      const hint = 'A service that the checkout injects needs a stand-in in warm-up/rehearsal.ts, or WARM_UP_ORDERS=0.';
+      logger.warn({ error, hint }, 'cannot warm up, so the first orders will be slow');
     }
   }
 }

@@ -27,7 +27,8 @@ it('F73: is ready only after its rehearsal, which leaves no order, payment, key 
   });
   const keys = async () => (await api.redis.keys('*')).toSorted();
   const before = await keys();
-  await expect.poll(() => locks.mock.calls.length).toBe(20);
+  const failure = () => api.log.find(({ msg }) => String(msg).startsWith('cannot warm up'));
+  await expect.poll(() => failure() ?? locks.mock.calls.length).toBe(20);
   expect(await warmUpOf(api)).toBe('down');
   redis.resolve();
   await expect.poll(() => warmUpOf(api)).toBe('up');
