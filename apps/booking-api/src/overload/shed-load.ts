@@ -28,6 +28,7 @@ export interface SheddingOptions {
 
 const SHUTTING_DOWN = new BookingProblem('SHUTTING_DOWN');
 const ABANDONED = 'abandoned';
+const MAX_RECONNECT_MS = 200;
 
 const arrivals = new WeakMap<IncomingMessage, number>();
 /** The arrival of each order that has left the line, and that the HTTP server is about to read. */
@@ -71,8 +72,7 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
     if (connections.isOverLimit) reply.raw.shouldKeepAlive = false;
     const track = trackOf(request, gates);
     if (track === null) return proceed();
-    // The back of a queue is silent for a long time. Its connections must not replace those of shoppers.
-    if ((track === 'arriving' || track === 'waiting') && connections.isNearLimit) reply.raw.shouldKeepAlive = false;
+    if (shouldDisconnect(track, adapter)) reply.raw.shouldKeepAlive = false;
     const isWrite = track.endsWith('writes');
     if (connections.isOverLimit && track.startsWith('program')) return reject(reply, track, OVERLOADED);
     const closure = isWrite ? closureOf(options) : null;
@@ -96,6 +96,15 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
       },
     });
   };
+}
+
+/**
+ * Visitors in a queue are silent for a long time, and their connections must not replace those of shoppers. But a visitor
+ * who may just be getting the turn keeps the connection if a new one would wait behind a rush.
+ */
+function shouldDisconnect(track: TrackName, { connections, acceptQueues }: HttpAdapter): boolean {
+  if (!connections.isNearLimit) return false;
+  return track === 'arriving' || (track === 'waiting' && acceptQueues.delayMs < MAX_RECONNECT_MS);
 }
 
 function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: SheddingOptions): void {
