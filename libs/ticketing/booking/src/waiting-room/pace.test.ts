@@ -114,16 +114,16 @@ describe('an API whose time goes into polls and small batches', () => {
       pace.adjust({ ...load, now: 1000 * second, places, ordersPerSecond: 10, latencyMs: 1500 });
       return pace.besideArrivals;
     });
-    expect(admitted).toEqual([...Array(10).fill(12), 60, 60]);
+    expect(admitted).toEqual([...Array(10).fill(16), 80, 80]);
   });
 
   it('L18: gets more buyers while its orders are quick, and fewer only if they stay slow', () => {
     const pace = new Pace();
     const paces = [400, 400, 400, 2000, 2000, 2000].map((latencyMs, second) => {
-      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 60, latencyMs });
+      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 80, latencyMs });
       return Math.round(pace.perSecond);
     });
-    expect(paces).toEqual([66, 73, 75, 75, 75, 64]);
+    expect(paces).toEqual([88, 97, 100, 100, 100, 85]);
   });
 });
 

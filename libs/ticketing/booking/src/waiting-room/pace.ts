@@ -7,7 +7,7 @@
  */
 
 /** Orders per second before the shop has shown what it can take. */
-export const START_PACE = 60;
+export const START_PACE = 80;
 /**
  * Entering the shop is about half of the work of a purchase. While the API is idle enough for the other half, the pace
  * rises this far without waiting for orders.
@@ -36,7 +36,7 @@ const MIN_PROBE_MS = 30_000;
  * So many new visitors cost as much as a whole purchase. They take at most `maxShare` of the pace.
  * In a rush, `rushFactor` times the start pace arrive.
  */
-const ARRIVALS = { perOrder: 8, maxShare: 0.8, rushFactor: 4, lastsMs: 4000 };
+const ARRIVALS = { perOrder: 8, maxShare: 0.8, rushFactor: 3, lastsMs: 4000 };
 
 export interface ShopLoad {
   readonly now: number;

@@ -4,7 +4,7 @@ import { CHECK_IN_MS, maxPollMs } from './presence.ts';
 const FRONT_FACTOR = 10;
 const SLOWEST_AT_FRONT_MS = 4000;
 /** A queue that is slower than this, or that stands still, can speed up at any moment. */
-const MIN_EXPECTED_PACE = 85;
+const MIN_EXPECTED_PACE = 90;
 
 export interface PollSchedule {
   readonly minMs: number;
