@@ -10,6 +10,8 @@ import { hasChanged, isUnknownEvent, needsCheckIn, pollDelayMs, withStatus } fro
 
 /** Spreads the requests of buyers who arrived together. */
 const JITTER = 0.2;
+/** After a failure, a second long pause would make the visitor count as gone. */
+const MAX_RETRY_MS = 10_000;
 
 export class PlaceWatcher {
   place: Place | null = null;
@@ -68,7 +70,8 @@ export class PlaceWatcher {
   #untilNextPoll(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
-      setTimeout(resolve, this.place === null ? 0 : pollDelayMs(this.place) * (1 - JITTER * Math.random()));
+      const delayMs = this.place === null ? 0 : pollDelayMs(this.place);
+      setTimeout(resolve, Math.min(delayMs, this.failure === null ? Infinity : MAX_RETRY_MS) * (1 - JITTER * Math.random()));
     });
   }
 
