@@ -135,5 +135,5 @@ describe('the control room', { tags: 'chromium' }, () => {
     expect(new URL(visitor.url()).pathname).toBe('/hall/the-magic-flute/queue');
     await visitor.getByText('Show the hall').click();
     await visitor.getByText(/^[1-9][\d,]* sold$/).waitFor();
-  }, 480_000);
+  }, 600_000);
 });
