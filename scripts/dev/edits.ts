@@ -22,12 +22,20 @@ export function followEdits(signal: AbortSignal): AsyncIterable<readonly string[
     if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) {
       watchers.set(
         file,
-        watch(file, (_, name) => name !== null && visit(path.join(file, name))),
+        watch(file, (_, name) => name !== null && visitIfPresent(path.join(file, name))),
       );
-      for (const name of readdirSync(file)) visit(path.join(file, name));
+      for (const name of readdirSync(file)) visitIfPresent(path.join(file, name));
     } else if (SOURCE.test(path.basename(file))) {
       if (changed.size === 0) events.emit('edit');
       changed.add(file);
+    }
+  };
+  // Git may delete a folder while it is visited.
+  const visitIfPresent = (file: string): void => {
+    try {
+      visit(file);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
   };
   for (const folder of globSync(['apps/*/src', 'libs/*/*/src'], { cwd: root })) visit(path.join(root, folder));
