@@ -36,6 +36,7 @@ export interface DemoOptions {
   readonly minIsr?: number | undefined;
   readonly partitions?: number | undefined;
   readonly ownEvents?: TicketingOptions['ownEvents'];
+  readonly restore?: TicketingOptions['restore'];
   readonly data?: string | undefined;
   /** Settings of the simulated payment provider. */
   readonly providerLatency?: number | undefined;
@@ -86,6 +87,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     simulated: options.simulated,
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
+    restore: options.restore,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0 },
     ...stage?.stackOptions,
     appEnvironment: {

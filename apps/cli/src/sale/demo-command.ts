@@ -1,8 +1,10 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { inputAt } from '@seatlog/runtime';
+import type { TicketingOptions } from '@seatlog/ticketing-stack';
 import { acceptOpposites, integer, latency, repeated } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
+import { harmNames } from './backup/harms.ts';
 
 const NOTES = `
 If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one. Tables are created in
@@ -16,6 +18,8 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
     .option('--smoke', 'sell seats over HTTP, kill a partition leader, audit the sale, print a line of JSON and exit')
     .option('--secure', 'with --smoke: use TLS, SCRAM and ACLs, with generated certificates and a generated password')
     .option('--fresh', 'first delete the data of earlier runs (always the case with --smoke)')
+    .option('--restore <file>', 'start a new demo from this backup; set TOKEN_SECRET to the secret of its shop')
+    .option('--accept <harms>', 'with --restore: go on despite these harms, as in `seatlog restore`', harmNames)
     .option('--brokers <n>', 'number of brokers: 1, or 3 that replicate all topics', integer(1, 3), 3)
     .option('--workers <n>', 'number of reservation worker processes', integer(0), 1)
     .addOption(
@@ -66,16 +70,36 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
         throw new UsageError('--smoke has fixed acks, min ISR and partitions', 'use seatlog load to try others');
       if (smoke && (flags.key ?? flags.workPerSeat ?? flags.replicaDistance) !== undefined)
         throw new UsageError('--smoke has a fixed key, and simulates no waiting', 'use seatlog load to try others');
+      const restore = restoreOf(context, flags);
       const simulated = await simulatedOf(flags);
       const ownEvents = flags.event && (await import('./run-events.ts')).readFiles(context, flags.event);
       context.failureCode = 1;
       const { signal } = context.terminal;
       if (flags.build) await (await import('@seatlog/local-stack')).buildApps(signal);
       const { runDemo, runSmokeCommand } = await import('@seatlog/demo');
-      const options = { ...flags, ownEvents, simulated, secure, fresh, workers: Math.max(1, flags.workers) };
+      const options = { ...flags, restore, ownEvents, simulated, secure, fresh, workers: Math.max(1, flags.workers) };
       context.exitCode = await (smoke ? runSmokeCommand : runDemo)(options, signal);
     });
   acceptOpposites(command);
+}
+
+function restoreOf(
+  context: Context,
+  flags: { restore?: string; accept?: readonly string[]; fresh?: boolean; smoke?: boolean },
+): TicketingOptions['restore'] {
+  const { restore: file, accept, fresh, smoke } = flags;
+  if (file === undefined && accept !== undefined)
+    throw new UsageError('--accept requires --restore', 'remove --accept');
+  if (file === undefined) return undefined;
+  if (fresh || smoke)
+    throw new UsageError(
+      '--fresh and --smoke delete data before the backup is checked',
+      'name a new folder with --data instead',
+    );
+  return async (endpoints, dataDirectory) => {
+    const { restoreDemo } = await import('./backup/restore-demo.ts');
+    await restoreDemo(context, { ...endpoints, dataDirectory }, file, accept);
+  };
 }
 
 async function simulatedOf(flags: { workPerSeat?: string; replicaDistance?: string; brokers: number }) {
