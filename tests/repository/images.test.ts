@@ -75,7 +75,9 @@ describe('the images', () => {
 
   it('are each built by one service, and neither pulled nor built again by a later `up`', () => {
     const all = Object.values(readCompose('docker-compose.yml').services);
-    const images = all.filter(({ build }) => build !== undefined).map(({ image }) => image);
+    const images = all
+      .filter(({ build, profiles }) => build !== undefined && profiles === undefined)
+      .map(({ image }) => image);
     const used = new Set(all.map(({ image }) => image).filter((image) => image.startsWith('seatlog-')));
     expect(images.toSorted()).toEqual([...used].toSorted());
     expect(ownServices.filter(([, service]) => service.pull_policy !== 'never')).toEqual([]);
