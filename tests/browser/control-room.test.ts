@@ -131,7 +131,7 @@ describe('the control room', { tags: 'chromium' }, () => {
     // The ghost buyers are at another event.
     const visitor = await openPage(`${endpoints.bookingApiUrl}/hall/the-magic-flute`);
     await visitor.getByRole('button', { name: 'Send a crowd' }).click();
-    await visitor.getByText(/^People ahead of you\s*[1-9]/).waitFor();
+    await visitor.getByText(/People ahead of you\s+[1-9]/).waitFor();
     expect(new URL(visitor.url()).pathname).toBe('/hall/the-magic-flute/queue');
     await visitor.getByText('Show the hall').click();
     await visitor.getByText(/^[1-9][\d,]* sold$/).waitFor();
