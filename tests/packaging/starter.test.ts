@@ -88,7 +88,7 @@ it('follows the change of its README while it runs, gets past silent connections
   cleanUp.defer(async () => void (dev.kill() && (await closed)));
   let output = '';
   for (const stream of [dev.stdout, dev.stderr]) stream.on('data', (text: Buffer) => (output += text));
-  onTestFailed(() => console.log(output));
+  onTestFailed(() => void process.stderr.write(output));
   const send = async (path: string, init?: RequestInit): Promise<Record<string, unknown>> => {
     const response = await fetch(`${output.match(/(?<=Selling seats at )\S+/g)?.at(-1)}${path}`, init);
     return { code: response.status, ...((await response.json()) as object) };

@@ -16,7 +16,8 @@ export async function migrate(): Promise<void> {
   const provider = { getMigrations: () => Promise.resolve(migrations) };
   const db = new Kysely(postgres({ deadlineMs: 0 }));
   const migrator = new Migrator({ db, provider, migrationTableSchema: config.SALE });
-  const { error, results = [] } = await migrator.migrateToLatest().finally(() => db.destroy());
+  const { error, results = [] } = await migrator.migrateToLatest();
+  await db.destroy();
 
   if (error instanceof Error) {
     const edited = /executed migration (.+) \(\w+\) is missing/.exec(error.message)?.[1];
