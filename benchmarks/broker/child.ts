@@ -1,17 +1,18 @@
-import { spawn } from 'node:child_process';
-import { on, once } from 'node:events';
-import { createInterface } from 'node:readline';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { StackProcess, until } from '@seatlog/local-stack';
 
 const START_TIMEOUT_MS = 60_000;
-/** An orderly shutdown syncs all written data, which takes long on a slow disk. */
-const STOP_TIMEOUT_MS = 30_000;
+/** Short, because some benchmarks measure the time of a start. */
+const POLL_MS = 5;
 
 /** Disposing stops the process. */
 export interface Child extends AsyncDisposable {
   readonly processId: number;
   readonly port: number;
   readonly announcement: Readonly<Record<string, unknown>>;
-  /** The lines that the process has printed so far. */
+  /** The lines that the running process has printed so far. */
   readonly output: readonly string[];
   stop(): Promise<void>;
   kill(): Promise<void>;
@@ -25,29 +26,40 @@ export async function startChild(
   nodeArguments: readonly string[],
   portOf: (line: Record<string, unknown>) => number | null = ({ port }) => (typeof port === 'number' ? port : null),
 ): Promise<Child> {
-  const child = spawn(process.execPath, nodeArguments, {
-    stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, SEATLOG_PARENT_PID: String(process.pid) },
+  const dataDirectory = mkdtempSync(join(tmpdir(), 'seatlog-child-'));
+  const readLines = (): string[] => readFileSync(child.logFile, 'utf8').split('\n').slice(0, -1);
+  const findAnnouncement = (): Record<string, unknown> | undefined =>
+    readLines()
+      .map((line) => (line.startsWith('{') ? (JSON.parse(line) as Record<string, unknown>) : {}))
+      .find((line) => portOf(line) !== null);
+  const child = new StackProcess({
+    name: 'child',
+    command: process.execPath,
+    args: nodeArguments,
+    environment: process.env,
+    dataDirectory,
+    workingDirectory: process.cwd(),
+    ready: (_, signal) => until('the child prints its port', findAnnouncement, { signal, intervalMs: POLL_MS }),
+    readyWithinMs: START_TIMEOUT_MS,
   });
-  const output: string[] = [];
-  const lines = createInterface(child.stdout).on('line', (line) => output.push(line));
-  const terminate = async (signal: 'SIGTERM' | 'SIGKILL'): Promise<void> => {
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const exited = once(child, 'exit');
-    child.kill(signal);
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
-    await exited;
-    clearTimeout(timer);
+  await child.start();
+  const announcement = findAnnouncement() ?? {};
+  const stop = async (): Promise<void> => {
+    if ((await child.stop()).code) process.stderr.write(child.logTail());
+    rmSync(dataDirectory, { recursive: true, force: true });
   };
-  const stop = (): Promise<void> => terminate('SIGTERM');
-  const deadline = setTimeout(() => child.kill('SIGKILL'), START_TIMEOUT_MS).unref();
-  for await (const [line] of on(lines, 'line', { close: ['close'] })) {
-    const announcement = String(line).startsWith('{') ? (JSON.parse(String(line)) as Record<string, unknown>) : {};
-    const port = portOf(announcement);
-    if (port === null) continue;
-    clearTimeout(deadline);
-    const kill = (): Promise<void> => terminate('SIGKILL');
-    return { processId: child.pid ?? -1, port, announcement, output, stop, kill, [Symbol.asyncDispose]: stop };
-  }
-  throw new Error(`the child process did not become ready:\n${output.join('\n')}`);
+  return {
+    processId: child.pid,
+    port: portOf(announcement) ?? 0,
+    announcement,
+    get output() {
+      return readLines();
+    },
+    stop,
+    kill: () => {
+      child.kill();
+      return stop();
+    },
+    [Symbol.asyncDispose]: stop,
+  };
 }

@@ -37,6 +37,8 @@ export interface ProcessSpecification {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Contains the log `logs/<name>.log` and the process file `processes/<name>.json`. */
   readonly dataDirectory: string;
+  /** The child writes to the output of this process instead of its log file, as a container needs. */
+  readonly inheritsOutput?: boolean;
   readonly workingDirectory?: string;
   /** Signal that requests an orderly shutdown. Default SIGTERM. */
   readonly stopSignal?: NodeJS.Signals;
@@ -169,7 +171,7 @@ export class StackProcess implements ManagedProcess {
       child = spawn(specification.command, specification.args, {
         env: { ...specification.environment, SEATLOG_PARENT_PID: String(process.pid) },
         cwd: specification.workingDirectory ?? specification.dataDirectory,
-        stdio: ['ignore', log, log],
+        stdio: specification.inheritsOutput === true ? 'inherit' : ['ignore', log, log],
         detached: true,
         ...specification.user,
       });

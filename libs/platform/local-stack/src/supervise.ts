@@ -2,7 +2,7 @@
  * Restarts processes that exit or are killed, like a cluster manager, so that users can kill them and see that nothing
  * is lost. A process that keeps exiting is restarted less often.
  */
-import type { ManagedProcess } from './managed-process.ts';
+import type { ManagedProcess, ProcessExit } from './managed-process.ts';
 import { abortable, errorMessage } from '@seatlog/runtime';
 import type { StageProcess } from '@seatlog/view-contracts';
 
@@ -21,16 +21,22 @@ export function supervise(
 }
 
 export class SupervisedProcess {
+  /** Called when `status` may have changed. */
+  onChange: () => void = () => {};
+  /** Called when the process has exited without a request, before it is restarted. */
+  onCrash: (exit: ProcessExit) => void = () => {};
   readonly #process: ManagedProcess;
   #state: StageProcess['state'] = 'running';
   #isPaused = false;
-  #isExitRequested = false;
+  #isExitRequested: boolean;
   /** Set while the process must stay down. */
   #startRequest: PromiseWithResolvers<void> | null = null;
   #endBackoff = (): void => {};
 
+  /** Starts the process if it has never run. */
   constructor(process: ManagedProcess, stopping: AbortSignal, print: (line: string) => void) {
     this.#process = process;
+    this.#isExitRequested = process.pid < 0;
     void this.#keepRunning(stopping, print);
   }
 
@@ -41,11 +47,13 @@ export class SupervisedProcess {
 
   pause(): void {
     this.#isPaused = this.#process.kill('SIGSTOP');
+    this.onChange();
   }
 
   resume(): void {
     this.#process.kill('SIGCONT');
     this.#isPaused = false;
+    this.onChange();
   }
 
   /** The process stays down until `start`. */
@@ -71,11 +79,16 @@ export class SupervisedProcess {
     this.#endBackoff();
   }
 
+  #enter(state: StageProcess['state']): void {
+    this.#state = state;
+    this.onChange();
+  }
+
   #keepDown(): void {
     this.#startRequest ??= Promise.withResolvers();
     if (this.#state === 'down') return;
-    this.#state = 'stopping';
     this.#isPaused = false;
+    this.#enter('stopping');
     this.#isExitRequested = true;
   }
 
@@ -86,11 +99,12 @@ export class SupervisedProcess {
     for (;;) {
       const runningSince = performance.now();
       const { code, signal } = await process.exited;
-      this.#state = 'down';
       this.#isPaused = false;
+      this.#enter('down');
       // Code 0 follows an orderly shutdown, for example to load new code.
       if (code === 0 || performance.now() - runningSince > STABLE_AFTER_MS) backoffMs = MIN_BACKOFF_MS;
       if (!stopping.aborted && !this.#isExitRequested) {
+        this.onCrash({ code, signal });
         print(`  ! ${process.name} exited (${signal ?? `code ${code}`}); restarting it. Log: ${process.logFile}`);
         const backoff = Promise.withResolvers<void>();
         this.#endBackoff = backoff.resolve;
@@ -101,10 +115,10 @@ export class SupervisedProcess {
       this.#isExitRequested = false;
       if (this.#startRequest !== null) await unlessStopping(this.#startRequest.promise);
       if (stopping.aborted) return;
-      this.#state = 'starting';
+      this.#enter('starting');
       try {
         await process.restart();
-        if (!this.#isExitRequested) this.#state = 'running';
+        if (!this.#isExitRequested) this.#enter('running');
         print(`  ✓ ${process.name} restarted`);
       } catch (error) {
         if (!stopping.aborted && !this.#isExitRequested) print(`  ✗ ${errorMessage(error)}`);

@@ -5,21 +5,26 @@
  * needs the socket of the engine. The program does not depend on the stage: without one it runs, and nothing is
  * simulated. If it exits by itself, the container exits with the same code.
  *
- * This file and its imports use no package, because the image of the broker does not have those of this library.
+ * This file and its imports use no package but @seatlog/runtime, because the image of the broker lacks the others.
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { hostname, tmpdir } from 'node:os';
+import { constants, hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Simulated } from '@seatlog/view-contracts';
+import { type ProcessExit, StackProcess } from '../managed-process.ts';
 import { FaultProxy } from '../network/fault-proxy.ts';
 import { NetworkFaults, nodeEndpoint } from '../network/network-faults.ts';
+import { SupervisedProcess } from '../supervise.ts';
+import { until } from '../until.ts';
 import { REPORT_INTERVAL_MS, type StagehandOrder, type StagehandReport } from './messages.ts';
-import { Program } from './program.ts';
 import { stagedBroker } from './staged-broker.ts';
 
 const NOTHING_SIMULATED: Simulated = { workPerSeatMs: 0, replicaDistanceMs: 0 };
+const READY_POLL_MS = 250;
+/** The longest timer. The engine decides how long a start or a stop may take. */
+const NO_DEADLINE_MS = 2 ** 31 - 1;
 
 const [address, name, ...args] = process.argv.slice(2);
 const stage = new URL(`tcp://${address}`);
@@ -34,21 +39,43 @@ function simulate(simulated: Simulated): void {
   renameSync(`${simulatedFile}.written`, simulatedFile);
 }
 
-async function prepareProgram(): Promise<Program> {
+function processOf(environment: NodeJS.ProcessEnv, readyUrl: string): StackProcess {
+  const isReady = async (): Promise<boolean> => (await fetch(readyUrl, { headers: { connection: 'close' } })).ok;
+  return new StackProcess({
+    name: id,
+    command: process.execPath,
+    args,
+    environment,
+    dataDirectory: tmpdir(),
+    workingDirectory: process.cwd(),
+    inheritsOutput: true,
+    ready: (_, signal) =>
+      until('the program is ready', isReady, { signal, intervalMs: READY_POLL_MS, timeoutMs: Infinity }),
+    readyWithinMs: NO_DEADLINE_MS,
+    stopWithinMs: NO_DEADLINE_MS,
+  });
+}
+
+function exitLike({ code, signal }: ProcessExit): never {
+  process.exit(code ?? 128 + constants.signals[signal ?? 'SIGKILL']);
+}
+
+async function prepareProcess(): Promise<StackProcess> {
   if (nodeId === undefined) {
     const environment = { ...process.env, CLIENT_ID: id, SIMULATED_FILE: simulatedFile };
-    return new Program(args, environment, `http://127.0.0.1:${httpPort}/health/ready`);
+    return processOf(environment, `http://127.0.0.1:${httpPort}/health/ready`);
   }
   const { environment, proxy } = stagedBroker(process.env);
   const endpoint = nodeEndpoint(Number(nodeId));
   if (proxy !== null) await FaultProxy.listen({ ...proxy, host: '0.0.0.0', endpoint, faults });
-  return new Program(args, environment, `http://127.0.0.1:${httpListener?.split(':').at(-1)}/healthz`);
+  return processOf(environment, `http://127.0.0.1:${httpListener?.split(':').at(-1)}/healthz`);
 }
 
-function serveStage(program: Program): void {
+function serveStage(program: SupervisedProcess): void {
   const socket = connect({ host: stage.hostname, port: Number(stage.port), noDelay: true, keepAlive: true });
   const report = (): void => {
-    const message: StagehandReport = { id, host: hostname(), pid: program.pid, state: program.state };
+    const { pid, state } = program.status;
+    const message: StagehandReport = { id, host: hostname(), pid, state };
     if (socket.readyState === 'open') socket.write(`${JSON.stringify(message)}\n`);
   };
   const timer = setInterval(report, REPORT_INTERVAL_MS);
@@ -59,7 +86,7 @@ function serveStage(program: Program): void {
     .on('line', (line) => {
       try {
         const order = JSON.parse(line) as StagehandOrder;
-        if (typeof order === 'string') program[order]();
+        if (typeof order === 'string') void program[order]();
         else simulate(order);
       } catch {
         // Another server has this address. That must not end the program.
@@ -77,8 +104,14 @@ function serveStage(program: Program): void {
 }
 
 simulate(NOTHING_SIMULATED);
-const program = await prepareProgram();
-for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => program.end());
-program.start();
+const child = await prepareProcess();
+const stopping = new AbortController();
+const program = new SupervisedProcess(child, stopping.signal, () => {});
+program.onCrash = exitLike;
+for (const signal of ['SIGTERM', 'SIGINT'])
+  process.on(signal, () => {
+    stopping.abort();
+    if (!child.isRunning) process.exit(0);
+    void program.stop().then(async () => exitLike(await child.exited));
+  });
 serveStage(program);
-process.exit(await program.exitCode);
