@@ -123,7 +123,7 @@ export class StackProcess implements ManagedProcess {
       const from = logSize(this.logFile);
       await this.#spawn();
       try {
-        await this.#waitUntilReady(signal);
+        await this.#waitUntilReady(signal, from);
         return this;
       } catch (error) {
         await this.stop();
@@ -211,12 +211,13 @@ export class StackProcess implements ManagedProcess {
     });
   }
 
-  async #waitUntilReady(signal: AbortSignal | undefined): Promise<void> {
+  /** `from` is the position in the log at which this start began. */
+  async #waitUntilReady(signal: AbortSignal | undefined, from: number): Promise<void> {
     const { ready, readyWithinMs } = this.#specification;
     const finished = new AbortController();
     const timer = setTimeout(() => finished.abort(this.#notReadyInTime()), readyWithinMs);
     const aborted = AbortSignal.any([finished.signal, ...(signal === undefined ? [] : [signal])]);
-    const exited = this.exited.then((exit) => Promise.reject(this.#endedEarly(exit)));
+    const exited = this.exited.then((exit) => Promise.reject(this.#endedEarly(exit, from)));
     try {
       await abortable(Promise.race([ready(this, aborted), exited]), aborted);
     } finally {
@@ -234,10 +235,10 @@ export class StackProcess implements ManagedProcess {
     );
   }
 
-  #endedEarly(exit: ProcessExit): LocalStackError {
+  #endedEarly(exit: ProcessExit, from: number): LocalStackError {
     const how = exit.signal === null ? `code ${exit.code}` : `signal ${exit.signal}`;
     return new LocalStackError('PROCESS_ENDED_EARLY', `${this.name} ended with ${how} before it was ready`, {
-      hint: `See ${this.logFile}. Last lines:\n${this.logTail()}`,
+      hint: `See ${this.logFile}. Last lines:\n${readLogTail(this.logFile, from)}`,
     });
   }
 }
