@@ -67,7 +67,7 @@ async function load(
       .on('line', (line) => (line === LOADED ? resolve(true) : lines.push(line)))
       .on('close', () => resolve(false));
   });
-  let failure: unknown;
+  const failures: unknown[] = [];
   async function* script(): AsyncGenerator<string | Buffer> {
     yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${before}\n`;
     for await (const text of fitScript(reader.stdout.setEncoding('latin1'), dump, schema))
@@ -78,13 +78,13 @@ async function load(
       if (await isLoaded) yield `${await decide()};\n`;
     } catch (error) {
       // psql gets no end of the transaction, so the server rolls it back.
-      failure = error;
+      failures.push(error);
     }
   }
   // If psql has ended early, its error says more than the broken pipe.
   await pipeline(script, psql.stdin).catch(() => reader.stop());
   await psql.done.catch(() => {});
-  if (failure !== undefined) throw failure;
+  if (failures.length > 0) throw failures[0];
   const messages = await psql.done;
   if (await isLoaded) return { lines, messages };
   throw new OperationError('psql has not received the whole backup', 'nothing has changed; try again');

@@ -94,7 +94,7 @@ async function previewTopic<T extends AnyTopic, Value>(
   if (consumer === undefined) throw new Error(`no consumer stores a position in ${topic.name}`);
   const positions = backup.positions.filter((each) => each.consumer === consumer.name);
   const compared = await compareWithLog({ read: () => Promise.resolve(positions) }, client, consumer).catch(
-    (error: unknown) => (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') ? null : Promise.reject(error)),
+    (error: Error) => (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') ? null : Promise.reject(error)),
   );
   if (compared === null) return NO_TOPIC;
   const { log } = compared;

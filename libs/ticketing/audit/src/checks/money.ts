@@ -7,7 +7,7 @@
  */
 import { eventIdOf, formatMoney, isLive, issueKindOf, repaidAmount, simulatedPayments } from '@seatlog/booking';
 import { type ProviderPayment, providerOf, refundUnitOf } from '@seatlog/payments';
-import type { AuditFacts, PaymentFact } from '../facts.ts';
+import type { AuditFacts, PaymentFact, ReservationFact } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
 
 /** The money of an event, in minor units. `captured` and `refunded` are the provider's figures. */
@@ -163,10 +163,9 @@ function accountsOf({ database, log, provider }: AuditFacts): readonly Account[]
       const mayBeDeleted = (payment?.orderId ?? null) === null && log.truncatedTopics.has(simulatedPayments.name);
       if (isUntouched || mayBeDeleted) continue;
     }
-    // The simulator keeps its payments on the machine of the shop, so it can have lost them together with the log.
-    const isOlderThanLog = liveSeats.get(orderId)?.[0]?.isOlderThanLog === true;
-    if (payment === null && isOlderThanLog && providerOf(reference) === 'simulator') continue;
-    const sold = (liveSeats.get(orderId) ?? []).reduce((sum, { price }) => sum + price.amount, 0);
+    const live = liveSeats.get(orderId) ?? [];
+    if (isLostWithLog(reference, payment, live)) continue;
+    const sold = live.reduce((sum, { price }) => sum + price.amount, 0);
     const eventId = eventIdOf(seats[0]?.seatId ?? '');
     accounts.set(reference, {
       reference,
@@ -179,4 +178,9 @@ function accountsOf({ database, log, provider }: AuditFacts): readonly Account[]
     });
   }
   return [...accounts.values()];
+}
+
+/** The simulator keeps its payments on the machine of the shop, so it can have lost them together with the log. */
+function isLostWithLog(reference: string, payment: ProviderPayment | null, seats: readonly ReservationFact[]): boolean {
+  return payment === null && providerOf(reference) === 'simulator' && seats[0]?.isOlderThanLog === true;
 }
