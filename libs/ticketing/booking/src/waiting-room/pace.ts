@@ -105,8 +105,8 @@ export class Pace {
     let target = Math.max(START_PACE, unproven, ordersPerSecond * Math.max(growth, trial));
     this.limit = growth <= STEP.up ? 'api' : 'growth';
     if (this.#ceiling !== null) {
-      // The pace stays just below the ceiling for two shopping times. Then it rises ever faster, because the cause may be gone.
-      const probes = (now - this.#ceiling.at) / Math.max(MIN_PROBE_MS, 2 * (shoppingMs ?? 0));
+      // The pace stays just below the ceiling for three shopping times. Then it rises ever faster, because the cause may be gone.
+      const probes = (now - this.#ceiling.at) / Math.max(MIN_PROBE_MS, 3 * (shoppingMs ?? 0));
       const ceiling = Math.max(0.9 * ordersPerSecond, this.#ceiling.perSecond * (0.9 + 0.1 * probes ** 2));
       if (ceiling < target) [target, this.limit] = [ceiling, this.#ceiling.limit];
     }
