@@ -133,7 +133,16 @@ describe('a variable of the reference takes effect, or the start says that it is
       rows.map(({ name }) => name).filter((name) => passed.includes(name) === ignored.includes(name)),
     );
     // The demo reads these itself.
-    expect([...others]).toEqual(['ALLOW_OTHER_TABLES', 'BROKERS', 'DATABASE_URL', 'REDIS_URL']);
+    expect([...others]).toEqual([
+      'ALLOW_OTHER_TABLES',
+      'BROKERS',
+      'CONSOLE_URL',
+      'DATABASE_URL',
+      'MAP_URL',
+      'PAYMENT_SIMULATOR_PUBLIC_URL',
+      'REDIS_URL',
+      'SHOP_URL',
+    ]);
   });
 });
 
