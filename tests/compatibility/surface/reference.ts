@@ -35,6 +35,8 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   KAFKA_KRAFT_CLUSTER_ID: 'Another name of `CLUSTER_ID`.',
   SEATLOG_TARGET: 'The default of `seatlog load --target`.',
   SEATLOG_COMMAND: 'How reports and the control room spell the command. Default: `npx seatlog`.',
+  CONSOLE_URL: 'The address at which browsers reach the console of `seatlog up`, if its port is forwarded.',
+  TOKEN_SECRET_FILE: 'Set in Compose, to tell `backup` and `restore` that the shop has a generated secret.',
   STAGE_URL: 'The stage of Compose, whose ghost buyers pause during an audit.',
   STAGE_FOLDER: 'Its data, from which a load test learns what is simulated.',
   OTEL_EXPORTER_OTLP_ENDPOINT: 'Collector to which the services send traces. Setting it turns tracing on.',
