@@ -22,9 +22,13 @@ export function accessTo(target: string, check: 'outside' | 'full' | undefined, 
     brokers: demo?.endpoints.brokers ?? brokers,
     simulated: stageFolder ? () => readSimulated(stageFolder) : undefined,
     sharesMachine: isServiceInCompose(target, env),
-    mapUrl: isServiceInCompose(target, env) ? 'http://seat-projector:8080' : demo?.endpoints.apps['seat-projector'],
+    mapUrl: mapUrlOf(target, demo, env),
     pids: demo && (() => readRunningStack(demo.dataDirectory)?.processes ?? {}),
   };
+}
+
+function mapUrlOf(target: string, demo: ReturnType<typeof findDemoAt>, env: NodeJS.ProcessEnv): string | undefined {
+  return isServiceInCompose(target, env) ? 'http://seat-projector:8080' : demo?.endpoints.apps['seat-projector'];
 }
 
 /** In Compose, `STAGE_FOLDER` is set, and the target is the name of a service. */

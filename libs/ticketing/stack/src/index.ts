@@ -11,5 +11,4 @@ export type {
   StackOptions,
   StackPorts,
 } from './stack-types.ts';
-export { startStack } from './start-stack.ts';
 export { BROWSER_URL_VARIABLES, type BrowserUrls, readBrowserUrls } from './browser-urls.ts';
