@@ -19,9 +19,9 @@ export function execute(command: string): string {
 }
 
 /** Shows the command's report, and returns the JSON of its last line. */
-export function reportOf<Report>(command: string): Report {
+export function reportOf(command: string): unknown {
   console.error(`— ${command}`);
   const lines = execute(command).split('\n');
   console.error(lines.slice(0, -1).join('\n'));
-  return JSON.parse(lines.at(-1) ?? '') as Report;
+  return JSON.parse(lines.at(-1) ?? '');
 }

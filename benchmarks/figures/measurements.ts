@@ -70,7 +70,7 @@ function crowd({ isSmall }: Options): Measurement {
   const rate = isSmall ? 20 : 1000;
   const command = `seatlog load --crowd --rate ${rate} --seconds ${ARRIVAL_SECONDS}`;
   const send = (): Run => {
-    const { counts, figures, latencyMs } = reportOf<LoadReport>(command);
+    const { counts, figures, latencyMs } = reportOf(command) as LoadReport;
     return {
       ...figures,
       rate,
@@ -87,7 +87,7 @@ function kafka({ runs, maxWarmUp, isSmall }: Options): Measurement {
   const warmUpRounds = isSmall ? 0 : maxWarmUp;
   const command = `npm run bench -- kafka --rows acks-all,consume --rounds ${runs} --max-warm-up ${warmUpRounds}`;
   const run = (count: number): Iterable<Run> => {
-    const [write, read] = reportOf<{ readonly results: readonly KafkaRow[] }>(command).results;
+    const [write, read] = (reportOf(command) as { readonly results: readonly KafkaRow[] }).results;
     return repeat(count, (round) => ({ ...compare('write', write, round), ...compare('read', read, round) }));
   };
   return { command, run };
@@ -110,7 +110,7 @@ function fanOptions(fans: number, { isSmall, mix = isSmall ? 'leaving=0' : undef
 }
 
 function rehearse(command: string): Run {
-  const { counts, figures, rehearsal, check } = reportOf<LoadReport>(command);
+  const { counts, figures, rehearsal, check } = reportOf(command) as LoadReport;
   if (check !== 'full') throw new Error('The stores were not audited');
   if (figures['soldOutMs'] === undefined) throw new Error('The hall was not sold out');
   return { ...figures, fans: counts.offered, seats: rehearsal?.seats.bought };

@@ -71,7 +71,10 @@ export class PlaceWatcher {
     return new Promise((resolve) => {
       this.#wake = resolve;
       const delayMs = this.place === null ? 0 : pollDelayMs(this.place);
-      setTimeout(resolve, Math.min(delayMs, this.failure === null ? Infinity : MAX_RETRY_MS) * (1 - JITTER * Math.random()));
+      setTimeout(
+        resolve,
+        Math.min(delayMs, this.failure === null ? Infinity : MAX_RETRY_MS) * (1 - JITTER * Math.random()),
+      );
     });
   }
 
