@@ -152,7 +152,9 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   const { free, holders, perBuyer = SEATS_PER_BUYER } = seats;
   // The seats of those who had a basket at the count are not among the free ones.
   const choosing = queue.shoppers.count(now, holders) + queue.shoppers.ordersSince(seats.at, holders);
-  const vacancies = Math.ceil(free / perBuyer) - choosing;
+  // A shopper who has one seat in the basket probably wants the last one too.
+  const isFillingBasket = queue.shoppers.count(now) > queue.shoppers.count(now, holders);
+  const vacancies = (isFillingBasket ? Math.floor : Math.ceil)(free / perBuyer) - choosing;
   if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats' };
   const waiting = Math.max(queue.waiting, queue.uncalled);
   // Those who are in the shop when the queue opens stay there.

@@ -127,6 +127,19 @@ describe('an API whose time goes into polls and small batches', () => {
   });
 });
 
+it('Q5: offers the last single seat only when no shopper is filling a basket', () => {
+  const fields = { eventId: 'gala', queueId: 0, at: 0 };
+  const queue = new Queue({ type: 'Opened', ...fields, draw: null });
+  for (const sessionId of ['ann', 'bob']) queue.apply({ type: 'Joined', ...fields, sessionId });
+  queue.apply({ type: 'Admitted', ...fields, round: 1, upTo: 1, numbers: [1], phase: 'admitting', seatsLeft: 2 });
+  const seats = { free: 1, unsold: 2, holders: new Set(['ann']), at: 1000 };
+  const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
+  const facts = { now: 1000, seats, isPaused: false, pace: 80, ...limits };
+  expect(nextRound(queue, facts)).toMatchObject({ phase: 'last-seats', numbers: [] });
+  queue.apply({ type: 'Ordered', ...fields, sessionId: 'ann', orderId: 'one seat' });
+  expect(nextRound(queue, facts)).toMatchObject({ numbers: [2] });
+});
+
 it('Q5: does not wait for one whole hold after another if a tenth of the baskets are abandoned', () => {
   const { secondOf, withoutSeats } = sell({ pairs: 10_000, leaving: 10, seconds: 600 });
   expect([secondOf(1) > 0, withoutSeats]).toEqual([true, 0]);
