@@ -32,10 +32,13 @@ export async function expectCleanSale(stack: SaleStack, sale: RunningSale, insta
   }
   expect((await stack.auditWhenIdle(sale.journal)).violations).toEqual([]);
   const query = `SELECT seat_id FROM reservations WHERE event_id = $1 AND status = 'CONFIRMED'`;
-  const sold = new Set((await stack.rows(query, [sale.eventId])).map((row) => row['seat_id']));
-  expect(sold.size).toBeGreaterThan(100);
+  const readSold = async () => new Set((await stack.rows(query, [sale.eventId])).map((row) => row['seat_id']));
+  expect((await readSold()).size).toBeGreaterThan(100);
   for (const mapUrl of instances.mapUrls) {
-    await expect.poll(() => readSoldSeats(`${mapUrl}/halls/${sale.eventId}`)).toEqual(sold);
+    // An order that a disconnected machine has sent can still arrive, so the database is read again too.
+    const differences = async () =>
+      (await readSold()).symmetricDifference(await readSoldSeats(`${mapUrl}/halls/${sale.eventId}`));
+    await expect.poll(differences).toEqual(new Set());
   }
 }
 
