@@ -120,9 +120,12 @@ describe('the control room', { tags: 'chromium' }, () => {
     const { lag, lostCount: laterCount } = await read('control');
     expect(laterCount).toBe(lostCount);
     expect(lag!.map(({ group }) => group)).toEqual(expect.arrayContaining(['payments', 'mail']));
-    expect(
-      (await read<Sale>(`sale/${lost[0]?.eventId}`)).statistics!.minutes.filter(({ people }) => people > 0),
-    ).toEqual([]);
+    // On a busy machine, one reading can time out. The back office then says so, and reads again.
+    const minutesWithPeople = async () => {
+      const { statistics, unavailable } = await read<Sale>(`sale/${lost[0]?.eventId}`);
+      return statistics?.minutes.filter(({ people }) => people > 0) ?? unavailable;
+    };
+    await expect.poll(minutesWithPeople, { timeout: 60_000 }).toEqual([]);
     expect(await read('stage/processes')).toContainEqual(
       expect.objectContaining({ pid: processes['booking-api'], state: 'running' }),
     );

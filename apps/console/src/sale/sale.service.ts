@@ -12,7 +12,7 @@ import {
   StuckWorkRepository,
   TicketRepository,
 } from '@seatlog/booking-database';
-import { abortable, errorMessage } from '@seatlog/runtime';
+import { abortable, errorMessage, peerTimeout } from '@seatlog/runtime';
 import { SeatLock, type SeatState } from '@seatlog/seat-lock';
 import type { ChannelTotals, Sale, SaleMoney, SaleSource, SaleStatistics, SeatComparison } from '@seatlog/contracts';
 import { HealthRegistry } from '@seatlog/service';
@@ -218,7 +218,7 @@ export class SaleService {
 
   /** Returns null if the source fails, and records since when it has been failing. */
   async #from<T>(source: SaleSource, read: (signal: AbortSignal) => Promise<T>): Promise<T | null> {
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = peerTimeout(TIMEOUT_MS);
     try {
       const value = await abortable(read(signal), signal);
       this.#unavailable.delete(source);
