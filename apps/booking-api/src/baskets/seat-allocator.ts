@@ -28,7 +28,7 @@ const MAX_WAIT_MS = 10_000;
 const SEATS_PER_MS_OF_AGE = 100;
 const MIN_AGE_MS = 250;
 /** While there are good seats to pick, a read can only find better ones that have become free, so it is this much rarer. */
-const AGES_PER_ROUTINE_READ = 20;
+const AGES_PER_ROUTINE_READ = 50;
 /**
  * Up to this size, a hall is read again before every refusal. A larger one can miss a seat that has just become free.
  */
@@ -45,8 +45,8 @@ export class SeatAllocator {
   /** Seats whose hold is in flight. The promises never reject. */
   readonly #pending = new Map<number, Promise<unknown>>();
   readonly #lookaheads = new Map<string, Promise<void>>();
-  /** The blocks whose seats are all taken. Late in a sale, each pick would otherwise pass nearly the whole hall. */
-  #fullBlocks = new WeakSet<readonly number[]>();
+  /** How many of each block's best seats are taken. Late in a sale, each pick would otherwise pass nearly the whole hall. */
+  #takenCounts = new WeakMap<readonly number[], number>();
   #reading: Promise<void> | null = null;
   /** When the last complete read began. */
   #readAt = -Infinity;
@@ -75,7 +75,7 @@ export class SeatAllocator {
       await this.#readAll(start - Math.max(MIN_AGE_MS, AGES_PER_ROUTINE_READ * ageMs));
     for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
       const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
-      const picked = this.#picker.pick(wish, isFree, skip, own.size === 0 ? this.#isFull : undefined);
+      const picked = this.#picker.pick(wish, isFree, skip, own.size === 0 ? this.#firstUntaken : undefined);
       if (picked?.isTogether !== true && this.#readAt < certainFrom) await this.#readAll(certainFrom);
       else if (picked === null) await this.#waitForPending(wish, isUnsold);
       else {
@@ -106,15 +106,14 @@ export class SeatAllocator {
     }
   }
 
-  readonly #isFull = (block: readonly number[]): boolean => {
-    if (this.#fullBlocks.has(block)) return true;
-    const isFull = block.every((seat) => this.#taken[seat] === 1);
-    if (isFull) this.#fullBlocks.add(block);
-    return isFull;
+  readonly #firstUntaken = (seats: readonly number[]): number | undefined => {
+    let count = this.#takenCounts.get(seats) ?? 0;
+    while (count < seats.length && this.#taken[seats[count] ?? 0] === 1) this.#takenCounts.set(seats, ++count);
+    return seats[count];
   };
 
   #mark(seat: number, isTaken: boolean): void {
-    if (!isTaken && this.#taken[seat] === 1) this.#fullBlocks = new WeakSet();
+    if (!isTaken && this.#taken[seat] === 1) this.#takenCounts = new WeakMap();
     this.#taken[seat] = Number(isTaken);
   }
 

@@ -31,10 +31,14 @@ export interface PickedSeats {
 
 type IsFree = (seat: number) => boolean;
 
+/** Returns the first of the seats that is not known to be taken. It gets the same array for the same block. */
+type FirstUntaken = (seats: readonly number[]) => number | undefined;
+
 /** Neighbours that fit a wish. */
 interface Block {
   readonly seats: readonly number[];
-  /** The cost of its best seat. */
+  readonly bestFirst: readonly number[];
+  /** The cost of its best seat that may be free. */
   readonly cost: number;
 }
 
@@ -69,12 +73,16 @@ export class SeatPicker {
 
   /**
    * Returns null only if fewer seats than wanted are free. `skip` passes over that many fitting blocks, if there are
-   * enough, so that a buyer who keeps losing the best seats to others gets the next ones. `isFull` saves the search in
-   * blocks that are known to have no free seat. It gets the same array for the same block.
+   * enough, so that a buyer who keeps losing the best seats to others gets the next ones. `firstUntaken` saves the search
+   * in blocks whose good seats are gone.
    */
-  pick(wish: SeatWish, isFree: IsFree, skip = 0, isFull?: (block: readonly number[]) => boolean): PickedSeats | null {
+  pick(wish: SeatWish, isFree: IsFree, skip = 0, firstUntaken: FirstUntaken = (seats) => seats[0]): PickedSeats | null {
     const { count } = wish;
-    const blocks = this.#blocksFor(wish).filter(({ seats }) => !isFull?.(seats));
+    const blocks: Block[] = [];
+    for (const { seats, bestFirst } of this.#blocksFor(wish)) {
+      const best = firstUntaken(bestFirst);
+      if (best !== undefined) blocks.push({ seats, bestFirst, cost: this.#costs[best] ?? 0 });
+    }
     if (this.#isStanding(blocks)) {
       const free = this.candidates(wish, isFree, count * (skip + 1));
       return free.length < count ? null : { seats: free.slice(-count), isTogether: true };
@@ -107,7 +115,7 @@ export class SeatPicker {
     let best: { readonly seats: readonly number[]; readonly cost: number } | null = null;
     let skipsLeft = skip;
     for (const block of blocks) {
-      if (best !== null && skipsLeft === 0 && block.cost >= best.cost) break;
+      if (best !== null && skipsLeft === 0 && block.cost >= best.cost) continue;
       const group = this.#bestInBlock(block.seats, count, isFree, isTidy);
       if (group === null) continue;
       if (best === null || skipsLeft > 0 || group.cost < best.cost) {
@@ -175,6 +183,9 @@ export class SeatPicker {
       layout.flagsOf(seat).every((flag) => flag === 'restricted-view');
     return section.rows
       .flatMap((row) => groupSeats(row.blocks, fits))
-      .map((seats) => ({ seats, cost: seats.reduce((min, seat) => Math.min(min, this.#costs[seat] ?? 0), Infinity) }));
+      .map((seats) => {
+        const bestFirst = seats.toSorted((a, b) => (this.#costs[a] ?? 0) - (this.#costs[b] ?? 0));
+        return { seats, bestFirst, cost: this.#costs[bestFirst[0] ?? 0] ?? 0 };
+      });
   }
 }
