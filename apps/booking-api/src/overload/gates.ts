@@ -12,8 +12,11 @@ import { Line, type Patience, type TrackOptions } from './line.ts';
 import { BacklogService } from './backlog.service.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 
-/** A browser has come a long way, and a refusal would only make it send the same request again. */
-const VISIT_TRACK = { burstMs: 6000, overloadMs: 6000, yieldsToConnections: false };
+/**
+ * A browser has come a long way, and a refusal would only make it send the same request again. The queue limits their
+ * number, so a turn starts many. With few, they would fall behind the files and polls, which do not wait at all.
+ */
+const VISIT_TRACK = { burstMs: 6000, overloadMs: 6000, yieldsToConnections: false, startsPerTurn: 64 };
 /** A program begins with its order or its read, so it is told quickly if the shop has no time. */
 export const PROGRAM_PATIENCE: Patience = { burstMs: 750, overloadMs: 250, yieldsToConnections: true };
 /**

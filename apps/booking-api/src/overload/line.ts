@@ -30,7 +30,7 @@ export interface Patience {
 export interface TrackOptions extends Patience {
   /** Limits the requests in flight. Tracks can share a gate. */
   readonly gate: { readonly freeSlots: number };
-  /** How many requests of this track fill a turn, if they cost less than an order. */
+  /** How many requests of this track fill a turn. */
   readonly startsPerTurn?: number;
 }
 
