@@ -150,16 +150,17 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
     return { phase: 'sold-out', count: 0, limit: null };
   if (seats === null || facts.isPaused) return { phase: 'paused', count: 0, limit: seats && 'pace' };
   const { free, holders, perBuyer = SEATS_PER_BUYER } = seats;
+  const [shoppers, withoutBasket] = [queue.shoppers.count(now), queue.shoppers.count(now, holders)];
   // The seats of those who had a basket at the count are not among the free ones.
-  const choosing = queue.shoppers.count(now, holders) + queue.shoppers.ordersSince(seats.at, holders);
+  const choosing = withoutBasket + queue.shoppers.ordersSince(seats.at, holders);
   // A shopper who has one seat in the basket probably wants the last one too.
-  const isFillingBasket = queue.shoppers.count(now) > queue.shoppers.count(now, holders);
+  const isFillingBasket = shoppers > withoutBasket;
   const vacancies = (isFillingBasket ? Math.floor : Math.ceil)(free / perBuyer) - choosing;
   if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats' };
   const waiting = Math.max(queue.waiting, queue.uncalled);
   // Those who are in the shop when the queue opens stay there.
   const allowance = Math.max(queue.earlierVisitors, allowanceOf(queue, facts));
-  const count = admissionCount({ waiting, shoppers: queue.shoppers.count(now), maxShoppers, vacancies, allowance });
+  const count = admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance });
   if (count < allowance) return { phase: 'admitting', count, limit: count === vacancies ? 'seats' : 'shoppers' };
   return { phase: 'admitting', count, limit: facts.paymentsPerSecond <= facts.pace ? 'provider' : 'pace' };
 }
