@@ -120,10 +120,26 @@ describe('an API whose time goes into polls and small batches', () => {
   it('L18: gets more buyers while its orders are quick, and fewer only if they stay slow', () => {
     const pace = new Pace();
     const paces = [400, 400, 400, 2000, 2000, 2000].map((latencyMs, second) => {
-      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 80, latencyMs });
+      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 80, utilization: 0.85, latencyMs });
       return Math.round(pace.perSecond);
     });
-    expect(paces).toEqual([88, 97, 100, 100, 100, 85]);
+    expect(paces).toEqual([88, 96, 96, 96, 96, 82]);
+  });
+
+  it('L18: does not take a wave of orders for what it can serve', () => {
+    const pace = new Pace();
+    for (const [second, ordersPerSecond] of [80, 60, 60, 105, 105, 105, 80].entries())
+      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond, latencyMs: 500 });
+    expect(pace.perSecond).toBeLessThan(95);
+  });
+
+  it('L18: takes a trial back before its orders are slow', () => {
+    const pace = new Pace();
+    const paces = [400, 400, 900, 900, 900, 900, 900].map((latencyMs, second) => {
+      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 80, utilization: 0.85, latencyMs });
+      return Math.round(pace.perSecond);
+    });
+    expect(paces).toEqual([88, 96, 92, 88, 85, 82, 80]);
   });
 });
 

@@ -19,24 +19,26 @@ const TARGET_UTILIZATION = 0.85;
 /** The pace is at most this multiple of the served orders, because the utilization shows only the limit of the API. */
 const MAX_GROWTH = 2;
 /** The usual changes in one second, so that a single measurement decides little. */
-const STEP = { up: 1.1, down: 0.85 };
+const STEP = { up: 1.1, back: 0.96, down: 0.85 };
 /** A slow shop gets this share of what it serves, so that it catches up. */
 const CATCH_UP_SHARE = 0.8;
-/** For the 95th percentile of orders in the API, without the provider's time. */
-const LATENCY = { quickMs: 750, maxMs: 1000 };
+/** For the 95th percentile of orders in the API, without the provider's time. At `maxMs`, a ticket takes about 2 s. */
+const LATENCY = { quickMs: 850, maxMs: 1300 };
 /** The API counts as slow after so many slow seconds in a row. A shorter time is a stall. */
 const SLOW_SECONDS = 3;
 /**
- * A busy API that is still quick can often take more, because its batches grow. The pace tries this share more, but no
- * more than would leave a backlog of `backlogMs` after a shopping time.
+ * A busy API that is still quick can often take more, because its batches grow. The pace tries as much more as the API is
+ * idle, plus `minShare`. It tries no more than would leave a backlog of `backlogMs` after a shopping time.
  */
-const TRIAL = { maxShare: 0.25, backlogMs: 4000 };
+const TRIAL = { minShare: 0.05, backlogMs: 4000 };
+/** Weight of the latest second in the average of the orders. A trial follows that average, because orders come in waves. */
+const SMOOTHING = 0.2;
 const MIN_PROBE_MS = 30_000;
 /**
  * So many new visitors cost as much as a whole purchase. They take at most `maxShare` of the pace.
  * In a rush, `rushFactor` times the start pace arrive.
  */
-const ARRIVALS = { perOrder: 8, maxShare: 0.8, rushFactor: 3, lastsMs: 4000 };
+const ARRIVALS = { perOrder: 6, maxShare: 0.8, rushFactor: 3, lastsMs: 4000 };
 
 export interface ShopLoad {
   readonly now: number;
@@ -70,6 +72,7 @@ export class Pace {
   #arrivals = 0;
   #rushEndsAt = -Infinity;
   #slowSeconds = 0;
+  #meanOrders: number | null = null;
 
   /** The pace, less what new visitors take of the shop. Their rush lasts seconds, and they see nothing until they have a place. */
   get besideArrivals(): number {
@@ -82,10 +85,12 @@ export class Pace {
   adjust(load: ShopLoad): void {
     const { places = 0 } = load;
     [this.#arrivals, this.#places] = [places - this.#places, places];
+    const meanOrders = this.#meanOrders ?? load.ordersPerSecond;
+    this.#meanOrders = meanOrders + SMOOTHING * (load.ordersPerSecond - meanOrders);
     const limit = slowPart(load);
     if (this.#arrivals > ARRIVALS.rushFactor * START_PACE) this.#rushEndsAt = load.now + ARRIVALS.lastsMs;
     this.#slowSeconds = limit === null ? 0 : this.#slowSeconds + 1;
-    if (limit === null) return this.#rise(load);
+    if (limit === null) return this.#rise(load, this.#meanOrders);
     // A rush says nothing about what the shop can take afterwards.
     const isExcused = load.now < this.#rushEndsAt && this.perSecond <= START_PACE;
     if (isExcused || (limit === 'api' && this.#slowSeconds < SLOW_SECONDS)) return;
@@ -97,12 +102,13 @@ export class Pace {
     if (this.perSecond <= target) this.#ceiling = { perSecond: served, at: load.now, limit };
   }
 
-  #rise({ now, ordersPerSecond, utilization, latencyMs, shoppingMs }: ShopLoad): void {
+  #rise({ now, ordersPerSecond, utilization, latencyMs, shoppingMs }: ShopLoad, meanOrders: number): void {
     const growth = Math.min(MAX_GROWTH, TARGET_UTILIZATION / utilization);
     const isQuick = latencyMs !== null && latencyMs < LATENCY.quickMs;
-    const trial = isQuick ? 1 + Math.min(TRIAL.maxShare, TRIAL.backlogMs / (shoppingMs ?? Infinity)) : 0;
+    const trialShare = Math.min(1 - utilization + TRIAL.minShare, TRIAL.backlogMs / (shoppingMs ?? Infinity));
+    const trial = isQuick ? meanOrders * (1 + trialShare) : 0;
     const unproven = Math.min(UNPROVEN.maxPace, (this.perSecond * UNPROVEN.utilization) / utilization);
-    let target = Math.max(START_PACE, unproven, ordersPerSecond * Math.max(growth, trial));
+    let target = Math.max(START_PACE, unproven, ordersPerSecond * growth, trial);
     this.limit = growth <= STEP.up ? 'api' : 'growth';
     if (this.#ceiling !== null) {
       // The pace stays just below the ceiling for three shopping times. Then it rises ever faster, because the cause may be gone.
@@ -112,7 +118,9 @@ export class Pace {
     }
     // The step is larger far below the target, so that a sale is back within seconds after an outage.
     const next = Math.max(STEP.up * this.perSecond, this.perSecond + (target - this.perSecond) / 4);
-    this.perSecond = Math.max(this.perSecond, Math.min(next, target));
+    // A trial is taken back as soon as orders stop being quick, because a slow shop would be a shopping time too late.
+    const floor = latencyMs === null || isQuick ? this.perSecond : STEP.back * this.perSecond;
+    this.perSecond = Math.max(floor, Math.min(next, target));
   }
 }
 
