@@ -34,8 +34,14 @@ it('F72: work gives way to a crowd on a busy machine, and continues when the cro
   // The machine is less busy because the work gives way.
   expect(await pass(5, { rate: 400, busy: 0.7 })).toBe(5);
   expect(policy.delayMs).toBe(13_500);
-  expect(await pass(20, { rate: 5, busy: 1 })).toBe(2);
+  expect(await pass(20, { rate: 5, busy: 0.7 })).toBe(2);
   expect(policy.delayMs).toBe(0);
+});
+
+it('F72: goes on giving way while an overloaded API accepts nothing for a few seconds', async () => {
+  const { pass } = machine();
+  await pass(10, CROWD);
+  expect(await pass(20, { rate: 0, busy: 1 })).toBe(5);
 });
 
 it('F72: does not give way on a machine with room, and does not ask the brokers there', async () => {

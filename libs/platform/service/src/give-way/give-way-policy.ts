@@ -12,8 +12,12 @@ export const MAX_GIVE_WAY_MS = 120_000;
 export const GIVE_WAY_PER_BATCH_MS = 4000;
 /** Seats ordered per second, and the share of the CPU time that is in use. Giving way lowers that share. */
 const PRESSURE = { begins: { rate: 60, busy: 0.85 }, ends: { rate: 30, busy: 0.6 } };
-/** A busy shop publishes in bursts, so a shorter lull does not end the pressure. */
-const MIN_LULL_MS = 1500;
+/**
+ * A busy shop publishes in bursts, so a shorter lull does not end the pressure. While no CPU time is left, a lull can also
+ * be an overloaded API, which the delayed work would make worse.
+ */
+const MIN_LULL_MS = { usual: 1500, saturated: 5000 };
+const SATURATED_SHARE = 0.95;
 const SAMPLE_INTERVAL_MS = 250;
 /** A sample asks every broker, and five services take samples. Under pressure, that time is taken from the orders. */
 const SAMPLE_INTERVAL_UNDER_PRESSURE_MS = 1000;
@@ -81,7 +85,8 @@ export class GiveWayPolicy {
     this.#isSampling = false;
     const ordered = orders === null ? 0 : orders - (last?.orders ?? orders);
     if (ordered > 0 && 1000 * ordered >= limits.rate * elapsedMs) this.#pressureSeenAt = at;
-    this.#isUnderPressure = at - this.#pressureSeenAt < MIN_LULL_MS;
+    const isSaturated = this.#isUnderPressure && busyShare >= SATURATED_SHARE;
+    this.#isUnderPressure = at - this.#pressureSeenAt < (isSaturated ? MIN_LULL_MS.saturated : MIN_LULL_MS.usual);
     this.#delayMs = Math.min(
       MAX_GIVE_WAY_MS,
       Math.max(0, this.#delayMs + (this.#isUnderPressure ? elapsedMs : -elapsedMs)),
