@@ -9,7 +9,7 @@
  *     npm run bench -- overload --crowd [--seconds 15]
  *
  * sends crowds of four sizes to the whole shop instead, without a limit. Each buyer has a connection of their own, sends one
- * order, and waits for up to ten seconds.
+ * order, and waits for up to ten seconds. The same crowds then go to the minimal sale, which shows what this machine allows.
  */
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -45,9 +45,8 @@ const connections = parseInteger(values.connections, { min: 1, max: 20_000 });
 const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
 
 if (values.crowd) {
-  const shop = await measureCrowds(seconds);
-  // `minimal` is a released key. The generator cannot order from the minimal sale, which has other routes.
-  printReport(table(crowdRows(shop)), { benchmark: 'overload', shop, minimal: [] });
+  const report = await measureCrowds(seconds);
+  printReport(table(crowdRows(report)), { benchmark: 'overload', ...report });
   process.exit();
 }
 

@@ -4,26 +4,25 @@ import { promisify } from 'node:util';
 import { addLatencies } from '@seatlog/load-tests/levels/sale/add-loads';
 import { programFile, query, until } from '@seatlog/local-stack';
 import { thousands } from '../report.ts';
+import { type CrowdResult, measureMinimalSale } from './minimal-crowds.ts';
 import { startSale } from './sale.ts';
 
 const RATES = [300, 600, 1000, 2000];
 const UNSETTLED = "SELECT $1 - count(*) AS orders FROM payments WHERE status = 'CAPTURED'";
 const SETTLE_DEADLINE_MS = 300_000;
 
-interface CrowdResult {
-  readonly offeredPerSecond: number;
-  readonly acceptedPerSecond: number;
-  readonly accepted: number;
-  /** Includes buyers whom the generator could not send in time. */
-  readonly noResponse: number;
-  /** Of accepted and refused buyers, from the time at which each was due. */
-  readonly waitMs: { readonly p50: number; readonly p99: number };
+interface ShopResult extends CrowdResult {
   /** From the end of the crowd until its last order is confirmed and captured. */
   readonly settledMs: number;
 }
 
+interface CrowdsReport {
+  readonly shop: readonly ShopResult[];
+  readonly minimal: readonly CrowdResult[];
+}
+
 /** Throws if the audit of the shop finds anything. */
-export async function measureCrowds(seconds: number): Promise<CrowdResult[]> {
+export async function measureCrowds(seconds: number): Promise<CrowdsReport> {
   await using sale = await startSale({
     seats: Math.ceil(seconds * RATES.length * Math.max(...RATES)),
     settings: { crowd: 'on' },
@@ -34,7 +33,7 @@ export async function measureCrowds(seconds: number): Promise<CrowdResult[]> {
     expectsCrowd: true,
   });
   const { brokers, databaseUrl, redisUrl, paymentSimulatorUrl } = sale.endpoints;
-  const crowds: CrowdResult[] = [];
+  const crowds: ShopResult[] = [];
   for (const rate of RATES) {
     const { counts, otherRequests, fromSchedule, ofRefusals, sellingMs, beganAt } = await sale.offer(rate, seconds);
     const accepted = crowds.reduce((sum, crowd) => sum + crowd.accepted, counts.acked);
@@ -57,18 +56,22 @@ export async function measureCrowds(seconds: number): Promise<CrowdResult[]> {
     PAYMENT_SIMULATOR_URL: paymentSimulatorUrl,
   };
   await promisify(execFile)(process.execPath, [programFile('seatlog'), 'audit'], { env });
-  return crowds;
+  return { shop: crowds, minimal: await measureMinimalSale(env, RATES, seconds) };
 }
 
 /** The first row is the header. */
-export function crowdRows(crowds: readonly CrowdResult[]): string[][] {
+export function crowdRows({ shop, minimal }: CrowdsReport): string[][] {
   const seconds = (ms: number): string => (ms / 1000).toFixed(1);
+  const waits = ({ waitMs }: CrowdResult): string => `${seconds(waitMs.p50)} / ${seconds(waitMs.p99)}`;
+  const rows = shop.map((crowd, index) => {
+    const peer = minimal[index] ?? crowd;
+    const own = [crowd.offeredPerSecond, crowd.acceptedPerSecond, crowd.noResponse].map(thousands);
+    const peers = [peer.acceptedPerSecond, peer.noResponse].map(thousands);
+    return [...own, waits(crowd), seconds(crowd.settledMs), ...peers, waits(peer)];
+  });
+  const figures = ['no response', 'wait, s'];
   return [
-    ['buyers per second', 'accepted per second', 'no response', 'wait, s', 'settled after, s'],
-    ...crowds.map(({ offeredPerSecond, acceptedPerSecond, noResponse, waitMs, settledMs }) => [
-      ...[offeredPerSecond, acceptedPerSecond, noResponse].map(thousands),
-      `${seconds(waitMs.p50)} / ${seconds(waitMs.p99)}`,
-      seconds(settledMs),
-    ]),
+    ['buyers per second', 'accepted per second', ...figures, 'settled after, s', 'minimal sale: accepted', ...figures],
+    ...rows,
   ];
 }
