@@ -29,8 +29,8 @@ const catalogue = {
 
 it.each([
   { viewers: 10, changesPerSecond: 10 },
-  { viewers: 750, changesPerSecond: 1 },
-  { viewers: 7500, changesPerSecond: 0.1 },
+  { viewers: 500, changesPerSecond: 1 },
+  { viewers: 5000, changesPerSecond: 0.1 },
 ])(
   'each of $viewers viewers of two halls gets $changesPerSecond messages per second, and the last change',
   async ({ viewers, changesPerSecond }) => {

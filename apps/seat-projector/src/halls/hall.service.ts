@@ -15,7 +15,7 @@ import { Holds } from './holds.ts';
 const COLLECT_MS = 100;
 const IDLE_MS = 60_000;
 /** For all halls together (Q10). A change costs one write per viewer, so changes are collected for longer if there are many. */
-const MESSAGES_PER_SECOND = 750;
+const MESSAGES_PER_SECOND = 500;
 /** Spectators share one encoded snapshot for this long. */
 const SNAPSHOT_MS = 1000;
 

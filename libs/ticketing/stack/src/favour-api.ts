@@ -1,13 +1,13 @@
 /**
- * Gives the booking API, Redis and the payment provider the largest share of a busy machine. Each order waits for these three.
- * The others work in batches, and can catch up. Only root may raise a priority, so this lowers theirs.
+ * Gives the booking API, Redis, the payment provider and the seat maps the largest share of a busy machine. They serve each
+ * buyer separately. The others work in batches, and can catch up. Only root may raise a priority, so this lowers theirs.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { getPriority, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ManagedProcess } from '@seatlog/local-stack';
 
-const FAVOURED = new Set(['booking-api', 'redis', 'payment-simulator']);
+const FAVOURED = new Set(['booking-api', 'redis', 'payment-simulator', 'seat-projector']);
 /** A third of the API's share. At 10, the API accepts more orders, but their confirmations fall behind by seconds. */
 const NICE = 5;
 /** No buyer waits for these, so they get a sixth. With less, mails fall behind on a slow machine even without a crowd. */
