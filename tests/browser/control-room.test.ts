@@ -93,6 +93,7 @@ describe('the control room', { tags: 'chromium' }, () => {
     // Only with the log does a response come before the confirmation.
     const waitsAfterResponse = steps.map(({ result }) => result && result.ticketMs! > result.value);
     expect(waitsAfterResponse, note).toEqual([false, false, expect.any(Boolean), true]);
+    expect(steps.flatMap(({ result }) => result?.verdict ?? [])).toEqual([]);
     await expectAccessible(page);
 
     await runExperiment('acks=all or 1, across regions', 'control-room-acks.png');

@@ -222,8 +222,10 @@ export class ExperimentRun {
   ): void {
     const { min = 0, max = 0 } = this.#plan.steps[index]?.expected ?? {};
     const { group, settings, spike } = this.#controls.read();
+    // The spike does not know when the log is bypassed, and would blame the brokers for the time of an insert.
+    const verdict = this.#plan.steps[index]?.storage === undefined ? spike?.verdict : undefined;
     this.#setStep(index, {
-      result: { value, agrees: value >= min && value <= max, ...more, group, settings, verdict: spike?.verdict },
+      result: { value, agrees: value >= min && value <= max, ...more, group, settings, verdict },
     });
   }
 
