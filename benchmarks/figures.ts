@@ -1,7 +1,7 @@
 /**
  * Measures all published figures, and writes them into the README and docs/performance.md:
  *
- *     npm run bench -- figures [sale] [crowd] [kafka] [compose] [--runs 3] [--mix SHARES] [--max-warm-up 20]
+ *     npm run bench -- figures [sale] [crowd] [kafka] [compose] [--runs 3] [--mix leaving=0] [--max-warm-up 20]
  *
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. The pages show only runs of the current code.
@@ -19,7 +19,8 @@ import { printReport } from './report.ts';
 const { values, positionals } = parseArgs({
   options: {
     runs: { type: 'string', default: '3' },
-    mix: { type: 'string' },
+    // With abandoned baskets, the time to sell out would mostly measure how long a hold lasts.
+    mix: { type: 'string', default: 'leaving=0' },
     'max-warm-up': { type: 'string', default: '20' },
     headline: { type: 'boolean', default: false },
     small: { type: 'boolean', default: false },

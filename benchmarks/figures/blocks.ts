@@ -50,7 +50,7 @@ export function headline({ sale, crowd, kafka, compose }: Results): string {
     ],
     [
       kafka,
-      `The broker reads ${speed('readRatio')} and writes ${speed('writeRatio')} as fast as Apache Kafka, after a short warm-up.`,
+      `The broker reads ${speed('readRatio')} and writes ${speed('writeRatio')} as fast as Apache Kafka in its best round.`,
     ],
     [compose, `In Compose, ${soldOut(compose)}`],
   ] as const;
@@ -106,8 +106,9 @@ function kafkaBlock({ kafka }: Results): string {
       ['', 'reading', 'writing'],
       row('Seatlog, records per second', 'Own'),
       row(`Kafka ${KAFKA_VERSION}, records per second`, 'Peer'),
-      row('ratio of the rates', 'Ratio', ratio),
-      row('ratio of the CPU times', 'CpuRatio', ratio),
+      row("Kafka's best round", 'PeerBest'),
+      row("Seatlog's rate, relative to that round", 'Ratio', ratio),
+      row("Seatlog's CPU time, relative to Kafka's lowest", 'CpuRatio', ratio),
       row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
     ],
   );

@@ -20,7 +20,7 @@ export type Results = Partial<Record<FigureName, Result>>;
 
 interface Options {
   readonly runs: number;
-  readonly mix: string | undefined;
+  readonly mix: string;
   readonly maxWarmUp: number;
   readonly isSmall: boolean;
 }
@@ -35,6 +35,8 @@ type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'rehearsal'
 
 interface KafkaRow {
   readonly pairs: readonly (readonly [own: Round, peer: Round])[];
+  readonly bestRecordsPerSecond: { readonly peer: number };
+  readonly bestCpuMicros: { readonly peer: number };
 }
 
 const SMALL_SALE = { fans: 50, seats: 50 };
@@ -93,19 +95,21 @@ function kafka({ runs, maxWarmUp, isSmall }: Options): Measurement {
   return { command, run };
 }
 
+/** The ratios compare a round of Seatlog with Kafka's best round, which may be one of the warm-up. */
 function compare(name: string, row: KafkaRow | undefined, round: number): Run {
   const [own, peer] = row?.pairs[round - 1] ?? [];
-  if (own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
+  if (row === undefined || own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
   return {
     [`${name}Own`]: own.recordsPerSecond,
     [`${name}Peer`]: peer.recordsPerSecond,
-    [`${name}Ratio`]: own.recordsPerSecond / peer.recordsPerSecond,
-    [`${name}CpuRatio`]: own.cpuMicros / peer.cpuMicros,
+    [`${name}PeerBest`]: row.bestRecordsPerSecond.peer,
+    [`${name}Ratio`]: own.recordsPerSecond / row.bestRecordsPerSecond.peer,
+    [`${name}CpuRatio`]: own.cpuMicros / row.bestCpuMicros.peer,
     [`${name}CompilerPercent`]: (100 * peer.compilerMicros) / peer.cpuMicros,
   };
 }
 
-function fanOptions(fans: number, { isSmall, mix = isSmall ? 'leaving=0' : undefined }: Options): string {
+function fanOptions(fans: number, { isSmall, mix }: Options): string {
   return `--fans ${fans} --seconds ${ARRIVAL_SECONDS}${isSmall ? ' --think 1s' : ''}${mix ? ` --mix ${mix}` : ''}`;
 }
 
