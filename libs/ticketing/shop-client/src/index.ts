@@ -15,6 +15,7 @@ export {
 export type { ListedRow } from './choose-seats.ts';
 export { Fan, type FanState, type FanWait } from './fan.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
+export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
 export { Site } from './site.ts';
 export { type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
