@@ -1,4 +1,4 @@
-import { type Compilable, type QueryResult, type RawBuilder, sql, type Transaction } from 'kysely';
+import { type CompiledQuery, type QueryResult, type RawBuilder, sql, type Transaction } from 'kysely';
 import type { BookingDatabase } from './database.ts';
 import { isConflict } from './database-error.ts';
 import type { BookingSchema } from './schema.ts';
@@ -38,9 +38,9 @@ export async function inTransaction<T>(
 /** Executes one statement. It begins a transaction only if that is needed for a timeout of its own. */
 export function executeAlone<Row>(
   database: BookingDatabase,
-  statement: RawBuilder<Row> | Compilable<Row>,
+  statement: RawBuilder<Row> | CompiledQuery<Row>,
 ): Promise<QueryResult<Row>> {
-  const query = statement.compile(database);
+  const query = 'sql' in statement ? statement : statement.compile(database);
   if (ownTimeoutMs() === undefined) return database.executeQuery(query);
   return inTransaction(database, (transaction) => transaction.executeQuery(query));
 }

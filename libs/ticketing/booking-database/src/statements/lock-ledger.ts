@@ -14,6 +14,7 @@ import {
   type StoredState,
 } from '@seatlog/booking';
 import { type SqlBool, sql } from 'kysely';
+import { compileOnce } from '../compile-once.ts';
 import { anyOf } from '../expressions.ts';
 import type { BookingTransaction } from '../transaction.ts';
 import {
@@ -42,15 +43,18 @@ export async function lockLedger(
   return { seatIds, blockedSeatIds, cancelledEventIds, orders, reservations };
 }
 
-/** Locks these orders and returns them. Unknown ids are omitted. */
-export function lockOrders(transaction: BookingTransaction, orderIds: readonly string[]): Promise<StoredOrder[]> {
-  return transaction
+const ordersLock = compileOnce((database, orderIds: readonly string[]) =>
+  database
     .selectFrom('orders as o')
     .select(orderSelection)
     .where('id', '=', anyOf(orderIds))
     .orderBy('id')
-    .forNoKeyUpdate()
-    .execute();
+    .forNoKeyUpdate(),
+);
+
+/** Locks these orders and returns them. Unknown ids are omitted. */
+export async function lockOrders(transaction: BookingTransaction, orderIds: readonly string[]): Promise<StoredOrder[]> {
+  return (await transaction.executeQuery(ordersLock(transaction, orderIds))).rows;
 }
 
 /**
@@ -101,9 +105,9 @@ function seatsThatAre(
   return [...found.keys()];
 }
 
-function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<LockedSeat[]> {
-  const cancelledEvents = transaction.selectFrom('events').select('id').where('cancelled_at', 'is not', null);
-  return transaction
+const seatsLock = compileOnce((database, seatIds: readonly string[]) => {
+  const cancelledEvents = database.selectFrom('events').select('id').where('cancelled_at', 'is not', null);
+  return database
     .selectFrom('seats')
     .select((eb) => [
       'id',
@@ -114,8 +118,11 @@ function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]):
     ])
     .where('id', '=', anyOf(seatIds))
     .orderBy('id')
-    .forNoKeyUpdate()
-    .execute();
+    .forNoKeyUpdate();
+});
+
+async function lockSeats(transaction: BookingTransaction, seatIds: readonly string[]): Promise<LockedSeat[]> {
+  return (await transaction.executeQuery(seatsLock(transaction, seatIds))).rows;
 }
 
 /**

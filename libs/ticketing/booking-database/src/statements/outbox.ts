@@ -10,6 +10,7 @@
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
 import { sql } from 'kysely';
+import { compileOnce } from '../compile-once.ts';
 import type { BookingDatabase } from '../database.ts';
 import { ageMs, anyOf } from '../expressions.ts';
 import { FIRST_MESSAGE, OUTBOX_CHANNEL } from '../outbox-channel.ts';
@@ -101,7 +102,7 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
   let stamp: Pick<OutboxMessage, 'timestamp'> | undefined = {};
   const claimed = await inTransaction(database, async (transaction) => {
     await sql`SELECT pg_advisory_xact_lock(${CLAIM_LOCK})`.execute(transaction);
-    if (seen !== undefined) stamp = await raisePublishedUntil(transaction, seen);
+    if (seen !== undefined) [stamp] = (await transaction.executeQuery(raisePublishedUntil(transaction, seen))).rows;
     if (stamp === undefined) return { rows: [] };
     // No joins, only index probes. The outbox is usually empty when it is analyzed, so the planner would join a backlog
     // with itself row by row.
@@ -138,11 +139,8 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
  * Each claim gets a later timestamp than the one before, also after the clock has gone back. A backup would otherwise
  * cover records that are published after it, and its restore would go unnoticed.
  */
-function raisePublishedUntil(
-  transaction: BookingTransaction,
-  seen: number,
-): Promise<{ timestamp: number } | undefined> {
-  return transaction
+const raisePublishedUntil = compileOnce((database, seen: number) =>
+  database
     .updateTable('recovery')
     .set(
       'published_until',
@@ -153,9 +151,8 @@ function raisePublishedUntil(
       sql<number>`least(${ref('published_until')} - ${ref('append_margin_ms')}, ${databaseTime} + ${MAX_AHEAD_MS})`.as(
         'timestamp',
       ),
-    )
-    .executeTakeFirst();
-}
+    ),
+);
 
 /** For brokers that replace the timestamps of records by the time of their append, which is up to `marginMs` later. */
 export async function allowForAppendTime(database: BookingDatabase, marginMs: number): Promise<void> {
@@ -167,14 +164,17 @@ export async function allowForAppendTime(database: BookingDatabase, marginMs: nu
     .execute();
 }
 
+const deletion = compileOnce((database, claimant: string, ids: readonly number[]) =>
+  database.deleteFrom('outbox').where('id', '=', anyOf(ids)).where('claimed_by', '=', claimant),
+);
+
 /** Deletes messages that the broker has acknowledged. Returns how many of them this relay still owned. */
 export async function deleteFromOutbox(
   database: BookingDatabase,
   claimant: string,
   ids: readonly number[],
 ): Promise<number> {
-  const statement = database.deleteFrom('outbox').where('id', '=', anyOf(ids)).where('claimed_by', '=', claimant);
-  const deleted = await executeAlone(database, statement);
+  const deleted = await executeAlone(database, deletion(database, claimant, ids));
   return Number(deleted.numAffectedRows ?? 0n);
 }
 

@@ -2,6 +2,7 @@
  * Records that can never be processed. Parking a record also parks its key: later records with that key are parked
  * too, so that a replay preserves the order.
  */
+import { compileOnce } from '../compile-once.ts';
 import type { BookingDatabase } from '../database.ts';
 
 export interface RecordToPark {
@@ -46,15 +47,18 @@ export function parkedKeyOf(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('base64');
 }
 
-/** Returns the keys of records that have not been replayed yet. */
-export async function parkedKeys(database: BookingDatabase, topic: string): Promise<ReadonlySet<string>> {
-  const rows = await database
+const selectKeys = compileOnce((database, topic: string) =>
+  database
     .selectFrom('parked_records')
     .select('record_key')
     .distinct()
     .where('topic', '=', topic)
     .where('replayed_at', 'is', null)
-    .where('record_key', 'is not', null)
-    .execute();
+    .where('record_key', 'is not', null),
+);
+
+/** Returns the keys of records that have not been replayed yet. */
+export async function parkedKeys(database: BookingDatabase, topic: string): Promise<ReadonlySet<string>> {
+  const { rows } = await database.executeQuery(selectKeys(database, topic));
   return new Set(rows.flatMap((row) => (row.record_key === null ? [] : [parkedKeyOf(row.record_key)])));
 }
