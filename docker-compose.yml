@@ -278,6 +278,8 @@ services:
 
   seat-projector:
     <<: *ticketing
+    # Six times the usual share, because each shopper waits for the seat map.
+    cpu_shares: 6144
     # A sold-out hall of 100,000 seats takes a little more than 512 MiB.
     deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
     command: [node, --enable-source-maps, apps/seat-projector/dist/main.js]
@@ -341,6 +343,8 @@ services:
   # `load` tests the running shop. A temporary shop and `lab` start servers of their own, so they need `npx seatlog`.
   seatlog: &seatlog
     <<: *process
+    # The fans of a load test run here. With the usual share, they would stall, and then all order at once.
+    cpu_shares: 12288
     profiles: [tools]
     image: seatlog-tools:0.7.0
     pull_policy: never
