@@ -71,6 +71,25 @@ describe('the seat map', { tags: 'chromium' }, () => {
     expect(after.nodes).toBe(before.nodes);
   });
 
+  it('keeps the counts of an arena inside the toolbar, at any width', async () => {
+    const shop = await startShop({ plans: [createPlan('arena', 20, 25, 40)] });
+    const hall = shop.halls[0]!;
+    hall.set('s', ...hall.freeSeats.slice(0, 2000));
+    hall.set('h', ...hall.freeSeats.slice(0, 2000));
+    const page = await openPage(`${shop.url}/hall/arena`);
+    await page.getByText('2,000 sold').waitFor();
+    const find = page.getByRole('button', { name: 'Find seats' });
+    const overflow = () =>
+      find.evaluate((button) => {
+        const toolbar = button.closest('form')!.parentElement!;
+        return { width: innerWidth, right: toolbar.scrollWidth - toolbar.clientWidth, height: toolbar.clientHeight };
+      });
+    for (const width of [900, 960, 1100, 1240, 1280, 1366, 1400]) {
+      await page.setViewportSize({ width, height: 800 });
+      await expect.poll(overflow).toEqual({ width, right: 0, height: 56 });
+    }
+  });
+
   it('W14: shows 20,000 seats, with few elements, and finds each one at every zoom level', {
     tags: 'long',
   }, async () => {
