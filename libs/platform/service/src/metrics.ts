@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type Clock, systemClock } from '@seatlog/runtime';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 export { Counter, Gauge, Histogram, Registry };
@@ -9,15 +10,46 @@ export const LATENCY_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.
 /** Long enough for the first samples of the event loop's delay. */
 const FIRST_SAMPLES_MS = 30;
 
+/** These gauges visit every open socket. Scraped each second during a crowd, they would take a twentieth of the CPU time. */
+const SOCKET_GAUGES = [
+  'process_open_fds',
+  'nodejs_active_handles',
+  'nodejs_active_handles_total',
+  'nodejs_active_resources',
+  'nodejs_active_resources_total',
+];
+/** Such a gauge keeps its value for this multiple of the time that it took to collect, up to `maxMs`. */
+const REUSE = { factor: 2000, maxMs: 15_000 };
+
 /** Measures its process from the first scrape on, because sampling the event loop wakes it a hundred times per second. */
 class ProcessRegistry extends Registry {
   #started: Promise<void> | undefined;
 
   override async metrics(): Promise<string> {
-    if (this.#started === undefined) collectDefaultMetrics({ register: this });
-    await (this.#started ??= sleep(FIRST_SAMPLES_MS));
+    await (this.#started ??= this.#start());
     return super.metrics();
   }
+
+  #start(): Promise<void> {
+    collectDefaultMetrics({ register: this });
+    for (const name of SOCKET_GAUGES) {
+      // Only Linux has the first one.
+      const gauge = this.getSingleMetric(name) as { collect: () => void } | undefined;
+      if (gauge !== undefined) gauge.collect = skipWhileCostly(gauge.collect.bind(gauge), systemClock);
+    }
+    return sleep(FIRST_SAMPLES_MS);
+  }
+}
+
+/** Returns a function that calls `collect` less often the longer that takes. */
+export function skipWhileCostly(collect: () => void, clock: Pick<Clock, 'monotonic'>): () => void {
+  let dueAt = -Infinity;
+  return () => {
+    const start = clock.monotonic();
+    if (start < dueAt) return;
+    collect();
+    dueAt = start + Math.min(REUSE.maxMs, REUSE.factor * (clock.monotonic() - start));
+  };
 }
 
 export function createMetrics(options: { readonly service: string; readonly process?: boolean }): Registry {

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { createMetrics, skipWhileCostly } from './metrics.ts';
+
+it('counts the sockets of its process', async () => {
+  expect(await createMetrics({ service: 'test' }).metrics()).toMatch(/^nodejs_active_resources_total\{.*\} \d+$/m);
+});
+
+it.each([
+  [0.1, 30],
+  [2.5, 6],
+  [50, 2],
+])('collects a gauge that takes %d ms in %i of 30 scrapes, one per second', (costMs, expected) => {
+  let [now, count] = [0, 0];
+  const scrape = skipWhileCostly(() => void ([now, count] = [now + costMs, count + 1]), { monotonic: () => now });
+  for (let second = 0; second < 30; second += 1) {
+    now = 1000 * second;
+    scrape();
+  }
+  expect(count).toBe(expected);
+});
