@@ -23,6 +23,8 @@ import { waitForTurn } from './wait-for-turn.ts';
 
 const COMPRESSED = { 'accept-encoding': 'gzip, br' };
 const NAVIGATION = { ...COMPRESSED, accept: 'text/html', 'sec-fetch-mode': 'navigate', 'sec-fetch-dest': 'document' };
+/** Marks the waiting page. Fans do not read that page, and thousands of copies would slow the garbage collector. */
+const WAITING_HEADER = 'x-seatlog-page';
 /** The share of the time to think that a fan spends on the seat map. The rest is for the payment form. */
 const CHOOSING_SHARE = 0.25;
 /** A fan who is still thinking extends the hold after this share of it. */
@@ -105,10 +107,11 @@ export class Fan extends Visit {
     let wasWaitingPage = false;
     for (let navigation = 0; navigation < MAX_NAVIGATIONS; navigation += 1) {
       this.#browser.closeMap();
-      const page = await this.#step('page', () => this.#browser.send({ method: 'GET', path, headers: NAVIGATION }));
+      const request = { method: 'GET', path, headers: NAVIGATION, discardsWithHeader: WAITING_HEADER } as const;
+      const page = await this.#step('page', () => this.#browser.send(request));
       if (page.status !== 200) return failed('the page did not load');
       this.session = this.#browser.session;
-      const isWaitingPage = path !== hall || page.raw?.headers['x-seatlog-page'] === 'waiting';
+      const isWaitingPage = path !== hall || page.raw?.headers[WAITING_HEADER] === 'waiting';
       const next = await (isWaitingPage ? this.#queue() : this.#openShop(page, wasWaitingPage));
       if (next !== 'navigate') return next;
       if (isWaitingPage && wasWaitingPage) await this.#options.pause(navigation * RELOAD_MS);

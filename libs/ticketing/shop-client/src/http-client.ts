@@ -12,6 +12,8 @@ export interface ApiRequest {
   readonly body?: string;
   /** Discards the body of a successful response. */
   readonly discards?: true;
+  /** Own connections also discard it if the response has this header. */
+  readonly discardsWithHeader?: string;
   /**
    * Makes the request a stream, which only own connections support. A successful response arrives with its first bytes,
    * and the rest is discarded. The function is called when the connection closes after that.

@@ -25,6 +25,15 @@ it.each([
   }
 });
 
+it.each([
+  ['200 OK\r\nX-Page: waiting', ''],
+  ['200 OK', 'body'],
+  ['503 Busy\r\nX-Page: waiting', 'body'],
+])('discards the body of a successful response with a certain header (%j)', (head, body) => {
+  const bytes = Buffer.from(`HTTP/1.1 ${head}\r\nContent-Length: 4\r\n\r\nbody`);
+  expect(String(new ResponseParser('keep', 'x-page').add(bytes)?.body)).toBe(body);
+});
+
 it.each(['SSH-2.0\r\n\r\n', 'x'.repeat(70_000), 'HTTP/1.1 200 OK\r\ncontent-length: many\r\n\r\n'])(
   'refuses bytes that are no response (%#)',
   (text) => expect(() => new ResponseParser().add(Buffer.from(text))).toThrow(/response/),

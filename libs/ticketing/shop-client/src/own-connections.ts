@@ -143,7 +143,8 @@ class Connection {
         () => this.fail({ message: 'the buyer stopped waiting', code: 'ETIMEDOUT' }),
         patienceMs,
       );
-      const parser = new ResponseParser(request.onStreamEnd ? 'stream' : request.discards ? 'discard' : 'keep');
+      const mode = request.onStreamEnd ? 'stream' : request.discards ? 'discard' : 'keep';
+      const parser = new ResponseParser(mode, request.discardsWithHeader);
       this.#exchange = { parser, request, sentAt, timer, resolve };
       this.#socket.write(this.#destination.format(request));
     });

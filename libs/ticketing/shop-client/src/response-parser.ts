@@ -20,6 +20,7 @@ const EMPTY = Buffer.alloc(0);
 
 export class ResponseParser {
   #mode: BodyMode;
+  readonly #discardsWithHeader: string | undefined;
   #bytes: Buffer = EMPTY;
   #head: Head | null = null;
   readonly #body: Buffer[] = [];
@@ -28,8 +29,9 @@ export class ResponseParser {
   #missingBytes = 0;
   #isChunked = false;
 
-  constructor(mode: BodyMode = 'keep') {
+  constructor(mode: BodyMode = 'keep', discardsWithHeader?: string) {
     this.#mode = mode;
+    this.#discardsWithHeader = discardsWithHeader;
   }
 
   /** Returns the response once it is complete. Copies what it keeps of `bytes`. Throws if they are not HTTP. */
@@ -80,6 +82,7 @@ export class ResponseParser {
     }
     this.#head = { status, headers };
     if (status >= 300) this.#mode = 'keep';
+    else if (this.#discardsWithHeader !== undefined && this.#discardsWithHeader in headers) this.#mode = 'discard';
     this.#isChunked = headers['transfer-encoding']?.toLowerCase().endsWith('chunked') === true;
     if (this.#isChunked || status === 204 || status === 304) return true;
     this.#missingBytes = Number(headers['content-length'] ?? Infinity);
