@@ -11,6 +11,8 @@ const MAX_DRAIN_MS = 2000;
 const MAX_FAILURES_PER_ORDER = 0.25;
 /** Until the baskets show how many seats a buyer takes. */
 export const SEATS_PER_BUYER = 2;
+/** The size of a basket is an estimate, so this many more seats are kept for the shoppers who have none yet. */
+const CHOOSING_MARGIN = 0.03;
 /** While the seats do not suffice for the queue, a basket lasts this many shopping times, but at least `minMs`. */
 const SHORT_HOLD = { shoppingTimes: 3, minMs: 60_000 };
 /**
@@ -155,7 +157,8 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   const choosing = withoutBasket + queue.shoppers.ordersSince(seats.at, holders);
   // A shopper who has one seat in the basket probably wants the last one too.
   const isFillingBasket = shoppers > withoutBasket;
-  const vacancies = (isFillingBasket ? Math.floor : Math.ceil)(free / perBuyer) - choosing;
+  const spare = Math.floor(CHOOSING_MARGIN * choosing);
+  const vacancies = (isFillingBasket ? Math.floor : Math.ceil)(free / perBuyer) - choosing - spare;
   if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats' };
   const waiting = Math.max(queue.waiting, queue.uncalled);
   // Those who are in the shop when the queue opens stay there.

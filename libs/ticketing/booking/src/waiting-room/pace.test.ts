@@ -15,6 +15,7 @@ function sell({
   workers = 1e6,
   pairs = 1e6,
   leaving = Infinity,
+  perBuyer = 2,
   seconds = 300,
 }) {
   const fields = { eventId: 'gala', queueId: 0 };
@@ -57,7 +58,7 @@ function sell({
       shoppingMs: queue.shoppers.shoppingMs,
     });
     paces.push(pace.perSecond);
-    const seats = { free: 2 * (pairs - sold - holders.size), unsold: 2 * (pairs - sold), holders, at: now };
+    const seats = { free: 2 * (pairs - sold - holders.size), unsold: 2 * (pairs - sold), holders, perBuyer, at: now };
     const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 1e6, threshold: 0 };
     const round = nextRound(queue, {
       now,
@@ -97,6 +98,12 @@ describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) =
     expect(secondOf(1) - secondOf(0.95)).toBeLessThan(3 * shoppingS);
     expect(withoutSeats).toBe(0);
   });
+});
+
+it('Q5: admits nobody without seats if the baskets so far were a little smaller than the later ones', () => {
+  const { secondOf, withoutSeats } = sell({ seconds: 180, pairs: 10_000, perBuyer: 1.96 });
+  expect(secondOf(1)).toBeGreaterThan(0);
+  expect(withoutSeats).toBe(0);
 });
 
 it('L18: returns to its pace after an outage', () => {
