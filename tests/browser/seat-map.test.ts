@@ -73,7 +73,7 @@ describe('the seat map', { tags: 'chromium' }, () => {
 
   it('keeps the counts of an arena inside the toolbar, at any width', async () => {
     const shop = await startShop({ plans: [createPlan('arena', 20, 25, 40)] });
-    const hall = shop.halls[0]!;
+    const { hall } = shop;
     hall.set('s', ...hall.freeSeats.slice(0, 2000));
     hall.set('h', ...hall.freeSeats.slice(0, 2000));
     const page = await openPage(`${shop.url}/hall/arena`);
