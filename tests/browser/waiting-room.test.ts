@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import type { BrowserContextOptions, Page } from 'playwright-core';
@@ -8,7 +9,10 @@ import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { expectAccessible } from './axe.ts';
 import { openPage, useBrowser } from './browser.ts';
-import { chooseSeats, confirmation, pay } from './shop-page.ts';
+import { chooseSeats, confirmation, heldFor, pay } from './shop-page.ts';
+
+/** Long enough for a queue to release the basket of a closed page. */
+const REOPEN_AND_RELEASE_MS = 18_000;
 
 function recordRequests(page: Page): readonly string[] {
   const requests: string[] = [];
@@ -28,12 +32,18 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   // With two seats, one buyer is admitted at a time.
   const box = { ...club.event, eventId: 'box', sections: [{ name: 'A', rows: 1, seatsPerRow: 2, price: 9500 }] };
   const loge = { ...box, eventId: 'loge', name: 'Loge </script> & <b>$&' };
+  const stall = { ...box, eventId: 'stall' };
   let stack: SaleStack;
   let api: BookingApi;
   useBrowser();
   beforeAll(async () => {
     const appEnvironment = { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: '1' };
-    stack = await SaleStack.start({ seatMap: true, durable: false, events: [box, loge, club.event], appEnvironment });
+    stack = await SaleStack.start({
+      seatMap: true,
+      durable: false,
+      events: [box, loge, stall, club.event],
+      appEnvironment,
+    });
     api = new BookingApi(stack.endpoints.bookingApiUrl, 1);
   });
   afterAll(() => Promise.all([api?.destroy(), stack?.[Symbol.asyncDispose]()]));
@@ -80,6 +90,39 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await phone.getByRole('heading', { name: 'Sold out' }).waitFor();
     await page.goto(url);
     await page.getByRole('heading', { name: "You've placed your order" }).waitFor();
+  });
+
+  it('Q12: keeps a basket through a reload and in a second tab, and passes it on when the last tab has closed', async () => {
+    const url = `${stack.endpoints.bookingApiUrl}/hall/stall`;
+    await api.place('DELETE', await openQueue('stall'), 'stall');
+    const first = await openPage(url);
+    await chooseSeats(first, 'A-1-1', 'A-1-2');
+    await heldFor(first).waitFor();
+    const next = await openPage(url);
+    await next.getByText('People ahead of you 0').waitFor();
+    const seatsInBasket = async () =>
+      (await (await first.context().request.get(`${stack.endpoints.bookingApiUrl}/events/stall/seats`)).json()).rows[0]
+        .states;
+    const expectKept = async () => {
+      await sleep(REOPEN_AND_RELEASE_MS);
+      expect(await seatsInBasket()).toBe('hh');
+      expect(await next.getByText('People ahead of you 0').isVisible()).toBe(true);
+    };
+
+    await first.reload();
+    await heldFor(first).waitFor();
+    await expectKept();
+    const second = await first.context().newPage();
+    await second.goto(url);
+    await heldFor(second).waitFor();
+    await second.close({ runBeforeUnload: true });
+    await expectKept();
+
+    await first.close({ runBeforeUnload: true });
+    await next.getByText('Please choose your seats by').waitFor();
+    await chooseSeats(next, 'A-1-1', 'A-1-2');
+    await pay(next);
+    await confirmation(next).waitFor();
   });
 
   describe('behind a buyer who takes their time', () => {

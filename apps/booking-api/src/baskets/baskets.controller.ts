@@ -5,6 +5,7 @@ import {
   basketRequestSchema,
   basketSchema,
   currentBasketSchema,
+  departureSchema,
   extensionRequestSchema,
   extensionSchema,
   type Basket,
@@ -15,7 +16,9 @@ import {
 import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
+import { InLane } from '../http/lanes.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
+import { AbandonedBaskets } from '../waiting-room/abandoned-baskets.ts';
 import { BasketService } from './basket.service.ts';
 
 /** The problems of every route that holds seats, and those of this one. */
@@ -42,7 +45,10 @@ export const ApiHoldProblems = (...own: readonly ProblemCode[]): MethodDecorator
 @ApiTags('baskets')
 @Controller('events/:id/basket')
 export class BasketsController {
-  constructor(private readonly baskets: BasketService) {}
+  constructor(
+    private readonly baskets: BasketService,
+    private readonly abandoned: AbandonedBaskets,
+  ) {}
 
   @Get()
   @Header('cache-control', 'no-store')
@@ -56,7 +62,14 @@ export class BasketsController {
     standardSchema: currentBasketSchema.meta({ id: 'CurrentBasket' }),
   })
   @ApiBuyerSession()
-  @ApiProblems('VALIDATION', 'NOT_FOUND', 'OVERLOADED', 'SEAT_MAP_WARMING', 'SEAT_LOCK_UNAVAILABLE')
+  @ApiProblems(
+    'VALIDATION',
+    'NOT_FOUND',
+    'OVERLOADED',
+    'SEAT_MAP_WARMING',
+    'SEAT_LOCK_UNAVAILABLE',
+    'WAITING_ROOM_UNAVAILABLE',
+  )
   read(
     @BuyerSession() sessionId: string,
     @Param('id', { schema: eventIdSchema }) eventId: string,
@@ -101,6 +114,7 @@ export class BasketsController {
     'NO_EXTENSION_LEFT',
     'OVERLOADED',
     'SEAT_LOCK_UNAVAILABLE',
+    'WAITING_ROOM_UNAVAILABLE',
     'SHUTTING_DOWN',
   )
   extend(
@@ -109,5 +123,24 @@ export class BasketsController {
     @Body({ schema: extensionRequestSchema }) { token }: z.infer<typeof extensionRequestSchema>,
   ): Promise<Extension> {
     return this.baskets.extend(sessionId, eventId, token);
+  }
+
+  @Post('departure')
+  @InLane('express')
+  @HttpCode(204)
+  @ApiOperation({
+    summary: 'Report that the page with the basket has closed',
+    description:
+      'If a queue needs the seats, it releases them after ten seconds or later. Any further request for the basket prevents that.',
+  })
+  @ApiResponse({ status: 204, description: 'Done' })
+  @ApiBuyerSession()
+  @ApiProblems('VALIDATION', 'BODY_TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE')
+  depart(
+    @BuyerSession() sessionId: string,
+    @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Body({ schema: departureSchema }) { seenAt }: z.infer<typeof departureSchema>,
+  ): void {
+    this.abandoned.report({ eventId, sessionId }, { seenAt, isClosed: true });
   }
 }

@@ -4,6 +4,7 @@ import { CheckoutStateModule } from '../checkout/checkout.module.ts';
 import { Gates } from '../overload/gates.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { SessionService } from '../session/session.service.ts';
+import { AbandonedBaskets } from './abandoned-baskets.ts';
 import { CheckIns } from './check-ins.ts';
 import { EntranceService } from './entrance.service.ts';
 import { LoadMeter } from './load-meter.ts';
@@ -18,6 +19,7 @@ import { WaitingRoomService } from './waiting-room.service.ts';
   imports: [CatalogueModule, CheckoutStateModule, SessionModule],
   controllers: [WaitingRoomController],
   providers: [
+    AbandonedBaskets,
     CheckIns,
     EntranceService,
     LoadMeter,
@@ -27,7 +29,7 @@ import { WaitingRoomService } from './waiting-room.service.ts';
     VisitorCounter,
     WaitingRoomService,
   ],
-  exports: [EntranceService, QueueLogService, WaitingRoomService],
+  exports: [AbandonedBaskets, EntranceService, QueueLogService, WaitingRoomService],
 })
 export class WaitingRoomModule {
   constructor(gates: Gates, sessions: SessionService, entrance: EntranceService) {

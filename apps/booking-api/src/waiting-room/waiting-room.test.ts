@@ -16,6 +16,7 @@ import {
   seat,
   sessionHeader,
 } from '../testing/api-fixture.ts';
+import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 
 const pagesFolder = folderOfSuite();
@@ -215,6 +216,24 @@ it('Q5: admits nobody until the worker has caught up', async () => {
   drainMs = 0;
   await turnOf(api, 'ann');
 });
+
+it('Q12: keeps the basket of a closed page while seats are free, and tells the log of its buyer’s return before responding', async () => {
+  const api = await startApi();
+  await openQueue(api);
+  await turnOf(api, 'ann');
+  const { now } = await putBasket(api, 'ann', { seats: [seat(1)] });
+  const request = { url: `/events/${EVENT}/basket`, headers: sessionHeader('ann') };
+  const depart = (seenAt: unknown) =>
+    api.app.inject({ ...request, method: 'POST', url: `${request.url}/departure`, payload: { seenAt } });
+  expect([(await depart('today')).statusCode, (await depart(now)).statusCode]).toEqual([400, 204]);
+
+  // Time passes, and a round admits Bob in Ann's place.
+  const queue = api.app.get(QueueLogService).queueOf(EVENT)!;
+  await expect.poll(() => join(api, 'bob'), { timeout: 60_000 }).toMatchObject({ state: 'admitted' });
+  expect([...queue.pages.abandoned]).toHaveLength(1);
+  expect((await api.app.inject(request)).json()).toMatchObject({ seats: [{ seatId: seat(1) }] });
+  expect([...queue.pages.abandoned]).toEqual([]);
+}, 120_000);
 
 it('Q2: draws the numbers of early buyers when the sale starts', async () => {
   const api = await startApi();

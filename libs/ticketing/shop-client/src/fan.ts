@@ -53,7 +53,7 @@ export interface FanObserver {
   readonly onTime?: (name: FanStep | FanWait, ms: number) => void;
   /** A fan begins as `waiting`. */
   readonly onState?: (state: FanState) => void;
-  /** The seats stay held, because the fan only closes the page. */
+  /** The fan only closes the page, so the seats stay held unless a queue needs them. */
   readonly onAbandoned?: (basket: Basket) => void;
 }
 
@@ -157,9 +157,14 @@ export class Fan extends Visit {
 
   /** A fan who is called off gives the seats and the turn back, because a whole crowd would otherwise block the hall. */
   protected override async abandon(basket: Basket): Promise<void> {
-    if (this.#options.isCalledOff?.() !== true) return this.#options.onAbandoned?.(basket);
-    await super.abandon(basket);
-    await this.#api.place('DELETE', '', this.#options.eventId);
+    const { eventId, isCalledOff, onAbandoned } = this.#options;
+    if (isCalledOff?.() === true) {
+      await super.abandon(basket);
+      await this.#api.place('DELETE', '', eventId);
+    } else {
+      await this.#step('basket', () => this.#api.depart('', eventId, basket.now));
+      onAbandoned?.(basket);
+    }
   }
 
   protected override async finish(shopped: VisitEnd): Promise<VisitEnd> {
