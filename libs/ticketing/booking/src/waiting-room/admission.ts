@@ -158,7 +158,7 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   // A shopper who has one seat in the basket probably wants the last one too.
   const isFillingBasket = shoppers > withoutBasket;
   const spare = Math.floor(CHOOSING_MARGIN * choosing);
-  const vacancies = (isFillingBasket ? Math.floor : Math.ceil)(free / perBuyer) - choosing - spare;
+  const vacancies = Math.max(Math.floor(free / perBuyer), isFillingBasket ? 0 : Math.min(free, 1)) - choosing - spare;
   if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats' };
   const waiting = Math.max(queue.waiting, queue.uncalled);
   // Those who are in the shop when the queue opens stay there.

@@ -173,6 +173,15 @@ it('Q5: offers the last single seat only when no shopper is filling a basket', (
   expect(nextRound(queue, facts)).toMatchObject({ numbers: [2] });
 });
 
+it('Q5: admits one buyer for the last pair if the baskets so far were a little smaller', () => {
+  const fields = { eventId: 'gala', queueId: 0, at: 0 };
+  const queue = new Queue({ type: 'Opened', ...fields, draw: null });
+  for (const sessionId of ['ann', 'bob']) queue.apply({ type: 'Joined', ...fields, sessionId });
+  const seats = { free: 2, unsold: 2, perBuyer: 1.97, at: 1000 };
+  const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
+  expect(nextRound(queue, { now: 1000, seats, isPaused: false, pace: 80, ...limits })).toMatchObject({ numbers: [1] });
+});
+
 it('Q5: does not wait for one whole hold after another if a tenth of the baskets are abandoned', () => {
   const { secondOf, withoutSeats } = sell({ pairs: 10_000, leaving: 10, seconds: 600 });
   expect([secondOf(1) > 0, withoutSeats]).toEqual([true, 0]);
