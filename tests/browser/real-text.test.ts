@@ -94,8 +94,7 @@ async function prepareOrders(page: Page, plans: readonly SeatingPlan[]): Promise
       simulated: true,
       tickets: seats.map(({ seatId }) => ({ seatId, place, state: 'valid', code: seatId, admittedAt: null })),
     };
-    await page.route(`**/reservations/${eventId}`, (route) => route.fulfill({ json: status }));
-    await page.route(`**/reservations/${eventId}/tickets?*`, (route) => route.fulfill({ json: tickets }));
+    await page.route(`**/reservations/${eventId}?*`, (route) => route.fulfill({ json: { ...status, tickets } }));
   }
 }
 

@@ -45,13 +45,12 @@ describe('a simulated fan sends the requests of Chromium', { tags: 'chromium' },
   const inChromium: Buy = async (eventId, choice, record) => {
     const page = await openPage('about:blank');
     page.context().on('request', (request) => record(request.method(), new URL(request.url()).pathname));
-    const tickets = page.waitForResponse(/\/reservations\/.+\/tickets/, { timeout: 0 });
     await page.goto(`${stack.endpoints.bookingApiUrl}/hall/${eventId}`);
     if (choice === 'own') await chooseSeats(page, 'A-1-1', 'A-1-2');
     else await page.getByRole('button', { name: 'Find seats' }).click();
     await heldFor(page).waitFor();
     await pay(page);
-    await Promise.all([confirmation(page).waitFor(), tickets]);
+    await page.getByRole('region', { name: 'Codes for the door' }).waitFor();
     await page.close();
   };
 

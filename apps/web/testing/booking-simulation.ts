@@ -188,6 +188,7 @@ export class BookingSimulation {
         source: status === 'PENDING' ? null : { partition: 3, offset: 1841 + index },
       })),
       nextPollMs: status === 'PENDING' ? 40 : null,
+      ...(status === 'CONFIRMED' && { tickets: { eventName: '', when: '', where: null, name: null, tickets: [] } }),
     };
   }
 

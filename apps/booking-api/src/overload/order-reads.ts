@@ -5,6 +5,11 @@ import type { ProcessLoad } from '../checkout/ports.ts';
 const ORDERS_PER_READ = 200;
 const LINGER_MS = 100;
 
+export interface ReadOptions {
+  /** False for callers who are together already, because they come from another shared read. */
+  readonly lingers?: boolean;
+}
+
 /** Lets the buyers of a busy shop share their statements, because reading a hundred orders costs little more than one. */
 export class OrderReads<Order extends { readonly orderId: string }> {
   readonly #load: ProcessLoad;
@@ -21,9 +26,9 @@ export class OrderReads<Order extends { readonly orderId: string }> {
   }
 
   /** Returns null if the order is not recorded yet. */
-  async read(orderId: string): Promise<Order | null> {
+  async read(orderId: string, { lingers = true }: ReadOptions = {}): Promise<Order | null> {
     if (!this.#load.isUnderPressure) return (await this.#read([orderId]))[0] ?? null;
-    await (this.#lingering ??= sleep(LINGER_MS).then(() => void (this.#lingering = null)));
+    if (lingers) await (this.#lingering ??= sleep(LINGER_MS).then(() => void (this.#lingering = null)));
     return (await this.#batches.run(orderId)) ?? null;
   }
 }

@@ -1,7 +1,8 @@
 import { signStatusToken, verifyStatusToken } from '@seatlog/booking';
 import type { OrderState } from '@seatlog/booking-database';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { Gates } from '../overload/gates.ts';
 import { apiFixture, get, PRICE, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
 
 describe('reservation by token', () => {
@@ -61,6 +62,28 @@ describe('reservation by token', () => {
     };
     expect(await delayAt(-60_000)).toBe(40);
     expect(await delayAt(60_000)).toBe(250);
+  });
+
+  it('Q10: under pressure, holds a request for the tickets back until the workers have decided, but not for ever', async () => {
+    using _pressure = vi.spyOn(Gates.prototype, 'isUnderPressure', 'get').mockReturnValue(true);
+    // The clock stands still, so that a slow machine does not end the wait.
+    const order = verifyStatusToken(token, TOKEN_SECRET)!;
+    using now = vi.spyOn(Date, 'now').mockReturnValue(order.seats[0]!.epoch / 1000);
+    using reads = vi.spyOn(fixture.repository, 'readOrderStates');
+    const afterReads = async (action: () => void) => {
+      reads.mockClear();
+      const response = get(fixture.app, `/reservations/${token}?with=tickets`);
+      await vi.waitFor(() => expect(reads.mock.calls.length).toBeGreaterThan(2), { timeout: 60_000 });
+      action();
+      return (await response).body;
+    };
+    expect(await afterReads(() => now.mockReturnValue(Date.now() + 1000))).toMatchObject({ status: 'PENDING' });
+    // This fixture has no database for the tickets.
+    const confirmed = await afterReads(() =>
+      fixture.repository.orders.set(reservationId, recorded({ status: 'CONFIRMED' })),
+    );
+    fixture.repository.orders.delete(reservationId);
+    expect(confirmed).toMatchObject({ status: 'CONFIRMED', tickets: null });
   });
 
   it('shows the recorded seats while others are missing', async () => {

@@ -26,7 +26,14 @@ import { ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import type { StepTimer } from '../checkout/step-timer.ts';
 import { Gates } from '../overload/gates.ts';
 import { OrderReads } from '../overload/order-reads.ts';
+import { TicketService } from '../tickets/ticket.service.ts';
 import { StatusPolls } from './status-polls.ts';
+
+/**
+ * A busy shop holds a request for the tickets back while its order is pending, because each poll costs more than a
+ * shared read. Older orders do not wait, and the others take only a share of the slots for reads.
+ */
+const HOLD_BACK = { maxMs: 800, maxOrderAgeMs: 3000, shareOfReads: 0.5 };
 
 /**
  * Reads and cancels an order, or returns some of its seats, by its status token. The token contains the whole order: a valid token without a row in
@@ -46,20 +53,43 @@ export class OrderService {
     private readonly giveWay: GiveWayPolicy,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
     @Inject(LOGGER) private readonly logger: Logger,
-    gates: Gates,
+    private readonly gates: Gates,
+    private readonly tickets: TicketService,
   ) {
     this.#reads = new OrderReads(gates, (orderIds) => orders.readOrderStates(orderIds));
   }
 
   async status(token: string): Promise<ReservationStatus> {
+    return this.#status(this.#verifyToken(token), 0);
+  }
+
+  /** Everything that the ticket page shows, so that a purchase usually needs only this one request after the order. */
+  async statusWithTickets(token: string): Promise<ReservationStatus> {
     const order = this.#verifyToken(token);
+    const until = Math.min(Date.now() + HOLD_BACK.maxMs, lockedAt(order) + HOLD_BACK.maxOrderAgeMs);
+    const status = await this.#status(order, until);
+    if (status.status !== 'CONFIRMED') return status;
+    const tickets = this.#read(order, () => this.tickets.ofOrder(order.orderId, { lingers: false }));
+    // The buyer should learn of the confirmation in any case.
+    return { ...status, tickets: await tickets.catch(() => null) };
+  }
+
+  #status(order: PlacedOrder, holdBackUntil: number): Promise<ReservationStatus> {
     return this.#read(order, async () => {
-      const state = await this.#reads.read(order.orderId);
+      let state = await this.#reads.read(order.orderId);
+      // Under pressure, each read begins with a pause.
+      while ((state?.status ?? 'PENDING') === 'PENDING' && Date.now() < holdBackUntil && this.#mayHoldBack)
+        state = await this.#reads.read(order.orderId);
       const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
       const payment = hasEndedSeats ? await this.payments.readPayment(order.orderId) : null;
       const status = toStatusView(order, state, payment, this.#polls);
       return this.giveWay.isActive() ? { ...status, maxSettlementDelayMs: MAX_GIVE_WAY_MS } : status;
     });
+  }
+
+  get #mayHoldBack(): boolean {
+    const { isUnderPressure, reads } = this.gates;
+    return isUnderPressure && reads.inFlight <= HOLD_BACK.shareOfReads * reads.limit;
   }
 
   /** Resolves when the cancellation is in the log, or if the order has already ended. */

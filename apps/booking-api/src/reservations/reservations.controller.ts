@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Get, Header, HttpCode, Param, Post, Res } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Header, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { PlacedOrder } from '@seatlog/booking';
 import {
@@ -7,6 +7,7 @@ import {
   returnRequestSchema,
   reservationStatusSchema,
   type ReservationStatus,
+  statusQuerySchema,
 } from '@seatlog/contracts';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
@@ -37,9 +38,12 @@ export class ReservationsController {
   @Header('cache-control', 'no-store')
   @ApiOperation({ summary: 'Get the status of a reservation' })
   @ApiResponse({ status: 200, description: 'Status of the reservation', standardSchema: reservationStatusSchema })
-  @ApiProblems('NOT_FOUND', 'REQUEST_TOO_LONG', 'STATUS_UNAVAILABLE', 'OVERLOADED', 'NEWER_VERSION')
-  status(@Param('token') token: string): Promise<ReservationStatus> {
-    return this.orders.status(token);
+  @ApiProblems('VALIDATION', 'NOT_FOUND', 'REQUEST_TOO_LONG', 'STATUS_UNAVAILABLE', 'OVERLOADED', 'NEWER_VERSION')
+  status(
+    @Param('token') token: string,
+    @Query({ schema: statusQuerySchema }) query: z.infer<typeof statusQuerySchema>,
+  ): Promise<ReservationStatus> {
+    return query.with === 'tickets' ? this.orders.statusWithTickets(token) : this.orders.status(token);
   }
 
   @Delete('reservations/:token')

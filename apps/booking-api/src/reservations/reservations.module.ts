@@ -17,6 +17,7 @@ import { PaymentsModule } from '../payments/payments.module.ts';
 import { WebhooksController } from '../payments/webhooks.controller.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { SessionlessResponses } from '../session/sessionless-responses.ts';
+import { TicketsModule } from '../tickets/tickets.module.ts';
 import { CheckoutQueue } from '../waiting-room/checkout-queue.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { ChallengesController } from './challenges.controller.ts';
@@ -57,6 +58,7 @@ const checkout = CheckoutModule.register({
     GiveWayModule.register(KAFKA_CLIENT, reservationEvents),
     PaymentsModule,
     SessionModule,
+    TicketsModule,
   ],
   controllers: [CheckoutController, ChallengesController, ReservationsController, WebhooksController],
   providers: [OrderService, SettingsMetrics],

@@ -51,6 +51,20 @@ it('E8: keeps the name and the address of an order out of the log, the token and
   expect(refused.body).toMatchObject({ code: 'VALIDATION', issues: [{ field: 'email' }] });
 });
 
+it('adds the tickets to the status on request, with a name that is only in Redis, until that name is erased', async () => {
+  const order = orderOf('ben', 1, nextSeat++);
+  const url = `/reservations/${signStatusToken(order, TOKEN_SECRET)}`;
+  await stored.apply(...created(order));
+  await api.seatLock.contacts.put(order.orderId, { name: 'Ben', email: null });
+  api.repository.orders.set(order.orderId, (await new OrderRepository(stored.database).readOrder(order.orderId))!);
+  expect((await get(api.app, url)).body).not.toHaveProperty('tickets');
+  const tickets = await ticketsOf(order);
+  expect(tickets).toMatchObject({ name: 'Ben', tickets: [{ state: 'valid' }] });
+  expect((await get(api.app, `${url}?with=tickets`)).body).toMatchObject({ status: 'CONFIRMED', tickets });
+  await new ContactRepository(stored.database).erase([order.orderId]);
+  expect(await ticketsOf(order)).toMatchObject({ name: null });
+});
+
 it('E9: each seat has a code that neither opens nor cancels the order, until it is cancelled', async () => {
   const { order, codes, code } = await buy('Anna Müller', 2);
   expect(await ticketsOf(order)).toMatchObject({

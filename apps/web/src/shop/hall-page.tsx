@@ -29,6 +29,7 @@ import { settings } from './settings.ts';
 import { shopTexts } from './shop-texts.ts';
 import { StandingRoom } from './standing-room.tsx';
 import { lengthOf } from './text-length.ts';
+import { keepPlanOfOrder } from './tickets/plan-of-order.ts';
 import { refreshTickets } from './tickets/ticket-refresh.ts';
 import { Toolbar, type HallView } from './toolbar.tsx';
 import { TopBar } from './top-bar.tsx';
@@ -82,7 +83,9 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     const onPlaceRequired = () => openWaitingPage(plan.eventId);
     const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), onPlaceRequired });
     const onAccepted = (token: string) => {
-      if (isOpen.current) navigation.current.route(`/tickets/${token}`);
+      if (!isOpen.current) return;
+      keepPlanOfOrder(token, plan);
+      navigation.current.route(`/tickets/${token}`);
     };
     // Back from the bank leads to the page of the payment.
     const onChallenge = (orderId: string, challengeUrl: string) => {

@@ -14,6 +14,7 @@ import {
   userIdSchema,
 } from '@seatlog/booking';
 import { z } from 'zod';
+import { orderTicketsSchema } from './tickets.ts';
 
 /** Baskets and the list of orders were released without a range for their amounts. */
 export const anyMoneySchema = moneySchema.extend({ amount: z.int() });
@@ -126,8 +127,19 @@ export const reservationStatusSchema = z
     nextPollMs: z.int().nullable().meta({
       description: 'Recommended delay before the next poll in milliseconds; null once the status is final',
     }),
+    tickets: orderTicketsSchema.nullable().optional().meta({
+      description:
+        'Only for a confirmed order, and if the query asks for them. null if they cannot be read at the moment',
+    }),
   })
   .meta({ id: 'ReservationStatus' });
+
+export const statusQuerySchema = z.object({
+  // Any other value is ignored, like any other parameter.
+  with: z.string().optional().meta({
+    description: '`tickets` adds the tickets. A busy shop then waits for up to a second while a new order is pending',
+  }),
+});
 
 export const returnRequestSchema = z
   .object({ seats: z.array(seatIdSchema).min(1).max(MAX_SEATS_PER_ORDER) })

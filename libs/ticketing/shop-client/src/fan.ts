@@ -35,10 +35,9 @@ const MAX_CHOICES = 2;
 const MAX_NAVIGATIONS = 8;
 /** A page that comes again is loaded later each time. */
 const RELOAD_MS = 1000;
-/** The name on the tickets can reach the database after the order. */
-const NAME_RELOAD_MS = 2000;
+/** For a confirmed order whose tickets the shop could not read. */
+const TICKETS_POLL_MS = 2000;
 const POLL_JITTER = 0.2;
-const MIN_STATUS_POLL_MS = 100;
 /** While the shop's page waits for the sale, it asks whether a queue has opened. */
 const MIN_CHECK_MS = 2000;
 
@@ -75,10 +74,8 @@ export class Fan extends Visit {
   #paidAt = 0;
   #hasFiles = false;
   #isOnSeatMap = false;
-  /** The seating plan in the browser's cache. */
-  #plan: { readonly map: Destination; readonly etag: string | undefined } | undefined;
-  /** What the ticket page still requests after it has shown the tickets. */
-  #lastRequest: Promise<unknown> = Promise.resolve();
+  /** The ETag of the seating plan in the browser's cache. */
+  #planTag: string | undefined;
 
   constructor(options: FanOptions) {
     const { pause, userId, patienceMs, journal = null } = options;
@@ -171,7 +168,7 @@ export class Fan extends Visit {
     this.#browser.closeMap();
     const end =
       shopped.type === 'bought' ? await this.#step('ticket', () => this.#openTickets(shopped.order)) : shopped;
-    void this.#lastRequest.then(() => this.close());
+    this.close();
     this.#options.onState?.(end.type === 'bought' ? 'bought' : 'gone');
     return end;
   }
@@ -244,10 +241,10 @@ export class Fan extends Visit {
   }
 
   async #loadPlan(map: Destination): Promise<boolean> {
-    const [path, etag] = [`/halls/${this.#options.eventId}`, this.#plan?.etag];
-    const headers = etag === undefined ? COMPRESSED : { ...COMPRESSED, 'if-none-match': etag };
+    const path = `/halls/${this.#options.eventId}`;
+    const headers = this.#planTag === undefined ? COMPRESSED : { ...COMPRESSED, 'if-none-match': this.#planTag };
     const response = await this.#browser.sendToMap(map, { method: 'GET', path, headers, discards: true });
-    if (response.status === 200) this.#plan = { map, etag: response.raw?.headers['etag'] };
+    if (response.status === 200) this.#planTag = response.raw?.headers['etag'];
     return response.status === 200 || response.status === 304;
   }
 
@@ -272,19 +269,19 @@ export class Fan extends Visit {
   /** The ticket page. */
   async #openTickets(order: Order): Promise<VisitEnd> {
     const { pause, onTime } = this.#options;
-    const loadingPlan = this.#plan && this.#loadPlan(this.#plan.map);
     for (;;) {
-      const response = await this.#api.status(order.statusUrl);
+      const response = await this.#api.status(`${order.statusUrl}?with=tickets`);
       if (response.status !== 200) return failed('the status of their order did not load');
-      const { status, nextPollMs } = response.body as unknown as ReservationStatus;
-      if (status === 'CONFIRMED') break;
-      if (status !== 'PENDING') return failed(`their order was ${status.toLowerCase()}`);
-      if (!(await pause(nextPollMs ?? MIN_STATUS_POLL_MS))) return failed('their order was not confirmed');
+      const { status, nextPollMs, tickets } = response.body as unknown as ReservationStatus;
+      if (tickets) break;
+      if (status === 'CONFIRMED' && tickets === undefined) {
+        // The page of an earlier release requests the tickets separately.
+        if ((await this.#api.status(`${order.statusUrl}/tickets`)).status === 200) break;
+        return failed('their tickets did not load');
+      }
+      if (status !== 'PENDING' && status !== 'CONFIRMED') return failed(`their order was ${status.toLowerCase()}`);
+      if (!(await pause(nextPollMs ?? TICKETS_POLL_MS))) return failed('their order got no tickets');
     }
-    const load = (): Promise<ApiResponse | NoResponse> => this.#api.status(`${order.statusUrl}/tickets`);
-    const [tickets] = await Promise.all([load(), loadingPlan]);
-    if (tickets.status !== 200) return failed('their tickets did not load');
-    if (tickets.body['name'] === null) this.#lastRequest = pause(NAME_RELOAD_MS).then(load);
     onTime?.('payToTicket', performance.now() - this.#paidAt);
     return { type: 'bought', order };
   }

@@ -1,11 +1,13 @@
-/** Follows an order until its status and its refunds are final, and gives back its seats. */
+/** Follows an order until it has its tickets and its refunds are final, and gives back its seats. */
 import { signal, type Signal } from '@preact/signals';
-import type { Problem, ReservationStatus } from '@seatlog/contracts';
+import type { OrderTickets, Problem, ReservationStatus } from '@seatlog/contracts';
 import { isRefusal, pause, pauseAfter, sendRequest, type Reply } from '../../page/http.ts';
 import { ServerClock } from '../../stream/server-clock.ts';
 
 export class Order {
   readonly status: Signal<ReservationStatus | null> = signal(null);
+  /** Null unless the order is confirmed. The codes stay on the page if a later request fails to read them. */
+  readonly tickets: Signal<OrderTickets | null> = signal(null);
   readonly isMissing = signal(false);
   /** True while the status cannot be loaded. */
   readonly hasFailed = signal(false);
@@ -30,7 +32,7 @@ export class Order {
   async follow(): Promise<void> {
     const follower = ++this.#follower;
     for (let refundPollMs = MIN_REFUND_POLL_MS; ; ) {
-      const reply = await sendRequest<ReservationStatus>(this.#url);
+      const reply = await sendRequest<ReservationStatus>(`${this.#url}?with=tickets`);
       if (!this.#isOpen || follower !== this.#follower) return;
       if (!reply.ok && reply.problem?.code === 'NOT_FOUND') {
         this.isMissing.value = true;
@@ -42,7 +44,8 @@ export class Order {
       if (!reply.ok) await pauseAfter(reply);
       else if (reply.value.status === 'PENDING' || this.#givenBack.length > 0) {
         await pause(reply.value.nextPollMs ?? CANCELLATION_POLL_MS);
-      } else if (reply.value.seats.some(({ refund }) => refund === 'on-its-way' || refund === 'failed')) {
+      } else if (lacksTickets(reply.value)) await pause(TICKETS_POLL_MS);
+      else if (reply.value.seats.some(({ refund }) => refund === 'on-its-way' || refund === 'failed')) {
         await pause(refundPollMs);
         refundPollMs = Math.min(refundPollMs * 1.5, MAX_REFUND_POLL_MS);
       } else return;
@@ -51,6 +54,7 @@ export class Order {
 
   #show(current: ReservationStatus): void {
     this.status.value = current;
+    if (!lacksTickets(current)) this.tickets.value = current.tickets ?? null;
     this.isDelayed.value = current.status === 'PENDING' && performance.now() - this.#openedAt > DELAYED_MS;
     const seats = current.seats.filter(({ seatId }) => this.#givenBack.includes(seatId));
     // The database ignores the return of a ticket that has been used in the meantime.
@@ -97,6 +101,11 @@ export function hasEnded({ status }: Pick<ReservationStatus, 'status'>): boolean
   return status === 'CANCELLED' || status === 'REJECTED';
 }
 
+export function lacksTickets({ status, tickets }: ReservationStatus): boolean {
+  return status === 'CONFIRMED' && !tickets;
+}
+
+const TICKETS_POLL_MS = 2000;
 const CANCELLATION_POLL_MS = 100;
 const MIN_REFUND_POLL_MS = 200;
 const MAX_REFUND_POLL_MS = 15_000;

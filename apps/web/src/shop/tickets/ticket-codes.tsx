@@ -1,13 +1,14 @@
-import type { Ticket } from '@seatlog/contracts';
+import type { OrderTickets, Ticket } from '@seatlog/contracts';
 import type { HallLayout } from '@seatlog/seating-plans';
 import { QrCode } from '../../page/qr-code.tsx';
 import { Logo } from '../organiser.tsx';
 import { lengthOf } from '../text-length.ts';
 import styles from './ticket-codes.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
-import type { LoadedTickets } from './use-order-tickets.ts';
 
-interface TicketCodesProps extends LoadedTickets {
+interface TicketCodesProps {
+  readonly order: OrderTickets | null;
+  readonly isUnavailable: boolean;
   readonly layout: HallLayout;
   readonly orderId: string;
 }

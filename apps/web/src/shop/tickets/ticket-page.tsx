@@ -10,12 +10,13 @@ import { NotFound } from '../not-found.tsx';
 import { About } from '../organiser.tsx';
 import { settings } from '../settings.ts';
 import { TopBar } from '../top-bar.tsx';
-import { useLoaded } from '../../page/use-loaded.ts';
+import { type Loaded, useLoaded } from '../../page/use-loaded.ts';
 import { useTitle } from '../../page/use-title.ts';
 import { onWake } from '../../page/wake.ts';
 import { Icon } from '../../theme/icon.tsx';
 import { GiveBack } from './give-back.tsx';
-import { Order } from './order.ts';
+import { lacksTickets, Order } from './order.ts';
+import { takePlanOfOrder } from './plan-of-order.ts';
 import { Refunds } from './refunds.tsx';
 import { TicketCard } from './ticket-card.tsx';
 import { TicketCodes } from './ticket-codes.tsx';
@@ -23,7 +24,6 @@ import { tickets, updateTicket } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
 import { useHasPassed } from './use-has-passed.ts';
-import { useOrderTickets } from './use-order-tickets.ts';
 
 export function TicketPage({ params }: { readonly params?: Readonly<Record<string, string>> }) {
   const token = params?.['token'] ?? '';
@@ -34,9 +34,11 @@ function TicketOrder({ token }: { readonly token: string }) {
   const order = useMemo(() => new Order(token), [token]);
   const status = order.status.value;
   const shop = settings.value;
-  const plan = useLoaded<SeatingPlan>(
-    shop === null || status === null ? null : `${shop.mapUrl}/halls/${status.eventId}`,
+  const handed = useMemo(() => takePlanOfOrder(token), [token]);
+  const loaded = useLoaded<SeatingPlan>(
+    shop === null || status === null || handed !== null ? null : `${shop.mapUrl}/halls/${status.eventId}`,
   );
+  const plan: Loaded<SeatingPlan> = handed === null ? loaded : { type: 'loaded', value: handed };
   useEffect(() => {
     void order.follow();
     return () => order.close();
@@ -54,6 +56,7 @@ function TicketOrder({ token }: { readonly token: string }) {
             {texts.unavailable}
           </p>
         )}
+        {status === null && handed !== null && <h1 data-status="PENDING">{texts.recording}</h1>}
         {status !== null && plan.type === 'loaded' && (
           <TicketView token={token} order={order} status={status} plan={plan.value} />
         )}
@@ -84,7 +87,7 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
   // The tick is for what the buyer has asked for.
   const isBadNews = hasEnded && current.reason !== 'BUYER';
   const isFinal = useHasPassed(plan.refundableUntil, order.clock);
-  const codes = useOrderTickets(token, current);
+  const codes = order.tickets.value;
 
   const cancellation = (
     <>
@@ -120,11 +123,13 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
         status={current}
         amount={amount}
         stored={stored}
-        isSimulated={codes.order?.simulated === true}
+        isSimulated={codes?.simulated === true}
       />
       <CrowdNote status={current} />
       <Refunds status={current} placeOf={placeOf} card={stored?.card ?? ''} />
-      {!hasEnded && <TicketCodes {...codes} layout={layout} orderId={orderId} />}
+      {!hasEnded && (
+        <TicketCodes order={codes} isUnavailable={lacksTickets(current)} layout={layout} orderId={orderId} />
+      )}
       <About plan={plan} />
       <IssuedNote status={current} />
       {order.refusal.value !== null && (

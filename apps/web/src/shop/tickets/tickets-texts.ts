@@ -34,6 +34,8 @@ const CANCELLATIONS: Readonly<Record<string, string>> = {
 
 const cardOf = (card: string): string => (card === '' ? 'your card' : `the card ending in ${card}`);
 
+const RECORDING = 'Your order is being recorded …';
+
 export const ticketTexts = {
   title: 'My tickets',
   none: "You don't have any tickets yet. Tickets that you buy in this browser appear here.",
@@ -44,9 +46,10 @@ export const ticketTexts = {
   rejected: 'Not booked',
 
   ticket: 'Ticket',
+  recording: RECORDING,
   status: ({ status, reason, seats }: ReservationStatus) =>
     ({
-      PENDING: 'Your order is being recorded …',
+      PENDING: RECORDING,
       CONFIRMED: 'Your reservation is confirmed',
       CANCELLED: CANCELLATIONS[reason ?? ''] ?? 'Your reservation is cancelled',
       REJECTED: `Sorry, ${rejectionOf(reason, seats.length)}.`,
