@@ -27,6 +27,7 @@ import type { StepTimer } from '../checkout/step-timer.ts';
 import { Gates } from '../overload/gates.ts';
 import { OrderReads } from '../overload/order-reads.ts';
 import { TicketService } from '../tickets/ticket.service.ts';
+import { lockedAt } from './locked-at.ts';
 import { StatusPolls } from './status-polls.ts';
 
 /**
@@ -69,7 +70,7 @@ export class OrderService {
     const until = Math.min(Date.now() + HOLD_BACK.maxMs, lockedAt(order) + HOLD_BACK.maxOrderAgeMs);
     const status = await this.#status(order, until);
     if (status.status !== 'CONFIRMED') return status;
-    const tickets = this.#read(order, () => this.tickets.ofOrder(order.orderId, { lingers: false }));
+    const tickets = this.#read(order, () => this.tickets.ofOrder(order, { lingers: false }));
     // The buyer should learn of the confirmation in any case.
     return { ...status, tickets: await tickets.catch(() => null) };
   }
@@ -221,9 +222,4 @@ function toStatusView(
     ...(issuedAs !== null && { issuedAs }),
     nextPollMs: status === 'PENDING' ? polls.nextPollMs(lockedAt(order), Date.now()) : null,
   };
-}
-
-/** An order contains no time, but the epoch of a seat is the time of its lock in microseconds. */
-function lockedAt({ seats }: PlacedOrder): number {
-  return Math.min(...seats.map(({ epoch }) => epoch)) / 1000;
 }

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingProblem, describeDetails, type TokenSecrets } from '@seatlog/booking';
+import { BookingProblem, describeDetails, type PlacedOrder, type TokenSecrets } from '@seatlog/booking';
 import { ContactRepository, type TicketOrder, TicketRepository } from '@seatlog/booking-database';
 import type { OrderTickets } from '@seatlog/contracts';
 import { isSimulatedPayment } from '@seatlog/payments';
@@ -7,6 +7,7 @@ import { PendingContacts } from '@seatlog/seat-lock';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Gates } from '../overload/gates.ts';
 import { OrderReads, type ReadOptions } from '../overload/order-reads.ts';
+import { lockedAt } from '../reservations/locked-at.ts';
 import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
 
 /** The name of a younger order may still be in Redis. Older tickets never wait for Redis. */
@@ -14,27 +15,32 @@ const NEW_ORDER_MS = 10 * 60_000;
 
 @Injectable()
 export class TicketService {
-  readonly #reads: OrderReads<TicketOrder>;
+  readonly #orders: OrderReads<TicketOrder>;
+  readonly #contacts: OrderReads<{ readonly orderId: string; readonly name: string | null }>;
 
   constructor(
-    private readonly tickets: TicketRepository,
-    private readonly contacts: ContactRepository,
-    private readonly pendingContacts: PendingContacts,
+    tickets: TicketRepository,
+    contacts: ContactRepository,
+    pendingContacts: PendingContacts,
     gates: Gates,
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
   ) {
-    this.#reads = new OrderReads(gates, (orderIds) => this.#readOrders(orderIds));
+    this.#orders = new OrderReads(gates, (orderIds) => tickets.readOrders(orderIds));
+    this.#contacts = new OrderReads(gates, async (orderIds) =>
+      Array.from(await contacts.read(orderIds, pendingContacts), ([orderId, { name }]) => ({ orderId, name })),
+    );
   }
 
   /** Throws `STATUS_UNAVAILABLE` unless the database responds and has the order. */
-  async ofOrder(orderId: string, options?: ReadOptions): Promise<OrderTickets> {
-    const order = await this.#reads.read(orderId, options).catch(unavailable);
+  async ofOrder(placed: PlacedOrder, options?: ReadOptions): Promise<OrderTickets> {
+    const earlyName = this.#earlyName(placed, options);
+    const order = await this.#orders.read(placed.orderId, options).catch(unavailable);
     if (order === null) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
     const details = describeDetails(order);
     return {
       ...describeEvent(order),
       where: order.venue,
-      name: order.name,
+      name: order.name ?? (await earlyName),
       ...(details.length > 0 && { details }),
       simulated: isSimulatedPayment(order.paymentReference),
       tickets: order.tickets.map((ticket) => toTicket(ticket, this.configuration.TOKEN_SECRET)),
@@ -42,14 +48,10 @@ export class TicketService {
   }
 
   /** A name reaches the database after its order, and during a crowd minutes later. */
-  async #readOrders(orderIds: readonly string[]): Promise<readonly TicketOrder[]> {
-    const orders = await this.tickets.readOrders(orderIds);
-    const nameless = orders
-      .filter(({ name, createdAt }) => name === null && Date.now() - createdAt.getTime() < NEW_ORDER_MS)
-      .map(({ orderId }) => orderId);
-    if (nameless.length === 0) return orders;
+  async #earlyName(placed: PlacedOrder, options?: ReadOptions): Promise<string | null> {
+    if (Date.now() - lockedAt(placed) > NEW_ORDER_MS) return null;
     // A ticket is valid without a name.
-    const contacts = await this.contacts.read(nameless, this.pendingContacts).catch(() => null);
-    return orders.map((order) => ({ ...order, name: order.name ?? contacts?.get(order.orderId)?.name ?? null }));
+    const contact = await this.#contacts.read(placed.orderId, options).catch(() => null);
+    return contact?.name ?? null;
   }
 }

@@ -27,6 +27,6 @@ export class TicketsController {
   async read(@Param('token') token: string): Promise<OrderTickets> {
     const placed = verifyStatusToken(token, acceptedSecrets(this.configuration));
     if (placed === null) throw new BookingProblem('NOT_FOUND', 'No reservation matches this token');
-    return this.tickets.ofOrder(placed.orderId);
+    return this.tickets.ofOrder(placed);
   }
 }

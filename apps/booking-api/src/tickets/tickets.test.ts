@@ -52,7 +52,7 @@ it('E8: keeps the name and the address of an order out of the log, the token and
 });
 
 it('adds the tickets to the status on request, with a name that is only in Redis, until that name is erased', async () => {
-  const order = orderOf('ben', 1, nextSeat++);
+  const order = orderOf('ben', Date.now() * 1000, nextSeat++);
   const url = `/reservations/${signStatusToken(order, TOKEN_SECRET)}`;
   await stored.apply(...created(order));
   await api.seatLock.contacts.put(order.orderId, { name: 'Ben', email: null });

@@ -74,6 +74,24 @@ export class TicketRepository {
       JOIN orders AS o USING (id) LEFT JOIN contacts AS c ON c.order_id = o.id
       ORDER BY position`.execute(this.#database);
     if (orders.length === 0) return [];
+    // A busy process takes long to notice each response, so these do not wait for each other.
+    const [{ rows, seats }, events] = await Promise.all([this.#readSeats(orderIds), this.#readEvents(orders)]);
+    const byOrder = Map.groupBy(rows, ({ orderId }) => orderId);
+    return orders.map((order) => ({
+      ...order,
+      event: events.get(order.eventId) ?? null,
+      venue: describeVenue(events.get(order.eventId)?.venue ?? null),
+      tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
+        const seat = seats.get(row.seatId);
+        const [place, state] = [seat === undefined ? row.seatId : describeSeat(seat), stateOf(row, order)];
+        return { ...row, place, flags: seat?.flags, state, disputed: state === 'valid' && order.dispute === 'open' };
+      }),
+    }));
+  }
+
+  async #readSeats(
+    orderIds: readonly string[],
+  ): Promise<{ rows: TicketRow[]; seats: Awaited<ReturnType<typeof findSeats>> }> {
     const rows: TicketRow[] = await this.#database
       .selectFrom('reservations as r')
       .leftJoin('admissions as a', 'a.reservation_id', 'r.id')
@@ -88,19 +106,13 @@ export class TicketRepository {
       this.#database,
       rows.map(({ seatId }) => seatId),
     );
+    return { rows, seats };
+  }
+
+  async #readEvents(orders: readonly OrderRow[]): Promise<Map<string, CatalogueEvent | null>> {
     const events = new Map<string, CatalogueEvent | null>();
     for (const id of new Set(orders.map(({ eventId }) => eventId))) events.set(id, await readEvent(this.#database, id));
-    const byOrder = Map.groupBy(rows, ({ orderId }) => orderId);
-    return orders.map((order) => ({
-      ...order,
-      event: events.get(order.eventId) ?? null,
-      venue: describeVenue(events.get(order.eventId)?.venue ?? null),
-      tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
-        const seat = seats.get(row.seatId);
-        const [place, state] = [seat === undefined ? row.seatId : describeSeat(seat), stateOf(row, order)];
-        return { ...row, place, flags: seat?.flags, state, disputed: state === 'valid' && order.dispute === 'open' };
-      }),
-    }));
+    return events;
   }
 
   /** Returns the latest matching orders. */
