@@ -34,7 +34,7 @@ export class AddressPipe implements PipeTransform<Source, string> {
       return requestFingerprint([headers.authorization ?? headers.cookie ?? '']);
     const forwarded = header === undefined ? undefined : headers[header];
     // Clients can send the header too. The proxy appends the address that it sees.
-    const address = lastAddress(forwarded?.toString() ?? '') || ip;
+    const address = (forwarded !== undefined && lastAddress(forwarded.toString())) || ip;
     // Nobody waits for the response, and a request without an address would evade the limits.
     if (address === undefined) throw new BookingProblem('REQUEST_TIMEOUT', 'The connection is closed');
     return toNetwork(address);
@@ -56,7 +56,7 @@ export function lastAddress(header: string): string {
 
 /** A client usually has a whole IPv6 network of 64 bits. */
 export function toNetwork(address: string): string {
-  if (!isIPv6(address) || address.includes('.')) return address.replace(/^::ffff:/i, '');
+  if (address.includes('.') || !isIPv6(address)) return address.replace(/^::ffff:/i, '');
   const [start = [], end = []] = address.split('::').map((part) => part.split(':').filter((group) => group !== ''));
   const zeros = Array.from({ length: 8 - start.length - end.length }, () => '0');
   const groups = [...start, ...zeros, ...end].slice(0, 4).map((group) => Number.parseInt(group, 16).toString(16));

@@ -1,4 +1,4 @@
-import { createHmac, randomUUID } from 'node:crypto';
+import { createHmac, randomFillSync } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { Inject, Injectable } from '@nestjs/common';
 import { acceptedSecrets, BookingProblem, signSession, type TokenSecrets, verifySession } from '@seatlog/booking';
@@ -93,9 +93,13 @@ export class SessionService {
   }
 }
 
-/** Node.js draws the random bytes of many UUIDs at once, whereas each call of `randomBytes` costs as much as a signature. */
+/** Random bytes for many ids, because drawing them costs as much as a signature, however few they are. */
+const randomPool = { bytes: Buffer.alloc(256 * SESSION_ID_BYTES), unused: 0 };
+
 function newSessionId(): string {
-  return Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64url');
+  if (randomPool.unused === 0) randomPool.unused = randomFillSync(randomPool.bytes).length;
+  randomPool.unused -= SESSION_ID_BYTES;
+  return randomPool.bytes.toString('base64url', randomPool.unused, randomPool.unused + SESSION_ID_BYTES);
 }
 
 function readSession({ authorization, cookie }: IncomingHttpHeaders): string | undefined {

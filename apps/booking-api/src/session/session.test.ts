@@ -1,6 +1,7 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { apiFixture, EVENT, reserve, seat } from '../testing/api-fixture.ts';
+import { SessionService } from './session.service.ts';
 
 describe('buyer sessions', () => {
   const fixture = fixtureOfSuite(apiFixture);
@@ -14,6 +15,12 @@ describe('buyer sessions', () => {
       headers: { ...headers, 'idempotency-key': 'key-1' },
       payload: { userId: 'ann', seats: [seat(1)], payment: { method: 'card', cardToken: 'tok_ok' } },
     });
+
+  it('have different ids of 128 bits, also when their random bytes are drawn again', () => {
+    const ids = Array.from({ length: 1000 }, () => fixture.app.get(SessionService).renew({}).id);
+    expect(new Set(ids).size).toBe(1000);
+    expect(new Set(ids.map((id) => Buffer.from(id, 'base64url').length))).toEqual(new Set([16]));
+  });
 
   it('are accepted as a cookie and as a bearer token', async () => {
     const response = await createSession();
