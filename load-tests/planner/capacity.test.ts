@@ -138,7 +138,7 @@ describe('a forecast', () => {
     expect(forecastSale({ ...sale, retries: true }, calibration).orders).toBeGreaterThan(18_000);
   });
 
-  it('follows the pace of the waiting room, which stays near its start until the first buyers have paid', () => {
+  it('follows the pace of the waiting room, which rises from its start only so far until the first buyers have paid', () => {
     const sale = {
       ...stadium,
       buyers: 40_000,
@@ -149,8 +149,9 @@ describe('a forecast', () => {
       abandoned: 0,
     };
     const timeline = simulateSale(sale, labSystem(calibration));
-    const early = timeline.slice(3, 10).map(({ admitted }) => admitted / new Pace().perSecond);
-    expect(early.map(Math.round)).toEqual(Array(7).fill(1));
+    const early = timeline.slice(3, 20).map(({ admitted }) => admitted);
+    expect(Math.round(early[0]! / new Pace().perSecond)).toBe(1);
+    expect(Math.max(...early)).toBeLessThanOrEqual(250);
     expect(forecastSale(sale, calibration).peakOrdersPerSecond).toBeGreaterThan(1.5 * new Pace().perSecond);
   });
 

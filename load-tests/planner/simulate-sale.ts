@@ -243,6 +243,8 @@ class SaleSimulation {
     this.#pace.adjust({
       now: 1000 * this.#now,
       ordersPerSecond,
+      entriesPerSecond: this.#recentRate('admitted'),
+      shoppers: this.#shoppers,
       utilization,
       latencyMs: null,
       isSlow: utilization > 1 || isStrained(this.#load()),

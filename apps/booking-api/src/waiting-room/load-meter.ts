@@ -62,6 +62,8 @@ export class LoadMeter {
     const load = {
       now,
       ordersPerSecond: queue.shoppers.ordersPerSecond(now),
+      entriesPerSecond: queue.shoppers.entriesPerSecond(now),
+      shoppers: queue.shoppers.size,
       places: queue.places,
       utilization: performance.eventLoopUtilization(this.#samples[0]?.loop).utilization,
       latencyMs: this.metrics.latency.p95(performance.now()),

@@ -14,6 +14,9 @@ import { Queue } from './queue.ts';
 function sell({
   shoppingS = 10,
   api = (_second: number): number => 200,
+  // At 1, the API's time grows in proportion to its load. At 2/3, it is as measured on two shared cores.
+  exponent = 2 / 3,
+  entryShare = 0.35,
   workers = 1e6,
   pairs = 1e6,
   leaving = Infinity,
@@ -54,10 +57,14 @@ function sell({
     confirmed.push(Math.min(lag, workers));
     lag -= confirmed.at(-1)!;
     const ordersPerSecond = queue.shoppers.ordersPerSecond(now);
+    const entriesPerSecond = queue.shoppers.entriesPerSecond(now);
+    const load = (entryShare * entriesPerSecond + (1 - entryShare) * ordersPerSecond) / (api(second) || 1);
     pace.adjust({
       now,
       ordersPerSecond,
-      utilization: Math.min(1, 0.05 + (0.95 * ordersPerSecond) / (api(second) || 1)),
+      entriesPerSecond,
+      shoppers: queue.shoppers.size,
+      utilization: Math.min(1, 0.05 + 0.95 * load ** exponent),
       latencyMs: null,
       isSlow: paying.length > 0.3 * api(second),
       isProviderSlow: false,
@@ -95,6 +102,9 @@ describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) =
   it.each([
     ['a slow API', 70, { api: () => 70 }],
     ['a quick API', 250, { api: () => 250 }],
+    ['an API without larger batches', 250, { api: () => 250, exponent: 1 }],
+    ['an API with cheap entries', 250, { api: () => 250, entryShare: 0.2 }],
+    ['an API with costly entries', 250, { api: () => 250, entryShare: 0.6 }],
     ['slow workers', 80, { workers: 80 }],
   ])('L18: settles close to what %s can take, without swinging', (_name, capacity, shop) => {
     const { rates, pace } = sell({ shoppingS, seconds, ...shop });
@@ -122,7 +132,15 @@ it('L18: returns to its pace after an outage', () => {
 });
 
 describe('an API whose time goes into polls and small batches', () => {
-  const load = { utilization: 1, isSlow: false, isProviderSlow: false, confirmedPerSecond: null, shoppingMs: 15_000 };
+  const load = {
+    entriesPerSecond: 0,
+    shoppers: 1000,
+    utilization: 1,
+    isSlow: false,
+    isProviderSlow: false,
+    confirmedPerSecond: null,
+    shoppingMs: 15_000,
+  };
 
   it('L18: admits few during a rush of arrivals, and has its whole pace back afterwards', () => {
     const pace = new Pace();
@@ -134,30 +152,32 @@ describe('an API whose time goes into polls and small batches', () => {
     expect(admitted).toEqual([...Array(10).fill(16), 80, 80]);
   });
 
-  it('L18: gets more buyers while its orders are quick, and fewer only if they stay slow', () => {
-    const pace = new Pace();
-    const paces = [400, 400, 400, 2000, 2000, 2000].map((latencyMs, second) => {
-      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 80, utilization: 0.85, latencyMs });
+  const pacesAt = (seconds: readonly { utilization: number; latencyMs?: number; shoppers?: number }[]) => {
+    const [pace, rates] = [new Pace(), { ordersPerSecond: 100, entriesPerSecond: 100, latencyMs: 400 }];
+    return seconds.map((facts, second) => {
+      pace.adjust({ ...load, ...rates, now: 1000 * second, ...facts });
       return Math.round(pace.perSecond);
     });
-    expect(paces).toEqual([88, 96, 96, 96, 96, 82]);
+  };
+
+  it('L18: gets more buyers while it has time, and fewer before its orders are slow', () => {
+    expect(pacesAt([0.75, 0.75, 0.75, 1, 1].map((utilization) => ({ utilization })))).toEqual([93, 102, 109, 103, 99]);
   });
 
-  it('L18: does not take a wave of orders for what it can serve', () => {
-    const pace = new Pace();
-    for (const [second, ordersPerSecond] of [80, 60, 60, 105, 105, 105, 80].entries())
-      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond, latencyMs: 500 });
-    expect(pace.perSecond).toBeLessThan(95);
+  it('L18: takes two slow seconds for a stall', () => {
+    const paces = pacesAt([400, 2000, 2000, 2000].map((latencyMs) => ({ utilization: 0.75, latencyMs })));
+    expect(paces).toEqual([93, 93, 93, 80]);
   });
 
-  it('L18: takes a trial back before its orders are slow', () => {
-    const pace = new Pace();
-    const paces = [400, 400, 900, 900, 900, 900, 900].map((latencyMs, second) => {
-      pace.adjust({ ...load, now: 1000 * second, ordersPerSecond: 80, utilization: 0.85, latencyMs });
-      return Math.round(pace.perSecond);
-    });
-    expect(paces).toEqual([88, 96, 92, 88, 85, 82, 80]);
+  it('L18: rises beyond twice its orders only while few shop', () => {
+    const paceWith = (shoppers: number) => pacesAt(Array(30).fill({ utilization: 0.1, shoppers })).at(-1);
+    expect([paceWith(1000), paceWith(10_000)]).toEqual([250, 200]);
   });
+});
+
+it('L18: reaches its pace within the first tenth of a sale with short shopping times', () => {
+  const { secondOf } = sell({ pairs: 10_000 });
+  expect(8000 / (secondOf(0.9) - secondOf(0.1))).toBeGreaterThan(0.75 * 200);
 });
 
 it('Q5: offers the last single seat only when no shopper is filling a basket', () => {

@@ -3,7 +3,7 @@
 /** How long a buyer counts as a shopper after entering the shop, until the sale has shown how long shopping takes. */
 export const SHOPPING_MS = 120_000;
 const MIN_PATIENCE_MS = 20_000;
-const ORDER_RATE_WINDOW_MS = 5000;
+const RATE_WINDOW_MS = 5000;
 /** The shopping time is the 95th percentile of the latest orders. */
 const SAMPLES = { min: 50, max: 500, share: 0.95 };
 
@@ -50,7 +50,12 @@ export class Shoppers {
   }
 
   ordersPerSecond(now: number): number {
-    return (1000 * this.ordersSince(now - ORDER_RATE_WINDOW_MS)) / ORDER_RATE_WINDOW_MS;
+    return (1000 * this.ordersSince(now - RATE_WINDOW_MS)) / RATE_WINDOW_MS;
+  }
+
+  entriesPerSecond(now: number): number {
+    const earlier = this.#entries.findLastIndex((at) => at <= now - RATE_WINDOW_MS) + 1;
+    return (1000 * (this.#entries.length - earlier)) / RATE_WINDOW_MS;
   }
 
   /** Expects the buyer to enter the shop by `until`. */
