@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { isolateLab, runCommand } from '../command.ts';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { openPage, useBrowser } from './browser.ts';
-import { chooseSeats, confirmation, heldFor, pay } from './shop-page.ts';
+import { chooseSeats, heldFor, pay } from './shop-page.ts';
 
 const THRESHOLD = 30;
 const PATIENT = { timeout: 60_000 };

@@ -6,6 +6,7 @@ import {
   hasFailed,
   isLive,
   issueKindOf,
+  lockedAt,
   type Payment,
   refundProblem,
   refundStateOf,
@@ -27,7 +28,6 @@ import type { StepTimer } from '../checkout/step-timer.ts';
 import { Gates } from '../overload/gates.ts';
 import { OrderReads } from '../overload/order-reads.ts';
 import { TicketService } from '../tickets/ticket.service.ts';
-import { lockedAt } from './locked-at.ts';
 import { StatusPolls } from './status-polls.ts';
 
 /**

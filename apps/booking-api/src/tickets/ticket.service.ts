@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingProblem, describeDetails, type PlacedOrder, type TokenSecrets } from '@seatlog/booking';
+import { BookingProblem, describeDetails, lockedAt, type PlacedOrder, type TokenSecrets } from '@seatlog/booking';
 import { ContactRepository, type TicketOrder, TicketRepository } from '@seatlog/booking-database';
 import type { OrderTickets } from '@seatlog/contracts';
 import { isSimulatedPayment } from '@seatlog/payments';
@@ -7,7 +7,6 @@ import { PendingContacts } from '@seatlog/seat-lock';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Gates } from '../overload/gates.ts';
 import { OrderReads, type ReadOptions } from '../overload/order-reads.ts';
-import { lockedAt } from '../reservations/locked-at.ts';
 import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
 
 /** The name of a younger order may still be in Redis. Older tickets never wait for Redis. */

@@ -116,6 +116,7 @@ export type { PageReport, QueueRecord, QueueRecordOf } from './waiting-room/queu
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SoldSeats } from './sold-seats.ts';
 export {
+  lockedAt,
   normalizeSeatIds,
   reservationCancelledEvents,
   reservationCreatedEvents,

@@ -56,3 +56,8 @@ function toSeatEvent(order: PlacedOrder, seat: OrderSeat) {
     orderSeats: [...order.seats],
   };
 }
+
+/** An order contains no time, but the epoch of a seat is the time of its lock in microseconds. */
+export function lockedAt({ seats }: PlacedOrder): number {
+  return Math.min(...seats.map(({ epoch }) => epoch)) / 1000;
+}

@@ -6,24 +6,30 @@ import { pollDelayMs } from './position.ts';
 import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
 import { Queue } from './queue.ts';
 
+const SALE = {
+  shoppingS: 10,
+  api: (_second: number): number => 200,
+  /** At 1, the API's time grows in proportion to its load. At 2/3, it is as measured on two shared cores. */
+  exponent: 2 / 3,
+  entryShare: 0.35,
+  workers: 1e6,
+  pairs: 1e6,
+  leaving: Infinity,
+  closesPage: false,
+  perBuyer: 2,
+  seconds: 300,
+};
+
 /**
  * Sells pairs of seats, second by second. The API serves `api(second)` orders per second, and the workers `workers`. A buyer
  * takes a basket after a quarter of the shopping time, and every `leaving`th one abandons it. With `closesPage`, that
  * buyer closes the page.
  */
-function sell({
-  shoppingS = 10,
-  api = (_second: number): number => 200,
-  // At 1, the API's time grows in proportion to its load. At 2/3, it is as measured on two shared cores.
-  exponent = 2 / 3,
-  entryShare = 0.35,
-  workers = 1e6,
-  pairs = 1e6,
-  leaving = Infinity,
-  closesPage = false,
-  perBuyer = 2,
-  seconds = 300,
-}) {
+function sell(options: Partial<typeof SALE>) {
+  const { shoppingS, api, exponent, entryShare, workers, pairs, leaving, closesPage, perBuyer, seconds } = {
+    ...SALE,
+    ...options,
+  };
   const fields = { eventId: 'gala', queueId: 0 };
   const [queue, pace] = [new Queue({ type: 'Opened', ...fields, at: 0, draw: null }), new Pace()];
   const due: (() => void)[][] = [];
@@ -100,16 +106,21 @@ describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) =
   const seconds = 150 + 3 * shoppingS;
 
   it.each([
-    ['a slow API', 70, { api: () => 70 }],
-    ['a quick API', 250, { api: () => 250 }],
-    ['an API without larger batches', 250, { api: () => 250, exponent: 1 }],
-    ['an API with cheap entries', 250, { api: () => 250, entryShare: 0.2 }],
-    ['an API with costly entries', 250, { api: () => 250, entryShare: 0.6 }],
+    ['a slow API', 70, { api: (): number => 70 }],
+    ['a quick API', 250, { api: (): number => 250 }],
+    ['an API without larger batches', 250, { api: (): number => 250, exponent: 1 }],
+    ['an API with cheap entries', 250, { api: (): number => 250, entryShare: 0.2 }],
+    ['an API with costly entries', 250, { api: (): number => 250, entryShare: 0.6 }],
     ['slow workers', 80, { workers: 80 }],
   ])('L18: settles close to what %s can take, without swinging', (_name, capacity, shop) => {
     const { rates, pace } = sell({ shoppingS, seconds, ...shop });
     expect(Math.min(...rates(0.6 * seconds))).toBeGreaterThan(0.7 * capacity);
     expect(pace).toBeLessThan(1.25 * capacity);
+  });
+
+  it('L18: uses only two thirds of an API that gains much more from its batches than the measured one', () => {
+    const { rates } = sell({ shoppingS, seconds, api: () => 250, exponent: 0.5 });
+    expect(Math.min(...rates(0.6 * seconds))).toBeGreaterThan((2 / 3) * 250);
   });
 
   it('Q5: sells the last twentieth within three shopping times, and every admitted buyer finds seats', () => {
@@ -170,7 +181,8 @@ describe('an API whose time goes into polls and small batches', () => {
   });
 
   it('L18: rises beyond twice its orders only while few shop', () => {
-    const paceWith = (shoppers: number) => pacesAt(Array(30).fill({ utilization: 0.1, shoppers })).at(-1);
+    const paceWith = (shoppers: number) =>
+      pacesAt(Array.from({ length: 30 }, () => ({ utilization: 0.1, shoppers }))).at(-1);
     expect([paceWith(1000), paceWith(10_000)]).toEqual([250, 200]);
   });
 });
