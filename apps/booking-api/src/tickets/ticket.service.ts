@@ -3,6 +3,7 @@ import { BookingProblem, describeDetails, lockedAt, type PlacedOrder, type Token
 import { ContactRepository, type TicketOrder, TicketRepository } from '@seatlog/booking-database';
 import type { OrderTickets } from '@seatlog/contracts';
 import { isSimulatedPayment } from '@seatlog/payments';
+import { withTimeout } from '@seatlog/runtime';
 import { PendingContacts } from '@seatlog/seat-lock';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Gates } from '../overload/gates.ts';
@@ -11,6 +12,7 @@ import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
 
 /** The name of a younger order may still be in Redis. Older tickets never wait for Redis. */
 const NEW_ORDER_MS = 10 * 60_000;
+const NAME_TIMEOUT_MS = 500;
 
 @Injectable()
 export class TicketService {
@@ -25,9 +27,11 @@ export class TicketService {
     @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
   ) {
     this.#orders = new OrderReads(gates, (orderIds) => tickets.readOrders(orderIds));
-    this.#contacts = new OrderReads(gates, async (orderIds) =>
-      Array.from(await contacts.read(orderIds, pendingContacts), ([orderId, { name }]) => ({ orderId, name })),
-    );
+    this.#contacts = new OrderReads(gates, async (orderIds) => {
+      // A ticket is valid without a name. A batch that failed would be tried again for each of its orders.
+      const found = await withTimeout(NAME_TIMEOUT_MS, () => contacts.read(orderIds, pendingContacts)).catch(() => []);
+      return Array.from(found, ([orderId, { name }]) => ({ orderId, name }));
+    });
   }
 
   /** Throws `STATUS_UNAVAILABLE` unless the database responds and has the order. */
@@ -49,8 +53,6 @@ export class TicketService {
   /** A name reaches the database after its order, and during a crowd minutes later. */
   async #earlyName(placed: PlacedOrder, options?: ReadOptions): Promise<string | null> {
     if (Date.now() - lockedAt(placed) > NEW_ORDER_MS) return null;
-    // A ticket is valid without a name.
-    const contact = await this.#contacts.read(placed.orderId, options).catch(() => null);
-    return contact?.name ?? null;
+    return (await this.#contacts.read(placed.orderId, options))?.name ?? null;
   }
 }

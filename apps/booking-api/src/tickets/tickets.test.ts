@@ -4,7 +4,8 @@ import { OrderRepository, ContactRepository, TicketRepository } from '@seatlog/b
 import { cancelled, created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { parse } from 'csv-parse/sync';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { Gates } from '../overload/gates.ts';
 import { apiFixture, get, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
 
 const DOOR_SECRET = 'the-secret-of-the-door';
@@ -63,6 +64,17 @@ it('adds the tickets to the status on request, with a name that is only in Redis
   expect((await get(api.app, `${url}?with=tickets`)).body).toMatchObject({ status: 'CONFIRMED', tickets });
   await new ContactRepository(stored.database).erase([order.orderId]);
   expect(await ticketsOf(order)).toMatchObject({ name: null });
+});
+
+it('shows the new tickets of a crowd without names while Redis stalls, and does not ask again for each', async () => {
+  const orders = Array.from({ length: 20 }, (_, n) => orderOf(`fan-${n}`, Date.now() * 1000, nextSeat++));
+  await stored.apply(...orders.flatMap((order) => created(order)));
+  using _pressure = vi.spyOn(Gates.prototype, 'isUnderPressure', 'get').mockReturnValue(true);
+  using read = vi.spyOn(api.seatLock.contacts, 'read').mockReturnValue(new Promise(() => {}));
+  expect(await Promise.all(orders.map(ticketsOf))).toMatchObject(
+    orders.map(() => ({ name: null, tickets: [{ state: 'valid' }] })),
+  );
+  expect(read.mock.calls.flatMap(([orderIds]) => orderIds)).toHaveLength(20);
 });
 
 it('E9: each seat has a code that neither opens nor cancels the order, until it is cancelled', async () => {
