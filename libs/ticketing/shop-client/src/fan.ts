@@ -79,7 +79,11 @@ export class Fan extends Visit {
 
   constructor(options: FanOptions) {
     const { pause, userId, patienceMs, journal = null } = options;
-    const browser = new Browser(options, options.onResponse);
+    const browser = new Browser(options, (step, response, request) => {
+      // The shop of an earlier release does not know this route, and its pages do not call it.
+      if (response.status !== 404 || !request.path.endsWith('/departure'))
+        options.onResponse?.(step, response, request);
+    });
     const buyer = new Buyer(options.api.through(browser), journal, {
       pause,
       patienceMs: RETRY_FACTOR * patienceMs,
