@@ -18,8 +18,8 @@ export function isLaterReport(next: PageReport, known: PageReport | undefined): 
 export class BasketPages {
   /** All three are keyed by session. */
   readonly #latest = new Map<string, PageReport>();
-  /** When each closed page has had its time to reopen, in ascending order. */
-  readonly #closing = new Map<string, number>();
+  /** The closed pages that may still reopen, in the order of their deadlines. */
+  readonly #closing = new Map<string, { readonly report: PageReport; readonly until: number }>();
   readonly #abandoned = new Map<string, PageReport>();
 
   /** The reports of the pages that have stayed closed, oldest first. */
@@ -36,7 +36,7 @@ export class BasketPages {
     if (!isLaterReport(report, this.#latest.get(sessionId))) return;
     this.forget(sessionId);
     this.#latest.set(sessionId, report);
-    if (isClosed) this.#closing.set(sessionId, now + REOPEN_MS);
+    if (isClosed) this.#closing.set(sessionId, { report, until: now + REOPEN_MS });
   }
 
   forget(sessionId: string): void {
@@ -46,9 +46,8 @@ export class BasketPages {
   /** Returns the sessions whose baskets have just become abandoned. */
   advanceTo(now: number): readonly string[] {
     const sessionIds: string[] = [];
-    for (const [sessionId, until] of this.#closing) {
-      const report = this.#latest.get(sessionId);
-      if (until > now || report === undefined) break;
+    for (const [sessionId, { report, until }] of this.#closing) {
+      if (until > now) break;
       this.#closing.delete(sessionId);
       this.#abandoned.set(sessionId, report);
       sessionIds.push(sessionId);
