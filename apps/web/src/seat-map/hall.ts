@@ -110,12 +110,13 @@ export class Hall {
   setYours(seats: readonly number[]): void {
     const previous = this.yours.peek();
     const next = new Set(seats);
-    const removed = [...previous.difference(next)];
+    const removed = [...previous].filter((seat) => !next.has(seat));
+    const added = [...next].filter((seat) => !previous.has(seat));
     // The seat map reports the release later.
     for (const seat of removed) if (this.#states[seat] === 'h') this.#states[seat] = '.';
     batch(() => {
       this.yours.value = next;
-      this.#publish([...removed, ...next.difference(previous)]);
+      this.#publish([...removed, ...added]);
       this.#showCounts();
     });
   }

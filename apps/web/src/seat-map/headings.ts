@@ -61,8 +61,8 @@ export function placeHeadings(
     .filter(({ bounds }) => !isCrowded || overlap(bounds, visible))
     .map((section): Heading => {
       const size = section.heading === null ? FONT.free : FONT.fixed;
-      const wordings = wordingsOf(section, priceOf(section), scale, size);
-      const options = wordings.values().flatMap((wording) => {
+      const wordings = hasOwnText(layout, section) ? [] : wordingsOf(section, priceOf(section), scale, size);
+      const optionsOf = (wording: Wording): Heading[] => {
         const width = widthOf(wording, size);
         const [halfWidth, halfHeight] = [width / 2 / scale, (section.heading === null ? 8 : 5) / scale];
         const places =
@@ -72,10 +72,10 @@ export function placeHeadings(
             Math.abs(turn) > 1 ? around({ x, y }, halfHeight, halfWidth) : around({ x, y }, halfWidth, halfHeight);
           return { ...wording, section, x, y, turn, width, bounds, isHidden: false };
         });
-      });
-      const heading = hasOwnText(layout, section)
-        ? undefined
-        : options.find(({ bounds }) => (section.heading === null ? isFree(bounds) : isClear(bounds)));
+      };
+      const fits = ({ bounds }: Heading) => (section.heading === null ? isFree(bounds) : isClear(bounds));
+      let heading: Heading | undefined;
+      for (const wording of wordings) heading ??= optionsOf(wording).find(fits);
       if (heading !== undefined) taken.push(heading.bounds);
       const { bounds, label: name } = section;
       const hidden = {
