@@ -79,7 +79,7 @@ export const hallTexts = {
   // After the queue
   turnTitle: (name: string) => `Your turn: ${name}`,
   yourTurn: "It's your turn.",
-  turnEnds: (at: number) => `Please choose your seats by ${formatMinute(at)}, and keep this page open.`,
+  turnEnds: (at: number) => `Please choose your seats by ${formatMinute(at)}.`,
 
   // Toolbar
   view: 'View',
