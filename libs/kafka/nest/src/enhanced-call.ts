@@ -5,25 +5,28 @@ import {
   ForbiddenException,
   HttpException,
   HttpStatus,
-  type Type,
+  Logger,
 } from '@nestjs/common';
-import { FILTER_CATCH_EXCEPTIONS } from '@nestjs/common/constants.js';
 import { GuardsConsumer } from '@nestjs/core/guards/guards-consumer.js';
 import { ExecutionContextHost } from '@nestjs/core/helpers/execution-context-host.js';
 import { InterceptorsConsumer } from '@nestjs/core/interceptors/interceptors-consumer.js';
-import type { Enhancers, HandlerMethod, Parameter } from './enhancer-lookup.ts';
+import { caughtTypes, type Enhancers, type HandlerMethod, type Parameter } from './enhancer-lookup.ts';
 import { type AnyRecord, UnprocessableRecordError } from './kafka-handler.ts';
+import { MethodRuns } from './method-runs.ts';
 import type { BoundHandler } from './record-processor.ts';
 
 export type Method = (...parameters: readonly unknown[]) => unknown;
 
 /** As in `@nestjs/microservices`, so that enhancers can use `switchToRpc()`. */
 const CONTEXT_TYPE = 'rpc';
+const SWALLOWED = 'has swallowed a failure, so the records are committed without retry or onFailure';
 const TRANSIENT_STATUSES: readonly number[] = [HttpStatus.REQUEST_TIMEOUT, HttpStatus.TOO_MANY_REQUESTS];
 
+const logger = new Logger('KafkaHandler');
 const guardsConsumer = new GuardsConsumer();
 const interceptorsConsumer = new InterceptorsConsumer();
 
+/** The returned function ends only after the method, so that no record is retried or committed while the method runs. */
 export function enhancedCall(method: HandlerMethod, enhancers: Enhancers, invoke: Method): BoundHandler['call'] {
   const { guards, interceptors, parameters, filters } = enhancers;
   const { prototype } = method.type;
@@ -32,25 +35,55 @@ export function enhancedCall(method: HandlerMethod, enhancers: Enhancers, invoke
     const args = [records, callContext];
     const context = new ExecutionContextHost(args, method.type, callback);
     context.setType(CONTEXT_TYPE);
+    const { signal } = callContext;
+    const runs = new MethodRuns(signal);
     let hasReachedMethod = false;
-    const next = async (): Promise<unknown> => {
+    const run = async (runSignal: AbortSignal): Promise<unknown> => {
+      // The context is not copied, because enhancers may share values with the method through it.
+      if (interceptors.length > 0) Object.assign(callContext, { signal: runSignal });
       const values: unknown[] = [...args];
       for (const parameter of parameters) values[parameter.index] = await valueOf(parameter, context);
+      runSignal.throwIfAborted();
       hasReachedMethod = true;
       return invoke(...values);
+    };
+    const next = (): Promise<unknown> => runs.start(run);
+    const warn = (message: string, error?: unknown): void =>
+      logger.warn(message, { error, handler: `${method.type.name}.${method.name}`, ...positionOf(records) });
+    const waitForMethod = (): Promise<PromiseSettledResult<unknown>> => {
+      if (runs.isRunning) warn('an interceptor has ended the call, but the partition waits until the handler returns');
+      return runs.ended();
     };
     try {
       const isAllowed = await guardsConsumer.tryActivate(guards, args, prototype, callback, CONTEXT_TYPE);
       if (!isAllowed) throw new ForbiddenException('a guard has refused the record');
       await complete(interceptorsConsumer.intercept(interceptors, args, prototype, callback, next, CONTEXT_TYPE));
+      const outcome = await waitForMethod();
+      if (outcome.status === 'fulfilled') return;
+      signal.throwIfAborted();
+      warn(`an interceptor ${SWALLOWED}`, outcome.reason);
     } catch (error) {
       // The records of an aborted call must be consumed again, so no filter may swallow its error.
-      if (callContext.signal.aborted) throw error;
-      await applyFilter(filters, error, context).catch((unhandled: unknown) => {
-        throw hasReachedMethod ? unhandled : asRefusal(unhandled);
-      });
+      const filter = await applyFilter(signal.aborted ? [] : filters, error, context).catch(
+        async (unhandled: unknown) => {
+          // Only a failed call aborts its method. The records of any other call are committed, so their work must finish.
+          runs.abort(unhandled);
+          await waitForMethod();
+          throw hasReachedMethod ? unhandled : asRefusal(unhandled);
+        },
+      );
+      await waitForMethod();
+      signal.throwIfAborted();
+      warn(`the filter ${filter.constructor.name} ${SWALLOWED}`, error);
     }
   };
+}
+
+/** For the log: the first record of a call, and the number of its records. */
+function positionOf(records: AnyRecord | readonly AnyRecord[]): object {
+  const all = [records].flat();
+  const { topic, partition, offset } = all[0] as AnyRecord;
+  return { topic, partition, offset, recordCount: all.length };
 }
 
 async function valueOf(parameter: Parameter, context: ExecutionContext): Promise<unknown> {
@@ -67,19 +100,20 @@ function payloadOf(property: unknown, context: ExecutionContext): unknown {
   return Array.isArray(records) ? records.map(pick) : pick(records);
 }
 
-/** Rejects unless a filter has handled the error. */
+/** Returns the filter that has handled the error, and rejects if none has. */
 async function applyFilter(
   filters: readonly ExceptionFilter[],
   error: unknown,
   context: ExecutionContext,
-): Promise<void> {
-  const filter = filters.find(({ constructor }) => {
-    const types: readonly Type[] = Reflect.getMetadata(FILTER_CATCH_EXCEPTIONS, constructor) ?? [];
+): Promise<ExceptionFilter> {
+  const filter = filters.find((each) => {
+    const types = caughtTypes(each);
     return types.length === 0 || types.some((type) => error instanceof type);
   });
   if (filter === undefined) throw error;
   // oxlint-disable-next-line promise/valid-params -- A filter is no promise.
   await complete(filter.catch(error, context));
+  return filter;
 }
 
 /** Waits for a promise, and for the end of an observable. */

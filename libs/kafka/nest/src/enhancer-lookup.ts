@@ -13,6 +13,7 @@ import type {
 } from '@nestjs/common';
 import {
   EXCEPTION_FILTERS_METADATA,
+  FILTER_CATCH_EXCEPTIONS,
   GUARDS_METADATA,
   INTERCEPTORS_METADATA,
   PARAMTYPES_METADATA,
@@ -51,6 +52,8 @@ export interface Enhancers {
   readonly interceptors: NestInterceptor[];
   readonly parameters: readonly Parameter[];
   readonly filters: readonly ExceptionFilter[];
+  /** Those of `filters` that belong to the whole application. */
+  readonly globalFilters: readonly ExceptionFilter[];
 }
 
 /** Without a decorated parameter, the pipes get the record itself. */
@@ -71,7 +74,13 @@ export function findEnhancers(method: HandlerMethod, includesGlobal: boolean): E
     interceptors: [...global.getGlobalInterceptors(), ...own<NestInterceptor>(INTERCEPTORS_METADATA)],
     parameters: parametersOf(method, pipes),
     filters: [...global.getGlobalFilters(), ...own<ExceptionFilter>(EXCEPTION_FILTERS_METADATA)].reverse(),
+    globalFilters: global.getGlobalFilters().toReversed(),
   };
+}
+
+/** Returns the arguments of the filter's `@Catch`. A filter without any catches every error. */
+export function caughtTypes(filter: ExceptionFilter): readonly Type[] {
+  return Reflect.getMetadata(FILTER_CATCH_EXCEPTIONS, filter.constructor) ?? [];
 }
 
 function parametersOf(method: HandlerMethod, pipes: readonly PipeTransform[]): Parameter[] {

@@ -11,21 +11,39 @@ import {
   Inject,
   Injectable,
   type ModuleMetadata,
+  ParseArrayPipe,
   ParseIntPipe,
+  type PipeTransform,
   Query,
   Scope,
   SetMetadata,
+  StandardSchemaValidationPipe,
   UseFilters,
   UseGuards,
   UseInterceptors,
   UsePipes,
+  ValidationPipe,
+  type ValidationPipeOptions,
 } from '@nestjs/common';
-import { APP_GUARD, Reflector } from '@nestjs/core';
+import { APP_FILTER, APP_GUARD, Reflector } from '@nestjs/core';
 import { Test } from '@nestjs/testing';
 import { type ConsumedRecord, createClient, defineTopic, string } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
-import { EMPTY, tap, throwError } from 'rxjs';
+import {
+  catchError,
+  EMPTY,
+  identity,
+  merge,
+  mergeMap,
+  type MonoTypeOperatorFunction,
+  retry,
+  Subject,
+  take,
+  tap,
+  throwError,
+} from 'rxjs';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { clientTime } from './client-time.ts';
 import {
   type FailedRecord,
   KafkaBatch,
@@ -42,6 +60,8 @@ type Job = ConsumedRecord<typeof jobs>;
 const plain = { topic: jobs, groupId: 'workers', retry: { retries: 1 }, onFailure: 'skip' } as const;
 const enhanced = { ...plain, enhancers: true } as const;
 
+/** Waits in the virtual time of the running application. */
+let sleep: (ms: number) => Promise<void>;
 let calls: unknown[];
 beforeEach(() => void (calls = []));
 
@@ -62,6 +82,7 @@ async function run(
   options: Partial<KafkaModuleOptions> = {},
 ): Promise<unknown[]> {
   await using cluster = await createTestCluster({ clock: 'virtual', topics: [{ name: 'jobs' }] });
+  sleep = (ms) => clientTime(cluster.clientOptions).sleep(ms, new AbortController().signal);
   await using client = createClient(cluster.clientOptions);
   await cluster.waitFor(
     client.producer().sendAll(
@@ -169,6 +190,94 @@ it('retries the errors that no filter handles, and those of a guard that can pas
     'other failed with BadRequestException in attempt 2',
     'throttled failed with HttpException in attempt 2',
   ]);
+});
+
+class Reporter {
+  catch() {}
+}
+
+it.each<[string, MonoTypeOperatorFunction<unknown>, Reporter[], string[]]>([
+  ['fails the call', identity, [], ['a aborted', 'a', 'b']],
+  ['is retried by the interceptor', retry(1), [], ['a aborted', 'a', 'b']],
+  ['is swallowed by the interceptor', catchError(() => EMPTY), [], ['a', 'b']],
+  ['is swallowed by a filter', identity, [new Reporter()], ['a', 'b']],
+])('waits for a slow method after a timeout that %s', async (_, afterTimeout, filters, expected) => {
+  // RxJS's own `timeout` would need real time.
+  const deadline = new Subject<void>();
+  const timeout = deadline.pipe(mergeMap(() => throwError(() => new Error('timeout'))));
+  const intercept = (_context: unknown, next: CallHandler) => merge(timeout, next.handle()).pipe(take(1), afterTimeout);
+  let callCount = 0;
+  class Worker {
+    @UseInterceptors({ intercept })
+    @UseFilters(...filters)
+    @KafkaHandler(enhanced)
+    async handle({ value }: Job, { signal }: KafkaCallContext) {
+      if ((callCount += 1) === 1) {
+        await sleep(100);
+        deadline.next();
+        await sleep(1000);
+      }
+      calls.push(signal.aborted ? `${value} aborted` : value);
+    }
+  }
+  await run({ providers: [Worker] }, ['a', 'b']);
+  expect(calls).toEqual(expected);
+});
+
+it.each<[string, MethodDecorator, RegExp[]]>([
+  ['a global filter', UseFilters(), [/^Worker.handle loses .* global Reporter/, /^the filter Reporter has swallowed/]],
+  ['its own filter', UseFilters(Reporter), [/^the filter Reporter has swallowed/]],
+  ['its own filter that rethrows', UseFilters({ catch: (error) => throwError(() => error) }), [/retrying/]],
+  [
+    'an interceptor',
+    UseInterceptors({ intercept: (_, next) => next.handle().pipe(catchError(() => EMPTY)) }),
+    [/global Reporter/, /^an interceptor has swallowed/],
+  ],
+])('logs what happens to the failure of a handler with %s', async (_, Enhancer, expected) => {
+  class Worker {
+    @Enhancer
+    @KafkaHandler({ ...plain, enhancers: 'all' })
+    handle() {
+      throw new Error('no database');
+    }
+  }
+  const warnings = await run({ providers: [Worker, { provide: APP_FILTER, useClass: Reporter }] }, ['a']);
+  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+});
+
+class JobDto {}
+/** These validators refuse every value. */
+const packages = {
+  validatorPackage: { validate: () => [{ property: 'name', constraints: { refused: 'refused' } }] },
+  transformerPackage: { plainToInstance: () => new JobDto(), classToPlain: () => ({}) },
+} as ValidationPipeOptions;
+const schema = {
+  '~standard': { version: 1, vendor: 'test', validate: () => ({ issues: [{ message: 'refused' }] }) },
+} as const;
+const [byClass, bySchema] = [new ValidationPipe(packages), new StandardSchemaValidationPipe()];
+
+it.each<[string, PipeTransform, ParameterDecorator, unknown, string?]>([
+  ['a class', byClass, KafkaPayload(), JobDto],
+  ['an expected type', new ValidationPipe({ ...packages, expectedType: JobDto }), KafkaPayload(), Object],
+  ['the items of a batch', byClass, KafkaPayload(new ParseArrayPipe({ ...packages, items: JobDto })), Array],
+  ['a schema', bySchema, KafkaPayload({ schema }), Object],
+  ['no decorator', byClass, () => {}, JobDto, 'give a parameter @KafkaPayload()'],
+  ['an interface', byClass, KafkaPayload(), Object, 'a class as its type'],
+  ['a batch', byClass, KafkaPayload(), Array, 'ParseArrayPipe'],
+  ['no schema', bySchema, KafkaPayload(), JobDto, '@KafkaPayload({ schema })'],
+  ['a schema without its pipe', byClass, KafkaPayload({ schema }), Object, 'StandardSchemaValidationPipe'],
+])('either validates or warns, with %s', async (_, pipe, Parameter, type, remedy) => {
+  const Handler = type === Array ? KafkaBatch(enhanced) : KafkaHandler(enhanced);
+  class Worker {
+    @UsePipes(pipe)
+    @Handler
+    handle(@Parameter _job: unknown) {
+      calls.push('not validated');
+    }
+  }
+  Reflect.defineMetadata('design:paramtypes', [type], Worker.prototype, 'handle');
+  expect(await run({ providers: [Worker] }, ['a'])).toEqual(remedy ? [expect.stringContaining(remedy)] : []);
+  expect(calls).toEqual(remedy ? ['not validated'] : []);
 });
 
 it('gives up only the refused record of a batch', async () => {

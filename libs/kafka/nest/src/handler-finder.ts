@@ -3,6 +3,7 @@ import type { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { STATIC_CONTEXT } from '@nestjs/core/injector/constants.js';
 import { enhancedCall, type Method } from './enhanced-call.ts';
 import { findEnhancers, type HandlerMethod, hasEnhancers } from './enhancer-lookup.ts';
+import { enhancerWarnings, IGNORED_ENHANCERS } from './enhancer-warnings.ts';
 import {
   EVENT_METADATA,
   HANDLER_METADATA,
@@ -108,13 +109,15 @@ export class HandlerFinder {
       }
       const method: HandlerMethod = { type, holder, name, module };
       const call: Method = (...parameters) => invoke(name, ...parameters);
+      const applied = enhancers ? findEnhancers(method, enhancers === 'all') : undefined;
+      const ignored = enhancers === undefined && hasEnhancers(method) ? [IGNORED_ENHANCERS] : [];
       return {
         ...(metadata as HandlerMetadata),
         options,
         name: `${type.name}.${name}`,
         target,
-        ignoresEnhancers: enhancers === undefined && hasEnhancers(method),
-        call: enhancers ? enhancedCall(method, findEnhancers(method, enhancers === 'all'), call) : call,
+        enhancerWarnings: applied ? enhancerWarnings(applied) : ignored,
+        call: applied ? enhancedCall(method, applied, call) : call,
         emit,
       };
     });

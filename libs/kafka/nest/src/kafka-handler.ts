@@ -98,7 +98,10 @@ export interface KafkaAssignmentContext {
 }
 
 export interface KafkaContext {
-  /** Aborts when the consumer loses the partition, or when the application does not wait for the handler any longer. */
+  /**
+   * Aborts when the consumer loses the partition, when the application does not wait for the handler any longer, or when
+   * an interceptor fails or repeats the running call.
+   */
   readonly signal: AbortSignal;
 }
 

@@ -28,8 +28,8 @@ export interface BoundHandler extends HandlerMetadata {
   readonly name: string;
   /** The instance, or the class of a static method. */
   readonly target: object;
-  /** Whether it has guards, interceptors, pipes or filters, and no option says whether they apply. */
-  readonly ignoresEnhancers: boolean;
+  /** What the start logs about its guards, interceptors, pipes and filters, after its name. */
+  readonly enhancerWarnings: readonly string[];
   readonly call: (
     records: AnyRecord | readonly AnyRecord[],
     context: KafkaCallContext & Partial<KafkaTransactionContext>,

@@ -15,12 +15,7 @@ export function setUpWarnings(
     groupId: { groupId: defaultGroupId, ...options }.groupId,
     deadLetterTopic: options.onFailure === 'dead-letter' ? options.deadLetterTopic : undefined,
   }));
-  const warnings = handlers
-    .filter(({ ignoresEnhancers }) => ignoresEnhancers)
-    .map(
-      ({ name }) =>
-        `${name} runs without its guards, interceptors, pipes and filters: set enhancers to true to apply them, or to false if they are only for HTTP`,
-    );
+  const warnings = handlers.flatMap(({ name, enhancerWarnings }) => enhancerWarnings.map((text) => `${name} ${text}`));
   for (const [index, { name, target, topic, groupId, deadLetterTopic }] of readers.entries()) {
     const earlier = readers.slice(0, index).filter((other) => other.topic === topic);
     const rival = earlier.find((other) => other.groupId === groupId);
