@@ -92,8 +92,13 @@ export class Hall {
     else this.#stream.close();
   }
 
+  /** The state that the seat map has reported, also for the visitor's own seats. */
+  stateOf(seat: number): SeatState {
+    return this.#states[seat] ?? '-';
+  }
+
   lookOf(seat: number): SeatLook {
-    return this.yours.peek().has(seat) ? 'yours' : looks[this.#states[seat] ?? '-'];
+    return this.yours.peek().has(seat) ? 'yours' : looks[this.stateOf(seat)];
   }
 
   /** Subscribes the current component to a row. */
