@@ -1,5 +1,5 @@
 /** The configurations of nginx and Caddy in `infra`, in front of a small server. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -10,6 +10,41 @@ import { launchChromium } from '@seatlog/test-services/chromium';
 import { expect, it, onTestFinished } from 'vitest';
 
 const PATIENTLY = { timeout: 60_000 };
+
+type Edit = (configuration: string) => string;
+
+/** With one instance of each service. */
+function startNginx(
+  folder: string,
+  port: number,
+  apiPort: number,
+  edit: Edit = String,
+): ChildProcessWithoutNullStreams {
+  cpSync(join(repositoryRoot, 'infra/nginx'), folder, { recursive: true });
+  for (const file of ['nginx.conf', 'upstreams.conf']) {
+    const configuration = edit(readFileSync(join(folder, file), 'utf8'))
+      .replaceAll(/server \w+-[23]\.internal.*/g, '')
+      .replaceAll(/\S+\.internal:\d+/g, `127.0.0.1:${apiPort}`)
+      .replace('listen 8080', `listen 127.0.0.1:${port}`);
+    writeFileSync(join(folder, file), configuration);
+  }
+  const nginx = spawn('nginx', ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr', '-g', 'daemon off;']);
+  onTestFinished(() => void nginx.kill());
+  return nginx;
+}
+
+async function startCaddy(port: number, apiPort: number, edit: Edit): Promise<void> {
+  const folder = folderOfTest();
+  const configuration = edit(readFileSync(join(repositoryRoot, 'infra/public/Caddyfile'), 'utf8'))
+    .replace('admin off', 'admin off\ndefault_bind 127.0.0.1')
+    .replace('{$SHOP_HOST}:8443', `http://127.0.0.1:${await freePort()}`)
+    .replace('{$SHOP_HOST}', `http://127.0.0.1:${port}`)
+    .replaceAll(/\{args\[0]}\.?([: ])8080/g, (_, separator) => `127.0.0.1${separator}${apiPort}`);
+  writeFileSync(join(folder, 'Caddyfile'), configuration);
+  const env = { PATH: process.env['PATH'], HOME: folder };
+  const caddy = spawn('caddy', ['run'], { cwd: folder, env, stdio: 'ignore' });
+  onTestFinished(() => void caddy.kill('SIGKILL'));
+}
 
 /** Opens an address that the proxy cannot serve. After `recover`, the browser must get there by itself. */
 async function expectRetryingPage(url: string, recover: () => void): Promise<void> {
@@ -33,17 +68,11 @@ it('nginx serves the door, replaces forged headers, explains an outage, and logs
   const [folder, port, apiPort] = [folderOfTest(), await freePort(), await freePort()];
   const api = createServer(({ headers }, response) => response.end(JSON.stringify(headers)));
   await once(api.listen(apiPort, '127.0.0.1'), 'listening');
-  cpSync(join(repositoryRoot, 'infra/nginx'), folder, { recursive: true });
+  const nginx = startNginx(folder, port, apiPort);
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const edit = (file: string, from: string | RegExp, to: string) =>
-    writeFileSync(join(folder, file), read(file).replaceAll(from, to));
-  edit('upstreams.conf', /\S+\.internal:\d+/g, `127.0.0.1:${apiPort} max_fails=0`);
-  edit('nginx.conf', 'listen 8080', `listen 127.0.0.1:${port}`);
-  const nginx = spawn('nginx', ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr', '-g', 'daemon off;']);
   let errors = '';
   nginx.stderr.on('data', (chunk) => (errors += chunk));
   const closed = once(nginx, 'close');
-  onTestFinished(() => void nginx.kill());
   const get = (path: string, headers = {}) => fetch(`http://127.0.0.1:${port}${path}`, { headers, redirect: 'manual' });
 
   await expect.poll(async () => (await get('/metrics')).status).toBe(404);
@@ -65,21 +94,9 @@ it('nginx serves the door, replaces forged headers, explains an outage, and logs
 it('Caddy explains an outage and a refusal to visitors, and gives programs a status', {
   tags: ['caddy', 'chromium'],
 }, async () => {
-  const [folder, port, consolePort, apiPort] = [folderOfTest(), await freePort(), await freePort(), await freePort()];
+  const [port, apiPort] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${port}`;
-  const configuration = readFileSync(join(repositoryRoot, 'infra/public/Caddyfile'), 'utf8')
-    .replace('admin off', 'admin off\ndefault_bind 127.0.0.1')
-    .replace('{$SHOP_HOST}:8443', `http://127.0.0.1:${consolePort}`)
-    .replace('{$SHOP_HOST}', url)
-    .replace('{args[0]}:8080', `127.0.0.1:${apiPort}`)
-    .replace('booking-api 2048', 'booking-api 1');
-  writeFileSync(join(folder, 'Caddyfile'), configuration);
-  const caddy = spawn('caddy', ['run'], {
-    cwd: folder,
-    env: { PATH: process.env['PATH'], HOME: folder },
-    stdio: 'ignore',
-  });
-  onTestFinished(() => void caddy.kill('SIGKILL'));
+  await startCaddy(port, apiPort, (text) => text.replaceAll(/booking-api \d+/g, 'booking-api 1'));
   const order = () => fetch(`${url}/events/gala/reservations`, { method: 'POST' });
   const visit = () => fetch(url, { headers: { accept: 'text/html,*/*' } });
 
@@ -98,3 +115,61 @@ it('Caddy explains an outage and a refusal to visitors, and gives programs a sta
   await expectRetryingPage(`${url}/hall/gala`, () => api.closeAllConnections());
   await inFlight;
 });
+
+/** Each lane begins with the request that fills it. The buyers who are further along come later. */
+const LANES = [
+  ['PUT /waiting-room/gala/place', 'POST /waiting-room/gala/place/renewal', 'POST /session'],
+  ['GET /hall/gala', 'GET /'],
+  ['PUT /events/gala/basket', 'POST /events/gala/basket/best', 'GET /events/gala'],
+  [
+    'POST /events/gala/reservations',
+    'POST /events/gala/challenges/1',
+    'POST /events/gala/issued-orders',
+    'PUT /events/gala/admission',
+    'GET /hall/gala/payment/1',
+    'GET /reservations',
+    'GET /reservations/token/tickets',
+    'GET /tickets/token',
+    'POST /webhooks/payments',
+    'GET /door',
+    'POST /door/events/gala/scans',
+  ],
+] as const;
+
+/** Divides the limits of requests in flight, and trusts loopback as a CDN in the way that the comments advise. */
+const smallAndBehindCdn: Edit = (text) =>
+  text
+    .replaceAll(/(?<=booking-api |limit_conn \w+ |max_conns=)\d+/g, (limit) => String(Number(limit) / 512))
+    .replace('servers {', '$&\ntrusted_proxies static 127.0.0.1/32')
+    .replace('server_tokens off;', '$& set_real_ip_from 127.0.0.1; real_ip_header X-Forwarded-For;');
+
+for (const proxy of ['caddy', 'nginx'] as const) {
+  it(`Q11: ${proxy} leaves room for the buyers who are further along, and knows their addresses behind a CDN`, {
+    tags: [proxy],
+  }, async () => {
+    const [port, apiPort] = [await freePort(), await freePort()];
+    const api = createServer(({ url, headers }, response) => {
+      if (url?.endsWith('?wait')) api.emit('waiting');
+      else response.end(headers['x-forwarded-for']);
+    });
+    onTestFinished(() => api.close().closeAllConnections());
+    await once(api.listen(apiPort, '127.0.0.1'), 'listening');
+    if (proxy === 'caddy') await startCaddy(port, apiPort, smallAndBehindCdn);
+    else startNginx(folderOfTest(), port, apiPort, smallAndBehindCdn);
+    const send = async (request: string): Promise<string> => {
+      const [method = '', path] = request.split(' ');
+      // The visitor has sent the first address, and the CDN has added the second.
+      const headers = { 'x-forwarded-for': '192.0.2.1, 198.51.100.7' };
+      const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, headers });
+      return response.ok ? response.text() : 'refused';
+    };
+    await expect.poll(() => send('GET /'), PATIENTLY).toBe('198.51.100.7');
+
+    for (const lane of LANES) {
+      for (const request of lane) expect(await send(request), request).toBe('198.51.100.7');
+      let isFull = false;
+      while (!isFull) isFull = (await Promise.race([send(`${lane[0]}?wait`), once(api, 'waiting')])) === 'refused';
+      for (const request of lane) expect(await send(request), request).toBe('refused');
+    }
+  });
+}
