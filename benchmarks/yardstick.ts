@@ -5,6 +5,7 @@
  *
  * Other figures scale roughly with it, so it shows what they would be on another machine.
  */
+import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
 import { startChild } from './broker/child.ts';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
@@ -21,7 +22,7 @@ const REQUEST = {
   body: JSON.stringify({ userId: 'ann', seats: ['gala:A-1-1'], payment: { method: 'card', cardToken: 'tok_ok' } }),
 } as const;
 
-const server = await startChild([new URL('./route/echo-server.ts', import.meta.url).pathname]);
+const server = await startChild([fileURLToPath(new URL('./route/echo-server.ts', import.meta.url))]);
 const pool = new Pool(`http://127.0.0.1:${server.port}`, { connections: CONNECTIONS });
 const send = async (): Promise<void> => {
   for (let sent = 0; sent < REQUESTS_PER_CONNECTION; sent += 1) await (await pool.request(REQUEST)).body.dump();

@@ -1,6 +1,7 @@
+import { fileURLToPath } from 'node:url';
 import { type Child, startChild } from './child.ts';
 
-const MAIN = new URL('../../apps/broker/src/main.ts', import.meta.url).pathname;
+const MAIN = fileURLToPath(new URL('../../apps/broker/src/main.ts', import.meta.url));
 
 /**
  * Starts a broker on free ports. `directory` contains its log directory; `settings` override the defaults of the
