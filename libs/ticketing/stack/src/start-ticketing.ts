@@ -113,6 +113,8 @@ async function prepareDatabase(databaseUrl: string, isExternal: boolean): Promis
   } catch (error) {
     if (error instanceof DatabaseRefusedError) throw new CommandError(error.message);
     if (!(error instanceof MigrationError)) throw error;
+    // Deleting the data would not mend a file.
+    if (error.code === 'MIGRATION_FAILED') throw new CommandError(error.message);
     throw new CommandError(
       isExternal ? `Cannot use DATABASE_URL: ${error.message}` : `${error.message}. Use --fresh to delete the data.`,
     );
