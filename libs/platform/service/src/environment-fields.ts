@@ -26,11 +26,26 @@ export function serviceFields(httpPort: number) {
   };
 }
 
+/** For a service with several processes behind one address. */
+export const peerFields = {
+  SHARED_HTTP_PORT: field
+    .integer({ min: 1, max: 65_535 })
+    .optional()
+    .describe('Further port, on which several processes of one Linux machine can listen together.'),
+  PEER_URLS: field.httpUrls
+    .refine((urls) => urls.every((url) => url.startsWith('http:')), 'must begin with http://')
+    .optional()
+    .describe(
+      'URLs of all processes, or one name with all their addresses. `/metrics` and the control room then cover all of them, and `/metrics?scope=process` only one.',
+    ),
+};
+
 /** Configuration of every service. */
 export interface ServiceConfiguration {
   readonly LOG_LEVEL: LogLevel;
   readonly HTTP_HOST: string;
   readonly HTTP_PORT: number;
+  readonly PEER_URLS?: readonly string[] | undefined;
   readonly SEATLOG_PARENT_PID?: number | undefined;
 }
 

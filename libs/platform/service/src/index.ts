@@ -9,6 +9,7 @@ export {
   clientFields,
   giveWayFields,
   groupFields,
+  peerFields,
   redisFields,
   serviceFields,
   toClientOptions,
@@ -21,5 +22,6 @@ export { encodeJson, type JsonText, respondWithJson } from './json-text.ts';
 export { LISTENING_SOCKET_COUNT, type ListenAddress, ListeningSockets } from './listening-sockets.ts';
 export { createLogger, type Logger } from './logger.ts';
 export { LOOPBACK_HOSTS, originsOf, originsOnAnyLocalPort } from './origins.ts';
+export { askPeers, findPeers, type PeerResponse } from './peers.ts';
 export { Progress, type Stall, toReason } from './progress.ts';
 export { addGauge, addLabelledGauge, Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from './metrics.ts';

@@ -37,17 +37,27 @@ export class ListeningSockets {
     const url = await fastify.listen(options);
     if (!reusePort) return url;
     const { port } = fastify.server.address() as AddressInfo;
-    while (this.#extraServers.length + 1 < LISTENING_SOCKET_COUNT) {
+    await this.share(fastify, { ...address, port }, onListening, LISTENING_SOCKET_COUNT - 1);
+    return url;
+  }
+
+  /** Adds sockets on a port that others may listen on too, also in other processes. */
+  async share(
+    fastify: Pick<FastifyInstance, 'server'>,
+    address: ListenAddress,
+    onListening: (server: Server) => void,
+    count = LISTENING_SOCKET_COUNT,
+  ): Promise<void> {
+    for (let added = 0; added < count; added += 1) {
       // The same options as Node's HTTP server uses.
       const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket: Socket) =>
         fastify.server.emit('connection', socket),
       );
-      server.listen({ ...options, port });
+      server.listen({ ...address, reusePort: true, backlog: LISTEN_BACKLOG });
       await once(server, 'listening');
       onListening(server);
       this.#extraServers.push(server);
     }
-    return url;
   }
 
   /** Closes all sockets but the one of Fastify, and resolves when their connections have ended. */

@@ -18,6 +18,8 @@ import type { ServiceConfiguration } from './environment-fields.ts';
 import { type HealthReport, HealthRegistry } from './health-registry.ts';
 import type { Logger } from './logger.ts';
 import { addLabelledGauge, createMetrics, Registry } from './metrics.ts';
+import { metricsOfPeers } from './peer-metrics.ts';
+import { findPeers } from './peers.ts';
 import { parseBodies } from './request-body.ts';
 import { Shutdown } from './shutdown.ts';
 import type { Tracing } from './tracing/start-tracing.ts';
@@ -115,9 +117,10 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
     const options = { config: { lane: 'express' } };
     server.get('/health/live', options, async (_request, reply) => sendReport(reply, health.live()));
     server.get('/health/ready', options, async (_request, reply) => sendReport(reply, await health.ready()));
-    server.get('/metrics', options, async (_request, reply) =>
-      reply.type(metrics.contentType).send(await metrics.metrics()),
-    );
+    server.get<{ Querystring: { scope?: string } }>('/metrics', options, async ({ query }, reply) => {
+      const peers = query.scope === 'process' ? [] : await findPeers(this.#configuration.PEER_URLS);
+      return reply.type(metrics.contentType).send(await (peers.length > 1 ? metricsOfPeers(peers) : metrics.metrics()));
+    });
   }
 }
 
