@@ -27,6 +27,9 @@ beforeAll(async () => {
 
 const read = (file: string): string => readFileSync(join(project, file), 'utf8');
 const PATIENT = { timeout: 90_000, interval: 200 };
+const REQUIRED_COLUMN = `
+  ALTER TABLE orders ADD source text NOT NULL DEFAULT 'shop';
+  ALTER TABLE orders ALTER source DROP DEFAULT;`;
 
 async function expectPassingTests(count: number): Promise<void> {
   await using services = await testServices();
@@ -94,15 +97,17 @@ it('follows the change of its README while it runs, gets past silent connections
     return { code: response.status, ...((await response.json()) as object) };
   };
   let order = '';
-  const buy = async (buyer: string): Promise<unknown> => {
+  const buy = async (buyer: string, seat = 'A1'): Promise<unknown> => {
     const headers = { 'content-type': 'application/json', 'idempotency-key': 'key' };
-    order = String(
-      (await send('/orders', { method: 'POST', headers, body: JSON.stringify({ seat: 'A1', buyer }) }))['statusUrl'],
-    );
+    const receipt = await send('/orders', { method: 'POST', headers, body: JSON.stringify({ seat, buyer }) });
+    expect(receipt).toMatchObject({ code: 202 });
+    order = String(receipt['statusUrl']);
     return send(order);
   };
   await expect.poll(() => buy('ann@example.org'), PATIENT).toMatchObject({ status: 'CONFIRMED' });
   expect((await kafka.admin().describeTopics([`${env.SALE}.orders`]))[0]?.partitions).toHaveLength(6);
+  // Without it, a consumer of the decisions would stop at its first failure.
+  expect((await kafka.admin().listTopics()).map(({ name }) => name)).toContain(`${env.SALE}.decisions.dlq`);
 
   const setUp = () => runIn(project, 'npm', ['run', 'set-up'], env);
   const first = 'migrations/001-orders.sql';
@@ -112,10 +117,17 @@ it('follows the change of its README while it runs, gets past silent connections
   writeFileSync(join(project, first), `\uFEFF${applied.replaceAll('\n', '\r\n')}`);
 
   followReadme(['sql']);
+  writeFileSync(join(project, 'migrations/003-source.sql'), REQUIRED_COLUMN);
   await setUp();
+  const annsOrder = order;
+  await buy('carol@example.org', 'A2');
+  await expect.poll(() => output, PATIENT).toContain('violates not-null constraint');
   followReadme(['ts', 'diff']);
-  const cancel = () => send(`${order}/cancellation`, { method: 'POST' }).then(() => send(order));
+  applyHunk('src/sale/topics.ts', "+  source: z.string().default('shop'),\n   buyer: ");
+  const cancel = () => send(`${annsOrder}/cancellation`, { method: 'POST' }).then(() => send(annsOrder));
   await expect.poll(cancel, PATIENT).toMatchObject({ status: 'CANCELLED' });
+  // This order has waited for the new worker, and the new API recognizes its retry.
+  await expect.poll(() => buy('carol@example.org', 'A2'), PATIENT).toMatchObject({ status: 'CONFIRMED' });
 
   proxy.silence();
   await expect.poll(() => buy('bob@example.org'), PATIENT).toMatchObject({ status: 'CONFIRMED' });

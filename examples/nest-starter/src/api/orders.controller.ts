@@ -11,10 +11,11 @@ export class OrdersController {
   @HttpCode(202)
   place(
     @Body({ schema: orderSchema.omit({ id: true }) }) request: Omit<Order, 'id'>,
+    @Body() sent: object,
     @Headers('idempotency-key') key: string | undefined,
   ): Promise<Receipt> {
     if (!key) throw new BadRequestException('Send a random Idempotency-Key, and the same one with each retry');
-    return this.orders.place(key, request);
+    return this.orders.place(key, request, sent);
   }
 
   @Get(':id')

@@ -25,12 +25,15 @@ export class OrdersService {
   ) {}
 
   /** Accepts an order without asking the database, so a spike waits in the log. */
-  async place(idempotencyKey: string, request: Omit<Order, 'id'>): Promise<Receipt> {
+  async place(idempotencyKey: string, request: Omit<Order, 'id'>, sent: object): Promise<Receipt> {
     // A key of a buyer always gives the same id, so the primary key allows it only one order.
     const id = hash('sha256', JSON.stringify([idempotencyKey, request.buyer])).slice(0, 32);
     const order = { ...request, id };
+    // The checksum covers only the fields that the client has sent, so that a new default does not change that of a retry.
+    const fields = Object.entries(request).filter(([name]) => name in sent);
+    const checksum = hash('sha256', JSON.stringify(fields.sort(([a], [b]) => (a < b ? -1 : 1))));
 
-    const lock = await this.locks.lock(order).catch(unavailable(id));
+    const lock = await this.locks.lock(order, checksum).catch(unavailable(id));
     if (lock === 'key-reused') throw problem(422, 'This Idempotency-Key belongs to another order', id);
     if (lock === 'taken') throw problem(409, 'This seat is taken. If this was a retry, see statusUrl', id);
 

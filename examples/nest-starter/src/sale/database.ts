@@ -49,7 +49,10 @@ export function postgres({ deadlineMs }: { deadlineMs: number }): KyselyConfig {
 
 const codeOf = (error: unknown): string => (error instanceof DatabaseError && error.code) || '';
 
-/** Whether a retry cannot help: a value is invalid (22) or too large (54), or a constraint (23) or trigger (P0) objects. */
-export const isRefusal = (error: unknown): boolean => /^(22|23|54|P0)/.test(codeOf(error));
+/**
+ * Whether a retry cannot help: a value is invalid (22) or too large (54), or a constraint (23) or trigger (P0) objects.
+ * NOT NULL (23502) is the exception. It means that the code does not fill a new column yet, so the order waits for that.
+ */
+export const isRefusal = (error: unknown): boolean => /^(22|23|54|P0)/.test(codeOf(error)) && codeOf(error) !== '23502';
 
 export const isTimeout = (error: unknown): boolean => codeOf(error) === '57014';

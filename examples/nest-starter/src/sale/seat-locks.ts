@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { Injectable, Logger, type OnApplicationShutdown } from '@nestjs/common';
 import { Redis } from 'ioredis';
 import { config } from './config.js';
@@ -35,9 +34,9 @@ export class SeatLocks implements OnApplicationShutdown {
   }
 
   /** A repeated request is granted again, even if its lock has expired, because its order may be in the log. */
-  async lock(order: Order): Promise<LockResult> {
+  async lock(order: Order, checksum: string): Promise<LockResult> {
     const keys = [keyOf(order.seat), `${config.SALE}:request:${order.id}`];
-    return (await this.redis.eval(LOCK, 2, ...keys, order.id, hash('sha256', JSON.stringify(order)))) as LockResult;
+    return (await this.redis.eval(LOCK, 2, ...keys, order.id, checksum)) as LockResult;
   }
 
   /** Frees the seats that these orders still hold. */

@@ -2,7 +2,7 @@ import { defineTopic, json, string } from '@seatlog/kafka-client';
 import { z } from 'zod';
 import { config } from './config.js';
 
-/** Make a new field `.nullish()` or give it a default, because the orders that wait in the log do not have it. */
+/** The orders in the log lack a new field. So give it a default, or make it `.nullish()` if its column allows NULL. */
 export const orderSchema = z.object({
   id: z.string().regex(/^[0-9a-f]{32}$/),
   seat: z.string().regex(/^[A-Z]{1,2}[1-9]\d{0,3}$/, 'expected a seat such as A1'),
@@ -23,5 +23,5 @@ export const orders = defineTopic({ name: `${config.SALE}.orders`, key: string, 
 /** For your other services, such as mail. A message can appear twice, so skip a `messageId` that you have seen. */
 export const decisions = defineTopic({ name: `${config.SALE}.decisions`, key: string, value: json(decisionSchema) });
 
-/** The set-up creates these. The worker copies each record that it cannot process to the dead letter topic, `.dlq`. */
-export const topicNames = [orders.name, `${orders.name}.dlq`, decisions.name];
+/** The set-up creates these. Each topic has a dead letter topic, `.dlq`, for the records that a consumer cannot process. */
+export const topicNames = [orders, decisions].flatMap(({ name }) => [name, `${name}.dlq`]);

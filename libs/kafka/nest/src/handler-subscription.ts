@@ -204,7 +204,7 @@ export class HandlerSubscription {
     const topic = deadLetterTopicOf(options);
     if (!(await isMissing(this.#client.admin(), topic, this.#mayCreateTopics, signal)) || signal.aborted) return;
     this.#logger.warn(
-      `${name} will stop at its first failed record, because the dead letter topic ${topic} does not exist: create it, for example with \`seatlog topics create ${topic}\``,
+      `${name} will stop at its first failed record, because the dead letter topic ${topic} does not exist: create it with admin.createTopics() or \`seatlog topics create ${topic}\``,
     );
   }
 
