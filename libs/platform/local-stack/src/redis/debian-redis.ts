@@ -128,6 +128,8 @@ function thisDistribution(): Distribution {
       .map((line) => line.split('='))
       .map(([key = '', ...value]) => [key, value.join('=').replaceAll('"', '')] as const),
   );
-  const codename = fields.get('VERSION_CODENAME') ?? fields.get('UBUNTU_CODENAME') ?? '';
+  // A derived distribution such as Linux Mint has a codename of its own, but gets Redis from the sources of its base.
+  const codename =
+    fields.get('UBUNTU_CODENAME') ?? fields.get('DEBIAN_CODENAME') ?? fields.get('VERSION_CODENAME') ?? '';
   return { id: fields.get('ID') ?? 'debian', release: fields.get('VERSION_ID') ?? codename, codename };
 }
