@@ -4,6 +4,7 @@
  * as JSON.
  */
 import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 export interface ScenarioArguments {
@@ -31,7 +32,7 @@ export const keyOf = (index: number): string => `seat-${index % 7}`;
 export const valueOf = (index: number): string => `event-${index}`;
 
 export async function runClientScenario(script: string, scenario: ScenarioArguments): Promise<ScenarioOutcome> {
-  const path = new URL(`./clients/${script}`, import.meta.url).pathname;
+  const path = fileURLToPath(new URL(`./clients/${script}`, import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [path, JSON.stringify(scenario)], {
     timeout: SCRIPT_TIMEOUT_MS,
     killSignal: 'SIGKILL',

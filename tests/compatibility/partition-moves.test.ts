@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { combinedNodes, startCluster } from '@seatlog/local-stack';
 import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
@@ -13,7 +14,7 @@ const cluster = fixtureOfSuite(() => startCluster({ dataDirectory: folder, nodes
 
 describe('kafkajs 2.2.4', () => {
   it('moves a partition to another broker and reads its records there', async () => {
-    const script = new URL('./clients/kafkajs-moves.ts', import.meta.url).pathname;
+    const script = fileURLToPath(new URL('./clients/kafkajs-moves.ts', import.meta.url));
     const args = [script, cluster.bootstrap, 'moved', String(RECORDS)];
     const { stdout } = await promisify(execFile)(process.execPath, args, {
       timeout: SCRIPT_TIMEOUT_MS,

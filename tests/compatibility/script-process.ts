@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 
 const MAX_ERROR_CHARACTERS = 4000;
 
@@ -45,7 +46,7 @@ export class ScriptProcess {
 }
 
 export function pathOf(script: string): string {
-  return new URL(`./clients/${script}`, import.meta.url).pathname;
+  return fileURLToPath(new URL(`./clients/${script}`, import.meta.url));
 }
 
 /** For scripts. Reads the options, and exits when the parent process has ended. */
