@@ -9,6 +9,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { CommandError, print, repositoryRoot, runCommand } from '@seatlog/local-stack';
 import startServiceHost from '../../libs/testing/test-services/src/vitest-global-setup.ts';
+import { repositoryFiles } from '../repository-files.ts';
 
 /** Projects whose tests run together. Globs are allowed. */
 const groups: readonly (readonly string[])[] = [
@@ -51,14 +52,7 @@ function installStryker(): string {
 /** Copies all files that git does not ignore, and links the packages. */
 function copyRepository(): void {
   fs.rmSync(copy, { recursive: true, force: true });
-  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    cwd: repositoryRoot,
-    encoding: 'utf8',
-  });
-  for (const file of files.split('\0')) {
-    const source = path.join(repositoryRoot, file);
-    if (file !== '' && fs.existsSync(source)) fs.cpSync(source, path.join(copy, file));
-  }
+  for (const file of repositoryFiles()) fs.cpSync(path.join(repositoryRoot, file), path.join(copy, file));
   const packages = path.join(repositoryRoot, 'node_modules');
   fs.mkdirSync(path.join(copy, 'node_modules'));
   for (const name of fs.readdirSync(packages)) {

@@ -1,9 +1,9 @@
 // Keeps the manual short, and its links, paths and quotations true.
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';
+import { repositoryFiles } from '../../scripts/repository-files.ts';
 
 /** The manual can be read in an evening. To add a topic, remove another, or put the facts beside their code. */
 const MAX_WORDS = 25_000;
@@ -11,12 +11,7 @@ const MAX_PAGES = 17;
 
 const exists = (file: string) => existsSync(join(repositoryRoot, file));
 const read = (file: string) => readFileSync(join(repositoryRoot, file), 'utf8');
-const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-  cwd: repositoryRoot,
-  encoding: 'utf8',
-})
-  .split('\0')
-  .filter((file) => file !== '' && exists(file));
+const files = repositoryFiles();
 const pages = files.filter((file) => file.endsWith('.md') && !file.endsWith('.api.md'));
 const manual = pages.filter((page) => /^(README|ARCHITECTURE|CONTRIBUTING|infra\/|docs\/(?!reference\/))/.test(page));
 

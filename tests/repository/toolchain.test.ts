@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import { repositoryFiles } from '../../scripts/repository-files.ts';
 import { readText, repository } from './compose-file.ts';
 
 /** The modules are plain JavaScript without types, so they are called in another process. */
@@ -25,6 +26,23 @@ describe('the toolchain', () => {
       packages: Record<string, unknown>;
     };
     expect(packages[`node_modules/${name}`]).toMatchObject({ os, cpu, version: release });
+  });
+});
+
+describe('a copy of the repository', () => {
+  const files = repositoryFiles();
+
+  it('lists its files as .gitignore says, without git', () => {
+    expect(files).toEqual(expect.arrayContaining(['.ci/run', 'README.md']));
+    expect(files.filter((file) => /(^|\/)(dist|node_modules|\.git|\.cache)\//.test(file))).toEqual([
+      'apps/refund-notifier/dist/main.js',
+    ]);
+  });
+
+  it('creates the mount points of the dev container before Docker does', () => {
+    const text = readText('.devcontainer/devcontainer.json');
+    const folders = text.match(/(?<=containerWorkspaceFolder\}\/)[^",]+/g);
+    expect(text).toContain(`"initializeCommand": "mkdir -p ${folders?.join(' ')}`);
   });
 });
 

@@ -45,7 +45,7 @@ const MAX_DEPTH = 8;
 export function jsonKeys(): string[] {
   const commands = new Map(Object.entries(OUTPUTS).map(([command, name]) => [name, command]));
   const declaration = `^(export )?((interface|type) (${[...commands.keys()].join('|')}) |function (${[...commands.keys()].join('|')})\\()`;
-  const files = searchSources('-l', `${declaration}|${RESULT_CALL}\\(`).map((file) => join(repositoryRoot, file));
+  const files = searchSources(`${declaration}|${RESULT_CALL}\\(`).map((file) => join(repositoryRoot, file));
   const { config } = ts.readConfigFile(join(repositoryRoot, 'tsconfig.base.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, repositoryRoot);
   const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone };

@@ -1,5 +1,6 @@
 /** Starts and loads the parts of the product. Only this file knows where their sources are. */
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
@@ -7,6 +8,7 @@ import type { Command } from 'commander';
 import type { z } from 'zod';
 import { shopServices } from '@seatlog/contracts';
 import { repositoryRoot } from '@seatlog/local-stack';
+import { repositoryFiles } from '../../../scripts/repository-files.ts';
 
 export interface Outcome {
   readonly ok: boolean;
@@ -88,13 +90,15 @@ export const programs: Readonly<Record<string, Program>> = {
 /** Paths that deployments start. They cannot move without leaving a program behind. */
 export const PROVISIONING_PATHS = ['apps/provision/src/main.ts', 'apps/set-up/src/main.ts'];
 
-const SOURCES = ['*.ts', '*.mjs', ':!*.test.ts', ':!tests/'];
+/** The sources of the product. */
+export const sources: readonly { readonly file: string; readonly text: string }[] = repositoryFiles()
+  .filter((file) => /\.(ts|mjs)$/.test(file) && !/^tests\/|\.test\.ts$/.test(file))
+  .map((file) => ({ file, text: readFileSync(join(repositoryRoot, file), 'utf8') }));
 
-/** Searches the sources of the product with an extended regular expression. Returns files (`-l`) or matches (`-oh`). */
-export function searchSources(output: '-l' | '-oh', pattern: string): string[] {
-  const args = ['grep', '--untracked', output, '-E', pattern, '--', ...SOURCES];
-  const { stdout } = spawnSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
-  return stdout.split('\n').filter((line) => line !== '');
+/** Returns the source files in which a line matches the regular expression. */
+export function searchSources(pattern: string): string[] {
+  const expression = new RegExp(pattern, 'm');
+  return sources.filter(({ text }) => expression.test(text)).map(({ file }) => file);
 }
 
 export interface EnvironmentSchema {
@@ -104,7 +108,7 @@ export interface EnvironmentSchema {
 /** By the name of the service. */
 export function configurationSchemas(): ReadonlyMap<string, EnvironmentSchema> {
   const nameOf = (folder = ''): string => shopServices.find(({ app }) => app === folder)?.name ?? folder;
-  const schemas = searchSources('-l', 'export const configurationSchema').map((file) => {
+  const schemas = searchSources('export const configurationSchema').map((file) => {
     const { configurationSchema } = load(file) as { readonly configurationSchema: EnvironmentSchema };
     return [nameOf(/([^/]+)\/src\//.exec(file)?.[1]), configurationSchema] as const;
   });

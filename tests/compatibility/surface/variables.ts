@@ -1,6 +1,6 @@
 /** Finds environment variables by recording which ones the code reads. */
 import { securityFromEnvironment } from '@seatlog/kafka-client';
-import { configurationSchemas, searchSources } from './programs.ts';
+import { configurationSchemas, searchSources, sources } from './programs.ts';
 
 const NAME = /^[A-Z][A-Z0-9_]+$/;
 /** Variables of the operating system, of tools and of tests. */
@@ -39,12 +39,12 @@ export function ofClient(): string[] {
 
 /** Variables that are read without a schema. A pinned one is kept as long as the code names it, outside of comments. */
 export function direct(pinned: readonly string[]): string[] {
-  const accesses = searchSources('-oh', String.raw`env(ironment)?\['[A-Z0-9_]+'\]`);
+  const accesses = sources.flatMap(({ text }) => text.match(/env(ironment)?\['[A-Z0-9_]+'\]/g) ?? []);
   const names = accesses.map((access) => access.split("'")[1] ?? '').filter((name) => !FOREIGN.test(name));
   const others = pinned
     .filter((entry) => entry.startsWith(DIRECT))
     .map((entry) => entry.slice(DIRECT.length))
-    .filter((name) => !names.includes(name) && searchSources('-l', `['.]${name}([^A-Z_]|$)|^ *${name}:`).length > 0);
+    .filter((name) => !names.includes(name) && searchSources(`['.]${name}([^A-Z_]|$)|^ *${name}:`).length > 0);
   return [...names, ...others];
 }
 
