@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { SlowFirstSequencer } from './scripts/slow-first-sequencer.ts';
-import { runsLongTests, sweepSizes } from './tests/long-run.ts';
+import { runsLongTests, sweepSizes, testPart } from './tests/long-run.ts';
 import { tagsOfNeeds } from './tests/needs.ts';
 
 const shared = {
@@ -49,7 +49,9 @@ const networkTests = ['tests/sale/scaling/machines.test.ts'];
 
 export default defineConfig({
   test: {
-    reporters: ['default', './scripts/closing-line-reporter.ts'],
+    // A run of all tests prints only what fails. A run of selected files also lists them, and shows what they log.
+    silent: testPart ? 'passed-only' : false,
+    reporters: [testPart ? './scripts/progress-reporter.ts' : 'default', './scripts/closing-line-reporter.ts'],
     sequence: { sequencer: SlowFirstSequencer },
     projects: [
       {

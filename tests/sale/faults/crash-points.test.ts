@@ -21,7 +21,6 @@ import { kill, restartVictim, victimPlan, viewers } from './victims.ts';
 
 const { CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT } = process.env;
 const rounds = roundsFor({ CRASH_ROUNDS, CRASH_SEED, CRASH_VICTIM, CRASH_POINT }, () => randomInt(1, 2 ** 31));
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const read = async <Body>(url: string) => (await (await fetch(url)).json()) as Body;
 
 /** The buyers may have finished by then. On a busy machine, the captures give way to them (F72). */
@@ -86,12 +85,12 @@ function testRounds(ofStack: readonly (readonly [index: number, round: CrashRoun
     const { victim, point } = round;
     const { label, rule, signal, locksMayBeLost } = victimPlan(victim);
     it(`${rule}: continues when ${label} is killed ${point} (round ${index + 1})`, TEST_OPTIONS, async () => {
-      print(`round ${index + 1} of ${rounds.length}: ${replayVariables(round)}`);
+      console.log(`round ${index + 1} of ${rounds.length}: ${replayVariables(round)}`);
       const report = await runCrashRound(stack, round);
       const { violations, failures, exit, eventId, ...figures } = report;
-      print(`  ${report.times.at(-1)} s ${JSON.stringify(figures)}`);
-      for (const failure of failures) print(`  ${failure}`);
-      for (const { rule: violated, message } of violations) print(`  ${violated}: ${message}`);
+      console.log(`  ${report.times.at(-1)} s ${JSON.stringify(figures)}`);
+      for (const failure of failures) console.log(`  ${failure}`);
+      for (const { rule: violated, message } of violations) console.log(`  ${violated}: ${message}`);
 
       if (signal === 'SIGKILL') expect(exit.signal).toBe('SIGKILL');
       expect(report.unexpectedExits).toEqual([]);

@@ -31,7 +31,6 @@ const LATE_PAUSE_MS = 200;
 /** Enough for them until the sale stops. */
 const LATE_ORDERS = 1500;
 const WAIT = { timeoutMs: 120_000 + 100 * orders, intervalMs: 200 };
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 let stack: SaleStack;
 
@@ -142,7 +141,7 @@ it(`P15: refunds each of ${orders} orders once, with buyers, a rate limit and ki
   expect(captured.length).toBeGreaterThanOrEqual(orders);
   expect(payments.length).toBeGreaterThan(orders);
   const cancelled = payments.length - captured.length;
-  print(
+  console.log(
     `${captured.length} refunded and ${cancelled} cancelled in ${seconds} s; since the provider's restart: ${JSON.stringify(requests)}`,
   );
 });

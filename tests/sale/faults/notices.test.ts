@@ -133,9 +133,7 @@ it(`E19: each of ${orders} buyers gets one notice of a move despite kills and an
     WAIT,
   );
   const seconds = ((performance.now() - movedAt) / 1000).toFixed(0);
-  process.stdout.write(
-    `${mail.copies} copies of ${orders} notices in ${seconds} s; new tickets: ${JSON.stringify(probes)}\n`,
-  );
+  console.log(`${mail.copies} copies of ${orders} notices in ${seconds} s; new tickets: ${JSON.stringify(probes)}`);
 
   const counts = Array.from({ length: orders + faults.length }, (_, order) => mail.notices.get(emailOf(order))?.size);
   expect(counts).toEqual(counts.map((_, order) => (order < orders ? 1 : undefined)));
