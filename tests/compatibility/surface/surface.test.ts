@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reservationEvents } from '@seatlog/booking';
-import { readMigrations } from '@seatlog/booking-database';
+import { isOwnMigration, readMigrations } from '@seatlog/booking-database';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { isolateLab } from '../../command.ts';
@@ -66,7 +66,10 @@ it('the keys of JSON output are pinned', () => checkLines('json-keys.txt', jsonK
 it('no migration has been edited', () =>
   checkLines(
     'migrations.txt',
-    readMigrations().map(({ version, checksum }) => `${version} ${checksum}`),
+    // The lines of a fork's own migrations would conflict with those of the next release.
+    readMigrations()
+      .filter((each) => !isOwnMigration(each))
+      .map(({ version, checksum }) => `${version} ${checksum}`),
   ));
 
 describe('of a running system,', () => {

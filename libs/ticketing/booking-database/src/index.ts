@@ -25,8 +25,11 @@ export { isConflict, isOutage, isTransientDatabaseError } from './database-error
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
-export { migrate, MigrationError, pendingMigrations, readMigrations } from './migrate.ts';
-export { shopTables, sqlAfterRestore, sqlBeforeRestore, tablesOf } from './restore-script.ts';
+export { migrate, type MigrationPlan, planMigrations } from './migrate.ts';
+export { isOwnMigration, MigrationError, readMigrations } from './migration-files.ts';
+export { describeObject, objectsAfter, selectObjects, type ShopObject, shopObjects } from './shop-objects.ts';
+export { ACCESS_FAILURE } from './restore-access.ts';
+export { sqlAfterRestore, sqlBeforeRestore } from './restore-script.ts';
 export { PastEvents } from './past-events.ts';
 export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
 export {

@@ -1,8 +1,12 @@
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { query } from '@seatlog/local-stack';
-import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
 import { testServices } from '@seatlog/test-services';
 import { describe, expect, it } from 'vitest';
-import { migrate, readMigrations, type Migration } from './migrate.ts';
+import { migrate } from './migrate.ts';
+import { isOwnMigration, type Migration, readMigrations } from './migration-files.ts';
+import { describeObject, objectsAfter } from './shop-objects.ts';
 
 describe('migrations', () => {
   const services = fixtureOfSuite(testServices);
@@ -17,7 +21,9 @@ describe('migrations', () => {
   const two = migration(2, 'CREATE TABLE two (id integer); INSERT INTO two VALUES (1)');
 
   it('are numbered from 1 without gaps', () => {
-    const versions = readMigrations().map((each) => each.version);
+    const versions = readMigrations()
+      .filter((each) => !isOwnMigration(each))
+      .map((each) => each.version);
     expect(versions).toEqual(versions.map((_, index) => index + 1));
     expect(versions.length).toBeGreaterThan(0);
   });
@@ -30,7 +36,10 @@ describe('migrations', () => {
   it('leave no changes if one fails', async () => {
     const broken = migration(3, 'CREATE TABLE three (id integer); SELECT nonsense');
     const failed = migrate(services.databaseUrl, { migrations: [one, two, broken] });
-    await expect(failed).rejects.toMatchObject({ code: 'MIGRATION_FAILED' });
+    await expect(failed).rejects.toMatchObject({
+      code: 'MIGRATION_FAILED',
+      message: expect.stringMatching(/0003-number-3.sql.*"nonsense"/),
+    });
     const mended = migration(3, 'CREATE TABLE three (id integer)');
     expect(await migrate(services.databaseUrl, { migrations: [one, two, mended] })).toEqual([3]);
   });
@@ -62,5 +71,57 @@ describe('migrations', () => {
     await using managed = await testServices();
     await query(managed.databaseUrl, 'CREATE EXTENSION pg_stat_statements');
     expect(await migrate(managed.databaseUrl, { migrations: [one] })).toEqual([1]);
+  });
+});
+
+describe("a fork's migrations", () => {
+  const parent = folderOfSuite();
+  function read(files: Readonly<Record<string, string>>): Migration[] {
+    const folder = mkdtempSync(join(parent, 'migrations-'));
+    for (const [file, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), text);
+    }
+    return readMigrations(folder);
+  }
+
+  it.each(['0023_note.sql', 'own/1-note.sql', 'own/0001-note.SQL', 'own/0001-note', 'mine/0001-note.sql'])(
+    'stop the start if one is named %s',
+    (file) => expect(() => read({ [file]: '' })).toThrow(`${file} would not run`),
+  );
+
+  it('may have notes and the files of editors beside them', () => {
+    expect(read({ 'own/README.md': '', '.DS_Store': '', 'own/0001-note.sql~': '' })).toEqual([]);
+  });
+
+  it("run once beside those of a later release, also if one was applied under that release's number", async () => {
+    await using services = await testServices();
+    const start = async (files: Record<string, string>) => migrate(services.databaseUrl, { migrations: read(files) });
+    const add = (column: string) => `\uFEFFBEGIN;\nALTER TABLE one ADD ${column} integer DEFAULT 2;\nCOMMIT;\n`;
+    const release = { '0001-one.sql': 'CREATE TABLE one AS SELECT 1 AS id' };
+    const next = { ...release, '0002-next.sql': add('next') };
+    await start({ ...release, '0002-wish.sql': add('wish') });
+    await expect(start({ ...next, '0002-wish.sql': add('wish') })).rejects.toThrow(/same number. Move yours to .*own/);
+    await expect(start({ ...next, '0003-wish.sql': add('wish') })).rejects.toThrow(/0002-wish.sql.* into .*own/);
+    expect(await start({ ...next, 'own/0001-wish.sql': add('wish'), 'own/0002-gift.sql': add('gift') })).toEqual([
+      2, 10_002,
+    ]);
+    expect(await start({ ...next, 'own/0002-wish.sql': add('wish'), 'own/0001-gift.sql': add('gift') })).toEqual([]);
+    expect((await query(services.databaseUrl, 'TABLE one')).rows).toEqual([{ id: 1, wish: 2, next: 2, gift: 2 }]);
+  });
+
+  it.each([
+    ['  create table if not exists\n Points(id int)', ['table points']],
+    ['CREATE UNLOGGED TABLE "public"."Gift Cards" (); CREATE TABLE größen ()', ['table Gift Cards', 'table größen']],
+    [
+      'CREATE TABLE a (); CREATE TABLE b (); CREATE TABLE c (); DROP TABLE a, b; ALTER TABLE c RENAME TO d',
+      ['table d'],
+    ],
+    ["-- CREATE TABLE a ()\n/* CREATE TABLE b () */ SELECT 'CREATE TABLE c ()'; CREATE TEMP TABLE d ()", []],
+    ['CREATE TABLE IF NOT EXISTS crm.a (); CREATE TABLE b (id int) PARTITION BY RANGE (id)', []],
+    ['CREATE OR REPLACE FUNCTION f() RETURNS void AS $$ SELECT 1; CREATE TABLE a (); $$', ['function f']],
+    ["DO $$ BEGIN CREATE TYPE tier AS ENUM ('gold'); END $$", ['type tier']],
+  ])('tell a backup what they create: %s', (sql, expected) => {
+    expect(objectsAfter(read({ 'own/0001-some.sql': sql })).map(describeObject)).toEqual(expected);
   });
 });

@@ -1,30 +1,28 @@
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { errorMessage } from '@seatlog/runtime';
 import pg from 'pg';
 import { checkDatabase } from './check-database.ts';
-
-export interface Migration {
-  readonly version: number;
-  readonly name: string;
-  readonly sql: string;
-  readonly checksum: string;
-}
+import {
+  fileOf,
+  isOwnMigration,
+  type Migration,
+  MigrationError,
+  OWN_FOLDER,
+  readMigrations,
+} from './migration-files.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 export const MIGRATION_LOCK = 7_283_565;
 
 const MAX_LISTED_TABLES = 5;
 
-const FILE_NAME = /^(\d{4})-([a-z0-9-]+)\.sql$/;
+/** A row of `schema_migrations`. */
+type AppliedMigration = Omit<Migration, 'sql'>;
 
-export class MigrationError extends Error {
-  override readonly name = 'MigrationError';
-  readonly code: 'MIGRATION_CHANGED' | 'SCHEMA_NEWER' | 'MIGRATION_FAILED' | 'OTHER_TABLES';
-
-  constructor(code: MigrationError['code'], message: string, cause?: unknown) {
-    super(message, cause === undefined ? undefined : { cause });
-    this.code = code;
-  }
+export interface MigrationPlan {
+  readonly applied: readonly Migration[];
+  readonly pending: readonly Migration[];
+  /** SQL that gives the rows of moved files their new versions. It must run before the pending migrations. */
+  readonly renumbering: string;
 }
 
 export interface MigrateOptions {
@@ -56,20 +54,6 @@ export async function migrate(databaseUrl: string, options: MigrateOptions = {})
   }
 }
 
-/** Returns the migrations sorted by version. */
-export function readMigrations(): Migration[] {
-  const folder = new URL('./migrations/', import.meta.url);
-  return readdirSync(folder)
-    .flatMap((file) => {
-      const [, version, name] = FILE_NAME.exec(file) ?? [];
-      if (version === undefined || name === undefined) return [];
-      const sql = readFileSync(new URL(file, folder), 'utf8');
-      const checksum = createHash('sha256').update(sql).digest('hex');
-      return [{ version: Number(version), name, sql, checksum }];
-    })
-    .sort((a, b) => a.version - b.version);
-}
-
 /**
  * Our own databases have a `schema_migrations` table with checksums. Tables and views of extensions do not count, because
  * providers install them in new databases.
@@ -98,37 +82,54 @@ async function applyPending(client: pg.Client, migrations: readonly Migration[])
       checksum   text NOT NULL,
       applied_at timestamptz NOT NULL DEFAULT now()
     )`);
-  const { rows } = await client.query<{ version: number; name: string; checksum: string }>(
+  const { rows } = await client.query<AppliedMigration>(
     'SELECT version, name, checksum FROM schema_migrations ORDER BY version',
   );
-  const pending = pendingMigrations(rows, migrations);
+  const { pending, renumbering } = planMigrations(rows, migrations);
+  if (renumbering !== '') await client.query(renumbering);
   for (const migration of pending) await applyOne(client, migration);
   return pending.map((migration) => migration.version);
 }
 
-/** Returns the migrations that a database with these rows of `schema_migrations` lacks. Throws a `MigrationError`. */
-export function pendingMigrations(
-  rows: readonly Omit<Migration, 'sql'>[],
+/**
+ * Compares the rows of `schema_migrations` with the files, and throws a `MigrationError` if a row has no file. A fork's
+ * migration is recognised by its text, so its file can move into `own/`, or get another number there.
+ */
+export function planMigrations(
+  rows: readonly AppliedMigration[],
   migrations: readonly Migration[] = readMigrations(),
-): Migration[] {
-  const known = new Map(migrations.map((migration) => [migration.version, migration]));
-  for (const { version, name, checksum } of rows) {
-    const migration = known.get(version);
-    if (migration === undefined) {
-      throw new MigrationError(
-        'SCHEMA_NEWER',
-        `the database has migration ${version} (${name}), which this version of the program does not contain`,
-      );
-    }
-    if (migration.checksum !== checksum) {
-      throw new MigrationError(
-        'MIGRATION_CHANGED',
-        `migration ${version} (${name}) has changed since it was applied; add a new migration instead`,
-      );
-    }
-  }
-  const applied = new Set(rows.map((row) => row.version));
-  return migrations.filter((migration) => !applied.has(migration.version));
+): MigrationPlan {
+  const isIn = (list: readonly AppliedMigration[], { version, checksum }: AppliedMigration): boolean =>
+    list.some((each) => each.version === version && each.checksum === checksum);
+  const pending = new Set(migrations.filter((migration) => !isIn(rows, migration)));
+  const moves = rows
+    .filter((row) => !isIn(migrations, row))
+    .map((row) => {
+      const moved = [...pending].find((each) => isOwnMigration(each) && each.checksum === row.checksum);
+      if (moved === undefined) throw missingFileError(row, migrations);
+      pending.delete(moved);
+      return `UPDATE schema_migrations SET version = -${moved.version}, name = '${moved.name}' WHERE version = ${row.version};`;
+    });
+  // The new versions are negative at first, because one file may have taken the number of another.
+  if (moves.length > 0) moves.push('UPDATE schema_migrations SET version = -version WHERE version < 0;');
+  return {
+    applied: migrations.filter((each) => !pending.has(each)),
+    pending: [...pending],
+    renumbering: moves.join('\n'),
+  };
+}
+
+function missingFileError(row: AppliedMigration, migrations: readonly Migration[]): MigrationError {
+  const title = `migration ${row.version} (${fileOf(row)})`;
+  if (migrations.some(({ version, name }) => version === row.version && name === row.name))
+    return new MigrationError(
+      'MIGRATION_CHANGED',
+      `${title} has changed since it was applied; add a new migration instead`,
+    );
+  return new MigrationError(
+    'SCHEMA_NEWER',
+    `the database has ${title}, which this version of the program does not contain; if it is yours, put its unchanged file into ${OWN_FOLDER}`,
+  );
 }
 
 async function applyOne(client: pg.Client, { version, name, sql, checksum }: Migration): Promise<void> {
@@ -140,6 +141,10 @@ async function applyOne(client: pg.Client, { version, name, sql, checksum }: Mig
     await client.query('COMMIT');
   } catch (cause) {
     await client.query('ROLLBACK').catch(() => {});
-    throw new MigrationError('MIGRATION_FAILED', `migration ${version} (${name}) failed`, cause);
+    throw new MigrationError(
+      'MIGRATION_FAILED',
+      `The migration ${fileOf({ version, name })} failed: ${errorMessage(cause)}`,
+      cause,
+    );
   }
 }

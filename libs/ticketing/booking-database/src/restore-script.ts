@@ -1,30 +1,52 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
-import { MIGRATION_LOCK, type Migration, readMigrations } from './migrate.ts';
+import { MIGRATION_LOCK, type MigrationPlan } from './migrate.ts';
+import { isOwnMigration, type Migration } from './migration-files.ts';
 import { requiredConsumers } from './positions/consumers.ts';
+import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
+import { selectObjects } from './shop-objects.ts';
 
 const { escapeIdentifier, escapeLiteral } = pg;
 /** For all tables together. Attempts are short, so that PostgreSQL never ends a deadlock by aborting the restore. */
 const LOCK_ATTEMPTS = { count: 500, timeoutMs: 100 };
 
-/** The tables of the shop. The consumers begin their transactions with the first one, so they queue there. */
-export function shopTables(): string[] {
-  return [...new Set(['log_positions', ...tablesOf(readMigrations()), 'schema_migrations'])];
+/** Makes room for the restored tables: it drops those of the shop, or creates the schema of a trial. */
+export function sqlBeforeRestore(transfer: AccessTransfer): string {
+  const { from, to, objects } = transfer;
+  if (from !== to) return `CREATE SCHEMA ${escapeIdentifier(to)}; ${sqlToNoteAccess(transfer)}`;
+  const tables = objects.flatMap(({ type, name }) =>
+    type === 'TABLE' ? `${escapeIdentifier(to)}.${escapeIdentifier(name)}` : [],
+  );
+  // A view must go before its tables, and the type of a column after them. CASCADE would also drop what is not the shop's.
+  return `
+    ${sqlToLock(tables)}
+    ${sqlToNoteAccess(transfer)}
+    ${sqlToDropAllButTables(transfer, 'NULL')}
+    DROP TABLE IF EXISTS ${tables.join(', ')};
+    ${sqlToDropAllButTables(transfer, 'RAISE')}
+  `;
 }
 
-/** The tables that these migrations create. */
-export function tablesOf(migrations: readonly Migration[]): string[] {
-  return migrations.flatMap(({ sql }) => sql.match(/(?<=^CREATE TABLE )\w+/gm) ?? []);
+function sqlToDropAllButTables({ from, objects }: AccessTransfer, ifInUse: 'NULL' | 'RAISE'): string {
+  return `
+    DO $drop$ DECLARE dropped record; BEGIN
+      FOR dropped IN SELECT * FROM (${selectObjects(from, objects)}) AS objects WHERE type <> 'TABLE' ORDER BY id DESC LOOP
+        BEGIN
+          EXECUTE format('DROP %s %I.%s', dropped.type, ${escapeLiteral(from)}, dropped.signature);
+        EXCEPTION WHEN dependent_objects_still_exist THEN ${ifInUse};
+        END;
+      END LOOP;
+    END $drop$;
+  `;
 }
 
 /**
- * Drops those tables of the shop that exist. The services lock tables in many orders, so during a sale there may be no
+ * Locks those of the tables that exist. The services lock tables in many orders, so during a sale there may be no
  * moment at which all are free. The restore therefore keeps each lock that it gets, and cancels the statements that hold
  * the next table while they wait for another lock. To a service, that is a statement timeout, which is transient.
  */
-export function sqlBeforeRestore(schema: string): string {
-  const tables = shopTables().map((table) => `${escapeIdentifier(schema)}.${table}`);
+function sqlToLock(tables: readonly string[]): string {
   return `
     SET LOCAL statement_timeout = 0;
     SELECT pg_advisory_xact_lock(${MIGRATION_LOCK});
@@ -51,20 +73,31 @@ export function sqlBeforeRestore(schema: string): string {
       END LOOP;
     END $lock$;
     SET LOCAL lock_timeout = ${LOCK_ATTEMPTS.count * LOCK_ATTEMPTS.timeoutMs};
-    DROP TABLE IF EXISTS ${tables.join(', ')};
   `;
 }
 
 /** Migrates the restored tables, and begins a replay, so that no service acts on them even once (T15). */
-export function sqlAfterRestore(schema: string, pending: readonly Migration[]): string {
-  const migrations = pending.map(
-    ({ version, name, checksum, sql }) => `${sql};
-      INSERT INTO schema_migrations (version, name, checksum) VALUES (${version}, ${escapeLiteral(name)}, '${checksum}');`,
-  );
+export function sqlAfterRestore(transfer: AccessTransfer, { pending, renumbering }: MigrationPlan): string {
   const consumers = requiredConsumers.map((name) => escapeLiteral(name));
   return `
-    SET LOCAL search_path = ${escapeIdentifier(schema)};
-    ${migrations.join('\n')}
+    SET LOCAL search_path = ${escapeIdentifier(transfer.to)};
+    ${renumbering}
+    ${pending.map((migration) => sqlToMigrate(transfer, migration)).join('\n')}
     UPDATE recovery SET replay_id = '${randomUUID()}', pending = ARRAY[${consumers.join(', ')}], began_at = now();
+    ${sqlToKeepAccess(transfer)}
+  `;
+}
+
+/**
+ * A fork's migration may use extensions on the search path. It may also say `public.orders`, which in a trial must mean
+ * the copy. EXECUTE refuses a COMMIT, which would otherwise make half of a restore permanent.
+ */
+function sqlToMigrate({ to, objects }: AccessTransfer, { version, name, checksum, sql }: Migration): string {
+  const names = objects.map((object) => RegExp.escape(object.name)).join('|');
+  const unqualified = sql.replace(new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi'), '');
+  return `
+    ${isOwnMigration({ version }) ? sqlToSearchFirst(to) : ''}
+    DO ${escapeLiteral(`BEGIN EXECUTE ${escapeLiteral(to === 'public' ? sql : unqualified)}; END`)};
+    INSERT INTO schema_migrations (version, name, checksum) VALUES (${version}, ${escapeLiteral(name)}, '${checksum}');
   `;
 }

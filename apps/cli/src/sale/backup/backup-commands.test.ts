@@ -1,5 +1,6 @@
 /** With a real database and broker. The tests play the services. */
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -146,6 +147,37 @@ describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
     expect(await sql('SELECT FROM pg_trigger WHERE NOT tgisinternal')).toHaveLength(1);
     await sql('DROP FUNCTION note CASCADE');
     expect(await restore(file)).toMatchObject({ code: 0, stderr: expect.stringMatching(/trigger .* is left out/) });
+  });
+
+  it('keeps the present owners, grants and publications, or names what it cannot keep', async () => {
+    const { sql, restore, file, env } = await startShop();
+    const [shop = '', reader] = ['shop', 'reader'].map((name) => `${name}_${randomUUID().slice(0, 8)}`);
+    const ofShop = Object.assign(new URL(env.DATABASE_URL), { username: shop, password: shop });
+    const tables = (await sql('SELECT relname FROM pg_stat_user_tables')).map((row) => String(row['relname']));
+    await sql(`CREATE ROLE ${shop} LOGIN PASSWORD '${shop}'; CREATE ROLE ${reader}; GRANT ALL ON SCHEMA public TO ${shop};
+      ${tables.map((table) => `ALTER TABLE ${table} OWNER TO ${shop};`).join('')}
+      GRANT SELECT ON contacts TO ${reader}; CREATE PUBLICATION sales FOR TABLE contacts, seats`);
+    execFileSync('pg_dump', ['-Fc', `--file=${file}`, env.DATABASE_URL]);
+    await sql(`REVOKE ALL ON contacts FROM ${reader}; GRANT SELECT (id) ON orders TO ${reader} WITH GRANT OPTION;
+      GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO ${reader};
+      ALTER TABLE orders ENABLE ROW LEVEL SECURITY; CREATE POLICY sold ON orders USING (status = 'CONFIRMED');
+      ALTER TABLE seats REPLICA IDENTITY FULL; CREATE UNIQUE INDEX by_status ON orders (id, status);
+      ALTER TABLE orders REPLICA IDENTITY USING INDEX by_status;
+      ALTER PUBLICATION sales SET TABLE seats, orders (id, status) WHERE (status <> 'PENDING')`);
+    const definitions = () =>
+      String(execFileSync('pg_dump', ['--schema-only', env.DATABASE_URL])).replace(/^\\(un)?restrict .*/gm, '');
+    const before = definitions();
+    expect(await restore(file)).toMatchObject(printing(0, /keep their present owners.*Subscribers of sales/s));
+    expect(definitions()).toBe(before);
+    expect(await restore(file, { DATABASE_URL: ofShop.href })).toMatchObject(
+      printing(2, /✗ changed-access.*\n +orders in the publication sales \(must be owner/),
+    );
+
+    await sql(`DROP TABLE ${tables.join()}`);
+    expect(await restore(file)).toMatchObject(printing(0, new RegExp(`get the owner ${shop}`)));
+    expect(await sql("SELECT DISTINCT tableowner FROM pg_tables WHERE schemaname = 'public'")).toEqual([
+      { tableowner: shop },
+    ]);
   });
 
   it('reads compressed dumps and those of pg_dump, and says what is wrong with others', { tags: 'long' }, async () => {

@@ -1,5 +1,14 @@
 /** Reads an archive of pg_dump. It may be of a whole database, of which only the shop's tables are used. */
-import { MigrationError, pendingMigrations, readMigrations, shopTables, tablesOf } from '@seatlog/booking-database';
+import {
+  describeObject,
+  isOwnMigration,
+  MigrationError,
+  type MigrationPlan,
+  objectsAfter,
+  planMigrations,
+  type ShopObject,
+  shopObjects,
+} from '@seatlog/booking-database';
 import { OperationError } from '../../failures.ts';
 import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-programs.ts';
 
@@ -14,7 +23,13 @@ export interface DumpFile {
   readonly schema: string;
   /** The lines of its table of contents that belong to the shop. */
   readonly entries: readonly string[];
-  readonly pending: ReturnType<typeof pendingMigrations>;
+  /** The role that had the tables. */
+  readonly owner: string;
+  readonly migrations: MigrationPlan;
+  /** What a restore of this dump replaces. */
+  readonly objects: readonly ShopObject[];
+  /** What a fork's migrations had created, but the dump lacks, such as `type tier`. A restore leaves that as it is. */
+  readonly lacks: readonly string[];
   /** As after `pg_dump --exclude-table-data`. */
   readonly tablesWithoutRows: readonly string[];
 }
@@ -38,21 +53,40 @@ export async function readDump(programs: PostgresPrograms, file: string, preferr
   });
   if (applied.length === 0) throw new OperationError(`the dump does not say which release has written it`, OTHER_FILE);
   const createdAt = /Archive created at (.*)/.exec(contents)?.[1] ?? 'an unknown time';
-  const [entries, pending] = [selectEntries(contents, schema), findPending(applied)];
-  const tables = tablesOf(readMigrations().filter(({ version }) => applied.some((each) => each.version === version)));
-  const missing = tables.filter((table) => !contents.includes(` TABLE ${schema} ${table} `));
+  const owner = new RegExp(` TABLE ${RegExp.escape(schema)} reservations (.*)`).exec(contents)?.[1] ?? '';
+  const migrations = planFor(applied);
+  const isInDump = (object: ShopObject): boolean => entryPattern(schema, [object]).test(contents);
+  const { found = [], absent = [] } = Object.groupBy(objectsAfter(migrations.applied), (each) =>
+    isInDump(each) ? 'found' : 'absent',
+  );
+  const lacks = absent.map(describeObject);
+  const missing = tablesAmong(objectsAfter(migrations.applied.filter((each) => !isOwnMigration(each)))).filter(
+    (table) => tablesAmong(absent).includes(table),
+  );
   if (missing.length > 0)
     throw new OperationError(
       `the dump lacks tables of the shop: ${missing.join(', ')}`,
       'use a backup that has all tables',
     );
-  const tablesWithoutRows = tables.filter((table) => !schemasWith(table).includes(schema));
-  return { file, createdAt, schema, entries, pending, tablesWithoutRows };
+  const tablesWithoutRows = tablesAmong(found).filter((table) => !contents.includes(` TABLE DATA ${schema} ${table} `));
+  const objects = shopObjects().filter((object) => !lacks.includes(describeObject(object)));
+  const entries = selectEntries(contents, schema, objects);
+  return { file, createdAt, schema, owner, entries, migrations, objects, lacks, tablesWithoutRows };
 }
 
-function findPending(applied: Parameters<typeof pendingMigrations>[0]): DumpFile['pending'] {
+export function tablesAmong(objects: readonly ShopObject[]): string[] {
+  return objects.flatMap(({ type, name }) => (type === 'TABLE' ? name : []));
+}
+
+/** Matches the line of any of these objects in a table of contents. */
+function entryPattern(schema: string, objects: readonly ShopObject[]): RegExp {
+  const entries = objects.map(({ type, name }) => RegExp.escape(`${type} ${schema} ${name}`));
+  return new RegExp(`^\\d+; \\d+ \\d+ (${entries.join('|')})[ (]`, 'm');
+}
+
+function planFor(applied: Parameters<typeof planMigrations>[0]): MigrationPlan {
   try {
-    return pendingMigrations(applied);
+    return planMigrations(applied);
   } catch (error) {
     if (!(error instanceof MigrationError)) throw error;
     throw new OperationError(
@@ -75,18 +109,22 @@ export function explainUnreadable(error: unknown): never {
   );
 }
 
-/** Returns the shop's tables and what depends on them: rows, indexes, sequences and grants, but no views of others. */
-function selectEntries(contents: string, schema: string): string[] {
-  const tables = shopTables();
+/** Returns the shop's objects and what depends on them: rows, indexes, sequences and grants, but no views of others. */
+function selectEntries(contents: string, schema: string, objects: readonly ShopObject[]): string[] {
+  const ofShop = entryPattern(schema, objects);
+  const partOfShop = entryPattern(
+    schema,
+    objects.flatMap(({ name }) =>
+      ['FK CONSTRAINT', 'TRIGGER', 'RULE', 'MATERIALIZED VIEW DATA'].map((type) => ({ type, name })),
+    ),
+  );
   const own = new Set<string>();
   return contents.split(/^(?=\d+;)/m).flatMap((block) => {
     const [line = '', id = '', description = ''] = /^(\d+); \d+ \d+ (.*)/.exec(block) ?? [];
-    const isOfShop = (type: string): boolean =>
-      tables.some((table) => description.startsWith(`${type} ${schema} ${table} `));
     const isOfOthers =
-      /^(VIEW|MATERIALIZED VIEW|RULE|FUNCTION|FK CONSTRAINT) /.test(description) && !isOfShop('FK CONSTRAINT');
+      /^(VIEW|MATERIALIZED VIEW|RULE|FUNCTION|FK CONSTRAINT|TRIGGER) /.test(description) && !partOfShop.test(line);
     const dependencies = /depends on: (.*)/.exec(block)?.[1]?.split(' ') ?? [];
-    if (!isOfShop('TABLE') && (isOfOthers || !dependencies.some((each) => own.has(each)))) return [];
+    if (!ofShop.test(line) && (isOfOthers || !dependencies.some((each) => own.has(each)))) return [];
     own.add(id);
     return line;
   });

@@ -6,6 +6,8 @@ import { quoteName } from './target-database.ts';
 const HEADING = /^-- (?:(?:Data for )?Name: (.*); Type: ([A-Z ]+); Schema: |PostgreSQL database dump complete)/;
 /** An operator can add such objects to the shop's tables, and they can use a function, table or role outside the dump. */
 const MAY_USE_OTHERS = /^(TRIGGER|POLICY|INDEX|FK CONSTRAINT|STATISTICS|COMMENT|PUBLICATION TABLE)$/;
+/** The entries that statements refer to by a name with a schema. */
+const HAS_NAME = /\d (TABLE|SEQUENCE|INDEX|STATISTICS|(MATERIALIZED )?VIEW|TYPE|DOMAIN|FUNCTION|PROCEDURE) /;
 const BEGIN_OPTIONAL = 'DO $optional$ BEGIN';
 
 function endOptional(what: string): string {
@@ -48,8 +50,11 @@ export async function* fitScript(
 function mover(dump: DumpFile, schema: string): (line: string) => string {
   const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
   const [source, target] = [asBytes(dump.schema), quoteName(asBytes(schema))];
-  const relations = asBytes(
-    dump.entries.filter((entry) => /\d (TABLE|SEQUENCE|INDEX|STATISTICS) /.test(entry)).join('\n'),
+  const created = asBytes(
+    dump.entries
+      .filter((entry) => HAS_NAME.test(entry))
+      .join('\n')
+      .replaceAll('(', ' '),
   );
   const qualified = new RegExp(
     `(?<![\\w"])(?:${RegExp.escape(quoteName(source))}|${RegExp.escape(source)})\\.(\\w+|"[^"]+")`,
@@ -57,6 +62,6 @@ function mover(dump: DumpFile, schema: string): (line: string) => string {
   );
   return (line) =>
     line.replace(qualified, (whole, name: string) =>
-      relations.includes(` ${source} ${name.replaceAll('"', '')} `) ? `${target}.${name}` : whole,
+      created.includes(` ${source} ${name.replaceAll('"', '')} `) ? `${target}.${name}` : whole,
     );
 }

@@ -9,6 +9,7 @@ export const HARMS = {
   'revived-tickets': 'used or cancelled tickets would open the door again',
   'invalid-tickets': 'tickets are signed with a secret that this shop lacks',
   'missing-rows': 'the dump leaves out the rows of a table',
+  'changed-access': 'an owner, grant or publication of the tables cannot be kept',
   'no-undo': 'the present tables cannot be saved first',
 } as const;
 

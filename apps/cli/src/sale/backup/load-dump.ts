@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import { sqlAfterRestore, sqlBeforeRestore } from '@seatlog/booking-database';
+import { ACCESS_FAILURE, sqlAfterRestore, sqlBeforeRestore } from '@seatlog/booking-database';
 import { OperationError } from '../../failures.ts';
 import { type DumpFile, explainUnreadable } from './dump-file.ts';
 import { fitScript } from './fit-script.ts';
@@ -18,46 +18,58 @@ const LOADED = 'loaded';
 
 interface Load {
   readonly schema: string;
-  /** SQL that makes room for the tables. */
-  readonly before: string;
-  /** SQL that reads them. */
+  /** SQL that reads the tables. */
   readonly after: string;
   /** If it rejects, the transaction is rolled back. */
-  decide(): Promise<'COMMIT' | 'ROLLBACK'>;
+  decide(lostAccess: readonly string[]): Promise<'COMMIT' | 'ROLLBACK'>;
 }
 
-/** Changes nothing. Returns what the backup contains, and a warning for each object that a restore leaves out. */
-export async function tryDump(
-  programs: PostgresPrograms,
-  dump: DumpFile,
-  target: TargetDatabase,
-): Promise<{ readonly contents: ShopContents; readonly warnings: readonly string[] }> {
+interface Trial {
+  readonly contents: ShopContents;
+  /** One for each object that a restore leaves out. */
+  readonly warnings: readonly string[];
+  readonly lostAccess: readonly string[];
+}
+
+/** Changes nothing. */
+export async function tryDump(programs: PostgresPrograms, dump: DumpFile, target: TargetDatabase): Promise<Trial> {
   // In a schema of its own, the trial locks nothing that the shop uses.
   const schema = target.mayCreateSchema ? `seatlog_check_${randomBytes(6).toString('hex')}` : target.schema;
-  const before = target.mayCreateSchema ? `CREATE SCHEMA ${schema};` : sqlBeforeRestore(schema);
   const decide: Load['decide'] = () => Promise.resolve('ROLLBACK');
-  const { lines, messages } = await load(programs, dump, { schema, before, after: CONTENTS_SCRIPT, decide });
-  return { contents: parseContents(lines), warnings: [...new Set(messages.match(/(?<=WARNING: +)\S.*/g))] };
+  const { lines, messages } = await load(programs, dump, target, { schema, after: CONTENTS_SCRIPT, decide });
+  const warnings = [
+    ...new Set(messages.match(/(?<=WARNING: +)\S.*/g)),
+    ...dump.lacks.map((object) => `the backup lacks your ${object}, so it is not restored`),
+  ];
+  return { contents: parseContents(lines), warnings, lostAccess: lostAccessIn(lines) };
 }
 
 /** `lastCheck` runs while the tables are locked, so the shop confirms no order between it and the commit. */
 export async function replaceTables(
   programs: PostgresPrograms,
   dump: DumpFile,
-  { schema }: TargetDatabase,
-  lastCheck: () => Promise<void>,
+  target: TargetDatabase,
+  lastCheck: (lostAccess: readonly string[]) => Promise<void>,
 ): Promise<void> {
-  const decide: Load['decide'] = () => lastCheck().then(() => 'COMMIT');
-  await load(programs, dump, { schema, before: sqlBeforeRestore(schema), after: '', decide });
+  const decide: Load['decide'] = (lostAccess) => lastCheck(lostAccess).then(() => 'COMMIT');
+  await load(programs, dump, target, { schema: target.schema, after: '', decide });
+}
+
+function lostAccessIn(lines: readonly string[]): string[] {
+  return lines.flatMap((line) => (line.startsWith(ACCESS_FAILURE) ? line.slice(ACCESS_FAILURE.length) : []));
 }
 
 async function load(
   programs: PostgresPrograms,
   dump: DumpFile,
-  { schema, before, after, decide }: Load,
+  target: TargetDatabase,
+  { schema, after, decide }: Load,
 ): Promise<{ readonly lines: readonly string[]; readonly messages: string }> {
   const list = join(programs.folder, 'entries');
-  writeFileSync(list, dump.entries.join('\n'));
+  const transfer = { objects: dump.objects, from: target.schema, to: schema, ownerInBackup: dump.owner };
+  // The tables of a shop stay in their present publications, and do not return to those of the dump.
+  const entries = dump.entries.filter((entry) => !(target.isShop && /\d PUBLICATION TABLE /.test(entry)));
+  writeFileSync(list, entries.join('\n'));
   const options = [`--use-list=${list}`, '--no-owner', '--no-tablespaces', '--file=-'];
   const reader = programs.start('pg_restore', [...options, dump.file]);
   const psql = programs.start('psql', [...PSQL, programs.database]);
@@ -69,13 +81,13 @@ async function load(
   });
   const failures: unknown[] = [];
   async function* script(): AsyncGenerator<string | Buffer> {
-    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${before}\n`;
+    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${sqlBeforeRestore(transfer)}\n`;
     for await (const text of fitScript(reader.stdout.setEncoding('latin1'), dump, schema))
       yield Buffer.from(text, 'latin1');
     try {
       await reader.done.catch(explainUnreadable);
-      yield `SET client_encoding = 'UTF8'; ${sqlAfterRestore(schema, dump.pending)} ${after} SELECT '${LOADED}';\n`;
-      if (await isLoaded) yield `${await decide()};\n`;
+      yield `SET client_encoding = 'UTF8'; ${sqlAfterRestore(transfer, dump.migrations)} ${after} SELECT '${LOADED}';\n`;
+      if (await isLoaded) yield `${await decide(lostAccessIn(lines))};\n`;
     } catch (error) {
       // psql gets no end of the transaction, so the server rolls it back.
       failures.push(error);

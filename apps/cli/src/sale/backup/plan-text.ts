@@ -1,5 +1,6 @@
 /** Prints the plan of a restore. */
-import { shopTables } from '@seatlog/booking-database';
+import { isOwnMigration, objectsAfter, readMigrations, shopObjects } from '@seatlog/booking-database';
+import { tablesAmong } from './dump-file.ts';
 import { type Harm, idsOf, missingSecrets, ownerOf, type PlanFacts } from './restore-plan.ts';
 import type { ShopContents } from './shop-contents.ts';
 
@@ -10,6 +11,7 @@ export interface PlanNames {
   readonly database: string;
   /** Where the present tables are saved; null if they are empty. */
   readonly saveTo: string | null;
+  readonly publications: readonly string[];
 }
 
 const OWNERS: Readonly<Record<ReturnType<typeof ownerOf>, string>> = {
@@ -18,7 +20,7 @@ const OWNERS: Readonly<Record<ReturnType<typeof ownerOf>, string>> = {
   unknown: 'This shop has no orders of its own, so it becomes the shop of the backup.',
 };
 
-export function describePlan(facts: PlanFacts, { createdAt, database, saveTo }: PlanNames): string {
+export function describePlan(facts: PlanFacts, { createdAt, database, saveTo, publications }: PlanNames): string {
   const { backup, present, undoProblem } = facts;
   const undo = saveTo === null ? 'There is nothing to save.' : `The present tables are first saved in ${saveTo}`;
   const rows = {
@@ -28,6 +30,11 @@ export function describePlan(facts: PlanFacts, { createdAt, database, saveTo }: 
     Shop: OWNERS[ownerOf(facts)],
     Log: describeLog(facts),
     Secrets: describeSecrets(facts),
+    Access: describeAccess(facts),
+    Replicas:
+      publications.length === 0
+        ? ''
+        : `Subscribers of ${publications.join(', ')} are not taken back, so they must copy the tables again.`,
     Loses: lesserLosses(facts).join(`\n${' '.repeat(10)}`),
     Undo: undoProblem === null ? undo : '',
   };
@@ -70,16 +77,25 @@ function describeSecrets(facts: PlanFacts): string {
     : `This shop lacks a secret of the backup (fingerprint ${missing.join(', ')}).`;
 }
 
+function describeAccess({ backup, present, lostAccess }: PlanFacts): string {
+  if (present.owners.length === 0)
+    return `The tables get the owner ${backup.owners[0]?.name}, and the grants of the backup.`;
+  return lostAccess.length === 0 ? 'The tables keep their present owners, grants and publications.' : '';
+}
+
 /** What is lost without harm to a ticket. */
 function lesserLosses({ backup, present, replay: { admissions: changes } }: PlanFacts): string[] {
   const contacts = idsOf(present.contacts).difference(idsOf(backup.contacts)).size;
   const mayLoseChanges = present.events.length > 0 && (changes.hasDiverged || changes.deleted > 0);
-  const tables = shopTables();
+  const tables = tablesAmong(shopObjects());
+  const ownTables =
+    present.events.length === 0 ? [] : tablesAmong(objectsAfter(readMigrations().filter(isOwnMigration)));
   const triggersOf = ({ triggers }: ShopContents): Set<string> =>
     new Set(triggers.flatMap(({ name, table }) => (tables.includes(table) ? `your trigger ${name} on ${table}` : [])));
   return [
     ...(contacts > 0 ? [`names and addresses of ${counted(contacts, 'order')}, except those of the last hour`] : []),
     ...(mayLoseChanges ? ['changes of events, erasures and actions of operators that the log lacks'] : []),
+    ...ownTables.map((table) => `changes to your table ${table} since the backup`),
     ...triggersOf(present).difference(triggersOf(backup)),
   ];
 }
@@ -92,6 +108,6 @@ function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-function abridged(items: readonly string[]): readonly string[] {
+export function abridged(items: readonly string[]): readonly string[] {
   return items.length <= MAX_LISTED ? items : [...items.slice(0, MAX_LISTED), `and ${items.length - MAX_LISTED} more`];
 }

@@ -11,6 +11,8 @@ export interface PlanFacts {
   /** Fingerprints of the secrets that this shop accepts; null if they are unknown. */
   readonly secrets: readonly string[] | null;
   readonly tablesWithoutRows: readonly string[];
+  /** The owners, grants and publications that the restored tables could not get, each with the reason. */
+  readonly lostAccess: readonly string[];
   /** Why the present tables cannot be saved. */
   readonly undoProblem: string | null;
 }
@@ -24,7 +26,16 @@ export interface Harm {
 }
 
 export function findHarms(facts: PlanFacts): Harm[] {
-  const checks = [otherShop, lostOrders, cancelledOrders, revivedTickets, invalidTickets, missingRows, noUndo];
+  const checks = [
+    otherShop,
+    lostOrders,
+    cancelledOrders,
+    revivedTickets,
+    invalidTickets,
+    missingRows,
+    changedAccess,
+    noUndo,
+  ];
   return checks.flatMap((check) => check(facts) ?? []);
 }
 
@@ -126,6 +137,12 @@ function missingRows({ tablesWithoutRows: items }: PlanFacts): Harm | null {
   if (items.length === 0) return null;
   const text = 'The dump leaves out the rows of these tables, so they would be empty.';
   return { name: 'missing-rows', text, items, remedy: 'Use a file of `seatlog backup`.' };
+}
+
+function changedAccess({ lostAccess: items }: PlanFacts): Harm | null {
+  if (items.length === 0) return null;
+  const text = 'The restored tables would lack the following, and an undo would not bring it back.';
+  return { name: 'changed-access', text, items, remedy: 'If a permission is missing, restore as an administrator.' };
 }
 
 function noUndo({ undoProblem }: PlanFacts): Harm | null {

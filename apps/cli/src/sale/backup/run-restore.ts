@@ -64,12 +64,16 @@ export async function restoreShop(
   using programs = new PostgresPrograms(shop.databaseUrl, target.major, context.terminal);
   const dump = await readDump(programs, await openBackup(path, programs.folder, context.terminal), target.schema);
   await programs.majorOf('psql');
-  checkReplaceable(target);
+  checkReplaceable(dump.lacks.length === 0 ? target : await describeDatabase(shop.databaseUrl, dump.objects));
   const restore = { context, options, shop, target, programs, dump };
   const facts = await collectFacts(restore);
   const database = `the database ${target.name} at ${new URL(shop.databaseUrl).host}`;
   const saveTo = hasData(facts.present) ? resolve(options.saveTo ?? '.') : null;
-  await context.write(terminalLines(describePlan(facts, { createdAt: dump.createdAt, database, saveTo })));
+  await context.write(
+    terminalLines(
+      describePlan(facts, { createdAt: dump.createdAt, database, saveTo, publications: target.publications }),
+    ),
+  );
   await judge(restore, findHarms(facts));
   if (options.check === true) await context.write('The backup can be restored. Nothing has changed.\n');
   else await execute(restore, facts);
@@ -79,7 +83,7 @@ export async function restoreShop(
 async function collectFacts(restore: Restore): Promise<PlanFacts> {
   const { context, shop, target, programs, dump } = restore;
   if (!target.mayCreateSchema) context.note('This user cannot create a schema, so the shop waits during the check.');
-  const { contents: backup, warnings } = await tryDump(programs, dump, target);
+  const { contents: backup, warnings, lostAccess } = await tryDump(programs, dump, target);
   for (const warning of warnings) context.note(`warning: ${warning}`);
   const present = await readContents(shop.databaseUrl);
   const [api] = present.secrets;
@@ -90,6 +94,7 @@ async function collectFacts(restore: Restore): Promise<PlanFacts> {
     // A running API has announced its secrets. A stopped one can get others at its next start.
     secrets: api?.isRunning ? api.accepts : (configuredSecrets(shop, context.terminal.env) ?? api?.accepts ?? null),
     tablesWithoutRows: dump.tablesWithoutRows,
+    lostAccess,
     undoProblem: hasData(present) ? await chooseUndoFile(restore).then(() => null, errorMessage) : null,
   };
 }
@@ -111,14 +116,16 @@ async function execute(restore: Restore, facts: PlanFacts): Promise<void> {
   const undoFile = hasData(facts.present) && facts.undoProblem === null ? await savePresentTables(restore) : null;
   // Since the plan was made, the shop may have sold seats, and retention may have deleted records.
   const present = await readContents(shop.databaseUrl);
-  await replaceTables(programs, dump, target, async () => {
-    const harms = findHarms({ ...facts, present, replay: await readLog(restore, facts.backup) });
+  await replaceTables(programs, dump, target, async (lostAccess) => {
+    const harms = findHarms({ ...facts, present, lostAccess, replay: await readLog(restore, facts.backup) });
     await judge(
       restore,
       harms.filter(({ name }) => !options.accept?.includes(name)),
     );
   });
-  await context.write(`Restored ${summarize(facts.backup)}${dump.pending.length > 0 ? ', and migrated them' : ''}.\n`);
+  await context.write(
+    `Restored ${summarize(facts.backup)}${dump.migrations.pending.length > 0 ? ', and migrated them' : ''}.\n`,
+  );
   if (undoFile !== null) await context.write(`To undo this, restore ${undoFile}\n`);
 }
 

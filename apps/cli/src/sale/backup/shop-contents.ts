@@ -24,6 +24,8 @@ export interface ShopContents {
     readonly accepts: readonly string[];
     readonly isRunning: boolean;
   }[];
+  /** The role that owns the table of reservations, unless that is missing. */
+  readonly owners: readonly { readonly name: string }[];
   /** The shop has none, so these are the operator's. */
   readonly triggers: readonly { readonly name: string; readonly table: string }[];
 }
@@ -37,6 +39,7 @@ const QUERIES: Readonly<Record<keyof ShopContents, string>> = {
     FROM log_positions`,
   secrets: `SELECT signs, accepts, used_until > now() AS "isRunning" FROM token_secrets WHERE accepts <> '{}'
     ORDER BY used_until DESC`,
+  owners: `SELECT tableowner AS name FROM pg_tables WHERE schemaname = current_schema() AND tablename = 'reservations'`,
   triggers: `SELECT tgname AS name, relname AS "table" FROM pg_trigger JOIN pg_class ON pg_class.oid = tgrelid
     WHERE NOT tgisinternal AND relnamespace = quote_ident(current_schema())::regnamespace`,
 };
