@@ -1157,25 +1157,6 @@ channels:
                 type: integer
                 minimum: 0
                 maximum: 9007199254740991
-            pages:
-              type: array
-              items:
-                type: object
-                properties:
-                  sessionId:
-                    type: string
-                    minLength: 1
-                    maxLength: 64
-                  seenAt:
-                    type: integer
-                    minimum: 0
-                    maximum: 9007199254740991
-                  isClosed:
-                    type: boolean
-                required:
-                  - sessionId
-                  - seenAt
-                  - isClosed
             version:
               type: integer
               minimum: 1

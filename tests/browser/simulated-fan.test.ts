@@ -29,7 +29,6 @@ beforeAll(async () => {
     hall('queued-1', 2),
     hall('queued-2', 2),
     hall('slow', 2),
-    hall('left', 2),
     hall('club', 6),
     hall('faulty', 20),
   ];
@@ -112,19 +111,6 @@ it('a fan who thinks for longer than the hold extends it', async () => {
   });
   expect(await fan.run()).toMatchObject({ type: 'bought' });
   expect(paths).toContain('200 /events/slow/basket/extension');
-});
-
-it('a fan who leaves reports that the page has closed', async () => {
-  const [eventId, random, paths] = ['left', new SeededRandom(1), [] as string[]];
-  const fan = new Fan({
-    ...{ api, eventId, random, userId: 'leaving-fan', patienceMs: 60_000, pause: () => sleep(20, true) },
-    site: new Site({ url: stack.endpoints.bookingApiUrl }),
-    seatMap: new SeatMap(api, eventId, random),
-    wish: { count: 2, choice: 'best', thinkMs: 0, leaves: true, isDeclined: false },
-    onResponse: (_step, { status }, { path }) => void paths.push(`${status} ${path}`),
-  });
-  expect(await fan.run()).toEqual({ type: 'left' });
-  expect(paths.at(-1)).toBe('204 /events/left/basket/departure');
 });
 
 describe('a rehearsal', () => {

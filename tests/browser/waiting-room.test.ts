@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import type { BrowserContextOptions, Page } from 'playwright-core';
@@ -10,9 +9,6 @@ import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { expectAccessible } from './axe.ts';
 import { openPage, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, heldFor, pay } from './shop-page.ts';
-
-/** Long enough for a queue to release the basket of a closed page. */
-const REOPEN_AND_RELEASE_MS = 18_000;
 
 function recordRequests(page: Page): readonly string[] {
   const requests: string[] = [];
@@ -92,37 +88,22 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await page.getByRole('heading', { name: "You've placed your order" }).waitFor();
   });
 
-  it('Q12: keeps a basket through a reload and in a second tab, and passes it on when the last tab has closed', async () => {
+  it('T8: keeps a basket after its last tab has closed, and shows it again even if the turn has ended', async () => {
     const url = `${stack.endpoints.bookingApiUrl}/hall/stall`;
     await api.place('DELETE', await openQueue('stall'), 'stall');
-    const first = await openPage(url);
-    await chooseSeats(first, 'A-1-1', 'A-1-2');
-    await heldFor(first).waitFor();
+    const closed = await openPage(url);
+    await chooseSeats(closed, 'A-1-1', 'A-1-2');
     const next = await openPage(url);
     await next.getByText('People ahead of you 0').waitFor();
-    const seatsInBasket = async () =>
-      (await (await first.context().request.get(`${stack.endpoints.bookingApiUrl}/events/stall/seats`)).json()).rows[0]
-        .states;
-    const expectKept = async () => {
-      await sleep(REOPEN_AND_RELEASE_MS);
-      expect(await seatsInBasket()).toBe('hh');
-      expect(await next.getByText('People ahead of you 0').isVisible()).toBe(true);
-    };
+    await closed.evaluate(() => fetch('/waiting-room/stall/place', { method: 'DELETE' }));
+    const page = await closed.context().newPage();
+    await closed.close({ runBeforeUnload: true });
 
-    await first.reload();
-    await heldFor(first).waitFor();
-    await expectKept();
-    const second = await first.context().newPage();
-    await second.goto(url);
-    await heldFor(second).waitFor();
-    await second.close({ runBeforeUnload: true });
-    await expectKept();
-
-    await first.close({ runBeforeUnload: true });
-    await next.getByText('Please choose your seats by').waitFor();
-    await chooseSeats(next, 'A-1-1', 'A-1-2');
-    await pay(next);
-    await confirmation(next).waitFor();
+    await page.goto(url);
+    await heldFor(page).waitFor();
+    await pay(page);
+    await confirmation(page).waitFor();
+    await next.getByRole('heading', { name: 'Sold out' }).waitFor();
   });
 
   describe('behind a buyer who takes their time', () => {

@@ -7,8 +7,6 @@ import { assertKnown, sizeProblem } from '../checkout/1-check.ts';
 import { ChallengeStore } from '../checkout/challenge-store.ts';
 import { holdLimitProblem } from '../checkout/lock-problems.ts';
 import { HoldLimits, withRoomForOrder } from '../limits/hold-limits.ts';
-import { AbandonedBaskets } from '../waiting-room/abandoned-baskets.ts';
-import type { Visitor } from '../waiting-room/entrance.service.ts';
 import { mayHoldSeats, WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 
 const bySeatNumber = new Intl.Collator('en', { numeric: true }).compare;
@@ -34,21 +32,17 @@ export class BasketService {
     private readonly holdLimits: HoldLimits,
     private readonly waitingRoom: WaitingRoomService,
     private readonly challenges: ChallengeStore,
-    private readonly abandoned: AbandonedBaskets,
   ) {}
 
   async read(sessionId: string, eventId: string): Promise<CurrentBasket> {
     const entry = this.catalogue.find(eventId);
-    await this.abandoned.reopen({ eventId, sessionId });
     const [{ token, hold, seatIds, prices }, challenges] = await Promise.all([
       this.seatLock.readBasket(eventId, sessionId),
       this.challenges.openOrders(sessionId, eventId),
     ]);
     const sorted = seatIds.toSorted(bySeatNumber);
-    if (token !== undefined && sorted.length > 0) {
-      this.#reportSeen({ eventId, sessionId }, hold);
+    if (token !== undefined && sorted.length > 0)
       return { token, ...priced(sorted, prices, entry), ...hold, challenges };
-    }
     return {
       token: null,
       ...priced([], prices, entry),
@@ -71,7 +65,6 @@ export class BasketService {
     const parked = seats.filter((seatId) => entry.parkedSeats.has(seatId));
     const seatIds = seats.filter((seatId) => !entry.parkedSeats.has(seatId));
     const holders = withRoomForOrder(this.holdLimits.holders(sessionId, address), entry.event);
-    await this.abandoned.reopen({ eventId, sessionId });
     const result = await this.seatLock.putBasket({
       eventId,
       sessionId,
@@ -88,7 +81,6 @@ export class BasketService {
       void this.catalogue.refresh();
       throw new BookingProblem('SEAT_MAP_WARMING');
     }
-    this.#reportSeen({ eventId, sessionId }, result.hold);
     const refused = [
       ...result.refused.map(({ seatId, state }) => ({ seatId, state })),
       ...parked.map((seatId) => ({ seatId, state: 'HELD' as const })),
@@ -107,16 +99,10 @@ export class BasketService {
 
   async extend(sessionId: string, eventId: string, token: string): Promise<Extension> {
     assertOnSale(this.catalogue.find(eventId));
-    await this.abandoned.reopen({ eventId, sessionId });
     const result = await this.seatLock.extendBasket(eventId, sessionId, token);
     if (result.type === 'gone') throw new BookingProblem('BASKET_GONE');
     if (result.type === 'none-left') throw new BookingProblem('NO_EXTENSION_LEFT');
-    this.#reportSeen({ eventId, sessionId }, result.hold);
     return result.hold;
-  }
-
-  #reportSeen(visitor: Visitor, { now }: Extension): void {
-    this.abandoned.report(visitor, { seenAt: now, isClosed: false });
   }
 }
 

@@ -18,7 +18,6 @@ import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { InLane } from '../http/lanes.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
-import { AbandonedBaskets } from '../waiting-room/abandoned-baskets.ts';
 import { BasketService } from './basket.service.ts';
 
 /** The problems of every route that holds seats, and those of this one. */
@@ -45,10 +44,7 @@ export const ApiHoldProblems = (...own: readonly ProblemCode[]): MethodDecorator
 @ApiTags('baskets')
 @Controller('events/:id/basket')
 export class BasketsController {
-  constructor(
-    private readonly baskets: BasketService,
-    private readonly abandoned: AbandonedBaskets,
-  ) {}
+  constructor(private readonly baskets: BasketService) {}
 
   @Get()
   @Header('cache-control', 'no-store')
@@ -130,17 +126,15 @@ export class BasketsController {
   @HttpCode(204)
   @ApiOperation({
     summary: 'Report that the page with the basket has closed',
-    description:
-      'If a queue needs the seats, it releases them after ten seconds or later. Any further request for the basket prevents that.',
+    description: 'Has no effect, because a basket keeps its seats until its deadline.',
+    deprecated: true,
   })
   @ApiResponse({ status: 204, description: 'Done' })
   @ApiBuyerSession()
   @ApiProblems('VALIDATION', 'BODY_TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE')
   depart(
-    @BuyerSession() sessionId: string,
-    @Param('id', { schema: eventIdSchema }) eventId: string,
-    @Body({ schema: departureSchema }) { seenAt }: z.infer<typeof departureSchema>,
-  ): void {
-    this.abandoned.report({ eventId, sessionId }, { seenAt, isClosed: true });
-  }
+    @BuyerSession() _sessionId: string,
+    @Param('id', { schema: eventIdSchema }) _eventId: string,
+    @Body({ schema: departureSchema }) _departure: z.infer<typeof departureSchema>,
+  ): void {}
 }

@@ -16,7 +16,6 @@ import { alignedPause, BackgroundLoop, Counter, Gauge, type Logger, Registry } f
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
-import { AbandonedBaskets } from './abandoned-baskets.ts';
 import { CheckIns } from './check-ins.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
@@ -52,7 +51,6 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     private readonly provider: ProviderLimit,
     private readonly seats: SeatCounter,
     private readonly load: LoadMeter,
-    private readonly abandoned: AbandonedBaskets,
     registry: Registry,
     @Inject(CONFIGURATION) private readonly configuration: Configuration,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -116,8 +114,8 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   async #recordBuyers(queue: Queue, eventId: string): Promise<void> {
     await this.waitingRoom.placeEarlierVisitors(queue, eventId);
     const at = Date.now();
-    const present = this.checkIns.take(queue, at);
-    if (present !== null) await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, ...present });
+    const numbers = this.checkIns.take(queue, at);
+    if (numbers !== null) await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers });
   }
 
   #opening({ event }: CatalogueEntry): QueueRecord | null {
@@ -159,7 +157,6 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     const limit = limitOfRound(queue, facts);
     if (limit !== null) this.#rounds.inc({ limit: limit === 'pace' ? pace.limit : limit });
     const round = nextRound(queue, facts);
-    if (limit === 'seats') await this.abandoned.release(queue, fields.eventId);
     return round && { ...round, ...fields };
   }
 

@@ -4,7 +4,6 @@ import { CheckoutStateModule } from '../checkout/checkout.module.ts';
 import { Gates } from '../overload/gates.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { SessionService } from '../session/session.service.ts';
-import { AbandonedBaskets } from './abandoned-baskets.ts';
 import { CheckIns } from './check-ins.ts';
 import { EntranceService } from './entrance.service.ts';
 import { LoadMeter } from './load-meter.ts';
@@ -19,7 +18,6 @@ import { WaitingRoomService } from './waiting-room.service.ts';
   imports: [CatalogueModule, CheckoutStateModule, SessionModule],
   controllers: [WaitingRoomController],
   providers: [
-    AbandonedBaskets,
     CheckIns,
     EntranceService,
     LoadMeter,
@@ -29,7 +27,7 @@ import { WaitingRoomService } from './waiting-room.service.ts';
     VisitorCounter,
     WaitingRoomService,
   ],
-  exports: [AbandonedBaskets, EntranceService, QueueLogService, WaitingRoomService],
+  exports: [EntranceService, QueueLogService, WaitingRoomService],
 })
 export class WaitingRoomModule {
   constructor(gates: Gates, sessions: SessionService, entrance: EntranceService) {

@@ -16,7 +16,6 @@ import {
   seat,
   sessionHeader,
 } from '../testing/api-fixture.ts';
-import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 
 const pagesFolder = folderOfSuite();
@@ -217,7 +216,7 @@ it('Q5: admits nobody until the worker has caught up', async () => {
   await turnOf(api, 'ann');
 });
 
-it('Q12: keeps the basket of a closed page while seats are free, and tells the log of its buyer’s return before responding', async () => {
+it('T8: accepts the reports of closed pages that release 0.7.0 sends and stores, and keeps the basket', async () => {
   const api = await startApi();
   await openQueue(api);
   await turnOf(api, 'ann');
@@ -227,13 +226,12 @@ it('Q12: keeps the basket of a closed page while seats are free, and tells the l
     api.app.inject({ ...request, method: 'POST', url: `${request.url}/departure`, payload: { seenAt } });
   expect([(await depart('today')).statusCode, (await depart(now)).statusCode]).toEqual([400, 204]);
 
-  // Time passes, and a round admits Bob in Ann's place.
-  const queue = api.app.get(QueueLogService).queueOf(EVENT)!;
-  await expect.poll(() => join(api, 'bob'), { timeout: 60_000 }).toMatchObject({ state: 'admitted' });
-  expect([...queue.pages.abandoned]).toHaveLength(1);
+  const { queueId } = (await join(api, 'bob')).queue;
+  const present = { type: 'Present', eventId: EVENT, queueId, at: now, numbers: [4] };
+  const stored = JSON.stringify({ ...present, pages: [{ sessionId: 'ann', seenAt: now, isClosed: true }], version: 1 });
+  expect(waitingRoom.value.decode(Buffer.from(stored))).toEqual(present);
   expect((await api.app.inject(request)).json()).toMatchObject({ seats: [{ seatId: seat(1) }] });
-  expect([...queue.pages.abandoned]).toEqual([]);
-}, 120_000);
+});
 
 it('Q2: draws the numbers of early buyers when the sale starts', async () => {
   const api = await startApi();

@@ -101,7 +101,6 @@ export {
   SEATS_PER_BUYER,
   type SeatCounts,
 } from './waiting-room/admission.ts';
-export { isLaterReport } from './waiting-room/basket-pages.ts';
 export { Pace } from './waiting-room/pace.ts';
 export { SHOPPING_MS } from './waiting-room/shoppers.ts';
 export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';
@@ -112,7 +111,7 @@ export {
   type Queue,
   ROUND_MS,
 } from './waiting-room/queue.ts';
-export type { PageReport, QueueRecord, QueueRecordOf } from './waiting-room/queue-record.ts';
+export type { QueueRecord } from './waiting-room/queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SoldSeats } from './sold-seats.ts';
 export {

@@ -10,10 +10,9 @@ export const basketRequestSchema = z
 
 export const extensionRequestSchema = z.object({ token: basketTokenSchema }).meta({ id: 'ExtensionRequest' });
 
-/** `POST /events/:id/basket/departure` */
+/** `POST /events/:id/basket/departure`, which is deprecated. */
 export const departureSchema = z
   .object({
-    // The upper limit leaves room for a later time.
     seenAt: z
       .int()
       .min(0)

@@ -179,12 +179,6 @@ export class BookingApi {
     return this.send({ method: 'POST', path, headers: this.#headersOf(session), body: JSON.stringify({ token }) });
   }
 
-  /** Reports that the page has closed. `seenAt` is the `now` of its latest basket. */
-  depart(session: string, eventId: string, seenAt: number): Promise<ApiResponse | NoResponse> {
-    const path = `/events/${eventId}/basket/departure`;
-    return this.send({ method: 'POST', path, headers: this.#headersOf(session), body: JSON.stringify({ seenAt }) });
-  }
-
   /** Takes or reads the place of the session in the waiting room, or gives it up. */
   place(method: 'PUT' | 'DELETE', session: string, eventId: string): Promise<ApiResponse | NoResponse> {
     const { 'content-type': _, ...headers } = this.#headersOf(session);

@@ -52,7 +52,7 @@ export interface FanObserver {
   readonly onTime?: (name: FanStep | FanWait, ms: number) => void;
   /** A fan begins as `waiting`. */
   readonly onState?: (state: FanState) => void;
-  /** The fan only closes the page, so the seats stay held unless a queue needs them. */
+  /** The seats stay held, because the fan only closes the page. */
   readonly onAbandoned?: (basket: Basket) => void;
 }
 
@@ -79,11 +79,7 @@ export class Fan extends Visit {
 
   constructor(options: FanOptions) {
     const { pause, userId, patienceMs, journal = null } = options;
-    const browser = new Browser(options, (step, response, request) => {
-      // The shop of an earlier release does not know this route, and its pages do not call it.
-      if (response.status !== 404 || !request.path.endsWith('/departure'))
-        options.onResponse?.(step, response, request);
-    });
+    const browser = new Browser(options, options.onResponse);
     const buyer = new Buyer(options.api.through(browser), journal, {
       pause,
       patienceMs: RETRY_FACTOR * patienceMs,
@@ -158,14 +154,9 @@ export class Fan extends Visit {
 
   /** A fan who is called off gives the seats and the turn back, because a whole crowd would otherwise block the hall. */
   protected override async abandon(basket: Basket): Promise<void> {
-    const { eventId, isCalledOff, onAbandoned } = this.#options;
-    if (isCalledOff?.() === true) {
-      await super.abandon(basket);
-      await this.#api.place('DELETE', '', eventId);
-    } else {
-      await this.#step('basket', () => this.#api.depart('', eventId, basket.now));
-      onAbandoned?.(basket);
-    }
+    if (this.#options.isCalledOff?.() !== true) return this.#options.onAbandoned?.(basket);
+    await super.abandon(basket);
+    await this.#api.place('DELETE', '', this.#options.eventId);
   }
 
   protected override async finish(shopped: VisitEnd): Promise<VisitEnd> {

@@ -14,7 +14,7 @@ import { isRefusal, pause, type Failure } from '../../page/http.ts';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 import { describeRefusal } from './refusal-texts.ts';
-import { onTabClose, watchTabs } from './tabs.ts';
+import { watchTabs } from './tabs.ts';
 import { tabStorage } from '../../page/storage.ts';
 
 const DEFAULT_MAX_SEATS = 6;
@@ -114,12 +114,7 @@ export class Basket {
       this.#isStale = true;
       this.#sending ??= this.#send().finally(() => (this.#sending = null));
     };
-    const { eventId } = this.#options.hall.plan;
-    this.#stopWatching = watchTabs(eventId, refresh);
-    onTabClose(eventId, () => {
-      // A buyer who is paying may be on the way to the bank's page.
-      if (this.#token !== undefined && !this.isLocked.peek()) this.#options.holds.depart();
-    });
+    this.#stopWatching = watchTabs(this.#options.hall.plan.eventId, refresh);
     if (mayHaveBasket || saved !== null) refresh();
   }
 

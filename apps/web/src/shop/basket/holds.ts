@@ -32,8 +32,6 @@ export interface SeatHolds {
   /** Lets the server pick seats and hold them. Null if it holds no seats for this visitor. */
   pick(request: BestSeatsRequest): Promise<Reply<PickedSeats> | null>;
   extend(token: string): Promise<Reply<Extension>>;
-  /** Tells the server that this tab closes, so that a queue need not wait for the end of the hold (Q12). */
-  depart(): void;
 }
 
 export function createHolds(eventId: string, hasBaskets: boolean): SeatHolds {
@@ -43,13 +41,10 @@ export function createHolds(eventId: string, hasBaskets: boolean): SeatHolds {
 function serverHolds(eventId: string): SeatHolds {
   const url = `/events/${eventId}/basket`;
   let held: readonly string[] = [];
-  /** The server's time of the latest response. */
-  let seenAt = 0;
-  const change = async <T extends Extension>(path: string, method: 'PUT' | 'POST', body: object): Promise<Reply<T>> => {
+  const change = async <T>(path: string, method: 'PUT' | 'POST', body: object): Promise<Reply<T>> => {
     // Other tabs must know that there is a basket to read.
     identifyBuyer();
     const reply = await sendRequest<T>(`${url}${path}`, { method, body });
-    if (reply.ok) seenAt = Math.max(seenAt, reply.value.now);
     notifyTabs(eventId);
     return reply;
   };
@@ -65,9 +60,7 @@ function serverHolds(eventId: string): SeatHolds {
   return {
     async read() {
       const reply = await sendRequest<CurrentBasket>(url);
-      if (!reply.ok) return reply;
-      held = reply.value.seats.map(({ seatId }) => seatId);
-      seenAt = Math.max(seenAt, reply.value.now);
+      if (reply.ok) held = reply.value.seats.map(({ seatId }) => seatId);
       return reply;
     },
     async put(body) {
@@ -86,11 +79,6 @@ function serverHolds(eventId: string): SeatHolds {
       return { ...reply, value: { token, seats, refused, hold, seatIds: held, isTogether: together } };
     },
     extend: (token) => change<Extension>('/extension', 'POST', { token }),
-    depart() {
-      navigator.sendBeacon(`${url}/departure`, new Blob([JSON.stringify({ seenAt })], { type: 'application/json' }));
-      // Another tab keeps the basket by reading it.
-      notifyTabs(eventId);
-    },
   };
 }
 
@@ -99,5 +87,4 @@ const noHolds: SeatHolds = {
   put: () => Promise.resolve({ ok: true, value: { token: undefined, seats: [], refused: [], hold: null }, timing: '' }),
   pick: () => Promise.resolve(null),
   extend: () => Promise.resolve({ ok: false, status: 404, problem: null, retryAfterMs: 0 }),
-  depart: () => {},
 };

@@ -2,9 +2,6 @@
 import { onWake } from '../../page/wake.ts';
 
 const channel = openChannel();
-/** By event. */
-const closeListeners = new Map<string, () => void>();
-addEventListener('pagehide', () => closeListeners.forEach((listener) => listener()));
 
 /** Firefox can refuse the channel if it blocks the site's storage. */
 function openChannel(): BroadcastChannel | null {
@@ -18,14 +15,6 @@ function openChannel(): BroadcastChannel | null {
 export function notifyTabs(eventId: string): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no target
   channel?.postMessage(eventId);
-}
-
-/**
- * Calls `listener` when the tab closes, reloads or goes to another site, also from another page of the shop. A hidden tab
- * has not closed: its buyer may be looking up a card. The listener replaces the previous one of the event.
- */
-export function onTabClose(eventId: string, listener: () => void): void {
-  closeListeners.set(eventId, listener);
 }
 
 /** Also calls `onChange` when the page wakes, because a frozen tab misses messages. Returns a function that stops. */

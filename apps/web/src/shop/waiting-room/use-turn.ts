@@ -1,7 +1,8 @@
-import type { Place } from '@seatlog/contracts';
+import type { CurrentBasket, Place } from '@seatlog/contracts';
 import { useEffect, useState } from 'preact/hooks';
-import { pause, pauseAfter, sendRequest } from '../../page/http.ts';
+import { isRefusal, pause, pauseAfter, sendRequest } from '../../page/http.ts';
 import { tabStorage } from '../../page/storage.ts';
+import { isKnownBuyer } from '../buyer.ts';
 import { openWaitingPage, takeHandedPlace } from './hand-over.ts';
 import { isUnknownEvent, mayShop } from './progress.ts';
 
@@ -37,11 +38,16 @@ async function followTurn(eventId: string, setTurn: (turn: Turn) => void, unmoun
         : ({ ok: true, value: handed } as const);
     if (unmounted.aborted || (!reply.ok && isUnknownEvent(reply))) return;
     // The waiting page also explains a blocked cookie.
-    if (reply.ok ? !mayShop(reply.value) : reply.status === 401) return openWaitingPage(eventId);
+    if (!reply.ok && reply.status === 401) return openWaitingPage(eventId);
     if (!reply.ok) {
       if (!isShopping) setTurn({ type: 'asking', hasFailed: true });
       await pauseAfter(reply);
       continue;
+    }
+    if (!mayShop(reply.value)) {
+      const mayFinish = await holdsSeats(eventId, unmounted);
+      if (unmounted.aborted) return;
+      return mayFinish ? setTurn({ type: 'shopping', endsAt: null }) : openWaitingPage(eventId);
     }
     const { turnEndsAt, queue } = reply.value;
     isShopping = true;
@@ -50,6 +56,17 @@ async function followTurn(eventId: string, setTurn: (turn: Turn) => void, unmoun
     if (untilStartMs <= 0) return;
     await pause(Math.min(MAX_CHECK_MS, Math.max(MIN_CHECK_MS, untilStartMs / 4)));
   }
+}
+
+/** A basket can outlast its turn, and the tab in which it was filled. */
+async function holdsSeats(eventId: string, unmounted: AbortSignal): Promise<boolean> {
+  while (isKnownBuyer() && !unmounted.aborted) {
+    const reply = await sendRequest<CurrentBasket>(`/events/${eventId}/basket`);
+    if (reply.ok) return reply.value.token !== null || reply.value.challenges.length > 0;
+    if (isRefusal(reply)) break;
+    await pauseAfter(reply);
+  }
+  return false;
 }
 
 /** A basket or a payment from before a reload needs no place. */

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { limitOfRound, maxHoldMs, mustPause, nextRound } from './admission.ts';
-import { REOPEN_MS } from './basket-pages.ts';
+import { maxHoldMs, mustPause, nextRound } from './admission.ts';
 import { Pace } from './pace.ts';
 import { pollDelayMs } from './position.ts';
 import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
@@ -15,18 +14,16 @@ const SALE = {
   workers: 1e6,
   pairs: 1e6,
   leaving: Infinity,
-  closesPage: false,
   perBuyer: 2,
   seconds: 300,
 };
 
 /**
  * Sells pairs of seats, second by second. The API serves `api(second)` orders per second, and the workers `workers`. A buyer
- * takes a basket after a quarter of the shopping time, and every `leaving`th one abandons it. With `closesPage`, that
- * buyer closes the page.
+ * takes a basket after a quarter of the shopping time, and every `leaving`th one abandons it.
  */
 function sell(options: Partial<typeof SALE>) {
-  const { shoppingS, api, exponent, entryShare, workers, pairs, leaving, closesPage, perBuyer, seconds } = {
+  const { shoppingS, api, exponent, entryShare, workers, pairs, leaving, perBuyer, seconds } = {
     ...SALE,
     ...options,
   };
@@ -35,7 +32,6 @@ function sell(options: Partial<typeof SALE>) {
   const due: (() => void)[][] = [];
   const later = (second: number, action: () => void) => (due[Math.ceil(second)] ??= []).push(action);
   const [holders, paying, confirmed, paces] = [new Set<string>(), [] as string[], [] as number[], [] as number[]];
-  const closing: string[] = [];
   let [sold, lag, withoutSeats, second] = [0, 0, 0, 0];
   const shop = (sessionId: string, number: number) => {
     const takesS = shoppingS * (0.6 + 0.8 * ((number * 0.618) % 1));
@@ -45,7 +41,6 @@ function sell(options: Partial<typeof SALE>) {
       holders.add(sessionId);
       if (number % leaving > 0) later(second + 0.75 * takesS, () => paying.push(sessionId));
       else later(second + Math.min(240, maxHoldMs(queue) / 1000), () => holders.delete(sessionId));
-      if (number % leaving === 0 && closesPage) later(second + 0.75 * takesS, () => closing.push(sessionId));
     });
   };
   for (; second < seconds && sold < pairs; second += 1) {
@@ -53,8 +48,6 @@ function sell(options: Partial<typeof SALE>) {
     while (queue.uncalled < (pairs < 1e6 ? pairs : 1000))
       queue.apply({ type: 'Joined', ...fields, at: now, sessionId: `${queue.places + 1}` });
     for (const action of due[second] ?? []) action();
-    const pages = closing.splice(0).map((sessionId) => ({ sessionId, seenAt: now, isClosed: true }));
-    if (closesPage) queue.apply({ type: 'Present', ...fields, at: now, numbers: [...queue.line], pages });
     for (const sessionId of paying.splice(0, api(second))) {
       queue.apply({ type: 'Ordered', ...fields, at: now, sessionId, orderId: sessionId });
       holders.delete(sessionId);
@@ -88,8 +81,6 @@ function sell(options: Partial<typeof SALE>) {
       ...limits,
     };
     const round = nextRound(queue, facts);
-    if (limitOfRound(queue, facts) === 'seats')
-      for (const { sessionId } of queue.pages.abandoned) holders.delete(sessionId);
     if (round?.type !== 'Admitted') continue;
     queue.apply({ ...round, ...fields, at: now });
     for (const number of round.numbers ?? []) shop(`${number}`, number);
@@ -218,17 +209,6 @@ it('Q5: does not wait for one whole hold after another if a tenth of the baskets
   const { secondOf, withoutSeats } = sell({ pairs: 10_000, leaving: 10, seconds: 600 });
   expect([secondOf(1) > 0, withoutSeats]).toEqual([true, 0]);
   expect(secondOf(0.95)).toBeLessThan(240);
-});
-
-it.each([10, 120])('Q12: sells the seats of closed pages promptly, with a shopping time of %i s', (shoppingS) => {
-  const sale = { shoppingS, pairs: 10_000, leaving: 10, seconds: 3000 };
-  const [open, closed] = [sell(sale), sell({ ...sale, closesPage: true })];
-  const lastSeatsS = ({ secondOf }: typeof open) => secondOf(1) - secondOf(0.95);
-  expect([closed.secondOf(1) > 0, closed.withoutSeats]).toEqual([true, 0]);
-  // A tenth of each round of successors leaves too: about 100 baskets, then 10, then one.
-  const fourRoundsS = 4 * (1.4 * shoppingS + REOPEN_MS / 1000);
-  expect(lastSeatsS(closed)).toBeLessThan(fourRoundsS);
-  expect(lastSeatsS(open)).toBeGreaterThan(fourRoundsS);
 });
 
 it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,000 times per second', (waiting) => {

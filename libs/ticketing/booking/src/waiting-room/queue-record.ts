@@ -15,9 +15,6 @@ const queueFields = {
 };
 const placeFields = { ...queueFields, sessionId: z.string().min(1).max(64) };
 
-/** The time of the latest response with a buyer's basket, by the clock of Redis, and whether the page that got it has closed. */
-const pageReportSchema = z.object({ sessionId: placeFields.sessionId, seenAt: count, isClosed: z.boolean() });
-
 export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('Opened'),
@@ -35,14 +32,8 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     /** Only for a visitor from before the queue: whether that visitor has probably gone. */
     isAway: z.boolean().optional(),
   }),
-  z.object({
-    type: z.literal('Present'),
-    ...queueFields,
-    /** Waiting buyers who have checked in. */
-    numbers: z.array(count),
-    /** A release that ignores these only keeps the baskets until their deadlines. */
-    pages: z.array(pageReportSchema).optional(),
-  }),
+  /** Waiting buyers who have checked in. */
+  z.object({ type: z.literal('Present'), ...queueFields, numbers: z.array(count) }),
   z.object({ type: z.literal('Drawn'), ...queueFields, seed: z.string() }),
   z.object({
     type: z.literal('Admitted'),
@@ -63,6 +54,5 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('Closed'), ...queueFields }),
 ]);
 
-export type PageReport = z.infer<typeof pageReportSchema>;
 export type QueueRecord = z.infer<typeof queueRecordSchema>;
 export type QueueRecordOf<Type extends QueueRecord['type']> = Extract<QueueRecord, { readonly type: Type }>;

@@ -12,7 +12,6 @@
  * Redis holds no part of the queue, because a Redis that loses its last writes would assign numbers twice. An order
  * uses its place even if it loses its seats afterwards.
  */
-import { BasketPages } from './basket-pages.ts';
 import { draw } from './draw.ts';
 import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
 import type { QueueRecord, QueueRecordOf } from './queue-record.ts';
@@ -65,8 +64,6 @@ interface Lobby {
 export class Queue {
   readonly id: number;
   readonly shoppers = new Shoppers();
-  /** Follows the presence clock, so that an outage does not count against a buyer who reloads. */
-  readonly pages = new BasketPages();
   /** Until then, some buyers have not heard of the draw yet. */
   #drawKnownAt = -Infinity;
   #lobby: Lobby | null;
@@ -243,13 +240,10 @@ export class Queue {
     if (maxPerAddress === 0 || count < maxPerAddress) entry.state = 'in-draw';
   }
 
-  #checkIn({ numbers, pages = [], at }: QueueRecordOf<'Present'>): void {
+  #checkIn({ numbers, at }: QueueRecordOf<'Present'>): void {
     this.#presence.advanceTo(at);
     for (const entry of this.#entriesOf(numbers)) entry.goneAt = this.#nextGoneAt;
     this.#line = null;
-    const { elapsedMs } = this.#presence;
-    for (const page of pages) if (this.mayFinish(page.sessionId)) this.pages.add(page, elapsedMs);
-    for (const sessionId of this.pages.advanceTo(elapsedMs)) this.shoppers.leave(sessionId);
   }
 
   get #nextGoneAt(): number {
@@ -316,7 +310,6 @@ export class Queue {
     if (this.hasOrder(orderId) || !this.mayFinish(sessionId)) return;
     this.#orderIds.add(orderId);
     this.#sessionsWithOrder.add(sessionId);
-    this.pages.forget(sessionId);
     const entry = this.#bySession.get(sessionId);
     this.shoppers.order(sessionId, at, entry?.enteredAt ?? null);
     if (entry?.state === 'admitted') entry.state = 'used';
