@@ -96,7 +96,7 @@ export class BasketsController {
   @HttpCode(200)
   @ApiOperation({
     summary: 'Extend the hold of a basket',
-    description: 'Possible ten times. Nothing else extends a hold.',
+    description: 'Possible ten times. A payment that fails with less than a minute left also uses one extension.',
   })
   @ApiResponse({ status: 200, description: 'Extended', standardSchema: extensionSchema.meta({ id: 'Extension' }) })
   @ApiBuyerSession()

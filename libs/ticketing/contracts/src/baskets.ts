@@ -22,7 +22,7 @@ export const departureSchema = z
   .meta({ id: 'Departure' });
 
 export const extensionSchema = z.object({
-  /** End of the hold. `POST /events/:id/basket/extension` extends it, and nothing else does. */
+  /** End of the hold. `POST /events/:id/basket/extension` extends it, and so can a failed payment. */
   heldUntil: z.int(),
   now: z.int(),
   extensionsLeft: z.int(),

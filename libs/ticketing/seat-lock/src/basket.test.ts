@@ -100,7 +100,7 @@ describe('baskets', () => {
       const [seconds, micros] = await fixture.redis.time();
       return Number(seconds) * 1000 + Math.floor(Number(micros) / 1000);
     };
-    for (const key of [seatKey(EVENT, SEAT), seatKey(EVENT, OTHER_SEAT), basketKey(EVENT, 'ann')]) {
+    for (const key of [seatKey(EVENT, SEAT), seatKey(EVENT, OTHER_SEAT)]) {
       // Redis 6 has no PEXPIRETIME. The key's TTL counts from a moment between the two readings of the clock.
       const [before, ttl, after] = [await redisTime(), await fixture.redis.pttl(key), await redisTime()];
       const moment = (extended.type === 'extended' ? extended.hold.heldUntil : 0) - ttl;
@@ -143,7 +143,7 @@ describe('baskets', () => {
     expect(await owners()).toEqual(['SOLD', 'SOLD', 'FREE', 'FREE']);
   });
 
-  it('T8: a released attempt returns no seats to a basket that has expired or was replaced', async () => {
+  it('T8: a released attempt returns no seats to a basket that Redis has lost or that was replaced', async () => {
     const expired = await putBasket(lock, 'ann', [SEAT]);
     const late = await pay('ann', [SEAT], expired.token);
     await fixture.redis.del(basketKey(EVENT, 'ann'));
@@ -207,7 +207,33 @@ describe.each(topologies)('maxHoldMs (%s)', (topology) => {
   const put = async (sessionId: string, seats: string[], maxHoldMs: number, token?: string) =>
     (await fixture.lock.putBasket({ eventId: EVENT, sessionId, seatIds: seats, maxHoldMs, token })) as HeldBasket;
 
-  it('shortens only the first hold of a new basket', { tags: topology === 'cluster' ? ['long'] : [] }, async () => {
+  const tags = topology === 'cluster' ? ['long'] : [];
+
+  it('T8: leaves time for another attempt after a payment that fails beyond the deadline', { tags }, async () => {
+    await fixture.reset();
+    const { lock } = fixture;
+    const { token, hold } = await put('ann', [SEAT, THIRD_SEAT], 2000);
+    const attempt = await acquired(lock, { ...requestOf('ann', [SEAT, THIRD_SEAT]), basketToken: token });
+    await until(async () => Date.now() > hold.heldUntil + 50);
+    await lock.release(attempt, 'authentication_failed');
+    const basket = await lock.readBasket(EVENT, 'ann');
+    expect(basket).toMatchObject({ token, seatIds: { length: 2 }, hold: { extensionsLeft: 9 } });
+    expect(basket.hold.heldUntil).toBeGreaterThan(hold.heldUntil + 120_000);
+    expect((await put('bob', [SEAT], Infinity)).refused).toHaveLength(1);
+  });
+
+  it('T8: lets no failed payment extend a basket that has used its extensions', { tags }, async () => {
+    await fixture.reset();
+    const { lock } = fixture;
+    const brief = await fixture.connect({ basketHoldMs: 50_000 });
+    const { token } = await putBasket(brief, 'ann', [SEAT]);
+    for (let count = 0; count < 10; count += 1) await brief.extendBasket(EVENT, 'ann', token);
+    const { heldUntil } = (await lock.readBasket(EVENT, 'ann')).hold;
+    await lock.release(await acquired(lock, { ...requestOf('ann', [SEAT]), basketToken: token }));
+    expect(await lock.readBasket(EVENT, 'ann')).toMatchObject({ seatIds: [SEAT], hold: { heldUntil } });
+  });
+
+  it('shortens only the first hold of a new basket', { tags }, async () => {
     await fixture.reset();
     const usual = await put('ann', [SEAT], Infinity);
     const short = await put('bob', [OTHER_SEAT], 30_000);

@@ -187,7 +187,7 @@ export class SeatLock {
   }
 
   /**
-   * Releases the idempotency key and the seats. Seats from a basket return to it until its deadline. Call this only if
+   * Releases the idempotency key and the seats. Seats from a basket return to it, with time to pay again. Call this only if
    * nothing was written. Returns false if another request has resumed the attempt: then nothing is released, and the
    * payment belongs to that request. With a `declineReason`, a repetition of the same request gets that reason instead of a
    * new attempt, and the key is free for any other request.

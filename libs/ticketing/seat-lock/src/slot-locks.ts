@@ -22,6 +22,8 @@ import type {
 } from './types.ts';
 
 export const MAX_EXTENSIONS = 10;
+/** The time for another attempt, if a payment fails near or after the deadline of its basket. */
+const RETRY_HOLD_MS = 120_000;
 
 /** `SeatLockOptions` with their defaults. */
 export interface LockSettings {
@@ -126,7 +128,7 @@ export class SlotLocks {
   async release(attempt: Attempt, declineReason?: string): Promise<boolean> {
     const keys = [changesKey(attempt.tag), attempt.requestKey, attempt.basketKey, ...seatKeysOf(attempt)];
     const decline = declineReason === undefined ? [] : ['declined', declineReason, this.#settings.requestTtlMs];
-    return (await runScript(this.#redis, 'release', keys, [attempt.claim, ...decline])) === 1;
+    return (await runScript(this.#redis, 'release', keys, [attempt.claim, this.#retryHoldMs, ...decline])) === 1;
   }
 
   async putBasket(request: BasketRequest, scope?: BasketScope): Promise<BasketResult> {
@@ -170,6 +172,10 @@ export class SlotLocks {
     return parseBasketPart(await runScript(this.#redis, 'read-basket', [basketKey(tag, sessionId)], []), tag);
   }
 
+  get #retryHoldMs(): number {
+    return Math.min(RETRY_HOLD_MS, this.#settings.basketHoldMs);
+  }
+
   #wholeOrder({ eventId, seatIds, token }: AcquireRequest): OrderScope {
     const { randomId } = this.#settings;
     return {
@@ -186,7 +192,7 @@ export class SlotLocks {
    * releases the seats that nobody is going to pay for. If it is lost, the locks expire after their TTL.
    */
   #undoAcquire(keys: readonly string[], claim: string): void {
-    runScript(this.#redis, 'release', keys, [claim, 'unless-resumed']).catch(() => {
+    runScript(this.#redis, 'release', keys, [claim, this.#retryHoldMs, 'unless-resumed']).catch(() => {
       // The caller of `acquire` reports that Redis is unavailable.
     });
   }

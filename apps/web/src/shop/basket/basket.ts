@@ -110,12 +110,8 @@ export class Basket {
       this.#sent = this.#held;
       this.seats.value = this.#toSeats(saved.seatIds);
     }
-    const refresh = () => {
-      this.#isStale = true;
-      this.#sending ??= this.#send().finally(() => (this.#sending = null));
-    };
-    this.#stopWatching = watchTabs(this.#options.hall.plan.eventId, refresh);
-    if (mayHaveBasket || saved !== null) refresh();
+    this.#stopWatching = watchTabs(this.#options.hall.plan.eventId, () => this.#refresh());
+    if (mayHaveBasket || saved !== null) this.#refresh();
   }
 
   /** Stops because the visitor has left the page. The seats stay held, and another instance can restore them. */
@@ -202,10 +198,11 @@ export class Basket {
     this.isLocked.value = true;
   }
 
+  /** The failed payment may have extended the hold, so the server decides whether it has ended. */
   unlock(): void {
     this.isLocked.value = false;
-    if (this.timer.secondsLeft.peek() === 0) this.expire();
-    else this.#sending ??= this.#send().finally(() => (this.#sending = null));
+    if (this.timer.secondsLeft.peek() === 0) this.timer.stop();
+    this.#refresh();
   }
 
   /** Forgets the seats without releasing them, because they have been bought. */
@@ -218,6 +215,11 @@ export class Basket {
     this.#prices.value = new Map();
     this.seats.value = this.#sent;
     tabStorage.removeItem(this.#storageKey);
+  }
+
+  #refresh(): void {
+    this.#isStale = true;
+    this.#sending ??= this.#send().finally(() => (this.#sending = null));
   }
 
   #isStanding(seat: number): boolean {

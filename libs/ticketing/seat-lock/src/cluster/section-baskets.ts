@@ -84,6 +84,9 @@ export class SectionBaskets {
   }
 }
 
+/** A failed payment extends each of its sections separately, so the part with the earliest deadline stands for all. */
 function findHeld(parts: readonly BasketPart[], token: string | undefined): BasketPart | undefined {
-  return parts.find((part) => part.seatIds.length > 0 && (token === undefined || part.token === token));
+  return parts
+    .toSorted((a, b) => a.hold.heldUntil - b.hold.heldUntil)
+    .find((part) => part.seatIds.length > 0 && (token === undefined || part.token === token));
 }

@@ -17,8 +17,8 @@
 -- Nothing is published for a basket, so it has no epoch, and the database can sell its seats as if they were free.
 --
 -- A buyer has at most one basket per event: a hash with its token, deadline ("until"), remaining extensions and seats
--- (labels separated by "|"). It expires with its seats. Seats that are being paid for belong to an attempt, and return to
--- the basket if the attempt is released.
+-- (labels separated by "|"). Seats that are being paid for belong to an attempt, and return to the basket if the attempt
+-- is released. A payment can last beyond the deadline, so the hash expires an hour after its seats.
 
 -- Format version of the keys, stored in the field "#ready" of the hash of epochs.
 local VERSION = 1
@@ -104,9 +104,23 @@ local function held_by_basket(basket_key, basket)
   return keys, prices
 end
 
+local function save_deadline(basket_key, basket)
+  redis.call('HSET', basket_key, 'until', whole(basket.locked_until), 'extensions', basket.extensions)
+  redis.call('PEXPIREAT', basket_key, whole(basket.locked_until + HOUR_MS))
+end
+
 local function put_in_basket(key, basket, session, price)
   local value = table.concat({ 'B', '0', basket.token, session, whole(basket.locked_until), price }, '|')
   hold_seat(key, value, basket.locked_until)
+end
+
+local function extend_basket(basket_key, basket, session, locked_until, extensions)
+  basket.locked_until, basket.extensions = locked_until, extensions
+  local owned, prices = held_by_basket(basket_key, basket)
+  for label, key in pairs(owned) do
+    put_in_basket(key, basket, session, prices[label])
+  end
+  save_deadline(basket_key, basket)
 end
 
 local function sell_seat(key, epoch, order, reservation)

@@ -73,8 +73,7 @@ end
 if #labels == 0 then
   redis.call('DEL', KEYS[3])
 else
-  redis.call('HSET', KEYS[3], 'token', basket.token, 'until', whole(basket.locked_until), 'extensions',
-    basket.extensions, 'seats', table.concat(labels, '|'))
-  redis.call('PEXPIREAT', KEYS[3], whole(basket.locked_until))
+  redis.call('HSET', KEYS[3], 'token', basket.token, 'seats', table.concat(labels, '|'))
+  save_deadline(KEYS[3], basket)
 end
 return result

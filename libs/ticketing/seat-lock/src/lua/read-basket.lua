@@ -1,7 +1,7 @@
 -- KEYS  basket
 -- Returns { now, token, lockedUntil, extensionsLeft, "label|price" of each held seat }, or { now } if there is no basket.
 local basket = read_basket(KEYS[1])
-if not basket.token then
+if not basket.token or basket.locked_until < now() then
   return { whole(now()) }
 end
 local result = { whole(now()), basket.token, whole(basket.locked_until), basket.extensions }
