@@ -33,6 +33,24 @@ describe('the checkout', { tags: 'chromium' }, () => {
     expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
   });
 
+  it('T8: says which seats have gone, in an open tab and in one that is opened later', { tags: 'long' }, async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18', 'A-4-19');
+    const other = await page.context().newPage();
+    await other.goto(shop.url);
+    await other.getByRole('button', { name: /^Remove .*19/ }).click();
+    await page.getByRole('region', { name: 'Your basket' }).getByText('no longer in your basket').waitFor();
+    await page.getByRole('button', { name: 'Hold them again' }).click();
+    await expect.poll(() => basketSeats(other), poll).toHaveLength(2);
+
+    const later = await page.context().newPage();
+    await Promise.all([page.close(), other.close()]);
+    await later.request.put(`${shop.url}/events/spring-gala/basket`, { data: { seats: [] } });
+    await later.goto(shop.url);
+    await later.getByRole('region', { name: 'Your basket' }).getByText('Your seats are no longer held.').waitFor();
+  });
+
   it('restores the basket from the server if the tab has lost its copy', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);

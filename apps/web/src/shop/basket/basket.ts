@@ -9,20 +9,21 @@ import type { Basket as BasketContents, CurrentBasket, Problem } from '@seatlog/
 import type { Hall } from '../../seat-map/hall.ts';
 import { findNearestSeat } from '../../seat-map/nearest-seat.ts';
 import { announce } from '../../page/announcer.tsx';
-import { hallTexts as texts } from '../../seat-map/hall-texts.ts';
+import { noticeTexts as texts } from './notice-texts.ts';
 import { isRefusal, pause, type Failure } from '../../page/http.ts';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 import { describeRefusal } from './refusal-texts.ts';
 import { watchTabs } from './tabs.ts';
-import { tabStorage } from '../../page/storage.ts';
+import { forgetBasket, readSavedBasket, saveBasket } from './saved-basket.ts';
 
 const DEFAULT_MAX_SEATS = 6;
 
 export type BasketNotice =
   /** Other buyers have these seats. */
   | { readonly type: 'taken'; readonly seats: readonly number[]; readonly alternative: number | null }
-  | { readonly type: 'expired'; readonly seats: readonly number[] }
+  /** `removed`: before the end of the hold, and not by this tab. */
+  | { readonly type: 'expired' | 'removed'; readonly seats: readonly number[] }
   | { readonly type: 'none-found'; readonly wish: SeatWish }
   /** No neighbours were free. */
   | { readonly type: 'apart' }
@@ -53,7 +54,6 @@ export class Basket {
   readonly currency: string;
   #isClosed = false;
   readonly #options: BasketOptions;
-  readonly #storageKey: string;
   #token: string | undefined;
   /** The seats that the server knows. */
   #sent: readonly number[] = this.seats.peek();
@@ -62,7 +62,7 @@ export class Basket {
   /** Prices that the server has named, which may differ from those of the map. */
   readonly #prices: Signal<ReadonlyMap<number, number>> = signal(new Map());
   #isStale = false;
-  #stopWatching = () => {};
+  #subscriptions: readonly (() => void)[] = [];
   #sending: Promise<void> | null = null;
   /** Seats that the server has yet to pick. A wish for a section adds to the basket; any other replaces its seats. */
   readonly #wishes: Signal<readonly SeatWish[]> = signal([]);
@@ -72,7 +72,6 @@ export class Basket {
     this.#options = options;
     this.maxSeats = layout.plan.maxSeatsPerOrder ?? DEFAULT_MAX_SEATS;
     this.currency = layout.plan.currency;
-    this.#storageKey = `seatlog.basket.${layout.plan.eventId}`;
     this.total = computed(() => this.seats.value.reduce((sum, seat) => sum + this.priceOf(seat), 0));
     effect(() => options.hall.setYours(this.seats.value));
   }
@@ -103,21 +102,23 @@ export class Basket {
    * no longer.
    */
   restore(mayHaveBasket: boolean): void {
-    const saved = JSON.parse(tabStorage.getItem(this.#storageKey) ?? 'null') as SavedBasket | null;
+    const { hall } = this.#options;
+    const saved = readSavedBasket(hall.plan.eventId);
     if (saved !== null) {
       this.#token = saved.token;
       this.#held = this.#toSeats(saved.heldIds ?? (saved.token === undefined ? [] : saved.seatIds));
       this.#sent = this.#held;
       this.seats.value = this.#toSeats(saved.seatIds);
     }
-    this.#stopWatching = watchTabs(this.#options.hall.plan.eventId, () => this.#refresh());
-    if (mayHaveBasket || saved !== null) this.#refresh();
+    const refresh = (): void => this.#refresh();
+    this.#subscriptions = [watchTabs(hall.plan.eventId, refresh), onSeatLost(hall, refresh)];
+    if (mayHaveBasket || saved !== null) refresh();
   }
 
   /** Stops because the visitor has left the page. The seats stay held, and another instance can restore them. */
   close(): void {
     this.#isClosed = true;
-    this.#stopWatching();
+    for (const stop of this.#subscriptions) stop();
     this.timer.stop();
   }
 
@@ -155,7 +156,9 @@ export class Basket {
   /** Holds the seats that are still free after a hold has ended, and as many standing places as before. */
   holdAgain(seats: readonly number[]): void {
     const { hall } = this.#options;
-    this.#choose(seats.filter((seat) => !this.#isStanding(seat) && hall.lookOf(seat) === 'free'));
+    const free = seats.filter((seat) => !this.#isStanding(seat) && hall.lookOf(seat) === 'free');
+    if (!this.#hasRoomFor(this.seats.peek().length + free.length)) return;
+    this.#choose([...this.seats.peek(), ...free]);
     const standing = seats.filter((seat) => this.#isStanding(seat));
     for (const [{ name }, { length }] of Map.groupBy(standing, (seat) => hall.layout.rowOf(seat).section)) {
       this.#wish({ count: length, section: name });
@@ -214,7 +217,7 @@ export class Basket {
     this.#held = [];
     this.#prices.value = new Map();
     this.seats.value = this.#sent;
-    tabStorage.removeItem(this.#storageKey);
+    forgetBasket(this.#options.hall.plan.eventId);
   }
 
   #refresh(): void {
@@ -294,9 +297,9 @@ export class Basket {
     const held = this.#toSeats(seats.map(({ seatId }) => seatId));
     const before = this.#held;
     this.challenges.value = challenges;
-    // If time was left, another tab has paid for the seats or released them.
     const hasTimeLeft = (this.timer.secondsLeft.peek() ?? 0) > 1;
     if (token === null && before.length > 0 && !hasTimeLeft && challenges.length === 0) return this.expire();
+    const removed = this.seats.peek().filter((seat) => before.includes(seat) && !held.includes(seat));
     const merge = (own: readonly number[]) => [
       ...new Set([
         ...own.filter((seat) => held.includes(seat) || !before.includes(seat)),
@@ -306,6 +309,8 @@ export class Basket {
     this.#sent = merge(this.#sent);
     this.seats.value = merge(this.seats.peek()).slice(0, Math.max(this.maxSeats, held.length));
     this.#remember(token ?? undefined, seats, token === null ? null : hold);
+    // The seats of an open challenge are still the visitor's.
+    if (removed.length > 0 && challenges.length === 0) this.#notify({ type: 'removed', seats: removed }, texts.removed);
   }
 
   #remember(token: string | undefined, seats: BasketContents['seats'], hold: HeldSeats['hold']): void {
@@ -315,10 +320,11 @@ export class Basket {
     this.#save();
     if (hold === null) this.timer.stop();
     else this.timer.start(hold);
-    const shown = this.notice.peek()?.type;
-    // A hold only seems to have ended if another tab has extended it while this one slept.
-    const isHeldAfterAll = shown === 'expired' && hold !== null;
-    if (shown === 'unreachable' || shown === 'busy' || isHeldAfterAll) this.notice.value = null;
+    const shown = this.notice.peek();
+    // Another tab may have extended the hold while this one slept, or its payment may have failed.
+    const saysGone = shown?.type === 'expired' || shown?.type === 'removed';
+    const isHeldAfterAll = saysGone && shown.seats.some((seat) => this.#held.includes(seat));
+    if (shown?.type === 'unreachable' || shown?.type === 'busy' || isHeldAfterAll) this.notice.value = null;
   }
 
   async #pick(wish: SeatWish): Promise<void> {
@@ -405,12 +411,11 @@ export class Basket {
   }
 
   #save(): void {
-    const saved: SavedBasket = {
+    saveBasket(this.#options.hall.plan.eventId, {
       seatIds: this.seatIds,
       heldIds: this.#held.map((seat) => this.#options.hall.layout.seatIdOf(seat)),
       token: this.#token,
-    };
-    tabStorage.setItem(this.#storageKey, JSON.stringify(saved));
+    });
   }
 
   #toSeats(seatIds: readonly string[]): readonly number[] {
@@ -418,10 +423,16 @@ export class Basket {
   }
 }
 
-interface SavedBasket {
-  readonly seatIds: readonly string[];
-  readonly heldIds?: readonly string[];
-  readonly token: string | undefined;
+/** Calls `listener` when the seat map stops showing one of the visitor's seats as held. Returns a function that stops. */
+function onSeatLost(hall: Hall, listener: () => void): () => void {
+  const held = new Set<number>();
+  return hall.onSeatsChanged((seats) => {
+    for (const seat of seats) {
+      const isYours = hall.lookOf(seat) === 'yours';
+      if (isYours && hall.stateOf(seat) === 'h') held.add(seat);
+      else if (held.delete(seat) && isYours) listener();
+    }
+  });
 }
 
 function isSame(a: readonly number[], b: readonly number[]): boolean {

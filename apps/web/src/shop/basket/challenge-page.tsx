@@ -1,6 +1,6 @@
 /** An order that waits for the bank or for 3-D Secure. The bank returns to this page, and any tab of the session can open it. */
 import { useSignal } from '@preact/signals';
-import type { AcceptedReservation, Problem } from '@seatlog/contracts';
+import type { AcceptedReservation, CurrentBasket, Problem } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
 import { useEffect, useRef } from 'preact/hooks';
 import { pause, sendRequest } from '../../page/http.ts';
@@ -11,6 +11,7 @@ import { refreshTickets } from '../tickets/ticket-refresh.ts';
 import styles from './challenge-page.module.css';
 import { classifyFailure } from './payment-outcome.ts';
 import { paymentTexts as texts } from './payment-texts.ts';
+import { saveBasket } from './saved-basket.ts';
 import { notifyTabs } from './tabs.ts';
 
 /** The buyer may confirm in another tab or on a phone. Each poll is a request to the payment provider. */
@@ -23,6 +24,8 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
   /** Null until the server has a result. */
   const problem = useSignal<Problem | null>(null);
   const delay = useSignal<'bank' | 'unknown' | null>(null);
+  /** Whether the seats are back in the basket after a failure; null if that is not known. */
+  const isHeld = useSignal<boolean | null>(null);
   const method = isAbandoning.value ? 'DELETE' : 'POST';
 
   useEffect(() => {
@@ -43,6 +46,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
           }
           if (reply.problem?.reason === 'authentication_abandoned')
             return navigation.current.route(`/hall/${eventId}`, true);
+          if (!isWaiting) isHeld.value = await hasBasket(eventId);
           problem.value = reply.problem;
           if (!isWaiting) return;
           await pause(POLL_MS);
@@ -91,11 +95,11 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
         {problem.value !== null && challengeUrl === undefined && (
           <>
             <p class="message alarm" role="alert">
-              {texts.problem(problem.value, false)}
+              {texts.problem(problem.value, false)} {isHeld.value !== null && texts.afterFailure(isHeld.value)}
             </p>
             <div class={styles['actions']}>
               <a class="button main large" href={`/hall/${eventId}`}>
-                {texts.backToSeats}
+                {isHeld.value === false ? texts.chooseAgain : texts.backToSeats}
               </a>
             </div>
           </>
@@ -103,4 +107,14 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
       </main>
     </div>
   );
+}
+
+/** Also saves the basket, so that the page with the map can say if it has ended by then. Null without a response. */
+async function hasBasket(eventId: string): Promise<boolean | null> {
+  const reply = await sendRequest<CurrentBasket>(`/events/${eventId}/basket`);
+  if (!reply.ok) return null;
+  const { token, seats } = reply.value;
+  const seatIds = seats.map(({ seatId }) => seatId);
+  if (token !== null) saveBasket(eventId, { token, seatIds, heldIds: seatIds });
+  return token !== null;
 }

@@ -5,6 +5,8 @@ export const noticeTexts = {
   ...hallTexts,
   unreachable: "We can't reach the shop. Your seats stay selected, and we keep trying.",
   busy: 'The shop is very busy. Your seats stay selected, and we keep trying to hold them.',
+  removed: 'These seats are no longer in your basket.',
+  ifPaid: 'If you have paid for them, you find them under My tickets.',
   stillFree: 'still available',
   gone: 'taken',
   holdAgain: 'Hold them again',

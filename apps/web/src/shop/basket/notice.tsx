@@ -34,7 +34,8 @@ export function Notice({ hall, basket, notice }: NoticeProps) {
       );
     }
     case 'expired':
-      return <Expired hall={hall} basket={basket} seats={notice.seats} />;
+    case 'removed':
+      return <GoneSeats hall={hall} basket={basket} notice={notice} />;
     case 'full':
       return <p class={styles['notice']}>{texts.full(basket.maxSeats)}</p>;
     case 'none-found':
@@ -54,14 +55,18 @@ export function Notice({ hall, basket, notice }: NoticeProps) {
   }
 }
 
-/** Lists the seats of a hold that has ended, and which of them are still available. */
-function Expired({ hall, basket, seats }: Omit<NoticeProps, 'notice'> & { readonly seats: readonly number[] }) {
+interface GoneSeatsProps extends NoticeProps {
+  readonly notice: Extract<BasketNotice, { readonly type: 'expired' | 'removed' }>;
+}
+
+/** Lists the seats that have left the basket, and which of them are still available. */
+function GoneSeats({ hall, basket, notice: { type, seats } }: GoneSeatsProps) {
   const { layout } = hall;
   for (const seat of seats) hall.watchRow(layout.rowOf(seat).index);
   const free = seats.filter((seat) => hall.lookOf(seat) === 'free');
   return (
-    <div class={`message alarm ${styles['expired']}`}>
-      <b>{texts.expired}</b>
+    <div class={`message ${type === 'expired' ? 'alarm' : ''} ${styles['expired']}`}>
+      <b>{texts[type]}</b>
       <ul>
         {seats.map((seat) => (
           <li key={seat}>
@@ -69,6 +74,7 @@ function Expired({ hall, basket, seats }: Omit<NoticeProps, 'notice'> & { readon
           </li>
         ))}
       </ul>
+      {seats.some((seat) => hall.lookOf(seat) === 'sold') && <p>{texts.ifPaid}</p>}
       {free.length > 0 && (
         <button type="button" class="button" data-leaves onClick={() => basket.holdAgain(seats)}>
           {texts.holdAgain}

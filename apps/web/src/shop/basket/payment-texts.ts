@@ -87,6 +87,8 @@ export const paymentTexts = {
   toBank: 'Continue to your bank',
   otherCard: 'Use another card',
   notPaid: 'The payment did not go through',
+  afterFailure: (isHeld: boolean) => (isHeld ? 'Your seats are held for a short time.' : hallTexts.expired),
+  chooseAgain: 'Choose seats again',
   backToSeats: 'Back to your seats',
   unknownChallenge:
     'This payment was started in another browser, or more than a day ago. If it went through, its ticket is under My tickets in that browser.',

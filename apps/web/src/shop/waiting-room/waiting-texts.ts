@@ -37,7 +37,7 @@ export const waitingTexts = {
     },
     expired: {
       title: 'Your turn has ended',
-      lead: 'We kept it for 10 minutes. You can join again at the end of the queue.',
+      lead: 'We kept it for 10 minutes, and no seats are held for you. You can join again at the end of the queue.',
       action: joinAgain,
     },
     'no-cookies': {

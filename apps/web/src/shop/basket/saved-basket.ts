@@ -1,0 +1,27 @@
+/** What the browser remembers of a basket. The server owns it, but this copy lets a page say which seats have gone. */
+import { browserStorage, tabStorage } from '../../page/storage.ts';
+
+interface SavedBasket {
+  readonly seatIds: readonly string[];
+  readonly heldIds?: readonly string[];
+  readonly token: string | undefined;
+}
+
+const keyOf = (eventId: string): string => `seatlog.basket.${eventId}`;
+
+/** Returns the copy of this tab. A new tab gets the seats that any tab has last seen held. */
+export function readSavedBasket(eventId: string): SavedBasket | null {
+  const key = keyOf(eventId);
+  return JSON.parse(tabStorage.getItem(key) ?? browserStorage.getItem(key) ?? 'null') as SavedBasket | null;
+}
+
+export function saveBasket(eventId: string, basket: Required<SavedBasket>): void {
+  const key = keyOf(eventId);
+  tabStorage.setItem(key, JSON.stringify(basket));
+  if (basket.heldIds.length === 0) browserStorage.removeItem(key);
+  else browserStorage.setItem(key, JSON.stringify({ ...basket, seatIds: basket.heldIds }));
+}
+
+export function forgetBasket(eventId: string): void {
+  for (const storage of [tabStorage, browserStorage]) storage.removeItem(keyOf(eventId));
+}
