@@ -1,7 +1,7 @@
 import { BookingError, galaPlan } from '@seatlog/web/testing';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
-import { basketSeats, chooseSeats, confirmation, heldFor, pay, seatCell } from './shop-page.ts';
+import { basketSeats, chooseSeats, confirmation, heldFor, pay, seatCell, secondsLeft } from './shop-page.ts';
 
 const poll = { timeout: 60_000 };
 const reservations = { method: 'POST', path: '/events/spring-gala/reservations' };
@@ -49,6 +49,21 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await later.request.put(`${shop.url}/events/spring-gala/basket`, { data: { seats: [] } });
     await later.goto(shop.url);
     await later.getByRole('region', { name: 'Your basket' }).getByText('Your seats are no longer held.').waitFor();
+  });
+
+  it('W6: extends the hold of a buyer who types, and asks one who has stopped', { tags: 'long' }, async () => {
+    const shop = await startShop();
+    const page = await openPage('about:blank');
+    await page.clock.install();
+    await page.goto(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    await page.clock.fastForward(1000 * ((await secondsLeft(page)) - 75));
+    await page.keyboard.press('Tab');
+    await Promise.all([page.waitForResponse(/extension$/), page.clock.fastForward('00:16')]);
+    await expect.poll(() => secondsLeft(page), poll).toBeGreaterThan(120);
+    expect(await page.getByRole('dialog').count()).toBe(0);
+    await page.clock.fastForward(1000 * ((await secondsLeft(page)) - 58));
+    await page.getByRole('dialog', { name: 'Do you need more time?' }).waitFor();
   });
 
   it('restores the basket from the server if the tab has lost its copy', { tags: 'long' }, async () => {
