@@ -306,11 +306,7 @@ class SaleSimulation {
   #fillBaskets(buyers: number): void {
     const { abandoned, shoppingSeconds } = this.#sale;
     const leaving = this.#portion(buyers, abandoned);
-    const holdMs = maxHoldMs({
-      waiting: this.#waiting,
-      shoppers: { size: this.#shoppers, shoppingMs: this.#shoppingMs },
-      lastRound: { seatsLeft: this.#unsold * this.#sale.seatsPerOrder },
-    });
+    const holdMs = maxHoldMs(this.#waiting, Math.max(0, this.#free - this.#choosing.size));
     this.#abandonedBaskets.add(this.#now + Math.min(BASKET_HOLD_SECONDS, Math.ceil(holdMs / 1000)), leaving);
     this.#absentShoppers.add(this.#now + SHOPPING_MS / 1000, leaving);
     for (let buyer = leaving; buyer < buyers; buyer += 1) {

@@ -62,6 +62,9 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await closed.getByText('People ahead of you 0').waitFor();
     const phone = await openPage(url, { viewport: { width: 360, height: 740 } });
     await phone.getByText('People ahead of you 1').waitFor();
+    await phone.getByRole('heading', { name: 'A ticket is unlikely' }).waitFor();
+    await closed.getByText('Some may come back').waitFor();
+    expect(await closed.getByText('Estimated wait').isVisible()).toBe(false);
     await phone.getByText('Show the hall').click();
     await phone.getByRole('figure').getByText('2 available').waitFor();
     expect(await phone.evaluate(() => document.documentElement.scrollWidth)).toBe(360);

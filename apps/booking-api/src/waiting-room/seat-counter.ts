@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { type Queue, ROUND_MS, type SeatCounts, SEATS_PER_BUYER } from '@seatlog/booking';
+import { type Queue, ROUND_MS, type SeatCounts } from '@seatlog/booking';
 import { errorMessage } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
@@ -13,8 +13,13 @@ const PLENTY = { msPerFreeSeat: 1, maxMs: 10_000 };
 /** Fewer baskets say little about how many seats the other buyers take. */
 const MIN_HOLDERS = 20;
 
+interface Counted extends SeatCounts {
+  /** The end of each session's hold. */
+  readonly deadlines: ReadonlyMap<string, number>;
+}
+
 interface Count {
-  result: Promise<SeatCounts | null>;
+  result: Promise<Counted | null>;
   expiresAt: number;
 }
 
@@ -50,15 +55,18 @@ export class SeatCounter {
   }
 
   /** Returns null after Redis has lost its data, because all seats then appear to be free. */
-  async #read({ event, seats, parkedSeats }: CatalogueEntry, previous?: Count['result']): Promise<SeatCounts | null> {
+  async #read({ event, seats, parkedSeats }: CatalogueEntry, previous?: Count['result']): Promise<Counted | null> {
     const at = Date.now();
     const seatIds = seats.map(({ seatId }) => seatId).filter((seatId) => !parkedSeats.has(seatId));
     const states = await this.seatLock.readSeats(seatIds);
     if (!(await this.seatLock.isLoaded(event.eventId, seatIds))) return null;
     const free = states.filter(({ state }) => state === 'FREE').length;
     const held = states.filter((seat) => seat.state === 'HELD');
-    const holders = new Set(held.map(({ sessionId }) => sessionId));
-    const perBuyer = holders.size >= MIN_HOLDERS ? held.length / holders.size : (await previous)?.perBuyer;
-    return { free, unsold: free + held.length, holders, perBuyer: perBuyer ?? SEATS_PER_BUYER, at };
+    const deadlines = new Map(held.map(({ sessionId, lockedUntil }) => [sessionId, lockedUntil]));
+    const [holders, before] = [new Set(deadlines.keys()), await previous];
+    const ended = new Set(before?.expired);
+    for (const [sessionId, deadline] of before?.deadlines ?? []) if (deadline <= Date.now()) ended.add(sessionId);
+    const perBuyer = holders.size >= MIN_HOLDERS ? held.length / holders.size : before?.perBuyer;
+    return { free, unsold: free + held.length, holders, expired: ended.difference(holders), deadlines, perBuyer, at };
   }
 }

@@ -68,6 +68,7 @@ export class WaitingRoomService {
       waiting: queue?.waiting ?? 0,
       admittedPerSecond,
       seatsLeft: queue?.lastRound?.seatsLeft ?? null,
+      outlook: queue?.lastRound?.outlook,
       poll: pollSchedule(queue?.admittedPerSecond(now, RECENT_PACE_MS) ?? 0, queue?.uncalled),
       saleStartsAt: saleStartsAt?.getTime() ?? null,
       now,
@@ -138,7 +139,7 @@ export class WaitingRoomService {
   /** Returns Infinity unless the queue needs the seats of abandoned baskets. */
   maxHoldMs(eventId: string): number {
     const queue = this.log.knownQueueOf(eventId);
-    return queue === undefined ? Infinity : maxHoldMs(queue);
+    return maxHoldMs(queue?.waiting ?? 0, queue?.lastRound?.outlook?.likelyTurns);
   }
 
   /** Uses the buyer's place for an order. Idempotent. Returns false if another order has used it. */

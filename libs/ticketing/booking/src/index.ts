@@ -98,9 +98,8 @@ export {
   mustPause,
   nextRound,
   type SaleLoad,
-  SEATS_PER_BUYER,
-  type SeatCounts,
 } from './waiting-room/admission.ts';
+export { SEATS_PER_BUYER, type SeatCounts } from './waiting-room/supply.ts';
 export { Pace } from './waiting-room/pace.ts';
 export { SHOPPING_MS } from './waiting-room/shoppers.ts';
 export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';

@@ -19,6 +19,11 @@ export const queueStatusSchema = z.object({
   admittedPerSecond: z.number(),
   seatsLeft: z.int().nullable(),
   /**
+   * The first `likelyTurns` waiting buyers can expect a seat, and are admitted at about `turnsPerSecond`. Beyond
+   * `possibleTurns`, a ticket is unlikely. Missing until the seats have been counted.
+   */
+  outlook: z.object({ likelyTurns: z.int(), possibleTurns: z.int(), turnsPerSecond: z.number() }).optional(),
+  /**
    * Read the status again after `msPerPlace` for each buyer ahead, within the limits. Request the place instead once
    * `checkInMs` have passed since you last did, or you count as gone.
    */

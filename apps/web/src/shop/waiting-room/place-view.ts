@@ -4,17 +4,17 @@ import { formatNumber, formatStart } from '../../page/formats.ts';
 import { formatCountdown, secondsUntil } from '../basket/countdown.ts';
 import { element, setTexts, setVisible } from './elements.ts';
 import type { PlaceWatcher } from './place-watcher.ts';
-import { peopleAhead, waitMinutes } from './progress.ts';
+import { peopleAhead } from './progress.ts';
+import type { Prospect } from './prospect.ts';
 import { waitingTexts as texts } from './waiting-texts.ts';
 
 type View = keyof typeof texts.views;
 
-const SEATS_PER_BUYER = 2;
-
 export function showPlace(watcher: PlaceWatcher, event: WaitingEvent | undefined): void {
-  const { place } = watcher;
+  const { place, prospect } = watcher;
   const view = viewOf(watcher);
-  const { title, lead, action = '' }: { title: string; lead: string; action?: string } = texts.views[view];
+  const doubt = view === 'waiting' ? texts.doubts[prospect.type] : undefined;
+  const { title, lead, action = '' }: { title: string; lead: string; action?: string } = doubt ?? texts.views[view];
   const isDraw = view === 'in-draw' || view === 'after-draw';
   const isWaiting = isDraw || view === 'waiting';
   const notice = noticeOf(view, watcher);
@@ -26,6 +26,9 @@ export function showPlace(watcher: PlaceWatcher, event: WaitingEvent | undefined
     card: isWaiting,
     progress: !isDraw,
     position: !isDraw,
+    wait: doubt === undefined,
+    'wait-label': doubt === undefined,
+    'turn-advice': doubt === undefined,
     draw: isDraw,
     notice: notice !== '',
     advice: isWaiting,
@@ -40,7 +43,7 @@ export function showPlace(watcher: PlaceWatcher, event: WaitingEvent | undefined
     document.title = `${place !== null && view === 'waiting' ? texts.tabTitle(peopleAhead(place)) : title} · Seatlog`;
   }
   if (place !== null) setTexts({ updated: texts.updated(place.queue.now) });
-  if (place !== null && view === 'waiting') showPosition(place);
+  if (place !== null && view === 'waiting') showPosition(place, prospect);
   showCountdown(watcher);
 }
 
@@ -55,14 +58,14 @@ export function showCountdown({ place, clock }: PlaceWatcher): void {
   });
 }
 
-function showPosition(place: Place): void {
-  const { admitted, seatsLeft } = place.queue;
+function showPosition(place: Place, prospect: Prospect): void {
+  const { admitted, seatsLeft, now } = place.queue;
   const number = place.number ?? 0;
   Object.assign(element('progress'), { max: number, value: admitted });
   setTexts({
     caption: texts.ahead,
     figure: formatNumber(peopleAhead(place)),
-    wait: texts.minutes(waitMinutes(place)),
+    wait: prospect.type === 'turn' ? texts.wait(prospect.from - now, prospect.to - now) : texts.unknown,
     number: formatNumber(number),
     seats: seatsLeft === null ? texts.unknown : formatNumber(seatsLeft),
   });
@@ -79,9 +82,5 @@ function viewOf({ place, failure, isWatching }: PlaceWatcher): View {
 function noticeOf(view: View, { place, failure, isWatching }: PlaceWatcher): string {
   if (!isWatching) return '';
   if (failure !== null) return texts.interrupted(failure.problem?.code === 'OVERLOADED', place !== null);
-  if (place === null || view !== 'waiting') return '';
-  const { phase, seatsLeft } = place.queue;
-  if (phase === 'paused') return texts.paused;
-  if (seatsLeft !== null && peopleAhead(place) * SEATS_PER_BUYER >= seatsLeft) return texts.mayNotLast;
-  return phase === 'last-seats' ? texts.lastSeats : '';
+  return view === 'waiting' && place?.queue.phase === 'paused' ? texts.paused : '';
 }

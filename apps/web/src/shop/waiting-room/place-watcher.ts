@@ -7,6 +7,7 @@ import { type Failure, pauseAfter, type Reply, sendRequest } from '../../page/ht
 import { onWake } from '../../page/wake.ts';
 import { ServerClock } from '../../stream/server-clock.ts';
 import { hasChanged, isUnknownEvent, needsCheckIn, pollDelayMs, withStatus } from './progress.ts';
+import { type Prospect, prospectOf } from './prospect.ts';
 
 /** Spreads the requests of buyers who arrived together. */
 const JITTER = 0.2;
@@ -15,6 +16,7 @@ const MAX_RETRY_MS = 10_000;
 
 export class PlaceWatcher {
   place: Place | null = null;
+  prospect: Prospect = { type: 'unknown' };
   /** Of the latest request. */
   failure: Failure | null = null;
   /** False before `join`, and after a failure that no retry can mend. */
@@ -64,6 +66,7 @@ export class PlaceWatcher {
     if (reply.ok) {
       if (reply.value.queue !== this.place?.queue) this.clock.update(reply.value.queue.now);
       this.place = reply.value;
+      this.prospect = prospectOf(reply.value, this.prospect);
     } else if (reply.status === 401 || isUnknownEvent(reply)) this.isWatching = false;
   }
 

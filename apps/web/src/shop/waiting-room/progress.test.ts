@@ -1,6 +1,8 @@
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { expect, it } from 'vitest';
-import { hasChanged, needsCheckIn, peopleAhead, pollDelayMs, waitMinutes, withStatus } from './progress.ts';
+import { hasChanged, needsCheckIn, peopleAhead, pollDelayMs, withStatus } from './progress.ts';
+import { type Prospect, prospectOf } from './prospect.ts';
+import { waitingTexts } from './waiting-texts.ts';
 
 const queue: QueueStatus = {
   phase: 'admitting',
@@ -20,17 +22,51 @@ const place = (number: number | null, change: Partial<QueueStatus> = {}): Place 
   queue: { ...queue, ...change },
 });
 
-it('Q8: estimates the wait from the pace of the queue, but not while it does not move', () => {
-  expect(peopleAhead(place(101))).toBe(0);
-  expect(waitMinutes(place(6100))).toEqual({ low: 7, high: 15 });
-  expect(waitMinutes(place(6100, { phase: 'paused' }))).toBeNull();
-  expect(waitMinutes(place(6100, { admittedPerSecond: 0 }))).toBeNull();
+const outlook = { likelyTurns: 8000, possibleTurns: 10_000, turnsPerSecond: 20 };
+
+/** Returns what one page shows after each status. */
+function shownAfter(...updates: readonly (readonly [ahead: number, Partial<QueueStatus>?])[]): string[] {
+  let shown: Prospect = { type: 'unknown' };
+  return updates.map(([ahead, change]) => {
+    const now = change?.now ?? 0;
+    shown = prospectOf({ ...place(1, { outlook, ...change }), ahead }, shown);
+    return shown.type === 'turn' ? waitingTexts.wait(shown.from - now, shown.to - now) : shown.type;
+  });
+}
+
+it('Q8: shows a wait only to a buyer who can expect a seat', () => {
+  const last = { admittedPerSecond: 0.05, outlook: { ...outlook, likelyTurns: 0, possibleTurns: 700 } };
+  expect(shownAfter([12_000], [8200], [6000], [10])).toEqual([
+    'unlikely',
+    'uncertain',
+    '2 to 10 minutes',
+    'Under a minute',
+  ]);
+  expect(shownAfter([6768, last], [300, last])).toEqual(['unlikely', 'in-baskets']);
+  expect(shownAfter([10, { phase: 'paused' }], [10, { outlook: undefined }])).toEqual(['unknown', 'unknown']);
+});
+
+it('Q8: counts the wait down while the pace wavers, and corrects it only when it cannot hold', () => {
+  const at = (minute: number, turnsPerSecond: number) => ({
+    now: 60_000 * minute,
+    outlook: { ...outlook, turnsPerSecond },
+  });
+  expect(shownAfter([6000], [4800, at(1, 12)], [3600, at(2, 20)], [3000, at(3, 13)], [2900, at(4, 5)])).toEqual([
+    '2 to 10 minutes',
+    '1 to 9 minutes',
+    'Up to 6 minutes',
+    'Up to 5 minutes',
+    '4 to 18 minutes',
+  ]);
+});
+
+it('Q8: does not alternate between prospects at their limits', () => {
+  expect(shownAfter([8010], [7990], [10_010], [9990])).toEqual(['uncertain', 'uncertain', 'unlikely', 'unlikely']);
 });
 
 it('L17: counts only the people ahead who are present, and checks in while it waits', () => {
   const poll = { ...queue.poll, checkInMs: 15_000 };
   const waiting = { ...place(6100, { turns: 90, poll }), ahead: 300 };
-  expect(waitMinutes(waiting)).toEqual({ low: 0, high: 1 });
   expect([140, 900].map((turns) => peopleAhead(withStatus(waiting, { ...queue, turns })))).toEqual([250, 0]);
   expect([14_999, 15_000].map((ms) => needsCheckIn(waiting, ms))).toEqual([false, true]);
 });

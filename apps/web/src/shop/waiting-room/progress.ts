@@ -2,9 +2,6 @@
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import type { Failure } from '../../page/http.ts';
 
-/** The wait is shown as a range around the estimate, because the pace of the queue changes. */
-const RANGE = { low: 0.7, high: 1.5 };
-
 export function peopleAhead({ number, ahead, queue }: Place): number {
   return number === null ? queue.places : (ahead ?? Math.max(0, number - queue.admitted - 1));
 }
@@ -28,14 +25,6 @@ export function needsCheckIn(place: Place, sinceCheckInMs: number): boolean {
   const { state, queue } = place;
   if (mayShop(place) || hasChanged(place, queue)) return true;
   return state === 'waiting' && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity);
-}
-
-/** Returns null while the queue does not move. */
-export function waitMinutes(place: Place): { readonly low: number; readonly high: number } | null {
-  const { phase, admittedPerSecond } = place.queue;
-  if (phase === 'paused' || admittedPerSecond === 0) return null;
-  const minutes = (peopleAhead(place) + 1) / admittedPerSecond / 60;
-  return { low: Math.floor(minutes * RANGE.low), high: Math.ceil(minutes * RANGE.high) };
 }
 
 /** Returns whether the status implies that the place has another state now. */

@@ -1,11 +1,28 @@
 import { formatNumber, formatTime } from '../../page/formats.ts';
-import type { waitMinutes } from './progress.ts';
+import type { Prospect } from './prospect.ts';
 
-const unknown = 'Not known right now';
 const join = 'Join the queue';
 const joinAgain = 'Join the queue again';
+const inQueue = "You're in the queue";
+
+/** These replace the texts of the view `waiting`, which promise a turn. */
+const doubts: Partial<Record<Prospect['type'], { readonly title: string; readonly lead: string }>> = {
+  uncertain: {
+    title: inQueue,
+    lead: 'The seats may run out before your turn. If some are left, the seat map opens here.',
+  },
+  'in-baskets': {
+    title: inQueue,
+    lead: "The last seats are in other people's baskets, or are being chosen. Some may come back, and the queue then moves on.",
+  },
+  unlikely: {
+    title: 'A ticket is unlikely',
+    lead: "We're sorry: the people ahead of you will probably buy all remaining seats. If you stay, you keep your place in the queue.",
+  },
+};
 
 export const waitingTexts = {
+  doubts,
   views: {
     invited: {
       title: 'There is a queue',
@@ -18,11 +35,11 @@ export const waitingTexts = {
       lead: 'When the sale starts, everyone who is already here gets a random place in the queue. It makes no difference who came first.',
     },
     'after-draw': {
-      title: "You're in the queue",
+      title: inQueue,
       lead: 'Your place is right behind the people in the draw. You arrived after it had closed, or it already has the maximum number of places from your network.',
     },
     waiting: {
-      title: "You're in the queue",
+      title: inQueue,
       lead: "You don't need to do anything. The seat map opens here when it's your turn.",
     },
     admitted: { title: "It's your turn", lead: 'The seat map opens in a moment.' },
@@ -50,19 +67,18 @@ export const waitingTexts = {
 
   ahead: 'People ahead of you',
   tabTitle: (ahead: number) => `${formatNumber(ahead)} ahead of you`,
-  minutes: (range: ReturnType<typeof waitMinutes>) => {
-    if (range === null) return unknown;
-    if (range.high === 1) return 'Under a minute';
-    return range.low === 0 ? `Up to ${range.high} minutes` : `${range.low} to ${formatNumber(range.high)} minutes`;
+  wait: (minMs: number, maxMs: number): string => {
+    const [low, high] = [Math.floor(minMs / 60_000), Math.ceil(maxMs / 60_000)];
+    if (high <= 1) return 'Under a minute';
+    if (low >= 60) return 'More than an hour';
+    return low <= 0 ? `Up to ${high} minutes` : `${low} to ${high} minutes`;
   },
-  unknown,
+  unknown: 'Not known right now',
   startsIn: 'The sale starts in',
   drawing: 'Your place appears in a few seconds',
   updated: (at: number) => `Updated at ${formatTime(at)}`,
 
   paused: 'The queue has paused while the shop catches up. You keep your place.',
-  lastSeats: 'The people ahead of you are choosing from the last seats. The queue moves on if they leave some.',
-  mayNotLast: 'There may not be enough seats for everyone ahead of you. If the event sells out, you will see it here.',
   interrupted: (isBusy: boolean, hasPlace: boolean) =>
     `${isBusy ? 'The shop is very busy' : "We can't reach the shop"} right now. ${hasPlace ? 'Your place is safe' : 'If you have a place, it is safe'}, and we keep trying.`,
   noPicture: "The hall can't be shown at the moment. That does not affect your place.",

@@ -1,6 +1,8 @@
 /** When a queue opens and closes, and how many buyers it admits. */
 import type { QueueRecordOf } from './queue-record.ts';
 import { type Queue, ROUND_MS } from './queue.ts';
+import { SHOPPING_MS } from './shoppers.ts';
+import { type SeatCounts, type Supply, supplyOf } from './supply.ts';
 
 /** Visitors are counted in windows of this length, but in a single window during `LOBBY_MS` before a sale. */
 export const CROWD_WINDOW_MS = 10_000;
@@ -9,12 +11,10 @@ const STRAINED_CROWD_SHARE = 0.2;
 const LARGE_QUEUE = 300;
 const MAX_DRAIN_MS = 2000;
 const MAX_FAILURES_PER_ORDER = 0.25;
-/** Until the baskets show how many seats a buyer takes. */
-export const SEATS_PER_BUYER = 2;
-/** The size of a basket is an estimate, so this many more seats are kept for the shoppers who have none yet. */
-const CHOOSING_MARGIN = 0.03;
-/** While the seats do not suffice for the queue, a basket lasts this many shopping times, but at least `minMs`. */
-const SHORT_HOLD = { shoppingTimes: 3, minMs: 60_000 };
+/** The expected pace is an average over about so many rounds, so that a stall does not change everyone's wait. */
+const OUTLOOK_ROUNDS = 10;
+/** The first hold of a basket while the seats do not suffice for the queue. */
+const SHORT_HOLD_MS = 90_000;
 /**
  * Admission slows down while orders wait this long for a known limit of the provider. A sudden stop would leave the provider
  * idle afterwards, because admitted buyers take seconds to order.
@@ -54,13 +54,9 @@ export function isLarge({ phase, uncalled, shoppers }: Queue): boolean {
   return shoppers.size + (phase === 'sold-out' ? 0 : uncalled) >= LARGE_QUEUE;
 }
 
-export interface AdmissionFacts {
+export interface AdmissionFacts extends Pick<Supply, 'shoppers' | 'vacancies'> {
   readonly waiting: number;
-  /** Admitted buyers who are expected to order. */
-  readonly shoppers: number;
   readonly maxShoppers: number;
-  /** How many buyers would find free seats, after all shoppers have chosen theirs. */
-  readonly vacancies: number;
   /** How many buyers the pace allows in this round. */
   readonly allowance: number;
 }
@@ -70,32 +66,12 @@ export function admissionCount({ waiting, shoppers, maxShoppers, vacancies, allo
   return Math.max(0, Math.min(waiting, maxShoppers - shoppers, vacancies, allowance));
 }
 
-/** What `maxHoldMs` reads of a queue. The planner has only these counts. */
-interface Demand {
-  readonly waiting: number;
-  readonly shoppers: Pick<Queue['shoppers'], 'size' | 'shoppingMs'>;
-  readonly lastRound: Pick<Round, 'seatsLeft'> | null | undefined;
-}
-
 /**
  * Returns the longest time for which a new basket may hold its seats. Abandoned baskets have the last seats of a sale, and
  * the queue waits for them to expire. The buyer sees the shorter time from the start, and can extend it.
  */
-export function maxHoldMs({ shoppers, waiting, lastRound }: Demand): number {
-  const isScarce = waiting > 0 && (waiting + shoppers.size) * SEATS_PER_BUYER > (lastRound?.seatsLeft ?? Infinity);
-  if (!isScarce || shoppers.shoppingMs === null) return Infinity;
-  return Math.max(SHORT_HOLD.minMs, SHORT_HOLD.shoppingTimes * shoppers.shoppingMs);
-}
-
-export interface SeatCounts {
-  readonly free: number;
-  readonly unsold: number;
-  /** The sessions that hold seats, in a basket or for an order. */
-  readonly holders?: ReadonlySet<string>;
-  /** How many seats a buyer takes on average. */
-  readonly perBuyer?: number;
-  /** When they were counted. */
-  readonly at: number;
+export function maxHoldMs(waiting: number, likelyTurns = Infinity): number {
+  return waiting > likelyTurns ? SHORT_HOLD_MS : Infinity;
 }
 
 export interface RoundFacts {
@@ -119,7 +95,7 @@ type Round = Omit<QueueRecordOf<'Admitted'>, 'eventId' | 'queueId' | 'at'>;
 export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly type: 'Closed' } | null {
   const { now, seats, threshold } = facts;
   const { lastRound, admitted, places } = queue;
-  const { phase, count } = classify(queue, facts);
+  const { phase, count, supply } = classify(queue, facts);
   const numbers = queue.line.slice(0, count);
   // Clients that do not check in count as gone, and return when their numbers are called.
   const upTo = Math.min(places, Math.max(admitted + count, numbers.at(-1) ?? 0));
@@ -127,7 +103,8 @@ export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly t
   if (isCalm && phase === 'admitting' && upTo === places && count >= queue.waiting) return { type: 'Closed' };
   const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
   if (numbers.length > 0 || upTo > admitted || phase !== lastRound?.phase || seatsLeft !== lastRound.seatsLeft) {
-    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, upTo, numbers, phase, seatsLeft };
+    const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
+    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, upTo, numbers, phase, seatsLeft, outlook };
   }
   return phase === 'sold-out' && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
 }
@@ -144,6 +121,7 @@ interface Decision {
   readonly phase: Round['phase'];
   readonly count: number;
   readonly limit: RoundLimit | null;
+  readonly supply?: Supply;
 }
 
 function classify(queue: Queue, facts: RoundFacts): Decision {
@@ -151,21 +129,28 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0)
     return { phase: 'sold-out', count: 0, limit: null };
   if (seats === null || facts.isPaused) return { phase: 'paused', count: 0, limit: seats && 'pace' };
-  const { free, holders, perBuyer = SEATS_PER_BUYER } = seats;
-  const [shoppers, withoutBasket] = [queue.shoppers.count(now), queue.shoppers.count(now, holders)];
-  // The seats of those who had a basket at the count are not among the free ones.
-  const choosing = withoutBasket + queue.shoppers.ordersSince(seats.at, holders);
-  // A shopper who has one seat in the basket probably wants the last one too.
-  const isFillingBasket = shoppers > withoutBasket;
-  const spare = Math.floor(CHOOSING_MARGIN * choosing);
-  const vacancies = Math.max(Math.floor(free / perBuyer), isFillingBasket ? 0 : Math.min(free, 1)) - choosing - spare;
-  if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats' };
+  const supply = supplyOf(queue.shoppers, seats, now);
+  const { shoppers, vacancies } = supply;
+  if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats', supply };
   const waiting = Math.max(queue.waiting, queue.uncalled);
   // Those who are in the shop when the queue opens stay there.
   const allowance = Math.max(queue.earlierVisitors, allowanceOf(queue, facts));
   const count = admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance });
-  if (count < allowance) return { phase: 'admitting', count, limit: count === vacancies ? 'seats' : 'shoppers' };
-  return { phase: 'admitting', count, limit: facts.paymentsPerSecond <= facts.pace ? 'provider' : 'pace' };
+  const admitting = { phase: 'admitting', count, supply } as const;
+  if (count < allowance) return { ...admitting, limit: count === vacancies ? 'seats' : 'shoppers' };
+  return { ...admitting, limit: facts.paymentsPerSecond <= facts.pace ? 'provider' : 'pace' };
+}
+
+/** What the buyers who are still waiting after this round can expect (Q8). */
+function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: number): Round['outlook'] {
+  const ofShoppers = (1000 * facts.maxShoppers) / (queue.shoppers.shoppingMs ?? SHOPPING_MS);
+  const planned = Math.min(facts.pace, facts.paymentsPerSecond, ofShoppers);
+  const previous = queue.lastRound?.outlook?.turnsPerSecond ?? planned;
+  return {
+    likelyTurns: Math.max(0, supply.likelyTurns - admitted),
+    possibleTurns: Math.max(0, supply.possibleTurns - admitted),
+    turnsPerSecond: previous + (planned - previous) / OUTLOOK_ROUNDS,
+  };
 }
 
 /** Each admitted buyer gets one order of the pace. If the buyer does not order, it goes to the next one. */

@@ -32,6 +32,7 @@ function sell(options: Partial<typeof SALE>) {
   const due: (() => void)[][] = [];
   const later = (second: number, action: () => void) => (due[Math.ceil(second)] ??= []).push(action);
   const [holders, paying, confirmed, paces] = [new Set<string>(), [] as string[], [] as number[], [] as number[]];
+  const [expired, holdsS] = [new Set<string>(), new Set<number>()];
   let [sold, lag, withoutSeats, second] = [0, 0, 0, 0];
   const shop = (sessionId: string, number: number) => {
     const takesS = shoppingS * (0.6 + 0.8 * ((number * 0.618) % 1));
@@ -39,8 +40,10 @@ function sell(options: Partial<typeof SALE>) {
     later(second + takesS / 4, () => {
       if (sold + holders.size >= pairs) return void (withoutSeats += 1);
       holders.add(sessionId);
+      const holdS = Math.min(240, maxHoldMs(queue.waiting, queue.lastRound?.outlook?.likelyTurns) / 1000);
+      holdsS.add(holdS);
       if (number % leaving > 0) later(second + 0.75 * takesS, () => paying.push(sessionId));
-      else later(second + Math.min(240, maxHoldMs(queue) / 1000), () => holders.delete(sessionId));
+      else later(second + holdS, () => holders.delete(sessionId) && expired.add(sessionId));
     });
   };
   for (; second < seconds && sold < pairs; second += 1) {
@@ -71,7 +74,14 @@ function sell(options: Partial<typeof SALE>) {
       shoppingMs: queue.shoppers.shoppingMs,
     });
     paces.push(pace.perSecond);
-    const seats = { free: 2 * (pairs - sold - holders.size), unsold: 2 * (pairs - sold), holders, perBuyer, at: now };
+    const seats = {
+      free: 2 * (pairs - sold - holders.size),
+      unsold: 2 * (pairs - sold),
+      holders,
+      expired,
+      perBuyer,
+      at: now,
+    };
     const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 1e6, threshold: 0 };
     const facts = {
       now,
@@ -90,7 +100,7 @@ function sell(options: Partial<typeof SALE>) {
   const rates = (from: number) =>
     Array.from({ length: (second - from) / 10 }, (_, n) => sum(from + 10 * n, from + 10 * n + 10) / 10);
   const secondOf = (share: number) => confirmed.findIndex((_, to) => sum(0, to + 1) >= share * pairs);
-  return { rates, secondOf, withoutSeats, pace: Math.max(...paces.slice(0.6 * seconds)) };
+  return { holdsS: [...holdsS], rates, secondOf, withoutSeats, pace: Math.max(...paces.slice(0.6 * seconds)) };
 }
 
 describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) => {
@@ -209,6 +219,17 @@ it('Q5: does not wait for one whole hold after another if a tenth of the baskets
   const { secondOf, withoutSeats } = sell({ pairs: 10_000, leaving: 10, seconds: 600 });
   expect([secondOf(1) > 0, withoutSeats]).toEqual([true, 0]);
   expect(secondOf(0.95)).toBeLessThan(240);
+});
+
+it('Q5: holds seats briefly from the first basket on, but only if the queue wants more than there are', () => {
+  expect(sell({ pairs: 10_000, seconds: 30 }).holdsS).toEqual([90]);
+  expect(sell({ seconds: 30 }).holdsS).toEqual([240]);
+});
+
+it('Q5: passes on the seats of an expired basket at once, although its buyer still counts as a shopper', () => {
+  const { secondOf } = sell({ pairs: 2, leaving: 2, shoppingS: 4 });
+  expect(secondOf(1)).toBeGreaterThan(90);
+  expect(secondOf(1)).toBeLessThan(100);
 });
 
 it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,000 times per second', (waiting) => {

@@ -47,6 +47,8 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     phase: z.enum(['admitting', 'paused', 'last-seats', 'sold-out']),
     /** Seats that are not sold; null if unknown. */
     seatsLeft: count.nullable(),
+    /** As in the status of the queue. */
+    outlook: z.object({ likelyTurns: count, possibleTurns: count, turnsPerSecond: z.number() }).optional(),
   }),
   z.object({ type: z.literal('Entered'), ...placeFields }),
   z.object({ type: z.literal('Left'), ...placeFields, number: count }),
