@@ -6,7 +6,7 @@ import {
   partitionKeyTypes,
 } from '@seatlog/booking';
 import { paymentFields } from '@seatlog/payments';
-import { bearerSecretField, field, giveWayFields, redisFields, serviceFields } from '@seatlog/service';
+import { bearerSecretField, field, giveWayFields, peerFields, redisFields, serviceFields } from '@seatlog/service';
 import { z } from 'zod';
 
 const count = (fallback: number) => field.integer({ min: 1, max: 100_000 }).default(fallback);
@@ -19,6 +19,7 @@ const REQUEST_MARGIN_MS = 2000;
 export const configurationSchema = z
   .object({
     ...serviceFields(3000),
+    ...peerFields,
     ...redisFields,
     ...giveWayFields,
     ...paymentFields,

@@ -5,9 +5,11 @@ import { AppModule } from './app.module.ts';
 import { type Configuration, configurationSchema } from './configuration.ts';
 import { addDocumentation } from './documentation.ts';
 import { HttpAdapter } from './http/http-adapter.ts';
+import { SharedPortModule } from './http/shared-port.module.ts';
 
 async function select({ SEATLOG_LAB }: Configuration): Promise<readonly Type[]> {
-  return SEATLOG_LAB ? [AppModule, (await import('./lab/lab.module.ts')).LabModule] : [AppModule];
+  const lab = SEATLOG_LAB ? [(await import('./lab/lab.module.ts')).LabModule] : [];
+  return [AppModule, SharedPortModule, ...lab];
 }
 
 await bootstrapService('booking-api', { select }, withPublicChecks('booking-api', configurationSchema), {

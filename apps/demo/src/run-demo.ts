@@ -26,6 +26,7 @@ import { Stage } from './stage.ts';
 export interface DemoOptions {
   readonly fresh: boolean;
   readonly brokers: number;
+  readonly apis: number;
   readonly workers: number;
   readonly console: boolean;
   /** Default: PRODUCER_ACKS, or all. */
@@ -79,6 +80,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     fresh: options.fresh,
     ...(options.data === undefined ? {} : { dataDirectory: options.data }),
     brokers: options.brokers,
+    apis: options.apis,
     workers: options.workers,
     ports: await usualPorts(),
     browserUrls,
@@ -201,7 +203,7 @@ function welcome(
       ? [['Simulated', `${simulated.replicaDistanceMs} ms between the brokers`]]
       : []),
     ...Object.entries(browserUrls).flatMap(([name, url]) =>
-      name in apps ? [['Forwarded', `${url} → ${name} at ${apps[name]}`]] : [],
+      name in apps ? [['Forwarded', `${url} → ${name} at ${name === 'booking-api' ? bookingApiUrl : apps[name]}`]] : [],
     ),
     ['Data, logs', relative(process.cwd(), dataDirectory) || dataDirectory],
   ];

@@ -13,6 +13,7 @@ import { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
 
 export interface SmokeCommandOptions {
   readonly brokers: number;
+  readonly apis: number;
   readonly workers: number;
   readonly secure: boolean;
   readonly seed?: number | undefined;
@@ -49,6 +50,7 @@ async function runOnNewStack(
     dataDirectory: options.data ?? layoutDirectory('smoke'),
     fresh: true,
     brokers: options.brokers,
+    apis: options.apis,
     workers: options.workers,
     brokerProperties,
     seatMap: true,

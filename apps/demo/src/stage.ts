@@ -159,7 +159,7 @@ export class Stage implements AsyncDisposable {
     // A guided experiment has just restored them.
     this.#suspendedGhostBuyers = ghostBuyers.settings;
     ghostBuyers.configure({ perMinute: 0 });
-    for (const names of [/^booking-api$/, /^(?!broker-|postgres|redis)/, /^broker-/]) {
+    for (const names of [/^booking-api/, /^(?!broker-|postgres|redis)/, /^broker-/]) {
       await Promise.all(processes.filter(({ status }) => names.test(status.name)).map((process) => process.stop()));
     }
   }

@@ -1,10 +1,10 @@
 /** Set BROKERS to run the sale on other brokers, such as Apache Kafka. */
+import { setSwitches } from '@seatlog/load-tests/levels/sale/api-switches';
 import { startRedisCluster } from '@seatlog/local-stack';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { expect, it, onTestFinished } from 'vitest';
 import { SaleStack } from '../faults/sale-stack.ts';
 import { loggingProcessesIn, reportLogTails } from '../../log-tails.ts';
-import { startRelay } from './relay.ts';
 import { expectCleanSale, startSharedSale, TOKEN_SECRET } from './shared-sale.ts';
 
 it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster ends with a clean audit', {
@@ -16,6 +16,7 @@ it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster e
   const external = externalServices({ BROKERS: process.env['BROKERS'], REDIS_URL: redis.url });
   const stack = await SaleStack.start({
     events: [],
+    apis: 3,
     workers: 2,
     seatMap: true,
     durable: false,
@@ -24,19 +25,43 @@ it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster e
   });
   onTestFinished(() => stack[Symbol.asyncDispose]());
   reportLogTails(() => loggingProcessesIn(stack.dataDirectory));
-  const [projector, ...apis] = await Promise.all([
-    stack.startAnother('seat-projector', 'seat-projector-2', { ...appEnvironment, CONSUMER_GROUP: 'seat-map-2' }),
-    stack.startAnother('booking-api', 'booking-api-2', appEnvironment),
-    stack.startAnother('booking-api', 'booking-api-3', appEnvironment),
-  ]);
-  const apiUrls = [stack.endpoints.bookingApiUrl, ...apis.map(({ url }) => url)];
-  const mapUrls = [stack.endpoints.apps['seat-projector'] ?? '', projector.url];
-  using balancer = await startRelay('127.0.0.1', apiUrls);
-  const instances = { url: `http://${balancer.address}`, apiUrls, mapUrls };
+  const projector = await stack.startAnother('seat-projector', 'seat-projector-2', {
+    ...appEnvironment,
+    CONSUMER_GROUP: 'seat-map-2',
+  });
+  const { apps, bookingApiUrl: url } = stack.endpoints;
+  const apiUrls = ['booking-api', 'booking-api-2', 'booking-api-3'].map((name) => apps[name] ?? '');
+  const instances = { url, apiUrls, mapUrls: [apps['seat-projector'] ?? '', projector.url] };
 
   const sale = await startSharedSale(stack, instances);
   await expectCleanSale(stack, sale, instances);
   const spanning = `SELECT order_id FROM reservations WHERE status = 'CONFIRMED'
     GROUP BY order_id HAVING count(DISTINCT source_partition) > 1`;
   expect(await stack.rows(spanning)).not.toEqual([]);
+});
+
+it('L12: the metrics and the settings at the address of a shop cover all its APIs, also after a crash', {
+  tags: 'long',
+}, async () => {
+  const stack = await SaleStack.start({ apis: 2, durable: false, appEnvironment: { SEATLOG_LAB: 'true' } });
+  onTestFinished(() => stack[Symbol.asyncDispose]());
+  reportLogTails(() => loggingProcessesIn(stack.dataDirectory));
+  const { endpoints } = stack;
+  const ofSecond = { ...endpoints, bookingApiUrl: endpoints.apps['booking-api-2'] ?? '' };
+  const first = stack.process('booking-api');
+  const acksAt = async ({ bookingApiUrl }: typeof endpoints) =>
+    (await (await fetch(`${bookingApiUrl}/metrics`)).text()).match(/(?<=^booking_producer_acks\S+ ).+/gm);
+
+  await setSwitches(endpoints, { acks: '1' });
+  await expect.poll(() => acksAt(endpoints)).toEqual(['1', '1']);
+
+  first.kill('SIGSTOP');
+  await expect(setSwitches(ofSecond, { acks: 'all' })).rejects.toThrow('has not confirmed the change');
+  await expect.poll(() => acksAt(ofSecond)).toEqual(['-1']);
+
+  first.kill('SIGKILL');
+  await first.exited;
+  await expect.poll(() => setSwitches(endpoints, { acks: '0' })).toMatchObject({ acks: '0' });
+  await first.restart();
+  await expect.poll(() => acksAt(endpoints)).toEqual(['0', '0']);
 });

@@ -26,7 +26,7 @@ export async function startSharedSale(stack: SaleStack, { url, apiUrls }: Instan
 export async function expectCleanSale(stack: SaleStack, sale: RunningSale, instances: Instances): Promise<void> {
   await sale.finished;
   for (const apiUrl of instances.apiUrls) {
-    const metrics = async () => (await fetch(`${apiUrl}/metrics`)).text();
+    const metrics = async () => (await fetch(`${apiUrl}/metrics?scope=process`)).text();
     await expect.poll(metrics).toMatch(/^booking_reservations_in_flight\S* 0$/m);
     expect(await metrics()).toMatch(/outcome="accepted"\S* [1-9]/);
   }

@@ -90,6 +90,11 @@ export class HttpAdapter extends FastifyAdapter {
     callbackify(() => this.#listen({ port: Number(port), host }))(callback);
   }
 
+  /** Also listens on a port that other processes listen on. */
+  share(address: ListenAddress): Promise<void> {
+    return this.#sockets.share(this.getInstance(), address, (server) => acceptBareConnections(server, this));
+  }
+
   /** Stops accepting connections, and resolves when all requests in flight have been served. */
   override close(): Promise<void> {
     const closeAll = async (): Promise<void> => {

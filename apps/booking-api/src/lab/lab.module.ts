@@ -5,6 +5,7 @@ import { DirectReservationWriter } from './direct-reservation-writer.ts';
 import { LabPublisher } from './lab-publisher.ts';
 import { ProducerSwitches } from './producer-switches.ts';
 import { SwitchesController } from './switches.controller.ts';
+import { SwitchesService } from './switches.service.ts';
 
 /** The switches of the experiments. `main.ts` loads this folder only with `SEATLOG_LAB`. */
 @Global()
@@ -15,6 +16,7 @@ import { SwitchesController } from './switches.controller.ts';
     ProducerSwitches,
     DirectReservationWriter,
     LabPublisher,
+    SwitchesService,
     { provide: PublisherOverride, useExisting: LabPublisher },
   ],
   exports: [PublisherOverride],

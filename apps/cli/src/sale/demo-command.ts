@@ -21,6 +21,7 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
     .option('--restore <file>', 'start a new demo from this backup; set TOKEN_SECRET to the secret of its shop')
     .option('--accept <harms>', 'with --restore: go on despite these harms, as in `seatlog restore`', harmNames)
     .option('--brokers <n>', 'number of brokers: 1, or 3 that replicate all topics', integer(1, 3), 3)
+    .option('--apis <n>', 'number of booking API processes, up to 8; more than one needs Linux', integer(1), 1)
     .option('--workers <n>', 'number of reservation worker processes', integer(0), 1)
     .addOption(
       new Option('--acks <acks>', 'replicas that have an order before the shop accepts it (default: all)').choices([

@@ -86,3 +86,6 @@ export function appOf(service: string): string {
 export const shopGroups = shopServices.flatMap(({ name: service, reads = [] }) =>
   reads.flatMap(({ group, ...reader }) => (group === undefined ? [] : [{ service, group, ...reader }])),
 );
+
+/** The limit of `--apis`. Each process has its own connections to the local PostgreSQL. */
+export const MAX_APIS = 8;

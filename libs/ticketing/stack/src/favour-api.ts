@@ -22,7 +22,7 @@ type Process = Pick<ManagedProcess, 'pid' | 'isRunning'>;
 /** Never rejects, because the shop also works without it. A process that is restarted has the usual priority again. */
 export async function favourApi(processes: ReadonlyMap<string, Process>): Promise<void> {
   for (const [name, { pid }] of processes) {
-    if (FAVOURED.has(name) || pid <= 0) continue;
+    if (FAVOURED.has(name.replace(/-\d+$/, '')) || pid <= 0) continue;
     const nice = GIVING_WAY.has(name) ? NICE_WHEN_GIVING_WAY : NICE;
     await lowerPriority(pid, nice);
   }

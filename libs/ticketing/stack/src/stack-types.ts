@@ -69,6 +69,8 @@ export interface StackOptions {
   readonly fresh?: boolean;
   /** Number of brokers to start. Default 1. */
   readonly brokers?: number;
+  /** Number of booking API processes, which share `bookingApiUrl`. Default 1. More need Linux. */
+  readonly apis?: number;
   /** Number of reservation workers. Default 1. */
   readonly workers?: number;
   /** Puts proxies for network faults in front of the brokers. Default false. */

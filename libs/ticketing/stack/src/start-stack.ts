@@ -29,6 +29,7 @@ import {
   startRedis,
   waitForAll,
 } from '@seatlog/local-stack';
+import { checkApiCount, planApis } from './api-processes.ts';
 import type { BrowserUrls } from './browser-urls.ts';
 import { NOTHING_SIMULATED, simulatedFile, writeSimulated } from './simulated.ts';
 import { StackFolder } from './stack-folder.ts';
@@ -38,8 +39,12 @@ import type { ServiceEndpoints, Stack, StackEndpoints, StackOptions, StackProgre
 
 const CONTROLLER_ID = 100;
 
+/** By service. */
+type HttpPorts = Readonly<Record<string, number> & { 'booking-api': number }>;
+
 export async function startStack(options: StackOptions): Promise<Stack> {
   const { brokers = 1, fresh = false, signal } = options;
+  checkApiCount(options.apis ?? 1);
   // Each layout has its own directory, so that changing the number of brokers never affects existing data.
   const layout = options.layout ?? (brokers === 1 ? 'one-node' : `${brokers}-nodes`);
   const dataDirectory = resolve(options.dataDirectory ?? layoutDirectory(layout));
@@ -114,8 +119,9 @@ class StackStarter {
       operatorSecret: OPERATOR_SECRET ?? this.#folder.secret('operator'),
       doorSecret: DOOR_SECRET ?? this.#folder.secret('door'),
     };
-    const apps = await this.#apps({ ...services, ...secrets }, brokerHttpUrls);
-    const bookingApiUrl = apps['booking-api'] ?? '';
+    const ports = await this.#httpPorts();
+    const apps = await this.#apps({ ...services, ...secrets }, brokerHttpUrls, ports);
+    const bookingApiUrl = localUrl(ports['booking-api']);
     const paymentSimulatorUrl = apps['payment-simulator'];
     const urls = { bookingApiUrl, apps, ...(paymentSimulatorUrl === undefined ? {} : { paymentSimulatorUrl }) };
     return { ...services, brokerHttpUrl: brokerHttpUrls[0] ?? null, brokerHttpUrls, ...urls, ...secrets };
@@ -208,9 +214,10 @@ class StackStarter {
   async #apps(
     services: ServiceEndpoints & Pick<StackEndpoints, 'operatorSecret' | 'doorSecret'>,
     brokerHttpUrls: readonly string[],
+    ports: HttpPorts,
   ): Promise<Readonly<Record<string, string>>> {
     const { appEnvironment, console, simulated, workers = 1, seatMap = false } = this.#options;
-    const ports = await this.#httpPorts();
+    const apis = await planApis(this.#options.apis ?? 1, ports['booking-api']);
     const inBrowsers = (service: keyof BrowserUrls): string =>
       this.#options.browserUrls?.[service] ?? localUrl(ports[service]);
     const environment = {
@@ -223,7 +230,7 @@ class StackStarter {
       OPERATOR_SECRET: services.operatorSecret,
       DOOR_SECRET: services.doorSecret,
       SHOP_URL: inBrowsers('booking-api'),
-      ...(seatMap ? { MAP_URL: inBrowsers('seat-projector') } : {}),
+      ...(seatMap && { MAP_URL: inBrowsers('seat-projector'), SEAT_PROJECTOR_URL: localUrl(ports['seat-projector']) }),
       ...(console === undefined ? {} : { CONSOLE_URL: inBrowsers('console'), CONSOLE_KEY: randomUUID() }),
       ...(brokerHttpUrls.length === 0 ? {} : { BROKER_HTTP_URLS: brokerHttpUrls.join(',') }),
       ...(simulated?.workPerSeatMs === undefined ? {} : { SIMULATED_FILE: simulatedFile(this.#dataDirectory) }),
@@ -236,14 +243,15 @@ class StackStarter {
       ...(seatMap && { MAP_URL: localUrl(ports['seat-projector']), PUBLIC_MAP_URL: inBrowsers('seat-projector') }),
       ...console,
     };
+    const ofService: Readonly<Record<string, object>> = { console: ofConsole, 'booking-api': apis.environment };
     const start = async (service: string, index: number): Promise<readonly [string, string]> => {
       const name = index === 0 ? service : `${service}-${index + 1}`;
       const options = {
-        ...this.#child({ port: ports[service] }),
+        ...this.#child({ port: service === 'booking-api' ? apis.ports[index] : ports[service] }),
         app: appOf(service),
         name,
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
-        environment: { GROUP_INSTANCE_ID: name, ...environment, ...(service === 'console' && ofConsole) },
+        environment: { GROUP_INSTANCE_ID: name, ...environment, ...ofService[service] },
       };
       const server = await this.#step(name, () => startApp(options));
       this.#parts.add(server.process, service === 'booking-api' ? STOP_RANK.api : STOP_RANK.app);
@@ -251,6 +259,7 @@ class StackStarter {
     };
     // Every other service has one process.
     const counts: Readonly<Record<string, number>> = {
+      'booking-api': apis.ports.length,
       'reservation-worker': workers,
       'payment-simulator': Number('payment-simulator' in ports),
       'event-statistics': Number('event-statistics' in ports),
@@ -278,7 +287,7 @@ class StackStarter {
   }
 
   /** Selects the ports of the apps that browsers connect to. These apps know each other's URLs. */
-  async #httpPorts(): Promise<Readonly<Record<string, number>>> {
+  async #httpPorts(): Promise<HttpPorts> {
     const { bookingApi, seatProjector, console, eventStatistics, paymentSimulator } = this.#options.ports ?? {};
     const hasSimulator = this.#options.paymentSimulator !== undefined;
     return {
