@@ -5,7 +5,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { folderOfSuite } from '../testing.ts';
 import { postgresBinaries } from './postgres-binaries.ts';
 
-const NOBODY = { uid: 65534, gid: 65534 };
+/** Not the user who runs the tests, because that one can always reach their folders. */
+const OTHER_USER = { uid: (process.getuid?.() ?? 0) + 1, gid: 65534 };
 const version = (program: string): string => execFileSync(program, ['--version'], { encoding: 'utf8' });
 
 /** The package as npm installs it without install scripts: without the links. In a directory of the test. */
@@ -40,14 +41,14 @@ describe('PostgreSQL binaries', () => {
     chmodSync(closed, 0o700);
     const libraries = join(packaged, 'native/lib');
     chmodSync(libraries, 0o555);
-    const { initdb } = postgresBinaries(NOBODY, { packaged, copies });
+    const { initdb } = postgresBinaries(OTHER_USER, { packaged, copies });
     chmodSync(libraries, 0o755);
     // Only root could create the links without this permission.
     expect(lstatSync(join(initdb, '../../lib')).mode & 0o200).toBe(0o200);
     expect(initdb.startsWith(copies)).toBe(true);
     expect(version(initdb)).toMatch(/^initdb \(PostgreSQL\) 18/);
     const made = lstatSync(initdb).ino;
-    expect(lstatSync(postgresBinaries(NOBODY, { packaged, copies }).initdb).ino).toBe(made);
+    expect(lstatSync(postgresBinaries(OTHER_USER, { packaged, copies }).initdb).ino).toBe(made);
   });
 
   it('get the missing links in place if nothing else is wrong', () => {
