@@ -15,12 +15,12 @@ export class CheckIns {
     if (batch.numbers.size < MAX_NUMBERS_PER_RECORD) batch.numbers.add(number);
   }
 
-  /** Returns null unless a record is due. It is also due without numbers, because only records let time pass. */
+  /** Returns null unless a record is due. It is also due without numbers, because records let time pass and carry the load. */
   take(queue: Queue, now: number): number[] | null {
-    const batch = this.#batches.get(queue);
-    const hasNumbers = batch !== undefined && batch.numbers.size > 0 && now - batch.takenAt >= ROUND_MS;
-    if (!hasNumbers) return queue.needsPresenceRecord(now) ? [] : null;
+    const { numbers = new Set<number>(), takenAt = 0 } = this.#batches.get(queue) ?? {};
+    const hasNews = (numbers.size > 0 || queue.isSelling) && now - takenAt >= ROUND_MS;
+    if (!hasNews) return queue.needsPresenceRecord(now) ? [] : null;
     this.#batches.set(queue, { numbers: new Set(), takenAt: now });
-    return [...batch.numbers];
+    return [...numbers];
   }
 }

@@ -115,7 +115,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     await this.waitingRoom.placeEarlierVisitors(queue, eventId);
     const at = Date.now();
     const numbers = this.checkIns.take(queue, at);
-    if (numbers !== null) await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers });
+    if (numbers === null) return;
+    const load = queue.isSelling ? this.load.report(this.seats.perBuyer(queue)) : undefined;
+    await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers, load });
+    this.logger.debug({ load, pace: queue.pace.perSecond }, 'reported the load');
   }
 
   #opening({ event }: CatalogueEntry): QueueRecord | null {
@@ -130,7 +133,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   }
 
   async #nextStep(queue: Queue, entry: CatalogueEntry): Promise<QueueRecord | null> {
-    const { WAITING_ROOM_THRESHOLD: threshold, WAITING_ROOM_MAX_SHOPPERS: maxShoppers } = this.configuration;
+    const { WAITING_ROOM_MAX_SHOPPERS: maxShoppers } = this.configuration;
     const now = Date.now();
     const fields = { eventId: entry.event.eventId, queueId: queue.id, at: now };
     const notOnSale = saleProblem(entry.event, now);
@@ -143,7 +146,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     this.#consideredAt.set(queue, now);
     const seats = await this.seats.count(queue, entry);
     if (queue.lastRound !== lastRound) return null;
-    const pace = this.load.paceOf(queue, seats?.perBuyer);
+    const { pace } = queue;
     const facts = {
       now,
       seats,
@@ -152,7 +155,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       paymentsPerSecond: this.provider.authorizationsPerSecond / (1 + this.#otherBusyQueues(queue)),
       paymentDelayMs: this.provider.delayMs,
       maxShoppers,
-      threshold,
+      threshold: this.visitors.threshold,
     };
     const limit = limitOfRound(queue, facts);
     if (limit !== null) this.#rounds.inc({ limit: limit === 'pace' ? pace.limit : limit });

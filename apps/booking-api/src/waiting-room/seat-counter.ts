@@ -27,6 +27,7 @@ interface Count {
 @Injectable()
 export class SeatCounter {
   readonly #counts = new WeakMap<Queue, Count>();
+  readonly #perBuyer = new WeakMap<Queue, number | undefined>();
 
   constructor(
     private readonly seatLock: SeatLock,
@@ -50,8 +51,14 @@ export class SeatCounter {
       const plentyMs = Math.min(PLENTY.maxMs, PLENTY.msPerFreeSeat * (counts?.free ?? 0));
       const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS, plentyMs);
       this.#counts.set(queue, { result, expiresAt });
+      this.#perBuyer.set(queue, counts?.perBuyer);
     });
     return latest?.result ?? result;
+  }
+
+  /** Of the latest count. Never waits for Redis. */
+  perBuyer(queue: Queue): number | undefined {
+    return this.#perBuyer.get(queue);
   }
 
   /** Returns null after Redis has lost its data, because all seats then appear to be free. */

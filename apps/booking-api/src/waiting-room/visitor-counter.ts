@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SHOPPING_MS } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
+import { readCoreShare } from '@seatlog/service/give-way';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 
@@ -37,8 +38,14 @@ export class VisitorCounter {
   readonly #windows = new Map<string, Window>();
   /** The latest visit of each session, in the order of their first visits. */
   readonly #visits = new Map<string, Map<string, Visit>>();
+  #coreShare = readCoreShare();
 
   constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD'>) {}
+
+  /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
+  get threshold(): number {
+    return Math.ceil(this.configuration.WAITING_ROOM_THRESHOLD * this.#coreShare);
+  }
 
   add({ eventId, saleStartsAt }: Pick<CatalogueEvent, 'eventId' | 'saleStartsAt'>, visit: Visit): void {
     const { sessionId, at: now } = visit;
@@ -49,13 +56,16 @@ export class VisitorCounter {
     if (window === undefined || now >= window.endsAt) {
       window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set(), pagesAt: [], isRush: false };
       this.#windows.set(eventId, window);
+      this.#coreShare = readCoreShare();
       this.onFirstVisit();
     }
-    const { WAITING_ROOM_THRESHOLD: threshold } = this.configuration;
+    const { threshold } = this;
     if (window.sessions.size >= threshold || window.sessions.has(sessionId)) return;
     window.sessions.add(sessionId);
     if (visit.isPage) window.pagesAt.push(now);
-    const rushBeganAt = window.pagesAt.at(-Math.max(RUSH.minVisitors, RUSH.shareOfThreshold * threshold));
+    const rushBeganAt = window.pagesAt.at(
+      -Math.max(Math.ceil(RUSH.minVisitors * this.#coreShare), RUSH.shareOfThreshold * threshold),
+    );
     window.isRush ||= now - (rushBeganAt ?? -Infinity) < RUSH.withinMs;
   }
 
@@ -67,7 +77,7 @@ export class VisitorCounter {
   isCrowd(eventId: string, now: number, isSaleStrained = false): boolean {
     const count = this.count(eventId, now);
     if (count > 0 && this.#windows.get(eventId)?.isRush) return true;
-    return isCrowd(count, this.configuration.WAITING_ROOM_THRESHOLD, isSaleStrained);
+    return isCrowd(count, this.threshold, isSaleStrained);
   }
 
   knows(eventId: string, sessionId: string): boolean {

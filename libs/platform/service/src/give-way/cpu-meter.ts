@@ -21,7 +21,7 @@ type ReadText = (file: string) => string;
  * The quotas are read once, so a changed one needs a restart.
  */
 export function createCpuMeter(read: ReadText = readText, clock: Pick<Clock, 'monotonic'> = systemClock): () => number {
-  const quotas = [...findQuotasV2(read), ...findQuotasV1(read)].filter(({ cores }) => cores > 0);
+  const quotas = findQuotas(read);
   const readLimits = (): CpuTimes[] => [
     readCores(read),
     ...quotas.map(({ cores, readUsedMs }) => ({ used: readUsedMs(), available: cores * clock.monotonic() })),
@@ -36,6 +36,11 @@ export function createCpuMeter(read: ReadText = readText, clock: Pick<Clock, 'mo
     });
     return Math.max(0, ...shares.filter(Number.isFinite));
   };
+}
+
+/** Returns how much of a core the quotas leave for the event loop of this process, which cannot use more than one. */
+export function readCoreShare(read: ReadText = readText): number {
+  return Math.min(1, ...findQuotas(read).map(({ cores }) => cores));
 }
 
 /** The list of allowed cores reflects both a cpuset and `taskset`. A core that waits for a disk is idle. */
@@ -73,6 +78,10 @@ interface Quota {
   /** Negative or NaN if the group has no quota. */
   readonly cores: number;
   readonly readUsedMs: () => number;
+}
+
+function findQuotas(read: ReadText): Quota[] {
+  return [...findQuotasV2(read), ...findQuotasV1(read)].filter(({ cores }) => cores > 0);
 }
 
 function findQuotasV2(read: ReadText): Quota[] {

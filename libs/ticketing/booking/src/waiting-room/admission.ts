@@ -144,7 +144,7 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
 /** What the buyers who are still waiting after this round can expect (Q8). */
 function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: number): Round['outlook'] {
   const ofShoppers = (1000 * facts.maxShoppers) / (queue.shoppers.shoppingMs ?? SHOPPING_MS);
-  const planned = Math.min(facts.pace, facts.paymentsPerSecond, ofShoppers);
+  const planned = Math.min(queue.pace.perSecond, facts.paymentsPerSecond, ofShoppers);
   const previous = queue.lastRound?.outlook?.turnsPerSecond ?? planned;
   return {
     likelyTurns: Math.max(0, supply.likelyTurns - admitted),

@@ -10,6 +10,7 @@ const SALE = {
   api: (_second: number): number => 200,
   /** At 1, the API's time grows in proportion to its load. At 2/3, it is as measured on two shared cores. */
   exponent: 2 / 3,
+  coreShare: 1,
   entryShare: 0.35,
   workers: 1e6,
   pairs: 1e6,
@@ -23,7 +24,7 @@ const SALE = {
  * takes a basket after a quarter of the shopping time, and every `leaving`th one abandons it.
  */
 function sell(options: Partial<typeof SALE>) {
-  const { shoppingS, api, exponent, entryShare, workers, pairs, leaving, perBuyer, seconds } = {
+  const { shoppingS, api, coreShare, exponent, entryShare, workers, pairs, leaving, perBuyer, seconds } = {
     ...SALE,
     ...options,
   };
@@ -65,9 +66,8 @@ function sell(options: Partial<typeof SALE>) {
       now,
       ordersPerSecond,
       entriesPerSecond,
-      shoppers: queue.shoppers.size,
+      coreShare,
       utilization: Math.min(1, 0.05 + 0.95 * load ** exponent),
-      latencyMs: null,
       isSlow: paying.length > 0.3 * api(second),
       isProviderSlow: false,
       confirmedPerSecond: lag > 1.5 * workers ? workers : null,
@@ -108,6 +108,7 @@ describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) =
 
   it.each([
     ['a slow API', 70, { api: (): number => 70 }],
+    ['an API with a fifth of a core', 12, { api: (): number => 12, coreShare: 0.2 }],
     ['a quick API', 250, { api: (): number => 250 }],
     ['an API without larger batches', 250, { api: (): number => 250, exponent: 1 }],
     ['an API with cheap entries', 250, { api: (): number => 250, entryShare: 0.2 }],
@@ -146,7 +147,7 @@ it('L18: returns to its pace after an outage', () => {
 describe('an API whose time goes into polls and small batches', () => {
   const load = {
     entriesPerSecond: 0,
-    shoppers: 1000,
+    coreShare: 1,
     utilization: 1,
     isSlow: false,
     isProviderSlow: false,
@@ -158,14 +159,14 @@ describe('an API whose time goes into polls and small batches', () => {
     const pace = new Pace();
     const admitted = Array.from({ length: 12 }, (_, second) => {
       const places = 1200 * Math.min(10, second + 1);
-      pace.adjust({ ...load, now: 1000 * second, places, ordersPerSecond: 10, latencyMs: 1500 });
+      pace.adjust({ ...load, now: 1000 * second, places, ordersPerSecond: 10, isSlow: true });
       return pace.besideArrivals;
     });
     expect(admitted).toEqual([...Array(10).fill(16), 80, 80]);
   });
 
-  const pacesAt = (seconds: readonly { utilization: number; latencyMs?: number; shoppers?: number }[]) => {
-    const [pace, rates] = [new Pace(), { ordersPerSecond: 100, entriesPerSecond: 100, latencyMs: 400 }];
+  const pacesAt = (seconds: readonly { utilization: number; isSlow?: boolean }[]) => {
+    const [pace, rates] = [new Pace(), { ordersPerSecond: 100, entriesPerSecond: 100 }];
     return seconds.map((facts, second) => {
       pace.adjust({ ...load, ...rates, now: 1000 * second, ...facts });
       return Math.round(pace.perSecond);
@@ -177,14 +178,49 @@ describe('an API whose time goes into polls and small batches', () => {
   });
 
   it('L18: takes two slow seconds for a stall', () => {
-    const paces = pacesAt([400, 2000, 2000, 2000].map((latencyMs) => ({ utilization: 0.75, latencyMs })));
+    const paces = pacesAt([false, true, true, true].map((isSlow) => ({ utilization: 0.75, isSlow })));
     expect(paces).toEqual([93, 93, 93, 80]);
   });
 
-  it('L18: rises beyond twice its orders only while few shop', () => {
-    const paceWith = (shoppers: number) =>
-      pacesAt(Array.from({ length: 30 }, () => ({ utilization: 0.1, shoppers }))).at(-1);
-    expect([paceWith(1000), paceWith(10_000)]).toEqual([250, 200]);
+  it('L18: rises to at most twice its orders', () => {
+    expect(pacesAt(Array.from({ length: 30 }, () => ({ utilization: 0.1 }))).at(-1)).toBe(200);
+  });
+});
+
+describe('several APIs', () => {
+  const calm = { coreShare: 1, utilization: 0.4, machineUtilization: 0.3, isSlow: false, isProviderSlow: false };
+
+  /** Returns the pace after each phase of 30 s, in which these APIs together serve `served` buyers per second. */
+  function pacesWith(served: number, ...phases: readonly (readonly Partial<typeof calm>[])[]): number[] {
+    const fields = { eventId: 'gala', queueId: 0, at: 0 };
+    const queue = new Queue({ type: 'Opened', ...fields, draw: null });
+    return phases.map((apis) => {
+      for (let second = 0; second < 30; second += 1) {
+        fields.at += 1000;
+        for (let buyer = 0; buyer < served; buyer += 1) {
+          queue.shoppers.enter('ann', fields.at);
+          queue.shoppers.order('ann', fields.at, null);
+        }
+        for (const [index, api] of apis.entries()) {
+          const load = { api: `${index}`, confirmedPerSecond: null, ...calm, ...api };
+          queue.apply({ type: 'Present', ...fields, numbers: [], load });
+        }
+      }
+      return Math.round(queue.pace.perSecond);
+    });
+  }
+
+  it('L18: follow the busiest one, from when it joins until it dies', () => {
+    expect(pacesWith(200, [{}, {}], [{}, {}, { utilization: 1 }], [{}, {}])).toEqual([400, 170, 400]);
+    expect(pacesWith(200, [{}, { isSlow: true }])).toEqual([160]);
+  });
+
+  it('L18: count as one if they share a busy machine', () => {
+    expect(pacesWith(200, Array(3).fill({ machineUtilization: 1 }))).toEqual([170]);
+  });
+
+  it('L18: start at the pace that the weakest can take its part of', () => {
+    expect(pacesWith(0, [{ coreShare: 0.2 }], [{ coreShare: 0.2 }, {}, {}])).toEqual([16, 48]);
   });
 });
 

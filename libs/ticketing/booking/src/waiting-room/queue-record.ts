@@ -15,6 +15,23 @@ const queueFields = {
 };
 const placeFields = { ...queueFields, sessionId: z.string().min(1).max(64) };
 
+/** How busy the shop is, as one API process sees it. */
+const apiLoadSchema = z.object({
+  /** Identifies the process. */
+  api: z.string(),
+  /** How much of a core the process may use, up to 1. */
+  coreShare: z.number().positive(),
+  /** The share of its time in which the process has worked or waited for a core, and the busy share of its machine. */
+  utilization: z.number(),
+  machineUtilization: z.number(),
+  /** Whether requests wait for the process, or its orders are slow or fail. */
+  isSlow: z.boolean(),
+  /** Whether orders wait for a rate limit that was not configured. */
+  isProviderSlow: z.boolean(),
+  /** Orders per second of workers that are behind; null while they keep up. */
+  confirmedPerSecond: z.number().nullable(),
+});
+
 export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('Opened'),
@@ -33,7 +50,7 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     isAway: z.boolean().optional(),
   }),
   /** Waiting buyers who have checked in. */
-  z.object({ type: z.literal('Present'), ...queueFields, numbers: z.array(count) }),
+  z.object({ type: z.literal('Present'), ...queueFields, numbers: z.array(count), load: apiLoadSchema.optional() }),
   z.object({ type: z.literal('Drawn'), ...queueFields, seed: z.string() }),
   z.object({
     type: z.literal('Admitted'),
@@ -56,5 +73,6 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('Closed'), ...queueFields }),
 ]);
 
+export type ApiLoad = z.infer<typeof apiLoadSchema>;
 export type QueueRecord = z.infer<typeof queueRecordSchema>;
 export type QueueRecordOf<Type extends QueueRecord['type']> = Extract<QueueRecord, { readonly type: Type }>;

@@ -12,9 +12,11 @@
  * Redis holds no part of the queue, because a Redis that loses its last writes would assign numbers twice. An order
  * uses its place even if it loses its seats afterwards.
  */
+import { ApiLoads } from './api-loads.ts';
 import { draw } from './draw.ts';
+import { Pace } from './pace.ts';
 import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
-import type { QueueRecord, QueueRecordOf } from './queue-record.ts';
+import type { ApiLoad, QueueRecord, QueueRecordOf } from './queue-record.ts';
 import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */
@@ -64,6 +66,9 @@ interface Lobby {
 export class Queue {
   readonly id: number;
   readonly shoppers = new Shoppers();
+  /** Follows the loads that the processes report, so it is the same in all of them, and after a restart. */
+  readonly pace = new Pace();
+  readonly #loads = new ApiLoads();
   /** Until then, some buyers have not heard of the draw yet. */
   #drawKnownAt = -Infinity;
   #lobby: Lobby | null;
@@ -131,6 +136,11 @@ export class Queue {
       else high = middle;
     }
     return low;
+  }
+
+  /** Whether the pace matters, so that the processes must report their load. */
+  get isSelling(): boolean {
+    return this.phase !== 'sold-out' && this.line.length + this.shoppers.size > 0;
   }
 
   needsPresenceRecord(now: number): boolean {
@@ -240,10 +250,18 @@ export class Queue {
     if (maxPerAddress === 0 || count < maxPerAddress) entry.state = 'in-draw';
   }
 
-  #checkIn({ numbers, at }: QueueRecordOf<'Present'>): void {
+  #checkIn({ numbers, load, at }: QueueRecordOf<'Present'>): void {
     this.#presence.advanceTo(at);
     for (const entry of this.#entriesOf(numbers)) entry.goneAt = this.#nextGoneAt;
     this.#line = null;
+    if (load !== undefined) this.#adjustPace(load, at);
+  }
+
+  #adjustPace(load: ApiLoad, now: number): void {
+    const { shoppers, places } = this;
+    this.#loads.add(load, now);
+    const rates = { ordersPerSecond: shoppers.ordersPerSecond(now), entriesPerSecond: shoppers.entriesPerSecond(now) };
+    this.pace.adjust({ ...this.#loads.combined, ...rates, now, places, shoppingMs: shoppers.shoppingMs });
   }
 
   get #nextGoneAt(): number {
