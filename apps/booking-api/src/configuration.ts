@@ -141,10 +141,13 @@ export const configurationSchema = z
       .default('auto')
       .describe('Whether a crowd opens a queue (auto) or not (off), which must be the same on all instances.'),
     WAITING_ROOM_THRESHOLD: count(500).describe(
-      'Number of sessions that open the queue of an event if they visit this instance within 10 s.',
+      'Number of sessions that open the queue of an event if they visit this instance within 10 s. A CPU quota below one core lowers it in proportion.',
     ),
     WAITING_ROOM_MAX_SHOPPERS: count(15_000).describe(
       'Maximum number of admitted buyers who choose seats of an event at the same time, on all instances together.',
+    ),
+    WAITING_ROOM_MAX_PACE: limit(0).describe(
+      'Maximum number of buyers that a queue admits per second, or 0 for no limit. The console can replace it during a sale.',
     ),
     MAX_DRAWN_PLACES_PER_ADDRESS: limit(0).describe(
       'Number of early buyers per address above which further ones get places behind the draw, or 0 for no limit.',

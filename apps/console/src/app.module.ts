@@ -19,6 +19,7 @@ import { ExportsController } from './orders/exports.controller.ts';
 import { MailboxController } from './orders/mailbox.controller.ts';
 import { OrdersController } from './orders/orders.controller.ts';
 import { ReservationLog } from './reservation-log.service.ts';
+import { AdmissionController } from './sale/admission.controller.ts';
 import { AuditController } from './sale/audit.controller.ts';
 import { DeadLetterService } from './sale/dead-letter.service.ts';
 import { LagService } from './sale/lag.service.ts';
@@ -37,6 +38,7 @@ import { StageController } from './stage/stage.controller.ts';
   ],
   controllers: [
     ...clusterApp.controllers,
+    AdmissionController,
     AuditController,
     BoxOfficeController,
     ControlController,

@@ -7,7 +7,7 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import { z } from 'zod';
 import { unavailable } from '../tickets/ticket-view.ts';
 import { BoxOfficeService } from './box-office.service.ts';
-import { OperatorGuard } from './operator.guard.ts';
+import { OperatorGuard } from '../http/operator.guard.ts';
 import { InLane } from '../http/lanes.ts';
 
 /** What the console asks of this service, because the console can neither write orders to the log nor sign their links. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import {
+  BookingProblem,
   isStrained,
   limitOfRound,
   MAX_QUEUE_AGE_MS,
@@ -11,6 +12,7 @@ import {
   ROUND_MS,
   saleProblem,
 } from '@seatlog/booking';
+import type { AdmissionChange } from '@seatlog/contracts';
 import { errorMessage } from '@seatlog/runtime';
 import { alignedPause, BackgroundLoop, Counter, Gauge, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
@@ -63,7 +65,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     });
     this.#rounds = new Counter({
       name: 'booking_admission_rounds_total',
-      help: 'Rounds of a queue that left buyers waiting, by their limit: provider, api, workers, shoppers, seats or growth',
+      help: 'Rounds of a queue that left buyers waiting, by their limit: provider, api, workers, shoppers, seats, operator or growth',
       labelNames: ['limit'],
       registers: [registry],
     });
@@ -89,6 +91,24 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
 
   onModuleDestroy(): void {
     void this.#loop.stop();
+  }
+
+  /** Applies the operator's change (Q12). A pause or a limit opens a queue if the event has none. */
+  async control(eventId: string, control: AdmissionChange): Promise<void> {
+    const entry = this.catalogue.find(eventId);
+    if (!this.log.mayQueue(eventId)) throw new BookingProblem('VALIDATION', 'Admission needs WAITING_ROOM=auto');
+    if (this.log.queueOf(eventId) === undefined) {
+      const { isPaused = false, maxPace = null } = control;
+      if (!isPaused && maxPace === null) return;
+      const opened = this.#opened(entry, { isPaused, maxPace });
+      if (opened === null) throw new BookingProblem('SALE_ENDED');
+      await this.log.append(opened);
+    }
+    // Another process may have opened the queue first, or may close it in this moment.
+    const queueId = this.log.queueOf(eventId)?.id ?? 0;
+    await this.log.append({ type: 'Controlled', eventId, queueId, at: Date.now(), control });
+    if (this.log.queueOf(eventId)?.id !== queueId) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
+    this.logger.info({ eventId, control }, 'the operator has changed the admission');
   }
 
   /** Returns what has failed, or null. */
@@ -121,23 +141,29 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     this.logger.debug({ load, pace: queue.pace.perSecond }, 'reported the load');
   }
 
-  #opening({ event }: CatalogueEntry): QueueRecord | null {
+  #opening(entry: CatalogueEntry): QueueRecord | null {
+    const isAtLimit = isStrained(this.load.sale) || this.provider.delayMs > ROUND_MS;
+    return this.visitors.isCrowd(entry.event.eventId, Date.now(), isAtLimit) ? this.#opened(entry) : null;
+  }
+
+  #opened({ event }: CatalogueEntry, control?: Queue['control']): QueueRecord | null {
     const { MAX_DRAWN_PLACES_PER_ADDRESS: maxPerAddress } = this.configuration;
     const { eventId } = event;
     const at = Date.now();
-    const isAtLimit = isStrained(this.load.sale) || this.provider.delayMs > ROUND_MS;
-    if (!this.visitors.isCrowd(eventId, at, isAtLimit)) return null;
     const notOnSale = saleProblem(event, at);
     if (notOnSale?.code === 'SALE_ENDED') return null;
-    return { type: 'Opened', eventId, queueId: at, at, draw: notOnSale === null ? null : { maxPerAddress } };
+    return { type: 'Opened', eventId, queueId: at, at, draw: notOnSale === null ? null : { maxPerAddress }, control };
   }
 
   async #nextStep(queue: Queue, entry: CatalogueEntry): Promise<QueueRecord | null> {
-    const { WAITING_ROOM_MAX_SHOPPERS: maxShoppers } = this.configuration;
+    const { WAITING_ROOM_MAX_SHOPPERS: maxShoppers, WAITING_ROOM_MAX_PACE: maxPace } = this.configuration;
     const now = Date.now();
     const fields = { eventId: entry.event.eventId, queueId: queue.id, at: now };
     const notOnSale = saleProblem(entry.event, now);
-    if (notOnSale?.code === 'SALE_ENDED' || now - queue.id > MAX_QUEUE_AGE_MS) return { type: 'Closed', ...fields };
+    if (notOnSale?.code === 'SALE_ENDED') return { type: 'Closed', ...fields };
+    // A new queue replaces one that is too old for the topic's retention, so that the operator's limit lasts.
+    if (now - queue.id > MAX_QUEUE_AGE_MS)
+      return queue.isControlled ? this.#opened(entry, queue.control) : { type: 'Closed', ...fields };
     if (notOnSale !== null) return null;
     // The seed does not exist before the start, so nobody can choose a lucky time or session.
     if (queue.phase === 'before-draw') return { type: 'Drawn', ...fields, seed: randomUUID() };
@@ -154,6 +180,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       pace: pace.besideArrivals,
       paymentsPerSecond: this.provider.authorizationsPerSecond / (1 + this.#otherBusyQueues(queue)),
       paymentDelayMs: this.provider.delayMs,
+      maxPace: maxPace > 0 ? maxPace : undefined,
       maxShoppers,
       threshold: this.visitors.threshold,
     };

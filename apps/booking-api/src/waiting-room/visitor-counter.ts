@@ -35,16 +35,23 @@ export interface Visit {
 export class VisitorCounter {
   /** Is called when the count of an event rises from zero. */
   onFirstVisit = (): void => {};
+  /** A test replaces it to imitate a quota. */
+  readCoreShare: () => number = readCoreShare;
   readonly #windows = new Map<string, Window>();
   /** The latest visit of each session, in the order of their first visits. */
   readonly #visits = new Map<string, Map<string, Visit>>();
   #coreShare = readCoreShare();
 
-  constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD'>) {}
+  constructor(
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD' | 'WAITING_ROOM_MAX_PACE'>,
+  ) {}
 
   /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
   get threshold(): number {
-    return Math.ceil(this.configuration.WAITING_ROOM_THRESHOLD * this.#coreShare);
+    const { WAITING_ROOM_THRESHOLD, WAITING_ROOM_MAX_PACE } = this.configuration;
+    const withinMaxPace = WAITING_ROOM_MAX_PACE > 0 ? (WAITING_ROOM_MAX_PACE * CROWD_WINDOW_MS) / 1000 : Infinity;
+    return Math.min(withinMaxPace, Math.ceil(WAITING_ROOM_THRESHOLD * this.#coreShare));
   }
 
   add({ eventId, saleStartsAt }: Pick<CatalogueEvent, 'eventId' | 'saleStartsAt'>, visit: Visit): void {
@@ -56,7 +63,7 @@ export class VisitorCounter {
     if (window === undefined || now >= window.endsAt) {
       window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set(), pagesAt: [], isRush: false };
       this.#windows.set(eventId, window);
-      this.#coreShare = readCoreShare();
+      this.#coreShare = this.readCoreShare();
       this.onFirstVisit();
     }
     const { threshold } = this;

@@ -4,6 +4,7 @@ import { CheckoutStateModule } from '../checkout/checkout.module.ts';
 import { Gates } from '../overload/gates.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { SessionService } from '../session/session.service.ts';
+import { AdmissionController } from './admission.controller.ts';
 import { CheckIns } from './check-ins.ts';
 import { EntranceService } from './entrance.service.ts';
 import { LoadMeter } from './load-meter.ts';
@@ -16,7 +17,7 @@ import { WaitingRoomService } from './waiting-room.service.ts';
 
 @Module({
   imports: [CatalogueModule, CheckoutStateModule, SessionModule],
-  controllers: [WaitingRoomController],
+  controllers: [AdmissionController, WaitingRoomController],
   providers: [
     CheckIns,
     EntranceService,

@@ -32,7 +32,7 @@ afterEach(() => resources.disposeAsync());
 /** Two visitors are a crowd, and one buyer shops at a time. Each API has an empty Redis of its own. */
 async function startApi(options: ApiFixtureOptions = {}): Promise<ApiFixture> {
   const limits = { WAITING_ROOM_THRESHOLD: 2, WAITING_ROOM_MAX_SHOPPERS: 1, MAX_DRAWN_PLACES_PER_ADDRESS: 2 };
-  const configuration = { ...limits, BROKERS: brokers, WAITING_ROOM: 'auto' } as const;
+  const configuration = { ...limits, ...options.configuration, BROKERS: brokers, WAITING_ROOM: 'auto' } as const;
   const api = resources.use(await apiFixture({ ...options, configuration }));
   await expect.poll(() => phaseOf(api)).toBeDefined();
   return api;
@@ -231,6 +231,26 @@ it('T8: accepts the reports of closed pages that release 0.7.0 sends and stores,
   const stored = JSON.stringify({ ...present, pages: [{ sessionId: 'ann', seenAt: now, isClosed: true }], version: 1 });
   expect(waitingRoom.value.decode(Buffer.from(stored))).toEqual(present);
   expect((await api.app.inject(request)).json()).toMatchObject({ seats: [{ seatId: seat(1) }] });
+});
+
+it('Q12: pauses admission for the operator, also without a crowd, and a new process knows the pause and the limit', async () => {
+  const secret = 'operator'.repeat(4);
+  const configuration = { OPERATOR_SECRET: secret, WAITING_ROOM_MAX_PACE: 50 };
+  const control = async ({ app }: ApiFixture, payload: object, bearer = secret) => {
+    const headers = { authorization: `Bearer ${bearer}` };
+    return (await app.inject({ method: 'POST', url: `/events/${EVENT}/admission`, headers, payload })).json();
+  };
+  const first = await startApi({ configuration });
+  expect(await control(first, { isPaused: true }, 'wrong')).toMatchObject({ code: 'OPERATOR_REQUIRED' });
+  expect(await control(first, { maxPace: 0 })).toMatchObject({ code: 'VALIDATION' });
+  expect(await control(first, { isPaused: false })).toMatchObject({ defaultMaxPace: 50, queue: null });
+  await control(first, { isPaused: true });
+  expect(await control(first, { maxPace: 7 })).toMatchObject({ isPaused: true, maxPace: 7 });
+
+  const second = await startApi({ configuration });
+  await expect.poll(() => join(second, 'ann')).toMatchObject({ state: 'waiting', queue: { phase: 'paused' } });
+  expect(await control(second, { isPaused: false })).toMatchObject({ isPaused: false, maxPace: 7 });
+  await turnOf(first, 'ann');
 });
 
 it('Q2: draws the numbers of early buyers when the sale starts', async () => {

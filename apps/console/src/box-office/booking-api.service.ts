@@ -1,5 +1,5 @@
 import { Inject, Injectable, ServiceUnavailableException } from '@nestjs/common';
-import type { IssueRequest, OrderLink, Problem } from '@seatlog/contracts';
+import type { Admission, AdmissionChange, IssueRequest, OrderLink, Problem } from '@seatlog/contracts';
 import { errorMessage, peerTimeout } from '@seatlog/runtime';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -23,7 +23,20 @@ export class BookingApi {
     return this.#requestLink(`/orders/${orderId}/token`, {});
   }
 
+  /** Without a change, only reads it. */
+  admission(eventId: string, change?: AdmissionChange): Promise<Admission> {
+    return this.#request(
+      `/events/${eventId}/admission`,
+      change ? { method: 'POST', body: JSON.stringify(change) } : {},
+    );
+  }
+
   async #requestLink(path: string, request: RequestInit): Promise<OrderLink> {
+    const { orderId, token } = await this.#request<{ orderId: string; token: string }>(path, request);
+    return { orderId, url: new URL(`/tickets/${token}`, this.configuration.SHOP_URL).href };
+  }
+
+  async #request<Body>(path: string, request: RequestInit): Promise<Body> {
     const { SHOP_URL, BOOKING_API_URL = SHOP_URL, OPERATOR_SECRET = '' } = this.configuration;
     const headers = { authorization: `Bearer ${OPERATOR_SECRET}`, 'content-type': 'application/json' };
     const { status, body } = await fetch(new URL(path, BOOKING_API_URL), {
@@ -37,7 +50,6 @@ export class BookingApi {
         throw new ServiceUnavailableException(message, { cause });
       });
     if (status >= 300) throw new ProblemException(status, body as Problem);
-    const { orderId, token } = body as { orderId: string; token: string };
-    return { orderId, url: new URL(`/tickets/${token}`, SHOP_URL).href };
+    return body as Body;
   }
 }

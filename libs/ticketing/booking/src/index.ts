@@ -110,7 +110,7 @@ export {
   type Queue,
   ROUND_MS,
 } from './waiting-room/queue.ts';
-export type { ApiLoad, QueueRecord } from './waiting-room/queue-record.ts';
+export { admissionControlSchema, type ApiLoad, type QueueRecord } from './waiting-room/queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SoldSeats } from './sold-seats.ts';
 export {

@@ -1,4 +1,5 @@
 /** The waiting room of the booking API. Times are in milliseconds since the epoch. */
+import { admissionControlSchema } from '@seatlog/booking';
 import { z } from 'zod';
 import type { EventSummary } from './events.ts';
 
@@ -49,6 +50,18 @@ export const placeSchema = z.object({
 
 export type QueueStatus = z.infer<typeof queueStatusSchema>;
 export type Place = z.infer<typeof placeSchema>;
+
+/** `POST /api/sale/:eventId/admission` of the console, which passes it on to the API. A missing field stays as it is. */
+export const admissionChangeSchema = admissionControlSchema.partial().strict();
+export type AdmissionChange = z.infer<typeof admissionChangeSchema>;
+
+/** The response to that request, and to a GET. */
+export interface Admission extends z.infer<typeof admissionControlSchema> {
+  /** `WAITING_ROOM_MAX_PACE`, which applies while `maxPace` is null. */
+  readonly defaultMaxPace: number | null;
+  /** null without a queue. */
+  readonly queue: { readonly waiting: number; readonly admittedPerSecond: number } | null;
+}
 
 export interface WaitingEvent
   extends Pick<EventSummary, 'eventId' | 'name' | 'venue' | 'startsAt' | 'timeZone' | 'currency' | 'priceFrom'> {

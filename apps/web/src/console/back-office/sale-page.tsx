@@ -6,6 +6,7 @@ import { FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { countOf, formatDuration, formatStart, formatTime } from '../../page/formats.ts';
 import { useSubject } from '../../stream/use-subject.ts';
+import { AdmissionSection } from './admission.tsx';
 import { Attention } from './attention.tsx';
 import { CancelEventDialog, CancellationProgress } from './cancel-event.tsx';
 import { ExportDialog } from './exports.tsx';
@@ -93,6 +94,7 @@ export function SalePage() {
       <FailureMessage failure={rebuild.failure} />
       {cancellation !== null && <CancellationProgress cancellation={cancellation} currency={event.currency} />}
       {cancellation === null && <ThreeCounts sale={sale} />}
+      {cancellation === null && <AdmissionSection key={event.eventId} eventId={event.eventId} />}
       {money !== null && <Money sale={sale} money={money} />}
       <SaleFigures sale={sale} />
       <Attention sale={sale} />

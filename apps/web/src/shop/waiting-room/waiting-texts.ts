@@ -78,7 +78,7 @@ export const waitingTexts = {
   drawing: 'Your place appears in a few seconds',
   updated: (at: number) => `Updated at ${formatTime(at)}`,
 
-  paused: 'The queue has paused while the shop catches up. You keep your place.',
+  paused: 'The queue has paused. You keep your place.',
   interrupted: (isBusy: boolean, hasPlace: boolean) =>
     `${isBusy ? 'The shop is very busy' : "We can't reach the shop"} right now. ${hasPlace ? 'Your place is safe' : 'If you have a place, it is safe'}, and we keep trying.`,
   noPicture: "The hall can't be shown at the moment. That does not affect your place.",

@@ -81,6 +81,8 @@ export interface RoundFacts {
   readonly isPaused: boolean;
   /** The orders per second that the shop can take. */
   readonly pace: number;
+  /** The configured limit of buyers per second. The operator's limit for this queue replaces it. */
+  readonly maxPace?: number | undefined;
   /** This queue's share of the provider's rate limit; Infinity if the limit is unknown. */
   readonly paymentsPerSecond: number;
   /** How long orders wait for the provider's rate limit. */
@@ -100,16 +102,17 @@ export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly t
   // Clients that do not check in count as gone, and return when their numbers are called.
   const upTo = Math.min(places, Math.max(admitted + count, numbers.at(-1) ?? 0));
   const isCalm = queue.admittingMs(now) >= CALM_MS && queue.admittedSince(now - CALM_MS) < threshold;
-  if (isCalm && phase === 'admitting' && upTo === places && count >= queue.waiting) return { type: 'Closed' };
+  const hasEmptied = phase === 'admitting' && upTo === places && count >= queue.waiting;
+  if (isCalm && hasEmptied && !queue.isControlled) return { type: 'Closed' };
   const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
   if (numbers.length > 0 || upTo > admitted || phase !== lastRound?.phase || seatsLeft !== lastRound.seatsLeft) {
     const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
     return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, upTo, numbers, phase, seatsLeft, outlook };
   }
-  return phase === 'sold-out' && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
+  return phase === 'sold-out' && !queue.isControlled && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
 }
 
-type RoundLimit = 'pace' | 'provider' | 'shoppers' | 'seats';
+type RoundLimit = 'pace' | 'provider' | 'shoppers' | 'seats' | 'operator';
 
 /** Returns why the next round leaves buyers waiting, or null if it does not, or if there is nothing to sell. */
 export function limitOfRound(queue: Queue, facts: RoundFacts): RoundLimit | null {
@@ -128,6 +131,7 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   const { now, seats, maxShoppers } = facts;
   if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0)
     return { phase: 'sold-out', count: 0, limit: null };
+  if (queue.control.isPaused) return { phase: 'paused', count: 0, limit: 'operator' };
   if (seats === null || facts.isPaused) return { phase: 'paused', count: 0, limit: seats && 'pace' };
   const supply = supplyOf(queue.shoppers, seats, now);
   const { shoppers, vacancies } = supply;
@@ -138,6 +142,8 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   const count = admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance });
   const admitting = { phase: 'admitting', count, supply } as const;
   if (count < allowance) return { ...admitting, limit: count === vacancies ? 'seats' : 'shoppers' };
+  if (maxPaceOf(queue, facts) <= Math.min(facts.pace, facts.paymentsPerSecond))
+    return { ...admitting, limit: 'operator' };
   return { ...admitting, limit: facts.paymentsPerSecond <= facts.pace ? 'provider' : 'pace' };
 }
 
@@ -149,7 +155,7 @@ function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: nu
   return {
     likelyTurns: Math.max(0, supply.likelyTurns - admitted),
     possibleTurns: Math.max(0, supply.possibleTurns - admitted),
-    turnsPerSecond: previous + (planned - previous) / OUTLOOK_ROUNDS,
+    turnsPerSecond: Math.min(maxPaceOf(queue, facts), previous + (planned - previous) / OUTLOOK_ROUNDS),
   };
 }
 
@@ -158,13 +164,22 @@ function allowanceOf(queue: Queue, facts: RoundFacts): number {
   const { now, pace, paymentsPerSecond } = facts;
   // Those who hear of the draw late enter together with those who were admitted after them.
   const perSecond = Math.min(paymentsPerSecond, queue.isDrawKnown(now) ? pace : pace / 2);
-  // Rounds are not exactly a second apart, and the rate has a fraction.
-  const ordersUntil = (time: number): number => Math.floor((perSecond * (time - queue.id)) / 1000);
-  const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / perSecond);
-  const since = Math.max(queue.lastRound?.at ?? now - ROUND_MS, now - maxGapMs);
   // Many buyers can lapse in one round, and their successors must not all come at once.
   const successors = Math.min(queue.shoppers.lapsed(now), Math.ceil(pace));
-  return Math.round(providerShare(facts) * (ordersUntil(now) - ordersUntil(since) + successors));
+  const allowance = Math.round(providerShare(facts) * (turnsAt(perSecond, queue, now) + successors));
+  return Math.min(allowance, turnsAt(maxPaceOf(queue, facts), queue, now));
+}
+
+/** Returns the turns of this round at a rate. Rounds are not exactly a second apart, and the rate has a fraction. */
+function turnsAt(perSecond: number, queue: Queue, now: number): number {
+  if (perSecond === Infinity) return Infinity;
+  const turnsUntil = (time: number): number => Math.floor((perSecond * (time - queue.id)) / 1000);
+  const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / perSecond);
+  return turnsUntil(now) - turnsUntil(Math.max(queue.lastRound?.at ?? now - ROUND_MS, now - maxGapMs));
+}
+
+function maxPaceOf({ control }: Queue, { maxPace = Infinity }: RoundFacts): number {
+  return control.maxPace ?? maxPace;
 }
 
 function providerShare({ paymentsPerSecond, paymentDelayMs }: RoundFacts): number {

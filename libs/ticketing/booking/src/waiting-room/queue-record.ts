@@ -32,12 +32,19 @@ const apiLoadSchema = z.object({
   confirmedPerSecond: z.number().nullable(),
 });
 
+/** What the operator has decided. `maxPace` is in buyers per second. */
+export const admissionControlSchema = z.object({
+  isPaused: z.boolean(),
+  maxPace: z.int().min(1).max(100_000).nullable(),
+});
+
 export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('Opened'),
     ...queueFields,
     /** null if the sale has started. With `maxPerAddress` 0, there is no limit. */
     draw: z.object({ maxPerAddress: count }).nullable(),
+    control: admissionControlSchema.optional(),
   }),
   z.object({
     type: z.literal('Joined'),
@@ -70,9 +77,11 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('Entered'), ...placeFields }),
   z.object({ type: z.literal('Left'), ...placeFields, number: count }),
   z.object({ type: z.literal('Ordered'), ...placeFields, orderId: z.string() }),
+  z.object({ type: z.literal('Controlled'), ...queueFields, control: admissionControlSchema.partial() }),
   z.object({ type: z.literal('Closed'), ...queueFields }),
 ]);
 
+export type AdmissionControl = z.infer<typeof admissionControlSchema>;
 export type ApiLoad = z.infer<typeof apiLoadSchema>;
 export type QueueRecord = z.infer<typeof queueRecordSchema>;
 export type QueueRecordOf<Type extends QueueRecord['type']> = Extract<QueueRecord, { readonly type: Type }>;

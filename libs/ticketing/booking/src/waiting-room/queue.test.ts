@@ -279,3 +279,20 @@ describe('the pace of a queue', () => {
     expect(simulate(99, { ...everybody, seconds: 5, facts: () => ({ paymentDelayMs: 1001 }) }).turns).toEqual([]);
   });
 });
+
+describe('the operator’s limit', () => {
+  const limited = (maxPace: number | null) => ({ type: 'Controlled', ...fields, control: { maxPace } }) as const;
+  const seats = { free: 100, unsold: 100, at: 0 };
+  const facts = { ...unlimited, now: 1000, seats, isPaused: false, maxShoppers: 10, threshold: 10, maxPace: 1 };
+
+  it('Q12: replaces the configured one until it is removed', () => {
+    expect(nextRound(replay(...three, limited(2)), facts)).toMatchObject({ numbers: [1, 2] });
+    expect(nextRound(replay(...three, limited(2), limited(null)), facts)).toMatchObject({ numbers: [1] });
+  });
+
+  it('Q12: keeps an empty queue open', () => {
+    const later = { ...facts, now: 600_000 };
+    expect(nextRound(replay(...three, admitted(1, 3)), later)).toEqual({ type: 'Closed' });
+    expect(nextRound(replay(...three, admitted(1, 3), limited(2)), later)).toBeNull();
+  });
+});

@@ -16,7 +16,7 @@ import { ApiLoads } from './api-loads.ts';
 import { draw } from './draw.ts';
 import { Pace } from './pace.ts';
 import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
-import type { ApiLoad, QueueRecord, QueueRecordOf } from './queue-record.ts';
+import type { AdmissionControl, ApiLoad, QueueRecord, QueueRecordOf } from './queue-record.ts';
 import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */
@@ -72,6 +72,7 @@ export class Queue {
   /** Until then, some buyers have not heard of the draw yet. */
   #drawKnownAt = -Infinity;
   #lobby: Lobby | null;
+  #control: AdmissionControl;
   readonly #bySession = new Map<string, Entry>();
   readonly #byNumber: Entry[] = [];
   #lastRound: Round | undefined;
@@ -84,11 +85,21 @@ export class Queue {
 
   constructor(opened: QueueRecordOf<'Opened'>) {
     this.id = opened.queueId;
+    this.#control = opened.control ?? { isPaused: false, maxPace: null };
     this.#lobby = opened.draw && { ...opened.draw, entries: [], countByAddress: new Map() };
   }
 
   get phase(): 'before-draw' | QueueRecordOf<'Admitted'>['phase'] {
     return this.#lobby === null ? (this.lastRound?.phase ?? 'admitting') : 'before-draw';
+  }
+
+  get control(): AdmissionControl {
+    return this.#control;
+  }
+
+  /** Such a queue stays open without a crowd, because buyers would otherwise pass the operator's limit. */
+  get isControlled(): boolean {
+    return this.#control.isPaused || this.#control.maxPace !== null;
   }
 
   get lastRound(): Round | undefined {
@@ -218,6 +229,10 @@ export class Queue {
         return this.#leave(record);
       case 'Ordered':
         return this.#order(record);
+      case 'Controlled': {
+        const { isPaused = this.#control.isPaused, maxPace = this.#control.maxPace } = record.control;
+        this.#control = { isPaused, maxPace };
+      }
     }
   }
 
