@@ -5,7 +5,7 @@ import { galaPlan } from '@seatlog/web/testing';
 import type { Page, Route } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
-import { chooseSeats, confirmation, pay } from './shop-page.ts';
+import { chooseSeats, confirmation, heldFor, pay } from './shop-page.ts';
 
 /** Runs in the page. */
 function shortenPauses(): void {
@@ -66,6 +66,27 @@ describe('a visitor', { tags: 'chromium' }, () => {
   it('reads what the shop needs if scripts are off', async () => {
     const page = await openPage((await startShop()).url, { javaScriptEnabled: false });
     await expect.poll(() => page.getByText('The shop needs JavaScript').isVisible()).toBe(true);
+  });
+
+  it.each([
+    ['has no canvas', 'HTMLCanvasElement.prototype.getContext = () => null'],
+    ['cannot set up the map', 'window.ResizeObserver = undefined'],
+    [
+      'fails to paint the chosen seats',
+      `addEventListener('submit', () => delete CanvasRenderingContext2D.prototype.fill)`,
+    ],
+  ])('gets the list of seats and buys if the browser %s', async (_, fault) => {
+    // The page reports the error, which would fail the test.
+    const page = await openPage('about:blank', {}, () => addEventListener('error', (event) => event.preventDefault()));
+    await page.addInitScript(fault);
+    await page.goto(`${(await startShop()).url}/hall/spring-gala`);
+    await page.getByText('554 available').waitFor();
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    await heldFor(page).waitFor();
+    await page.getByText('could not draw the map').waitFor();
+    await page.getByRole('button', { name: 'List', pressed: true }).waitFor();
+    await pay(page);
+    await confirmation(page).waitFor();
   });
 
   it('buys with blocked storage and fonts, as soon as Stripe.js loads', async () => {

@@ -16,7 +16,7 @@ export function HallPreview({ plan }: { readonly plan: SeatingPlan }) {
   const frame = useRef<HTMLDivElement>(null);
   const { scene, forSale } = useMemo(() => createScene(plan), [plan]);
   const { layout, camera, headings } = scene;
-  useEffect(() => (frame.current === null ? undefined : showMap(frame.current, scene)), [scene]);
+  useEffect(() => (frame.current === null ? undefined : showMap(frame.current, scene, reportError)), [scene]);
   return (
     <figure class={styles['preview']} aria-label={texts.preview(plan.name)}>
       <div ref={frame} class={styles['map']}>

@@ -92,6 +92,7 @@ export const hallTexts = {
   resumeLabel: 'Resume live updates',
   lost: (at: number) => `Last updated at ${formatTime(at)}.`,
   reconnecting: 'Reconnecting … You can still buy.',
+  mapFailed: 'Your browser could not draw the map. Please choose your seats from this list.',
   unreachable: (mapUrl: string) => `The seat map at ${mapUrl} cannot be reached at the moment. Trying again …`,
   holdsUnavailable: 'Seats in other baskets are not shown at the moment.',
   building: 'The seat map is loading. You can choose seats as soon as it is complete.',

@@ -29,8 +29,15 @@ export function followHeadings(layout: HallLayout, camera: MapCamera): ReadonlyS
   });
 }
 
-/** Paints the canvases in `frame`, and follows its size and its gestures. Returns a function that stops this. */
-export function showMap(frame: HTMLElement, { seats, layout, camera, headings }: MapScene): () => void {
+/**
+ * Paints the canvases in `frame`, and follows its size and its gestures. Returns a function that stops this. Errors of
+ * painting go to `onError`, because an effect would throw them at the code that has changed a signal, such as the basket.
+ */
+export function showMap(
+  frame: HTMLElement,
+  { seats, layout, camera, headings }: MapScene,
+  onError: (error: unknown) => void,
+): () => void {
   const [seatCanvas, planCanvas] = frame.querySelectorAll('canvas');
   if (seatCanvas === undefined || planCanvas === undefined) throw new Error('A map needs two canvases');
   const theme = computed(() => {
@@ -40,15 +47,22 @@ export function showMap(frame: HTMLElement, { seats, layout, camera, headings }:
   const painter = computed(() => new SeatPainter(seatCanvas, layout, (seat) => seats.lookOf(seat), theme.value));
   const changed = new Set<number>();
   let request = 0;
+  const guarded = (paint: () => void) => () => {
+    try {
+      paint();
+    } catch (error) {
+      onError(error);
+    }
+  };
 
-  const stopSeats = effect(() => {
+  const paintSeats = guarded(() => {
     const view = camera.view.value;
     if (view.scale === 0) return;
     changed.clear();
     fitCanvas(seatCanvas, camera);
     painter.value.paint(view, devicePixelRatio);
   });
-  const stopPlan = effect(() => {
+  const paintRest = guarded(() => {
     const view = camera.view.value;
     const highlighted = new Set([...seats.yours.value].map((seat) => layout.rowOf(seat)));
     if (view.scale === 0) return;
@@ -56,9 +70,11 @@ export function showMap(frame: HTMLElement, { seats, layout, camera, headings }:
     const pixelRatio = devicePixelRatio;
     paintPlan(planCanvas, { layout, theme: theme.value, view, pixelRatio, headings: headings.value, highlighted });
   });
+  const stopSeats = effect(paintSeats);
+  const stopPlan = effect(paintRest);
   const stopChanges = seats.onSeatsChanged((changes) => {
     if (camera.view.peek().scale === 0) return;
-    if (changed.size === 0) request = requestAnimationFrame(() => repaint());
+    if (changed.size === 0) request = requestAnimationFrame(guarded(repaint));
     for (const seat of changes) changed.add(seat);
   });
   const repaint = () => {

@@ -1,6 +1,7 @@
 /** A small picture of the whole hall that shows where some seats are. */
 import { boundsOf, type HallLayout, type Position, SEAT_PITCH } from '@seatlog/seating-plans';
 import { useMemo } from 'preact/hooks';
+import { DrawingBoundary } from './drawing-boundary.tsx';
 import { isFilled } from './headings.ts';
 import styles from './mini-map.module.css';
 
@@ -19,7 +20,15 @@ const MAX_DOTS = 5000;
 /** Marks grow with halls that are wider than this, so that they stay visible. */
 const USUAL_WIDTH = 1100;
 
-export function MiniMap({ layout, seats, frame, label }: MiniMapProps) {
+export function MiniMap(props: MiniMapProps) {
+  return (
+    <DrawingBoundary>
+      <Picture {...props} />
+    </DrawingBoundary>
+  );
+}
+
+function Picture({ layout, seats, frame, label }: MiniMapProps) {
   const { left, right, top, bottom } = layout.bounds;
   const paths = useMemo(() => ({ seats: seatPath(layout), areas: areaPath(layout) }), [layout]);
   const margin = 30 * Math.max(1, (right - left) / USUAL_WIDTH / 2);

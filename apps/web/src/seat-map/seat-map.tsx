@@ -25,9 +25,11 @@ interface SeatMapProps {
   /** Leaves more space for the names of sections, which keep their size in small halls. */
   readonly isNarrow: boolean;
   readonly onToggle: (seat: number) => void;
+  /** Called if the canvases cannot be painted. It must not change between renders. */
+  readonly onError: (error: unknown) => void;
 }
 
-export function SeatMap({ hall, openSection, isNarrow, onToggle }: SeatMapProps) {
+export function SeatMap({ hall, openSection, isNarrow, onToggle, onError }: SeatMapProps) {
   const frame = useRef<HTMLDivElement>(null);
   const layout = useMemo(() => (isNarrow ? new HallLayout(hall.plan, true) : hall.layout), [hall, isNarrow]);
   const camera = useMemo(() => new MapCamera(layout), [layout]);
@@ -38,8 +40,9 @@ export function SeatMap({ hall, openSection, isNarrow, onToggle }: SeatMapProps)
   const wantsFocus = useRef(false);
 
   useEffect(
-    () => (frame.current === null ? undefined : showMap(frame.current, { seats: hall, layout, camera, headings })),
-    [hall, layout, camera, headings],
+    () =>
+      frame.current === null ? undefined : showMap(frame.current, { seats: hall, layout, camera, headings }, onError),
+    [hall, layout, camera, headings, onError],
   );
 
   // Not `useSignalEffect`, which runs after the next frame: the grid needs its active seat when it is rendered.

@@ -6,6 +6,7 @@ import { formatNumber } from '../page/formats.ts';
 import { useLoaded } from '../page/use-loaded.ts';
 import { usePolled } from '../page/use-polled.ts';
 import { useWidth } from '../page/use-width.ts';
+import { DrawingBoundary } from './drawing-boundary.tsx';
 import { hallTexts as texts } from './hall-texts.ts';
 import { appearance } from '../theme/theme.ts';
 import { contextOf, readMapTheme } from './map-theme.ts';
@@ -45,7 +46,9 @@ export function SpectatorMap({ mapUrl, eventId, refreshMs = REFRESH_MS, fills = 
   if (plan.type !== 'loaded' || plan.value.revision !== snapshot?.revision) return null;
   return (
     <figure class={styles['map']}>
-      <Seats plan={plan.value} states={snapshot.states} marks={marks} />
+      <DrawingBoundary>
+        <Seats plan={plan.value} states={snapshot.states} marks={marks} />
+      </DrawingBoundary>
       <figcaption>
         {marks.map(({ count, colour, size }) => (
           <span key={count} style={`--mark:var(--${colour});--size:${size}em`}>

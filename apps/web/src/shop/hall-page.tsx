@@ -2,12 +2,13 @@
 import { useSignal } from '@preact/signals';
 import type { HallSnapshot, SeatingPlan, ShopSettings } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { BasketPanel } from './basket/basket-panel.tsx';
 import { Basket } from './basket/basket.ts';
 import { HoldDialog } from './basket/hold-dialog.tsx';
 import { createHolds } from './basket/holds.ts';
 import { Payment } from './basket/payment.ts';
+import { DrawingBoundary } from '../seat-map/drawing-boundary.tsx';
 import { Hall } from '../seat-map/hall.ts';
 import { Legend } from '../seat-map/legend.tsx';
 import { SeatList } from '../seat-map/seat-list.tsx';
@@ -118,7 +119,18 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     if (sale.peek().type === 'open') action();
   };
   const toggle = (seat: number) => whileOnSale(() => basket.toggle(seat));
+  const hasMapFailed = useSignal(false);
+  const replaceMap = useCallback(
+    (error: unknown) => {
+      reportError(error);
+      hasMapFailed.value = true;
+      view.value = 'list';
+      openSection.value = openSection.peek() ?? 0;
+    },
+    [hasMapFailed, view, openSection],
+  );
   const show = (next: HallView) => {
+    hasMapFailed.value = false;
     view.value = next;
     history.replaceState(null, '', `?view=${next}`);
     // The map begins with the whole hall.
@@ -152,8 +164,21 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
           {hall.status.value === 'lost' && !hall.isReady && <Unreachable />}
           {hall.progress.value !== null && <Progress {...hall.progress.value} />}
           {!hall.holds.value && <p class={styles['hint']}>{texts.holdsUnavailable}</p>}
+          {hasMapFailed.value && (
+            <p class="message" role="status">
+              {texts.mapFailed}
+            </p>
+          )}
           {isMap ? (
-            <SeatMap hall={hall} openSection={openSection} isNarrow={isNarrow.value} onToggle={toggle} />
+            <DrawingBoundary onError={replaceMap}>
+              <SeatMap
+                hall={hall}
+                openSection={openSection}
+                isNarrow={isNarrow.value}
+                onToggle={toggle}
+                onError={replaceMap}
+              />
+            </DrawingBoundary>
           ) : (
             <SeatList hall={hall} openSection={openSection} onToggle={toggle} />
           )}
