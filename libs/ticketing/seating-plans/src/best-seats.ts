@@ -98,13 +98,14 @@ export class SeatPicker {
 
   /** Returns up to `limit` free seats that fit the wish, from the best blocks. */
   candidates(wish: SeatWish, isFree: IsFree, limit: number): readonly number[] {
-    const seats = this.#blocksFor(wish).values();
-    return [
-      ...seats
-        .flatMap((block) => block.seats)
-        .filter(isFree)
-        .take(limit),
-    ];
+    const free: number[] = [];
+    for (const { seats } of this.#blocksFor(wish)) {
+      for (const seat of seats) {
+        if (free.length >= limit) return free;
+        if (isFree(seat)) free.push(seat);
+      }
+    }
+    return free;
   }
 
   #isStanding([first]: readonly Block[]): boolean {
