@@ -18,6 +18,8 @@ interface Need {
 const succeeds = (command: string, ...args: readonly string[]): boolean =>
   spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 
+const isOnPath = (command: string): boolean => succeeds('sh', '-c', `command -v ${command}`);
+
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 const program = (debianPackage: string, command: string, ...args: readonly string[]): Need => ({
@@ -45,6 +47,11 @@ const NEEDS: Readonly<Record<string, Need>> = {
     remedy: 'Install Chromium (apt-get install chromium-headless-shell), or set CHROMIUM_PATH.',
   },
   faketime: program('faketime', 'faketime', '--version'),
+  firefox: {
+    isMet: () => ['firefox', 'geckodriver', 'Xvfb'].every(isOnPath),
+    remedy:
+      'Install Firefox and Xvfb (apt-get install firefox-esr xvfb), and geckodriver (micromamba install geckodriver).',
+  },
   k6: { isMet: () => succeeds('k6', 'version'), remedy: 'Install k6 (micromamba install k6, or see k6.io).' },
   kcat: program('kcat', 'kcat', '-V'),
   nginx: program('nginx-light', 'nginx', '-v'),
@@ -65,6 +72,10 @@ const NEEDS: Readonly<Record<string, Need>> = {
   'stripe-mock': {
     isMet: () => succeeds(process.env['STRIPE_MOCK'] || 'stripe-mock', '-version'),
     remedy: 'Put stripe-mock on the PATH (go install github.com/stripe/stripe-mock@v0.203.0).',
+  },
+  webkit: {
+    isMet: () => ['WebKitWebDriver', 'Xvfb'].every(isOnPath),
+    remedy: 'Install WebKitWebDriver and Xvfb (apt-get install webkit2gtk-driver xvfb).',
   },
   debian: { isMet: isDebianLike, remedy: 'Run them on Debian or Ubuntu.' },
   linux: { isMet: () => process.platform === 'linux', remedy: 'Run them on Linux.' },

@@ -8,5 +8,6 @@ runs:
     - shell: bash
       run: |
         sudo /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh -y
-        sudo apt-get install --yes faketime kcat nginx-light pgbouncer postgresql-client-18 prometheus strace zsh
+        sudo apt-get install --yes faketime kcat nginx-light pgbouncer postgresql-client-18 prometheus strace \
+          webkit2gtk-driver xvfb zsh
         echo /usr/lib/postgresql/18/bin >> "$GITHUB_PATH"
