@@ -3,7 +3,7 @@
  * machine without kcat, and the summary of the run then says what to install.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmdirSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDebianLike } from '@seatlog/local-stack';
@@ -21,6 +21,12 @@ const succeeds = (command: string, ...args: readonly string[]): boolean =>
 const isOnPath = (command: string): boolean => succeeds('sh', '-c', `command -v ${command}`);
 
 const isRoot = (): boolean => process.getuid?.() === 0;
+
+const PTRACE_SCOPE = '/proc/sys/kernel/yama/ptrace_scope';
+
+/** By default, Ubuntu lets only root attach to a running process. */
+const canAttach = (): boolean =>
+  isRoot() || !existsSync(PTRACE_SCOPE) || Number(readFileSync(PTRACE_SCOPE, 'utf8')) === 0;
 
 const program = (debianPackage: string, command: string, ...args: readonly string[]): Need => ({
   isMet: () => succeeds(command, ...args),
@@ -66,8 +72,9 @@ const NEEDS: Readonly<Record<string, Need>> = {
     remedy: 'Install prometheus and promtool (apt-get install prometheus).',
   },
   strace: {
-    isMet: () => succeeds('strace', '-f', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO', 'true'),
-    remedy: 'Install strace (apt-get install strace), and allow it to trace processes.',
+    isMet: () => canAttach() && succeeds('strace', '-f', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO', 'true'),
+    remedy:
+      'Install strace (apt-get install strace), and allow it to trace processes (sysctl kernel.yama.ptrace_scope=0).',
   },
   'stripe-mock': {
     isMet: () => succeeds(process.env['STRIPE_MOCK'] || 'stripe-mock', '-version'),
