@@ -205,6 +205,8 @@ services:
       <<: [*environment, *payments, *sale, *of-booking-api]
       REDIS_URL: *redis-url
       MAP_URL: http://localhost:${SEAT_MAP_PORT:-8082}
+      # This name has an address for each instance. `--scale booking-api=3` needs infra/scale or infra/public.
+      PEER_URLS: http://booking-api:8080
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
     ports: ['127.0.0.1:${BOOKING_API_PORT:-8080}:8080']
     volumes: ['secrets:/var/lib/seatlog/secrets:ro']
@@ -446,8 +448,8 @@ services:
     image: postgres:18-bookworm
     init: true
     restart: unless-stopped
-    # Lets the control room measure when an order was confirmed.
-    command: [postgres, -c, track_commit_timestamp=on]
+    # The timestamps let the control room measure when an order was confirmed. Each further API needs about ten connections.
+    command: [postgres, -c, track_commit_timestamp=on, -c, max_connections=200]
     environment:
       POSTGRES_USER: seatlog
       POSTGRES_DB: seatlog

@@ -9,17 +9,19 @@ rule_files: [/tmp/alerts.yaml]
 
 scrape_configs:
   - job_name: seatlog-ticketing
+    # A booking API would otherwise also report the metrics of the other instances.
+    params: { scope: [process] }
     # A service that is down has no address. As a fixed target, it is reported as down instead of being forgotten.
     static_configs:
       - targets:
-          - booking-api:8080
           - outbox-relay:8080
           - refund-notifier:8080
           - seat-projector:8080
           - event-statistics:8080
           - console:8080
-    # The name of the workers has an address for each instance.
+    # These names have an address for each instance.
     dns_sd_configs:
+      - { names: [booking-api], type: A, port: 8080 }
       - { names: [reservation-worker], type: A, port: 8080 }
   - job_name: seatlog-kafka
     # brokers.yml, or other-brokers.yml with an overlay for another Kafka.

@@ -25,6 +25,8 @@ services:
       GOMEMLIMIT: 2600MiB
     # IPv4 only. Unless its network has IPv6, Docker would replace the addresses of those buyers by one of its own.
     ports: ['0.0.0.0:80:80', '0.0.0.0:443:443', '0.0.0.0:8443:8443']
+    # With this option, Docker does not ask other servers for the name of a stopped service. All requests would wait for that.
+    dns_opt: ['ndots:1']
     volumes: ['./infra/public/Caddyfile:/etc/caddy/Caddyfile:ro', 'certificates:/data']
     # A connection takes about 45 KiB, and a request in flight 65 KiB more. 15,000 live seat maps thus take 1.6 GiB.
     deploy: { resources: { limits: { memory: 3g, pids: 128 } } }

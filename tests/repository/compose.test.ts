@@ -88,6 +88,7 @@ describe('the format', () => {
     PUBLISHED_STORES,
     'infra/kafka/compose.yml',
     'infra/public/compose.yml',
+    'infra/scale/compose.yml',
     'infra/monitoring/compose.yml',
     ...['postgres', 'redis', 'kafka', 'authority'].map((name) => `infra/own/${name}.yml`),
   ])('%s conforms to the Compose Specification', (file) => {

@@ -65,6 +65,16 @@ describe('the public overlay', () => {
   });
 });
 
+it.each(['public', 'scale'])('with infra/%s, the booking API publishes no port, so that it can be scaled', (name) => {
+  const ports = parseDocument(readText(`infra/${name}/compose.yml`)).getIn(['services', 'booking-api', 'ports']);
+  expect(ports).toMatchObject({ tag: '!reset' });
+});
+
+it('with infra/scale, spikes and load tests reach all booking APIs through the proxy', () => {
+  const senders = namesWith(Object.fromEntries(services), /"SEATLOG_TARGET"/);
+  expect(namesWith(withOverlay('infra/scale/compose.yml'), /"SEATLOG_TARGET":"http:\/\/proxy"/)).toEqual(senders);
+});
+
 describe('servers of your own', () => {
   const clients = namesWith(Object.fromEntries(services), /"BROKERS"/);
 
