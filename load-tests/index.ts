@@ -63,4 +63,5 @@ export { judgeThresholds, limitOf, loadReaders, mainAttempt } from './engine/sta
 export { isMeantToSellOut } from './levels/sale/profiles.ts';
 export { compareLoads, terminalLoadComparison } from './report/compare-loads.ts';
 export type { ShopAccess } from './levels/sale/target-trial.ts';
+export { answerOutput } from './report/list-answer.ts';
 export { junitReport } from './report/junit-report.ts';

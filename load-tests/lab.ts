@@ -19,6 +19,7 @@ import { drillLevel } from './levels/drill/drill-level.ts';
 import { replayLevel } from './levels/replay/replay-level.ts';
 import { ticketingLevel } from './levels/sale/ticketing-level.ts';
 import { storageLevel } from './levels/storage/storage-level.ts';
+import { answerSoFar } from './report/list-answer.ts';
 import { writeReports } from './report/render-report.ts';
 
 const SEED_RANGE = 1_000_000;
@@ -38,11 +39,17 @@ export function levelOf(name: LevelName): Level {
 }
 
 /** Without a `level`, the run measures the level that its plan names. */
-export type LabOptions = Omit<RunOptions, 'level' | 'writeReports'> & Partial<Pick<RunOptions, 'level'>>;
+export type LabOptions = Omit<RunOptions, 'level' | 'writeReports' | 'answerSoFar'> &
+  Partial<Pick<RunOptions, 'level'>>;
 
 /** Returns the exit code. */
 export function runLab(folder: RunFolder, options: LabOptions): Promise<number> {
-  return executeRun(folder, { ...options, level: options.level ?? levelOf(folder.read().plan.level), writeReports });
+  return executeRun(folder, {
+    ...options,
+    level: options.level ?? levelOf(folder.read().plan.level),
+    writeReports,
+    answerSoFar,
+  });
 }
 
 /** Plans a run on this machine, without starting or writing anything. Throws a `CommandError` for an invalid matrix. */

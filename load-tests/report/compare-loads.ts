@@ -1,35 +1,34 @@
 /** Compares two load tests, and decides whether the later one is worse. Pure. */
 import { CommandError } from '@seatlog/local-stack';
 import { terminalLines } from '@seatlog/runtime';
-import { countToExceedNoise, exceedsNoise, type Spread, spreadOf } from '@seatlog/view-contracts/noise';
+import { DEFAULT_TOLERANCE } from '@seatlog/view-contracts/noise';
+import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { ExitCode } from '../engine/runner/exit-code.ts';
-import { medianAndRange, MIN_ROUNDS } from '../engine/statistics/difference.ts';
-import { limitOf, loadReaders } from '../engine/statistics/load-figures.ts';
-import { figureLabel, formatNumber, formatPercent, formatValue, listOf, plural, simulationNotes } from './labels.ts';
-import { failedChecks } from './load-headline.ts';
+import { distanceFromOne } from '../engine/statistics/difference.ts';
+import {
+  type Change,
+  changesBetween,
+  COMPARED,
+  hasOnlyParts,
+  isComplete,
+  isSaturated,
+  kindOf,
+  type Side,
+} from '../engine/statistics/load-changes.ts';
+import { judgeThresholds } from '../engine/statistics/load-figures.ts';
+import {
+  figureLabel,
+  formatInterval,
+  formatNumber,
+  formatPercent,
+  formatValue,
+  listOf,
+  plural,
+  simulationNotes,
+} from './labels.ts';
+import { failedChecks, thresholdText } from './load-headline.ts';
 import { alignedText, bullets, paragraphs } from './tables.ts';
-
-export const DEFAULT_TOLERANCE = 0.2;
-
-/**
- * `min` is the smallest change that counts, so that 2 ms against 3 ms is not a regression of 50 %. `noise` is the standard
- * deviation, as a share, that a test is assumed to have until it has the repeats to measure it. A busy machine can only
- * add time, so the fastest order hardly varies, and the slowest ones vary most.
- */
-const FIGURES = {
-  ratePerSecond: { min: 0, noise: 0.06 },
-  confirmedPerSecond: { min: 0, noise: 0.08 },
-  minMs: { min: 15, noise: 0.05 },
-  p50Ms: { min: 10, noise: 0.3 },
-  p99Ms: { min: 100, noise: 0.5 },
-  confirmMinMs: { min: 15, noise: 0.05 },
-  confirmP50Ms: { min: 250, noise: 0.3 },
-  confirmP99Ms: { min: 500, noise: 0.5 },
-  failedBuyerShare: { min: 0.01, noise: 0.2 },
-  limitPerSecond: { min: 0, noise: 0.12 },
-} as const;
-type FigureName = keyof typeof FIGURES;
 
 /** With other values of these, the shop had another task, so its speeds cannot be judged. */
 const OF_THE_BUYERS = new Set([
@@ -45,12 +44,16 @@ const OF_THE_BUYERS = new Set([
   'fault',
 ]);
 
-export interface FigureChange {
+interface FigureChange {
   readonly name: string;
   /** Medians of the repeats. */
   readonly before: number;
   readonly after: number;
   readonly change: 'worse' | 'better' | 'no clear change' | 'not compared';
+  /** Tells the two kinds of `no clear change` apart. */
+  readonly answer?: Change['answer'];
+  /** Of `after` divided by `before`. Null if the tests do not show the noise of this figure. */
+  readonly interval?: readonly number[] | null;
   /** For a difference that may be noise: the repeats of each test that would decide it. */
   readonly repeatsNeeded?: number;
 }
@@ -71,15 +74,25 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
   const [earlier, later] = [completeAttempts(before), completeAttempts(after)];
   const differences = differencesOf(settingsOf(before, earlier), settingsOf(after, later));
   const isComparable = !differences.some(({ name }) => OF_THE_BUYERS.has(name));
-  const figures = changesBetween(earlier, later, tolerance).map(
-    (one): FigureChange =>
-      isComparable ? one : { name: one.name, before: one.before, after: one.after, change: 'not compared' },
-  );
-  const [exitCode, verdict] = judge(newFailure(earlier, later), isComparable, figures, tolerance);
+  const sides = [
+    { attempts: earlier, isSimulated: waitingFiguresOf(before.plan).length > 0 },
+    { attempts: later, isSimulated: waitingFiguresOf(after.plan).length > 0 },
+  ] as const;
+  const figures = figuresOf(...sides, tolerance, isComparable);
+  const failure = newFailure(earlier, later);
+  const [exitCode, verdict] =
+    failure !== undefined
+      ? [ExitCode.UNEXPECTED, `The later test has a new failure: ${failure}`]
+      : isComparable
+        ? judge(figures, COMPARED[kindOf(sides[1])].main, newlyMissed(after, earlier, later), tolerance)
+        : [ExitCode.NO_RESULT, 'The speeds cannot be compared, because the tests had different loads.'];
   const changed = differences.map((one) => `${one.name} ${one.before} → ${one.after}`);
   const notes = [
     `Before: ${before.plan.run}, ${plural(earlier.length, 'repeat')}. After: ${after.plan.run}, ${plural(later.length, 'repeat')}.`,
     ...simulationNotes(before, after),
+    ...(sides.some(hasOnlyParts) && sides.some(isSaturated)
+      ? ['The machine was saturated, so single tests differ by chance.']
+      : []),
   ];
   return {
     ...{ ok: exitCode === ExitCode.OK, exitCode, before: before.plan.run, after: after.plan.run },
@@ -92,7 +105,7 @@ function completeAttempts({ plan, attempts }: Run): readonly Attempt[] {
   if (plan.load === undefined)
     throw new CommandError(`${plan.run} is a run of the lab, not a load test. Use seatlog lab compare.`);
   if (plan.cells.length > 1) throw new CommandError(`${plan.run} compares a list of values. Use seatlog lab compare.`);
-  const complete = attempts.filter(({ status, isInterrupted }) => status !== 'failed' && !isInterrupted);
+  const complete = attempts.filter(isComplete);
   if (complete.length > 0) return complete;
   throw new CommandError(`${plan.run} was interrupted or could not run, so it has no result to compare.`);
 }
@@ -128,51 +141,32 @@ function differencesOf(...[before, after]: ReturnType<typeof settingsOf>[]): Loa
   });
 }
 
-function valuesOf(attempts: readonly Attempt[], name: FigureName): number[] {
-  return attempts.flatMap((attempt) =>
-    name === 'limitPerSecond' ? (limitOf(attempt).held?.offeredPerSecond ?? 0) : (loadReaders[name](attempt) ?? []),
-  );
-}
-
-export function changesBetween(
-  before: readonly Attempt[],
-  after: readonly Attempt[],
-  tolerance = DEFAULT_TOLERANCE,
-): FigureChange[] {
-  const isSearch = after.some(({ steps }) => steps !== undefined);
-  return (Object.keys(FIGURES) as FigureName[]).flatMap((name) => {
-    const [from, to] = [valuesOf(before, name), valuesOf(after, name)];
-    return (name === 'limitPerSecond') === isSearch && from.length > 0 && to.length > 0
-      ? changeOf(name, from, to, tolerance)
-      : [];
+/** A rehearsal also lists the figures of its orders, but only what its fans felt is judged. */
+function figuresOf(from: Side, to: Side, tolerance: number, isComparable: boolean): FigureChange[] {
+  const compare = (names: readonly string[]): Change[] =>
+    changesBetween(from, to, names, { samples: 'repeats', questions: 1, tolerance });
+  const listed = ({ name, before, after }: Change): FigureChange => ({ name, before, after, change: 'not compared' });
+  const judged = ({ countNeeded, ...one }: Change): FigureChange => ({
+    ...one,
+    change: one.answer === 'better' || one.answer === 'worse' ? one.answer : 'no clear change',
+    ...(countNeeded !== undefined && { repeatsNeeded: countNeeded }),
   });
+  const names = Object.values(COMPARED[kindOf(to)]).flat();
+  const ofOrders = kindOf(to) === 'fans' ? Object.values(COMPARED.orders).flat() : [];
+  return [
+    ...compare(names).map(isComparable ? judged : listed),
+    ...compare(ofOrders.filter((name) => !names.includes(name))).map(listed),
+  ];
 }
 
-function changeOf(name: FigureName, earlier: number[], later: number[], tolerance: number): FigureChange {
-  const [[before, lowBefore, highBefore], [after, low, high]] = [medianAndRange(earlier), medianAndRange(later)];
-  const [figure, difference] = [{ name, before, after }, Math.abs(after - before)];
-  if (difference <= Math.max(tolerance * before, FIGURES[name].min)) return { ...figure, change: 'no clear change' };
-  const spread = (values: number[]): Spread => spreadOf(values, values.length < MIN_ROUNDS ? FIGURES[name].noise : 0);
-  const [from, to] = [spread(earlier), spread(later)];
-  const overlaps = low <= highBefore && lowBefore <= high;
-  if (!overlaps && exceedsNoise(difference, from, to))
-    return { ...figure, change: after > before === name.endsWith('PerSecond') ? 'better' : 'worse' };
-  const repeats = countToExceedNoise(difference, from, to);
-  return {
-    ...figure,
-    change: 'no clear change',
-    repeatsNeeded: Math.max(MIN_ROUNDS, Math.min(earlier.length, later.length) + 1, repeats),
-  };
-}
-
-/** Empty if more repeats would decide nothing. */
-export function repeatsSentence(figures: readonly FigureChange[]): string {
-  const [closest] = figures
-    .filter(({ repeatsNeeded }) => repeatsNeeded)
-    .sort((a, b) => (a.repeatsNeeded ?? 0) - (b.repeatsNeeded ?? 0));
-  return closest === undefined
-    ? ''
-    : ` The difference in the ${figureLabel(closest.name)} may be noise; --repeats ${closest.repeatsNeeded} would decide it.`;
+/** Describes the thresholds of the later test that it missed, and that every earlier repeat would have held. */
+function newlyMissed({ plan: { load } }: Run, before: readonly Attempt[], after: readonly Attempt[]): string[] {
+  return (load === undefined || load.findsLimit ? [] : load.thresholds).flatMap((threshold) => {
+    const [earlier, later] = [before, after].map((attempts) =>
+      attempts.flatMap((attempt) => judgeThresholds([threshold], attempt)).find(({ held }) => !held),
+    );
+    return later && !earlier ? thresholdText(later) : [];
+  });
 }
 
 /** Returns the sentence about damage of a kind that the earlier test did not have. */
@@ -187,36 +181,49 @@ function newFailure(before: readonly Attempt[], after: readonly Attempt[]): stri
 }
 
 function judge(
-  failure: string | undefined,
-  isComparable: boolean,
   figures: readonly FigureChange[],
+  mainNames: readonly string[],
+  missed: readonly string[],
   tolerance: number,
 ): readonly [exitCode: number, sentence: string] {
-  if (failure !== undefined) return [ExitCode.UNEXPECTED, `The later test has a new failure: ${failure}`];
-  if (!isComparable)
-    return [ExitCode.NO_RESULT, 'The speeds cannot be compared, because the tests had different loads.'];
   const worse = figures
     .filter(({ change }) => change === 'worse')
     .map(
       ({ name, before, after }) =>
         `${figureLabel(name)} from ${formatValue(name, before)} to ${formatValue(name, after)}`,
     );
-  return worse.length > 0
-    ? [ExitCode.THRESHOLD, `The later test is worse: ${listOf(worse, 'and')}.`]
-    : [
-        ExitCode.OK,
-        `There is no new failure, and no figure is worse by more than ${formatPercent(tolerance)} and the noise.${repeatsSentence(figures)}`,
-      ];
+  const problems = [
+    ...(worse.length > 0 ? [`The later test is worse: ${listOf(worse, 'and')}.`] : []),
+    ...missed.map((text) => `Only the later test missed a threshold: ${text}.`),
+  ];
+  if (problems.length > 0) return [ExitCode.THRESHOLD, problems.join(' ')];
+  const [open] = figures
+    .filter(({ name, answer }) => answer === 'undecided' && mainNames.includes(name))
+    .sort((a, b) => distanceFromOne(b.after / b.before) - distanceFromOne(a.after / a.before));
+  if (open === undefined)
+    return [
+      ExitCode.OK,
+      `There is no new failure, and no figure is worse by more than ${formatPercent(tolerance)} and the noise.`,
+    ];
+  const remedy = open.repeatsNeeded ? `--repeats ${open.repeatsNeeded}` : 'a quieter machine';
+  return [
+    ExitCode.OK,
+    `There is no new failure, but it is undecided whether the ${figureLabel(open.name)} has changed; ${remedy} may decide it.`,
+  ];
 }
 
 export function terminalLoadComparison({ ok, headline, figures, notes }: LoadComparison, isResultLast = false): string {
-  const rows = figures.map(({ name, before, after, change, repeatsNeeded }) => [
-    figureLabel(name),
-    formatValue(name, before),
-    formatValue(name, after),
-    change === 'worse' ? '✗ worse' : repeatsNeeded ? `within the noise; needs ${repeatsNeeded} repeats` : change,
-  ]);
-  const table = alignedText([['', 'before', 'after', ''], ...rows]);
+  const judged = figures.filter(({ answer }) => answer !== undefined);
+  const rows = (judged.length > 0 ? judged : figures).map(
+    ({ name, before, after, change, answer = change, interval }) => [
+      figureLabel(name),
+      formatValue(name, before),
+      formatValue(name, after),
+      interval && before > 0 ? formatInterval(interval) : '–',
+      answer === 'worse' ? '✗ worse' : answer,
+    ],
+  );
+  const table = alignedText([['', 'before', 'after', 'interval', ''], ...rows]);
   const parts = [table, bullets(notes)].toSpliced(isResultLast ? 2 : 0, 0, `${ok ? '✓' : '✗'} ${headline}`);
   return terminalLines(paragraphs(...parts));
 }

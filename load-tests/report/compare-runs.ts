@@ -1,10 +1,11 @@
 /** Compares the cells of two runs that have the same settings. Pure. */
 import { CommandError } from '@seatlog/local-stack';
+import { differenceOf, differs } from '@seatlog/view-contracts/noise';
 import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
 import { isLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
 import type { Cell, Figure } from '../engine/statistics/cell.ts';
-import { classifyRatios, MIN_ROUNDS } from '../engine/statistics/difference.ts';
+import { MIN_ROUNDS } from '../engine/statistics/difference.ts';
 import { type RunSummary, summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { cellLabel, figureLabel, formatComparison, formatFigure, listOf, plural, simulationNotes } from './labels.ts';
 import { describeCommit } from './sentences.ts';
@@ -50,7 +51,9 @@ export function compareRuns(earlier: Run, later: Run, { anyway = false } = {}): 
   const cells = pairs.map(([a, b]): Cell => {
     const figures = mainFigures.flatMap((name) => {
       const [from, to] = [a.figures[name], b.figures[name]];
-      return from && to ? [[name, compareFigures(from, to, noise[name] ?? 0)] as const] : [];
+      return from && to
+        ? [[name, compareFigures(name, from, to, noise[name] ?? 0, pairs.length * mainFigures.length)] as const]
+        : [];
     });
     return { ...b, figures: Object.fromEntries(figures) };
   });
@@ -99,8 +102,8 @@ function matchCells(before: RunSummary, after: RunSummary): readonly Pair[] {
 const changedSettings = <Some extends object>(before: Some, after: Some): (keyof Some)[] =>
   (Object.keys({ ...before, ...after }) as (keyof Some)[]).filter((name) => before[name] !== after[name]);
 
-/** Two runs have no rounds in common, so the interval contains the ratios of all pairs of attempts. */
-function compareFigures(before: Figure, after: Figure, noise: number): Figure {
+/** Two runs have no rounds in common, so the range contains the ratios of all pairs of attempts. */
+function compareFigures(name: string, before: Figure, after: Figure, noise: number, questions: number): Figure {
   if (Math.min(before.repeats, after.repeats) < MIN_ROUNDS)
     return {
       ...after,
@@ -108,7 +111,18 @@ function compareFigures(before: Figure, after: Figure, noise: number): Figure {
       word: before.median === after.median ? 'no difference shown' : 'too few attempts',
     };
   const ratios = [after.median / before.median, after.low / before.high, after.high / before.low] as const;
-  return { ...after, toBaseline: before.median > 0 ? ratios : null, word: classifyRatios(ratios, noise) };
+  // A share of all attempts has no values of its own, and stands for each of them.
+  const samplesOf = ({ values, repeats, median }: Figure): readonly number[] =>
+    values.length > 0 ? values : Array.from({ length: repeats }, () => median);
+  // The lab also asks about differences that no buyer would feel, so only the noise between its twins is tolerated.
+  const difference = differenceOf(name, samplesOf(before), samplesOf(after), {
+    samples: 'repeats',
+    questions,
+    tolerance: noise,
+    min: 0,
+  });
+  const word = !differs(difference) ? 'no difference shown' : after.median > before.median ? 'higher' : 'lower';
+  return { ...after, toBaseline: before.median > 0 ? ratios : null, word };
 }
 
 function headlineOf(pairs: readonly Pair[], cells: readonly Cell[]): string {

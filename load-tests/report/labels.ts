@@ -17,6 +17,7 @@ const figureLabels: Readonly<Record<string, string>> = {
     ),
   ),
   errorFans: 'number of fans who saw an error',
+  timeToSellMs: 'time to sell',
   soldOutMs: 'time until sold out',
   offeredPerSecond: 'offered rate',
   ratePerSecond: 'acknowledged rate',
@@ -90,6 +91,14 @@ export function formatRange(name: string, { median, low, high }: Figure): string
   const [, factor] = unitOf(name, median);
   const [from, to] = [formatNumber(low * factor), formatNumber(high * factor)];
   return from === to ? '' : `(${from}–${to})`;
+}
+
+/** Returns the interval of a ratio, as in `0.91 to 1.08 times`. */
+export function formatInterval(interval: readonly number[]): string {
+  const ends = interval.map((end) =>
+    end >= 0.1 && end < 10 ? end.toFixed(2) : formatNumber(Number(end.toPrecision(2))),
+  );
+  return `${[...new Set(ends)].join(' to ')} times`;
 }
 
 export const optional = (value?: number | null): string => (typeof value === 'number' ? formatNumber(value) : '–');

@@ -7,6 +7,7 @@ import { judgeThresholds, limitOf, loadReaders, wasInterrupted } from '../engine
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { figureLabel, formatMs, formatNumber, formatPercent, listOf, optional, plural } from './labels.ts';
 import { failedChecks, thresholdText } from './load-headline.ts';
+import { listNotes } from './load-values.ts';
 import { rehearsalFacts } from './rehearsal-answer.ts';
 
 const MAX_PUNCTUAL_MS = 500;
@@ -183,6 +184,7 @@ export function stepTable({ steps = [] }: Attempt): string[][] {
 /** A test with a fault asks about loss, and says nothing about the quality of its speeds. */
 export function loadNotes(summary: RunSummary, { status, why, latencyMs, figures }: Attempt): string[] {
   const { plan, attempts } = summary;
+  if (plan.load !== undefined && plan.cells.length > 1) return [...listNotes(plan.load, summary), ...plan.notes];
   const ofRepeats =
     plan.rounds > 1 && wasInterrupted(summary)
       ? [`The test was interrupted in repeat ${attempts.length} of ${plan.rounds}, or just after it.`]

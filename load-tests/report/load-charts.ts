@@ -3,13 +3,14 @@ import * as Plot from '@observablehq/plot';
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Settings } from '../engine/plan/settings.ts';
 import type { Attempt, ConfirmationPoint, SeriesPoint } from '../engine/run-folder/attempt.ts';
+import { rankValues } from '../engine/statistics/rank-values.ts';
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { MAX_POINTS } from './detail-charts.ts';
 import { fanChart } from './fan-chart.ts';
 import { capitalize, formatMs, optional } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, stepTable } from './load-answer.ts';
-import { attemptTable, valuesOf } from './load-values.ts';
+import { attemptTable, roundTable, valuesOf } from './load-values.ts';
 import {
   type Content,
   foldedTable,
@@ -23,6 +24,7 @@ import {
 import { legend, lines, panels, plot, type Point } from './plot.ts';
 import { fanStepTable } from './rehearsal-answer.ts';
 import { stageSection } from './stage-charts.ts';
+import { turnSection } from './turn-charts.ts';
 
 const MIN_AXIS_END = 10;
 
@@ -55,10 +57,15 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
 
 export function loadSections(load: LoadPlan, summary: RunSummary, attempt: Attempt): Content {
   if (summary.cells.length > 1) {
-    const values = valuesOf(load, summary).map(({ flags, headline: { text, detail }, attempt: { stages = [] } }) =>
-      stageSection(stages, flags, `${text} ${detail}`),
-    );
-    return [html`<div class="wide">${htmlTable('Values', attemptTable(load, summary))}</div>`, values];
+    const ranking = rankValues(summary);
+    const tables = Object.entries({ Rounds: roundTable(summary), Values: attemptTable(load, summary) });
+    return [
+      ranking && turnSection(summary.plan, ranking),
+      tables.map(([label, table]) => table.length > 0 && html`<div class="wide">${htmlTable(label, table)}</div>`),
+      valuesOf(load, summary).map(({ flags, attempt: { stages = [] } }) =>
+        stageSection(stages, flags, 'Where the time went in one test of this value.'),
+      ),
+    ];
   }
   const ofRepeats = 'The report shows the repeat with the worst result, and among equals the one with the median p99.';
   const ofFailures = 'Each retry counts. A seat that is taken or a declined card is not a failure.';

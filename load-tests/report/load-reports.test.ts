@@ -1,18 +1,20 @@
 import { expect, it } from 'vitest';
+import { FAN_THRESHOLDS } from '../engine/plan/load-plan.ts';
 import { defaultSettings } from '../engine/plan/settings.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { exitCodeOf } from '../engine/runner/exit-code.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
-import { outcome, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
+import { outcome, syntheticList, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
 import { withEffect } from '../levels/sale/sale-verdict.ts';
 import { compareLoads } from './compare-loads.ts';
+import { htmlReport } from './html-report.ts';
 import { headline } from './sentences.ts';
 import { terminalReport } from './text-reports.ts';
 
 function loadTest(...repeats: Partial<Attempt>[]): Run {
   const { plan, attempts } = syntheticRun({}, ({ round }) => repeats[round - 1]!, repeats.length);
   const own = attempts.filter(({ twin }) => !twin);
-  const load = { thresholds: [], settleMs: 0 };
+  const load = { thresholds: repeats[0]?.rehearsal ? FAN_THRESHOLDS : [], settleMs: 0 };
   return { plan: { ...plan, level: 'ticketing', order: own, load }, attempts: own, capacities: [] };
 }
 
@@ -67,14 +69,38 @@ it.each([
   expect(noEffect).toEqual(why && expect.stringContaining(why));
 });
 
-const figures = (name: string, ...values: number[]) => values.map((value) => ({ figures: { [name]: value } }));
+/** A test whose parts vary by a few percent. */
+function steady(figures: Record<string, number>, more: Partial<Attempt> = {}): Partial<Attempt> {
+  const parts = Object.entries(figures).map(([name, value]) => [
+    name,
+    [0.97, 1, 1.03, 0.99, 1.01].map((share) => share * value),
+  ]);
+  return { figures, parts: Object.fromEntries(parts), ...more };
+}
+
+const rehearsal = { seats: { bought: 100, free: 0, held: 0 }, errors: [], gaveUpBecause: null };
+const fans = (figures: Record<string, number>) => steady(figures, { rehearsal });
+const saturated = (confirmedPerSecond: number) => steady({ confirmedPerSecond }, { wasCpuFull: true });
 
 it.each([
-  [[withLatency(12)], [withLatency(60)], 0, /--repeats 3 would decide/],
-  [[10, 30, 50].map((ms) => withLatency(ms)), [55, 60, 140].map((ms) => withLatency(ms)), 0, /--repeats \d\d would/],
+  [[withLatency(12)], [withLatency(60)], 0, /undecided whether the p50 latency has changed; --repeats 3 may/],
+  [[10, 30, 50].map((ms) => withLatency(ms)), [55, 60, 140].map((ms) => withLatency(ms)), 0, /--repeats 10 may/],
   [[10, 12, 14].map((ms) => withLatency(ms)), [28, 30, 33].map((ms) => withLatency(ms)), 99, /worse: p50/],
-  [figures('confirmedPerSecond', 20), figures('confirmedPerSecond', 10), 99, /worse: confirmed rate/],
-  [figures('confirmMinMs', 28), figures('confirmMinMs', 48), 99, /worse: shortest time/],
+  [[steady({ confirmedPerSecond: 20 })], [steady({ confirmedPerSecond: 10 })], 99, /worse: confirmed rate/],
+  [[steady({ confirmMinMs: 28 })], [steady({ confirmMinMs: 48 })], 99, /worse: shortest time/],
+  [[saturated(546)], [saturated(242)], 0, /undecided whether the confirmed rate/],
+  [[546, 520, 560].map(saturated), [242, 260, 250].map(saturated), 99, /worse: confirmed rate/],
+  [[fans({ pageP50Ms: 30 })], [fans({ pageP50Ms: 1500 })], 99, /worse: p50 of loading the page/],
+  [[fans({ pageP50Ms: 30 })], [fans({ pageP50Ms: 90 })], 0, /no figure is worse/],
+  [[fans({ pageP99Ms: 1900 })], [fans({ pageP99Ms: 2100 })], 99, /^Only the later test missed a threshold: p99 of/],
+  [[fans({ pageP99Ms: 2050 })], [fans({ pageP99Ms: 2100 })], 0, /no figure is worse/],
+  [[fans({ errorFans: 0 })], [fans({ errorFans: 1 })], 99, /missed a threshold: number of fans who saw an error/],
+  [
+    [60, 62, 64].map((s) => fans({ lastTicketMs: 1000 * s })),
+    [90, 93, 99].map((s) => fans({ lastTicketMs: 1000 * s })),
+    99,
+    /worse: time to sell/,
+  ],
 ])('L20 a difference is a regression only if it exceeds the noise: %#', (before, after, exitCode, text) => {
   expect(compareLoads(loadTest(...before), loadTest(...after))).toMatchObject({
     exitCode,
@@ -82,27 +108,39 @@ it.each([
   });
 });
 
+const answerOf = (run: Run): string => terminalReport(summarizeRun(run)).split('\n\n').at(-1)!.slice(2);
+
 it.each([
   [
-    { partitions: [1, 2, 4, 8] },
-    /^--partitions 4 is fastest: the confirmed rate is 30\/s, against 10\/s with --partitions 1\.$/,
+    { partitions: [1, 2, 4] },
+    /^--partitions 4 is fastest: the confirmed rate is 30\/s, against 10\/s with --partitions 1\.\n.* 2\.\d\d to 3\.\d\d times/,
   ],
+  [{ partitions: [1, 4, 8] }, /^--partitions 4 and --partitions 8 are fastest/],
   [{ acks: ['1', 'all'] }, /^--acks 1 is fastest: the p50 latency is 12 ms, against 99 ms.*can then lose/],
-  [{ workers: [1, 2] }, /^No value is faster/],
-])('L8 a load test with the list %j ends with one sentence', (list, sentence) => {
-  const { plan, attempts } = syntheticRun(
-    list,
-    ({ partitions, acks }) => ({
-      ...withLatency(acks === '1' ? 12 : 99),
-      figures: {
-        confirmedPerSecond: Math.min(30, 10 * partitions),
-        minMs: acks === '1' ? 4 : 65,
-        confirmMinMs: acks === '1' ? 170 : 120,
-        confirmP50Ms: acks === '1' ? 240 : 190,
-      },
-    }),
-    1,
+  [{ workers: [1, 2] }, /^--workers 1 and --workers 2 are the same within 3 %/],
+])('L8 a load test with the list %j ends with its answer', (list, sentence) => {
+  const run = syntheticList(list, ({ partitions, acks }) => {
+    const p50Ms = acks === '1' ? 12 : 99;
+    return steady({ confirmedPerSecond: Math.min(30, 10 * partitions), p50Ms }, withLatency(p50Ms));
+  });
+  expect(answerOf(run)).toMatch(sentence);
+});
+
+it.each([
+  [[], /^It is undecided.*saturated.*`--repeats 3` may decide it/s],
+  [[490, 510, 505, 495], /are the same within \d %.*every worker already had one.*--partitions 1,2,4`/s],
+  [[400, 620, 450, 560], /^It is undecided.*0\.\d\d to 1\.\d\d times.*About \d+ rounds instead of 4.*`--for \dm`/s],
+  [[300, 320, 310, 305], /^--partitions 12 is fastest: the acknowledged rate is 500\/s, against 308\/s/],
+])('L8 turns of %j against 500 per second outweigh the first tests', (rates, sentence) => {
+  const run = syntheticList({ partitions: [12, 13] }, ({ place }) => ({ ...saturated(300 * place), bottleneck }));
+  const turns = rates.flatMap((rate, index) =>
+    run.plan.cells.map(({ cell }, place) => ({
+      ...{ cell, round: index + 1, startMs: 9000 * index, endMs: 9000 * (index + 1) },
+      figures: { offeredPerSecond: 1500, ratePerSecond: place === 0 ? 500 : rate },
+    })),
   );
-  const run = { plan: { ...plan, load: { thresholds: [], settleMs: 0 } }, attempts, capacities: [] };
-  expect(terminalReport(summarizeRun(run)).split('\n').at(-1)?.slice(2)).toMatch(sentence);
+  expect(answerOf({ ...run, turns })).toMatch(sentence);
+  const page = htmlReport(summarizeRun({ ...run, turns }));
+  expect(page.match(/waiting is this machine/g)).toHaveLength(1);
+  expect(page.includes('rate in each round')).toBe(rates.length > 0);
 });

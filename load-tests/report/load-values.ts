@@ -1,11 +1,21 @@
-/** A load test with a list, such as `--partitions 1,2,4`, ends with one table and one sentence. Pure. */
+/** A load test with a list, such as `--partitions 1,2,4`, ends with its tables and one answer. Pure. */
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
-import { limitOf, loadReaders, mainAttempt, outcomeOf, wasInterrupted } from '../engine/statistics/load-figures.ts';
+import { measured } from '../engine/statistics/load-changes.ts';
+import {
+  judgeThresholds,
+  limitOf,
+  loadReaders,
+  mainAttempt,
+  outcomeOf,
+  wasInterrupted,
+} from '../engine/statistics/load-figures.ts';
+import { median } from '../engine/statistics/median.ts';
+import { changeOf, rankValues } from '../engine/statistics/rank-values.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { changesBetween, DEFAULT_TOLERANCE, repeatsSentence } from './compare-loads.ts';
-import { figureLabel, formatValue, plural } from './labels.ts';
-import { loadHeadline } from './load-headline.ts';
+import { figureLabel, formatInterval, formatValue, listOf, plural } from './labels.ts';
+import { answerSentence, flagsOf, intervalSentence, lessons, remedySentence } from './list-answer.ts';
+import { loadHeadline, thresholdText } from './load-headline.ts';
 import type { Headline } from './sentences.ts';
 import { causeName, type Table } from './tables.ts';
 
@@ -17,15 +27,20 @@ const COLUMNS = {
   confirmedPerSecond: 'confirmed',
   confirmP99Ms: 'p99 to confirmation',
 } as const;
-/** The fastest order proves a difference, and the typical one says how large it is. */
-const TYPICAL: Readonly<Record<string, string>> = { minMs: 'p50Ms', confirmMinMs: 'confirmP50Ms' };
+const FAN_COLUMNS = {
+  timeToSellMs: 'time to sell',
+  errorFans: 'saw an error',
+  failedBuyers: 'gave up',
+  firstScreenP99Ms: 'p99 to first screen',
+  payToTicketP99Ms: 'p99 to ticket',
+} as const;
 
 /** Returns each value of the list that was measured, with the repeat that describes it. */
 export function valuesOf(load: LoadPlan, summary: RunSummary) {
   const { plan } = summary;
-  return summary.cells.flatMap(({ settings, attempts }) => {
+  return summary.cells.flatMap(({ cell, settings, attempts }) => {
     const attempt = mainAttempt({ plan, attempts });
-    const flags = plan.dimensions.map(({ name }) => `--${name} ${settings[name]}`).join(' ');
+    const flags = flagsOf(plan, { cell, settings });
     return attempt ? { flags, settings, attempts, attempt, headline: loadHeadline(load, { plan, attempts }) } : [];
   });
 }
@@ -36,9 +51,10 @@ export function attemptTable(load: LoadPlan, summary: RunSummary): Table {
   const rows: (readonly [string, Attempt])[] = isList
     ? valuesOf(load, summary).map(({ flags, attempt }) => [flags, attempt])
     : summary.attempts.map((one) => [`${one.round}${one === mainAttempt(summary) ? ' (shown)' : ''}`, one]);
+  const columns = summary.attempts.some(({ rehearsal }) => rehearsal) ? FAN_COLUMNS : COLUMNS;
   const cellsOf = (attempt: Attempt): string[] => [
-    ...(Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((name) => {
-      const value = attempt.status === 'failed' ? undefined : loadReaders[name](attempt);
+    ...Object.keys(columns).map((name) => {
+      const [value] = attempt.status === 'failed' ? [] : measured({ attempts: [attempt] }, name);
       return value === undefined ? '–' : formatValue(name, value);
     }),
     String(attempt.verdict.lost?.found ?? '?'),
@@ -47,8 +63,69 @@ export function attemptTable(load: LoadPlan, summary: RunSummary): Table {
       ? `held ${limitOf(attempt).held?.offeredPerSecond ?? 0}/s`
       : outcomeOf(load, attempt).replace('-', ' '),
   ];
-  const header = [isList ? 'value' : 'repeat', ...Object.values(COLUMNS), 'lost', 'cause', 'result'];
+  const header = [isList ? 'one test of' : 'repeat', ...Object.values(columns), 'lost', 'cause', 'result'];
   return isList || rows.length > 1 ? [header, ...rows.map(([name, attempt]) => [name, ...cellsOf(attempt)])] : [];
+}
+
+/** Has the medians of all rounds. Empty if each value was measured once. */
+export function roundTable(summary: RunSummary): Table {
+  const ranking = rankValues(summary);
+  if (ranking === null || (ranking.rounds < 2 && summary.turns === undefined)) return [];
+  const { name } = ranking.shown.deciding;
+  const rows = ranking.values.map((value) => {
+    const [samples, interval] = [measured(value, name), changeOf(ranking, value)?.interval];
+    const figures = [median(samples), Math.min(...samples), Math.max(...samples)];
+    return [
+      flagsOf(summary.plan, value),
+      ...figures.map((figure) => (samples.length > 0 ? formatValue(name, figure) : '–')),
+      interval ? formatInterval(interval) : '–',
+    ];
+  });
+  const title = `${plural(ranking.rounds, summary.turns ? 'short turn' : 'test')} of`;
+  return [[title, `median ${figureLabel(name)}`, 'lowest', 'highest', 'interval'], ...rows];
+}
+
+/** Says once what several values share. It gives no remedies, because the answer shows what helps. */
+export function listNotes(load: LoadPlan, summary: RunSummary): string[] {
+  const values = valuesOf(load, summary);
+  const shared = (
+    read: (attempt: Attempt) => readonly [kind: string, clause: string] | false | undefined,
+  ): string[] => {
+    const found = values.flatMap(({ flags, attempt }) => {
+      const [kind, clause] = read(attempt) || [];
+      return kind === undefined ? [] : { flags, kind, clause };
+    });
+    return [...Map.groupBy(found, ({ kind }) => kind).values()].map(([first, ...others]) => {
+      const names = others.map(({ flags }) => flags);
+      if (
+        others.every(({ clause }) => clause === first?.clause) &&
+        others.length === values.length - 1 &&
+        others.length > 0
+      )
+        return `With every value, ${first?.clause}.`;
+      return `With ${first?.flags}, ${first?.clause}.${names.length > 0 ? ` It is similar with ${listOf(names, 'and')}.` : ''}`;
+    });
+  };
+  return [
+    ...shared(
+      ({ bottleneck: one }) =>
+        one && one.type !== 'none' && [one.cause ?? one.type, `the main cause of waiting is ${one.text}`],
+    ),
+    ...shared(({ failures: [one] = [] }) => one && [one.reason, `requests failed: ${one.explanation}`]),
+    ...shared(
+      ({ counts }) =>
+        counts.dropped > 0 && ['dropped', `the generator could not send ${plural(counts.dropped, 'buyer')}`],
+    ),
+    ...shared((attempt) => {
+      const missed = !load.findsLimit && judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
+      return missed && [missed.name, `a threshold was missed: ${thresholdText(missed)}`];
+    }),
+    ...(summary.turns
+      ? [
+          'Single tests differ by chance, so the answer comes from short turns. Each begins in a warm shop without a backlog, so it can be faster than a whole test.',
+        ]
+      : []),
+  ];
 }
 
 /** Neither mode is simply faster: the log responds sooner, and confirms later. So this names both times of each. */
@@ -80,41 +157,23 @@ export function listHeadline(load: LoadPlan, summary: RunSummary): Headline {
     ['failed-check', 'no-result', 'inconclusive'].includes(outcomeOf(load, attempt)),
   );
   if (failed !== undefined) return { ...failed.headline, text: `With ${failed.flags}: ${failed.headline.text}` };
-  if (wasInterrupted(summary)) return { type: 'unknown', text: 'The comparison was interrupted.', detail: '' };
-  if (summary.plan.dimensions.map(({ name }) => name).join() === 'mode' && !load.findsLimit)
-    return modeHeadline(values);
-  const pairs = values.flatMap((from) =>
-    values.map((to) => ({ from, to, changes: changesBetween(from.attempts, to.attempts) })),
-  );
-  const gains = pairs.flatMap(({ changes, ...pair }) =>
-    changes.flatMap(({ name: proof, change }, rank) => {
-      const name = TYPICAL[proof] ?? proof;
-      const { before = 0, after = 0 } = changes.find((one) => one.name === name) ?? {};
-      const factor = name.endsWith('PerSecond') ? after / before : before / after;
-      return change === 'better' && factor > 1 + DEFAULT_TOLERANCE
-        ? { ...pair, rank, name, before, after, factor }
-        : [];
-    }),
-  );
-  // The first figure with a gain decides, so rates come before times. Among nearly equal values, the first one wins.
-  const deciding = gains.filter(({ rank }) => gains.every((other) => other.rank >= rank));
-  const gain = deciding.find(({ factor }) => deciding.every((other) => factor >= 0.95 * other.factor));
+  const [{ plan }, ranking] = [summary, rankValues(summary)];
+  if (ranking === null)
+    return { type: 'unknown', text: 'The comparison was interrupted before every value had a result.', detail: '' };
+  if (plan.dimensions.map(({ name }) => name).join() === 'mode' && !load.findsLimit) return modeHeadline(values);
+  const shown = values.find(({ flags }) => flags === flagsOf(plan, ranking.shown.to));
+  const refused = shown && ranking.answer === 'better' ? loadReaders.failedBuyers(shown.attempt) : 0;
+  const sentences = [
+    intervalSentence(plan, ranking.shown),
+    refused > 0 ? `The test of ${shown?.flags} still refused ${plural(refused, 'buyer')}.` : '',
+    wasInterrupted(summary) ? `The comparison was interrupted after ${plural(ranking.rounds, 'round')}.` : '',
+    remedySentence(summary, ranking),
+    ...lessons(plan, ranking),
+  ];
   const type = values.some(({ headline }) => headline.type === 'unexpected')
     ? 'unexpected'
-    : ((gain?.to ?? values[0])?.headline.type ?? 'unknown');
-  if (gain === undefined) {
-    const safe = summary.plan.dimensions.some(({ name }) => name === 'acks')
-      ? ', so use --acks all, which loses no order if a broker fails'
-      : '';
-    const detail = repeatsSentence(pairs.flatMap(({ changes }) => changes)).trim();
-    return { type, text: `No value is faster than another by more than the noise${safe}.`, detail };
-  }
-  const { from, to, name, before, after } = gain;
-  const risk = to.settings.acks === 'all' ? '' : ', but a broker that fails can then lose accepted orders';
-  const refused =
-    loadReaders.failedBuyers(to.attempt) > 0
-      ? `, and ${loadReaders.failedBuyers(to.attempt)} buyers were still refused`
-      : '';
-  const figures = `the ${figureLabel(name)} is ${formatValue(name, after)}, against ${formatValue(name, before)} with ${from.flags}`;
-  return { type, text: `${to.flags} is fastest: ${figures}${risk}${refused}.`, detail: '' };
+    : ranking.open || shown === undefined
+      ? 'unknown'
+      : shown.headline.type;
+  return { type, text: answerSentence(plan, ranking), detail: sentences.filter((text) => text !== '').join(' ') };
 }

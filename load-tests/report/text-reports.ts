@@ -6,7 +6,7 @@ import { adviceOf } from './advice/advice.ts';
 import { fanTable } from './fan-chart.ts';
 import { plural, simulatedIn } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';
-import { attemptTable, valuesOf } from './load-values.ts';
+import { attemptTable, listNotes, roundTable } from './load-values.ts';
 import { fanStepTable } from './rehearsal-answer.ts';
 import {
   caveats,
@@ -48,10 +48,8 @@ export function terminalReport(summary: RunSummary, { footer = '', isResultLast 
   const arranged = (result: string, ...parts: readonly (string | null)[]): string =>
     terminalLines(isResultLast ? paragraphs(...parts, footer, result) : paragraphs(result, ...parts, footer));
   if (load !== undefined && summary.cells.length > 1) {
-    const ofValues = valuesOf(load, summary).map(({ flags, headline: one }) =>
-      loadText({ ...one, text: `${flags}: ${one.text}` }),
-    );
-    return terminalLines(paragraphs(...ofValues, footer, alignedText(attemptTable(load, summary)), loadText(first)));
+    const tables = [attemptTable(load, summary), roundTable(summary)].map(alignedText);
+    return terminalLines(paragraphs(bullets(listNotes(load, summary)), footer, ...tables, loadText(first)));
   }
   if (load !== undefined) {
     const { tables, notes } = loadParts(summary);
@@ -100,7 +98,7 @@ export function markdownReport(summary: RunSummary): string {
     const { tables, notes } = loadParts(summary);
     const withHeaders =
       summary.cells.length > 1
-        ? [markdownTable(attemptTable(plan.load, summary))]
+        ? [attemptTable(plan.load, summary), roundTable(summary)].map(markdownTable)
         : tables.map((table, index) => markdownTable(index === 0 ? [['', ''], ...table] : table));
     const beginning = `# ${markdownText(text)}\n${markdownText(detail)}`;
     return `${paragraphs(beginning, ...withHeaders, markdownBullets(notes), markdownCode(plan.command))}\n`;

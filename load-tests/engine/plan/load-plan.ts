@@ -66,6 +66,8 @@ export interface LoadPlan {
   readonly startAt?: number | undefined;
   /** The settings `rate` and `seconds` are then those of the first step. */
   readonly findsLimit?: boolean | undefined;
+  /** A list goes on until it can answer, but at most this long. Without it, the list has exactly its repeats. */
+  readonly compareForMs?: number | undefined;
   readonly thresholds: readonly Threshold[];
   /** How long the check from outside waits while no order ends. */
   readonly settleMs: number;

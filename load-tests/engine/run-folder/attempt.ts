@@ -1,4 +1,4 @@
-/** The content of the files in `attempts/`, and of `capacities.json`. */
+/** The content of the files in `attempts/`, of `capacities.json` and of `turns.json`. */
 import type { LiveVerdict, OrderStage } from '@seatlog/contracts';
 import type { Simulated } from '@seatlog/view-contracts';
 import type { LatencyFigures } from '../generator/latency-histogram.ts';
@@ -149,6 +149,10 @@ export interface Measurement {
   readonly violations: readonly string[];
   /** Whether the system could not keep up with the rate. */
   readonly saturated?: boolean;
+  /** Of a sale: whether the machine was at its CPU limit. */
+  readonly wasCpuFull?: boolean;
+  /** Of a sale: some figures for each of its successive parts. */
+  readonly parts?: Readonly<Record<string, readonly number[]>>;
   /** p99 of the time by which the generator noticed arrivals late. */
   readonly generatorDelayP99Ms?: number;
   readonly fault?: FaultRecord;
@@ -248,9 +252,21 @@ export interface Capacity {
   readonly steps: readonly CapacityStep[];
 }
 
+/** A short load on the warm shop of one value of a list. */
+export interface Turn extends Pick<PlannedAttempt, 'round' | 'cell'> {
+  readonly figures: Readonly<Record<string, number>>;
+  /** Since the start of the run. A turn ends when its shop is idle again. */
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 /** Everything that a report needs. */
 export interface Run {
   readonly plan: Plan;
   readonly attempts: readonly Attempt[];
   readonly capacities: readonly Capacity[];
+  /** Only of rounds that all values have finished. */
+  readonly turns?: readonly Turn[];
+  /** Whether the user interrupted a list that would have gone on. */
+  readonly isStopped?: boolean;
 }

@@ -90,6 +90,7 @@ export class RunFolder {
       plan,
       attempts: attempts.toSorted((a, b) => a.number - b.number),
       capacities: this.#has('capacities.json') ? (this.#json('capacities.json') as Capacity[]) : [],
+      ...(this.#has('turns.json') && (this.#json('turns.json') as Pick<Run, 'turns' | 'isStopped'>)),
     };
   }
 

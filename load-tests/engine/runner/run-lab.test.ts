@@ -10,7 +10,8 @@ import { parseMatrix } from '../plan/matrix.ts';
 import type { Settings } from '../plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../run-folder/attempt.ts';
 import { RunFolder } from '../run-folder/run-folder.ts';
-import { outcome } from '../testing/synthetic-run.ts';
+import { rankValues } from '../statistics/rank-values.ts';
+import { outcome, syntheticList } from '../testing/synthetic-run.ts';
 import type { Expectation } from '../verdict.ts';
 import { findCapacity, warmUp } from './load-steps.ts';
 import { activeRun, lockMachine } from './machine-lock.ts';
@@ -48,7 +49,7 @@ function run(
   return runLab(folder, {
     signal: new AbortController().signal,
     onEvent: () => undefined,
-    level: { ...brokerLevel, createSubject: () => ({ prepare: start }) },
+    level: { ...brokerLevel, takesTurns: () => true, createSubject: () => ({ prepare: start }) },
     ...options,
   });
 }
@@ -105,6 +106,25 @@ describe('the runner', () => {
     expect(await run(folder, undefined, { mixed: true })).toBe(0);
     expect(folder.read().attempts.map(({ fingerprint }) => fingerprint !== undefined)).toEqual([false, true, true]);
     expect(folder.events().at(-1)).toMatchObject({ type: 'ended', seq: folder.events().length });
+  });
+
+  it.each([
+    [Infinity, 0, { answer: 'better', rounds: 3 }],
+    [6, 130, { answer: 'undecided', rounds: 2 }],
+  ])('keeps the shops of a list open for their turns; Ctrl-C in turn %d exits with %d', async (last, code, answer) => {
+    const { plan } = syntheticList({ partitions: [1, 2], rate: [100] });
+    const folder = RunFolder.create(plan, join(createRun({}).path, '..'));
+    const [stop, steps] = [new AbortController(), [] as string[]];
+    const trial = ({ partitions }: Settings): Partial<Trial> => ({
+      async takeTurn() {
+        if (steps.push(`${partitions}`) === last) stop.abort();
+        return sleep(1, { ratePerSecond: 100 * partitions });
+      },
+      [Symbol.asyncDispose]: async () => void steps.push('stop'),
+    });
+    expect(await run(folder, trial, { signal: stop.signal })).toBe(code);
+    expect(steps.join(' ')).toBe('1 2 2 1 1 2 stop stop');
+    expect(rankValues(folder.read())).toMatchObject(answer);
   });
 
   it('allows one run per machine', async () => {

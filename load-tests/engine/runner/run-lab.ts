@@ -20,6 +20,7 @@ import { commonRate, findCapacity } from './load-steps.ts';
 import { lockMachine } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
 import type { Level, Subject, Trial } from './subject.ts';
+import { nextRound, takeTurns } from './take-turns.ts';
 
 const MAX_CONSECUTIVE_FAILURES = 3;
 const CAPACITY_STEP_SECONDS = 2;
@@ -37,6 +38,8 @@ export interface RunOptions {
   readonly level: Level;
   /** Called after each round and at the end, with the attempts so far in the folder. */
   readonly writeReports: (folder: RunFolder) => Promise<unknown>;
+  /** Describes the state of a list for the progress. */
+  readonly answerSoFar: (run: Run) => string;
 }
 
 /** Returns the exit code. */
@@ -55,7 +58,14 @@ class Runner {
   readonly #otherFingerprint: Fingerprint | null;
   readonly #appendEvent: (body: LabEventBody) => LabEvent;
   readonly #abandoning = new AbortController();
-  #subject: Subject | null = null;
+  readonly #startedAt = performance.now();
+  /** By their data directories. There is only one, unless the cells take turns. */
+  readonly #subjects = new Map<string, Subject>();
+  /** The trials that stay open for their turns, by cell. */
+  readonly #warmTrials = new Map<string, Trial>();
+  readonly #takesTurns: boolean;
+  /** The order of the plan, and the rounds that a list has added. */
+  readonly #order: PlannedAttempt[];
   #isSelling = false;
   #hasEnded = false;
 
@@ -71,6 +81,9 @@ class Runner {
     this.#folder = folder;
     this.#options = options;
     this.#plan = plan;
+    this.#order = [...plan.order];
+    this.#takesTurns =
+      plan.load?.compareForMs !== undefined && attempts.length === 0 && options.level.takesTurns?.(plan) === true;
     this.#attempts = [...attempts];
     this.#capacities = [...capacities];
     this.#dataDirectory =
@@ -109,11 +122,47 @@ class Runner {
   }
 
   async #measureAll(): Promise<void> {
-    await endOrphans(this.#dataDirectory);
-    wipeDataDirectory(this.#dataDirectory);
-    await using _subject = { [Symbol.asyncDispose]: () => this.#stopSubject() };
+    for (const directory of new Set(this.#plan.cells.map(({ cell }) => this.#directoryOf(cell)))) {
+      await endOrphans(directory);
+      wipeDataDirectory(directory);
+    }
+    await using _subjects = { [Symbol.asyncDispose]: () => this.#stopSubjects() };
     await this.#findCapacities();
+    const isResumed = this.#attempts.length > 0;
     await this.#measureRounds();
+    if (this.#plan.load?.compareForMs === undefined || isResumed) return;
+    try {
+      await (this.#takesTurns ? this.#takeTurns() : this.#addRounds());
+    } finally {
+      if (this.#options.signal.aborted)
+        this.#folder.write('turns.json', JSON.stringify({ turns: this.#folder.read().turns, isStopped: true }));
+    }
+  }
+
+  #takeTurns(): Promise<void> {
+    const run = this.#folder.read();
+    return takeTurns(run, {
+      elapsedMs: () => Math.round(performance.now() - this.#startedAt),
+      takeTurn: (cell) => {
+        this.#options.signal.throwIfAborted();
+        const turn = this.#warmTrials.get(cell)?.takeTurn?.();
+        if (turn === undefined) throw new Error(`${cell} has no trial that can take a turn`);
+        return abortable(turn, this.#options.signal);
+      },
+      onRound: (turns) => {
+        this.#folder.write('turns.json', JSON.stringify({ turns }));
+        this.#emit({ type: 'progress', message: this.#options.answerSoFar({ ...run, turns }) });
+      },
+    });
+  }
+
+  async #addRounds(): Promise<void> {
+    for (;;) {
+      const round = nextRound(this.#folder.read(), performance.now() - this.#startedAt);
+      if (round.length === 0) return;
+      this.#order.push(...round);
+      await this.#measureRounds();
+    }
   }
 
   async #findCapacities(): Promise<void> {
@@ -121,7 +170,7 @@ class Runner {
       const [first] = group;
       if (first === undefined || this.#capacities.some(({ cell }) => cell === first.cell)) continue;
       const settings = { ...first.settings, fault: 'none' };
-      const capacity = await this.#withTrial(settings, this.#plan.seed, (trial) => {
+      const capacity = await this.#withTrial(first.cell, settings, this.#plan.seed, (trial) => {
         const offer = (rate: number): Promise<CapacityStep> => {
           if (trial.offer === undefined) throw new CommandError('This level needs a number as its --rate.');
           this.#emit({ type: 'progress', message: `finding the capacity of ${first.cell}: ${rate}/s` });
@@ -155,10 +204,12 @@ class Runner {
       failures = attempt.status === 'failed' ? failures + 1 : 0;
       if (failures === MAX_CONSECUTIVE_FAILURES)
         throw new CommandError(`${failures} attempts in a row failed: ${attempt.why}`);
-      if (failures > 0 || attempt.violations.length > 0) await this.#stopSubject();
+      if (failures > 0 || attempt.violations.length > 0) await this.#stopSubjects();
       if (this.#remaining()[0]?.round !== planned.round) {
         await this.#options.writeReports(this.#folder);
         this.#emit({ type: 'round-ended', round: planned.round });
+        if (this.#plan.load !== undefined && this.#plan.cells.length > 1 && !this.#takesTurns)
+          this.#emit({ type: 'progress', message: this.#options.answerSoFar(this.#folder.read()) });
       }
     }
   }
@@ -183,7 +234,7 @@ class Runner {
       });
     // All cells of a round get the same requests and the same random faults.
     const seed = this.#plan.seed + planned.round - 1;
-    const result = await this.#withTrial(settings, seed, measure).catch((error: unknown) => {
+    const result = await this.#withTrial(planned.cell, settings, seed, measure).catch((error: unknown) => {
       if (this.#options.signal.aborted || error instanceof CommandError) throw error;
       const cause: unknown = error instanceof SuppressedError ? error.suppressed : error;
       return failedTrial(errorMessage(cause));
@@ -198,7 +249,7 @@ class Runner {
     this.#folder.writeAttempt(attempt);
     this.#attempts.push(attempt);
     const isUnexpected = status === 'failed' || violations.length > 0 || !Object.values(verdict).every(isAsExpected);
-    const logs = join(this.#dataDirectory, 'logs');
+    const logs = join(this.#directoryOf(cell), 'logs');
     if (isUnexpected && existsSync(logs))
       cpSync(logs, join(this.#folder.path, 'logs', attemptName(attempt)), { recursive: true });
     if (status === 'noisy') this.#emit({ type: 'noise', number, signs, why: why ?? '' });
@@ -218,33 +269,56 @@ class Runner {
     });
   }
 
-  async #withTrial<Result>(settings: Settings, seed: number, use: (trial: Trial) => Promise<Result>): Promise<Result> {
+  async #withTrial<Result>(
+    cell: string,
+    settings: Settings,
+    seed: number,
+    use: (trial: Trial) => Promise<Result>,
+  ): Promise<Result> {
     const { signal } = this.#abandoning;
     this.#options.signal.throwIfAborted();
-    this.#subject ??= this.#options.level.createSubject({
-      plan: this.#plan,
-      runDirectory: this.#folder.path,
-      dataDirectory: this.#dataDirectory,
-      external: externalServices(),
-      signal,
-      stopSignal: this.#options.signal,
-      onProgress: (message) => this.#emit({ type: 'progress', message }),
-    });
-    if (this.#subject[Symbol.asyncDispose] === undefined) wipeDataDirectory(this.#dataDirectory);
-    await using trial = await this.#subject.prepare(settings, seed);
+    const dataDirectory = this.#directoryOf(cell);
+    const subject =
+      this.#subjects.get(dataDirectory) ??
+      this.#options.level.createSubject({
+        plan: this.#plan,
+        runDirectory: this.#folder.path,
+        dataDirectory,
+        external: externalServices(),
+        signal,
+        stopSignal: this.#options.signal,
+        onProgress: (message) => this.#emit({ type: 'progress', message }),
+      });
+    this.#subjects.set(dataDirectory, subject);
+    if (subject[Symbol.asyncDispose] === undefined) wipeDataDirectory(dataDirectory);
+    const trial = await subject.prepare(settings, seed);
+    if (this.#takesTurns) this.#warmTrials.set(cell, trial);
+    await using _trial = this.#takesTurns ? null : trial;
     if (trial.open !== undefined) await abortable(trial.open(), signal);
     return await abortable(use(trial), signal);
   }
 
-  async #stopSubject(): Promise<void> {
-    await this.#subject?.[Symbol.asyncDispose]?.();
-    this.#subject = null;
-    await endOrphans(this.#dataDirectory);
-    if (this.#options.keepDataIn === undefined) wipeDataDirectory(this.#dataDirectory);
+  #directoryOf(cell: string): string {
+    const index = this.#takesTurns ? this.#plan.cells.findIndex((one) => one.cell === cell) : 0;
+    return index === 0 ? this.#dataDirectory : `${this.#dataDirectory}-${index + 1}`;
+  }
+
+  /** Stops the trials first. A failure to stop one thing does not leave the others running. */
+  async #stopSubjects(): Promise<void> {
+    await using stopping = new AsyncDisposableStack();
+    for (const [directory, subject] of this.#subjects)
+      stopping.defer(async () => {
+        await subject[Symbol.asyncDispose]?.();
+        await endOrphans(directory);
+        if (this.#options.keepDataIn === undefined) wipeDataDirectory(directory);
+      });
+    for (const trial of this.#warmTrials.values()) stopping.use(trial);
+    this.#subjects.clear();
+    this.#warmTrials.clear();
   }
 
   #remaining(): readonly PlannedAttempt[] {
-    return remainingAttempts({ plan: this.#plan, attempts: this.#attempts });
+    return remainingAttempts({ plan: { ...this.#plan, order: this.#order }, attempts: this.#attempts });
   }
 
   #settingsOf({ cell }: PlannedAttempt): Settings {

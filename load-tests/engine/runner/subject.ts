@@ -2,7 +2,7 @@
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
-import type { CapacityStep, Measurement, SeriesPoint } from '../run-folder/attempt.ts';
+import type { CapacityStep, Measurement, SeriesPoint, Turn } from '../run-folder/attempt.ts';
 
 export interface Level {
   readonly defaults: Partial<Settings>;
@@ -23,6 +23,8 @@ export interface Level {
   estimateBytes?(settings: Settings): number;
   /** The rate at which the search for the capacity starts. Default 100. */
   firstCapacityStep?(settings: Settings): number;
+  /** Whether the trials of all cells can stay open side by side, and take short turns. */
+  takesTurns?(plan: Plan): boolean;
   createSubject(context: SubjectContext): Subject;
 }
 
@@ -76,4 +78,6 @@ export interface Trial extends AsyncDisposable {
    * cores that each used in its busiest seconds.
    */
   evaluate(cpuMs: ReadonlyMap<string, number>, peakCores: ReadonlyMap<string, number>): Promise<Measurement>;
+  /** Generates a short load after `evaluate`, and resolves when all its work is done. */
+  takeTurn?(): Promise<Turn['figures']>;
 }

@@ -24,15 +24,18 @@ export function medianAndRange(values: readonly number[]): readonly [median: num
   return [median(values), Math.min(...values), Math.max(...values)];
 }
 
+/** Draws from the standard normal distribution, by the Box-Muller transform. */
+export function normal(random: SeededRandom): number {
+  return Math.sqrt(-2 * Math.log(1 - random.fraction())) * Math.cos(2 * Math.PI * random.fraction());
+}
+
 /**
  * Simulates runs, and returns the share in which a cell is called higher or lower. `difference` is the true one, and
  * `noise` the standard deviation of an attempt, both as fractions.
  */
 export function detectionRate(difference: number, noise: number, rounds: number, runs = 1000): number {
   const random = new SeededRandom(1);
-  // Box-Muller transform.
-  const normal = () => Math.sqrt(-2 * Math.log(1 - random.fraction())) * Math.cos(2 * Math.PI * random.fraction());
-  const measure = () => Math.exp(noise * normal());
+  const measure = () => Math.exp(noise * normal(random));
   let detected = 0;
   for (let run = 0; run < runs; run += 1) {
     const twins = Array.from({ length: rounds }, () => [measure(), measure()] as const);

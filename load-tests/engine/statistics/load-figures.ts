@@ -67,7 +67,7 @@ export function judgeThresholds(thresholds: readonly Threshold[], load: Load | A
   });
 }
 
-function valueOf(name: string, load: Load | Attempt): number | undefined {
+export function valueOf(name: string, load: Load | Attempt): number | undefined {
   if (Object.hasOwn(loadReaders, name)) return loadReaders[name as keyof typeof loadReaders](load);
   return 'verdict' in load ? (load.verdict[name as VerdictName]?.found ?? figureOf(load, name)) : undefined;
 }
@@ -104,9 +104,11 @@ export function mainAttempt({ plan: { load }, attempts }: Pick<Run, 'plan' | 'at
   return sorted[Math.floor(sorted.length / 2)];
 }
 
-export function wasInterrupted({ plan, attempts }: Pick<Run, 'plan' | 'attempts'>): boolean {
+export function wasInterrupted({ plan, attempts, isStopped }: Omit<Run, 'capacities'>): boolean {
   if (attempts.some(({ status }) => status === 'failed')) return false;
-  return attempts.length < plan.order.length || attempts.some(({ isInterrupted }) => isInterrupted);
+  return (
+    isStopped === true || attempts.length < plan.order.length || attempts.some(({ isInterrupted }) => isInterrupted)
+  );
 }
 
 /** The cells whose fault had no effect in any attempt. */

@@ -107,6 +107,18 @@ export function syntheticRun(
   return { plan, attempts, capacities: [] };
 }
 
+/** A load test with a list, after the first test of each value. It has the default time limit of a test of 8 s. */
+export function syntheticList(...[matrix, measure]: Parameters<typeof syntheticRun>): Run {
+  const { plan, attempts } = syntheticRun(matrix, measure, 1);
+  const load = { thresholds: [], settleMs: 0, compareForMs: 83_000 * plan.cells.length };
+  const order = plan.order.filter(({ twin }) => !twin);
+  return {
+    plan: { ...plan, level: 'ticketing', order, load },
+    attempts: attempts.slice(0, order.length),
+    capacities: [],
+  };
+}
+
 /** Has six cells per partition count, and data for every chart. */
 export function runWithAllCharts(partitionCounts: readonly number[]): Run {
   const matrix = {

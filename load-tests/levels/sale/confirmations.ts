@@ -1,6 +1,7 @@
 /** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import type { ConfirmationPoint, Latency } from '../../engine/run-folder/attempt.ts';
+import { partsOf } from '../../engine/statistics/parts.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 
 /** An order that is confirmed within this time is not late, even if the selling has ended in between. */
@@ -47,6 +48,7 @@ export interface Confirmations {
   /** From the order to its confirmation. */
   readonly latency: Latency;
   readonly figures: Readonly<Record<string, number>>;
+  readonly parts: Readonly<Record<string, readonly number[]>>;
   readonly timeline: readonly ConfirmationPoint[];
 }
 
@@ -64,6 +66,8 @@ export function waitsOf(orders: readonly OrderTimes[], decisions: Decisions, { o
   });
 }
 
+const lowest = (values: readonly number[]): number => values.reduce((min, value) => Math.min(min, value), Infinity);
+
 /** `orders` must not contain lost ones, because these do not wait for anything. */
 export function measureConfirmations(
   orders: readonly OrderTimes[],
@@ -76,16 +80,16 @@ export function measureConfirmations(
     const decision = decisions.get(order.orderId);
     return decision === undefined || decision.isRejected ? [] : { ...order, at: decision.at };
   });
-  const latency = LatencyHistogram.of(confirmed.map(({ at, orderedAt }) => at - orderedAt)).summary();
+  const responseMs = orders.map(({ acceptedAt, orderedAt }) => acceptedAt - orderedAt);
+  const confirmMs = confirmed.map(({ at, orderedAt }) => at - orderedAt);
+  const latency = LatencyHistogram.of(confirmMs).summary();
   const inTime = confirmed.filter(({ at, acceptedAt }) => at <= beganAt + sellingMs || at - acceptedAt <= PROMPT_MS);
   const backlogGrowthShare = backlogGrowth(waits, period);
   const count =
     backlogGrowthShare > OVERLOAD_SHARE ? Math.min(confirmed.length, smoothCount(confirmed, period)) : inTime.length;
-  const confirmMinMs = confirmed.reduce((min, { at, orderedAt }) => Math.min(min, at - orderedAt), Infinity);
-  const minMs = orders.reduce((min, { acceptedAt, orderedAt }) => Math.min(min, acceptedAt - orderedAt), Infinity);
   const times = {
-    minMs,
-    confirmMinMs,
+    minMs: lowest(responseMs),
+    confirmMinMs: lowest(confirmMs),
     confirmP50Ms: latency.p50,
     confirmP99Ms: latency.p99,
     confirmMaxMs: latency.max,
@@ -97,6 +101,12 @@ export function measureConfirmations(
       ...(confirmed.length > 0 ? times : {}),
       ...extremes(waits),
       backlogGrowthShare,
+    },
+    parts: {
+      minMs: partsOf(responseMs, lowest),
+      p50Ms: partsOf(responseMs),
+      confirmMinMs: partsOf(confirmMs, lowest),
+      confirmP50Ms: partsOf(confirmMs),
     },
     timeline: timelineOf(waits, confirmed, beganAt),
   };

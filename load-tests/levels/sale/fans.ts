@@ -14,6 +14,8 @@ import {
 } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import type { Rehearsal } from '../../engine/run-folder/rehearsal.ts';
+import { partsOf } from '../../engine/statistics/parts.ts';
+import { sum } from '../../engine/statistics/sum.ts';
 import { explain, reasonOf } from './failures.ts';
 import type { ShoppersOptions } from './shoppers.ts';
 import type { Tally } from './tally.ts';
@@ -32,6 +34,12 @@ export interface FansOptions extends ShoppersOptions {
   readonly onSeatsBlocked: (ms: number) => void;
 }
 
+interface FansResult {
+  readonly rehearsal: Rehearsal;
+  readonly figures: Record<string, number>;
+  readonly parts: Record<string, number[]>;
+}
+
 export class Fans {
   readonly counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
   readonly figures = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0, errorFans: 0, earlyFans: 0 };
@@ -40,7 +48,7 @@ export class Fans {
   readonly #random: SeededRandom;
   readonly #seatMap: SeatMap;
   readonly #opensAt: number;
-  readonly #times = new Map<string, LatencyHistogram>();
+  readonly #times = new Map<string, number[]>();
   readonly #errors = new Map<FanStep, { step: FanStep; fans: number; explanation: string }>();
   readonly #gaveUp = new Map<string, number>();
   /** When each order had its tickets, since the opening of the sale. */
@@ -94,18 +102,23 @@ export class Fans {
   }
 
   /** Only the shop's seat list shows whether the hall is sold out, because others may have bought seats too. */
-  async result(
-    isStopped: boolean,
-  ): Promise<{ readonly rehearsal: Rehearsal; readonly figures: Record<string, number> }> {
+  async result(isStopped: boolean): Promise<FansResult> {
     const list = isStopped ? null : await this.#options.api.seats(this.#options.eventId);
     const states = (list?.body['rows'] as ListedRow[] | undefined)?.map((row) => row.states).join('');
     const count = (state: string): number | null => (states === undefined ? null : states.split(state).length - 1);
     const seats = { bought: this.#boughtSeats, free: count('.'), held: count('h') };
     const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
-    for (const [name, times] of this.#times) Object.assign(figures, timeFigures(name, times));
+    const gapsMs = this.#ticketsMs.map((ms, index) => ms - (this.#ticketsMs[index - 1] ?? 0));
+    // The last part waits for abandoned baskets.
+    const paces = partsOf(gapsMs, (part) => (1000 * part.length) / sum(part)).slice(0, -1);
+    const parts: FansResult['parts'] = { pacePerSecond: paces };
+    for (const [name, times] of this.#times) {
+      Object.assign(figures, timeFigures(name, LatencyHistogram.of(times)));
+      parts[`${name}P50Ms`] = partsOf(times);
+    }
     const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
     const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
-    return { rehearsal: { seats, errors, gaveUpBecause }, figures };
+    return { rehearsal: { seats, errors, gaveUpBecause }, figures, parts };
   }
 
   /** Whole milliseconds, because Node.js keeps a list of timers for each duration. */
@@ -113,8 +126,8 @@ export class Fans {
     new Promise((resolve) => setTimeout(() => resolve(!this.#options.isCalledOff()), Math.ceil(ms)));
 
   #record(name: string, ms: number): void {
-    if (!this.#times.has(name)) this.#times.set(name, LatencyHistogram.empty());
-    this.#times.get(name)?.record(ms);
+    if (!this.#times.has(name)) this.#times.set(name, []);
+    this.#times.get(name)?.push(ms);
   }
 
   #countError(step: FanStep, response: ApiResponse | NoResponse): void {

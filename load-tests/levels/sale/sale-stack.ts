@@ -1,7 +1,9 @@
 /** Starts the system for one sale. */
+import { totalmem } from 'node:os';
 import { CommandError } from '@seatlog/local-stack';
 import type { SimulatorSettings } from '@seatlog/payments';
 import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
+import { type Plan, settingsOfCells } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { waitingFigures } from '../../engine/plan/simulated-waiting.ts';
 import { sum } from '../../engine/statistics/sum.ts';
@@ -181,6 +183,23 @@ function simulatorSettingsOf(settings: Settings): Partial<SimulatorSettings> {
     webhooksForRequests: Object.keys(shares).some((name) => name.endsWith('webhooks')),
     ...Object.fromEntries(names.map((name) => [SHARES[name], shares[name] ?? 0])),
   };
+}
+
+/** The memory that a machine needs for each shop that it keeps warm, including room for other programs. */
+const BYTES_PER_SHOP = 2.5 * 2 ** 30;
+/** Even an idle shop takes some CPU time from the one whose turn it is. */
+const MAX_WARM_SHOPS = 5;
+
+/** Whether each value of a list can keep a shop of its own for short turns. Only a steady load can be cut into turns. */
+export function takesTurns(plan: Plan): boolean {
+  const [cells, { curve, event, findsLimit } = {}] = [settingsOfCells(plan), plan.load];
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return (
+    [curve, event, findsLimit, ...Object.values(externalServices())].every((one) => one === undefined) &&
+    cells.every(({ profile, rate, seats }) => profile === 'constant' && rate !== 'auto' && seats === 0) &&
+    waitingFigures('ticketing', cells).length === 0 &&
+    cells.length <= Math.min(MAX_WARM_SHOPS, memory / BYTES_PER_SHOP)
+  );
 }
 
 /** What a running shop can change. It can only stop workers, so the cells with the most workers come first. */

@@ -10,7 +10,7 @@ import { BookingApi } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
-import type { CapacityStep, FaultRecord, Measurement, ShopSettings } from '../../engine/run-folder/attempt.ts';
+import type { CapacityStep, FaultRecord, Measurement, ShopSettings, Turn } from '../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
 import { quantileOf } from '../../engine/statistics/attempt-figures.ts';
 import { loadReaders } from '../../engine/statistics/load-figures.ts';
@@ -30,6 +30,7 @@ import { auditDetails, orderDetails, type SaleDetails } from './sale-details.ts'
 import { checkAccepted, type DecisionSource, hasKeptUp, type SaleGenerator, SaleLoad, settle } from './sale-load.ts';
 import { FIRST_WARM_UP, type SaleShop } from './sale-shops.ts';
 import { plannedBuyers, WARM_UP_SHARE } from './sale-stack.ts';
+import { SaleTurns } from './sale-turns.ts';
 import { ShopObserver } from './shop-observer.ts';
 import { storedDecisions } from './stored-decisions.ts';
 import { WorkerCounters } from './worker-counters.ts';
@@ -59,6 +60,7 @@ export class SaleTrial implements Trial {
   readonly #samples: OrderWatcher;
   readonly #decisions: DecisionSource;
   readonly #load: SaleLoad;
+  readonly #turns: SaleTurns;
   readonly #openingOrders = new Journal();
   #hasRehearsed = false;
   #measured: readonly [LoadResult, FaultRecord | null] | null = null;
@@ -83,6 +85,7 @@ export class SaleTrial implements Trial {
     this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
     this.#decisions = storedDecisions(databaseUrl, eventId, this.#observer.databaseClock);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
+    this.#turns = new SaleTurns(stack.endpoints, settings, this.#load, this.#observer.databaseClock);
   }
 
   pids(): ReadonlyMap<string, number> {
@@ -131,8 +134,15 @@ export class SaleTrial implements Trial {
   async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
     if (this.#measured === null) throw new Error('The sale has not been measured');
     const [load, fault] = this.#measured;
+    // The shop may stay open for its turns, and must be idle between them.
+    await using _observer = this.#observer;
     const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, peakCores, signal);
     return { shop: this.#shopSettings(false), ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
+  }
+
+  takeTurn(): Promise<Turn['figures']> {
+    this.#load.generator.onEvent = () => undefined;
+    return this.#turns.take();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

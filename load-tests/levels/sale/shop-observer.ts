@@ -126,7 +126,9 @@ export class ShopObserver implements AsyncDisposable {
     };
   }
 
+  /** May be called twice. */
   async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#stopping.signal.aborted) return;
     this.#stopping.abort();
     await Promise.all([this.#database?.end(), this.#brokers?.[Symbol.asyncDispose]()]);
   }

@@ -2,12 +2,21 @@
 import { partitionKeyTypes } from '@seatlog/booking';
 import { buildApps, CommandError } from '@seatlog/local-stack';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
+import type { Plan } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { parseMix } from './profiles.ts';
 import { needs, saleFaults, victimOf } from './sale-faults.ts';
-import { failsBroker, MAX_BUYERS, providerOf, sharesShop, shortTimeoutsOf, WARM_UP_SHARE } from './sale-stack.ts';
+import {
+  failsBroker,
+  MAX_BUYERS,
+  providerOf,
+  sharesShop,
+  shortTimeoutsOf,
+  takesTurns,
+  WARM_UP_SHARE,
+} from './sale-stack.ts';
 import type { SaleShops } from './sale-shops.ts';
 import type { ShopAccess } from './target-trial.ts';
 
@@ -46,6 +55,8 @@ const figures = [
 
 /** Without `build`, the sales use the existing build of the apps. `access` is for a plan with a target. */
 export function ticketingLevel({ build = true, access = {} }: { build?: boolean; access?: ShopAccess } = {}): Level {
+  /** A run builds the apps once, although it can have several subjects. */
+  const built = new WeakSet<Plan>();
   return {
     defaults: { key: 'seat', rate: 500 },
     figures: [...new Set([...figures, ...FAN_FIGURES])],
@@ -60,8 +71,8 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
     rankOf: ({ workers, partitions, key }, cells) =>
       sharesShop(cells) ? (key === 'event' ? 1 : Math.min(partitions, workers)) - workers * workers : 0,
     firstCapacityStep: () => 200,
+    takesTurns,
     createSubject(context) {
-      let built: Promise<void> | undefined;
       let sales = 0;
       let shops: SaleShops | undefined;
       return {
@@ -70,7 +81,8 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
             const { TargetTrial } = await import('./target-trial.ts');
             return new TargetTrial(context, settings, { seed, repeat: ++sales }, access);
           }
-          if (build) await (built ??= buildApps(context.signal, context.onProgress));
+          if (build && !built.has(context.plan)) await buildApps(context.signal, context.onProgress);
+          built.add(context.plan);
           // Other commands of the lab do not need the clients of HTTP and Redis.
           const { SaleTrial } = await import('./sale-trial.ts');
           shops ??= new (await import('./sale-shops.ts')).SaleShops(context);

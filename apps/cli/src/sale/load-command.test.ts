@@ -44,6 +44,7 @@ it.each([
   ['--rate 1 --duration 2s --seconds 2', 'they mean the same'],
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
   ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
+  ['--rate 5 --seconds 2 --for 1m', '--for needs a list'],
   ['--fans 0', 'an integer from 1 to 300000'],
   ['--fans 50 --rate 5', '--fans cannot be used with --rate'],
   ['--fans 50 --seconds soon', '--seconds must be'],
@@ -103,6 +104,16 @@ it('a crowd orders single seats from the whole shop, without a warm-up', () => {
     ...{ patience: 3, web: 'on', provider: 'simulated' },
   });
   expect(parse('--crowd --stages 5s:5 --target http://127.0.0.1:1').cells[0]?.settings).toMatchObject(crowd);
+});
+
+it.each([
+  ['--partitions 12,13', 166_000],
+  ['--partitions 12,13 --for 10m', 600_000],
+  ['--partitions 12,13 --repeats 1', undefined],
+  ['--mode sync,async --work-per-seat 50ms', undefined],
+  ['--acks 1,all --fault kill-leader', undefined],
+])('the list %s goes on for at most %s ms', (flags, ms) => {
+  expect(parse(`--rate 5 --seconds 8 ${flags}`).load?.compareForMs).toBe(ms);
 });
 
 it('a list has one attempt for each value, and a list of acks has three brokers', () => {

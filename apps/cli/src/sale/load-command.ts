@@ -103,7 +103,11 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--no-keep-alive', 'open each of these connections again for every request')
     .option('--seed <n>', 'random seed; the same seed repeats the same requests')
     .option('--name <name>', 'name of the test, for seatlog load compare (default: spike)')
-    .option('--repeats <n>', 'run the test this many times; each one must pass (default: 1)')
+    .option(
+      '--repeats <n>',
+      'run the test this many times; each one must pass (default: 1; a list goes on until it can answer)',
+    )
+    .option('--for <time>', 'the time limit of a list (default: 75s and --seconds for each value)', seconds(86_400))
     .option('--shard <i/n>', 'send only this part of the arrivals; see seatlog load merge')
     .option('--start-at <time>', 'start at this time in ISO 8601, or in seconds since 1970')
     .option(

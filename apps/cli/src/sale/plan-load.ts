@@ -41,6 +41,8 @@ const SEARCH = { rate: '100', seconds: '10' };
 const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 /** The patience is that of the shop's pages. Fans in a long queue look at it only once a minute, so `settle` is longer. */
 const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
+/** A list gets this long for each value, in addition to the load of its first test. */
+const COMPARE_SECONDS = 75;
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
@@ -95,7 +97,20 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
     .map((attempt, index) => ({ ...attempt, place: (index % plan.cells.length) + 1 }));
   // They describe the temporary shop.
   const notes = target === undefined ? plan.notes : [];
-  return { ...plan, order, notes, load: { ...load, thresholds: withDefaults(load.thresholds, guardsOf(planned)) } };
+  const thresholds = withDefaults(load.thresholds, guardsOf(planned));
+  return { ...plan, order, notes, load: { ...load, thresholds, compareForMs: timeLimitOf(plan, options) } };
+}
+
+/** Returns undefined if the test has exactly its repeats. Faults and modes do not ask which value is faster. */
+function timeLimitOf({ cells, dimensions }: Plan, options: LoadOptions): number | undefined {
+  const asksSpeed =
+    cells.length > 1 &&
+    dimensions.some(({ name }) => name !== 'mode') &&
+    cells.every(({ settings }) => settings.fault === 'none');
+  if (!asksSpeed && options.for !== undefined)
+    throw new UsageError('--for needs a list of other values than modes, and no fault', 'use --duration or --repeats');
+  if (!asksSpeed || (options.repeats ?? options.startAt) !== undefined) return undefined;
+  return 1000 * (options.for ?? cells.reduce((sum, { settings }) => sum + COMPARE_SECONDS + settings.seconds, 0));
 }
 
 /** A list of modes is the experiment "With and without the log". The database stalls, unless it is slow instead. */
@@ -251,7 +266,8 @@ function checkCombination(options: LoadOptions): void {
   );
   exclude(given('stages'), given('arrivals'), 'choose one');
   exclude(given('seconds'), given('duration'), 'they mean the same, so choose one');
-  exclude(given('repeats'), given('shard', 'startAt'), 'only the first repeat could start at that time');
+  exclude(given('for'), given('repeats'), 'both say when a list ends, so choose one');
+  exclude(given('repeats', 'for'), given('shard', 'startAt'), 'only the first repeat could start at that time');
   exclude(
     given('stages', 'arrivals'),
     given('rate', 'seconds', 'duration', 'findLimit'),

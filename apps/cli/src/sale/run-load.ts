@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
+  answerOutput,
   type Attempt,
   callerPath,
   checkMachineIsFree,
@@ -164,6 +165,8 @@ function loadOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
     repeats: summary.attempts.map((one) => ({ counts: one.counts, figures: one.figures, latencyMs: one.latencyMs })),
     /** One entry for each value of a list. The other keys describe the value with the worst result. */
     values: summary.cells.length < 2 ? [] : summary.cells.map((cell) => valueOutput(summary, cell)),
+    /** The answer of a list, or null. */
+    comparison: answerOutput(summary),
     /** Only with fans. Their times are among the `figures`. */
     rehearsal: attempt.rehearsal ?? null,
     bottleneck: attempt.bottleneck ?? null,

@@ -33,6 +33,11 @@ it.each([
   expect(effectOf(mark, historyOf(figures))).toBe('No clear change in speed.');
 });
 
+it('L12: does not judge the rates of a shop that is overloaded on both sides', () => {
+  const history = historyOf((n) => ({ accepted: n < 10 ? 5 : 10, failures: { OVERLOADED: 5 } }));
+  expect(effectOf(mark, history)).toMatch(/^Undecided/);
+});
+
 it('L13: blames a loss on the acks of the lost orders', () => {
   const marks = [{ ...mark, type: 'kill', lost: 57, acks: ['1'] } as const];
   const room = { ...historyOf(() => ({})), marks, spike: null, fault: null, settings: { acks: 'all' } };

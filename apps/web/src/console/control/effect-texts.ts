@@ -1,6 +1,6 @@
 /** What a change did to the sale (L12). It names only differences that exceed the noise. Pure. */
 import type { ControlMark, ControlRoom, SpikeSecond } from '@seatlog/contracts';
-import { exceedsNoise, spreadOf } from '@seatlog/view-contracts/noise';
+import { differenceOf, differs } from '@seatlog/view-contracts/noise';
 import { countOf, formatDuration, formatNumber } from '../../page/formats.ts';
 import { failuresOf, mean, sum } from './control-texts.ts';
 
@@ -13,9 +13,12 @@ const FAILOVER_MS = 10_000;
 /** The followers may have been held for this long before a kill. */
 const HOLD_MS = 3500;
 const MIN_SECONDS = 4;
-/** Neighbouring seconds share their noise, which the test for noise cannot see. So a difference must also be this large. */
-const [MIN_RATE_FACTOR, MIN_TIME_FACTOR] = [1.25, 2];
-const [MIN_RESPONSE_MS, MIN_WAIT_MS] = [20, 500];
+/** The number of figures that a change of a setting is judged by. */
+const QUESTIONS = 5;
+/** With a larger change in the number of buyers, the shop had another task. */
+const MAX_BUYERS_FACTOR = 1.25;
+const MIN_FAULT_FACTOR = 2;
+const MIN_TREND_MS = 500;
 
 type History = Pick<ControlRoom, 'at' | 'seconds' | 'tickets' | 'marks'>;
 type Samples = readonly number[];
@@ -38,10 +41,8 @@ function samplesOf({ seconds: all, tickets: allTickets }: History, from: number,
 
 type Side = ReturnType<typeof samplesOf>;
 
-function meansDiffer(before: Samples, after: Samples): boolean {
-  if (Math.min(before.length, after.length) < MIN_SECONDS) return false;
-  return exceedsNoise(mean(after) - mean(before), spreadOf(before), spreadOf(after));
-}
+const hasChanged = (figure: string, before: Samples, after: Samples): boolean =>
+  differs(differenceOf(figure, before, after, { samples: 'parts', questions: QUESTIONS }));
 
 const differsBy = (factor: number, one: number, other: number): boolean =>
   Math.max(one, other) > factor * Math.min(one, other);
@@ -49,31 +50,31 @@ const median = (values: Samples): number => values.toSorted((one, other) => one 
 const whole = (value: number): string => formatNumber(Math.round(value));
 
 function rateClause(name: string, before: Samples, after: Samples): string | false {
-  const [from, to] = [mean(before), mean(after)];
-  const isClear = meansDiffer(before, after) && differsBy(MIN_RATE_FACTOR, from, to) && Math.abs(to - from) >= 1;
-  return isClear && `${name} went from ${whole(from)} to ${whole(to)} per second`;
+  return (
+    hasChanged('ratePerSecond', before, after) &&
+    `${name} went from ${whole(mean(before))} to ${whole(mean(after))} per second`
+  );
 }
 
-function timeClause(name: string, minMs: number, before: Samples, after: Samples): string | false {
-  const logs = (values: Samples): Samples => values.map((value) => Math.log(1 + value));
-  const [from, to] = [median(before), median(after)];
-  const isClear =
-    meansDiffer(logs(before), logs(after)) && differsBy(MIN_TIME_FACTOR, from, to) && Math.abs(to - from) >= minMs;
-  return isClear && `${name} went from ${formatDuration(from)} to ${formatDuration(to)}`;
+function timeClause(name: string, figure: string, before: Samples, after: Samples): string | false {
+  return (
+    hasChanged(figure, before, after) &&
+    `${name} went from ${formatDuration(median(before))} to ${formatDuration(median(after))}`
+  );
 }
 
 /** While a backlog grows or shrinks, the wait changes by itself. */
 function continuesTrend(before: Samples, after: Samples): boolean {
   const trend = (before.at(-1) ?? 0) - (before[0] ?? 0);
-  return Math.abs(trend) >= MIN_WAIT_MS && Math.sign(trend) === Math.sign(median(after) - median(before));
+  return Math.abs(trend) >= MIN_TREND_MS && Math.sign(trend) === Math.sign(median(after) - median(before));
 }
 
 const settingClauses = (before: Side, after: Side): readonly (string | false)[] => [
   rateClause('accepted orders', before.accepted, after.accepted),
   rateClause('confirmed orders', before.confirmed, after.confirmed),
-  timeClause('the response time', MIN_RESPONSE_MS, before.responseMs, after.responseMs),
+  timeClause('the response time', 'p50Ms', before.responseMs, after.responseMs),
   !continuesTrend(before.waitMs, after.waitMs) &&
-    timeClause('the wait for a ticket', MIN_WAIT_MS, before.waitMs, after.waitMs),
+    timeClause('the wait for a ticket', 'waitMs', before.waitMs, after.waitMs),
   rateClause('failed requests', before.failures, after.failures),
 ];
 
@@ -83,11 +84,15 @@ function faultClauses(before: Side, after: Side): readonly (string | false)[] {
   const [from, to] = [slowest(before.seconds), slowest(after.seconds)];
   const failures = sum(after.failures);
   return [
-    to > Math.max(1000, MIN_TIME_FACTOR * from) &&
+    to > Math.max(1000, MIN_FAULT_FACTOR * from) &&
       `the slowest response went from ${formatDuration(from)} to ${formatDuration(to)}`,
-    failures > MIN_TIME_FACTOR * sum(before.failures) && `${countOf(failures, 'request')} failed`,
+    failures > MIN_FAULT_FACTOR * sum(before.failures) && `${countOf(failures, 'request')} failed`,
   ];
 }
+
+/** The speed of a saturated machine drifts for many seconds, so its seconds do not measure its noise. */
+const isSaturated = ({ seconds }: Side): boolean =>
+  seconds.some(({ failures, isSimulated }) => !isSimulated && 'OVERLOADED' in failures);
 
 const startOf = ({ type, at }: ControlMark): number => (type === 'kill' ? at - HOLD_MS : at);
 const endOf = ({ type, at }: ControlMark): number => at + (type === 'setting' ? SETTLE_MS : FAILOVER_MS);
@@ -110,8 +115,10 @@ export function effectOf(mark: ControlMark, history: History): string {
     if (earliest > start - WINDOW_MS || latest < to) return 'Another change was too close for a comparison.';
     return 'The spike did not run long enough on both sides of it for a comparison.';
   }
-  if (differsBy(MIN_RATE_FACTOR, mean(before.offered), mean(after.offered)))
+  if (differsBy(MAX_BUYERS_FACTOR, mean(before.offered), mean(after.offered)))
     return 'The number of buyers changed too, so there is nothing to compare.';
+  if (!isFault && [before, after].every(isSaturated))
+    return 'Undecided, because the speed of an overloaded shop varies by itself. A list in seatlog load can decide it.';
   const clauses = (isFault ? faultClauses : settingClauses)(before, after).filter((clause) => clause !== false);
   if (clauses.length === 0) return 'No clear change in speed.';
   const sentence = new Intl.ListFormat('en').format(clauses);

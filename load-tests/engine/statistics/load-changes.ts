@@ -1,0 +1,101 @@
+/** Chooses the figures and the samples by which two load tests, or two values of a list, are compared. Pure. */
+import { type Design, type Difference, differenceOf, MIN_SAMPLES } from '@seatlog/view-contracts/noise';
+import type { Attempt, Turn } from '../run-folder/attempt.ts';
+import { FAN_STEPS } from '../run-folder/rehearsal.ts';
+import { limitOf, valueOf } from './load-figures.ts';
+import { median } from './median.ts';
+import { partsOf } from './parts.ts';
+import { sum } from './sum.ts';
+
+const ofSteps = (quantile: string): string[] => Object.keys(FAN_STEPS).map((step) => `${step}${quantile}Ms`);
+
+/**
+ * The most important figure comes first. Any figure can show a difference. Two tests are the same if their `main` figures
+ * are, because the `others` rest on a few orders.
+ */
+export const COMPARED = {
+  orders: {
+    main: ['ratePerSecond', 'confirmedPerSecond', 'p50Ms', 'confirmP50Ms'],
+    others: ['minMs', 'p99Ms', 'confirmMinMs', 'confirmP99Ms', 'failedBuyerShare'],
+  },
+  // Beyond the capacity, times only reflect how long the test lasted.
+  overload: { main: ['ratePerSecond', 'confirmedPerSecond'], others: [] },
+  fans: {
+    main: ['errorFans', 'failedBuyerShare', 'timeToSellMs', ...ofSteps('P50')],
+    others: ['pacePerSecond', ...ofSteps('P99')],
+  },
+  search: { main: ['limitPerSecond'], others: [] },
+} satisfies Record<string, { main: string[]; others: string[] }>;
+
+/** One of the two things that are compared. */
+export interface Side {
+  /** Only complete ones. */
+  readonly attempts: readonly Attempt[];
+  /** If there are any, they replace the attempts as samples. */
+  readonly turns?: readonly Turn[];
+  /** Whether simulated waiting sets its speeds, which a busy machine hardly changes. */
+  readonly isSimulated?: boolean;
+}
+
+export interface Change extends Difference {
+  readonly name: string;
+  /** Medians of the turns or repeats. */
+  readonly before: number;
+  readonly after: number;
+}
+
+export const isComplete = ({ status, isInterrupted }: Attempt): boolean => status !== 'failed' && !isInterrupted;
+
+export function kindOf({ attempts: [first] }: Side): 'orders' | 'fans' | 'search' {
+  return first?.steps ? 'search' : first?.rehearsal ? 'fans' : 'orders';
+}
+
+/** Returns a value for each turn, or else for each repeat. */
+export function measured({ attempts, turns = [] }: Side, name: string): number[] {
+  if (turns.length > 0) return turns.flatMap(({ figures }) => figures[name] ?? []);
+  return attempts.flatMap((attempt) => {
+    if (name === 'limitPerSecond') return limitOf(attempt).held?.offeredPerSecond ?? 0;
+    if (name === 'timeToSellMs') return attempt.figures['allTakenMs'] ?? attempt.figures['lastTicketMs'] ?? [];
+    return valueOf(name, attempt) ?? [];
+  });
+}
+
+/** The speed of such a machine changes from one run to the next, which the parts of a run do not show. */
+export function isSaturated({ attempts, isSimulated }: Side): boolean {
+  return (
+    !isSimulated &&
+    attempts.some(({ wasCpuFull, bottleneck }) => wasCpuFull || ['cpu', 'generator'].includes(bottleneck?.type ?? ''))
+  );
+}
+
+export const hasOnlyParts = ({ attempts, turns = [] }: Side): boolean =>
+  turns.length === 0 && attempts.length < MIN_SAMPLES;
+
+/** Returns the figure for each part of each repeat. */
+export function measuredParts(side: Side, name: string): number[] {
+  if (isSaturated(side)) return [];
+  return side.attempts.flatMap(({ parts, series, confirmations = [], seconds }) => {
+    const bySecond: Readonly<Record<string, readonly number[]>> = {
+      ratePerSecond: series.map(({ acked }) => acked),
+      confirmedPerSecond: confirmations.map(({ confirmed }) => confirmed),
+      p50Ms: series.flatMap(({ p50Ms }) => p50Ms ?? []),
+      p99Ms: series.flatMap(({ p99Ms }) => p99Ms ?? []),
+    };
+    return parts?.[name] ?? partsOf(bySecond[name]?.slice(0, seconds) ?? [], (part) => sum(part) / part.length);
+  });
+}
+
+/** Leaves out the figures that a side lacks. `design.questions` is the number of pairs that the caller compares. */
+export function changesBetween(from: Side, to: Side, names: readonly string[], design: Design): Change[] {
+  const known = names.filter((name) => [from, to].every((side) => measured(side, name).length > 0));
+  const ofFigures = { ...design, questions: design.questions * known.length };
+  return known.map((name): Change => {
+    const [earlier, later] = [measured(from, name), measured(to, name)];
+    const figure = { name, before: median(earlier), after: median(later) };
+    if ([...earlier, ...later].every((value) => value === 0)) return { ...figure, answer: 'same', interval: [1, 1] };
+    if (![from, to].some(hasOnlyParts)) return { ...figure, ...differenceOf(name, earlier, later, ofFigures) };
+    const ofParts: Design = { ...ofFigures, samples: 'parts', isSequential: false };
+    const { answer, interval } = differenceOf(name, measuredParts(from, name), measuredParts(to, name), ofParts);
+    return { ...figure, answer, interval, ...(answer === 'undecided' && { countNeeded: MIN_SAMPLES }) };
+  });
+}

@@ -1,0 +1,95 @@
+/** Compares all values of a list, such as `--partitions 1,2,4`, with each other. Pure. */
+import { type Design, differs } from '@seatlog/view-contracts/noise';
+import type { PlannedCell } from '../plan/plan.ts';
+import { waitingFiguresOf } from '../plan/simulated-waiting.ts';
+import type { Run } from '../run-folder/attempt.ts';
+import { type Change, changesBetween, COMPARED, isComplete, kindOf, measured, type Side } from './load-changes.ts';
+import { median } from './median.ts';
+
+/** A shop that accepts a smaller share of the offered rate is overloaded. */
+const MIN_ACCEPTED_SHARE = 0.9;
+
+export interface Value extends PlannedCell, Side {}
+
+export interface Pair {
+  readonly from: Value;
+  readonly to: Value;
+  /** Of the main figures. */
+  readonly changes: readonly Change[];
+  /** The first figure that differs, or else the first main one that is undecided. Its answer is that of the pair. */
+  readonly deciding: Change;
+}
+
+export interface Ranking {
+  readonly answer: 'better' | 'same' | 'undecided';
+  readonly values: readonly Value[];
+  /** Each pair in both directions. */
+  readonly pairs: readonly Pair[];
+  /** The values that no other one beats. */
+  readonly leaders: readonly Value[];
+  /** The pair that shows the answer best. */
+  readonly shown: Pair;
+  /** A pair of leaders that is undecided. Without one, further rounds would add nothing. */
+  readonly open: Pair | undefined;
+  /** The rounds of turns, or else of whole tests, that all values have finished. */
+  readonly rounds: number;
+}
+
+/** Returns null until every value has a result. */
+export function rankValues({ plan, attempts, turns = [] }: Omit<Run, 'capacities'>): Ranking | null {
+  const values = plan.cells.map(
+    (planned): Value => ({
+      ...planned,
+      attempts: attempts.filter((attempt) => attempt.cell === planned.cell && isComplete(attempt)),
+      turns: turns.filter(({ cell }) => cell === planned.cell),
+      isSimulated: waitingFiguresOf(plan).length > 0,
+    }),
+  );
+  if (values.some((value) => value.attempts.length === 0)) return null;
+  const questions = (values.length * (values.length - 1)) / 2;
+  const design: Design = { samples: 'turns', questions, isSequential: plan.load?.compareForMs !== undefined };
+  const pairs = values.flatMap((from) => values.flatMap((to) => (to === from ? [] : (pairOf(from, to, design) ?? []))));
+  const wins = pairs.filter(({ deciding }) => deciding.answer === 'better');
+  const leaders = values.filter((value) => !wins.some(({ from }) => from === value));
+  const [open] = pairs
+    .filter(({ from, to, deciding }) => leaders.includes(from) && leaders.includes(to) && deciding.answer !== 'same')
+    .sort((a, b) => (b.deciding.countNeeded ?? Infinity) - (a.deciding.countNeeded ?? Infinity));
+  const [win] = wins.filter(({ to }) => leaders.includes(to)).sort(byClearest);
+  const shown = win ?? open ?? pairs[0];
+  if (shown === undefined) return null;
+  // Values can beat each other in a circle, each in another figure, which leaves no leader.
+  const answer = win ? 'better' : open || leaders.length === 0 ? 'undecided' : 'same';
+  const rounds = Math.min(...values.map((value) => value.turns?.length || value.attempts.length));
+  return { answer, values, pairs, leaders, shown, open, rounds };
+}
+
+/** Compares any value with the one that the answer refers to, in the figure of the answer. */
+export function changeOf({ pairs, shown }: Ranking, value: Value): Change | undefined {
+  const pair = pairs.find(({ from, to }) => from === shown.from && to === value);
+  return pair && [pair.deciding, ...pair.changes].find(({ name }) => name === shown.deciding.name);
+}
+
+function pairOf(from: Value, to: Value, design: Design): Pair | undefined {
+  const kind = kindOf(from) === 'orders' && [from, to].every(isOverloaded) ? 'overload' : kindOf(from);
+  const { main, others } = COMPARED[kind];
+  const all = changesBetween(from, to, [...main, ...others], design);
+  const changes = all.filter(({ name }) => main.includes(name));
+  const deciding =
+    all.find(differs) ??
+    changes.find(({ answer }) => answer === 'undecided') ??
+    changes.find(({ before }) => before > 0) ??
+    changes[0];
+  return deciding && { from, to, changes, deciding };
+}
+
+function isOverloaded(value: Value): boolean {
+  if (!value.turns?.length) return !value.isSimulated && value.attempts.every(({ saturated }) => saturated);
+  return median(measured(value, 'ratePerSecond')) < MIN_ACCEPTED_SHARE * median(measured(value, 'offeredPerSecond'));
+}
+
+/** The more important figure comes first, and then the larger difference. */
+function byClearest(a: Pair, b: Pair): number {
+  const rank = ({ changes, deciding }: Pair): number => [...changes, deciding].indexOf(deciding);
+  const size = ({ deciding: { before, after } }: Pair): number => Math.abs(Math.log(after / before));
+  return rank(a) - rank(b) || size(b) - size(a);
+}

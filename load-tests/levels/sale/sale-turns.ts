@@ -1,0 +1,98 @@
+/** The short turns that a warm shop takes after its test, while a list compares it with other shops. */
+import { Journal, waitUntilIdle } from '@seatlog/audit';
+import { putOnSale } from '@seatlog/booking-database';
+import { CommandError, until } from '@seatlog/local-stack';
+import { BookingApi } from '@seatlog/shop-client';
+import type { StackEndpoints } from '@seatlog/ticketing-stack';
+import { waitUntilSettled } from '../../engine/machine/noise-meter.ts';
+import type { Settings } from '../../engine/plan/settings.ts';
+import type { Turn } from '../../engine/run-folder/attempt.ts';
+import { median } from '../../engine/statistics/median.ts';
+import { plural } from '../../engine/statistics/numbers.ts';
+import type { DatabaseClock } from './database-clock.ts';
+import { placeOpeningOrder } from './opening-order.ts';
+import type { SaleLoad } from './sale-load.ts';
+import { seatsFor } from './sale-stack.ts';
+import { storedDecisions } from './stored-decisions.ts';
+import { createVenue, type Venue } from './venue.ts';
+
+/** A turn lasts one second, or longer until it has this many buyers. */
+const MIN_BUYERS = 50;
+const TURNS_PER_HALL = 12;
+/** A rate is measured up to this share of the orders, because a few late ones would otherwise determine it. */
+const TIMED_SHARE = 0.9;
+
+export class SaleTurns {
+  readonly #endpoints: StackEndpoints;
+  readonly #settings: Settings;
+  readonly #load: SaleLoad;
+  readonly #clock: DatabaseClock;
+  readonly #seconds: number;
+  #taken = 0;
+
+  constructor(endpoints: StackEndpoints, settings: Settings, load: SaleLoad, clock: DatabaseClock) {
+    this.#endpoints = endpoints;
+    this.#settings = settings;
+    this.#load = load;
+    this.#clock = clock;
+    this.#seconds = Math.min(settings.seconds, Math.ceil(MIN_BUYERS / Number(settings.rate)));
+  }
+
+  /** Resolves when the shop has no work left, so that its backlog does not run in the turn of another shop. */
+  async take(): Promise<Turn['figures']> {
+    const eventId = `turns-${Math.floor(this.#taken / TURNS_PER_HALL) + 1}`;
+    if (this.#taken++ % TURNS_PER_HALL === 0)
+      await this.#open(createVenue(eventId, seatsFor(this.#settings, TURNS_PER_HALL * this.#seconds)));
+    await waitUntilSettled();
+    const rate = Number(this.#settings.rate);
+    const { orders, counts, otherRequests } = await this.#load.generator.call(
+      'offer',
+      'measurement',
+      rate,
+      this.#seconds,
+    );
+    const isIdle = await waitUntilIdle(this.#endpoints);
+    const decisions = await storedDecisions(this.#endpoints.databaseUrl, eventId, this.#clock).read(orders);
+    const decided = orders.flatMap(({ orderId, orderedAt }) => {
+      const at = decisions.get(orderId)?.at;
+      return at === undefined ? [] : { at, ms: at - orderedAt };
+    });
+    if (!isIdle || decided.length < orders.length)
+      throw new CommandError(
+        `A shop did not finish its turn, and decided ${decided.length} of ${plural(orders.length, 'accepted order')}. Use --repeats 3, which audits every test.`,
+      );
+    return {
+      // Without the buyers who were meant to get no seat, such as those with a declined card.
+      offeredPerSecond: (counts.acked + counts.dropped + otherRequests.failedBuyers) / this.#seconds,
+      ratePerSecond: this.#rateOf(orders.map(({ acceptedAt }) => acceptedAt)),
+      confirmedPerSecond: this.#rateOf(decided.map(({ at }) => at)),
+      ...(orders.length > 0 && {
+        p50Ms: median(orders.map(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt)),
+        confirmP50Ms: median(decided.map(({ ms }) => ms)),
+      }),
+    };
+  }
+
+  /** Counts from the first order, so that a constant delay does not look like a lower rate. */
+  #rateOf(times: readonly number[]): number {
+    const sorted = times.toSorted((a, b) => a - b);
+    const ms = (sorted[Math.floor(TIMED_SHARE * sorted.length)] ?? 0) - (sorted[0] ?? 0);
+    return times.length / Math.max(this.#seconds, ms / 1000 / TIMED_SHARE);
+  }
+
+  async #open(venue: Venue): Promise<void> {
+    const { bookingApiUrl, databaseUrl } = this.#endpoints;
+    const { eventId } = venue.event;
+    await putOnSale(databaseUrl, venue.event);
+    await using resources = new AsyncDisposableStack();
+    const api = resources.adopt(new BookingApi(bookingApiUrl, 1), (one) => one.close());
+    await until('the shop knows the event of the turns', () => api.downloadSeats(eventId));
+    await placeOpeningOrder({ bookingApiUrl, eventId, seatId: venue.openingSeatId }, new Journal());
+    const venues = { 'warm-up': venue, measurement: venue };
+    const sessions = Math.ceil(Number(this.#settings.rate) * this.#seconds);
+    await this.#load.prepare(
+      { bookingApiUrl, venues, sessions, seed: this.#taken },
+      { sales: this.#seconds / this.#settings.seconds, freeSeats: venue.seatIds.length },
+    );
+  }
+}
