@@ -19,8 +19,7 @@ import { printReport } from './report.ts';
 const { values, positionals } = parseArgs({
   options: {
     runs: { type: 'string', default: '3' },
-    // With abandoned baskets, the time to sell out would mostly measure how long a hold lasts.
-    mix: { type: 'string', default: 'leaving=0' },
+    mix: { type: 'string', default: '' },
     'max-warm-up': { type: 'string', default: '20' },
     headline: { type: 'boolean', default: false },
     small: { type: 'boolean', default: false },

@@ -40,7 +40,7 @@ export function writePages(results: Results): void {
 
 export function headline({ sale, crowd, kafka, compose }: Results): string {
   const soldOut = (result: Result | undefined): string =>
-    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold in ${figure(result, 'soldOutMs', wholeSeconds, ' s**')}, and none twice.`;
+    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold or in an abandoned basket after ${figure(result, 'allTakenMs', wholeSeconds, ' s**')}, and none is sold twice.`;
   const speed = (name: string): string => `**${figure(kafka, name, ratio, ' times**')}`;
   const rows = [
     [sale, soldOut(sale)],
@@ -72,6 +72,7 @@ function saleBlock({ sale, compose }: Results): string {
       ['', 'one broker', 'Compose, three brokers'],
       row('fans', 'fans'),
       row('seats', 'seats'),
+      row('sold or in an abandoned basket after, s', 'allTakenMs', wholeSeconds),
       row('sold out after, s', 'soldOutMs', wholeSeconds),
       row('orders per second in mid-sale', 'pacePerSecond'),
       row('p99 of a page, s', 'pageP99Ms', seconds),

@@ -31,7 +31,7 @@ interface Measurement {
   readonly run: (count: number) => Iterable<Run>;
 }
 
-type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'rehearsal' | 'check'>;
+type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'check'>;
 
 interface KafkaRow {
   readonly pairs: readonly (readonly [own: Round, peer: Round])[];
@@ -52,7 +52,7 @@ export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Mea
 function sale(options: Options): Measurement {
   const { fans, seats } = options.isSmall ? SMALL_SALE : { fans: 12_000, seats: 20_000 };
   const command = `seatlog load ${fanOptions(fans, options)} --seats ${seats}`;
-  return { command, run: (count) => repeat(count, () => rehearse(command)) };
+  return { command, run: (count) => repeat(count, () => rehearse(command, seats)) };
 }
 
 function compose(options: Options): Measurement {
@@ -62,7 +62,7 @@ function compose(options: Options): Measurement {
     using _shop = startComposeShop();
     yield* repeat(count, (number) => {
       applyEvent(`sale-${number}`, seats);
-      return rehearse(`${SEATLOG_IN_COMPOSE} ${load} sale-${number}`);
+      return rehearse(`${SEATLOG_IN_COMPOSE} ${load} sale-${number}`, seats);
     });
   }
   return { command: `docker compose run --rm seatlog ${load} ID`, run };
@@ -113,11 +113,11 @@ function fanOptions(fans: number, { isSmall, mix }: Options): string {
   return `--fans ${fans} --seconds ${ARRIVAL_SECONDS}${isSmall ? ' --think 1s' : ''}${mix ? ` --mix ${mix}` : ''}`;
 }
 
-function rehearse(command: string): Run {
-  const { counts, figures, rehearsal, check } = reportOf(command) as LoadReport;
+function rehearse(command: string, seats: number): Run {
+  const { counts, figures, check } = reportOf(command) as LoadReport;
   if (check !== 'full') throw new Error('The stores were not audited');
-  if (figures['soldOutMs'] === undefined) throw new Error('The hall was not sold out');
-  return { ...figures, fans: counts.offered, seats: rehearsal?.seats.bought };
+  if (figures['allTakenMs'] === undefined) throw new Error('The fans did not take every seat');
+  return { ...figures, fans: counts.offered, seats };
 }
 
 function* repeat(count: number, measure: (number: number) => Run): Iterable<Run> {

@@ -17,6 +17,7 @@ const figureLabels: Readonly<Record<string, string>> = {
     ),
   ),
   errorFans: 'number of fans who saw an error',
+  allTakenMs: 'time until every seat was sold or in an abandoned basket',
   timeToSellMs: 'time to sell',
   soldOutMs: 'time until sold out',
   offeredPerSecond: 'offered rate',

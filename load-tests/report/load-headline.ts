@@ -4,6 +4,7 @@ import type { Attempt, Failure, Run } from '../engine/run-folder/attempt.ts';
 import type { Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
+import { allTakenText } from '../engine/statistics/numbers.ts';
 import {
   faultLabel,
   figureLabel,
@@ -14,7 +15,7 @@ import {
   listOf,
   plural,
 } from './labels.ts';
-import { fanTroubles, saleSentence } from './rehearsal-answer.ts';
+import { fanTroubles, saleSentences } from './rehearsal-answer.ts';
 import type { Headline } from './sentences.ts';
 
 /** Below this share of failed buyers or requests, a test still counts as clean. */
@@ -169,7 +170,7 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
   const problem = trouble ?? (missed && `A threshold was missed: ${thresholdText(missed)}.`);
   if (problem === undefined && fault?.noEffect !== undefined) return null;
   const { setBy, text: pace = '' } = rehearsal.pace ?? {};
-  const sale = saleSentence(attempt, rehearsal);
+  const [sale = '', end = ''] = saleSentences(attempt, rehearsal);
   const remedy =
     setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue'
       ? causeSentences(bottleneck, true)
@@ -179,9 +180,9 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
     return {
       type: missed || counts.acked === 0 ? 'unexpected' : 'unknown',
       text: problem,
-      detail: join(...others, sale, cause),
+      detail: join(...others, sale, end, cause),
     };
-  const detail = join(cause, 'No fan saw an error, no order was lost, and no seat was sold twice.');
+  const detail = join(end, cause, 'No fan saw an error, no order was lost, and no seat was sold twice.');
   return { type: setBy === 'generator' ? 'unknown' : 'clean', text: sale, detail };
 }
 
@@ -202,7 +203,8 @@ function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
   const [rates, cause, trouble] = [rateSentence(attempt), causesOf(attempt), troubleOf(attempt)];
   if (attempt.isInterrupted) {
     const text = `The test was interrupted after ${formatNumber(attempt.seconds)} s of selling, so its orders were not checked.`;
-    return { type: 'unknown', text, detail: join(rates, cause) };
+    const { allTakenMs } = attempt.figures;
+    return { type: 'unknown', text, detail: join(allTakenMs ? `${allTakenText(allTakenMs)}.` : rates, cause) };
   }
   const requests = requestSentence(attempt);
   const missed = judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);

@@ -108,6 +108,17 @@ it.each([
   });
 });
 
+it.each<[Partial<Attempt>, RegExp]>([
+  [
+    fans({ allTakenMs: 30_000, soldOutMs: 125_000 }),
+    /^clean: Every seat was sold or in an abandoned basket after 30 s\. The hall was sold out after 2 min 5 s/,
+  ],
+  [fans({ allTakenMs: 30_000, soldOutMs: 30_000 }), /^clean: The hall was sold out after 30 s/],
+])('L8 a rehearsal begins with what its fans found: %#', (attempt, expected) => {
+  const { type, text, detail } = headline(summarizeRun(loadTest(attempt)));
+  expect(`${type}: ${text} ${detail}`).toMatch(expected);
+});
+
 const answerOf = (run: Run): string => terminalReport(summarizeRun(run)).split('\n\n').at(-1)!.slice(2);
 
 it.each([

@@ -3,6 +3,7 @@ import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { FAN_STEPS, type Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { judgeThresholds } from '../engine/statistics/load-figures.ts';
+import { allTakenText, duration } from '../engine/statistics/numbers.ts';
 import { capitalize, formatMs, formatNumber, plural } from './labels.ts';
 import type { Table } from './tables.ts';
 
@@ -15,19 +16,23 @@ const PACE_NAMES = {
   generator: 'the generator',
 };
 
-/** A sale lasts minutes. */
-function duration(ms: number): string {
-  const seconds = Math.round(ms / 1000);
-  return seconds < 100 ? formatMs(ms) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
-}
-
 function unsoldText({ seats: { free, held } }: Rehearsal): string {
   if (free === null) return 'the seat list was not read at the end';
   if (free === 0) return held ? `${plural(held, 'seat')} stayed in abandoned baskets` : 'no seat stayed free';
   return `${plural(free, 'seat')} stayed free${held ? `, and ${formatNumber(held)} in abandoned baskets` : ''}`;
 }
 
-export function saleSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {
+/** Returns when every seat was taken, unless the hall was sold out at that moment too. */
+const takenEarlierMs = ({ allTakenMs, soldOutMs }: Attempt['figures']): number | undefined =>
+  allTakenMs === soldOutMs ? undefined : allTakenMs;
+
+/** The first one leads the report. The last baskets come second, because they mostly show how long a hold lasts. */
+export function saleSentences(attempt: Attempt, rehearsal: Rehearsal): string[] {
+  const takenMs = takenEarlierMs(attempt.figures);
+  return [...(takenMs === undefined ? [] : [`${allTakenText(takenMs)}.`]), endSentence(attempt, rehearsal)];
+}
+
+function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {
   const [fans, seats] = [plural(counts.offered, 'fan'), plural(rehearsal.seats.bought, 'seat')];
   if (soldOutMs !== undefined) return `The hall was sold out after ${duration(soldOutMs)}: ${fans} came for ${seats}.`;
   if (lastTicketMs === undefined) return 'No fan got a ticket.';
@@ -78,14 +83,21 @@ export function rehearsalFacts({ figures, counts, seconds }: Attempt, rehearsal:
     unsentMails === undefined ? "not measured, which needs the shop's database" : 'none was sent',
   );
   const hasPace = rehearsal.pace !== undefined && pacePerSecond !== undefined;
+  const takenMs = takenEarlierMs(figures);
   return [
-    soldOutMs === undefined
-      ? { label: 'Sold out', value: rehearsal.seats.free === null ? 'unknown' : 'no', remark: unsoldText(rehearsal) }
-      : {
-          label: 'Sold out',
-          value: `after ${duration(soldOutMs)}`,
-          remark: `the last 5 % took ${duration(lastSeatsMs)}`,
-        },
+    takenMs !== undefined
+      ? {
+          label: 'Sold or abandoned',
+          value: `after ${duration(takenMs)}`,
+          remark: soldOutMs === undefined ? unsoldText(rehearsal) : `sold out after ${duration(soldOutMs)}`,
+        }
+      : soldOutMs === undefined
+        ? { label: 'Sold out', value: rehearsal.seats.free === null ? 'unknown' : 'no', remark: unsoldText(rehearsal) }
+        : {
+            label: 'Sold out',
+            value: `after ${duration(soldOutMs)}`,
+            remark: `the last 5 % took ${duration(lastSeatsMs)}`,
+          },
     {
       label: 'Fans',
       value: formatNumber(counts.offered),

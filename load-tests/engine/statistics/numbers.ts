@@ -24,6 +24,16 @@ export function formatValue(name: string, value: number): string {
 
 export const formatMs = (ms: number): string => formatValue('Ms', ms);
 
+/** For times that can be minutes. */
+export function duration(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  return seconds < 100 ? formatMs(ms) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}
+
+/** The progress of a rehearsal says this as soon as it is known, and its report begins with it. */
+export const allTakenText = (ms: number): string =>
+  `Every seat was sold or in an abandoned basket after ${duration(ms)}`;
+
 export function formatPercent(share: number): string {
   return `${Math.round(share * 100)} %`;
 }

@@ -30,6 +30,10 @@ export interface FansOptions extends ShoppersOptions {
   readonly patienceMs: number;
   /** Milliseconds since the epoch. Undefined if the sale is open. */
   readonly saleStartsAt: number | undefined;
+  /** The seats that are on sale. */
+  readonly seatIds: readonly string[];
+  /** Gets the time since the opening at which every seat had been sold or left in an abandoned basket. */
+  readonly onAllTaken: (ms: number) => void;
   /** Gets the time for which the queue may have to wait for the seats of an abandoned basket. */
   readonly onSeatsBlocked: (ms: number) => void;
 }
@@ -53,11 +57,15 @@ export class Fans {
   readonly #gaveUp = new Map<string, number>();
   /** When each order had its tickets, since the opening of the sale. */
   readonly #ticketsMs: number[] = [];
+  /** A seat counts as taken even after its abandoned basket has expired, because its second sale only shows the hold time. */
+  readonly #untaken: Set<string>;
+  #allTakenMs: number | undefined;
   #boughtSeats = 0;
 
   constructor(options: FansOptions) {
     const { api, eventId, seed, saleStartsAt = 0 } = options;
     this.#options = options;
+    this.#untaken = new Set(options.seatIds);
     this.#wishes = new SeededRandom(seed);
     this.#random = new SeededRandom(seed + 1);
     this.#seatMap = new SeatMap(api, eventId, this.#random);
@@ -83,7 +91,10 @@ export class Fans {
       pause: this.#pause,
       journal: { write: (entry) => void journal.push(entry) },
       onTime: (name, ms) => this.#record(name, name === 'firstScreen' ? ms + lateMs : ms),
-      onAbandoned: ({ heldUntil, now }) => onSeatsBlocked(heldUntil - now),
+      onAbandoned: ({ seats, heldUntil, now }) => {
+        this.#take(seats.map(({ seatId }) => seatId));
+        onSeatsBlocked(heldUntil - now);
+      },
       onResponse: (step, response) => {
         wasUnanswered = response.status === null;
         if (!tally.request(response, true) || failedSteps.includes(step)) return;
@@ -108,6 +119,8 @@ export class Fans {
     const count = (state: string): number | null => (states === undefined ? null : states.split(state).length - 1);
     const seats = { bought: this.#boughtSeats, free: count('.'), held: count('h') };
     const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
+    const allTakenMs = this.#allTakenMs ?? figures['soldOutMs'];
+    if (allTakenMs !== undefined) figures['allTakenMs'] = allTakenMs;
     const gapsMs = this.#ticketsMs.map((ms, index) => ms - (this.#ticketsMs[index - 1] ?? 0));
     // The last part waits for abandoned baskets.
     const paces = partsOf(gapsMs, (part) => (1000 * part.length) / sum(part)).slice(0, -1);
@@ -130,6 +143,13 @@ export class Fans {
     this.#times.get(name)?.push(ms);
   }
 
+  #take(seatIds: readonly string[], ms = performance.now() - this.#opensAt): void {
+    for (const seatId of seatIds) this.#untaken.delete(seatId);
+    if (this.#untaken.size > 0 || this.#allTakenMs !== undefined) return;
+    this.#allTakenMs = ms;
+    this.#options.onAllTaken(ms);
+  }
+
   #countError(step: FanStep, response: ApiResponse | NoResponse): void {
     const errors = this.#errors.get(step) ?? { step, fans: 0, explanation: explainStep(step, response) };
     errors.fans += 1;
@@ -139,6 +159,7 @@ export class Fans {
   #countEnd(end: VisitEnd): void {
     if (end.type === 'bought') {
       this.#ticketsMs.push(performance.now() - this.#opensAt);
+      this.#take(end.order.request.seatIds, this.#ticketsMs.at(-1));
       this.#boughtSeats += end.order.request.seatIds.length;
     } else if (end.type === 'failed') {
       this.figures.failedBuyers += 1;

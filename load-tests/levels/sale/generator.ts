@@ -10,6 +10,7 @@ import { type Arrival, OpenArrivals } from '../../engine/generator/open-arrivals
 import { crowdConnectionLimit } from '../../engine/machine/network-limits.ts';
 import type { Shard } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
+import { allTakenText } from '../../engine/statistics/numbers.ts';
 import { parseApiName, parseSteps } from './causes/order-stages.ts';
 import type { OrderTimes } from './confirmations.ts';
 import { Crowd, FreeSeats } from './crowd.ts';
@@ -73,6 +74,7 @@ export interface AcceptedOrder extends OrderTimes {
 /** Only emitted during the measurement. */
 export type GeneratorEvent =
   | { readonly type: 'second'; readonly point: TallySecond }
+  | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'orders'; readonly orders: readonly AcceptedOrder[] };
 
 export interface GeneratorPorts {
@@ -289,6 +291,8 @@ export class Generator {
       tally: this.#tally,
       patienceMs: 1000 * settings.patience,
       saleStartsAt,
+      seatIds: this.#job.venues[phase].seatIds,
+      onAllTaken: (ms) => this.#ports.emit({ type: 'progress', message: `${allTakenText(ms)}.` }),
       onSeatsBlocked: (ms) => (this.#seatsBlockedUntil = Math.max(this.#seatsBlockedUntil, this.#ports.now() + ms)),
     });
   }

@@ -110,6 +110,7 @@ export class SaleTrial implements Trial {
     else this.#stack.simulate(work);
     this.#faults.onMessage = (message) => listener.onFault(message);
     this.#load.generator.onEvent = (event) => {
+      if (event.type === 'progress') return this.#context.onProgress(event.message);
       if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
       // Waits for the previous second, so that a slow response does not change their order.
       const [counting, { lag }] = [this.#observer.count(STORED_ORDERS, this.#venue.event.eventId), this.#observer];

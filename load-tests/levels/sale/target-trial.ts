@@ -107,11 +107,12 @@ export class TargetTrial implements Trial {
     const seconds: TallySecond[] = [];
     let decided = 0;
     this.#load.generator.onEvent = (event) => {
-      if (event.type === 'orders') {
+      if (event.type === 'progress') this.#context.onProgress(event.message);
+      else if (event.type === 'orders') {
         this.#orders.push(...event.orders);
         for (const order of event.orders) watcher.add(order);
         appendFileSync(this.#file(ORDERS_FILE), jsonLines(event.orders), { mode: 0o600 });
-      } else if (event.type === 'second') {
+      } else {
         const delivered = watcher.decisions.size - decided;
         decided += delivered;
         seconds.push(event.point);
