@@ -15,7 +15,7 @@ import {
   listOf,
   plural,
 } from './labels.ts';
-import { fanTroubles, saleSentences } from './rehearsal-answer.ts';
+import { fanTroubles, raceSentence, saleSentences } from './rehearsal-answer.ts';
 import type { Headline } from './sentences.ts';
 
 /** Below this share of failed buyers or requests, a test still counts as clean. */
@@ -118,9 +118,20 @@ function offerSentence({ counts, figures, seconds }: Attempt, isCrowd: boolean):
   return `The limit of ${plural(connectionLimit, 'connection')} held back ${formatNumber(heldBack)} of ${plural(counts.offered, 'buyer')}, ${effect} (${remedy}).`;
 }
 
+/** Empty unless the settings allowed the fault to lose orders, and it lost none. */
+function luckSentence({ fault, verdict: { lost }, shop, figures }: Attempt): string {
+  const [acks = ''] = shop?.acks ?? [];
+  if (fault === undefined || lost?.found !== 0 || lost.expected === 'none' || !(acks in lossCauses)) return '';
+  const reason = figures['queuedBuyers']
+    ? 'The queue stores its places with acks=all, so orders from a queue wait for the followers too.'
+    : 'The followers happened to have every accepted order.';
+  return join(`This test does not show that acks=${acks} is safe.`, reason, lossCauses[acks] ?? '');
+}
+
 export function loadHeadline(load: LoadPlan, summary: Pick<Run, 'plan' | 'attempts'>): Headline {
   const attempt = mainAttempt(summary);
-  const headline = resultHeadline(load, attempt);
+  const result = resultHeadline(load, attempt);
+  const headline = { ...result, detail: join(result.detail, attempt ? luckSentence(attempt) : '') };
   const isCrowd = summary.plan.cells.find(({ cell }) => cell === attempt?.cell)?.settings.crowd === 'on';
   const offer = attempt === undefined ? '' : offerSentence(attempt, isCrowd);
   if (attempt === undefined || offer === '') return headline;
@@ -175,7 +186,8 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
     setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue'
       ? causeSentences(bottleneck, true)
       : '';
-  const cause = join(fault ? causesOf({ fault }) : '', problem && setBy === 'fans' ? '' : pace, remedy);
+  const race = raceSentence(attempt);
+  const cause = join(race, fault ? causesOf({ fault }) : '', (problem ?? race) && setBy === 'fans' ? '' : pace, remedy);
   if (problem !== undefined)
     return {
       type: missed || counts.acked === 0 ? 'unexpected' : 'unknown',
@@ -183,7 +195,7 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
       detail: join(...others, sale, end, cause),
     };
   const detail = join(end, cause, 'No fan saw an error, no order was lost, and no seat was sold twice.');
-  return { type: setBy === 'generator' ? 'unknown' : 'clean', text: sale, detail };
+  return { type: setBy === 'generator' || race ? 'unknown' : 'clean', text: sale, detail };
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {
@@ -202,7 +214,9 @@ function failedHeadline(attempt: Attempt, check: string): Headline {
 function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
   const [rates, cause, trouble] = [rateSentence(attempt), causesOf(attempt), troubleOf(attempt)];
   if (attempt.isInterrupted) {
-    const text = `The test was interrupted after ${formatNumber(attempt.seconds)} s of selling, so its orders were not checked.`;
+    // Buyers who shop stay for longer than they take to arrive.
+    const seconds = Math.max(attempt.seconds, attempt.series.length);
+    const text = `The test was interrupted after ${formatNumber(seconds)} s of selling, so its orders were not checked.`;
     const { allTakenMs } = attempt.figures;
     return { type: 'unknown', text, detail: join(allTakenMs ? `${allTakenText(allTakenMs)}.` : rates, cause) };
   }

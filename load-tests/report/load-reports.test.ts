@@ -114,9 +114,27 @@ it.each<[Partial<Attempt>, RegExp]>([
     /^clean: Every seat was sold or in an abandoned basket after 30 s\. The hall was sold out after 2 min 5 s/,
   ],
   [fans({ allTakenMs: 30_000, soldOutMs: 30_000 }), /^clean: The hall was sold out after 30 s/],
+  [fans({ lastTicketMs: 9000, soldOutBuyers: 344 }), /^unknown: .* raced for the seats.*WAITING_ROOM_THRESHOLD/],
+  [fans({ lastTicketMs: 9000, soldOutBuyers: 344, queuedBuyers: 400 }), /^clean/],
+  [{ ...fans({ allTakenMs: 8000 }), seconds: 5, isInterrupted: true }, /after 10 s of selling.* basket after 8 s/],
+  [
+    {
+      ...fans({ errorFans: 3, queuedBuyers: 9 }),
+      fault,
+      verdict: { lost: outcome(0, 'possible') },
+      shop: { ...lost.shop, acks: ['1'] },
+    },
+    /does not show that acks=1 is safe\. The queue/,
+  ],
 ])('L8 a rehearsal begins with what its fans found: %#', (attempt, expected) => {
   const { type, text, detail } = headline(summarizeRun(loadTest(attempt)));
   expect(`${type}: ${text} ${detail}`).toMatch(expected);
+});
+
+it('the terminal and cells.jsonl have the same rate for a shop that sold for longer than planned', () => {
+  const summary = summarizeRun(loadTest({ figures: { sellingMs: 12_500 } }));
+  expect(terminalReport(summary)).toContain('800 orders/s');
+  expect(summary.cells[0]?.figures['ratePerSecond']?.median).toBe(800);
 });
 
 const answerOf = (run: Run): string => terminalReport(summarizeRun(run)).split('\n\n').at(-1)!.slice(2);

@@ -39,6 +39,12 @@ function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, 
   return `${fans} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.`;
 }
 
+/** Empty unless fans went without a seat, and no queue decided who. */
+export function raceSentence({ counts, figures: { queuedBuyers, soldOutBuyers } }: Attempt): string {
+  if (queuedBuyers || !soldOutBuyers) return '';
+  return `No queue opened, so the fans raced for the seats, and ${formatNumber(soldOutBuyers)} of ${formatNumber(counts.offered)} found none. A lower \`WAITING_ROOM_THRESHOLD\` opens a queue for a crowd of this size.`;
+}
+
 /** Returns a sentence for each thing that went wrong for fans, with the name of its step. */
 export function fanTroubles(load: LoadPlan, attempt: Attempt, { errors, gaveUpBecause }: Rehearsal): string[] {
   const { counts, figures } = attempt;
@@ -69,6 +75,7 @@ export function rehearsalFacts({ figures, counts, seconds }: Attempt, rehearsal:
     errorFans = 0,
     failedBuyers = 0,
     earlyFans = 0,
+    admittedFans,
     unsentMails,
   } = figures;
   const wait = (label: string, name: string, since: string, otherwise: string) => {
@@ -116,7 +123,12 @@ export function rehearsalFacts({ figures, counts, seconds }: Attempt, rehearsal:
         }
       : { label: 'Pace', value: '–', remark: 'too few orders' },
     wait('First screen', 'firstScreen', 'after the click', 'no fan saw one'),
-    wait('Their turn', 'turn', 'in the queue', figures['queuedBuyers'] ? 'no fan was admitted' : 'no fan had to queue'),
+    wait(
+      'Their turn',
+      'turn',
+      admittedFans ? `of the ${plural(admittedFans, 'fan')} whom the queue admitted` : 'in the queue',
+      figures['queuedBuyers'] ? 'no fan was admitted' : 'no fan had to queue',
+    ),
     wait('Ticket', 'payToTicket', 'after pressing Pay', 'no fan got one'),
     unsentMails ? { ...mail, remark: `${mail.remark}; ${plural(unsentMails, 'order')} without a mail` } : mail,
   ];

@@ -20,7 +20,7 @@ export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail'] as const
 /** The names of the figures that only a rehearsal has. A time is missing if no fan got that far. */
 export const FAN_FIGURES = [
   ...[...Object.keys(FAN_STEPS), ...FAN_WAITS].flatMap((name) => [`${name}P50Ms`, `${name}P99Ms`]),
-  'allTakenMs',
+  ...['allTakenMs', 'admittedFans'],
   ...['soldOutMs', 'lastTicketMs', 'lastSeatsMs', 'pacePerSecond', 'errorFans', 'earlyFans', 'unsentMails'],
 ];
 

@@ -13,6 +13,7 @@ import type { Settings } from '../plan/settings.ts';
 import type { Attempt, Capacity, CapacityStep, Run } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
+import { ackedPerSecond } from '../statistics/attempt-figures.ts';
 import { summarizeRun } from '../statistics/summarize-run.ts';
 import { isAsExpected } from '../verdict.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
@@ -245,7 +246,7 @@ class Runner {
   }
 
   #record(attempt: Attempt): void {
-    const { number, round, cell, twin, status, why, signs, verdict, violations, counts, seconds } = attempt;
+    const { number, round, cell, twin, status, why, signs, verdict, violations, seconds } = attempt;
     this.#folder.writeAttempt(attempt);
     this.#attempts.push(attempt);
     const isUnexpected = status === 'failed' || violations.length > 0 || !Object.values(verdict).every(isAsExpected);
@@ -263,7 +264,7 @@ class Runner {
       verdict,
       violations,
       ...(why === undefined ? {} : { why }),
-      ratePerSecond: seconds === 0 ? 0 : counts.acked / seconds,
+      ratePerSecond: seconds === 0 ? 0 : ackedPerSecond(attempt),
       confirmedPerSecond: attempt.figures['confirmedPerSecond'],
       p99Ms: attempt.latencyMs.fromSchedule?.p99 ?? null,
     });

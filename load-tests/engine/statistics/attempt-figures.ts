@@ -15,10 +15,15 @@ export function hasLatency({ status, saturated, rate }: Attempt): boolean {
   return status !== 'saturated' && saturated !== true && rate !== 'max';
 }
 
+/** A slow shop sells for longer than its buyers arrive, and that time counts too. */
+export function ackedPerSecond({ counts, seconds, figures }: Pick<Attempt, 'counts' | 'seconds' | 'figures'>): number {
+  return (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * seconds);
+}
+
 const readers: Readonly<Record<string, (attempt: Attempt) => number | null | undefined>> = {
   offeredPerSecond: ({ counts, seconds, rate }) =>
     counts.offered > 0 && rate !== 'max' ? counts.offered / seconds : null,
-  ratePerSecond: ({ counts, seconds }) => (counts.offered > 0 ? counts.acked / seconds : null),
+  ratePerSecond: (attempt) => (attempt.counts.offered > 0 ? ackedPerSecond(attempt) : null),
   acked: ({ counts }) => (counts.offered > 0 ? counts.acked : null),
   refused: ({ counts }) => (counts.offered > 0 ? sum(Object.values(counts.refused)) : null),
   dropped: ({ counts }) => (counts.offered > 0 ? counts.dropped : null),

@@ -64,7 +64,10 @@ export function measured({ attempts, turns = [] }: Side, name: string): number[]
 export function isSaturated({ attempts, isSimulated }: Side): boolean {
   return (
     !isSimulated &&
-    attempts.some(({ wasCpuFull, bottleneck }) => wasCpuFull || ['cpu', 'generator'].includes(bottleneck?.type ?? ''))
+    attempts.some(
+      ({ wasCpuFull, bottleneck, rehearsal }) =>
+        wasCpuFull || rehearsal?.pace?.setBy === 'api' || ['cpu', 'generator'].includes(bottleneck?.type ?? ''),
+    )
   );
 }
 

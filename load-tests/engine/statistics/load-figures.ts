@@ -2,7 +2,7 @@
 import type { LoadPlan, Threshold } from '../plan/load-plan.ts';
 import type { Attempt, Run } from '../run-folder/attempt.ts';
 import type { VerdictName } from '../verdict.ts';
-import { figureOf } from './attempt-figures.ts';
+import { ackedPerSecond, figureOf } from './attempt-figures.ts';
 import type { Cell } from './cell.ts';
 import { sum } from './sum.ts';
 
@@ -39,8 +39,7 @@ export const loadReaders = {
   soldOutShare: ({ counts, figures }: Load) => (figures['soldOutBuyers'] ?? 0) / Math.max(1, counts.offered),
   queuedShare: ({ counts, figures }: Load) => (figures['queuedBuyers'] ?? 0) / Math.max(1, counts.offered),
   dropped: ({ counts }: Load) => counts.dropped,
-  ratePerSecond: ({ counts, seconds, figures }: Load) =>
-    (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * seconds),
+  ratePerSecond: ackedPerSecond,
   confirmedPerSecond: figure('confirmedPerSecond'),
   confirmMinMs: figure('confirmMinMs'),
   confirmP50Ms: figure('confirmP50Ms'),

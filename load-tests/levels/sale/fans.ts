@@ -121,6 +121,7 @@ export class Fans {
     const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
     const allTakenMs = this.#allTakenMs ?? figures['soldOutMs'];
     if (allTakenMs !== undefined) figures['allTakenMs'] = allTakenMs;
+    figures['admittedFans'] = this.#times.get('turn')?.length ?? 0;
     const gapsMs = this.#ticketsMs.map((ms, index) => ms - (this.#ticketsMs[index - 1] ?? 0));
     // The last part waits for abandoned baskets.
     const paces = partsOf(gapsMs, (part) => (1000 * part.length) / sum(part)).slice(0, -1);

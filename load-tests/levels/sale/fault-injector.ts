@@ -54,12 +54,17 @@ export class FaultInjector implements Disposable {
     );
   }
 
-  /** Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. */
-  async run(seed: number, beforeFault: () => Promise<void>): Promise<FaultRecord | null> {
+  /**
+   * Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. With a
+   * `cue`, the first fault waits for that instead of its time, and the others keep their distances.
+   */
+  async run(seed: number, beforeFault: () => Promise<void>, cue?: Promise<unknown>): Promise<FaultRecord | null> {
     const [first] = this.#faults;
     if (first === undefined) return null;
     const startedAt = performance.now();
-    const elapsedMs = (): number => performance.now() - startedAt;
+    await cue;
+    const shiftMs = cue === undefined ? 0 : performance.now() - startedAt - first.atMs;
+    const elapsedMs = (): number => performance.now() - startedAt - shiftMs;
     const durationMs = this.#settings.seconds * 1000;
     const brokers = this.#target && new NamedFaults(this.#target, seed);
     const killed: string[] = [];
@@ -89,7 +94,7 @@ export class FaultInjector implements Disposable {
     const byProcess = Map.groupBy(this.#faults, (fault) => (fault.type === 'broker' ? fault.type : fault.process));
     await Promise.all([...byProcess.values()].map(injectInOrder));
     const effects = (await brokers?.repair()) ?? { killed: [], leaderlessMs: null, wasController: false };
-    const times = { atMs: first.atMs, wholeMs: elapsedMs() - first.atMs };
+    const times = { atMs: first.atMs + shiftMs, wholeMs: elapsedMs() - first.atMs };
     return { name: this.#settings.fault, ...times, ...effects, killed: [...killed, ...effects.killed] };
   }
 

@@ -5,6 +5,7 @@ import { brokerFaults } from '../broker/broker-faults.ts';
 import { type FaultStep, parseDuration, parseFault } from '../../engine/plan/fault-steps.ts';
 import { unknownName } from '../../engine/plan/matrix.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
+import { parseMix } from './profiles.ts';
 
 type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage' | 'stall';
 type Action =
@@ -46,6 +47,16 @@ export function saleFaults(settings: Settings): readonly SaleFault[] {
     return actions.map((action, index) => ({ ...action, atMs: firstMs + index * intervalMs }));
   });
   return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+/**
+ * Fans buy long after they arrive, so a fault without a time waits for the middle of their sale. Returns how many of them
+ * have bought by then, or undefined if the faults follow the clock.
+ */
+export function buyersBeforeFault({ profile, fault, mix, rate, seconds }: Settings, seats: number): number | undefined {
+  if (profile !== 'fans' || fault === 'none' || parseFault(fault).some(({ atMs }) => atMs !== null)) return undefined;
+  const { leaving, pairs } = parseMix(mix);
+  return Math.min(Number(rate) * seconds * (1 - leaving), seats / (1 + pairs)) / 2;
 }
 
 function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly Action[] {

@@ -215,7 +215,7 @@ export class SaleLoad implements AsyncDisposable {
       parts: { ...confirmations.parts, ...load.fans?.parts },
       rehearsal: load.fans && {
         ...load.fans.rehearsal,
-        pace: paceOf(verdict.bottleneck, signs, load.fans.figures),
+        pace: paceOf(verdict.bottleneck, signs, { ...load.fans.figures, orders: load.counts.acked }),
       },
       steps,
       confirmations: steps ? this.#timelineOfSteps() : confirmations.timeline,

@@ -27,6 +27,7 @@ import { parseMix, profiles } from './profiles.ts';
 import { placeOpeningOrder } from './opening-order.ts';
 import { OrderWatcher } from './order-watcher.ts';
 import { auditDetails, orderDetails, type SaleDetails } from './sale-details.ts';
+import { buyersBeforeFault } from './sale-faults.ts';
 import { checkAccepted, type DecisionSource, hasKeptUp, type SaleGenerator, SaleLoad, settle } from './sale-load.ts';
 import { FIRST_WARM_UP, type SaleShop } from './sale-shops.ts';
 import { plannedBuyers, WARM_UP_SHARE } from './sale-stack.ts';
@@ -109,9 +110,14 @@ export class SaleTrial implements Trial {
     if (this.#settings.mode === 'sync') await setSwitches(this.#stack.endpoints, work);
     else this.#stack.simulate(work);
     this.#faults.onMessage = (message) => listener.onFault(message);
+    const [middle, half] = [
+      Promise.withResolvers<void>(),
+      buyersBeforeFault(this.#settings, this.#venue.seatIds.length),
+    ];
     this.#load.generator.onEvent = (event) => {
       if (event.type === 'progress') return this.#context.onProgress(event.message);
       if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
+      if ((event.point.fans?.bought ?? 0) >= (half ?? 0)) middle.resolve();
       // Waits for the previous second, so that a slow response does not change their order.
       const [counting, { lag }] = [this.#observer.count(STORED_ORDERS, this.#venue.event.eventId), this.#observer];
       reported = Promise.all([counting, this.#faults.smallestIsr(), reported]).then(([count, isr]) => {
@@ -121,9 +127,10 @@ export class SaleTrial implements Trial {
     };
     const { stopSignal } = this.#context;
     const saleStartsAt = await this.#postponeSale();
-    const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers());
+    const cue = half === undefined ? undefined : abortable(middle.promise, stopSignal);
+    const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers(), cue);
     this.#measured = await Promise.all([
-      this.#load.measure(rate, saleStartsAt),
+      this.#load.measure(rate, saleStartsAt).finally(middle.resolve),
       abortable(injecting, stopSignal).catch((error: unknown) => {
         if (stopSignal?.aborted) return null;
         throw error;

@@ -7,6 +7,7 @@ it.each<[string, Record<string, number>, number, Partial<Bottleneck>]>([
   ['api', { api: 20, workers: 5, growth: 20 }, 60_000, {}],
   ['workers', { api: 2, workers: 20 }, 60_000, {}],
   ['queue', { api: 1, growth: 20 }, 60_000, {}],
+  ['queue', { operator: 50, api: 2 }, 60_000, {}],
   ['queue', {}, 60_000, {}],
   ['fans', { growth: 2 }, 1500, { type: 'provider', cause: 'provider' }],
   ['provider', {}, 0, { type: 'provider', cause: 'provider-limit' }],
@@ -16,6 +17,16 @@ it.each<[string, Record<string, number>, number, Partial<Bottleneck>]>([
   expect(paceOf({ type: 'none', text: '', ...verdict }, { admissionRounds: rounds }, { turnP99Ms: turnMs }).setBy).toBe(
     expected,
   );
+});
+
+it('does not name a queue that admitted only the last few fans', () => {
+  const setBy = (admittedFans: number) =>
+    paceOf(
+      { type: 'none', text: '' },
+      { admissionRounds: { seats: 50 } },
+      { turnP99Ms: 50_000, admittedFans, orders: 530 },
+    ).setBy;
+  expect([setBy(14), setBy(400)]).toEqual(['fans', 'queue']);
 });
 
 it('names the provider if a busy API still sells nearly all that the provider allows', () => {

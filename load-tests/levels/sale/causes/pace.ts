@@ -11,6 +11,8 @@ import type { ShopSigns } from './measured-sale.ts';
 
 /** Fans who wait for less than this were admitted about as they arrived. */
 const MIN_TURN_MS = 3000;
+/** A queue that admitted fewer fans than this share of the orders only handed out the last seats. */
+const MIN_ADMITTED_SHARE = 0.25;
 /** Of the rounds that admit fans at some rate. Those that wait for seats do not count, because every sale ends with them. */
 const MIN_SHARE_OF_ROUNDS = 0.25;
 /** A sale that comes this close to the provider's limit would gain little from anything else. */
@@ -28,6 +30,7 @@ const PACES = {
     text: 'The queue set the pace, because it had reached its limit of fans who shop at the same time.',
   },
   seats: { setBy: 'queue', text: 'The queue set the pace, because it admits only as many fans as will find seats.' },
+  operator: { setBy: 'queue', text: 'The queue set the pace, because the operator had capped or paused it.' },
   growth: { setBy: 'queue', text: 'The queue set the pace, because it raises its rate step by step.' },
   unknown: {
     setBy: 'queue',
@@ -44,7 +47,7 @@ type Limit = keyof typeof PACES;
 
 export function paceOf(bottleneck: Bottleneck, signs: ShopSigns, figures: Readonly<Record<string, number>>): Pace {
   const { admissionRounds = {}, maxPaymentRate = 0 } = signs;
-  const { turnP99Ms = 0, pacePerSecond = 0 } = figures;
+  const { turnP99Ms = 0, pacePerSecond = 0, admittedFans = 0, orders = 0 } = figures;
   if (maxPaymentRate > 0 && pacePerSecond >= NEAR_LIMIT_SHARE * maxPaymentRate)
     return {
       ...PACES.provider,
@@ -53,7 +56,7 @@ export function paceOf(bottleneck: Bottleneck, signs: ShopSigns, figures: Readon
   const causes = [bottleneck, ...(bottleneck.others ?? [])];
   const has = (...names: string[]): boolean => causes.some(({ cause = '' }) => names.includes(cause));
   if (causes.some(({ type }) => type === 'generator')) return PACES.generator;
-  const hasQueued = turnP99Ms >= MIN_TURN_MS;
+  const hasQueued = turnP99Ms >= MIN_TURN_MS && admittedFans >= MIN_ADMITTED_SHARE * orders;
   const limit = hasQueued ? mainLimit(admissionRounds) : undefined;
   if (limit !== undefined) return PACES[limit];
   if (has('provider-limit')) return PACES.provider;
@@ -65,7 +68,7 @@ export function paceOf(bottleneck: Bottleneck, signs: ShopSigns, figures: Readon
 function mainLimit(rounds: Readonly<Record<string, number>>): Limit | undefined {
   const countOf = (limit: Limit): number => rounds[limit] ?? 0;
   const mostOf = (...limits: Limit[]): Limit => limits.reduce((a, b) => (countOf(b) > countOf(a) ? b : a));
-  const ofShop = mostOf('provider', 'api', 'workers', 'shoppers');
+  const ofShop = mostOf('provider', 'api', 'workers', 'shoppers', 'operator');
   if (countOf(ofShop) > MIN_SHARE_OF_ROUNDS * (countOf(ofShop) + countOf('growth'))) return ofShop;
   return [mostOf('seats', 'growth')].find((limit) => countOf(limit) > 0);
 }
