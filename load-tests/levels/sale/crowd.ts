@@ -16,6 +16,7 @@ import {
   waitForTurn,
 } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
+import type { DirectBuyer } from './direct-buyers.ts';
 import type { SeatRequest } from './seat-requests.ts';
 import type { VisitOptions } from './shoppers.ts';
 import type { SeatsOnSale } from './venue.ts';
@@ -74,13 +75,8 @@ export class Crowd {
   }
 
   /** The request only determines the number of seats and the first card. Returns whether the buyer has failed. */
-  async visit(
-    api: BookingApi,
-    userId: string,
-    number: number,
-    scheduledAt: number,
-    request: SeatRequest,
-  ): Promise<boolean> {
+  async visit(api: BookingApi, request: DirectBuyer & { readonly number: number }): Promise<boolean> {
+    const { userId, number, scheduledAt } = request;
     const buyer = await this.#arrive(api, userId);
     const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
     if (end === 'error') this.#counts.errorPages += 1;

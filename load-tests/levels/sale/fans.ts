@@ -17,7 +17,7 @@ import type { Rehearsal } from '../../engine/run-folder/rehearsal.ts';
 import { partsOf } from '../../engine/statistics/parts.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { explain, reasonOf } from './failures.ts';
-import type { ShoppersOptions } from './shoppers.ts';
+import { NO_VISITS, runVisit, type ShoppersOptions } from './shoppers.ts';
 import type { Tally } from './tally.ts';
 
 /** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
@@ -46,7 +46,7 @@ interface FansResult {
 
 export class Fans {
   readonly counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
-  readonly figures = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0, errorFans: 0, earlyFans: 0 };
+  readonly figures = { ...NO_VISITS, errorFans: 0, earlyFans: 0 };
   readonly #options: FansOptions;
   readonly #wishes: SeededRandom;
   readonly #random: SeededRandom;
@@ -106,8 +106,7 @@ export class Fans {
         this.counts[(state = next)] += 1;
       },
     });
-    const end = await fan.run();
-    if (fan.hasQueued) this.figures.queuedBuyers += 1;
+    const end = await runVisit(fan, this.figures);
     if (end.type === 'failed' && wasUnanswered) tally.count('noResponseBuyers');
     this.#countEnd(end);
   }
@@ -162,10 +161,7 @@ export class Fans {
       this.#ticketsMs.push(performance.now() - this.#opensAt);
       this.#take(end.order.request.seatIds, this.#ticketsMs.at(-1));
       this.#boughtSeats += end.order.request.seatIds.length;
-    } else if (end.type === 'failed') {
-      this.figures.failedBuyers += 1;
-      this.#gaveUp.set(end.reason, (this.#gaveUp.get(end.reason) ?? 0) + 1);
-    } else this.figures[end.type === 'left' ? 'leftBuyers' : 'soldOutBuyers'] += 1;
+    } else if (end.type === 'failed') this.#gaveUp.set(end.reason, (this.#gaveUp.get(end.reason) ?? 0) + 1);
   }
 }
 

@@ -100,10 +100,22 @@ export interface LoadResult extends TallyResult {
   readonly lastStartAt: number;
   readonly endedAt: number;
   /** Only if the buyers went through the waiting room. */
-  readonly crowd: ReturnType<Crowd['figures']> | undefined;
-  readonly shoppers: Shoppers['figures'] | undefined;
+  readonly crowd?: ReturnType<Crowd['figures']> | undefined;
+  readonly shoppers?: Shoppers['figures'] | undefined;
   readonly fans?: Awaited<ReturnType<Fans['result']>> | undefined;
 }
+
+/** One kind of buyers. The generator knows only when they arrive. */
+interface Buyers {
+  visit(userId: string, arrival: Arrival): Promise<void>;
+  /** `request`: a buyer needs a connection only during each request. `browser`: each has connections of their own. */
+  readonly connection: 'visit' | 'request' | 'browser';
+  /** Adds to the figures of each second. */
+  second?(): Pick<TallySecond, 'fans'>;
+  result?(): BuyersResult | Promise<BuyersResult>;
+}
+
+type BuyersResult = Pick<LoadResult, 'crowd' | 'shoppers' | 'fans'>;
 
 export class Generator {
   readonly journal: JournalEntry[] = [];
@@ -166,45 +178,30 @@ export class Generator {
   async offer(phase: Phase, rate: number, plannedSeconds: number, saleStartsAt?: number): Promise<LoadResult> {
     const { clock, timers, now } = this.#ports;
     const { settings, curve, shard } = this.#job;
-    const { ramp, queues, shops } = profiles[settings.profile];
+    const { ramp, shops } = profiles[settings.profile];
     const schedule =
       phase === 'warm-up'
         ? arrivalSchedule('constant', rate, plannedSeconds)
         : shardOf(curve === undefined ? arrivalSchedule(ramp, rate, plannedSeconds) : curveSchedule(curve), shard);
     const tally = (this.#tally = new Tally());
-    const fans = settings.profile === 'fans' ? this.#createFans(phase, saleStartsAt) : undefined;
-    const shoppers = shops && !fans ? new Shoppers(this.#shoppersOptions(phase)) : undefined;
-    const crowd = queues && !shops ? this.#createCrowd(phase) : undefined;
-    // Generated in advance, so that they use no CPU time during the measurement.
-    const requests = shops ? [] : this.#requests[phase].take(schedule.count, rate / (shard?.count ?? 1));
-    const direct = this.#createDirectBuyers(phase);
-    const visit = (api: BookingApi, { index, scheduledAt }: Arrival): Promise<boolean> => {
-      const [userId, number] = [this.#buyerName(phase, index), this.#earlierBuyers + index];
-      if (shoppers) return shoppers.visit(api, userId);
-      const request = requests[index] as SeatRequest;
-      if (crowd) return crowd.visit(api, userId, number, scheduledAt, request);
-      const session = this.#sessions[number % this.#sessions.length] ?? '';
-      return direct.visit(api, { userId, session, scheduledAt, ...request });
-    };
-    // Buyers who queue or think need no shared connection between their requests.
-    const takeTurns = settings.crowd === 'off' && (crowd ?? shoppers) !== undefined;
+    const buyers = this.#createBuyers(phase, schedule.count, rate / (shard?.count ?? 1), saleStartsAt);
+    const { connection } = buyers;
     let lastStartAt = now();
     const arrivals = new OpenArrivals({
       clock,
       timers,
       schedule,
-      maxInFlight: takeTurns || fans ? schedule.count : this.#connectionLimit,
-      ...(fans && { maxDelayMs: Infinity }),
+      maxInFlight: connection === 'visit' ? this.#connectionLimit : schedule.count,
+      ...(connection === 'browser' && { maxDelayMs: Infinity }),
       onDue: (_, delayMs) => tally.due(delayMs),
       onDropped: () => tally.dropped(),
       start: (arrival) => {
-        const waiting = takeTurns ? this.#api.waitingRequests : 0;
+        const waiting = connection === 'request' ? this.#api.waitingRequests : 0;
         if (waiting > 0) tally.count('heldBackBuyers');
-        if (shoppers && waiting > settings.connections) return Promise.resolve(tally.dropped());
+        if (shops && waiting > settings.connections) return Promise.resolve(tally.dropped());
         tally.started(clock.monotonic() - arrival.scheduledAt);
         lastStartAt = now();
-        if (fans) return fans.visit(this.#buyerName(phase, arrival.index), clock.monotonic() - arrival.scheduledAt);
-        return this.#withClient(tally, (api) => visit(api, arrival));
+        return buyers.visit(this.#buyerName(phase, arrival.index), arrival);
       },
     });
     const [beganAt, firstSecond] = [now(), this.#reportedSeconds + 1];
@@ -212,22 +209,51 @@ export class Generator {
     this.#lastArrivalAt = beganAt + plannedSeconds * 1000;
     const running = arrivals.run();
     const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
-    const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping, fans);
+    const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping, buyers);
     await Promise.race([Promise.all([running, reporting]), this.#stopped.promise]);
     this.#reportOrders();
     tally.count('heldBackBuyers', arrivals.heldBack);
     const seconds = Math.min(plannedSeconds, Math.max(1, (this.#stoppedAt ?? Infinity) - beganAt) / 1000);
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
-    const figures = {
-      crowd: crowd?.figures(),
-      shoppers: (fans ?? shoppers)?.figures,
-      fans: await fans?.result(this.#stoppedAt !== null),
-    };
-    const sellingMs = Math.max(seconds * 1000, this.#acceptedAt - beganAt - (shoppers ? 2 * settings.think : 0));
+    const figures = await buyers.result?.();
+    const sellingMs = Math.max(
+      seconds * 1000,
+      this.#acceptedAt - beganAt - (settings.profile === 'page' ? 2 * settings.think : 0),
+    );
     const times = { seconds, sellingMs, beganAt, lastStartAt, endedAt: now() };
     const reported = { orders: this.#times, firstSecond, lastSecond: this.#reportedSeconds };
     return { ...times, ...reported, ...figures, ...tally.result(), connectionLimit: this.#connectionLimit };
+  }
+
+  #createBuyers(phase: Phase, count: number, rate: number, saleStartsAt: number | undefined): Buyers {
+    const [{ settings }, tally] = [this.#job, this.#tally];
+    if (settings.profile === 'fans') {
+      const fans = this.#createFans(phase, saleStartsAt);
+      return {
+        connection: 'browser',
+        visit: (userId, { scheduledAt }) => fans.visit(userId, this.#ports.clock.monotonic() - scheduledAt),
+        second: () => ({ fans: { ...fans.counts } }),
+        result: async () => ({ shoppers: fans.figures, fans: await fans.result(this.#stoppedAt !== null) }),
+      };
+    }
+    const connection = settings.crowd === 'off' ? 'request' : 'visit';
+    if (settings.profile === 'page') {
+      const shoppers = new Shoppers(this.#shoppersOptions(phase));
+      const visit: Buyers['visit'] = (userId) => this.#withClient(tally, (api) => shoppers.visit(api, userId));
+      return { connection, visit, result: () => ({ shoppers: shoppers.figures }) };
+    }
+    // Generated in advance, so that they use no CPU time during the measurement.
+    const requests = this.#requests[phase].take(count, rate);
+    const crowd = profiles[settings.profile].queues && this.#createCrowd(phase);
+    const ordering = crowd ?? this.#createDirectBuyers(phase);
+    const visit: Buyers['visit'] = (userId, { index, scheduledAt }) => {
+      const number = this.#earlierBuyers + index;
+      const session = this.#sessions[number % this.#sessions.length] ?? '';
+      const buyer = { userId, number, session, scheduledAt, ...(requests[index] as SeatRequest) };
+      return this.#withClient(tally, (api) => ordering.visit(api, buyer));
+    };
+    return crowd ? { connection, visit, result: () => ({ crowd: crowd.figures() }) } : { connection: 'visit', visit };
   }
 
   /** `visit` returns whether its buyer has failed. */
@@ -309,7 +335,7 @@ export class Generator {
     return new Crowd({ ...this.#ports, ...this.#visitOptions(phase), seats, isPatient: phase === 'measurement' });
   }
 
-  async #reportSeconds(seconds: number, isShopping: () => boolean, fans?: Fans): Promise<void> {
+  async #reportSeconds(seconds: number, isShopping: () => boolean, buyers: Buyers): Promise<void> {
     const { clock, timers, emit } = this.#ports;
     const beganAt = clock.monotonic();
     for (let second = 1; this.#stoppedAt === null && (second <= seconds || isShopping()); second += 1) {
@@ -318,7 +344,7 @@ export class Generator {
       this.#reportOrders();
       this.#reportedSeconds += 1;
       const point = this.#tally.endSecond(this.#reportedSeconds);
-      emit({ type: 'second', point: fans ? { ...point, fans: { ...fans.counts } } : point });
+      emit({ type: 'second', point: { ...point, ...buyers.second?.() } });
     }
   }
 

@@ -5,7 +5,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JournalEntry } from '@seatlog/audit';
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { type BookingApi, Buyer, type Habits, type PurchaseResult, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
+import {
+  type BookingApi,
+  Buyer,
+  type Habits,
+  type PurchaseResult,
+  SeatMap,
+  Visit,
+  type VisitEnd,
+  wishOf,
+} from '@seatlog/shop-client';
 
 /** How long a buyer repeats a request that fails. */
 const PATIENCE_MS = 5000;
@@ -26,8 +35,19 @@ export interface ShoppersOptions extends VisitOptions {
   readonly isCalledOff: () => boolean;
 }
 
+export const NO_VISITS = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0 };
+const ENDS = { left: 'leftBuyers', 'sold-out': 'soldOutBuyers', failed: 'failedBuyers' } as const;
+
+/** Runs the visit of a shopper or a fan, and adds it to the figures. */
+export async function runVisit(visit: Visit, figures: typeof NO_VISITS): Promise<VisitEnd> {
+  const end = await visit.run();
+  if (visit.hasQueued) figures.queuedBuyers += 1;
+  if (end.type !== 'bought') figures[ENDS[end.type]] += 1;
+  return end;
+}
+
 export class Shoppers {
-  readonly figures = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0 };
+  readonly figures = { ...NO_VISITS };
   readonly #options: ShoppersOptions;
   readonly #random: SeededRandom;
   readonly #seatMap: SeatMap;
@@ -46,10 +66,6 @@ export class Shoppers {
     const buyer = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS, pause });
     const wish = wishOf(this.#options.habits, this.#random);
     const visit = new Visit({ ...this.#options, buyer, seatMap: this.#seatMap, userId, wish });
-    const end = await visit.run();
-    if (visit.hasQueued) this.figures.queuedBuyers += 1;
-    if (end.type === 'bought') return false;
-    this.figures[({ left: 'leftBuyers', 'sold-out': 'soldOutBuyers', failed: 'failedBuyers' } as const)[end.type]] += 1;
-    return end.type === 'failed';
+    return (await runVisit(visit, this.figures)).type === 'failed';
   }
 }
