@@ -97,6 +97,7 @@ function shopText({ target }: LoadPlan, settings: Settings, { shop }: Attempt): 
   if (target === undefined) {
     const counts = [
       plural(settings.partitions, 'partition'),
+      ...(settings.apis > 1 ? [plural(settings.apis, 'API')] : []),
       plural(settings.workers, 'worker'),
       plural(settings.brokers, 'broker'),
     ];

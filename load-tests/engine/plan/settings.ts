@@ -2,6 +2,7 @@
  * The settings of a cell. The command line, matrix files, result files and the forms of the console all use these
  * names.
  */
+import { MAX_APIS } from '@seatlog/contracts';
 import { parseReplicaDistance, parseWorkPerSeat } from '@seatlog/ticketing-stack';
 import {
   bareValue,
@@ -161,6 +162,7 @@ export const settingDefinitions = {
   seconds: setting([...UNDER_LOAD, 'storage'], 'duration of a measurement', time('s', 10, 1, 86_400)),
   'warm-up': setting(BOTH, 'minimum seconds of load before a measurement', time('s', 3, 0, 3600)),
 
+  apis: setting(TICKETING, 'booking API processes', integer(1, 1, MAX_APIS)),
   workers: setting(TICKETING, 'reservation worker processes', integer(1, 1, 64)),
   'work-per-seat': setting(TICKETING, 'simulated time in ms that a worker waits for each seat', {
     parse: parseWorkPerSeat,

@@ -8,7 +8,7 @@ import { configureSimulator } from '@seatlog/payments';
 import { Redis } from 'ioredis';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { FaultRecord } from '../../engine/run-folder/attempt.ts';
-import { type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
+import { instanceNames, type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
 import { STALL_MS, stallDatabase } from './stall-database.ts';
 
 /** How long the faults `stop-postgres` and `provider-outage` last. */
@@ -36,7 +36,7 @@ export class FaultInjector implements Disposable {
       new FaultTarget(stack.cluster, {
         topic: reservationEvents.name,
         sessionTimeoutMs: settings['session-timeout'],
-        producers: ['booking-api'],
+        producers: instanceNames('booking-api', settings.apis),
         print,
         reportProblem: (problem) => this.problems.push(problem),
       });

@@ -81,11 +81,16 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
   return brokerFaults({ ...settings, fault }).map((one) => ({ type: 'broker', fault: { ...one, ...hold } }));
 }
 
-function processNames({ brokers, workers, web, provider }: Settings): readonly string[] {
+/** The first process of a service has no number. */
+export const instanceNames = (service: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => (index === 0 ? service : `${service}-${index + 1}`));
+
+function processNames({ apis, brokers, workers, web, provider }: Settings): readonly string[] {
   return [
     ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
-    ...Array.from({ length: workers }, (_, index) => `reservation-worker${index === 0 ? '' : `-${index + 1}`}`),
-    ...['booking-api', 'outbox-relay', 'refund-notifier', 'postgres', 'redis'],
+    ...instanceNames('reservation-worker', workers),
+    ...instanceNames('booking-api', apis),
+    ...['outbox-relay', 'refund-notifier', 'postgres', 'redis'],
     ...(provider === 'simulated' ? ['payment-simulator'] : []),
     ...(web === 'on' ? ['seat-projector', 'console'] : []),
   ];

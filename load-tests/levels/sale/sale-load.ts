@@ -215,7 +215,11 @@ export class SaleLoad implements AsyncDisposable {
       parts: { ...confirmations.parts, ...load.fans?.parts },
       rehearsal: load.fans && {
         ...load.fans.rehearsal,
-        pace: paceOf(verdict.bottleneck, signs, { ...load.fans.figures, orders: load.counts.acked }),
+        pace: paceOf(
+          verdict.bottleneck,
+          { ...signs, hasFlags: this.#context.plan.load?.target === undefined },
+          { ...load.fans.figures, orders: load.counts.acked },
+        ),
       },
       steps,
       confirmations: steps ? this.#timelineOfSteps() : confirmations.timeline,

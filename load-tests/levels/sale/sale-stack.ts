@@ -94,7 +94,7 @@ export function startSaleStack(
 ): Promise<Stack> {
   const venues = sales.flatMap((sale) => Object.values(sale));
   const { plan, dataDirectory, external, signal } = context;
-  const { partitions, brokers, workers, 'work-per-seat': workMs } = settings;
+  const { partitions, brokers, apis, workers, 'work-per-seat': workMs } = settings;
   const cells = plan.cells.map((cell) => cell.settings);
   return startTicketing({
     dataDirectory,
@@ -106,6 +106,7 @@ export function startSaleStack(
     ownEvents: venues.flatMap(({ definition }) => definition ?? []),
     partitions,
     brokers,
+    apis,
     workers,
     proxied: needs(cells, 'proxies'),
     separateController: needs(cells, 'separate-controller'),

@@ -1,12 +1,12 @@
 /** Samples what a shop reveals about itself, to explain a backlog or a loss. Whatever does not respond is left out. */
-import { cpus } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 import { systemSleep } from '@seatlog/runtime';
 import type { Acks } from '@seatlog/view-contracts';
 import pg from 'pg';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import { type AcceptQueue, shortAcceptQueue } from '../../engine/machine/network-limits.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { fetchMetrics, metricValue } from '../checks/metrics.ts';
+import { fetchMetrics, metricValue, metricValues } from '../checks/metrics.ts';
 import { AcksHistory } from './api-switches.ts';
 import { BrokerObserver } from './broker-observer.ts';
 import type { ShopSigns } from './causes/measured-sale.ts';
@@ -16,6 +16,7 @@ import { DatabaseClock } from './database-clock.ts';
 const INTERVAL_MS = 1000;
 /** Each sample says only whether a worker is in a transaction, so a share needs many. */
 const DATABASE_INTERVAL_MS = 230;
+const PEAK_SAMPLES = 5;
 const TIMEOUT_MS = 2000;
 const WORKERS_IN_TRANSACTION = `
   SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time FROM pg_stat_activity
@@ -119,6 +120,9 @@ export class ShopObserver implements AsyncDisposable {
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
       lastLag: lags.at(-1),
+      apis: samples.reduce((max, { apis }) => Math.max(max, apis), 1),
+      maxApis: process.platform === 'linux' ? undefined : 1,
+      idleCores: this.#isLocal ? idleCoresIn(samples) : undefined,
       machineShare:
         this.#isLocal && first && last && last.cpuMs > first.cpuMs
           ? 1 - (last.idleMs - first.idleMs) / (last.cpuMs - first.cpuMs)
@@ -151,18 +155,33 @@ export class ShopObserver implements AsyncDisposable {
   }
 }
 
-/** Adds up the increases, because a restarted API counts from zero. */
+/** Uses the busiest seconds, because a sale can end with minutes of waiting for abandoned baskets. */
+function idleCoresIn(samples: readonly Sample[]): number | undefined {
+  const shares = samples.flatMap((from, index) => {
+    const to = samples[index + Math.min(PEAK_SAMPLES, samples.length - 1)];
+    return to && to.cpuMs > from.cpuMs ? (to.idleMs - from.idleMs) / (to.cpuMs - from.cpuMs) : [];
+  });
+  if (shares.length === 0) return undefined;
+  // A container may use fewer cores than the machine has.
+  return availableParallelism() - cpus().length * (1 - shares.reduce((min, share) => Math.min(min, share)));
+}
+
+/** Adds up the increases of each process, because a restarted API counts from zero. */
 function roundsIn(samples: readonly Sample[]): Record<string, number> {
-  const known = samples.flatMap(({ acks, admissionRounds }) => (acks === undefined ? [] : admissionRounds));
+  const [first, ...later] = samples.flatMap(({ acks, admissionRounds }) => (acks === undefined ? [] : admissionRounds));
+  const latest = new Map(first);
   const total: Record<string, number> = {};
-  for (const [index, rounds] of known.slice(1).entries())
-    for (const [limit, count] of rounds)
-      total[limit] = (total[limit] ?? 0) + Math.max(0, count - (known[index]?.get(limit) ?? 0));
+  for (const [labels, count] of later.flatMap((rounds) => [...rounds])) {
+    const [, limit = ''] = /limit="([\w-]+)"/.exec(labels) ?? [];
+    total[limit] = (total[limit] ?? 0) + Math.max(0, count - (latest.get(labels) ?? 0));
+    latest.set(labels, count);
+  }
   return total;
 }
 
 function sampleOf(at: number, metrics: string) {
-  const read = (name: string, label?: string): number | undefined => metricValue(metrics, name, label) ?? undefined;
+  // Each API process reports its own view of the whole shop, so these must not be added up.
+  const read = (name: string): number | undefined => metricValues(metrics, name).sort((a, b) => b - a)[0];
   const partitions = read('booking_partitions');
   const assigned = new Map(
     Array.from(
@@ -179,14 +198,15 @@ function sampleOf(at: number, metrics: string) {
     acks: ACKS[read('booking_producer_acks') ?? NaN],
     lag: read('booking_backlog_records'),
     replicas: read('booking_replicas'),
+    apis: metricValues(metrics, 'booking_connections').length,
     workers: read('booking_workers'),
     maxPaymentRate: read('booking_payments_max_rate'),
-    limitedPayments: read('booking_payments_limited_total'),
+    limitedPayments: metricValue(metrics, 'booking_payments_limited_total') ?? undefined,
     admissionRounds: new Map(
-      Array.from(
-        metrics.matchAll(/^booking_admission_rounds_total\{.*limit="([\w-]+)".*\} (\d+)$/gm),
-        ([, limit = '', rounds]) => [limit, Number(rounds)],
-      ),
+      Array.from(metrics.matchAll(/^booking_admission_rounds_total\{(.*)\} (\d+)$/gm), ([, labels = '', rounds]) => [
+        labels,
+        Number(rounds),
+      ]),
     ),
     eventLoopSeconds: read('nodejs_eventloop_lag_p99_seconds'),
     idleMs: sum(times.map(({ idle }) => idle)),

@@ -45,6 +45,7 @@ it.each([
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
   ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
   ['--rate 5 --seconds 2 --for 1m', '--for needs a list'],
+  ['--rate 5 --seconds 2 --apis 2 --kill booking-api-3@1', 'booking-api, booking-api-2, outbox-relay'],
   ['--fans 0', 'an integer from 1 to 300000'],
   ['--fans 50 --rate 5', '--fans cannot be used with --rate'],
   ['--fans 50 --seconds soon', '--seconds must be'],
@@ -108,6 +109,7 @@ it('a crowd orders single seats from the whole shop, without a warm-up', () => {
 
 it.each([
   ['--partitions 12,13', 166_000],
+  ['--apis 1,2,3', 249_000],
   ['--partitions 12,13 --for 10m', 600_000],
   ['--partitions 12,13 --repeats 1', undefined],
   ['--mode sync,async --work-per-seat 50ms', undefined],

@@ -162,6 +162,12 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   ],
   [{ payment: 900 }, failing('NOT_SENT'), 'provider connections', /--connections/],
   [fast, {}, 'cpu', /this machine/],
+  [
+    {},
+    { ...failing('OVERLOADED'), apis: 2, idleCores: 2, peakCores: new Map([['booking-api-2', 0.95]]) },
+    'cpu',
+    /--apis 3/,
+  ],
   [fast, { peakCores: new Map([['reservation-worker', 0.5]]) }, 'cpu', /this machine/],
   [fast, { peakCores: new Map([['reservation-worker', 0.15]]) }, 'few-workers', /--workers 3/],
   [{ ...slow, seats: 2, rate: 13, workers: 3 }, {}, 'uneven-partitions', /--partitions 6/],

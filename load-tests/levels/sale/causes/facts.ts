@@ -111,7 +111,7 @@ function cpuFacts({ peakCores, machineShare = 0, generatorDelayP99Ms }: Measured
     fullCores,
     isFull: isMachineFull || fullProcess !== null,
     /** Requests then wait for the API although it is healthy. */
-    isApiBusy: (peakCores.get('booking-api') ?? 0) >= MIN_COMPUTING_CORES,
+    isApiBusy: [...peakCores].some(([name, cores]) => name.startsWith('booking-api') && cores >= MIN_COMPUTING_CORES),
     generatorCores,
     isGeneratorBusy:
       generatorDelayP99Ms > BUSY_GENERATOR.lateMs &&

@@ -15,6 +15,9 @@ export interface BrokerSigns {
 export interface ShopSigns {
   readonly acks?: string | undefined;
   readonly replicas?: number | undefined;
+  readonly apis?: number | undefined;
+  /** Only if this system lets fewer API processes share an address than `--apis` allows. */
+  readonly maxApis?: number | undefined;
   readonly workers?: number | undefined;
   /** The worker of each partition that gets orders. */
   readonly owners?: readonly number[] | undefined;
@@ -40,6 +43,8 @@ export interface ShopSigns {
   readonly shortAcceptQueue?: AcceptQueue | undefined;
   /** Share of the time in which the cores of the shop's machine were busy with any program. */
   readonly machineShare?: number | undefined;
+  /** The cores of that machine that no program used, even in its busiest seconds. */
+  readonly idleCores?: number | undefined;
 }
 
 export interface MeasuredSale extends Period, ShopSigns {

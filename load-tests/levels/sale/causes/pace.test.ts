@@ -29,6 +29,16 @@ it('does not name a queue that admitted only the last few fans', () => {
   expect([setBy(14), setBy(400)]).toEqual(['fans', 'queue']);
 });
 
+it.each([
+  [{ idleCores: 1.2 }, '--apis 2'],
+  [{ idleCores: 6, apis: 2 }, '--apis 5'],
+  [{ idleCores: 0.2 }, undefined],
+  [{ idleCores: 6, apis: 8 }, undefined],
+  [{}, undefined],
+])('advises more APIs only if cores are idle: %j', (signs, flag) => {
+  expect(/--apis \d+/.exec(paceOf({ type: 'cpu', cause: 'cpu', text: '' }, signs, {}).text)?.[0]).toBe(flag);
+});
+
 it('names the provider if a busy API still sells nearly all that the provider allows', () => {
   const signs = { admissionRounds: { api: 20, provider: 10 }, maxPaymentRate: 50 };
   const setBy = (pacePerSecond: number) =>

@@ -8,6 +8,7 @@ import type { Bottleneck } from '../../../engine/run-folder/attempt.ts';
 import type { Pace } from '../../../engine/run-folder/rehearsal.ts';
 import { formatNumber } from '../../../engine/statistics/numbers.ts';
 import type { ShopSigns } from './measured-sale.ts';
+import { remedyForApi } from './sentences.ts';
 
 /** Fans who wait for less than this were admitted about as they arrived. */
 const MIN_TURN_MS = 3000;
@@ -23,7 +24,7 @@ const PACES = {
     setBy: 'provider',
     text: 'The rate limit of the payment provider set the pace, so more machines would not sell faster.',
   },
-  api: { setBy: 'api', text: 'The booking API set the pace, so more cores or API processes would sell faster.' },
+  api: { setBy: 'api', text: 'The booking API set the pace.' },
   workers: { setBy: 'workers', text: 'The workers set the pace, because they could not confirm orders faster.' },
   shoppers: {
     setBy: 'queue',
@@ -45,7 +46,11 @@ const PACES = {
 
 type Limit = keyof typeof PACES;
 
-export function paceOf(bottleneck: Bottleneck, signs: ShopSigns, figures: Readonly<Record<string, number>>): Pace {
+export function paceOf(
+  bottleneck: Bottleneck,
+  signs: ShopSigns & { readonly hasFlags?: boolean },
+  figures: Readonly<Record<string, number>>,
+): Pace {
   const { admissionRounds = {}, maxPaymentRate = 0 } = signs;
   const { turnP99Ms = 0, pacePerSecond = 0, admittedFans = 0, orders = 0 } = figures;
   if (maxPaymentRate > 0 && pacePerSecond >= NEAR_LIMIT_SHARE * maxPaymentRate)
@@ -58,10 +63,11 @@ export function paceOf(bottleneck: Bottleneck, signs: ShopSigns, figures: Readon
   if (causes.some(({ type }) => type === 'generator')) return PACES.generator;
   const hasQueued = turnP99Ms >= MIN_TURN_MS && admittedFans >= MIN_ADMITTED_SHARE * orders;
   const limit = hasQueued ? mainLimit(admissionRounds) : undefined;
-  if (limit !== undefined) return PACES[limit];
+  const ofApi = { ...PACES.api, text: `${PACES.api.text} ${remedyForApi(signs).text}` };
+  if (limit !== undefined) return limit === 'api' ? ofApi : PACES[limit];
   if (has('provider-limit')) return PACES.provider;
   if (bottleneck.isBehind) return PACES.workers;
-  if (has('cpu', 'gate')) return PACES.api;
+  if (has('cpu', 'gate')) return ofApi;
   return hasQueued ? PACES.unknown : PACES.fans;
 }
 

@@ -1,12 +1,14 @@
 /** Puts each finding into words, with its remedy. Pure. */
+import { MAX_APIS } from '@seatlog/contracts';
 import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
 import type { Cause, Remedy } from '../../../engine/run-folder/attempt.ts';
 import { formatMs, formatNumber, formatPercent, plural } from '../../../engine/statistics/numbers.ts';
 import { workersFor } from '../../../engine/statistics/worker-theory.ts';
 import type { Facts, StageTime } from './facts.ts';
+import type { ShopSigns } from './measured-sale.ts';
 import type { Outliers } from './members.ts';
 import type { Finding } from './rules.ts';
-import { RESERVE, WORKER } from './thresholds.ts';
+import { FULL_CPU, RESERVE, WORKER } from './thresholds.ts';
 
 type Change = readonly [flag: string, value: string | number, words: string];
 
@@ -61,6 +63,17 @@ function remedyForWorkers(facts: Facts): Remedy | undefined {
   const value = Math.min(facts.buyers.offeredRate, needed * perWorker);
   const outcome = `${formatNumber(Math.round(value))} instead of ${plural(Math.round(confirmed), 'order')} per second`;
   return remedyOf(facts, changes, outcome, { figure: 'confirmedPerSecond', value });
+}
+
+/** An API process uses one core, so another process helps only if a core is idle. */
+export function remedyForApi({ apis = 1, idleCores, hasFlags }: ShopSigns & { readonly hasFlags?: boolean }): Remedy {
+  if (idleCores === undefined) return { text: 'This test cannot see whether its machine has idle cores.', flags: '' };
+  if (idleCores < FULL_CPU) return { text: 'No core was idle, so selling faster takes more cores.', flags: '' };
+  if (apis >= maxApis) return { text: 'Selling faster takes more API processes behind a proxy, as in Compose.', flags: '' };
+  // The other services need about as much CPU time as the APIs.
+  const flags = `--apis ${Math.min(maxApis, apis + Math.ceil(idleCores / 2))}`;
+  const advice = hasFlags ? `use \`${flags}\`` : `run more API processes, in the demo with \`${flags}\``;
+  return { text: `The machine had ${plural(Math.round(idleCores), 'idle core')}, so ${advice}.`, flags };
 }
 
 function timeText({ band, ms, responseMs }: StageTime): string {
@@ -311,7 +324,9 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
           'cpu',
           'cpu',
           `${cpu.fullProcess}, at its CPU limit (${formatPercent(cpu.fullCores)} of a core)`,
-          'Run more processes of it, each on a core of its own.',
+          cpu.fullProcess.startsWith('booking-api')
+            ? remedyForApi(sale)
+            : 'Run more processes of it, each on a core of its own.',
         ),
   gate: () => causeOf('gate', 'gate', "the booking API's gate, which refuses what it cannot serve in time"),
   connections: () => causeOf('slow', 'connections', 'slow responses, which occupied all --connections'),
