@@ -172,7 +172,7 @@ function resultHeadline(load: LoadPlan, attempt: Attempt | undefined): Headline 
 
 /** Returns null if something matters more than what the fans saw, such as damage. */
 function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsal): Headline | null {
-  const { counts, bottleneck, fault, isInterrupted } = attempt;
+  const { counts, fault, isInterrupted } = attempt;
   const [trouble, ...others] = fanTroubles(load, attempt, rehearsal);
   // A sale without an order fails one check, which the trouble of the fans explains better.
   const explainedChecks = counts.acked === 0 && trouble !== undefined ? 1 : 0;
@@ -180,14 +180,9 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
   const missed = judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
   const problem = trouble ?? (missed && `A threshold was missed: ${thresholdText(missed)}.`);
   if (problem === undefined && fault?.noEffect !== undefined) return null;
-  const { setBy, text: pace = '' } = rehearsal.pace ?? {};
   const [sale = '', end = ''] = saleSentences(attempt, rehearsal);
-  const remedy =
-    setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue'
-      ? causeSentences(bottleneck, true)
-      : '';
   const race = raceSentence(attempt);
-  const cause = join(race, fault ? causesOf({ fault }) : '', (problem ?? race) && setBy === 'fans' ? '' : pace, remedy);
+  const cause = join(race, paceSentences(attempt, Boolean(problem ?? race)));
   if (problem !== undefined)
     return {
       type: missed || counts.acked === 0 ? 'unexpected' : 'unknown',
@@ -195,7 +190,15 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
       detail: join(...others, sale, end, cause),
     };
   const detail = join(end, cause, 'No fan saw an error, no order was lost, and no seat was sold twice.');
-  return { type: setBy === 'generator' || race ? 'unknown' : 'clean', text: sale, detail };
+  return { type: rehearsal.pace?.setBy === 'generator' || race ? 'unknown' : 'clean', text: sale, detail };
+}
+
+/** Fans who had trouble were not served as fast as they came, so that sentence is left out. */
+function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: boolean): string {
+  const { setBy, text = '' } = rehearsal?.pace ?? {};
+  const hasRemedy = setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue';
+  const remedy = hasRemedy ? causeSentences(bottleneck, true) : '';
+  return join(fault ? causesOf({ fault }) : '', hasTrouble && setBy === 'fans' ? '' : text, remedy);
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {

@@ -69,7 +69,8 @@ function remedyForWorkers(facts: Facts): Remedy | undefined {
 export function remedyForApi({ apis = 1, idleCores, hasFlags }: ShopSigns & { readonly hasFlags?: boolean }): Remedy {
   if (idleCores === undefined) return { text: 'This test cannot see whether its machine has idle cores.', flags: '' };
   if (idleCores < FULL_CPU) return { text: 'No core was idle, so selling faster takes more cores.', flags: '' };
-  if (apis >= maxApis) return { text: 'Selling faster takes more API processes behind a proxy, as in Compose.', flags: '' };
+  if (apis >= maxApis)
+    return { text: 'Selling faster takes more API processes behind a proxy, as in Compose.', flags: '' };
   // The other services need about as much CPU time as the APIs.
   const flags = `--apis ${Math.min(maxApis, apis + Math.ceil(idleCores / 2))}`;
   const advice = hasFlags ? `use \`${flags}\`` : `run more API processes, in the demo with \`${flags}\``;
