@@ -92,6 +92,10 @@ describe('the checkout', { tags: 'chromium' }, () => {
     const total = { amount: 12_000, currency: 'EUR' };
     const prices = [{ seatId: 'spring-gala:A-4-18', price: total }];
     shop.addFault({ ...reservations, effect: new BookingError(409, 'TOTAL_CHANGED', { total, prices }) });
+    // The page reads the basket after a refusal, and a real shop names the same prices there.
+    await page.route('**/basket', async (route) =>
+      route.fulfill({ json: { ...(await (await route.fetch()).json()), seats: prices, total } }),
+    );
     const expectedTotal = async () =>
       (await Promise.all([page.waitForRequest(/reservations$/), pay(page)]))[0].postDataJSON().expectedTotal;
     expect(await expectedTotal()).toEqual({ amount: 9500, currency: 'EUR' });
