@@ -66,7 +66,12 @@ function remedyForWorkers(facts: Facts): Remedy | undefined {
 }
 
 /** An API process uses one core, so another process helps only if a core is idle. */
-export function remedyForApi({ apis = 1, idleCores, hasFlags }: ShopSigns & { readonly hasFlags?: boolean }): Remedy {
+export function remedyForApi({
+  apis = 1,
+  maxApis = MAX_APIS,
+  idleCores,
+  hasFlags,
+}: ShopSigns & { readonly hasFlags?: boolean }): Remedy {
   if (idleCores === undefined) return { text: 'This test cannot see whether its machine has idle cores.', flags: '' };
   if (idleCores < FULL_CPU) return { text: 'No core was idle, so selling faster takes more cores.', flags: '' };
   if (apis >= maxApis)
