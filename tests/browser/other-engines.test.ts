@@ -58,7 +58,9 @@ describe('a buyer', { tags: 'long' }, () => {
       await (await find('aside button[type=submit]')).click();
 
       await expectText('Your reservation is confirmed');
-      await find('svg[aria-label*="code" i]');
+      const code = await (await find('svg[aria-label^="QR code"]')).getRect();
+      const caption = await (await find('svg[aria-label^="QR code"] + div')).getRect();
+      expect(code.x + code.width, 'no text covers the code').toBeLessThan(caption.x);
       expect(await stack.rows('SELECT seat_id FROM reservations WHERE event_id = $1', [engine])).toEqual([
         { seat_id: `${engine}:A-1-2` },
       ]);
