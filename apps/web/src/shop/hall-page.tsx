@@ -161,14 +161,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
               <b>{texts.yourTurn}</b> {texts.turnEnds(turnEndsAt)}
             </p>
           )}
-          {hall.status.value === 'lost' && !hall.isReady && <Unreachable />}
-          {hall.progress.value !== null && <Progress {...hall.progress.value} />}
-          {!hall.holds.value && <p class={styles['hint']}>{texts.holdsUnavailable}</p>}
-          {hasMapFailed.value && (
-            <p class="message" role="status">
-              {texts.mapFailed}
-            </p>
-          )}
+          <MapNotices hall={hall} hasMapFailed={hasMapFailed.value} />
           {isMap ? (
             <DrawingBoundary onError={replaceMap}>
               <SeatMap
@@ -218,6 +211,21 @@ function Title({ plan }: { readonly plan: SeatingPlan }) {
         {plan.venue !== undefined && <span>{plan.venue.name}</span>}
       </p>
     </div>
+  );
+}
+
+function MapNotices({ hall, hasMapFailed }: { readonly hall: Hall; readonly hasMapFailed: boolean }) {
+  return (
+    <>
+      {hall.status.value === 'lost' && !hall.isReady && <Unreachable />}
+      {hall.progress.value !== null && <Progress {...hall.progress.value} />}
+      {!hall.holds.value && <p class={styles['hint']}>{texts.holdsUnavailable}</p>}
+      {hasMapFailed && (
+        <p class="message" role="status">
+          {texts.mapFailed}
+        </p>
+      )}
+    </>
   );
 }
 
