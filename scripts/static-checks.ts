@@ -5,12 +5,22 @@ const sources = ['libs', 'apps', 'load-tests', 'benchmarks', 'tests', 'scripts']
 /** With fewer modules, dependency-cruiser has not found the sources, even if it reports no violations. */
 const MIN_MODULES = 150;
 
+/** These refuse what the oldest supported browsers lack. Biome has only that one lint rule. */
+export const browserChecks: readonly Step[] = [
+  {
+    name: 'scripts in the oldest browsers',
+    run: () => capture(process.execPath, ['apps/web/browser-support/main.ts']),
+  },
+  toolStep('styles in the oldest browsers', 'biome', ['lint', '.']),
+];
+
 /** The slowest come first, so that none runs alone at the end. The threads of tsc repeat each other's work, so it gets one. */
 export const staticChecks: readonly Step[] = [
   { name: 'dependency rules', run: checkDependencies },
   toolStep('lint', 'oxlint'),
   toolStep('types', 'tsc', ['-p', 'tsconfig.json', '--singleThreaded']),
   toolStep('unused code', 'knip', ['--no-progress']),
+  ...browserChecks,
   toolStep('types of the web pages', 'tsc', ['-p', 'apps/web', '--singleThreaded']),
   toolStep('format', 'biome', ['format', '.']),
 ];

@@ -2,7 +2,8 @@
 // projects use those in the root's tsconfig.json, so the tsconfig.json of the project is generated.
 import fs from 'node:fs';
 import path from 'node:path';
-import { root, runTool } from './steps.ts';
+import { browserChecks } from './static-checks.ts';
+import { root, runSteps, runTool } from './steps.ts';
 
 const [project = ''] = process.argv.slice(2);
 const file = path.join(root, '.cache', 'typecheck', project, 'tsconfig.json');
@@ -12,3 +13,4 @@ fs.writeFileSync(
   JSON.stringify({ extends: path.join(root, 'tsconfig.json'), include: [path.join(root, project)] }),
 );
 process.exitCode = await runTool('tsc', ['-p', project === 'apps/web' ? project : file]);
+if (project === 'apps/web' && !(await runSteps(browserChecks, { onlyFailures: true }))) process.exitCode = 1;

@@ -1,10 +1,10 @@
 import { defineConfig } from 'vite';
+import { OLDEST_BROWSERS } from './browser-support/oldest-browsers.ts';
 
 export default defineConfig({
   base: '/',
   build: {
-    // The first browsers with `light-dark()`. Compiling it away would double the colours.
-    target: ['chrome123', 'firefox121', 'safari17.5'],
+    target: Object.entries(OLDEST_BROWSERS).map(([browser, version]) => `${browser.replace('safari_', '')}${version}`),
     // The content security policy forbids data URLs for fonts.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
