@@ -205,6 +205,7 @@ services:
       <<: [*environment, *payments, *sale, *of-booking-api]
       REDIS_URL: *redis-url
       MAP_URL: http://localhost:${SEAT_MAP_PORT:-8082}
+      SEAT_PROJECTOR_URL: http://seat-projector:8080
       # This name has an address for each instance. `--scale booking-api=3` needs infra/scale or infra/public.
       PEER_URLS: http://booking-api:8080
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}

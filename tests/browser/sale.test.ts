@@ -411,6 +411,27 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     await page.getByText('Refunded: €190').waitFor();
   });
 
+  it('sells with a live seat map through one forwarded port', async () => {
+    const shop = await Shop.open(stack);
+    await until('the seat map', async () => (await fetch(`${mapUrl}/halls/${shop.eventId}`)).ok);
+    const tunnel = await SilentRelay.listen(Number(new URL(stack.endpoints.bookingApiUrl).port));
+    onTestFinished(() => tunnel.close());
+    const page = await openPage('about:blank');
+    await page.route(
+      ({ port }) => Number(port) !== tunnel.port,
+      (route) => route.abort(),
+    );
+    await page.goto(`http://127.0.0.1:${tunnel.port}/hall/${shop.eventId}`);
+    await page.getByText('400 available').waitFor();
+    await shop.buy('ann', [1, 2, 3]);
+    await page.getByText('397 available').waitFor();
+    await chooseSeats(page, 'A-4-10');
+    await pay(page);
+    await confirmation(page).waitFor();
+    await page.goto(`http://127.0.0.1:${tunnel.port}/hall/unknown`);
+    await page.getByText("This event doesn't exist").waitFor();
+  });
+
   it('W11: continues after a cut connection with changes only', { tags: 'long' }, async () => {
     const { shop, page } = await openHall({}, recordSnapshots);
     await openSection(page, 'A');

@@ -172,6 +172,11 @@ export const configurationSchema = z
       .default(fileURLToPath(new URL('../../web/dist/shop', import.meta.url)))
       .describe('Folder with the built pages of the shop.'),
     MAP_URL: field.baseUrl.default('http://localhost:8082').describe('Address of the seat projector for browsers.'),
+    SEAT_PROJECTOR_URL: field.baseUrl
+      .optional()
+      .describe(
+        'Address of the seat projector for the API, which forwards up to 200 requests at a time for browsers that cannot reach MAP_URL.',
+      ),
     DOOR_SECRET: bearerSecretField.optional().describe('Secret of the door page, which is closed without it.'),
     OPERATOR_SECRET: bearerSecretField
       .optional()

@@ -36,6 +36,7 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: DOOR_SECRET, optional: true } }
             - name: OPERATOR_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: OPERATOR_SECRET, optional: true } }
+            - { name: SEAT_PROJECTOR_URL, value: 'http://seat-projector' }
             # Your ingress must set this header.
             - { name: CLIENT_ADDRESS_HEADER, value: 'x-forwarded-for' }
             - { name: MAX_HELD_SEATS_PER_ADDRESS, value: '48' }

@@ -6,10 +6,11 @@ import { SessionModule } from '../session/session.module.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
 import { DocumentsService } from './documents.service.ts';
 import { PagesController } from './pages.controller.ts';
+import { SeatMapController } from './seat-map.controller.ts';
 
 @Module({
   imports: [CatalogueModule, SessionModule, WaitingRoomModule],
-  controllers: [PagesController],
+  controllers: [PagesController, SeatMapController],
   providers: [DocumentsService],
 })
 export class PagesModule implements NestModule {

@@ -1,4 +1,5 @@
 import type { Problem } from '@seatlog/contracts';
+import { fetchWithFallback } from './map-fallback.ts';
 import { secretHeaders } from './secret.ts';
 
 export interface Failure {
@@ -35,7 +36,7 @@ export async function sendRequest<T>(url: string, options: RequestOptions = {}):
   const { method = 'GET', body } = options;
   const headers = { ...secretHeaders(url), ...options.headers };
   try {
-    const response = await fetch(url, {
+    const response = await fetchWithFallback(url, {
       method,
       headers: body === undefined ? headers : { ...headers, 'content-type': 'application/json' },
       body: body === undefined ? null : JSON.stringify(body),

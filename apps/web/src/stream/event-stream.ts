@@ -3,6 +3,7 @@
  * it received. A hidden tab has no connection, because browsers allow only six connections to an origin.
  */
 import { createParser } from 'eventsource-parser';
+import { fetchWithFallback } from '../page/map-fallback.ts';
 import { secretHeaders } from '../page/secret.ts';
 import { onWake } from '../page/wake.ts';
 
@@ -89,7 +90,7 @@ export class EventSubscription {
     const { url, onEvent, onConnection } = this.#options;
     this.#expectData();
     const overdue = setTimeout(() => onConnection(false), CONNECT_MS);
-    const response = await fetch(this.#lastId === '' ? url : `${url}?after=${this.#lastId}`, {
+    const response = await fetchWithFallback(this.#lastId === '' ? url : `${url}?after=${this.#lastId}`, {
       signal,
       headers: secretHeaders(url),
     }).finally(() => clearTimeout(overdue));
