@@ -1,6 +1,6 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { systemSleep } from '@seatlog/runtime';
 import { HealthRegistry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -38,7 +38,7 @@ export class SharedPortModule implements OnApplicationBootstrap, OnModuleDestroy
   }
 
   async #listenWhenReady(port: number): Promise<void> {
-    while (this.#state === 'waiting' && !(await this.#isOtherwiseReady())) await systemSleep(POLL_MS);
+    while (this.#state === 'waiting' && !(await this.#isOtherwiseReady())) await sleep(POLL_MS);
     if (this.#state === 'stopped') return;
     await this.adapterHost.httpAdapter.share({ host: this.configuration.HTTP_HOST, port });
     this.#state = 'listening';
