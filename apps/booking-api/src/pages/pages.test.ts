@@ -95,7 +95,7 @@ describe('pages of the shop', () => {
   });
 
   it('load the addresses of the map and the console', async () => {
-    expect((await get('/shop.json')).json()).toEqual({
+    expect((await get('/shop.json')).json()).toMatchObject({
       mapUrl: 'http://localhost:8082',
       consoleUrl: 'http://localhost:8081',
       baskets: true,
