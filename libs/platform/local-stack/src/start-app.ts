@@ -23,6 +23,8 @@ export interface AppOptions {
   readonly port?: number;
   /** Listens on this machine instead of 127.0.0.1. */
   readonly machine?: Machine | undefined;
+  /** Multiplies the time that the start may take. Default 1. */
+  readonly deadlineFactor?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -68,7 +70,7 @@ export async function startApp(options: AppOptions): Promise<AppServer> {
     },
     dataDirectory,
     ready: (_, signal) => untilHttpOk(`${url}/health/ready`, signal),
-    readyWithinMs: APP_START_DEADLINE_MS,
+    readyWithinMs: APP_START_DEADLINE_MS * (options.deadlineFactor ?? 1),
   });
   await child.start(options.signal);
   return childServer(child, { name, url });

@@ -250,6 +250,8 @@ class StackStarter {
         ...this.#child({ port: service === 'booking-api' ? apis.ports[index] : ports[service] }),
         app: appOf(service),
         name,
+        // On a machine with few cores, the warm-up of each API slows down the start of all apps.
+        deadlineFactor: apis.ports.length,
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
         environment: { GROUP_INSTANCE_ID: name, ...environment, ...ofService[service] },
       };
