@@ -3,8 +3,8 @@
  *
  *     npm run bench -- [name] [options]
  *
- * Without a name, runs all benchmarks except `kafka`, which needs Java, and `figures`, which rewrites the docs. First prints
- * the commit, the machine and the Node.js version. Each benchmark ends with a JSON line. The exit code is 1 if one failed.
+ * Without a name, runs all benchmarks except those in `ONLY_BY_NAME`. First prints the commit, the machine and the Node.js
+ * version. Each benchmark ends with a JSON line. The exit code is 1 if one failed.
  */
 import { spawnSync } from 'node:child_process';
 import os from 'node:os';
@@ -29,6 +29,8 @@ const benchmarks = [
   'database',
   'route',
   'overload',
+  'apis',
+  'scale-out',
   'order-cost',
   'idle',
   'old-sales',
@@ -43,6 +45,8 @@ const benchmarks = [
   'start',
   'figures',
 ] as const;
+/** These need Java or root, or rewrite the docs. */
+const ONLY_BY_NAME = new Set(['kafka', 'scale-out', 'apis', 'figures']);
 
 function printMachine(): void {
   console.log(`${describeMachine(fingerprint())}, ${new Date().toISOString()}`);
@@ -78,6 +82,6 @@ if (first !== undefined && !isKnown(first)) {
   process.exit(2);
 }
 printMachine();
-const selected = first === undefined ? benchmarks.filter((name) => name !== 'kafka' && name !== 'figures') : [first];
+const selected = first === undefined ? benchmarks.filter((name) => !ONLY_BY_NAME.has(name)) : [first];
 const outcomes = selected.map((name) => runBenchmark(name, options));
 process.exitCode = outcomes.every(Boolean) ? 0 : 1;

@@ -1,0 +1,117 @@
+/**
+ * Measures what further booking APIs add. A CPU quota for each process imitates small machines. Needs Linux and root:
+ *
+ *     npm run bench -- apis [other checkout] [--apis 1,3] [--cpu 0.2] [--rounds 3] [--seconds 25]
+ *
+ * offers each shop somewhat more orders than it can accept. With `--fans 2500`, that many fans instead buy the seats of an
+ * event of the demo. The shops take turns, and that of another checkout has one API. The brokers do not sync their writes.
+ */
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import { repositoryRoot } from '@seatlog/local-stack';
+import { parseInteger, parseList } from '@seatlog/runtime';
+import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { percent, printReport, table, times } from './report.ts';
+import { medians } from './rounds.ts';
+import { setCpuQuota } from './sale/cpu-quota.ts';
+import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
+import { startSale } from './sale/sale.ts';
+import type { ShopMethods } from './sale/shop-main.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+/** Each API gets this rate for `--seconds` before its quota applies, because V8's compilers would use up a small one. */
+const WARM_UP_RATE = 1000;
+/** The rate grows until the shop has missed it in several steps, because one can be an accident. */
+const STEP = { seconds: 3, growth: 1.25, minServedShare: 0.9, misses: 2 };
+const SEATS = 300_000;
+
+interface Shop {
+  readonly name: string;
+  readonly checkout: string;
+  readonly apis: number;
+}
+
+type Figures = Readonly<Record<string, number> & { 'orders/s': number }>;
+
+const { values, positionals } = parseArgs({
+  options: {
+    apis: { type: 'string', default: '1,3' },
+    cpu: { type: 'string', default: '0.2' },
+    rounds: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '25' },
+    fans: { type: 'string' },
+  },
+  allowPositionals: true,
+});
+const cores = Number(values.cpu);
+if (!(cores >= 0.01 && cores <= 1)) throw new Error('--cpu must be from 0.01 to 1');
+if (process.platform !== 'linux' || process.getuid?.() !== 0) throw new Error('CPU quotas need Linux and root');
+const rounds = parseInteger(values.rounds, { min: 1 });
+const seconds = parseInteger(values.seconds, { min: 1, max: 60 });
+const shops: readonly Shop[] = [
+  ...positionals.map((name) => ({ name, checkout: path.resolve(process.env['INIT_CWD'] ?? '.', name), apis: 1 })),
+  ...parseList(values.apis)
+    .map((count) => parseInteger(count, { min: 1 }))
+    .map((apis) => ({ name: `--apis ${apis}`, checkout: repositoryRoot, apis })),
+];
+
+function apisOf(pids: ReadonlyMap<string, number>): number[] {
+  return [...pids].flatMap(([name, pid]) => (name.startsWith('booking-api') ? pid : []));
+}
+
+async function sendOrders({ checkout, apis }: Shop): Promise<Figures> {
+  await using resources = new AsyncDisposableStack();
+  const seats = SEATS + apis * WARM_UP_RATE * seconds;
+  const sale = resources.use(await startSale({ checkout, apis, seats, settings: { connections: 256 * apis } }));
+  const pids = apisOf(sale.pids);
+  const cpuMs = (): number => pids.reduce((sum, pid) => sum + cpuNanoseconds(pid) / 1e6, 0);
+  const offer = async (rate: number, duration: number) => {
+    const before = cpuMs();
+    const { counts, sellingMs } = await sale.offer(Math.ceil(rate), duration);
+    return { accepted: (1000 * counts.acked) / sellingMs, quotaShare: (cpuMs() - before) / (sellingMs * cores * apis) };
+  };
+  for (let step = 1; step < apis; step += 1) await offer(WARM_UP_RATE, seconds);
+  const warm = await offer(WARM_UP_RATE, seconds);
+  for (const pid of pids) resources.use(setCpuQuota(pid, cores));
+  let peak = 0;
+  for (let [rate, misses] = [warm.accepted / warm.quotaShare, 0]; misses < STEP.misses; rate *= STEP.growth) {
+    const { accepted } = await offer(rate, STEP.seconds);
+    peak = Math.max(peak, accepted);
+    if (accepted <= rate * STEP.minServedShare) misses += 1;
+  }
+  const { accepted, quotaShare } = await offer(peak * STEP.growth, seconds);
+  // Far below 100 %, something other than the APIs was the limit.
+  return { 'orders/s': accepted, '% of the quota used': 100 * quotaShare };
+}
+
+async function sendFans({ checkout, apis }: Shop): Promise<Figures> {
+  await using resources = new AsyncDisposableStack();
+  const dataDirectory = resources.use(temporaryFolder('apis')).path;
+  const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'sale/shop-main.ts')));
+  resources.defer(() => shop.call('stop'));
+  const { endpoints, pids } = await shop.call('start', checkout, { ...WHOLE_SHOP, dataDirectory, apis });
+  for (const pid of apisOf(pids)) resources.use(setCpuQuota(pid, cores));
+  const options = `--fans ${values.fans} --seconds ${seconds} --mix leaving=0 --event midsummer-open-air`;
+  const { pacePerSecond = NaN, soldOutMs = NaN, errorFans = NaN } = await rehearse(endpoints, options, checkout);
+  return { 'orders/s': pacePerSecond, 'sold out after s': soldOutMs / 1000, 'fans with an error': errorFans };
+}
+
+const results = shops.map((shop) => ({ ...shop, runs: [] as Figures[] }));
+for (let round = 1; round <= rounds; round += 1) {
+  for (const shop of results) {
+    shop.runs.push(await (values.fans === undefined ? sendOrders(shop) : sendFans(shop)));
+    console.error(`round ${round}, ${shop.name}: ${JSON.stringify(shop.runs.at(-1))}`);
+  }
+}
+const first = medians(results[0]?.runs ?? []);
+const rows = results.map(({ name, runs }) => [
+  name,
+  ...Object.values(medians(runs)).map((value) => (Number.isNaN(value) ? '–' : value.toFixed(0))),
+  times(medians(runs)['orders/s'] / first['orders/s']),
+]);
+printReport(
+  `${table([['medians', ...Object.keys(first), 'ratio of orders/s'], ...rows])}
+  Each API had a quota of ${percent(cores)} of a core. This imitates small machines, without a network between them.`,
+  { benchmark: 'apis', cores, results },
+);
