@@ -5,6 +5,7 @@ import path from 'node:path';
 import { appOf } from '@seatlog/contracts';
 import { demoFolders, FileTail, formatLogEntry, parseLogLine } from '@seatlog/demo';
 import {
+  announceRestart,
   CommandError,
   endProcess,
   isAlive,
@@ -28,6 +29,10 @@ const LOG_POLL_MS = 200;
 const PROBE_TIMEOUT_MS = 1000;
 /** The demo starts a process again within this time, unless the console has stopped it. */
 const RESPAWN_MS = 3000;
+/** A service that cannot do its work warns at every attempt. The same warning is shown once in this time. */
+const REPEAT_WARNING_MS = 30_000;
+/** Clients have found a restarted broker after this time. */
+const RECONNECT_MS = 2000;
 /** These tell browsers the addresses of the pages. */
 const SERVERS_OF_PAGES = ['booking-api', 'console'];
 
@@ -46,6 +51,10 @@ export class Demo implements AsyncDisposable {
   readonly #options: DevOptions;
   readonly #ended = new AbortController();
   readonly #cleanUps = new AsyncDisposableStack();
+  /** The warnings that were shown lately. */
+  readonly #warnings = new Set<string>();
+  /** Every process warns about a broker that restarts, so warnings are hidden until this time. */
+  #quietUntil = 0;
   #found: FoundDemo | undefined;
   #child: ChildProcess | undefined;
 
@@ -116,8 +125,13 @@ export class Demo implements AsyncDisposable {
     );
     // One at a time, so that the cluster stays available, also if the new code cannot start. One that is down goes first.
     const isUp = (name: string): number => Number(runningProcess(this.#found?.folder ?? '', name) !== undefined);
-    for (const name of brokers.toSorted((one, other) => isUp(one) - isUp(other)))
-      if ((await this.#restartProcess(name, signal)) === 'failed') return false;
+    for (const name of brokers.toSorted((one, other) => isUp(one) - isUp(other))) {
+      this.#quietUntil = Infinity;
+      const result = await this.#restartProcess(name, signal);
+      this.#quietUntil = performance.now() + RECONNECT_MS;
+      if (result === 'failed') return false;
+    }
+    this.#warnings.clear();
     const results = await Promise.all(services.map((name) => this.#restartProcess(name, signal)));
     return names.length > 0 && !results.includes('failed');
   }
@@ -176,8 +190,11 @@ export class Demo implements AsyncDisposable {
   }
 
   async #stopProcess(name: string): Promise<void> {
-    const running = runningProcess(this.#found?.folder ?? '', name);
-    if (running !== undefined) await endProcess(running, 'SIGTERM', STOP_MS);
+    if (this.#found === undefined) return;
+    const running = runningProcess(this.#found.folder, name);
+    if (running === undefined) return;
+    announceRestart(this.#found.owner.pid, running.pid);
+    await endProcess(running, 'SIGTERM', STOP_MS);
   }
 
   async #restartProcess(name: string, signal: AbortSignal): Promise<'ready' | 'stopped' | 'failed'> {
@@ -207,6 +224,15 @@ export class Demo implements AsyncDisposable {
     );
   }
 
+  #isNewWarning(name: string, text: string): boolean {
+    // Attempts, offsets and ids differ between the repetitions.
+    const warning = `${name} ${text.replace(/[\w.-]*\d[\w.-]*/g, '')}`;
+    if (performance.now() < this.#quietUntil || this.#warnings.has(warning)) return false;
+    this.#warnings.add(warning);
+    setTimeout(() => this.#warnings.delete(warning), REPEAT_WARNING_MS).unref();
+    return true;
+  }
+
   /** Prints new lines of the logs, and notices when the demo ends. */
   #follow({ folder, owner }: FoundDemo): void {
     const { app } = this.#options;
@@ -216,7 +242,10 @@ export class Demo implements AsyncDisposable {
     const timer = setInterval(() => {
       for (const { name, tail } of tails) {
         const entries = tail.read().map(parseLogLine);
-        const shown = entries.filter(({ level }) => programOf(name) === app || ['', 'error', 'fatal'].includes(level));
+        const shown = entries.filter(({ level, text }) => {
+          if (programOf(name) === app || ['', 'error', 'fatal'].includes(level)) return true;
+          return level === 'warn' && this.#isNewWarning(name, text);
+        });
         for (const entry of shown) process.stdout.write(formatLogEntry(entry, name));
       }
       if (this.#child === undefined && !isAlive(owner)) this.#ended.abort();

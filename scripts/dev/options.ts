@@ -8,7 +8,7 @@ export const APPS: readonly string[] = ['broker', ...shopServices.map(({ name })
 export const HELP = `Usage: npm run dev -- [app] [--inspect[=port] | --inspect-brk[=port]] [options of seatlog demo]
 
 Runs the demo, and follows every edit. If a demo is running, uses that one, and follows only the app if you name one.
-The app's whole log is shown, and of the others only errors and what they print. \`nx serve <app>\` does the same.
+The app's whole log is shown, and of the others only warnings, errors and what they print. \`nx serve <app>\` does the same.
 
   app              ${APPS.join(', ')}
   --inspect        lets a debugger attach to the app's first process (default: booking-api, on port 9229)

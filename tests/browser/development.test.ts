@@ -4,8 +4,9 @@ import { readFileSync, utimesSync } from 'node:fs';
 import { get } from 'node:http';
 import { SourceMap, type SourceMapping } from 'node:module';
 import { join } from 'node:path';
-import { freePort, repositoryRoot, runningProcess, until } from '@seatlog/local-stack';
+import { freePort, query, repositoryRoot, runningProcess, until } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { readRunningStack } from '@seatlog/ticketing-stack';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Command } from '../command.ts';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
@@ -104,6 +105,17 @@ describe('npm run dev', { tags: ['chromium', 'long'] }, () => {
     save(PAY_STEP);
     await dev.waitForOutput('✓ booking-api ready', TIMEOUT_MS);
     expect(pids().map((pid, index) => pid === before[index])).toEqual([false, true]);
+    expect(dev.output).not.toContain('restarting it');
+  });
+
+  it('shows why the worker cannot store an order', async () => {
+    const { databaseUrl } = readRunningStack(data)!.endpoints;
+    const page = await openPage(`${shopUrl}/hall/spring-gala`);
+    await chooseSeats(page, 'C-5-1');
+    await query(databaseUrl, 'ALTER TABLE orders RENAME settled_at TO decided_at');
+    await pay(page);
+    await expect.poll(() => dev.output).toMatch(/reservation-worker WARN .*settled_at/);
+    await query(databaseUrl, 'ALTER TABLE orders RENAME decided_at TO settled_at');
   });
 
   it('serves neither a foreign host nor the other files of the checkout', async () => {

@@ -17,7 +17,7 @@ export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-p
 export { isLock, lockHolder, tryLock, acquireLock, type FolderLock } from './folder-lock.ts';
 export { endOrphans, runningProcess } from './process-file.ts';
 export { endProcess } from './end-process.ts';
-export { overridesOf, type ProgramOverride, setOverrides } from './overrides.ts';
+export { announceRestart, overridesOf, type ProgramOverride, setOverrides } from './overrides.ts';
 export { claimPort, freePort } from './free-port.ts';
 export { query, startPostgres, type PostgresServer } from './postgres/start-postgres.ts';
 export { wipeDataDirectory } from './wipe-data-directory.ts';

@@ -2,7 +2,7 @@
  * Lets `npm run dev` change how another process, the demo, starts its programs. The overrides are in a file, which the
  * demo reads at each start of a program. They count only while their writer runs.
  */
-import { globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts';
 import { programFile } from './programs.ts';
@@ -44,6 +44,22 @@ export function overridesOf(demoPid: number, program: string): readonly ProgramO
     const { writer, overrides } = JSON.parse(readFileSync(join(FOLDER, file), 'utf8')) as OverridesFile;
     return isAlive(writer) ? overrides.filter(({ name }) => name === program) : [];
   });
+}
+
+const restartFile = (demoPid: number, pid: number): string => join(FOLDER, `${demoPid}-${pid}.restart`);
+
+/** Tells the demo that a process is about to be stopped for new code, so that its exit is no failure. */
+export function announceRestart(demoPid: number, pid: number): void {
+  mkdirSync(FOLDER, { recursive: true });
+  writeFileSync(restartFile(demoPid, pid), '');
+}
+
+/** Returns whether the exit of a child was announced, and removes the announcement. */
+export function takeAnnouncedRestart(pid: number): boolean {
+  const file = restartFile(process.pid, pid);
+  if (!existsSync(file)) return false;
+  rmSync(file);
+  return true;
 }
 
 /** Call it for each start, because a restart must not use a bundle whose sources have changed since. */

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { announceRestart } from './overrides.ts';
 import { ScriptedProcess } from './testing/scripted-process.ts';
 import { supervise } from './supervise.ts';
 
@@ -33,6 +34,17 @@ describe('supervise', () => {
       await vi.advanceTimersByTimeAsync(100);
       expect(process.restartedAt).toHaveLength(stops);
     }
+  });
+
+  it('does not report an announced restart, but reports the next crash', async () => {
+    const { process, lines } = start();
+    announceRestart(globalThis.process.pid, process.pid);
+    process.kill();
+    await vi.advanceTimersByTimeAsync(0);
+    expect([process.restartedAt.length, lines]).toEqual([1, []]);
+    process.kill();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(lines).toEqual([expect.stringContaining('exited (SIGKILL)')]);
   });
 
   it('retries a failed restart with increasing delays', async () => {

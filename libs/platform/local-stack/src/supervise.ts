@@ -3,6 +3,7 @@
  * is lost. A process that keeps exiting is restarted less often.
  */
 import type { ManagedProcess, ProcessExit } from './managed-process.ts';
+import { takeAnnouncedRestart } from './overrides.ts';
 import { abortable, errorMessage } from '@seatlog/runtime';
 import type { StageProcess } from '@seatlog/view-contracts';
 
@@ -99,11 +100,12 @@ export class SupervisedProcess {
     for (;;) {
       const runningSince = performance.now();
       const { code, signal } = await process.exited;
+      const isAnnounced = takeAnnouncedRestart(process.pid);
       this.#isPaused = false;
       this.#enter('down');
       // Code 0 follows an orderly shutdown, for example to load new code.
       if (code === 0 || performance.now() - runningSince > STABLE_AFTER_MS) backoffMs = MIN_BACKOFF_MS;
-      if (!stopping.aborted && !this.#isExitRequested) {
+      if (!stopping.aborted && !this.#isExitRequested && !isAnnounced) {
         this.onCrash({ code, signal });
         print(`  ! ${process.name} exited (${signal ?? `code ${code}`}); restarting it. Log: ${process.logFile}`);
         const backoff = Promise.withResolvers<void>();
@@ -119,7 +121,7 @@ export class SupervisedProcess {
       try {
         await process.restart();
         if (!this.#isExitRequested) this.#enter('running');
-        print(`  ✓ ${process.name} restarted`);
+        if (!isAnnounced) print(`  ✓ ${process.name} restarted`);
       } catch (error) {
         if (!stopping.aborted && !this.#isExitRequested) print(`  ✗ ${errorMessage(error)}`);
       }
