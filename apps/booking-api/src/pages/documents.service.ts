@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { declaredDetails } from '@seatlog/booking';
 import type { ShopSettings, WaitingDocument, WaitingEvent } from '@seatlog/contracts';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Pages } from '@seatlog/service/pages';
@@ -39,6 +40,9 @@ export class DocumentsService {
   constructor(@Inject(CONFIGURATION) configuration: Configuration) {
     const { MAP_URL: mapUrl, CONSOLE_URL: consoleUrl = null, STRIPE_PUBLISHABLE_KEY: publishableKey } = configuration;
     const hasStripe = configuration.STRIPE_SECRET_KEY !== undefined && publishableKey !== undefined;
+    const orderFields = declaredDetails.flatMap(({ name, label, input }) =>
+      input === null ? [] : { name, label, ...input },
+    );
     this.settings = {
       mapUrl,
       consoleUrl,
@@ -46,6 +50,7 @@ export class DocumentsService {
       waitingRoom: configuration.WAITING_ROOM === 'auto',
       ...(configuration.PAYMENT_SIMULATOR_URL === undefined ? {} : { challenges: true }),
       ...(hasStripe ? { stripe: { publishableKey, scriptUrl: STRIPE.scriptUrl } } : {}),
+      ...(orderFields.length > 0 && { orderFields }),
     };
     const ownOrigins = [mapUrl, consoleUrl].flatMap((url) => (url === null ? [] : [new URL(url).origin]));
     this.pages = new Pages(configuration.PAGES_FOLDER, {

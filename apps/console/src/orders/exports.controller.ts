@@ -1,5 +1,12 @@
 import { Controller, Get, Header, Param, Query, type StreamableFile, UseGuards } from '@nestjs/common';
-import { eventIdSchema, formatPrice, issueKindOf, orderNumberOf } from '@seatlog/booking';
+import {
+  declaredDetails,
+  eventIdSchema,
+  formatDetail,
+  formatPrice,
+  issueKindOf,
+  orderNumberOf,
+} from '@seatlog/booking';
 import { CatalogueRepository, type TicketOrder, TicketRepository } from '@seatlog/booking-database';
 import type { OrderFigures } from '@seatlog/contracts';
 import { isSimulatedPayment } from '@seatlog/payments';
@@ -30,6 +37,10 @@ const ORDER_COLUMNS = [
   'Payment',
   'Note',
 ];
+/** Programs find a column by its heading, so a fork's field must not repeat one. */
+const DETAIL_COLUMNS = declaredDetails.map(({ name, label }) =>
+  ORDER_COLUMNS.includes(label) ? `${label} (${name})` : label,
+);
 
 /**
  * The orders and the totals of an event, for spreadsheets (E23). The orders are streamed in parts, so their number has
@@ -56,7 +67,7 @@ export class ExportsController {
     async function* rows(): AsyncIterable<CsvRow[]> {
       for await (const part of parts) yield part.map(([order, figures]) => rowOf(order, figures, times));
     }
-    return csvFile(ORDER_COLUMNS, rows(), decimal);
+    return csvFile([...ORDER_COLUMNS, ...DETAIL_COLUMNS], rows(), decimal);
   }
 
   @Get('totals.csv')
@@ -91,6 +102,7 @@ function rowOf(order: TicketOrder, figures: OrderFigures, times: Intl.DateTimeFo
     ...cellsOf((name) => figures[name], order.currency),
     kind === null ? (paymentReference ?? '') : '',
     isSimulatedPayment(paymentReference) ? 'simulated payment' : '',
+    ...declaredDetails.map(({ name }) => formatDetail(order, name)),
   ];
 }
 

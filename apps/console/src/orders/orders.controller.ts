@@ -13,7 +13,14 @@ import {
   Query,
   UseGuards,
 } from '@nestjs/common';
-import { emailSchema, eventIdSchema, featuredFirst, issueKindOf, seatIdSchema } from '@seatlog/booking';
+import {
+  describeDetails,
+  emailSchema,
+  eventIdSchema,
+  featuredFirst,
+  issueKindOf,
+  seatIdSchema,
+} from '@seatlog/booking';
 import {
   CatalogueRepository,
   OrderRepository,
@@ -85,7 +92,8 @@ export class OrdersController {
     const order = await this.#find(orderId);
     const payments = paymentsOf(order, await this.payments.readPaymentsOfOrder(orderId));
     const undoneAdmissions = await this.tickets.readUndoneAdmissions(orderId);
-    return { ...toOperatorOrder(order), mails: await this.mails.ofOrder(orderId), payments, undoneAdmissions };
+    const mails = await this.mails.ofOrder(orderId);
+    return { ...toOperatorOrder(order), details: describeDetails(order), mails, payments, undoneAdmissions };
   }
 
   /** Idempotent. Neither the refund deadline nor an admission binds an operator. */

@@ -9,6 +9,7 @@ import {
   OWN_FOLDER,
   readMigrations,
 } from './migration-files.ts';
+import { orderColumns } from './statements/ledger-rows.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 export const MIGRATION_LOCK = 7_283_565;
@@ -48,7 +49,9 @@ export async function migrate(databaseUrl: string, options: MigrateOptions = {})
   try {
     await client.query('SELECT pg_advisory_lock($1)', [MIGRATION_LOCK]);
     if (!allowOtherTables) await rejectOtherTables(client);
-    return await applyPending(client, migrations);
+    const versions = await applyPending(client, migrations);
+    if (options.migrations === undefined) await requireOrderColumns(client);
+    return versions;
   } finally {
     await client.end();
   }
@@ -71,6 +74,19 @@ async function rejectOtherTables(client: pg.Client): Promise<void> {
   throw new MigrationError(
     'OTHER_TABLES',
     `the database contains tables of another application (${names.join(', ')}), so nothing was created; use an empty database, or set ALLOW_OTHER_TABLES=true`,
+  );
+}
+
+/** Without the column of a field, the shop would accept orders and confirm none. */
+async function requireOrderColumns(client: pg.Client): Promise<void> {
+  const { fields } = await client.query('SELECT * FROM orders LIMIT 0');
+  const statements = Object.values(orderColumns)
+    .filter((column) => !fields.some(({ name }) => name === column))
+    .map((column) => `ALTER TABLE orders ADD COLUMN ${pg.escapeIdentifier(column)} text;`);
+  if (statements.length === 0) return;
+  throw new MigrationError(
+    'MIGRATION_FAILED',
+    `A field of an order has no column. Add a file such as 0001-order-fields.sql to ${OWN_FOLDER}, with: ${statements.join(' ')}`,
   );
 }
 

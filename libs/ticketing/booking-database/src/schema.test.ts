@@ -1,7 +1,9 @@
 import path from 'node:path';
+import { declaredDetails } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
+import { orderColumns } from './statements/ledger-rows.ts';
 import { databaseFixture } from './testing/database-fixture.ts';
 
 /** What the driver returns for a type of PostgreSQL. It returns the others as strings. */
@@ -79,5 +81,10 @@ it('schema.ts declares each column that the migrations create, with its type, an
       ),
     );
   expect(created).toContain('outbox.id: Generated<number>');
-  expect(declaredColumns().sort()).toEqual(created.sort());
+  // A fork's fields of an order have their types in `orderDetailFields`.
+  const withoutDetails = (columns: string[]): string[] =>
+    columns
+      .filter((column) => !declaredDetails.some(({ name }) => column.startsWith(`orders.${orderColumns[name]}:`)))
+      .sort();
+  expect(withoutDetails(declaredColumns())).toEqual(withoutDetails(created));
 });

@@ -124,7 +124,14 @@ export {
 export { type Contact, contactFields, contactOf, emailSchema, searchForm } from './contact.ts';
 export { authorizedAmount, type IssueKind, issueKindOf, issueKinds } from './issued-orders.ts';
 export { searchPattern, sortForm, surnameOf } from './name-search.ts';
-export { describeDetails, detailsOf, orderDetailFields, type OrderDetails } from './order-details.ts';
+export {
+  declaredDetails,
+  describeDetails,
+  detailsOf,
+  formatDetail,
+  orderDetailFields,
+  type OrderDetails,
+} from './order-details.ts';
 export { orderNumberOf, signTicketCode, verifyTicketCode } from './ticket-code.ts';
 export { signSession, verifySession } from './session.ts';
 export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecrets } from './signature.ts';

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { MAX_SEATS_PER_ORDER, MAX_USER_ID_LENGTH, ORDER_VERSION } from './limits.ts';
 import { amountSchema, moneySchema } from './money.ts';
-import { orderDetailFields } from './order-details.ts';
+import { recordedDetailFields } from './order-details.ts';
 import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
 const epochSchema = z.int().positive();
@@ -49,7 +49,7 @@ export const reservationCreatedSchema = z
   .object({
     type: z.literal('ReservationCreated'),
     ...seatEventFields,
-    ...orderDetailFields,
+    ...recordedDetailFields,
     orderSeats,
     paymentReference: paymentReferenceSchema,
     lockedUntil: instantSchema,

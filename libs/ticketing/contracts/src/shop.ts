@@ -15,6 +15,17 @@ export const shopSettingsSchema = z.object({
   challenges: z.boolean().optional(),
   /** Set if Stripe takes the payments of all events except test events. */
   stripe: z.object({ publishableKey: z.string(), scriptUrl: z.string() }).optional(),
+  /** Set if this shop has added fields to an order. One without `choices` is a line of text. */
+  orderFields: z
+    .array(
+      z.object({
+        name: z.string(),
+        label: z.string(),
+        choices: z.array(z.string()).optional(),
+        maxLength: z.int().optional(),
+      }),
+    )
+    .optional(),
 });
 
 /** `GET /api/audit/:eventId` of the console. `GET /api/audit` and the subject `audit` cover all events. */

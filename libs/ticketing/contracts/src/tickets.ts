@@ -206,6 +206,8 @@ export interface UndoneAdmission {
 
 /** `GET /api/orders/:id` */
 export interface OperatorOrderDetails extends OperatorOrder {
+  /** A line for each of the shop's own fields that the buyer has filled in. */
+  readonly details?: readonly string[];
   readonly mails: readonly MailSummary[];
   /** Empty for an order that is free or issued. */
   readonly payments: readonly OrderPayment[];

@@ -38,6 +38,9 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
       lead={`${order.eventName}, ${totalOf(order, order.tickets)}. ${describeOrigin(order)}.`}
     >
       <FailureMessage failure={failure} />
+      {order.details?.map((line) => (
+        <p key={line}>{line}</p>
+      ))}
       <Scrolls label="Tickets">
         <table class="rows">
           <thead>

@@ -1,17 +1,45 @@
-/** The buyer's name and address. They stay in this tab for its next order. */
+/** The buyer's name and address, which stay in this tab for its next order, and the shop's own fields, which do not. */
 import { effect, signal } from '@preact/signals';
-import type { OrderDetails } from '@seatlog/contracts';
+import type { ShopSettings } from '@seatlog/contracts';
 import styles from './contact-fields.module.css';
 import { tabStorage } from '../../page/storage.ts';
+import { settings } from '../settings.ts';
 
 const KEY = 'seatlog.contact';
+const PURPOSE_KEY = 'seatlog.details-for';
 
-/** The order sends all of these, so each detail of an order needs a field below. */
-const EMPTY: Record<'name' | 'email', string> & Record<keyof OrderDetails, string> = { name: '', email: '' };
+const EMPTY: Record<'name' | 'email', string> & Record<string, string> = { name: '', email: '' };
 
-export const contact = signal({ ...EMPTY, ...(JSON.parse(tabStorage.getItem(KEY) ?? '{}') as typeof EMPTY) });
+const contact = signal<typeof EMPTY>({ ...EMPTY, ...(JSON.parse(tabStorage.getItem(KEY) ?? '{}') as typeof EMPTY) });
 
 effect(() => tabStorage.setItem(KEY, JSON.stringify(contact.value)));
+
+/** Returns the fields for the request. A detail that the buyer has left empty is not sent. */
+export function enteredFields(): typeof EMPTY {
+  const { name, email, ...details } = contact.peek();
+  return { name, email, ...Object.fromEntries(Object.entries(details).filter(([, text]) => text !== '')) };
+}
+
+export function forgetDetails(): void {
+  const { name, email } = contact.peek();
+  contact.value = { ...EMPTY, name, email };
+}
+
+/** An order that goes to the bank completes without this page. If it fails there, its seats return with their details. */
+export function keepDetailsFor(seatIds: readonly string[]): void {
+  tabStorage.setItem(PURPOSE_KEY, JSON.stringify(seatIds));
+}
+
+/** Forgets the details unless they were entered for this event, or were kept for one of these seats. */
+export function beginOrder(eventId: string, seatIds: readonly string[]): void {
+  const purpose = JSON.parse(tabStorage.getItem(PURPOSE_KEY) ?? '[]') as string[];
+  if (![eventId, ...seatIds].some((id) => purpose.includes(id))) forgetDetails();
+  tabStorage.setItem(PURPOSE_KEY, JSON.stringify([eventId]));
+}
+
+function change({ currentTarget }: { readonly currentTarget: HTMLInputElement | HTMLSelectElement }): void {
+  contact.value = { ...contact.peek(), [currentTarget.name]: currentTarget.value };
+}
 
 interface ContactFieldsProps {
   /** The event needs both a name and an address. */
@@ -20,9 +48,6 @@ interface ContactFieldsProps {
 }
 
 export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
-  const change = ({ currentTarget: { name, value } }: { readonly currentTarget: HTMLInputElement }) => {
-    contact.value = { ...contact.peek(), [name]: value };
-  };
   return (
     <div class={styles['contact']}>
       <label>
@@ -65,6 +90,35 @@ export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
           ? 'This event needs your name and email.'
           : 'Without an email address you get no mail, not even if the event changes.'}
       </small>
+      {settings.value?.orderFields?.map((field) => (
+        <DetailField key={field.name} field={field} isDisabled={isDisabled} />
+      ))}
     </div>
+  );
+}
+
+interface DetailFieldProps {
+  readonly field: NonNullable<ShopSettings['orderFields']>[number];
+  readonly isDisabled: boolean;
+}
+
+function DetailField({ field: { name, label, choices, maxLength }, isDisabled }: DetailFieldProps) {
+  const shared = { class: 'field', name, value: contact.value[name] ?? '' };
+  return (
+    <label class={styles['detail']}>
+      {label}
+      {choices === undefined ? (
+        <input {...shared} autocomplete="off" maxLength={maxLength} readOnly={isDisabled} onInput={change} />
+      ) : (
+        <select {...shared} disabled={isDisabled} onChange={change}>
+          <option value="">Not chosen</option>
+          {choices.map((choice) => (
+            <option key={choice} value={choice}>
+              {choice}
+            </option>
+          ))}
+        </select>
+      )}
+    </label>
   );
 }

@@ -9,6 +9,7 @@ import { hallTexts } from '../../seat-map/hall-texts.ts';
 import { lastDigitsOf } from '../cards.ts';
 import { randomHex } from '../random.ts';
 import { storeTicket } from '../tickets/ticket-store.ts';
+import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
 import { classifyFailure, hasEndedAttempt } from './payment-outcome.ts';
 import type { Attempt, Payment } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
@@ -62,6 +63,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
     notifyTabs(eventId);
     if (reply.ok) {
       forget(payment);
+      forgetDetails();
       rememberTicket(layout, reply.value.token, attempt.request, reply.timing);
       return onAccepted(reply.value.token);
     }
@@ -69,6 +71,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
     const { orderId, challengeUrl } = reply.problem ?? {};
     if (orderId !== undefined && challengeUrl !== undefined) {
       forget(payment);
+      keepDetailsFor(attempt.request.seats);
       return onChallenge(orderId, challengeUrl);
     }
     const failure = classifyFailure(reply, attempt.isUnknown, retries);

@@ -1,11 +1,11 @@
 import { useSignal } from '@preact/signals';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { settings } from '../settings.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 import type { Hall } from '../../seat-map/hall.ts';
 import type { Basket } from './basket.ts';
 import { type CardField, StripeCard, TestCards } from './card-fields.tsx';
-import { contact, ContactFields } from './contact-fields.tsx';
+import { beginOrder, ContactFields, enteredFields } from './contact-fields.tsx';
 import { pay } from './payment-attempt.ts';
 import styles from './payment-form.module.css';
 import { paymentTexts as texts } from './payment-texts.ts';
@@ -32,6 +32,8 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   const isHeld = basket.timer.secondsLeft.value !== null;
   const isSending = state.type === 'sending';
 
+  useLayoutEffect(() => beginOrder(hall.plan.eventId, basket.seatIds), [hall, basket]);
+
   // The pay button disappears while the outcome is unknown.
   const hadOutcome = useRef(true);
   useEffect(() => {
@@ -45,7 +47,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
       aria-label={texts.payment}
       onSubmit={(event) => {
         event.preventDefault();
-        void pay(payment, contact.peek(), async () => (await card.current?.readToken()) ?? null);
+        void pay(payment, enteredFields(), async () => (await card.current?.readToken()) ?? null);
       }}
     >
       <p class={styles['total']}>

@@ -1,4 +1,4 @@
-import type { StoredOrder, StoredReservation } from '@seatlog/booking';
+import { declaredDetails, type OrderDetails, type StoredOrder, type StoredReservation } from '@seatlog/booking';
 import { type RawBuilder, type Selectable, sql } from 'kysely';
 import type { OrdersTable, ReservationsTable } from '../schema.ts';
 
@@ -13,21 +13,27 @@ const ORDER_COLUMNS = {
   reason: 'reason',
   paymentReference: 'payment_reference',
   sessionId: 'session_id',
-} as const satisfies Record<keyof StoredOrder, keyof OrdersTable>;
+} as const satisfies Record<Exclude<keyof StoredOrder, keyof OrderDetails>, keyof OrdersTable> & Record<string, string>;
+
+/** Adds a fork's own fields. The column of `giftWrap` is `gift_wrap`, unless the table above names another. */
+export const orderColumns: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(declaredDetails.map(({ name }) => [name, name.replace(/\B[A-Z]/g, '_$&').toLowerCase()])),
+  ...ORDER_COLUMNS,
+};
 
 type OrderField = keyof typeof ORDER_COLUMNS;
 type OrderSelection = { [Field in OrderField]: `o.${(typeof ORDER_COLUMNS)[Field]} as ${Field}` }[OrderField];
 
-const fields = Object.keys(ORDER_COLUMNS) as OrderField[];
-const columns = sql.raw(fields.map((field) => `"${ORDER_COLUMNS[field]}"`).join());
+const fields = Object.keys(orderColumns) as OrderField[];
+const columns = sql.raw(fields.map((field) => `"${orderColumns[field]}"`).join());
 
 /** Both select a `StoredOrder` from `orders AS o`: the first in the builder, and the second in SQL text. */
-export const orderSelection = fields.map((field) => `o.${ORDER_COLUMNS[field]} as ${field}` as OrderSelection);
-export const orderFields = sql.raw(fields.map((field) => `o."${ORDER_COLUMNS[field]}" AS "${field}"`).join());
+export const orderSelection = fields.map((field) => `o.${orderColumns[field]} as ${field}` as OrderSelection);
+export const orderFields = sql.raw(fields.map((field) => `o."${orderColumns[field]}" AS "${field}"`).join());
 
 /** Inserts in the order of the ids, like all locks on orders, so that two workers cannot deadlock. */
 export function orderInsertion(orders: readonly StoredOrder[]): RawBuilder<unknown> {
-  const rows = orders.map((order) => Object.fromEntries(fields.map((field) => [ORDER_COLUMNS[field], order[field]])));
+  const rows = orders.map((order) => Object.fromEntries(fields.map((field) => [orderColumns[field], order[field]])));
   return sql`
     INSERT INTO orders (${columns}, settled_at)
     SELECT ${columns}, CASE WHEN status <> 'PENDING' THEN now() END
