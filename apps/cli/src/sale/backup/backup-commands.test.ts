@@ -173,6 +173,14 @@ describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
       printing(2, /✗ changed-access.*\n +orders in the publication sales \(must be owner/),
     );
 
+    // The administrator of a managed server is no superuser.
+    const ofAdmin = Object.assign(new URL(ofShop), { username: `admin_${shop}` });
+    await sql(`CREATE ROLE admin_${shop} LOGIN PASSWORD '${shop}' IN ROLE ${shop};
+      GRANT CREATE ON DATABASE ${ofAdmin.pathname.slice(1)} TO admin_${shop}; ALTER PUBLICATION sales OWNER TO admin_${shop}`);
+    const managed = definitions();
+    expect(await restore(file, { DATABASE_URL: ofAdmin.href })).toMatchObject(printing(0, /Restored/));
+    expect(definitions()).toBe(managed);
+
     await sql(`DROP TABLE ${tables.join()}`);
     expect(await restore(file)).toMatchObject(printing(0, new RegExp(`get the owner ${shop}`)));
     expect(await sql("SELECT DISTINCT tableowner FROM pg_tables WHERE schemaname = 'public'")).toEqual([
