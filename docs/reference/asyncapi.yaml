@@ -1065,6 +1065,20 @@ channels:
                   required:
                     - maxPerAddress
                 - type: "null"
+            control:
+              type: object
+              properties:
+                isPaused:
+                  type: boolean
+                maxPace:
+                  anyOf:
+                    - type: integer
+                      minimum: 1
+                      maximum: 100000
+                    - type: "null"
+              required:
+                - isPaused
+                - maxPace
             version:
               type: integer
               minimum: 1
@@ -1157,6 +1171,34 @@ channels:
                 type: integer
                 minimum: 0
                 maximum: 9007199254740991
+            load:
+              type: object
+              properties:
+                api:
+                  type: string
+                coreShare:
+                  type: number
+                  exclusiveMinimum: 0
+                utilization:
+                  type: number
+                machineUtilization:
+                  type: number
+                isSlow:
+                  type: boolean
+                isProviderSlow:
+                  type: boolean
+                confirmedPerSecond:
+                  type:
+                    - number
+                    - "null"
+              required:
+                - api
+                - coreShare
+                - utilization
+                - machineUtilization
+                - isSlow
+                - isProviderSlow
+                - confirmedPerSecond
             version:
               type: integer
               minimum: 1
@@ -1260,6 +1302,23 @@ channels:
                   minimum: 0
                   maximum: 9007199254740991
                 - type: "null"
+            outlook:
+              type: object
+              properties:
+                likelyTurns:
+                  type: integer
+                  minimum: 0
+                  maximum: 9007199254740991
+                possibleTurns:
+                  type: integer
+                  minimum: 0
+                  maximum: 9007199254740991
+                turnsPerSecond:
+                  type: number
+              required:
+                - likelyTurns
+                - possibleTurns
+                - turnsPerSecond
             version:
               type: integer
               minimum: 1
@@ -1405,6 +1464,54 @@ channels:
             - at
             - sessionId
             - orderId
+      Controlled:
+        bindings:
+          kafka:
+            key:
+              type: string
+              description: The event id
+        payload:
+          type: object
+          properties:
+            type:
+              type: string
+              const: Controlled
+            eventId:
+              type: string
+              pattern: ^[A-Za-z0-9][A-Za-z0-9_-]{0,47}$
+              description: Event id
+              examples:
+                - spring-gala
+            queueId:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            at:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            control:
+              type: object
+              properties:
+                isPaused:
+                  type: boolean
+                maxPace:
+                  anyOf:
+                    - type: integer
+                      minimum: 1
+                      maximum: 100000
+                    - type: "null"
+            version:
+              type: integer
+              minimum: 1
+              maximum: 1
+              description: Version of the format
+          required:
+            - type
+            - eventId
+            - queueId
+            - at
+            - control
       Closed:
         bindings:
           kafka:
