@@ -58,7 +58,7 @@ async function replay(folder: string, signal: AbortSignal): Promise<boolean> {
   note('`replay` is deprecated. Use `npm run deployment -- check`.');
   if (hasDocker()) return check(['sell'], folder, signal);
   note('There is no Docker, so the smoke sale runs on local processes, and the images are not tested.');
-  return (await runSmokeCommand({ brokers: 3, workers: 2, secure: false, data: folder }, signal)) === 0;
+  return (await runSmokeCommand({ brokers: 3, workers: 2, apis: 1, secure: false, data: folder }, signal)) === 0;
 }
 
 await runCommand(async (signal) => {

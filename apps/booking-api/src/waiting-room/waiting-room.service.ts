@@ -59,6 +59,7 @@ export class WaitingRoomService {
     const queue = this.log.queueOf(eventId);
     const now = Date.now();
     const admittedPerSecond = queue?.admittedPerSecond(now) ?? 0;
+    const { seatsLeft = null, outlook } = queue?.lastRound ?? {};
     return {
       phase: queue?.phase ?? 'off',
       queueId: queue?.id ?? null,
@@ -67,8 +68,8 @@ export class WaitingRoomService {
       turns: queue?.turns ?? 0,
       waiting: queue?.waiting ?? 0,
       admittedPerSecond,
-      seatsLeft: queue?.lastRound?.seatsLeft ?? null,
-      outlook: queue?.lastRound?.outlook,
+      seatsLeft,
+      outlook,
       poll: pollSchedule(queue?.admittedPerSecond(now, RECENT_PACE_MS) ?? 0, queue?.uncalled),
       saleStartsAt: saleStartsAt?.getTime() ?? null,
       now,

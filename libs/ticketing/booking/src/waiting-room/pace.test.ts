@@ -216,7 +216,8 @@ describe('several APIs', () => {
   });
 
   it('L18: count as one if they share a busy machine', () => {
-    expect(pacesWith(200, Array(3).fill({ machineUtilization: 1 }))).toEqual([170]);
+    const busy = { machineUtilization: 1 };
+    expect(pacesWith(200, [busy, busy, busy])).toEqual([170]);
   });
 
   it('L18: start at the pace that the weakest can take its part of', () => {
