@@ -6,8 +6,11 @@
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. The pages show only runs of the current code.
  *
- * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. Two options print the
- * figures and change no file: `--headline` measures only `sale` and `crowd`, and `--small` tries the set-up with few buyers.
+ * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. The README gets the
+ * ratios to Kafka only if it has finished warming up, which can take 200 rounds.
+ *
+ * Two options print the figures and change no file: `--headline` measures only `sale` and `crowd`,
+ * and `--small` tries the set-up with few buyers.
  */
 import { parseArgs } from 'node:util';
 import { errorMessage, parseChoice, parseInteger } from '@seatlog/runtime';

@@ -42,6 +42,8 @@ export function headline({ sale, crowd, kafka, compose }: Results): string {
   const soldOut = (result: Result | undefined): string =>
     `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold or in an abandoned basket after ${figure(result, 'allTakenMs', wholeSeconds, ' s**')}, and none is sold twice.`;
   const speed = (name: string): string => `**${figure(kafka, name, ratio, ' times**')}`;
+  // A Kafka that is still compiling its code would flatter Seatlog.
+  const isKafkaWarm = kafka?.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
   const rows = [
     [sale, soldOut(sale)],
     [
@@ -49,7 +51,7 @@ export function headline({ sale, crowd, kafka, compose }: Results): string {
       `Without pages or a queue, the shop accepts **${figure(crowd, 'acceptedPerSecond', thousands, ' orders per second**')}.`,
     ],
     [
-      kafka,
+      isKafkaWarm ? kafka : undefined,
       `The broker reads ${speed('readRatio')} and writes ${speed('writeRatio')} as fast as Apache Kafka in its best round.`,
     ],
     [compose, `In Compose, ${soldOut(compose)}`],

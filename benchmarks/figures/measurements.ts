@@ -35,6 +35,7 @@ type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'check'>;
 
 interface KafkaRow {
   readonly pairs: readonly (readonly [own: Round, peer: Round])[];
+  readonly isWarm: boolean;
   readonly bestRecordsPerSecond: { readonly peer: number };
   readonly bestCpuMicros: { readonly peer: number };
 }
@@ -100,6 +101,7 @@ function compare(name: string, row: KafkaRow | undefined, round: number): Run {
   const [own, peer] = row?.pairs[round - 1] ?? [];
   if (row === undefined || own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
   return {
+    [`${name}IsWarm`]: Number(row.isWarm),
     [`${name}Own`]: own.recordsPerSecond,
     [`${name}Peer`]: peer.recordsPerSecond,
     [`${name}PeerBest`]: row.bestRecordsPerSecond.peer,
