@@ -66,7 +66,7 @@ export function readText(file: string): string {
 
 export function readCompose(file: string, variables: Readonly<Record<string, string>> = {}): ComposeFile {
   // These two tags only affect how files are merged.
-  const text = readText(file).replaceAll(/^.*!reset null$|!reset |!override /gm, '');
+  const text = readText(file).replaceAll(/^.*!reset null.*$|!reset |!override /gm, '');
   return parse(interpolate(text, variables), environmentAsText, YAML_OPTIONS) as ComposeFile;
 }
 
