@@ -65,7 +65,7 @@ function showPosition(place: Place, prospect: Prospect): void {
   setTexts({
     caption: texts.ahead,
     figure: formatNumber(peopleAhead(place)),
-    wait: prospect.type === 'turn' ? texts.wait(prospect.from - now, prospect.to - now) : texts.unknown,
+    wait: prospect.type === 'turn' ? texts.wait(prospect.from - now, prospect.to - now) : '',
     number: formatNumber(number),
     seats: seatsLeft === null ? texts.unknown : formatNumber(seatsLeft),
   });

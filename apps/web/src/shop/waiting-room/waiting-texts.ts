@@ -7,6 +7,7 @@ const inQueue = "You're in the queue";
 
 /** These replace the texts of the view `waiting`, which promise a turn. */
 const doubts: Partial<Record<Prospect['type'], { readonly title: string; readonly lead: string }>> = {
+  unknown: { title: inQueue, lead: "We can't estimate your wait right now. This page updates on its own." },
   uncertain: {
     title: inQueue,
     lead: 'The seats may run out before your turn. If some are left, the seat map opens here.',
