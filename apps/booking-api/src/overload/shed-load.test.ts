@@ -172,6 +172,16 @@ describe('admission of requests over sockets', () => {
     }
   });
 
+  it('Q11: does not count the length of a rush against a visitor who asks for a place at its end', async () => {
+    await using api = await apiFixture();
+    const join = vi.spyOn(api.gates.line, 'join');
+    const now = performance.now();
+    using _rush = vi.spyOn(OpenConnections.prototype, 'use').mockReturnValue(now - 20_000);
+    await api.app.inject({ method: 'PUT', url: `/waiting-room/${EVENT}/place` });
+    await api.app.inject({ url: '/events' });
+    expect(join.mock.calls.map(([, { since }]) => since >= now)).toEqual([true, false]);
+  });
+
   it('F70: counts connections on a Node.js whose servers have no handle to hook into', () => {
     const [server, connections] = [new Server(), new OpenConnections()];
     const acceptQueues = new AcceptQueues(systemClock, systemTurns);

@@ -57,7 +57,7 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
   const { gates, health, onRejected } = options;
   const { connections } = adapter;
   const reject = (reply: FastifyReply, track: TrackName, problem: BookingProblem): void => {
-    if (track !== 'waiting' && track !== 'arriving') onRejected(problem.code);
+    if (!isOfQueue(track)) onRejected(problem.code);
     if (reply.sendErrorPage?.(problem.status)) return;
     const { headers, body } = rawResponse(problem);
     const response = reply.hijack().raw;
@@ -85,7 +85,8 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
       return isClosed;
     };
     gates.line.join(track, {
-      since,
+      // `since` assumes that a connection has waited since the rush began, so a long rush would refuse its last visitors.
+      since: isOfQueue(track) ? performance.now() : since,
       start() {
         if (hasLeft()) return false;
         proceed();
@@ -164,6 +165,10 @@ function trackOf(request: FastifyRequest, gates: Gates): TrackName | null {
   if (lane === 'arriving') return lane;
   if (lane === 'waiting') return gates.hasPlace(request) ? lane : 'arriving';
   return `${request.headers.cookie === undefined ? 'program' : lane} ${isReading(request.method) ? 'reads' : 'writes'}`;
+}
+
+function isOfQueue(track: TrackName): boolean {
+  return track === 'waiting' || track === 'arriving';
 }
 
 function laneOf(config: RouteOptions['config']): Lane {
