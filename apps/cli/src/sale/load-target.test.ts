@@ -94,7 +94,10 @@ it('L19 L20 names a slow worker from outside, and the comparison with a fast one
   expect(readFileSync(result.report, 'utf8')).toContain('To confirmation');
   const comparison = await load('compare before after', {}, results);
   expect([comparison.code, comparison.result.ok]).toEqual([99, false]);
-  expect(comparison.beginning).toMatch(/worse: .*confirmed rate.*The settings differ: target/);
+  // Single tests on a busy machine decide nothing about their rates, but the threshold counts on any machine.
+  expect(comparison.beginning).toMatch(
+    /Only the later test missed a threshold: p50 to the confirmation.*The settings differ: target/,
+  );
 });
 
 it('L19 a rate at which the backlog grows is above the limit', { tags: 'long' }, async () => {
