@@ -93,9 +93,8 @@ describe('the checkout', { tags: 'chromium' }, () => {
     const prices = [{ seatId: 'spring-gala:A-4-18', price: total }];
     shop.addFault({ ...reservations, effect: new BookingError(409, 'TOTAL_CHANGED', { total, prices }) });
     // The page reads the basket after a refusal, and a real shop names the same prices there.
-    await page.route('**/basket', async (route) =>
-      route.fulfill({ json: { ...(await (await route.fetch()).json()), seats: prices, total } }),
-    );
+    const basket = await (await page.request.get(`${shop.url}/events/spring-gala/basket`)).json();
+    await page.route('**/basket', (route) => route.fulfill({ json: { ...basket, seats: prices, total } }));
     const expectedTotal = async () =>
       (await Promise.all([page.waitForRequest(/reservations$/), pay(page)]))[0].postDataJSON().expectedTotal;
     expect(await expectedTotal()).toEqual({ amount: 9500, currency: 'EUR' });
