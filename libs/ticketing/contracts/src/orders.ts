@@ -163,7 +163,6 @@ export const listedOrderSchema = z.object({
   seats: z.array(pricedSeatSchema.extend({ description: z.string() })),
 });
 
-export type { OrderDetails } from '@seatlog/booking';
 export type Money = z.infer<typeof moneySchema>;
 export type ReservationRequest = z.infer<typeof reservationRequestSchema>;
 export type AcceptedReservation = z.infer<typeof acceptedReservationSchema>;
