@@ -129,6 +129,23 @@ describe('the checkout', { tags: 'chromium' }, () => {
     expect([...sent].map((request) => request.split(' ')[1])).toEqual(['ctoken_1', 'ctoken_2']);
   });
 
+  it('P16: shows the ticket in its top bar when the payment of another tab has gone through', async () => {
+    const shop = await startShop();
+    const paying = await openPage(shop.url);
+    await chooseSeats(paying, 'A-4-18');
+    const other = await paying.context().newPage();
+    const basket = { token: null, seats: [], challenges: ['o'] };
+    await other.route('**/basket', (route) => route.fulfill({ json: basket }));
+    await other.goto(shop.url);
+    await other.getByRole('link', { name: 'Continue the payment' }).waitFor();
+    await Promise.all([paying.waitForRequest(/reservations$/), pay(paying, 'tok_slow_2000')]);
+    await paying.close();
+    await expect.poll(() => shop.booking.orders.size, poll).toBe(1);
+    basket.challenges = [];
+    await other.evaluate(() => window.dispatchEvent(new Event('online')));
+    await other.getByRole('link', { name: 'My tickets (1)' }).waitFor();
+  });
+
   it('P7: goes to the bank and back, and pays through the Payment Element', async () => {
     const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
     const page = await openPage(shop.url);

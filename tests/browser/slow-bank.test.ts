@@ -42,8 +42,9 @@ const habits: Readonly<Record<string, (page: Page) => Promise<Page>>> = {
     await page.close();
     const link = other.getByRole('link', { name: 'Continue the payment' });
     await link.or(myTickets(other)).first().waitFor();
-    if (await link.isVisible()) await link.click();
-    else await openTicket(other);
+    // The link disappears when the bank answers, which can be in the middle of the click.
+    while (await link.isVisible()) await link.click({ timeout: 5000 }).catch(() => undefined);
+    if (!/\/(payment|tickets)\//.test(other.url())) await openTicket(other);
     return other;
   },
   async authenticates(page) {

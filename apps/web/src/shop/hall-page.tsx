@@ -1,5 +1,5 @@
 /** The seat map, the basket and the payment. */
-import { useSignal } from '@preact/signals';
+import { computed, useSignal } from '@preact/signals';
 import type { HallSnapshot, SeatingPlan, ShopSettings } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
 import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -104,10 +104,13 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     hall.open();
     payment.resume();
     basket.restore(isKnownBuyer());
-    // Only the count in the top bar depends on it, so a failure is not shown.
-    if (isKnownBuyer()) void refreshTickets();
+    // A payment of another tab can end with a ticket. Only the count in the top bar depends on it, so a failure is not shown.
+    const stopCounting = computed(() => basket.challenges.value.length > 0).subscribe((isPaying) => {
+      if (!isPaying && isKnownBuyer()) void refreshTickets();
+    });
     return () => {
       isOpen.current = false;
+      stopCounting();
       hall.close();
       payment.close();
       basket.close();
