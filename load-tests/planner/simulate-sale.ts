@@ -244,7 +244,7 @@ class SaleSimulation {
       now: 1000 * this.#now,
       ordersPerSecond,
       entriesPerSecond: this.#recentRate('admitted'),
-      coreShare: 1,
+      strength: 1,
       utilization,
       isSlow: utilization > 1 || isStrained(this.#load()),
       isProviderSlow: false,

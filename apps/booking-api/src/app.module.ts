@@ -17,6 +17,7 @@ import { PagesModule } from './pages/pages.module.ts';
 import { RecoveryModule } from './recovery/recovery.module.ts';
 import { ReservationsModule } from './reservations/reservations.module.ts';
 import { TicketsModule } from './tickets/tickets.module.ts';
+import { WaitingRoomModule } from './waiting-room/waiting-room.module.ts';
 import { WarmUpService } from './warm-up/warm-up.service.ts';
 
 @Module({
@@ -38,6 +39,7 @@ import { WarmUpService } from './warm-up/warm-up.service.ts';
     PagesModule,
     OverloadModule,
     RecoveryModule,
+    WaitingRoomModule,
   ],
   providers: [
     { provide: APP_FILTER, useClass: ProblemFilter },

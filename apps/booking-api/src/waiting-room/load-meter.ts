@@ -35,6 +35,8 @@ interface Sample {
 /** Measures how busy the shop is, as this process sees it. */
 @Injectable()
 export class LoadMeter {
+  /** Set by the warm-up. */
+  coreSpeed = 1;
   /** Oldest first. */
   #samples: readonly Sample[] = [];
   readonly #api = randomUUID();
@@ -76,6 +78,7 @@ export class LoadMeter {
     return {
       api: this.#api,
       coreShare,
+      coreSpeed: this.coreSpeed,
       utilization: this.#utilization(now, coreShare),
       machineUtilization,
       isSlow: areOrdersSlow || isStrained(this.sale) || this.gates.delayMs > SLOW.lineMs,

@@ -28,7 +28,7 @@ import { WaitingRoomService } from './waiting-room.service.ts';
     VisitorCounter,
     WaitingRoomService,
   ],
-  exports: [EntranceService, QueueLogService, WaitingRoomService],
+  exports: [EntranceService, LoadMeter, QueueLogService, WaitingRoomService],
 })
 export class WaitingRoomModule {
   constructor(gates: Gates, sessions: SessionService, entrance: EntranceService) {

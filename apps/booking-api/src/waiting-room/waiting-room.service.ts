@@ -70,7 +70,7 @@ export class WaitingRoomService {
       admittedPerSecond,
       seatsLeft,
       outlook,
-      poll: pollSchedule(queue?.admittedPerSecond(now, RECENT_PACE_MS) ?? 0, queue?.uncalled),
+      poll: pollSchedule(queue?.admittedPerSecond(now, RECENT_PACE_MS) ?? 0, queue?.uncalled, queue?.pace.strength),
       saleStartsAt: saleStartsAt?.getTime() ?? null,
       now,
     };

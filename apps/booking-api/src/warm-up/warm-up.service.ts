@@ -7,6 +7,8 @@ import { SeatLock } from '@seatlog/seat-lock';
 import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import { LoadMeter } from '../waiting-room/load-meter.ts';
+import { coreSpeedOf } from './core-speed.ts';
 import { rehearse } from './rehearsal.ts';
 
 /** A slow machine rehearses fewer orders, instead of starting later. */
@@ -17,6 +19,7 @@ const RECONNECT_INTERVAL_MS = 60_000;
 /**
  * Makes the first second of a sale as fast as the later ones. The process is ready only after a rehearsal, and it keeps its
  * compiled code and its connections to the brokers through quiet hours. Redis gets its scripts with the connection.
+ * The warm-up also shows how fast the core is, which sets the first pace of a queue.
  */
 @Injectable()
 export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
@@ -25,6 +28,7 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
 
   constructor(
     private readonly seatLock: SeatLock,
+    private readonly load: LoadMeter,
     health: HealthRegistry,
     @InjectKafkaClient() private readonly kafka: KafkaClient,
     @InjectKafkaProducer() private readonly producer: Producer,
@@ -61,11 +65,17 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
   /** A cold shop is better than none, so a failure is only logged. */
   async #rehearse(stopped: AbortSignal): Promise<void> {
     const { configuration, seatLock, kafka, logger } = this;
-    const startedAt = performance.now();
+    const [startedAt, cpu] = [performance.now(), process.threadCpuUsage()];
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_REHEARSAL_MS)]);
     try {
       const orders = await rehearse({ configuration, seatLock, kafka, signal });
-      logger.info({ orders, tookMs: Math.round(performance.now() - startedAt) }, 'warmed up');
+      const { user, system } = process.threadCpuUsage(cpu);
+      const cpuMs = Math.round((user + system) / 1000);
+      this.load.coreSpeed = coreSpeedOf(orders, cpuMs);
+      logger.info(
+        { orders, cpuMs, coreSpeed: this.load.coreSpeed, tookMs: Math.round(performance.now() - startedAt) },
+        'warmed up',
+      );
     } catch (error) {
       const hint = 'A service that the checkout injects needs a stand-in in warm-up/rehearsal.ts, or WARM_UP_ORDERS=0.';
       logger.warn({ error, hint }, 'cannot warm up, so the first orders will be slow');

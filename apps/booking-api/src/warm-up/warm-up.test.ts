@@ -2,6 +2,7 @@ import { SeatLock } from '@seatlog/seat-lock';
 import { expect, it, vi } from 'vitest';
 import { type ApiFixture, apiFixture, get } from '../testing/api-fixture.ts';
 import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
+import { coreSpeedOf } from './core-speed.ts';
 
 const warmUpOf = async ({ app }: ApiFixture) =>
   ((await get(app, '/health/ready')).body['checks'] as Record<string, { status: string }>)['warm-up']?.status;
@@ -46,4 +47,13 @@ it('F73: becomes ready although its rehearsal fails', async () => {
   using _locks = vi.spyOn(SeatLock.prototype, 'acquire').mockRejectedValue(new Error('no Redis'));
   await using api = await apiFixture({ configuration: { WARM_UP_ORDERS: 20, PUBLISH_TIMEOUT_MS: 100 } });
   await expect.poll(() => warmUpOf(api)).toBe('up');
+});
+
+it.each([
+  ['a fast core', 1500, 2000, 1],
+  ['a slow core', 1500, 8000, 0.5],
+  ['a slow core whose time was up', 500, 4000, 0.5],
+  ['any core after too few orders', 20, 8000, 1],
+])('L18: shows the speed of %s', (_name, orders, cpuMs, speed) => {
+  expect(coreSpeedOf(orders, cpuMs)).toBe(speed);
 });

@@ -14,7 +14,7 @@ export class ApiLoads {
   }
 
   /** Any buyer can reach any process, so the weakest and the busiest one decide. */
-  get combined(): Pick<ShopLoad, keyof ShopLoad & keyof ApiLoad> {
+  get combined(): Pick<ShopLoad, 'strength' | (keyof ShopLoad & keyof ApiLoad)> {
     const reports = [...this.#reports.values()];
     const utilizations = reports.map(({ utilization }) => utilization);
     // Processes that share a busy machine cannot all use their spare time, so their loads add up.
@@ -23,7 +23,9 @@ export class ApiLoads {
       Math.max(...reports.map(({ machineUtilization }) => machineUtilization)),
     );
     return {
-      coreShare: Math.min(1, reports.length * Math.min(...reports.map(({ coreShare }) => coreShare))),
+      strength: Math.min(
+        ...reports.map(({ coreSpeed, coreShare }) => coreSpeed * Math.min(1, reports.length * coreShare)),
+      ),
       utilization: Math.max(shared, ...utilizations),
       isSlow: reports.some(({ isSlow }) => isSlow),
       isProviderSlow: reports.some(({ isProviderSlow }) => isProviderSlow),

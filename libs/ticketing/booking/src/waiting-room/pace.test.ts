@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { maxHoldMs, mustPause, nextRound } from './admission.ts';
 import { Pace } from './pace.ts';
-import { pollDelayMs } from './position.ts';
+import { pollDelayMs, pollSchedule } from './position.ts';
 import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
 import { Queue } from './queue.ts';
 
@@ -10,7 +10,7 @@ const SALE = {
   api: (_second: number): number => 200,
   /** At 1, the API's time grows in proportion to its load. At 2/3, it is as measured on two shared cores. */
   exponent: 2 / 3,
-  coreShare: 1,
+  strength: 1,
   entryShare: 0.35,
   workers: 1e6,
   pairs: 1e6,
@@ -24,7 +24,7 @@ const SALE = {
  * takes a basket after a quarter of the shopping time, and every `leaving`th one abandons it.
  */
 function sell(options: Partial<typeof SALE>) {
-  const { shoppingS, api, coreShare, exponent, entryShare, workers, pairs, leaving, perBuyer, seconds } = {
+  const { shoppingS, api, strength, exponent, entryShare, workers, pairs, leaving, perBuyer, seconds } = {
     ...SALE,
     ...options,
   };
@@ -66,7 +66,7 @@ function sell(options: Partial<typeof SALE>) {
       now,
       ordersPerSecond,
       entriesPerSecond,
-      coreShare,
+      strength,
       utilization: Math.min(1, 0.05 + 0.95 * load ** exponent),
       isSlow: paying.length > 0.3 * api(second),
       isProviderSlow: false,
@@ -108,7 +108,7 @@ describe.each([10, 120])('the pace, with a shopping time of %i s', (shoppingS) =
 
   it.each([
     ['a slow API', 70, { api: (): number => 70 }],
-    ['an API with a fifth of a core', 12, { api: (): number => 12, coreShare: 0.2 }],
+    ['an API with a fifth of a core', 12, { api: (): number => 12, strength: 0.2 }],
     ['a quick API', 250, { api: (): number => 250 }],
     ['an API without larger batches', 250, { api: (): number => 250, exponent: 1 }],
     ['an API with cheap entries', 250, { api: (): number => 250, entryShare: 0.2 }],
@@ -147,7 +147,7 @@ it('L18: returns to its pace after an outage', () => {
 describe('an API whose time goes into polls and small batches', () => {
   const load = {
     entriesPerSecond: 0,
-    coreShare: 1,
+    strength: 1,
     utilization: 1,
     isSlow: false,
     isProviderSlow: false,
@@ -188,7 +188,14 @@ describe('an API whose time goes into polls and small batches', () => {
 });
 
 describe('several APIs', () => {
-  const calm = { coreShare: 1, utilization: 0.4, machineUtilization: 0.3, isSlow: false, isProviderSlow: false };
+  const calm = {
+    coreShare: 1,
+    coreSpeed: 1,
+    utilization: 0.4,
+    machineUtilization: 0.3,
+    isSlow: false,
+    isProviderSlow: false,
+  };
 
   /** Returns the pace after each phase of 30 s, in which these APIs together serve `served` buyers per second. */
   function pacesWith(served: number, ...phases: readonly (readonly Partial<typeof calm>[])[]): number[] {
@@ -222,6 +229,11 @@ describe('several APIs', () => {
 
   it('L18: start at the pace that the weakest can take its part of', () => {
     expect(pacesWith(0, [{ coreShare: 0.2 }], [{ coreShare: 0.2 }, {}, {}])).toEqual([16, 48]);
+  });
+
+  it('L18: start slower on slow cores, however many they are, because they may share them', () => {
+    const slow = { coreSpeed: 0.5 };
+    expect(pacesWith(0, [{ ...slow, coreShare: 0.2 }], [slow], [slow, slow, slow])).toEqual([8, 40, 40]);
   });
 });
 
@@ -273,4 +285,8 @@ it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,00
   const rates = Array.from({ length: waiting }, (_, ahead) => 1000 / pollDelayMs(ahead, 150, waiting));
   expect(rates.reduce((a, b) => a + b)).toBeLessThan(1000);
   expect(goneMs(waiting)).toBeGreaterThan(CHECK_IN_MS + maxPollMs(waiting));
+});
+
+it('Q10: the buyers of a weak shop expect a slower queue, and poll less often', () => {
+  expect([1, 0.1].map((strength) => Math.round(pollSchedule(5, 2500, strength).msPerPlace))).toEqual([11, 111]);
 });

@@ -7,7 +7,7 @@
  */
 import type { ApiLoad } from './queue-record.ts';
 
-/** Orders per second before the shop has shown what it can take, if its APIs have at least one core. */
+/** Orders per second before the shop has shown what it can take, if its APIs have at least one fast core. */
 const START_PACE = 80;
 const MIN_PACE = 5;
 /** Entering the shop is this share of the work of a purchase. It shows the effect of a new pace within seconds. */
@@ -26,7 +26,9 @@ const MIN_PROBE_MS = 30_000;
 /** So many new visitors cost as much as a whole purchase. They take at most `maxShare` of the pace. */
 const ARRIVALS = { perOrder: 6, maxShare: 0.8 };
 
-export interface ShopLoad extends Omit<ApiLoad, 'api' | 'machineUtilization'> {
+export interface ShopLoad extends Omit<ApiLoad, 'api' | 'machineUtilization' | 'coreShare' | 'coreSpeed'> {
+  /** How much of a fast core the APIs have together, up to 1. */
+  readonly strength: number;
   readonly now: number;
   /** Recent paid orders. */
   readonly ordersPerSecond: number;
@@ -44,6 +46,7 @@ export class Pace {
   /** The orders per second for which buyers should be admitted. */
   perSecond = START_PACE;
   limit: PaceLimit = 'growth';
+  strength = 1;
   /** What the shop served when it was last slow. */
   #ceiling: { readonly perSecond: number; readonly at: number; readonly limit: PaceLimit } | null = null;
   #places = 0;
@@ -63,7 +66,8 @@ export class Pace {
     const { now, places = 0 } = load;
     const seconds = this.#adjustedAt === null ? 1 : (now - this.#adjustedAt) / 1000;
     if (seconds < 1) return;
-    const start = START_PACE * load.coreShare;
+    this.strength = load.strength;
+    const start = START_PACE * load.strength;
     if (this.#adjustedAt === null) this.perSecond = start;
     [this.#arrivals, this.#places, this.#adjustedAt] = [(places - this.#places) / seconds, places, now];
     const limit = slowPart(load);
@@ -78,7 +82,7 @@ export class Pace {
     const served = load.confirmedPerSecond ?? load.ordersPerSecond;
     const target = CATCH_UP_SHARE * served;
     const next = Math.min(target, this.perSecond + APPROACH * (target - this.perSecond));
-    this.perSecond = Math.max(MIN_PACE * load.coreShare, CATCH_UP_SHARE * this.perSecond, next);
+    this.perSecond = Math.max(MIN_PACE * load.strength, CATCH_UP_SHARE * this.perSecond, next);
     this.limit = limit;
     // While the pace still falls by whole steps, the cause may be a stall, which says nothing about what the shop can take.
     if (this.perSecond <= target) this.#ceiling = { perSecond: served, at: load.now, limit };

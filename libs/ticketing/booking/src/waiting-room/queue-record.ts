@@ -21,6 +21,8 @@ const apiLoadSchema = z.object({
   api: z.string(),
   /** How much of a core the process may use, up to 1. */
   coreShare: z.number().positive(),
+  /** The speed of that core in the warm-up of the process, up to 1 for a fast one. */
+  coreSpeed: z.number().positive(),
   /** The share of its time in which the process has worked or waited for a core, and the busy share of its machine. */
   utilization: z.number(),
   machineUtilization: z.number(),
