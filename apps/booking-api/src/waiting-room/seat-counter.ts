@@ -21,13 +21,14 @@ interface Counted extends SeatCounts {
 interface Count {
   result: Promise<Counted | null>;
   expiresAt: number;
+  /** The latest count that has succeeded. */
+  known?: Counted | undefined;
 }
 
 /** Counts the free and the held seats of the events that have a queue. */
 @Injectable()
 export class SeatCounter {
   readonly #counts = new WeakMap<Queue, Count>();
-  readonly #perBuyer = new WeakMap<Queue, number | undefined>();
 
   constructor(
     private readonly seatLock: SeatLock,
@@ -42,27 +43,26 @@ export class SeatCounter {
     const latest = this.#counts.get(queue);
     const now = Date.now();
     if (latest !== undefined && now < latest.expiresAt) return latest.result;
-    const result = this.#read(entry, latest?.result).catch((error: unknown) => {
+    const result = this.#read(entry, latest?.known).catch((error: unknown) => {
       this.logger.warn({ cause: errorMessage(error) }, 'cannot count the free seats, so nobody is admitted');
       return null;
     });
-    this.#counts.set(queue, { result: latest?.result ?? result, expiresAt: Infinity });
+    this.#counts.set(queue, { result, ...latest, expiresAt: Infinity });
     void result.then((counts) => {
       const plentyMs = Math.min(PLENTY.maxMs, PLENTY.msPerFreeSeat * (counts?.free ?? 0));
       const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS, plentyMs);
-      this.#counts.set(queue, { result, expiresAt });
-      this.#perBuyer.set(queue, counts?.perBuyer);
+      this.#counts.set(queue, { result, expiresAt, known: counts ?? latest?.known });
     });
     return latest?.result ?? result;
   }
 
   /** Of the latest count. Never waits for Redis. */
   perBuyer(queue: Queue): number | undefined {
-    return this.#perBuyer.get(queue);
+    return this.#counts.get(queue)?.known?.perBuyer;
   }
 
   /** Returns null after Redis has lost its data, because all seats then appear to be free. */
-  async #read({ event, seats, parkedSeats }: CatalogueEntry, previous?: Count['result']): Promise<Counted | null> {
+  async #read({ event, seats, parkedSeats }: CatalogueEntry, before?: Counted): Promise<Counted | null> {
     const at = Date.now();
     const seatIds = seats.map(({ seatId }) => seatId).filter((seatId) => !parkedSeats.has(seatId));
     const states = await this.seatLock.readSeats(seatIds);
@@ -70,7 +70,7 @@ export class SeatCounter {
     const free = states.filter(({ state }) => state === 'FREE').length;
     const held = states.filter((seat) => seat.state === 'HELD');
     const deadlines = new Map(held.map(({ sessionId, lockedUntil }) => [sessionId, lockedUntil]));
-    const [holders, before] = [new Set(deadlines.keys()), await previous];
+    const holders = new Set(deadlines.keys());
     const ended = new Set(before?.expired);
     for (const [sessionId, deadline] of before?.deadlines ?? []) if (deadline <= Date.now()) ended.add(sessionId);
     const perBuyer = holders.size >= MIN_HOLDERS ? held.length / holders.size : before?.perBuyer;
