@@ -3,7 +3,7 @@ import { admissionCount, isCrowd, isStrained, nextRound, type RoundFacts } from 
 import { draw } from './draw.ts';
 import { applyQueueRecord, MAX_QUEUE_AGE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
-import type { QueueRecord } from './queue-record.ts';
+import { type QueueRecord, queueRecordSchema } from './queue-record.ts';
 
 const fields = { eventId: 'gala', queueId: 1, at: 0 };
 const opened = { type: 'Opened', ...fields, draw: null } as const;
@@ -288,6 +288,21 @@ describe('the operator’s limit', () => {
   it('Q12: replaces the configured one until it is removed', () => {
     expect(nextRound(replay(...three, limited(2)), facts)).toMatchObject({ numbers: [1, 2] });
     expect(nextRound(replay(...three, limited(2), limited(null)), facts)).toMatchObject({ numbers: [1] });
+  });
+
+  it('Q12: passes to the queue that replaces an old one', () => {
+    const control = { isPaused: true, maxPace: 2 };
+    const successor = { ...opened, queueId: MAX_QUEUE_AGE_MS + 2, control };
+    expect(replay(opened, limited(2), successor)).toMatchObject({ id: successor.queueId, control });
+  });
+
+  it('Q12: is read from stored records, like the pace', () => {
+    const stored = [
+      '{"type":"Controlled","eventId":"gala","queueId":1,"at":0,"control":{"isPaused":true,"maxPace":7}}',
+      '{"type":"Present","eventId":"gala","queueId":1,"at":0,"numbers":[],"load":{"api":"a","coreShare":0.5,"coreSpeed":0.5,"utilization":0.1,"machineUtilization":0.1,"isSlow":false,"isProviderSlow":false,"confirmedPerSecond":null}}',
+    ];
+    const { control, pace } = replay(opened, ...stored.map((text) => queueRecordSchema.parse(JSON.parse(text))));
+    expect([control, pace.perSecond]).toEqual([{ isPaused: true, maxPace: 7 }, 20]);
   });
 
   it('Q12: keeps an empty queue open', () => {
