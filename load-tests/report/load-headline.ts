@@ -64,13 +64,17 @@ export function failedChecks({ verdict, violations, shop }: Attempt): string[] {
 
 /** Empty if nothing failed. Every headline has it, so that no other finding hides a refusal. */
 function refusalSentence(attempt: Attempt): string {
-  const [buyers, [main]] = [loadReaders.failedBuyers(attempt), attempt.failures ?? []];
+  // A fan fails if the ticket of a lost order never comes. The headline names that loss, and no refusal has caused it.
+  const lost = attempt.rehearsal ? (attempt.verdict.lost?.found ?? 0) : 0;
+  const [buyers, [main]] = [loadReaders.failedBuyers(attempt) - lost, attempt.failures ?? []];
   const otherReason = attempt.figures['queuedBuyers']
     ? 'the waiting room did not admit them in time'
     : 'other buyers kept taking the seats that they chose';
   const unanswered = attempt.figures['noResponseBuyers'] ?? 0;
-  const some = (count: number): string =>
-    `${formatNumber(count)} of ${plural(attempt.counts.offered, 'buyer')} (${formatPercent(count / attempt.counts.offered)})`;
+  const some = (count: number): string => {
+    const share = count / attempt.counts.offered;
+    return `${formatNumber(count)} of ${plural(attempt.counts.offered, 'buyer')} (${share < 0.01 ? 'under 1 %' : formatPercent(share)})`;
+  };
   if (unanswered > 0) {
     const [isSilence, others] = [({ reason }: Failure) => SILENT_REASONS.includes(reason), buyers - unanswered];
     const [silence, other] = [attempt.failures?.find(isSilence), attempt.failures?.find((one) => !isSilence(one))];

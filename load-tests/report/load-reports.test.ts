@@ -31,7 +31,7 @@ it.each<[Partial<Attempt>, number, RegExp]>([
   [
     { failures, figures: { requests: 9000, failedBuyers: 3 } },
     0,
-    /^The shop accepted.* 3 of 10,000 buyers .* it is full\.\n/,
+    /^The shop accepted.* 3 of 10,000 buyers \(under 1 %\) failed: it is full\.\n/,
   ],
   [{ failures, bottleneck }, 0, /^Orders waited.* 3 requests failed: it is full\.\n/],
   [
@@ -125,6 +125,10 @@ it.each<[Partial<Attempt>, RegExp]>([
       shop: { ...lost.shop, acks: ['1'] },
     },
     /does not show that acks=1 is safe\. The queue/,
+  ],
+  [
+    { ...fans({ failedBuyers: 2 }), ...lost, failures },
+    /^unexpected: 2 accepted orders were lost with acks=all\. 3 requests failed: it is full/,
   ],
 ])('L8 a rehearsal begins with what its fans found: %#', (attempt, expected) => {
   const { type, text, detail } = headline(summarizeRun(loadTest(attempt)));
