@@ -134,7 +134,7 @@ export const configurationSchema = z
       'Number of open connections above which idle ones are closed, and requests get 503 if none is idle.',
     ),
     WARM_UP_ORDERS: limit(1500).describe(
-      'Number of orders that the service rehearses when it starts, without storing them, or 0 for no warm-up.',
+      'Number of orders with which the service warms up when it starts, without storing them, or 0 for none.',
     ),
     WAITING_ROOM: field
       .choice(['auto', 'off'])

@@ -33,7 +33,7 @@ export const configurationSchema = z.object({
   WARM_UP_ORDERS: field
     .integer({ min: 0 })
     .default(1500)
-    .describe('Number of orders that the service rehearses when it starts, without storing them, or 0 for no warm-up.'),
+    .describe('Number of orders with which the service warms up when it starts, without storing them, or 0 for none.'),
   PAYMENT_WEBHOOK_URL: field.httpUrl
     .optional()
     .describe('URL to which the simulated provider sends webhooks: /webhooks/payments of the booking API.'),
