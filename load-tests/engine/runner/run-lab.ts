@@ -142,11 +142,12 @@ class Runner {
 
   #takeTurns(): Promise<void> {
     const run = this.#folder.read();
+    const isOverload = run.attempts.every(({ saturated }) => saturated);
     return takeTurns(run, {
       elapsedMs: () => Math.round(performance.now() - this.#startedAt),
       takeTurn: (cell) => {
         this.#options.signal.throwIfAborted();
-        const turn = this.#warmTrials.get(cell)?.takeTurn?.();
+        const turn = this.#warmTrials.get(cell)?.takeTurn?.(isOverload);
         if (turn === undefined) throw new Error(`${cell} has no trial that can take a turn`);
         return abortable(turn, this.#options.signal);
       },

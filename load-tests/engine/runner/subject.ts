@@ -78,6 +78,9 @@ export interface Trial extends AsyncDisposable {
    * cores that each used in its busiest seconds.
    */
   evaluate(cpuMs: ReadonlyMap<string, number>, peakCores: ReadonlyMap<string, number>): Promise<Measurement>;
-  /** Generates a short load after `evaluate`, and resolves when all its work is done. */
-  takeTurn?(): Promise<Turn['figures']>;
+  /**
+   * Generates a short load after `evaluate`, and resolves when all its work is done. `isOverload` tells that no value of the
+   * list has kept up in its test.
+   */
+  takeTurn?(isOverload: boolean): Promise<Turn['figures']>;
 }

@@ -6,6 +6,8 @@ import { outcomeOf } from '../statistics/load-figures.ts';
 import { rankValues } from '../statistics/rank-values.ts';
 
 const MAX_ROUNDS = 100;
+/** The shops are still warming up in the first turns, and one of them can be ahead. */
+const MIN_SHORT_ROUNDS = 6;
 
 export interface TurnPorts {
   /** Since the start of the run. */
@@ -36,12 +38,13 @@ export async function takeTurns(run: Run, ports: TurnPorts): Promise<void> {
   for (let round = 1; round <= MAX_ROUNDS; round += 1) {
     const roundMs = (ports.elapsedMs() - beganMs) / Math.max(1, round - 1);
     if (ports.elapsedMs() + roundMs > limitMs) return;
-    for (const { cell } of orderOf(run.plan, round)) {
+    // The order stays the same, so that all shops rest equally long. A shop is slower right after its own turn.
+    for (const { cell } of run.plan.order) {
       const startMs = ports.elapsedMs();
       turns.push({ round, cell, figures: await ports.takeTurn(cell), startMs, endMs: ports.elapsedMs() });
     }
     ports.onRound(turns);
-    if (rankValues({ ...run, turns })?.open === undefined) return;
+    if (round >= MIN_SHORT_ROUNDS && rankValues({ ...run, turns })?.open === undefined) return;
   }
 }
 

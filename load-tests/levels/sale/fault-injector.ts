@@ -103,6 +103,12 @@ export class FaultInjector implements Disposable {
     return this.#target && this.#faults.map(victimOf).includes('broker') ? this.#target.smallestIsr() : null;
   }
 
+  /** Stops those of these processes that are running, and does not restart them. */
+  async keepDown(names: readonly string[]): Promise<void> {
+    const running = this.#processes.filter(({ status }) => status.state === 'running' && names.includes(status.name));
+    await Promise.all(running.map((process) => process.stop()));
+  }
+
   [Symbol.dispose](): void {
     this.#stopping.abort();
     this.#target?.[Symbol.dispose]();

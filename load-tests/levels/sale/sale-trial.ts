@@ -45,6 +45,8 @@ const SAMPLE_CONNECTIONS = 4;
 const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
 const CROWD_SESSIONS = 50;
+/** These give way to the orders of a spike. Waiting for their backlog after each turn would take longer than the turns. */
+const BACKGROUND_SERVICES = ['refund-notifier', 'event-statistics', 'console'];
 
 export class SaleTrial implements Trial {
   readonly #resources = new AsyncDisposableStack();
@@ -148,9 +150,11 @@ export class SaleTrial implements Trial {
     return { shop: this.#shopSettings(false), ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
   }
 
-  takeTurn(): Promise<Turn['figures']> {
+  async takeTurn(isOverload: boolean): Promise<Turn['figures']> {
     this.#load.generator.onEvent = () => undefined;
-    return this.#turns.take();
+    this.#faults.onMessage = () => undefined;
+    if (isOverload) await this.#faults.keepDown(BACKGROUND_SERVICES);
+    return this.#turns.take(isOverload, this.#context.signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

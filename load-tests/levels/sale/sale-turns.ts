@@ -11,14 +11,15 @@ import { median } from '../../engine/statistics/median.ts';
 import { plural } from '../../engine/statistics/numbers.ts';
 import type { DatabaseClock } from './database-clock.ts';
 import { placeOpeningOrder } from './opening-order.ts';
-import type { SaleLoad } from './sale-load.ts';
+import { type SaleLoad, settle } from './sale-load.ts';
 import { seatsFor } from './sale-stack.ts';
 import { storedDecisions } from './stored-decisions.ts';
 import { createVenue, type Venue } from './venue.ts';
 
 /** A turn lasts one second, or longer until it has this many buyers. */
 const MIN_BUYERS = 50;
-const TURNS_PER_HALL = 12;
+const TURNS_PER_HALL = 16;
+const MAX_STALL_MS = 60_000;
 /** A rate is measured up to this share of the orders, because a few late ones would otherwise determine it. */
 const TIMED_SHARE = 0.9;
 
@@ -38,25 +39,34 @@ export class SaleTurns {
     this.#seconds = Math.min(settings.seconds, Math.ceil(MIN_BUYERS / Number(settings.rate)));
   }
 
-  /** Resolves when the shop has no work left, so that its backlog does not run in the turn of another shop. */
-  async take(): Promise<Turn['figures']> {
+  /**
+   * Resolves when the shop has no work left, so that its backlog does not run in the turn of another shop. With
+   * `isOverload`, the background services must be down, so the work ends with the last decision.
+   */
+  async take(isOverload: boolean, signal: AbortSignal): Promise<Turn['figures']> {
     const eventId = `turns-${Math.floor(this.#taken / TURNS_PER_HALL) + 1}`;
     if (this.#taken++ % TURNS_PER_HALL === 0)
       await this.#open(createVenue(eventId, seatsFor(this.#settings, TURNS_PER_HALL * this.#seconds)));
     await waitUntilSettled();
     const rate = Number(this.#settings.rate);
+    const source = storedDecisions(this.#endpoints.databaseUrl, eventId, this.#clock);
     const { orders, counts, otherRequests } = await this.#load.generator.call(
       'offer',
       'measurement',
       rate,
       this.#seconds,
     );
-    const isIdle = await waitUntilIdle(this.#endpoints);
-    const decisions = await storedDecisions(this.#endpoints.databaseUrl, eventId, this.#clock).read(orders);
-    const decided = orders.flatMap(({ orderId, orderedAt }) => {
-      const at = decisions.get(orderId)?.at;
-      return at === undefined ? [] : { at, ms: at - orderedAt };
-    });
+    let decided: { readonly at: number; readonly ms: number }[] = [];
+    const count = async (): Promise<number> => {
+      const decisions = await source.read(orders);
+      decided = orders.flatMap(({ orderId, orderedAt }) => {
+        const at = decisions.get(orderId)?.at;
+        return at === undefined ? [] : { at, ms: at - orderedAt };
+      });
+      return decided.length;
+    };
+    await settle({ count }, orders.length, MAX_STALL_MS, signal);
+    const isIdle = isOverload || (await waitUntilIdle(this.#endpoints));
     if (!isIdle || decided.length < orders.length)
       throw new CommandError(
         `A shop did not finish its turn, and decided ${decided.length} of ${plural(orders.length, 'accepted order')}. Use --repeats 3, which audits every test.`,
