@@ -1179,6 +1179,9 @@ channels:
                 coreShare:
                   type: number
                   exclusiveMinimum: 0
+                coreSpeed:
+                  type: number
+                  exclusiveMinimum: 0
                 utilization:
                   type: number
                 machineUtilization:
@@ -1194,6 +1197,7 @@ channels:
               required:
                 - api
                 - coreShare
+                - coreSpeed
                 - utilization
                 - machineUtilization
                 - isSlow
