@@ -36,13 +36,23 @@ export function foldedTable(label: string, table: Table): Markup {
 /** Keeps each number on one line with its unit. */
 export const unbrokenUnits = (text: string): string => text.replace(/(?<=\d) (?=m?s\b|%)/g, '\u00a0');
 
+/** Keeps the name of each flag on one line, because a browser would break it after any hyphen. */
+export function unbrokenFlags(text: string): Content {
+  return text
+    .split(/(--[a-z][a-z\d-]*)/)
+    .map((part, index) => (index % 2 === 0 ? part : html`<span class="flag">${part}</span>`));
+}
+
 /** Marks what is between backticks as code. */
 export function withCode(text: string): Content {
-  return text.split('`').map((part, index) => (index % 2 === 0 ? part : html`<code>${part}</code>`));
+  return text
+    .split('`')
+    .map(unbrokenFlags)
+    .map((part, index) => (index % 2 === 0 ? part : html`<code>${part}</code>`));
 }
 
 export function list(items: readonly string[]): Content {
-  return items.length > 0 && html`<ul>${items.map((item) => html`<li>${item}`)}</ul>`;
+  return items.length > 0 && html`<ul>${items.map((item) => html`<li>${unbrokenFlags(item)}`)}</ul>`;
 }
 
 export interface SectionOptions {
