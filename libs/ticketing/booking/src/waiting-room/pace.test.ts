@@ -251,8 +251,10 @@ it('Q5: offers the last single seat only when no shopper is filling a basket', (
   const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
   const facts = { now: 1000, seats, isPaused: false, pace: 80, ...limits };
   expect(nextRound(queue, facts)).toMatchObject({ phase: 'last-seats', numbers: [] });
-  queue.apply({ type: 'Ordered', ...fields, sessionId: 'ann', orderId: 'one seat' });
-  expect(nextRound(queue, facts)).toMatchObject({ numbers: [2] });
+  queue.apply({ type: 'Ordered', ...fields, at: 1500, sessionId: 'ann', orderId: 'order' });
+  // Only a count from after the order shows whether it has left that seat.
+  expect(nextRound(queue, { ...facts, now: 2000 })).toMatchObject({ phase: 'last-seats', numbers: [] });
+  expect(nextRound(queue, { ...facts, now: 2000, seats: { ...seats, at: 2000 } })).toMatchObject({ numbers: [2] });
 });
 
 it('Q5: admits one buyer for the last pair if the baskets so far were a little smaller', () => {

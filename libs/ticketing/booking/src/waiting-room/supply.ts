@@ -38,9 +38,10 @@ export function supplyOf(admitted: Shoppers, seats: SeatCounts, now: number): Su
   // The seats of those who had a basket at the count are not among the free ones.
   const choosing = withoutBasket + admitted.ordersSince(seats.at, holders);
   const kept = Math.floor((1 + CHOOSING_MARGIN) * choosing);
-  // A shopper who has one seat in the basket probably wants the last one too.
-  const lastSeat = shoppers > withoutBasket ? 0 : Math.min(free, 1);
-  const missingOrders = unsold / perBuyer - admitted.ordersSince(seats.at);
+  const uncountedOrders = admitted.ordersSince(seats.at);
+  // A shopper who has one seat in the basket probably wants the last one too, and may have ordered it since the count.
+  const lastSeat = shoppers > withoutBasket || uncountedOrders > 0 ? 0 : Math.min(free, 1);
+  const missingOrders = unsold / perBuyer - uncountedOrders;
   return {
     shoppers,
     vacancies: Math.max(Math.floor(free / perBuyer), lastSeat) - kept,
