@@ -138,9 +138,12 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await other.route('**/basket', (route) => route.fulfill({ json: basket }));
     await other.goto(shop.url);
     await other.getByRole('link', { name: 'Continue the payment' }).waitFor();
-    await Promise.all([paying.waitForRequest(/reservations$/), pay(paying, 'tok_slow_2000')]);
+    // The shop accepts the order, but its tab closes without the response.
+    const accepted = Promise.withResolvers();
+    await paying.route('**/events/*/reservations', (route) => accepted.resolve(route.fetch()));
+    await Promise.all([accepted.promise, pay(paying)]);
     await paying.close();
-    await expect.poll(() => shop.booking.orders.size, poll).toBe(1);
+    expect(shop.booking.orders.size).toBe(1);
     basket.challenges = [];
     await other.evaluate(() => window.dispatchEvent(new Event('online')));
     await other.getByRole('link', { name: 'My tickets (1)' }).waitFor();

@@ -96,8 +96,14 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await api.place('DELETE', await openQueue('stall'), 'stall');
     const closed = await openPage(url);
     await chooseSeats(closed, 'A-1-1', 'A-1-2');
+    await expect
+      .poll(() => closed.evaluate(async () => (await fetch('/events/stall/basket')).json()))
+      .toHaveProperty('seats.length', 2);
     const next = await openPage(url);
     await next.getByText('People ahead of you 0').waitFor();
+    // A round uses the count of an earlier one. Until that has the basket, the end of the turn would admit the next buyer.
+    const rounds = () => stack.metric('booking-api', 'booking_admission_rounds_total', { limit: 'seats' });
+    await expect.poll(rounds).toBeGreaterThan((await rounds()) + 2);
     await closed.evaluate(() => fetch('/waiting-room/stall/place', { method: 'DELETE' }));
     const page = await closed.context().newPage();
     await closed.close({ runBeforeUnload: true });
