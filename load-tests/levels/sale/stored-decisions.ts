@@ -26,9 +26,9 @@ export function storedDecisions(databaseUrl: string, eventId: string, clock: Dat
 
     async read(orders): Promise<Decisions> {
       const ms = (time: string): string => `(extract(epoch FROM ${time}) * 1000)::float8`;
-      const text = `SELECT id, status, ${ms(DECIDED_AT)} AS at, ${ms('settled_at')} AS row ${DECIDED}`;
-      const { rows } = await query(databaseUrl, text, [eventId]);
+      const text = `SELECT id, status, ${ms(DECIDED_AT)} AS at, ${ms('settled_at')} AS row ${DECIDED} AND id = ANY($2)`;
       const orderedAt = new Map(orders.map((order) => [order.orderId, order.orderedAt]));
+      const { rows } = await query(databaseUrl, text, [eventId, [...orderedAt.keys()]]);
       const convert = (time: unknown, id: unknown): number =>
         clock.convert(Number(time), orderedAt.get(String(id)) ?? 0);
       return new Map(
