@@ -165,7 +165,11 @@ it.each([
   [[400, 620, 450, 560], /^It is undecided.*0\.\d\d to 1\.\d\d times.*About \d+ rounds instead of 4.*`--for \dm`/s],
   [[300, 320, 310, 305], /^--partitions 12 is fastest: the acknowledged rate is 500\/s, against 308\/s/],
 ])('L8 turns of %j against 500 per second outweigh the first tests', (rates, sentence) => {
-  const run = syntheticList({ partitions: [12, 13] }, ({ place }) => ({ ...saturated(300 * place), bottleneck }));
+  const run = syntheticList({ partitions: [12, 13] }, ({ place }) => ({
+    ...saturated(300 * place),
+    saturated: true,
+    bottleneck,
+  }));
   const turns = rates.flatMap((rate, index) =>
     run.plan.cells.map(({ cell }, place) => ({
       ...{ cell, round: index + 1, startMs: 9000 * index, endMs: 9000 * (index + 1) },
@@ -176,4 +180,5 @@ it.each([
   const page = htmlReport(summarizeRun({ ...run, turns }));
   expect(page.match(/waiting is this machine/g)).toHaveLength(1);
   expect(page.includes('rate in each round')).toBe(rates.length > 0);
+  expect(page.includes('ran without statistics')).toBe(rates.length > 0);
 });

@@ -120,10 +120,13 @@ export function listNotes(load: LoadPlan, summary: RunSummary): string[] {
       const missed = !load.findsLimit && judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
       return missed && [missed.name, `a threshold was missed: ${thresholdText(missed)}`];
     }),
-    ...(summary.turns
+    ...(summary.turns?.length
       ? [
           'Single tests differ by chance, so the answer comes from short turns. Each begins in a warm shop without a backlog, so it can be faster than a whole test.',
         ]
+      : []),
+    ...(summary.turns?.length && values.every(({ attempt }) => attempt.saturated)
+      ? ['All shops were overloaded, so their turns ran without statistics, refund notices and the console.']
       : []),
   ];
 }
