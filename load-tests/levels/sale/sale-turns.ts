@@ -18,7 +18,9 @@ import { createVenue, type Venue } from './venue.ts';
 
 /** A turn lasts one second, or longer until it has this many buyers. */
 const MIN_BUYERS = 50;
-const TURNS_PER_HALL = 16;
+/** Opening a hall takes as long as two turns, so one hall lasts for most comparisons. */
+const TURNS_PER_HALL = 24;
+const POLL_MS = 60;
 const MAX_STALL_MS = 60_000;
 /** A rate is measured up to this share of the orders, because a few late ones would otherwise determine it. */
 const TIMED_SHARE = 0.9;
@@ -65,7 +67,7 @@ export class SaleTurns {
       });
       return decided.length;
     };
-    await settle({ count }, orders.length, MAX_STALL_MS, signal);
+    await settle({ count }, orders.length, MAX_STALL_MS, signal, POLL_MS);
     const isIdle = isOverload || (await waitUntilIdle(this.#endpoints));
     if (!isIdle || decided.length < orders.length)
       throw new CommandError(
