@@ -258,6 +258,8 @@ export interface Turn extends Pick<PlannedAttempt, 'round' | 'cell'> {
   /** Since the start of the run. A turn ends when its shop is idle again. */
   readonly startMs: number;
   readonly endMs: number;
+  /** Whether the time of the comparison was up after this round. */
+  readonly isLast?: boolean;
 }
 
 /** Everything that a report needs. */

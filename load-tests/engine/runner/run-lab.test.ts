@@ -109,8 +109,8 @@ describe('the runner', () => {
   });
 
   it.each([
-    [Infinity, 0, { answer: 'better', rounds: 6 }],
-    [6, 130, { answer: 'undecided', rounds: 2 }],
+    [Infinity, 0, { answer: 'better', rounds: 3 }],
+    [10, 130, { answer: 'undecided', rounds: 2 }],
   ])('keeps the shops of a list open for their turns; Ctrl-C in turn %d exits with %d', async (last, code, answer) => {
     const { plan } = syntheticList({ partitions: [1, 2], rate: [100] });
     const folder = RunFolder.create(plan, join(createRun({}).path, '..'));
@@ -123,7 +123,7 @@ describe('the runner', () => {
       [Symbol.asyncDispose]: async () => void steps.push('stop'),
     });
     expect(await run(folder, trial, { signal: stop.signal })).toBe(code);
-    expect(steps.join(' ')).toBe(`${'1 2 '.repeat(code === 0 ? 6 : 3)}stop stop`);
+    expect(steps.join(' ')).toBe(`${'1 2 '.repeat(5)}stop stop`);
     expect(rankValues(folder.read())).toMatchObject(answer);
   });
 

@@ -152,6 +152,8 @@ class Runner {
         return abortable(turn, this.#options.signal);
       },
       onRound: (turns) => {
+        if (turns.length === 0)
+          return this.#emit({ type: 'progress', message: 'warming the shops up for their turns' });
         this.#folder.write('turns.json', JSON.stringify({ turns }));
         this.#emit({ type: 'progress', message: this.#options.answerSoFar({ ...run, turns }) });
       },

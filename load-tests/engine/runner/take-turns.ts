@@ -6,15 +6,15 @@ import { outcomeOf } from '../statistics/load-figures.ts';
 import { rankValues } from '../statistics/rank-values.ts';
 
 const MAX_ROUNDS = 100;
-/** The shops are still warming up in the first turns, and one of them can be ahead. */
-const MIN_SHORT_ROUNDS = 6;
+/** These rounds do not count. The shop that had its test first has rested longest, and is much slower in them. */
+const WARM_UP_ROUNDS = 2;
 
 export interface TurnPorts {
   /** Since the start of the run. */
   elapsedMs(): number;
   /** Returns the figures of a short turn in the warm shop of a value. */
   takeTurn(cell: string): Promise<Turn['figures']>;
-  /** Gets all turns so far. */
+  /** Gets all turns that count so far. */
   onRound(turns: readonly Turn[]): void;
 }
 
@@ -35,16 +35,19 @@ export async function takeTurns(run: Run, ports: TurnPorts): Promise<void> {
   if (!mayGoOn(run)) return;
   const turns: Turn[] = [];
   const [beganMs, limitMs] = [ports.elapsedMs(), run.plan.load?.compareForMs ?? 0];
-  for (let round = 1; round <= MAX_ROUNDS; round += 1) {
-    const roundMs = (ports.elapsedMs() - beganMs) / Math.max(1, round - 1);
-    if (ports.elapsedMs() + roundMs > limitMs) return;
+  let isLast = beganMs > limitMs;
+  for (let round = 1 - WARM_UP_ROUNDS; !isLast; round += 1) {
+    const taken: Turn[] = [];
     // The order stays the same, so that all shops rest equally long. A shop is slower right after its own turn.
     for (const { cell } of run.plan.order) {
       const startMs = ports.elapsedMs();
-      turns.push({ round, cell, figures: await ports.takeTurn(cell), startMs, endMs: ports.elapsedMs() });
+      taken.push({ round, cell, figures: await ports.takeTurn(cell), startMs, endMs: ports.elapsedMs() });
     }
+    const roundMs = (ports.elapsedMs() - beganMs) / (round + WARM_UP_ROUNDS);
+    isLast = round === MAX_ROUNDS || ports.elapsedMs() + roundMs > limitMs;
+    if (round > 0) turns.push(...taken.map((turn) => ({ ...turn, isLast })));
     ports.onRound(turns);
-    if (round >= MIN_SHORT_ROUNDS && rankValues({ ...run, turns })?.open === undefined) return;
+    if (round >= MIN_SAMPLES && rankValues({ ...run, turns })?.open === undefined) return;
   }
 }
 

@@ -47,7 +47,12 @@ export function rankValues({ plan, attempts, turns = [] }: Omit<Run, 'capacities
   );
   if (values.some((value) => value.attempts.length === 0)) return null;
   const questions = (values.length * (values.length - 1)) / 2;
-  const design: Design = { samples: 'turns', questions, isSequential: plan.load?.compareForMs !== undefined };
+  const design: Design = {
+    samples: 'turns',
+    questions,
+    isSequential: plan.load?.compareForMs !== undefined,
+    isLastLook: turns.at(-1)?.isLast === true,
+  };
   const pairs = values.flatMap((from) => values.flatMap((to) => (to === from ? [] : (pairOf(from, to, design) ?? []))));
   const wins = pairs.filter(({ deciding }) => deciding.answer === 'better');
   const leaders = values.filter((value) => !wins.some(({ from }) => from === value));

@@ -21,6 +21,11 @@ export const MIN_SAMPLES = 3;
 const RISK = 0.05;
 /** Successive looks share most of their samples, so all looks of a comparison risk about as much as this many separate ones. */
 const LOOKS = 4;
+/**
+ * The risk of a false "same" at one look. Only a long series can show that answer on a noisy machine, so most of `RISK` is
+ * kept for the last look, as in the Haybittle-Peto rule of clinical trials.
+ */
+const SAME_RISK = { early: 0.005, last: 0.035 };
 /** A prediction of the samples that are needed is rough, so it is one of these. */
 const COUNTS = [5, 10, 20, 40, 100];
 
@@ -54,6 +59,8 @@ export interface Design {
   readonly questions: number;
   /** Whether the comparison looks after each round, and stops as soon as it has an answer. */
   readonly isSequential?: boolean;
+  /** Whether the time of such a comparison is up, so that it will not look again. */
+  readonly isLastLook?: boolean;
   /** The share by which two figures may differ and still be the same. */
   readonly tolerance?: number;
   /** Replaces the smallest change that counts. */
@@ -73,7 +80,7 @@ export function differenceOf(name: string, before: Samples, after: Samples, desi
   const count = Math.min(before.length, after.length);
   if (count < MIN_SAMPLES) return { answer: 'undecided', interval: null, countNeeded: MIN_SAMPLES };
   const figure = FIGURES.find(({ names }) => names.test(name)) ?? COUNT;
-  const { samples, questions, isSequential, tolerance = DEFAULT_TOLERANCE, min = figure.min } = design;
+  const { samples, questions, isSequential, isLastLook, tolerance = DEFAULT_TOLERANCE, min = figure.min } = design;
   // Zero has no logarithm, so it counts as half of the smallest value.
   const zero = Math.min(figure.min, ...[...before, ...after].filter((value) => value > 0)) / 2;
   const logsOf = (values: Samples): Samples => values.map((value) => Math.log(Math.max(zero, value)));
@@ -85,16 +92,16 @@ export function differenceOf(name: string, before: Samples, after: Samples, desi
   // Two equal shops can differ a little for as long as they run. An interval must therefore also stay clear of this ratio.
   const margin = 1 + tolerance / 2;
   const risk = RISK / (isSequential ? LOOKS : 1);
+  const sameRisk = isSequential ? SAME_RISK[isLastLook ? 'last' : 'early'] : RISK;
 
   const judge = (growth: number): Difference => {
-    const wide = intervalOf(estimate, risk / questions, growth);
-    if (isLarge && (wide[0] > margin || wide[1] < 1 / margin))
-      return { answer: ratio > 1 === (figure.isHigherBetter ?? false) ? 'better' : 'worse', interval: wide };
+    const ofWinner = intervalOf(estimate, risk / questions, growth);
+    if (isLarge && (ofWinner[0] > margin || ofWinner[1] < 1 / margin))
+      return { answer: ratio > 1 === (figure.isHigherBetter ?? false) ? 'better' : 'worse', interval: ofWinner };
     // Values are the same only if every question says so. More questions therefore add no risk to this answer.
-    const narrow = intervalOf(estimate, risk, growth);
-    return narrow.some((end) => matters(end, 1 + tolerance))
-      ? { answer: 'undecided', interval: wide }
-      : { answer: 'same', interval: narrow };
+    const ofSame = intervalOf(estimate, sameRisk, growth);
+    if (!ofSame.some((end) => matters(end, 1 + tolerance))) return { answer: 'same', interval: ofSame };
+    return { answer: 'undecided', interval: ofSame[1] > ofWinner[1] ? ofSame : ofWinner };
   };
   const difference = judge(1);
   if (difference.answer !== 'undecided') return difference;
