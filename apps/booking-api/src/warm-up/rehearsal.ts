@@ -55,12 +55,12 @@ export interface RehearsalOptions {
   readonly seatLock: SeatLock;
   readonly kafka: KafkaClient;
   /** Ends the rehearsal early. */
-  readonly signal: AbortSignal;
+  readonly isOver: () => boolean;
 }
 
 /** Returns how many orders it has placed. Rejects if one of them is not accepted. */
 export async function rehearse(options: RehearsalOptions): Promise<number> {
-  const { seatLock, kafka, signal } = options;
+  const { seatLock, kafka, isOver } = options;
   const eventId = `rehearsal-${randomUUID().slice(0, 8)}`;
   const seatIds = Array.from({ length: SEAT_COUNT }, (_, index) => `${eventId}:A-1-${index + 1}`);
   const logger = createLogger({ service: 'rehearsal', level: 'silent' });
@@ -81,7 +81,7 @@ export async function rehearse(options: RehearsalOptions): Promise<number> {
     const { port } = app.getHttpServer().address() as AddressInfo;
     let placed = 0;
     const sendBuyers = async (): Promise<void> => {
-      while (placed < configuration.WARM_UP_ORDERS && !signal.aborted) {
+      while (placed < configuration.WARM_UP_ORDERS && !isOver()) {
         placed += 1;
         await buy({ port, eventId, seatId: seatIds[placed % SEAT_COUNT] ?? '', isBrowser: placed % 2 === 0 });
       }

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
 import { reservationEvents } from '@seatlog/booking';
 import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient, InjectKafkaProducer } from '@seatlog/kafka-nest';
@@ -7,12 +8,18 @@ import { SeatLock } from '@seatlog/seat-lock';
 import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import type { HttpAdapter } from '../http/http-adapter.ts';
 import { LoadMeter } from '../waiting-room/load-meter.ts';
 import { coreSpeedOf } from './core-speed.ts';
 import { rehearse } from './rehearsal.ts';
 
 /** A slow machine rehearses fewer orders, instead of starting later. */
 const MAX_REHEARSAL_MS = 15_000;
+/**
+ * More connections than probes need. A proxy that does not wait for readiness has then sent real buyers, and the
+ * rehearsal must not take their CPU time.
+ */
+const BUSY_CONNECTIONS = 20;
 /** Far below the time after which the client forgets a topic, or a broker closes a connection. */
 const RECONNECT_INTERVAL_MS = 60_000;
 
@@ -29,6 +36,7 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
   constructor(
     private readonly seatLock: SeatLock,
     private readonly load: LoadMeter,
+    private readonly adapterHost: HttpAdapterHost<HttpAdapter>,
     health: HealthRegistry,
     @InjectKafkaClient() private readonly kafka: KafkaClient,
     @InjectKafkaProducer() private readonly producer: Producer,
@@ -67,8 +75,9 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
     const { configuration, seatLock, kafka, logger } = this;
     const [startedAt, cpu] = [performance.now(), process.threadCpuUsage()];
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_REHEARSAL_MS)]);
+    const isOver = (): boolean => signal.aborted || this.adapterHost.httpAdapter.connections.count >= BUSY_CONNECTIONS;
     try {
-      const orders = await rehearse({ configuration, seatLock, kafka, signal });
+      const orders = await rehearse({ configuration, seatLock, kafka, isOver });
       const { user, system } = process.threadCpuUsage(cpu);
       const cpuMs = Math.round((user + system) / 1000);
       this.load.coreSpeed = coreSpeedOf(orders, cpuMs);

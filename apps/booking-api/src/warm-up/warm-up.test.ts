@@ -1,3 +1,4 @@
+import { type AddressInfo, connect } from 'node:net';
 import { SeatLock } from '@seatlog/seat-lock';
 import { expect, it, vi } from 'vitest';
 import { type ApiFixture, apiFixture, get } from '../testing/api-fixture.ts';
@@ -47,6 +48,25 @@ it('F73: becomes ready although its rehearsal fails', async () => {
   using _locks = vi.spyOn(SeatLock.prototype, 'acquire').mockRejectedValue(new Error('no Redis'));
   await using api = await apiFixture({ configuration: { WARM_UP_ORDERS: 20, PUBLISH_TIMEOUT_MS: 100 } });
   await expect.poll(() => warmUpOf(api)).toBe('up');
+});
+
+it('F73: ends its rehearsal when real buyers come before it is ready', async () => {
+  const redis = Promise.withResolvers<void>();
+  const acquire = Reflect.get(SeatLock.prototype, 'acquire');
+  using locks = vi.spyOn(SeatLock.prototype, 'acquire').mockImplementation(async function (this: SeatLock, request) {
+    await redis.promise;
+    return acquire.call(this, request);
+  });
+  await using api = await apiFixture({ configuration: { WARM_UP_ORDERS: 1500, PUBLISH_TIMEOUT_MS: 100 } });
+  await expect.poll(() => locks.mock.calls.length).toBe(32);
+  await api.app.listen(0, '127.0.0.1');
+  const { port } = api.app.getHttpServer().address() as AddressInfo;
+  using buyers = new DisposableStack();
+  for (let count = 0; count < 20; count += 1) buyers.adopt(connect(port, '127.0.0.1'), (socket) => socket.destroy());
+  await expect.poll(async () => (await api.app.inject('/metrics')).body).toMatch(/^booking_connections.* 20$/m);
+  redis.resolve();
+  await expect.poll(() => warmUpOf(api)).toBe('up');
+  expect(api.log).toContainEqual(expect.objectContaining({ msg: 'warmed up', orders: 32 }));
 });
 
 it.each([
