@@ -1,22 +1,40 @@
+import type { SeatLock } from '@seatlog/seat-lock';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { VisitorCounter } from './visitor-counter.ts';
 
-it.each<[string, { gapMs: number; isPage: boolean; coreShare?: number; maxPace?: number }, number]>([
-  ['a rush on the page', { gapMs: 1, isPage: true }, 100],
-  ['a steady stream on the page', { gapMs: 10, isPage: true }, 500],
+interface Stream {
+  gapMs: number;
+  isPage?: boolean;
+  coreShare?: number;
+  maxPace?: number;
+  apis?: number;
+  add?: () => Promise<number>;
+}
+
+it.each<[string, Stream, number]>([
+  ['a rush on the page', { gapMs: 1 }, 100],
+  ['a rush that is spread over three APIs', { gapMs: 4, apis: 3 }, 102],
+  ['a rush while Redis is down', { gapMs: 1, add: () => Promise.reject(new Error('no Redis')) }, 500],
+  ['a rush while Redis does not respond', { gapMs: 1, add: () => new Promise(() => {}) }, 500],
+  ['a steady stream on the page', { gapMs: 10 }, 500],
   ['a rush of programs', { gapMs: 1, isPage: false }, 500],
-  ['a rush on a fifth of a core', { gapMs: 10, isPage: true, coreShare: 0.2 }, 20],
-  ['a steady stream on a fifth of a core', { gapMs: 50, isPage: true, coreShare: 0.2 }, 100],
-  ['a stream above the maximum pace', { gapMs: 50, isPage: true, maxPace: 3 }, 30],
-])('Q1: recognises a crowd in %s', (_name, { gapMs, isPage, coreShare = 1, maxPace = 0 }, expected) => {
-  const counter = new VisitorCounter({ WAITING_ROOM_THRESHOLD: 500, WAITING_ROOM_MAX_PACE: maxPace });
-  counter.readCoreShare = () => coreShare;
+  ['a rush on a fifth of a core', { gapMs: 10, coreShare: 0.2 }, 20],
+  ['a steady stream on a fifth of a core', { gapMs: 50, coreShare: 0.2 }, 100],
+  ['a stream above the maximum pace', { gapMs: 50, maxPace: 3 }, 30],
+])('Q1: recognises a crowd in %s', async (_name, stream, expected) => {
+  const { gapMs, isPage = true, coreShare = 1, maxPace = 0, apis = 1 } = stream;
   let count = 0;
-  for (; count < 1000 && !counter.isCrowd('gala', count * gapMs); count += 1)
-    counter.add(
-      { eventId: 'gala', saleStartsAt: null },
-      { sessionId: `${count}`, isOrder: false, isPage, at: count * gapMs },
-    );
+  const add = stream.add ?? (async (_eventId: string, windowMs: number) => (count % (windowMs / gapMs)) + 1);
+  const seatLock = { newVisitors: { add } } as SeatLock;
+  const configuration = { WAITING_ROOM_THRESHOLD: 500, WAITING_ROOM_MAX_PACE: maxPace };
+  const counters = Array.from({ length: apis }, () => new VisitorCounter(configuration, seatLock));
+  for (const counter of counters) counter.readCoreShare = () => coreShare;
+  for (; count < 2000 && !counters[count % apis]!.isCrowd('gala', count * gapMs); count += 1) {
+    const visit = { sessionId: `${count}`, isOrder: false, isPage, at: count * gapMs };
+    counters[count % apis]!.add({ eventId: 'gala', saleStartsAt: null }, visit);
+    await setImmediate();
+  }
   expect(count).toBe(expected);
-  expect(counter.isCrowd('gala', 60_000)).toBe(false);
+  expect(counters[0]!.isCrowd('gala', 60_000)).toBe(false);
 });

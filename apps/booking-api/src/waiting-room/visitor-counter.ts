@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SHOPPING_MS } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
+import { SeatLock } from '@seatlog/seat-lock';
 import { readCoreShare } from '@seatlog/service/give-way';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -8,14 +9,12 @@ import type { Configuration } from '../configuration.ts';
 /** As long as a turn lasts. Pages that wait for the start of a sale ask at least this often. */
 const REMEMBERED_MS = 600_000;
 const MAX_REMEMBERED = 5000;
-/** Pages that open this quickly reach the threshold within seconds. The queue opens before all of them are in the shop. */
+/** Pages that open this quickly, at all processes together, fill the shop within seconds. The queue opens before that. */
 const RUSH = { shareOfThreshold: 0.2, minVisitors: 100, withinMs: 600 };
 
 interface Window {
   readonly endsAt: number;
   readonly sessions: Set<string>;
-  /** When the sessions came that began with a page. */
-  readonly pagesAt: number[];
   isRush: boolean;
 }
 
@@ -45,6 +44,7 @@ export class VisitorCounter {
   constructor(
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD' | 'WAITING_ROOM_MAX_PACE'>,
+    private readonly seatLock: SeatLock,
   ) {}
 
   /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
@@ -61,19 +61,14 @@ export class VisitorCounter {
     this.#remember(eventId, visit);
     let window = this.#windows.get(eventId);
     if (window === undefined || now >= window.endsAt) {
-      window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set(), pagesAt: [], isRush: false };
+      window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set(), isRush: false };
       this.#windows.set(eventId, window);
       this.#coreShare = this.readCoreShare();
       this.onFirstVisit();
     }
-    const { threshold } = this;
-    if (window.sessions.size >= threshold || window.sessions.has(sessionId)) return;
+    if (window.sessions.size >= this.threshold || window.sessions.has(sessionId)) return;
     window.sessions.add(sessionId);
-    if (visit.isPage) window.pagesAt.push(now);
-    const rushBeganAt = window.pagesAt.at(
-      -Math.max(Math.ceil(RUSH.minVisitors * this.#coreShare), RUSH.shareOfThreshold * threshold),
-    );
-    window.isRush ||= now - (rushBeganAt ?? -Infinity) < RUSH.withinMs;
+    if (visit.isPage) void this.#watchForRush(eventId, window);
   }
 
   count(eventId: string, now: number): number {
@@ -100,6 +95,12 @@ export class VisitorCounter {
 
   forget(eventId: string): void {
     this.#visits.delete(eventId);
+  }
+
+  /** No page waits for this. While Redis is unavailable, only the threshold opens a queue. */
+  async #watchForRush(eventId: string, window: Window): Promise<void> {
+    const visitors = await this.seatLock.newVisitors.add(eventId, RUSH.withinMs).catch(() => 0);
+    window.isRush ||= visitors >= Math.max(RUSH.minVisitors * this.#coreShare, RUSH.shareOfThreshold * this.threshold);
   }
 
   #remember(eventId: string, visit: Visit): void {

@@ -18,6 +18,14 @@ describe.each(topologies)('the checkout on a %s', (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
+  it('Q1: counts the new visitors of each event, and begins again after a window', async () => {
+    const { newVisitors } = fixture.lock;
+    const counts = await Promise.all(['gala', 'opera', 'gala'].map((eventId) => newVisitors.add(eventId, 60_000)));
+    expect(counts).toEqual([1, 1, 2]);
+    await newVisitors.add('play', 200);
+    await expect.poll(() => newVisitors.add('play', 200)).toBe(1);
+  });
+
   it('P9: seats keep their prices through an extension, a released order and a resumed one', async () => {
     const { lock } = fixture;
     const basket = { eventId: EVENT, sessionId: 'ann' };

@@ -30,6 +30,7 @@ const scriptNames = [
   'save-challenge',
   'claim-challenges',
   'count-mail',
+  'count-visitor',
 ] as const;
 
 export type ScriptName = (typeof scriptNames)[number];
@@ -48,6 +49,7 @@ const WITHOUT_PRELUDE: readonly ScriptName[] = [
   'save-challenge',
   'claim-challenges',
   'count-mail',
+  'count-visitor',
 ];
 
 const prelude = readLua('prelude');

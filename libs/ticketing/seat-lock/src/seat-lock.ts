@@ -38,6 +38,7 @@ import { SectionOrders } from './cluster/section-orders.ts';
 import { requestKey } from './keys.ts';
 import { LinkRequests } from './link-requests.ts';
 import { MailCounts } from './mail-counts.ts';
+import { NewVisitors } from './new-visitors.ts';
 import { PendingContacts } from './pending-contacts.ts';
 import { findNotLoaded, findUnknownSales, reconcile, type StoredSales } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
@@ -86,6 +87,7 @@ export class SeatLock {
   readonly contacts: PendingContacts;
   readonly mails: MailCounts;
   readonly linkRequests: LinkRequests;
+  readonly newVisitors: NewVisitors;
   readonly #redis: RedisClient;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
@@ -102,6 +104,7 @@ export class SeatLock {
     this.contacts = new PendingContacts(redis);
     this.mails = new MailCounts(redis);
     this.linkRequests = new LinkRequests(redis);
+    this.newVisitors = new NewVisitors(redis);
     this.#redis = redis;
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
     this.#baskets = redis.isCluster ? new SectionBaskets(redis, settings) : new SlotLocks(redis, settings);
