@@ -75,10 +75,16 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
     const { configuration, seatLock, kafka, logger } = this;
     const [startedAt, cpu] = [performance.now(), process.threadCpuUsage()];
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_REHEARSAL_MS)]);
-    const isOver = (): boolean => signal.aborted || this.adapterHost.httpAdapter.connections.count >= BUSY_CONNECTIONS;
+    // Read when the rehearsal is cut short, because its last orders then share the core with the real buyers.
+    let cpuAtEnd: NodeJS.CpuUsage | undefined;
+    const isOver = (): boolean => {
+      const hasBuyers = this.adapterHost.httpAdapter.connections.count >= BUSY_CONNECTIONS;
+      if (signal.aborted || hasBuyers) cpuAtEnd ??= process.threadCpuUsage(cpu);
+      return cpuAtEnd !== undefined;
+    };
     try {
       const orders = await rehearse({ configuration, seatLock, kafka, isOver });
-      const { user, system } = process.threadCpuUsage(cpu);
+      const { user, system } = cpuAtEnd ?? process.threadCpuUsage(cpu);
       const cpuMs = Math.round((user + system) / 1000);
       this.load.coreSpeed = coreSpeedOf(orders, cpuMs);
       logger.info(
