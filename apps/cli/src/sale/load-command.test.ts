@@ -108,8 +108,8 @@ it('a crowd orders single seats from the whole shop, without a warm-up', () => {
 });
 
 it.each([
-  ['--partitions 12,13', 172_000],
-  ['--apis 1,2,3', 258_000],
+  ['--partitions 12,13', 166_000],
+  ['--apis 1,2,3', 249_000],
   ['--partitions 12,13 --for 10m', 600_000],
   ['--partitions 12,13 --repeats 1', undefined],
   ['--mode sync,async --work-per-seat 50ms', undefined],

@@ -42,7 +42,7 @@ const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 /** The patience is that of the shop's pages. Fans in a long queue look at it only once a minute, so `settle` is longer. */
 const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
 /** A list gets this long for each value, in addition to the load of its first test. */
-const COMPARE_SECONDS = 78;
+const COMPARE_SECONDS = 75;
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
