@@ -7,7 +7,7 @@ import { type Change, changesBetween, COMPARED, isComplete, kindOf, measured, ty
 import { median } from './median.ts';
 
 /** A shop that accepts a smaller share of the offered rate is overloaded. */
-export const MIN_ACCEPTED_SHARE = 0.9;
+const MIN_ACCEPTED_SHARE = 0.9;
 
 export interface Value extends PlannedCell, Side {}
 

@@ -9,7 +9,6 @@ import type { Settings } from '../../engine/plan/settings.ts';
 import type { Turn } from '../../engine/run-folder/attempt.ts';
 import { median } from '../../engine/statistics/median.ts';
 import { plural } from '../../engine/statistics/numbers.ts';
-import { MIN_ACCEPTED_SHARE } from '../../engine/statistics/rank-values.ts';
 import type { DatabaseClock } from './database-clock.ts';
 import { placeOpeningOrder } from './opening-order.ts';
 import { type SaleLoad, settle } from './sale-load.ts';
@@ -53,7 +52,7 @@ export class SaleTurns {
     await waitUntilSettled();
     const rate = Number(this.#settings.rate);
     const source = storedDecisions(this.#endpoints.databaseUrl, eventId, this.#clock);
-    const { beganAt, orders, counts, otherRequests } = await this.#load.generator.call(
+    const { orders, counts, otherRequests } = await this.#load.generator.call(
       'offer',
       'measurement',
       rate,
@@ -74,20 +73,11 @@ export class SaleTurns {
       throw new CommandError(
         `A shop did not finish its turn, and decided ${decided.length} of ${plural(orders.length, 'accepted order')}. Use --repeats 3, which audits every test.`,
       );
-    // Without the buyers who were meant to get no seat, such as those with a declined card.
-    const offered = counts.acked + counts.dropped + otherRequests.failedBuyers;
-    const hasKeptUp = counts.acked >= MIN_ACCEPTED_SHARE * offered;
-    const workFrom = hasKeptUp ? Infinity : beganAt + this.#settings['provider-latency'];
     return {
-      offeredPerSecond: offered / this.#seconds,
-      ratePerSecond: this.#rateOf(
-        orders.map(({ acceptedAt }) => acceptedAt),
-        workFrom,
-      ),
-      confirmedPerSecond: this.#rateOf(
-        decided.map(({ at }) => at),
-        workFrom,
-      ),
+      // Without the buyers who were meant to get no seat, such as those with a declined card.
+      offeredPerSecond: (counts.acked + counts.dropped + otherRequests.failedBuyers) / this.#seconds,
+      ratePerSecond: this.#rateOf(orders.map(({ acceptedAt }) => acceptedAt)),
+      confirmedPerSecond: this.#rateOf(decided.map(({ at }) => at)),
       ...(orders.length > 0 && {
         p50Ms: median(orders.map(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt)),
         confirmP50Ms: median(decided.map(({ ms }) => ms)),
@@ -95,13 +85,10 @@ export class SaleTurns {
     };
   }
 
-  /**
-   * Counts from the first order, so that a constant delay does not look like a lower rate. But an overloaded shop
-   * responds in large batches, and the time of the first one is chance. Its rate therefore counts from `workFrom`.
-   */
-  #rateOf(times: readonly number[], workFrom: number): number {
+  /** Counts from the first order, so that a constant delay does not look like a lower rate. */
+  #rateOf(times: readonly number[]): number {
     const sorted = times.toSorted((a, b) => a - b);
-    const ms = (sorted[Math.floor(TIMED_SHARE * sorted.length)] ?? 0) - Math.min(workFrom, sorted[0] ?? 0);
+    const ms = (sorted[Math.floor(TIMED_SHARE * sorted.length)] ?? 0) - (sorted[0] ?? 0);
     return times.length / Math.max(this.#seconds, ms / 1000 / TIMED_SHARE);
   }
 
