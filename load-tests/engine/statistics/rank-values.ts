@@ -51,7 +51,7 @@ export function rankValues({ plan, attempts, turns = [] }: Omit<Run, 'capacities
     samples: 'turns',
     questions,
     isSequential: plan.load?.compareForMs !== undefined,
-    isLastLook: turns.at(-1)?.isLast === true,
+    isLastLook: turns.at(-1)?.isLast,
   };
   const pairs = values.flatMap((from) => values.flatMap((to) => (to === from ? [] : (pairOf(from, to, design) ?? []))));
   const wins = pairs.filter(({ deciding }) => deciding.answer === 'better');

@@ -59,8 +59,8 @@ export interface Design {
   readonly questions: number;
   /** Whether the comparison looks after each round, and stops as soon as it has an answer. */
   readonly isSequential?: boolean;
-  /** Whether the time of such a comparison is up, so that it will not look again. */
-  readonly isLastLook?: boolean;
+  /** Whether the time of such a comparison is up, so that it will not look again. If missing, all looks are alike. */
+  readonly isLastLook?: boolean | undefined;
   /** The share by which two figures may differ and still be the same. */
   readonly tolerance?: number;
   /** Replaces the smallest change that counts. */
@@ -92,7 +92,7 @@ export function differenceOf(name: string, before: Samples, after: Samples, desi
   // Two equal shops can differ a little for as long as they run. An interval must therefore also stay clear of this ratio.
   const margin = 1 + tolerance / 2;
   const risk = RISK / (isSequential ? LOOKS : 1);
-  const sameRisk = isSequential ? SAME_RISK[isLastLook ? 'last' : 'early'] : RISK;
+  const sameRisk = isLastLook === undefined ? risk : SAME_RISK[isLastLook ? 'last' : 'early'];
 
   const judge = (growth: number): Difference => {
     const ofWinner = intervalOf(estimate, risk / questions, growth);
