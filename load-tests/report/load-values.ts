@@ -1,5 +1,6 @@
 /** A load test with a list, such as `--partitions 1,2,4`, ends with its tables and one answer. Pure. */
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
+import { planTurns } from '../engine/plan/turn-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { measured } from '../engine/statistics/load-changes.ts';
 import {
@@ -120,13 +121,17 @@ export function listNotes(load: LoadPlan, summary: RunSummary): string[] {
       const missed = !load.findsLimit && judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
       return missed && [missed.name, `a threshold was missed: ${thresholdText(missed)}`];
     }),
-    ...(summary.turns?.length
-      ? [
-          'Single tests differ by chance, so the answer comes from short turns. Each begins in a warm shop without a backlog, so it can be faster than a whole test.',
-        ]
-      : []),
-    ...(summary.turns?.length && values.every(({ attempt }) => attempt.saturated)
-      ? ['All shops were overloaded, so their turns ran without statistics, refund notices and the console.']
+    ...(summary.turns?.length ? notesOnTurns(values.map(({ attempt }) => attempt)) : []),
+  ];
+}
+
+function notesOnTurns(attempts: readonly Attempt[]): string[] {
+  const { isOverload, maxBuyers } = planTurns(attempts);
+  const burst = maxBuyers === Infinity ? '' : ` Each turn had at most ${plural(maxBuyers, 'buyer')}.`;
+  return [
+    'Single tests differ by chance, so the answer comes from short turns. Each begins in a warm shop without a backlog, so it can be faster than a whole test.',
+    ...(isOverload
+      ? [`All shops were overloaded, so their turns ran without statistics, refund notices and the console.${burst}`]
       : []),
   ];
 }

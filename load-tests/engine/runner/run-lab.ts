@@ -10,6 +10,7 @@ import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
 import { capacityGroups } from '../plan/create-plan.ts';
 import { type Plan, type PlannedAttempt, settingsOfCells } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
+import { planTurns } from '../plan/turn-plan.ts';
 import type { Attempt, Capacity, CapacityStep, Run } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
@@ -142,12 +143,12 @@ class Runner {
 
   #takeTurns(): Promise<void> {
     const run = this.#folder.read();
-    const isOverload = run.attempts.every(({ saturated }) => saturated);
+    const turnPlan = planTurns(run.attempts);
     return takeTurns(run, {
       elapsedMs: () => Math.round(performance.now() - this.#startedAt),
       takeTurn: (cell) => {
         this.#options.signal.throwIfAborted();
-        const turn = this.#warmTrials.get(cell)?.takeTurn?.(isOverload);
+        const turn = this.#warmTrials.get(cell)?.takeTurn?.(turnPlan);
         if (turn === undefined) throw new Error(`${cell} has no trial that can take a turn`);
         return abortable(turn, this.#options.signal);
       },

@@ -2,6 +2,7 @@
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
+import type { TurnPlan } from '../plan/turn-plan.ts';
 import type { CapacityStep, Measurement, SeriesPoint, Turn } from '../run-folder/attempt.ts';
 
 export interface Level {
@@ -78,9 +79,6 @@ export interface Trial extends AsyncDisposable {
    * cores that each used in its busiest seconds.
    */
   evaluate(cpuMs: ReadonlyMap<string, number>, peakCores: ReadonlyMap<string, number>): Promise<Measurement>;
-  /**
-   * Generates a short load after `evaluate`, and resolves when all its work is done. `isOverload` tells that no value of the
-   * list has kept up in its test.
-   */
-  takeTurn?(isOverload: boolean): Promise<Turn['figures']>;
+  /** Generates a short load after `evaluate`, and resolves when all its work is done. */
+  takeTurn?(plan: TurnPlan): Promise<Turn['figures']>;
 }

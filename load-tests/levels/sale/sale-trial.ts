@@ -10,6 +10,7 @@ import { BookingApi } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
+import type { TurnPlan } from '../../engine/plan/turn-plan.ts';
 import type { CapacityStep, FaultRecord, Measurement, ShopSettings, Turn } from '../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
 import { quantileOf } from '../../engine/statistics/attempt-figures.ts';
@@ -150,11 +151,11 @@ export class SaleTrial implements Trial {
     return { shop: this.#shopSettings(false), ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
   }
 
-  async takeTurn(isOverload: boolean): Promise<Turn['figures']> {
+  async takeTurn(plan: TurnPlan): Promise<Turn['figures']> {
     this.#load.generator.onEvent = () => undefined;
     this.#faults.onMessage = () => undefined;
-    if (isOverload) await this.#faults.keepDown(BACKGROUND_SERVICES);
-    return this.#turns.take(isOverload, this.#context.signal);
+    if (plan.isOverload) await this.#faults.keepDown(BACKGROUND_SERVICES);
+    return this.#turns.take(plan, this.#context.signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

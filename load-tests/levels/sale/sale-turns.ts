@@ -6,6 +6,7 @@ import { BookingApi } from '@seatlog/shop-client';
 import type { StackEndpoints } from '@seatlog/ticketing-stack';
 import { waitUntilSettled } from '../../engine/machine/noise-meter.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
+import type { TurnPlan } from '../../engine/plan/turn-plan.ts';
 import type { Turn } from '../../engine/run-folder/attempt.ts';
 import { median } from '../../engine/statistics/median.ts';
 import { plural } from '../../engine/statistics/numbers.ts';
@@ -14,49 +15,47 @@ import { placeOpeningOrder } from './opening-order.ts';
 import { type SaleLoad, settle } from './sale-load.ts';
 import { seatsFor } from './sale-stack.ts';
 import { storedDecisions } from './stored-decisions.ts';
-import { createVenue, type Venue } from './venue.ts';
+import { rateOfTurn } from './turn-rate.ts';
+import { createVenue } from './venue.ts';
 
-/** A turn lasts one second, or longer until it has this many buyers. */
+/** A turn lasts one second, or longer until it has this many buyers, unless its plan limits them. */
 const MIN_BUYERS = 50;
 /** Opening a hall takes as long as two turns, so one hall lasts for most comparisons. */
-const TURNS_PER_HALL = 24;
+const TURNS_PER_HALL = 40;
 const POLL_MS = 60;
 const MAX_STALL_MS = 60_000;
-/** A rate is measured up to this share of the orders, because a few late ones would otherwise determine it. */
-const TIMED_SHARE = 0.9;
 
 export class SaleTurns {
   readonly #endpoints: StackEndpoints;
   readonly #settings: Settings;
   readonly #load: SaleLoad;
   readonly #clock: DatabaseClock;
-  readonly #seconds: number;
-  #taken = 0;
+  #halls = 0;
+  #turnsLeftInHall = 0;
 
   constructor(endpoints: StackEndpoints, settings: Settings, load: SaleLoad, clock: DatabaseClock) {
     this.#endpoints = endpoints;
     this.#settings = settings;
     this.#load = load;
     this.#clock = clock;
-    this.#seconds = Math.min(settings.seconds, Math.ceil(MIN_BUYERS / Number(settings.rate)));
   }
 
   /**
    * Resolves when the shop has no work left, so that its backlog does not run in the turn of another shop. With
    * `isOverload`, the background services must be down, so the work ends with the last decision.
    */
-  async take(isOverload: boolean, signal: AbortSignal): Promise<Turn['figures']> {
-    const eventId = `turns-${Math.floor(this.#taken / TURNS_PER_HALL) + 1}`;
-    if (this.#taken++ % TURNS_PER_HALL === 0)
-      await this.#open(createVenue(eventId, seatsFor(this.#settings, TURNS_PER_HALL * this.#seconds)));
-    await waitUntilSettled();
+  async take({ isOverload, maxBuyers }: TurnPlan, signal: AbortSignal): Promise<Turn['figures']> {
     const rate = Number(this.#settings.rate);
-    const source = storedDecisions(this.#endpoints.databaseUrl, eventId, this.#clock);
-    const { orders, counts, otherRequests } = await this.#load.generator.call(
+    const seconds = Math.min(this.#settings.seconds, Math.ceil(MIN_BUYERS / rate), maxBuyers / rate);
+    if (this.#turnsLeftInHall === 0) await this.#openHall(seconds);
+    this.#turnsLeftInHall -= 1;
+    await waitUntilSettled();
+    const source = storedDecisions(this.#endpoints.databaseUrl, this.#eventId, this.#clock);
+    const { beganAt, orders, counts, otherRequests } = await this.#load.generator.call(
       'offer',
       'measurement',
       rate,
-      this.#seconds,
+      seconds,
     );
     let decided: { readonly at: number; readonly ms: number }[] = [];
     const count = async (): Promise<number> => {
@@ -73,11 +72,13 @@ export class SaleTurns {
       throw new CommandError(
         `A shop did not finish its turn, and decided ${decided.length} of ${plural(orders.length, 'accepted order')}. Use --repeats 3, which audits every test.`,
       );
+    const burstAt = maxBuyers === Infinity ? undefined : beganAt + this.#settings['provider-latency'];
+    const rateOf = (times: readonly number[]): number => rateOfTurn(times, seconds, burstAt);
     return {
       // Without the buyers who were meant to get no seat, such as those with a declined card.
-      offeredPerSecond: (counts.acked + counts.dropped + otherRequests.failedBuyers) / this.#seconds,
-      ratePerSecond: this.#rateOf(orders.map(({ acceptedAt }) => acceptedAt)),
-      confirmedPerSecond: this.#rateOf(decided.map(({ at }) => at)),
+      offeredPerSecond: (counts.acked + counts.dropped + otherRequests.failedBuyers) / seconds,
+      ratePerSecond: rateOf(orders.map(({ acceptedAt }) => acceptedAt)),
+      confirmedPerSecond: rateOf(decided.map(({ at }) => at)),
       ...(orders.length > 0 && {
         p50Ms: median(orders.map(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt)),
         confirmP50Ms: median(decided.map(({ ms }) => ms)),
@@ -85,14 +86,16 @@ export class SaleTurns {
     };
   }
 
-  /** Counts from the first order, so that a constant delay does not look like a lower rate. */
-  #rateOf(times: readonly number[]): number {
-    const sorted = times.toSorted((a, b) => a - b);
-    const ms = (sorted[Math.floor(TIMED_SHARE * sorted.length)] ?? 0) - (sorted[0] ?? 0);
-    return times.length / Math.max(this.#seconds, ms / 1000 / TIMED_SHARE);
+  get #eventId(): string {
+    return `turns-${this.#halls}`;
   }
 
-  async #open(venue: Venue): Promise<void> {
+  /** `seconds` is the length of one turn. The size of a hall has a limit, so it lasts for fewer turns at a high rate. */
+  async #openHall(seconds: number): Promise<void> {
+    const seats = seatsFor(this.#settings, TURNS_PER_HALL * seconds);
+    this.#halls += 1;
+    this.#turnsLeftInHall = Math.floor(seats / seatsFor(this.#settings, seconds));
+    const venue = createVenue(this.#eventId, seats);
     const { bookingApiUrl, databaseUrl } = this.#endpoints;
     const { eventId } = venue.event;
     await putOnSale(databaseUrl, venue.event);
@@ -101,10 +104,10 @@ export class SaleTurns {
     await until('the shop knows the event of the turns', () => api.downloadSeats(eventId));
     await placeOpeningOrder({ bookingApiUrl, eventId, seatId: venue.openingSeatId }, new Journal());
     const venues = { 'warm-up': venue, measurement: venue };
-    const sessions = Math.ceil(Number(this.#settings.rate) * this.#seconds);
+    const sessions = Math.ceil(Number(this.#settings.rate) * seconds);
     await this.#load.prepare(
-      { bookingApiUrl, venues, sessions, seed: this.#taken },
-      { sales: this.#seconds / this.#settings.seconds, freeSeats: venue.seatIds.length },
+      { bookingApiUrl, venues, sessions, seed: this.#halls },
+      { sales: seconds / this.#settings.seconds, freeSeats: venue.seatIds.length },
     );
   }
 }
