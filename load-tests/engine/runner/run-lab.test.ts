@@ -109,7 +109,7 @@ describe('the runner', () => {
   });
 
   it.each([
-    [Infinity, 0, { answer: 'better', rounds: 3 }],
+    [Infinity, 0, { answer: 'better', rounds: 8 }],
     [10, 130, { answer: 'undecided', rounds: 2 }],
   ])('keeps the shops of a list open for their turns; Ctrl-C in turn %d exits with %d', async (last, code, answer) => {
     const { plan } = syntheticList({ partitions: [1, 2], rate: [100] });
@@ -123,7 +123,7 @@ describe('the runner', () => {
       [Symbol.asyncDispose]: async () => void steps.push('stop'),
     });
     expect(await run(folder, trial, { signal: stop.signal })).toBe(code);
-    expect(steps.join(' ')).toBe(`${'1 2 '.repeat(5)}stop stop`);
+    expect(steps.join(' ')).toBe(`${'1 2 '.repeat(Math.min(10, last / 2))}stop stop`);
     expect(rankValues(folder.read())).toMatchObject(answer);
   });
 

@@ -80,7 +80,13 @@ describe('L20 values that take turns on a machine whose speed drifts by 25 %', (
 
   it('are not judged by the first turns, in which one shop is still cold', async () => {
     const ranking = await compare([1, 1], { drift: 0, turn: 0, shop: 0 }, new SeededRandom(1), [0.5, 1, 0.7, 1]);
-    expect(ranking).toMatchObject({ answer: 'same', rounds: 3 });
+    expect(ranking).toMatchObject({ answer: 'same', rounds: 8 });
+  });
+
+  it('have no winner because one shop was slow for three rounds', async () => {
+    const firstSpeeds = [1, 1, 1, 1, 1, 0.7, 1, 0.7, 1, 0.7];
+    const ranking = await compare([1, 1], { drift: 0, turn: 0, shop: 0 }, new SeededRandom(1), firstSpeeds);
+    expect(ranking.answer).toBe('same');
   });
 
   it('have a winner if the other one loses a third of its rate', async () => {

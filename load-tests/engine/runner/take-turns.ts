@@ -5,6 +5,8 @@ import type { Run, Turn } from '../run-folder/attempt.ts';
 import { outcomeOf } from '../statistics/load-figures.ts';
 import { rankValues } from '../statistics/rank-values.ts';
 
+/** Fewer rounds take only seconds, and one shop can be slow for that long by chance. */
+const MIN_ROUNDS = 8;
 const MAX_ROUNDS = 100;
 /** These rounds do not count. The shop that had its test first has rested longest, and is much slower in them. */
 const WARM_UP_ROUNDS = 2;
@@ -47,7 +49,7 @@ export async function takeTurns(run: Run, ports: TurnPorts): Promise<void> {
     isLast = round === MAX_ROUNDS || ports.elapsedMs() + roundMs > limitMs;
     if (round > 0) turns.push(...taken.map((turn) => ({ ...turn, isLast })));
     ports.onRound(turns);
-    if (round >= MIN_SAMPLES && rankValues({ ...run, turns })?.open === undefined) return;
+    if (round >= MIN_ROUNDS && rankValues({ ...run, turns })?.open === undefined) return;
   }
 }
 
