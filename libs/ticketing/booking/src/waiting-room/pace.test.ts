@@ -291,4 +291,16 @@ it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,00
 
 it('Q10: the buyers of a weak shop expect a slower queue, and poll less often', () => {
   expect([1, 0.1].map((strength) => Math.round(pollSchedule(5, 2500, strength).msPerPlace))).toEqual([11, 111]);
+  expect([1, 0.5, 0.1].map((strength) => pollSchedule(5, 2500, strength).maxMs)).toEqual([19_000, 19_000, 59_000]);
+});
+
+it('Q10: the buyers of a weak shop do not count as gone during their longer pause', () => {
+  const fields = { eventId: 'gala', queueId: 0, at: 0 };
+  const queue = new Queue({ type: 'Opened', ...fields, draw: null });
+  queue.pace.strength = 0.1;
+  const numbers = Array.from({ length: 2500 }, (_, index) => index + 1);
+  for (const number of numbers) queue.apply({ type: 'Joined', ...fields, sessionId: `${number}` });
+  queue.apply({ type: 'Present', ...fields, numbers });
+  while (queue.waiting === 2500) queue.apply({ type: 'Present', ...fields, at: (fields.at += 1000), numbers: [] });
+  expect(fields.at).toBe(75_000);
 });

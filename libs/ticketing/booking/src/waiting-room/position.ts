@@ -18,7 +18,7 @@ export interface PollSchedule {
  * until the turn is expected, and the polls per second depend on the pace instead of the size of the crowd (Q10).
  */
 export function pollSchedule(admittedPerSecond: number, waiting = 0, strength = 1): PollSchedule {
-  const maxMs = maxPollMs(waiting);
+  const maxMs = maxPollMs(waiting, strength);
   const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.round(maxMs / FRONT_FACTOR));
   const msPerPlace = 1000 / Math.max(strength * MIN_EXPECTED_PACE, admittedPerSecond);
   return { minMs, maxMs, msPerPlace, checkInMs: CHECK_IN_MS };

@@ -11,14 +11,15 @@ const BACK = { pollsPerSecond: 250, baseMs: 9000, minMs: 10_000, maxMs: 300_000 
 const MAX_SILENCE_MS = 4000;
 const MAX_COUNTED_GAP_MS = 6000;
 
-/** The longest pause between two requests of a buyer, while so many wait. */
-export function maxPollMs(waiting: number): number {
-  return Math.round(Math.min(BACK.maxMs, Math.max(BACK.minMs, BACK.baseMs + (1000 * waiting) / BACK.pollsPerSecond)));
+/** The longest pause between two requests of a buyer, while so many wait. Below half of a fast core, a shop can afford fewer polls. */
+export function maxPollMs(waiting: number, strength = 1): number {
+  const ms = BACK.baseMs + (1000 * waiting) / (Math.min(1, 2 * strength) * BACK.pollsPerSecond);
+  return Math.round(Math.min(BACK.maxMs, Math.max(BACK.minMs, ms)));
 }
 
 /** How long a buyer may go without a check-in, while so many wait. */
-export function goneMs(waiting: number): number {
-  return Math.max(MIN_GONE_MS, maxPollMs(waiting) + CHECK_IN_MS + RESPONSE_MS);
+export function goneMs(waiting: number, strength = 1): number {
+  return Math.max(MIN_GONE_MS, maxPollMs(waiting, strength) + CHECK_IN_MS + RESPONSE_MS);
 }
 
 /**

@@ -280,7 +280,7 @@ export class Queue {
   }
 
   get #nextGoneAt(): number {
-    return this.#presence.elapsedMs + goneMs(this.uncalled);
+    return this.#presence.elapsedMs + goneMs(this.uncalled, this.pace.strength);
   }
 
   #entriesOf(numbers: readonly number[]): readonly Entry[] {
