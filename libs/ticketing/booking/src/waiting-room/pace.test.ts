@@ -139,6 +139,12 @@ it('Q5: admits nobody without seats if the baskets so far were a little smaller 
   expect(withoutSeats).toBe(0);
 });
 
+it('L18: finds the capacity of a weak API that is always busy, by raising the pace while it is quick', () => {
+  const { rates, pace } = sell({ api: () => 18, strength: 0.1, exponent: 0 });
+  expect(Math.min(...rates(90))).toBeGreaterThan(0.7 * 18);
+  expect(pace).toBeLessThan(1.25 * 18);
+});
+
 it('L18: returns to its pace after an outage', () => {
   const { rates } = sell({ seconds: 160, api: (second) => (second >= 60 && second < 80 ? 0 : 200) });
   expect(Math.min(...rates(120))).toBeGreaterThan(140);

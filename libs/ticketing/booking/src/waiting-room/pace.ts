@@ -90,8 +90,11 @@ export class Pace {
 
   #approachCapacity(load: ShopLoad, start: number): void {
     const { now, ordersPerSecond, shoppingMs } = load;
-    const capacity = capacityOfApi(load);
-    let target = Math.max(start, Math.min(TARGET_LOAD * capacity, MAX_GROWTH * Math.max(start, ordersPerSecond)));
+    const purchases = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * ordersPerSecond;
+    const capacity = capacityOfApi(purchases, load.utilization);
+    // With few orders, batches are so small that an API is busy at half of its capacity. It gets more as long as it is quick.
+    const wanted = Math.max(TARGET_LOAD * capacity, Math.min(START_PACE, purchases / TARGET_LOAD));
+    let target = Math.max(start, Math.min(wanted, MAX_GROWTH * Math.max(start, ordersPerSecond)));
     this.limit = TARGET_LOAD * capacity <= this.perSecond / TARGET_LOAD ? 'api' : 'growth';
     if (this.#ceiling !== null) {
       // The pace stays just below the ceiling for three shopping times. Then it rises ever faster, because the cause may be gone.
@@ -108,8 +111,7 @@ export class Pace {
  * batches grow and it is woken less often. The exponent is fitted to measured sales: at half of its capacity, the API
  * works for 63 % of the time.
  */
-function capacityOfApi({ ordersPerSecond, entriesPerSecond, utilization }: ShopLoad): number {
-  const purchasesPerSecond = ENTRY_SHARE * entriesPerSecond + (1 - ENTRY_SHARE) * ordersPerSecond;
+function capacityOfApi(purchasesPerSecond: number, utilization: number): number {
   return purchasesPerSecond === 0 ? 0 : purchasesPerSecond / utilization ** 1.5;
 }
 
