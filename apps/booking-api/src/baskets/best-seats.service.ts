@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { BookingProblem } from '@seatlog/booking';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createSeatingPlan, type Hall, HallLayout } from '@seatlog/seating-plans';
+import { readCoreShare } from '@seatlog/service/give-way';
 import type { BestSeats, BestSeatsRequest } from '@seatlog/contracts';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import { assertKnown } from '../checkout/1-check.ts';
@@ -49,7 +50,8 @@ export class BestSeatsService {
 
   #allocatorOf({ event, hall }: CatalogueEntry): SeatAllocator {
     const allocator =
-      this.#allocators.get(hall) ?? new SeatAllocator(new HallLayout(createSeatingPlan(event, hall)), this.seatLock);
+      this.#allocators.get(hall) ??
+      new SeatAllocator(new HallLayout(createSeatingPlan(event, hall)), this.seatLock, readCoreShare());
     this.#allocators.set(hall, allocator);
     return allocator;
   }

@@ -33,3 +33,18 @@ it('E6: serves other buyers during a slow read of the hall, and does not offer t
   await Promise.all(buyers);
   expect(new Set(held).size).toBe(4);
 });
+
+it.each([
+  [1, 10],
+  [0.2, 2],
+])('E6: with %d of a core, reads a hall of 1,000 seats %i times in six seconds', async (coreShare, reads) => {
+  let now = 0;
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  const layout = layoutOf(Array.from({ length: 1000 }, (_, index) => seatAt(`A-${index + 1}`, index + 1, 1)));
+  const readSeats = vi.fn(async (seatIds: readonly string[]) => seatIds.map(() => ({ state: 'FREE' }) as const));
+  const allocator = new SeatAllocator(layout, { readSeats }, coreShare);
+  const hold = async () => ({ refused: [] });
+  for (; now < 6000; now += 600)
+    await allocator.allocate({ wish: { count: 1 }, own: new Set(), excluded: new Set(), hold });
+  expect(readSeats).toHaveBeenCalledTimes(reads);
+});

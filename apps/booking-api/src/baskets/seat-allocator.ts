@@ -39,6 +39,7 @@ export class SeatAllocator {
   readonly #picker: SeatPicker;
   readonly #locks: Pick<SeatLock, 'readSeats'>;
   readonly #seatIds: readonly string[];
+  readonly #agesPerRoutineRead: number;
   readonly #taken: Uint8Array;
   /** When a hold last showed the state of each seat. A read that began before that time knows less about the seat. */
   readonly #learnedAt: Float64Array;
@@ -51,7 +52,9 @@ export class SeatAllocator {
   /** When the last complete read began. */
   #readAt = -Infinity;
 
-  constructor(layout: HallLayout, locks: Pick<SeatLock, 'readSeats'>) {
+  /** With a part of a core, routine reads are rarer, so that they take the same share of the CPU time. */
+  constructor(layout: HallLayout, locks: Pick<SeatLock, 'readSeats'>, coreShare = 1) {
+    this.#agesPerRoutineRead = AGES_PER_ROUTINE_READ / coreShare;
     this.#layout = layout;
     this.#picker = new SeatPicker(layout);
     this.#locks = locks;
@@ -72,7 +75,7 @@ export class SeatAllocator {
     // Reading a large hall takes many round trips, which add up to seconds on a busy machine. So only the buyer who
     // starts a read waits for it, and the others pick from what is known.
     if (this.#reading === null || this.#readAt === -Infinity)
-      await this.#readAll(start - Math.max(MIN_AGE_MS, AGES_PER_ROUTINE_READ * ageMs));
+      await this.#readAll(start - Math.max(MIN_AGE_MS, this.#agesPerRoutineRead * ageMs));
     for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
       const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
       const picked = this.#picker.pick(wish, isFree, skip, own.size === 0 ? this.#firstUntaken : undefined);

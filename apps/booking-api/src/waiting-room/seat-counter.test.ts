@@ -13,7 +13,7 @@ it('Q5: knows whose basket has expired, also if a count has failed in between', 
   const seatLock = { readSeats: () => readings.shift()?.() ?? [{ state: 'FREE' }], isLoaded: () => true };
   const counter = new SeatCounter(seatLock as unknown as SeatLock, createLogger({ service: 'test', level: 'silent' }));
   const entry = { event: { eventId: 'gala' }, seats: [{ seatId: 'gala:A-1-1' }], parkedSeats: new Set() };
-  const queue = {} as Queue;
+  const queue = { pace: { strength: 1 } } as Queue;
   const count = () => counter.count(queue, entry as unknown as CatalogueEntry);
 
   await expect.poll(count).toMatchObject({ free: 1 });

@@ -8,7 +8,10 @@ import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
 
 /** Limits the load on Redis: the 60,000 seats of a stadium are counted every 6 s. */
 const COUNTED_SEATS_PER_MS = 10;
-/** A count lasts longer while many seats are free, because the queue subtracts those that its buyers have taken since. */
+/**
+ * A count lasts longer while many seats are free, because the queue subtracts those that its buyers have taken since. In a
+ * weak shop, the same seats last longer.
+ */
 const PLENTY = { msPerFreeSeat: 1, maxMs: 10_000 };
 /** Fewer baskets say little about how many seats the other buyers take. */
 const MIN_HOLDERS = 20;
@@ -49,7 +52,7 @@ export class SeatCounter {
     });
     this.#counts.set(queue, { result, ...latest, expiresAt: Infinity });
     void result.then((counts) => {
-      const plentyMs = Math.min(PLENTY.maxMs, PLENTY.msPerFreeSeat * (counts?.free ?? 0));
+      const plentyMs = Math.min(PLENTY.maxMs, (PLENTY.msPerFreeSeat * (counts?.free ?? 0)) / queue.pace.strength);
       const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS, plentyMs);
       this.#counts.set(queue, { result, expiresAt, known: counts ?? latest?.known });
     });
