@@ -7,7 +7,7 @@ import { assertKnown, sizeProblem } from '../checkout/1-check.ts';
 import { ChallengeStore } from '../checkout/challenge-store.ts';
 import { holdLimitProblem } from '../checkout/lock-problems.ts';
 import { HoldLimits, withRoomForOrder } from '../limits/hold-limits.ts';
-import { mayHoldSeats, WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
+import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 
 const bySeatNumber = new Intl.Collator('en', { numeric: true }).compare;
 
@@ -93,8 +93,8 @@ export class BasketService {
   /** Throws unless the event is on sale and it is the buyer's turn. */
   assertMayHold(entry: CatalogueEntry, { sessionId, token }: Pick<BasketCommand, 'sessionId' | 'token'>): void {
     assertOnSale(entry);
-    const access = this.waitingRoom.accessOf({ eventId: entry.event.eventId, sessionId });
-    if (!mayHoldSeats(access, token)) throw new BookingProblem('PLACE_REQUIRED');
+    const { mayStart } = this.waitingRoom.turnOf({ eventId: entry.event.eventId, sessionId, basketToken: token });
+    if (!mayStart) throw new BookingProblem('PLACE_REQUIRED');
   }
 
   async extend(sessionId: string, eventId: string, token: string): Promise<Extension> {

@@ -18,8 +18,8 @@ import { WebhooksController } from '../payments/webhooks.controller.ts';
 import { SessionModule } from '../session/session.module.ts';
 import { SessionlessResponses } from '../session/sessionless-responses.ts';
 import { TicketsModule } from '../tickets/tickets.module.ts';
-import { CheckoutQueue } from '../waiting-room/checkout-queue.ts';
 import { WaitingRoomModule } from '../waiting-room/waiting-room.module.ts';
+import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 import { ChallengesController } from './challenges.controller.ts';
 import { CheckoutController } from './checkout.controller.ts';
 import { OrderService } from './order.service.ts';
@@ -33,7 +33,7 @@ const checkout = CheckoutModule.register({
   imports: [CatalogueModule, PaymentsModule, SessionModule, WaitingRoomModule],
   providers: [
     { provide: Catalogue, useExisting: CatalogueService },
-    { provide: BuyerQueue, useClass: CheckoutQueue },
+    { provide: BuyerQueue, useExisting: WaitingRoomService },
     { provide: ProcessLoad, useExisting: Gates },
     { provide: SeatLimits, useClass: BuyerLimits },
     { provide: FormerResponses, useClass: SessionlessResponses },

@@ -13,6 +13,7 @@ import {
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
+import type { BuyerQueue } from '../checkout/ports.ts';
 import { CheckIns } from './check-ins.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
@@ -31,17 +32,14 @@ export interface JoinCommand extends Visitor {
   readonly renews: boolean;
 }
 
-/**
- * - `open`: there is no queue.
- * - `admitted`: it is the buyer's turn.
- * - `finishing`: the buyer may only continue with an existing basket.
- * - `denied`: the buyer may only retry an order.
- */
-export type Access = 'open' | 'admitted' | 'finishing' | 'denied';
+interface TurnRequest extends Visitor {
+  /** The seat lock verifies it. */
+  readonly basketToken?: string | undefined;
+}
 
 /** The places of buyers. All methods can throw `NOT_FOUND` and `WAITING_ROOM_UNAVAILABLE`. */
 @Injectable()
-export class WaitingRoomService {
+export class WaitingRoomService implements BuyerQueue {
   /** Per queue, the records for its earlier visitors that are not in the log yet, and their append. */
   readonly #earlier = new WeakMap<Queue, { records: readonly QueueRecord[]; appended: Promise<void> | null }>();
 
@@ -127,14 +125,16 @@ export class WaitingRoomService {
     await this.log.append({ type: 'Left', ...recordFields(queue, visitor), number });
   }
 
-  accessOf(visitor: Visitor, orderId?: string): Access {
-    const queue = this.#visit(visitor, orderId !== undefined);
-    if (queue === undefined) return 'open';
+  /** Tells whether a basket or an order may hold further seats. Outside of a turn, a buyer may only go on with a basket. */
+  turnOf(request: TurnRequest, orderId?: string): ReturnType<BuyerQueue['turnOf']> {
+    const queue = this.#visit(request, orderId !== undefined);
+    if (queue === undefined) return { needsPlace: false, mayStart: true };
+    const { sessionId, basketToken } = request;
     // The order that has used the place can start again if Redis has lost its seats.
-    if (orderId !== undefined && queue.hasOrder(orderId)) return 'admitted';
-    if (queue.placeOf(visitor.sessionId, Date.now())?.state === 'admitted') return 'admitted';
-    if (!queue.mayFinish(visitor.sessionId)) return 'denied';
-    return this.#staysForNow(queue, visitor) ? 'admitted' : 'finishing';
+    const isRepeated = orderId !== undefined && queue.hasOrder(orderId);
+    const isAdmitted = queue.placeOf(sessionId, Date.now())?.state === 'admitted';
+    const mayGoOn = queue.mayFinish(sessionId) && (basketToken !== undefined || this.#staysForNow(queue, request));
+    return { needsPlace: true, mayStart: isRepeated || isAdmitted || mayGoOn };
   }
 
   /** Returns Infinity unless the queue needs the seats of abandoned baskets. */
@@ -205,9 +205,4 @@ async function ends(condition: () => boolean): Promise<boolean> {
 
 function recordFields(queue: Queue, { eventId, sessionId }: Visitor) {
   return { eventId, queueId: queue.id, at: Date.now(), sessionId };
-}
-
-/** Returns whether a request may hold further seats. The seat lock verifies the token. */
-export function mayHoldSeats(access: Access, basketToken: string | undefined): boolean {
-  return access === 'finishing' ? basketToken !== undefined : access !== 'denied';
 }
