@@ -19,7 +19,7 @@ import type { Configuration } from '../configuration.ts';
 const PARTITION = { topic: waitingRoom.name, partition: 0 };
 /** Limits the brokers' work to 40 batches per second and process, whatever the size of the crowd. */
 const LINGER_MS = 25;
-/** The records of a large queue wait this long for each other. Its orders then reach all later steps in batches too. */
+/** All processes write the records of a large queue together, at this interval. Its orders reach all later steps in batches too. */
 const LARGE_LINGER_MS = 250;
 const APPEND_TIMEOUT_MS = 4000;
 const MAX_APPENDS_IN_FLIGHT = 10_000;
@@ -119,8 +119,10 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
 
   async #append(value: QueueRecord): Promise<void> {
     const queue = this.#queues?.get(value.eventId);
-    if (queue !== undefined && isLarge(queue))
-      await (this.#lingering ??= sleep(LARGE_LINGER_MS).then(() => void (this.#lingering = null)));
+    if (queue !== undefined && isLarge(queue)) {
+      const pauseMs = LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS);
+      await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
+    }
     const { offset } = await this.#producer.send({ ...PARTITION, topic: waitingRoom, key: value.eventId, value });
     while (this.#nextOffset <= offset) await this.#nextBatch.promise;
   }
