@@ -119,6 +119,8 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       const queue = this.log.queueOf(eventId);
       if (queue !== undefined || this.visitors.count(eventId, Date.now()) > 0) this.#isIdle = false;
       this.#waiting.set({ event: eventId }, queue?.waiting ?? 0);
+      // The first visitors wait for the first round, so its count begins at once.
+      if (queue?.awaitsFirstRound) void this.seats.count(queue, entry);
       if (queue !== undefined) await this.#recordBuyers(queue, eventId);
       const record = queue === undefined ? this.#opening(entry) : await this.#nextStep(queue, entry);
       if (record === null) return null;

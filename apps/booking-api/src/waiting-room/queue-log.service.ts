@@ -119,7 +119,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
 
   async #append(value: QueueRecord): Promise<void> {
     const queue = this.#queues?.get(value.eventId);
-    if (queue !== undefined && isLarge(queue)) {
+    if (queue !== undefined && isLarge(queue) && !queue.awaitsFirstRound) {
       const pauseMs = LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS);
       await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
     }

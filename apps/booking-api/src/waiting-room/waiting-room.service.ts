@@ -171,7 +171,7 @@ export class WaitingRoomService implements BuyerQueue {
 
   /** Visitors who are in the shop when the queue opens go on shopping, until its first round has decided about them. */
   #staysForNow(queue: Queue, visitor: Visitor): boolean {
-    return queue.phase === 'admitting' && queue.lastRound === undefined && !this.entrance.mustWait(visitor);
+    return queue.awaitsFirstRound && !this.entrance.mustWait(visitor);
   }
 
   #earlyFrom({ eventId, address }: Pick<JoinCommand, 'eventId' | 'address'>, now: number): string | undefined {

@@ -41,7 +41,7 @@ export function parseSeatValue(value: string | null): SeatState {
 }
 
 /** Number of seats per command: enough to make round trips cheap, but not so large that Redis is blocked for long. */
-export const SEATS_PER_READ = 500;
+export const SEATS_PER_READ = 2000;
 
 /**
  * Returns the raw values in the order of `seatIds`, null for free seats. Reads one batch after the other, so that the

@@ -106,6 +106,10 @@ export class Queue {
     return this.#lastRound;
   }
 
+  get awaitsFirstRound(): boolean {
+    return this.#lobby === null && this.#lastRound === undefined;
+  }
+
   get places(): number {
     return (this.#lobby?.entries ?? this.#byNumber).length;
   }
