@@ -188,6 +188,14 @@ describe('an API whose time goes into polls and small batches', () => {
     expect(paces).toEqual([93, 93, 93, 80]);
   });
 
+  it.each([
+    [5, 131],
+    [6, 95],
+  ])('L18: after %i slow seconds, returns to a pace of %i', (slowSeconds, expected) => {
+    const seconds = Array.from({ length: 40 }, (_, second) => ({ utilization: 0.75, isSlow: second < slowSeconds }));
+    expect(pacesAt(seconds).at(-1)).toBe(expected);
+  });
+
   it('L18: rises to at most twice its orders', () => {
     expect(pacesAt(Array.from({ length: 30 }, () => ({ utilization: 0.1 }))).at(-1)).toBe(200);
   });

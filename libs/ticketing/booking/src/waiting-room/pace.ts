@@ -85,7 +85,9 @@ export class Pace {
     this.perSecond = Math.max(MIN_PACE * load.strength, CATCH_UP_SHARE * this.perSecond, next);
     this.limit = limit;
     // While the pace still falls by whole steps, the cause may be a stall, which says nothing about what the shop can take.
-    if (this.perSecond <= target) this.#ceiling = { perSecond: served, at: load.now, limit };
+    // So may a short slow time of an API. An overload lasts longer, because the admitted buyers keep coming.
+    const isLasting = limit !== 'api' || this.#slowSeconds >= 2 * SLOW_SECONDS;
+    if (isLasting && this.perSecond <= target) this.#ceiling = { perSecond: served, at: load.now, limit };
   }
 
   #approachCapacity(load: ShopLoad, start: number): void {
