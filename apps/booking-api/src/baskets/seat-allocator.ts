@@ -1,10 +1,13 @@
 /**
  * Picks seats of one hall for the buyers of this instance. It remembers which seats are taken, and which it is just trying
  * to hold, so that its own buyers never compete. Redis decides between instances: the loser looks again and picks others.
+ *
+ * In a rush, all instances want the same best seats, and most holds would fail. An instance that keeps losing therefore
+ * prefers a random part of the hall for a few seconds. Each further loss makes it choose a smaller one.
  */
 import { BookingProblem } from '@seatlog/booking';
 import type { SeatLock } from '@seatlog/seat-lock';
-import { type HallLayout, type PickedSeats, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
+import { type HallLayout, type PickedSeats, SeatPicker, type SeatWish, WHOLE_HALL } from '@seatlog/seating-plans';
 
 export interface Allocation<T> {
   readonly wish: SeatWish;
@@ -22,7 +25,8 @@ interface Held {
 
 /** After a lost race, this many of the next best seats are read again. */
 const LOOKAHEAD = 500;
-const MAX_SKIPPED_BLOCKS = 64;
+/** A part is kept only briefly, so that the good seats of parts that nobody has chosen are not left to much later buyers. */
+const PARTS = { maxCount: 8, keptMs: 2000 };
 const MAX_WAIT_MS = 10_000;
 /** Reading all seats takes time in proportion to their number, so large halls are read less often. */
 const SEATS_PER_MS_OF_AGE = 100;
@@ -48,6 +52,7 @@ export class SeatAllocator {
   readonly #lookaheads = new Map<string, Promise<void>>();
   /** How many of each block's best seats are taken. Late in a sale, each pick would otherwise pass nearly the whole hall. */
   #takenCounts = new WeakMap<readonly number[], number>();
+  #part = { ...WHOLE_HALL, until: -Infinity };
   #reading: Promise<void> | null = null;
   /** When the last complete read began. */
   #readAt = -Infinity;
@@ -76,15 +81,14 @@ export class SeatAllocator {
     // starts a read waits for it, and the others pick from what is known.
     if (this.#reading === null || this.#readAt === -Infinity)
       await this.#readAll(start - Math.max(MIN_AGE_MS, this.#agesPerRoutineRead * ageMs));
-    for (let losses = 0; performance.now() - start < MAX_WAIT_MS; ) {
-      const skip = Math.floor(Math.random() * Math.min(MAX_SKIPPED_BLOCKS, 2 ** losses));
-      const picked = this.#picker.pick(wish, isFree, skip, own.size === 0 ? this.#firstUntaken : undefined);
+    while (performance.now() - start < MAX_WAIT_MS) {
+      const part = performance.now() < this.#part.until ? this.#part : WHOLE_HALL;
+      const picked = this.#picker.pick(wish, isFree, part, own.size === 0 ? this.#firstUntaken : undefined);
       if (picked?.isTogether !== true && this.#readAt < certainFrom) await this.#readAll(certainFrom);
       else if (picked === null) await this.#waitForPending(wish, isUnsold);
       else {
         const held = await this.#hold(picked, allocation, own);
         if (held.refused.length === 0) return { ...held, together: picked.isTogether };
-        losses += 1;
         await this.#lookAhead(wish);
       }
     }
@@ -144,13 +148,16 @@ export class SeatAllocator {
     }
   }
 
+  /** Buyers who lose at the same time share one choice of a part, and one read. */
   #lookAhead(wish: SeatWish): Promise<void> {
     const key = `${wish.section} ${wish.price} ${wish.maxPrice}`;
-    const reading =
-      this.#lookaheads.get(key) ??
-      this.#read(this.#picker.candidates(wish, (seat) => this.#taken[seat] === 0, LOOKAHEAD)).finally(() =>
-        this.#lookaheads.delete(key),
-      );
+    const running = this.#lookaheads.get(key);
+    if (running !== undefined) return running;
+    const now = performance.now();
+    const count = now < this.#part.until ? Math.min(PARTS.maxCount, 2 * this.#part.count) : 1;
+    this.#part = { index: Math.floor(Math.random() * count), count, until: now + PARTS.keptMs };
+    const seats = this.#picker.candidates(wish, (seat) => this.#taken[seat] === 0, LOOKAHEAD, this.#part);
+    const reading = this.#read(seats).finally(() => this.#lookaheads.delete(key));
     this.#lookaheads.set(key, reading);
     return reading;
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { SeatPicker, type SeatWish } from './best-seats.ts';
+import { SeatPicker, type SeatWish, WHOLE_HALL } from './best-seats.ts';
 import type { HallSeat } from './hall.ts';
 import { layoutOf, namesOf, seatAt } from './testing/halls.ts';
 
@@ -28,8 +28,8 @@ function hallOf(rows: readonly string[], standing = 0) {
   const layout = layoutOf([...places.map(({ seat }) => seat), ...pool], { stage, sections });
   const taken = new Set(places.flatMap(({ kind }, seat) => (kind === 'x' ? [seat] : [])));
   const picker = new SeatPicker(layout);
-  const take = (wish: SeatWish, skip = 0) => {
-    const picked = picker.pick(wish, (seat) => !taken.has(seat), skip);
+  const take = (wish: SeatWish, part = WHOLE_HALL) => {
+    const picked = picker.pick(wish, (seat) => !taken.has(seat), part);
     for (const seat of picked?.seats ?? []) taken.add(seat);
     return picked && `${namesOf(layout, picked.seats).join(' ')}${picked.isTogether ? '' : ' apart'}`;
   };
@@ -55,9 +55,10 @@ it('E6: keeps to the price', () => {
   expect(hallOf(['...c']).take({ count: 2, price: 2000 })).toBeNull();
 });
 
-it('E6: passes over the best rows on request, but not over the last one', () => {
-  expect(hallOf(['..', '..', '..']).take({ count: 2 }, 1)).toBe('B-1 B-2');
-  expect(hallOf(['..', '..', '..']).take({ count: 2 }, 9)).toBe('C-1 C-2');
+it('E6: prefers a part of the hall, unless only other parts have fitting neighbours', () => {
+  const part = { index: 1, count: 2 };
+  expect(hallOf(['..', '..', '..']).take({ count: 2 }, part)).toBe('B-1 B-2');
+  expect(hallOf(['..', 'x.', '..']).take({ count: 2 }, part)).toBe('A-1 A-2');
 });
 
 it('E6: fills even rows with pairs of neighbours', () => {

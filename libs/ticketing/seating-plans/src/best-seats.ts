@@ -29,6 +29,17 @@ export interface PickedSeats {
   readonly isTogether: boolean;
 }
 
+/**
+ * One of `count` parts of the hall, which have about equally good seats: the blocks are dealt out like cards, from the best.
+ * Processes that prefer different parts do not compete for the same seats.
+ */
+export interface HallPart {
+  readonly index: number;
+  readonly count: number;
+}
+
+export const WHOLE_HALL: HallPart = { index: 0, count: 1 };
+
 type IsFree = (seat: number) => boolean;
 
 /** Returns the first of the seats that is not known to be taken. It gets the same array for the same block. */
@@ -38,7 +49,7 @@ type FirstUntaken = (seats: readonly number[]) => number | undefined;
 interface Block {
   readonly seats: readonly number[];
   readonly bestFirst: readonly number[];
-  /** The cost of its best seat that may be free. */
+  /** The cost of its best seat. */
   readonly cost: number;
 }
 
@@ -46,6 +57,8 @@ interface Block {
 const SIDEWAYS = 1.6;
 /** Added to a group that cuts an even number of free seats into two odd ones, which pairs cannot fill. */
 const ODD_REST_COST = 2 * SEAT_PITCH;
+/** Standing room is cut into blocks of this size, so that each part of the hall has some. */
+const STANDING_BLOCK = 50;
 const MAX_CACHED_WISHES = 16;
 
 export class SeatPicker {
@@ -72,34 +85,36 @@ export class SeatPicker {
   }
 
   /**
-   * Returns null only if fewer seats than wanted are free. `skip` passes over that many fitting blocks, if there are
-   * enough, so that a buyer who keeps losing the best seats to others gets the next ones. `firstUntaken` saves the search
-   * in blocks whose good seats are gone.
+   * Returns null only if fewer seats than wanted are free. The first step looks in `part` before the whole hall.
+   * `firstUntaken` saves the search in blocks whose good seats are gone.
    */
-  pick(wish: SeatWish, isFree: IsFree, skip = 0, firstUntaken: FirstUntaken = (seats) => seats[0]): PickedSeats | null {
+  pick(
+    wish: SeatWish,
+    isFree: IsFree,
+    part = WHOLE_HALL,
+    firstUntaken: FirstUntaken = (seats) => seats[0],
+  ): PickedSeats | null {
     const { count } = wish;
-    const blocks: Block[] = [];
-    for (const { seats, bestFirst } of this.#blocksFor(wish)) {
-      const best = firstUntaken(bestFirst);
-      if (best !== undefined) blocks.push({ seats, bestFirst, cost: this.#costs[best] ?? 0 });
-    }
+    const blocks = this.#blocksFor(wish);
     if (this.#isStanding(blocks)) {
-      const free = this.candidates(wish, isFree, count * (skip + 1));
-      return free.length < count ? null : { seats: free.slice(-count), isTogether: true };
+      const seats = this.candidates(wish, isFree, count, part);
+      return seats.length < count ? null : { seats, isTogether: true };
     }
     const hasView: IsFree = (seat) => isFree(seat) && this.#layout.flagsOf(seat).length === 0;
     const isPlain = this.#layout.flags.includes('restricted-view') ? hasView : isFree;
     const group =
-      this.#bestGroup(blocks, count, isPlain, skip, true) ??
-      this.#bestGroup(blocks, count, isPlain, skip, false) ??
-      (isPlain === isFree ? null : this.#bestGroup(blocks, count, isFree, skip, false));
-    return group === null ? this.#gather(blocks, count, isFree) : { seats: group, isTogether: true };
+      (part.count === 1 ? null : this.#bestGroup(deal(blocks, part).own, count, isPlain, true, firstUntaken)) ??
+      this.#bestGroup(blocks, count, isPlain, true, firstUntaken) ??
+      this.#bestGroup(blocks, count, isPlain, false, firstUntaken) ??
+      (isPlain === isFree ? null : this.#bestGroup(blocks, count, isFree, false, firstUntaken));
+    return group === null ? this.#gather(blocks, count, isFree, firstUntaken) : { seats: group, isTogether: true };
   }
 
-  /** Returns up to `limit` free seats that fit the wish, from the best blocks. */
-  candidates(wish: SeatWish, isFree: IsFree, limit: number): readonly number[] {
+  /** Returns up to `limit` free seats that fit the wish, from the best blocks. Those of `part` come first. */
+  candidates(wish: SeatWish, isFree: IsFree, limit: number, part = WHOLE_HALL): readonly number[] {
+    const { own, others } = deal(this.#blocksFor(wish), part);
     const free: number[] = [];
-    for (const { seats } of this.#blocksFor(wish)) {
+    for (const { seats } of [...own, ...others]) {
       for (const seat of seats) {
         if (free.length >= limit) return free;
         if (isFree(seat)) free.push(seat);
@@ -112,17 +127,13 @@ export class SeatPicker {
     return (first?.seats[0] ?? -1) >= this.#layout.positions.length;
   }
 
-  #bestGroup(blocks: readonly Block[], count: number, isFree: IsFree, skip: number, isTidy: boolean) {
+  #bestGroup(blocks: readonly Block[], count: number, isFree: IsFree, isTidy: boolean, firstUntaken: FirstUntaken) {
     let best: { readonly seats: readonly number[]; readonly cost: number } | null = null;
-    let skipsLeft = skip;
-    for (const block of blocks) {
-      if (best !== null && skipsLeft === 0 && block.cost >= best.cost) continue;
-      const group = this.#bestInBlock(block.seats, count, isFree, isTidy);
-      if (group === null) continue;
-      if (best === null || skipsLeft > 0 || group.cost < best.cost) {
-        if (best !== null && skipsLeft > 0) skipsLeft -= 1;
-        best = group;
-      }
+    for (const { seats, bestFirst } of blocks) {
+      const first = firstUntaken(bestFirst);
+      if (first === undefined || (best !== null && (this.#costs[first] ?? 0) >= best.cost)) continue;
+      const group = this.#bestInBlock(seats, count, isFree, isTidy);
+      if (group !== null && (best === null || group.cost < best.cost)) best = group;
     }
     return best?.seats ?? null;
   }
@@ -143,11 +154,12 @@ export class SeatPicker {
     return best.start < 0 ? null : { seats: seats.slice(best.start, best.start + count), cost: best.cost };
   }
 
-  #gather(blocks: readonly Block[], count: number, isFree: IsFree): PickedSeats | null {
+  #gather(blocks: readonly Block[], count: number, isFree: IsFree, firstUntaken: FirstUntaken): PickedSeats | null {
     const free = blocks.flatMap(({ seats }) => seats.filter(isFree));
     if (free.length < count) return null;
     let core: readonly number[] | null = null;
-    for (let size = count - 1; core === null; size -= 1) core = this.#bestGroup(blocks, size, isFree, 0, false);
+    for (let size = count - 1; core === null; size -= 1)
+      core = this.#bestGroup(blocks, size, isFree, false, firstUntaken);
     const middle = centreOf(boundsOf(core.map((seat) => this.#layout.positionOf(seat))));
     const others = free
       .filter((seat) => !core.includes(seat))
@@ -184,9 +196,18 @@ export class SeatPicker {
       layout.flagsOf(seat).every((flag) => flag === 'restricted-view');
     return section.rows
       .flatMap((row) => groupSeats(row.blocks, fits))
+      .flatMap((seats) => (section.isStanding ? cutStandingRoom(seats) : [seats]))
       .map((seats) => {
         const bestFirst = seats.toSorted((a, b) => (this.#costs[a] ?? 0) - (this.#costs[b] ?? 0));
         return { seats, bestFirst, cost: this.#costs[bestFirst[0] ?? 0] ?? 0 };
       });
   }
+}
+
+function cutStandingRoom(seats: readonly number[]): readonly (readonly number[])[] {
+  return [...Map.groupBy(seats, (_, index) => Math.floor(index / STANDING_BLOCK)).values()];
+}
+
+function deal(blocks: readonly Block[], { index, count }: HallPart): Record<'own' | 'others', readonly Block[]> {
+  return { own: [], others: [], ...Object.groupBy(blocks, (_, rank) => (rank % count === index ? 'own' : 'others')) };
 }

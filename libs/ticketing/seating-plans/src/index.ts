@@ -20,7 +20,7 @@ export {
   type Venue,
 } from './hall.ts';
 export * from './arcs.ts';
-export { type PickedSeats, SeatPicker, type SeatWish } from './best-seats.ts';
+export { type PickedSeats, SeatPicker, type SeatWish, WHOLE_HALL } from './best-seats.ts';
 export { around, type Bounds, boundsOf, centreOf, distance, overlap } from './geometry.ts';
 export { HallLayout, type LayoutRow, type LayoutSection, type PriceClass } from './hall-layout.ts';
 export { groupSeats } from './neighbours.ts';
