@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import { field } from './field-types.ts';
 
 const MIN_SECRET_LENGTH = 16;
@@ -21,5 +21,5 @@ export function linkWithSecret(url: string, secret: string): string {
 
 /** `timingSafeEqual` needs inputs of equal length. */
 function digest(text: string): Buffer {
-  return createHash('sha256').update(text).digest();
+  return hash('sha256', text, 'buffer');
 }
