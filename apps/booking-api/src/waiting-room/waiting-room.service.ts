@@ -21,8 +21,8 @@ import { EntranceService, type Visitor } from './entrance.service.ts';
 
 /** How long newcomers wait after a queue has opened, so that all processes can place their earlier visitors first. */
 const HEAD_START_MS = 500;
-/** How long a request waits for a queue that is about to open, or for its first round. */
-const OPENING = { maxMs: 3000, checkMs: 50 };
+/** How long a newcomer waits for a queue that is about to open, and a visitor of the shop for the queue's first round. */
+const OPENING = { maxMs: 3000, firstRoundMs: 500, checkMs: 50 };
 /** Polls follow the pace of this time, so that buyers are not late when it rises. */
 const RECENT_PACE_MS = 5000;
 
@@ -79,11 +79,12 @@ export class WaitingRoomService implements BuyerQueue {
     const { eventId } = command;
     // A newcomer who entered the shop now would be sent back in a moment.
     const isTooEarly = (): boolean => this.log.queueOf(eventId) === undefined && this.entrance.mustWait(command);
-    if (isTooEarly() && !(await ends(isTooEarly))) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
+    if (isTooEarly() && !(await ends(isTooEarly, OPENING.maxMs))) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
     const queue = this.#visit(command);
-    if (queue === undefined) return this.#placeOf(command);
-    await this.placeEarlierVisitors(queue, eventId);
-    if (this.#staysForNow(queue, command)) await ends(() => this.#staysForNow(queue, command));
+    if (queue === undefined) return this.#withoutPlace(eventId);
+    const stays = (): boolean => this.#staysForNow(queue, command);
+    await Promise.all([this.placeEarlierVisitors(queue, eventId), stays() && ends(stays, OPENING.firstRoundMs)]);
+    if (stays()) return this.#withoutPlace(eventId);
     const fields = recordFields(queue, command);
     const place = queue.placeOf(command.sessionId, fields.at);
     const hasEnded = place?.state === 'used' || place?.state === 'expired';
@@ -183,23 +184,27 @@ export class WaitingRoomService implements BuyerQueue {
     return hashes.find((hash) => this.log.queueOf(eventId)?.hasEarlyFrom(hash)) ?? hashes[0];
   }
 
+  #withoutPlace(eventId: string): Place {
+    return { state: 'not-needed', number: null, turnEndsAt: null, queue: this.status(eventId) };
+  }
+
   #placeOf({ eventId, sessionId }: Visitor): Place {
-    const queue = this.status(eventId);
-    if (queue.phase === 'off') return { state: 'not-needed', number: null, turnEndsAt: null, queue };
     const current = this.log.queueOf(eventId);
-    const place = current?.placeOf(sessionId, queue.now);
+    if (current === undefined) return this.#withoutPlace(eventId);
+    const queue = this.status(eventId);
+    const place = current.placeOf(sessionId, queue.now);
     // The queue became full or was replaced while the record was in flight.
     if (place === undefined) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
     const { state, number, turnEndsAt } = place;
-    const ahead = state === 'waiting' && number !== null ? current?.ahead(number) : undefined;
+    const ahead = state === 'waiting' && number !== null ? current.ahead(number) : undefined;
     return { state, number, turnEndsAt, ahead, queue };
   }
 }
 
 /** Resolves to true when the condition no longer holds, or to false if that takes too long. */
-async function ends(condition: () => boolean): Promise<boolean> {
-  for (let waitedMs = 0; waitedMs < OPENING.maxMs && condition(); waitedMs += OPENING.checkMs)
-    await sleep(OPENING.checkMs);
+async function ends(condition: () => boolean, maxMs: number): Promise<boolean> {
+  const deadline = performance.now() + maxMs;
+  while (performance.now() < deadline && condition()) await sleep(OPENING.checkMs);
   return !condition();
 }
 

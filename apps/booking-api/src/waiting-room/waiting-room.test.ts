@@ -16,6 +16,7 @@ import {
   seat,
   sessionHeader,
 } from '../testing/api-fixture.ts';
+import { SeatCounter } from './seat-counter.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 
 const pagesFolder = folderOfSuite();
@@ -112,6 +113,19 @@ it('Q9: counts visitors at their first request, and gives the next one the waiti
   expect(await open('cy')).toBe('shop');
 });
 
+it('L16: lets a visitor of the shop choose seats while a slow count delays the first round', async () => {
+  const { api, open } = await startWithPages();
+  const counter = api.app.get(SeatCounter);
+  const [count, counted] = [counter.count.bind(counter), Promise.withResolvers<void>()];
+  vi.spyOn(counter, 'count').mockImplementation((...args) => counted.promise.then(() => count(...args)));
+  for (const buyer of ['ann', 'bob']) await open(buyer);
+  expect(await join(api, 'cy')).toMatchObject({ state: 'waiting', number: 3 });
+  expect(await join(api, 'ann')).toMatchObject({ state: 'not-needed' });
+  expect(await putBasket(api, 'ann', { seats: [seat(1)] })).toMatchObject({ refused: [] });
+  counted.resolve();
+  await expect.poll(() => join(api, 'ann')).toMatchObject({ state: 'admitted', number: 1 });
+});
+
 it('Q9: neither counts nor places crawlers and link previews', async () => {
   const { api, open } = await startWithPages();
   const crawlers = ['Twitterbot/1.0', 'WhatsApp/2.23.20.0', 'facebookexternalhit/1.1', 'Slackbot-LinkExpanding 1.0'];
@@ -154,7 +168,7 @@ it('L16: places the visitors of all processes ahead of those who come after the 
   await join(first, 'cy');
   await expect.poll(() => phaseOf(first), { interval: 5 }).not.toBe('off');
   expect(await join(first, 'late')).toMatchObject({ number: 4 });
-  expect((await join(first, 'ann')).number).toBeLessThan(4);
+  await expect.poll(async () => (await join(first, 'ann')).number).toBeLessThan(4);
 });
 
 it('Q3, Q4, Q6: shares places between processes, and sells once to a buyer who orders at two of them', async () => {
