@@ -14,7 +14,7 @@ export class ApiLoads {
   }
 
   /** Any buyer can reach any process, so the weakest and the busiest one decide. */
-  get combined(): Pick<ShopLoad, 'strength' | (keyof ShopLoad & keyof ApiLoad)> {
+  get combined(): Pick<ShopLoad, 'strength' | 'competeForCores' | (keyof ShopLoad & keyof ApiLoad)> {
     const reports = [...this.#reports.values()];
     const utilizations = reports.map(({ utilization }) => utilization);
     // Processes that share a busy machine cannot all use their spare time, so their loads add up.
@@ -27,6 +27,7 @@ export class ApiLoads {
         ...reports.map(({ coreSpeed, coreShare }) => coreSpeed * Math.min(1, reports.length * coreShare)),
       ),
       utilization: Math.max(shared, ...utilizations),
+      competeForCores: reports.some(({ coreShare }) => coreShare >= 1) && shared > Math.max(...utilizations),
       isSlow: reports.some(({ isSlow }) => isSlow),
       isProviderSlow: reports.some(({ isProviderSlow }) => isProviderSlow),
       confirmedPerSecond: reports.find((report) => report.confirmedPerSecond !== null)?.confirmedPerSecond ?? null,

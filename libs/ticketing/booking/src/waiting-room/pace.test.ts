@@ -241,6 +241,12 @@ describe('several APIs', () => {
     expect(pacesWith(200, [busy, busy, busy])).toEqual([170]);
   });
 
+  it('L18: go below the start pace on a saturated machine, unless each has a quota of its own', () => {
+    const busy = { machineUtilization: 1 };
+    const limited = { ...busy, coreShare: 0.4 };
+    expect(pacesWith(60, [busy], [busy, busy, busy], [limited, limited, limited])).toEqual([160, 51, 80]);
+  });
+
   it('L18: start at the pace that the weakest can take its part of', () => {
     expect(pacesWith(0, [{ coreShare: 0.2 }], [{ coreShare: 0.2 }, {}, {}])).toEqual([16, 48]);
   });

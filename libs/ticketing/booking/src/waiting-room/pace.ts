@@ -4,6 +4,7 @@
  * An admitted buyer orders a shopping time later. A pace that rose until the shop is slow would therefore be far too high
  * by then, and one that fell until the shop is quick would be far too low. So the pace is always derived from the work
  * that the shop is doing: a shop that serves 100 purchases per second at half of its capacity can serve nearly 200.
+ * That estimate is too low for a weak API. Below `START_PACE`, the pace therefore also rises as long as the shop is quick.
  */
 import type { ApiLoad } from './queue-record.ts';
 
@@ -29,6 +30,8 @@ const ARRIVALS = { perOrder: 6, maxShare: 0.8 };
 export interface ShopLoad extends Omit<ApiLoad, 'api' | 'machineUtilization' | 'coreShare' | 'coreSpeed'> {
   /** How much of a fast core the APIs have together, up to 1. */
   readonly strength: number;
+  /** Whether the machine that the APIs share is busier than any of them. */
+  readonly competeForCores?: boolean;
   readonly now: number;
   /** Recent paid orders. */
   readonly ordersPerSecond: number;
@@ -95,8 +98,10 @@ export class Pace {
     const purchases = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * ordersPerSecond;
     const capacity = capacityOfApi(purchases, load.utilization);
     // With few orders, batches are so small that an API is busy at half of its capacity. It gets more as long as it is quick.
-    const wanted = Math.max(TARGET_LOAD * capacity, Math.min(START_PACE, purchases / TARGET_LOAD));
-    let target = Math.max(start, Math.min(wanted, MAX_GROWTH * Math.max(start, ordersPerSecond)));
+    const whileQuick = Math.max(start, Math.min(START_PACE, purchases / TARGET_LOAD));
+    // On a saturated machine, each step of an order waits for a core. Even the start pace can then be too high.
+    const least = load.competeForCores && load.utilization > TARGET_LOAD ? start / 2 : whileQuick;
+    let target = Math.min(Math.max(least, TARGET_LOAD * capacity), MAX_GROWTH * Math.max(start, ordersPerSecond));
     this.limit = TARGET_LOAD * capacity <= this.perSecond / TARGET_LOAD ? 'api' : 'growth';
     if (this.#ceiling !== null) {
       // The pace stays just below the ceiling for three shopping times. Then it rises ever faster, because the cause may be gone.
