@@ -244,7 +244,7 @@ describe('several APIs', () => {
   it('L18: go below the start pace on a saturated machine, unless each has a quota of its own', () => {
     const busy = { machineUtilization: 1 };
     const limited = { ...busy, coreShare: 0.4 };
-    expect(pacesWith(60, [busy], [busy, busy, busy], [limited, limited, limited])).toEqual([160, 51, 80]);
+    expect(pacesWith(60, [busy], [busy, busy, busy], [limited, limited, limited])).toEqual([160, 64, 80]);
   });
 
   it('L18: start at the pace that the weakest can take its part of', () => {

@@ -100,7 +100,8 @@ export class Pace {
     // With few orders, batches are so small that an API is busy at half of its capacity. It gets more as long as it is quick.
     const whileQuick = Math.max(start, Math.min(START_PACE, purchases / TARGET_LOAD));
     // On a saturated machine, each step of an order waits for a core. Even the start pace can then be too high.
-    const least = load.competeForCores && load.utilization > TARGET_LOAD ? start / 2 : whileQuick;
+    // A much lower one would gain little, because smaller batches keep the machine nearly as busy.
+    const least = load.competeForCores && load.utilization > TARGET_LOAD ? CATCH_UP_SHARE * start : whileQuick;
     let target = Math.min(Math.max(least, TARGET_LOAD * capacity), MAX_GROWTH * Math.max(start, ordersPerSecond));
     this.limit = TARGET_LOAD * capacity <= this.perSecond / TARGET_LOAD ? 'api' : 'growth';
     if (this.#ceiling !== null) {
