@@ -37,7 +37,7 @@ export const queueStatusSchema = z.object({
 export const placeSchema = z.object({
   /** `after-draw`: the buyer gets a number behind those who are `in-draw`. */
   state: z.enum(['not-needed', 'in-draw', 'after-draw', 'waiting', 'admitted', 'used', 'expired']),
-  /** From 1; null without a queue and before the draw. */
+  /** From 1; null while a place is `not-needed`, and before the draw. */
   number: z.int().nullable(),
   turnEndsAt: z.int().nullable(),
   /**
