@@ -73,7 +73,7 @@ it('E6: refuses only if too few seats are free, and picks no seat twice', () => 
       const { take } = hallOf(hall);
       let free = hall.join('').replaceAll(/[x ]/g, '').length;
       const picked = counts.flatMap((count) => {
-        const names = take({ count }, skip)?.replace(' apart', '').split(' ') ?? [];
+        const names = take({ count }, { index: skip, count: 4 })?.replace(' apart', '').split(' ') ?? [];
         expect(names).toHaveLength(count <= free ? count : 0);
         free -= names.length;
         return names;
