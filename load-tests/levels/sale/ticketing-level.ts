@@ -1,7 +1,7 @@
 /** The ticketing level: buyers against the whole application, with an audit of each sale. */
 import { partitionKeyTypes } from '@seatlog/booking';
 import { buildApps, CommandError } from '@seatlog/local-stack';
-import type { ExternalServices } from '@seatlog/ticketing-stack';
+import { checkApiCount, type ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
@@ -123,6 +123,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     seats: profile === 'hot-seat' ? 1 : requested.seats,
   };
   parseMix(settings.mix);
+  checkApiCount(settings.apis);
   if (settings['replica-distance'] > 0 && brokers === 1)
     throw new CommandError('--replica-distance is the delay between brokers, so it needs --brokers 3.');
   if (settings['work-per-seat'] > 0 && settings.mode === 'sync' && /api/.test(settings.fault))

@@ -1,5 +1,5 @@
 import { Command } from '@commander-js/extra-typings';
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 import { defineLoad } from './load-command.ts';
 import { planLoad } from './plan-load.ts';
@@ -8,6 +8,17 @@ function parse(line: string) {
   const options = defineLoad(new Command()).parse(line.split(' '), { from: 'user' }).opts();
   return planLoad(options, []);
 }
+
+// Several APIs can be planned only on Linux.
+beforeEach(() => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux');
+  return () => platform.mockRestore();
+});
+
+it('refuses a list with several APIs on macOS before its first test', () => {
+  vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  expect(() => parse('--rate 5 --seconds 5 --apis 1,2')).toThrow('only on Linux');
+});
 
 it('a spike is one attempt with the settings of its flags', () => {
   const plan = parse(

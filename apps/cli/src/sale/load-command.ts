@@ -123,7 +123,7 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--brokers <n>',
       'number of brokers: 1, or 3 that replicate all topics (default: 1, and 3 for a list of --acks)',
     )
-    .option('--apis <n>', 'number of booking API processes, which share one address (default: 1)')
+    .option('--apis <n>', 'number of booking API processes, which share one address; more than one needs Linux (default: 1)')
     .option('--workers <n>', 'number of reservation worker processes (default: 1)')
     .option('--key <key>', 'key of the records: seat (default), section, event or user')
     .option(

@@ -297,7 +297,7 @@ function checkCombination(options: LoadOptions): void {
     'target',
     'a temporary shop has one generator, and always gets the full audit',
   );
-  need(given('shard'), 'startAt', 'give all shards the same time, such as $(date -d +1min +%s)');
+  need(given('shard'), 'startAt', 'give all shards the same time, such as the value of $(($(date +%s) + 60))');
   if (given('fans', 'stages', 'arrivals', 'findLimit').length > 0) return;
   const missing = (['rate', 'seconds'] as const).find(
     (name) => options[name] === undefined && (name === 'rate' || options.duration === undefined),

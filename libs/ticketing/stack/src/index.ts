@@ -1,4 +1,5 @@
 /** The local stack with the tables, topics and events of the ticket shop. */
+export { checkApiCount } from './api-processes.ts';
 export { printProgress, startTicketing, type TicketingOptions } from './start-ticketing.ts';
 export { upgradeOwnCluster } from './upgrade-cluster.ts';
 export { parseReplicaDistance, parseWorkPerSeat, readSimulated, simulatedFile, writeSimulated } from './simulated.ts';
