@@ -94,7 +94,7 @@ const ERROR_DETAILS = {
   PARTITION_EXISTS: { kafka: TOPIC_ALREADY_EXISTS, hint: 'delete the partition first' },
   PARTITION_ID_MISMATCH: {
     kafka: INCONSISTENT_TOPIC_ID,
-    hint: 'the directory belongs to an earlier topic with this name',
+    hint: 'if the names of two topics differ only in case, delete the newer topic; otherwise restart the broker',
   },
   LOG_DIRECTORY_LOCKED: {
     kafka: KAFKA_STORAGE_ERROR,

@@ -108,7 +108,7 @@ class Broker implements RunningBroker {
     this.#directory = directory;
     this.#replicas = replicas;
     this.#startedAt = ports.clock.monotonic();
-    const topicCreation = topicCreationContext(config, ports.random);
+    const topicCreation = topicCreationContext(config, ports.random, directory.ignoresCase);
     this.#member = new QuorumMember({
       ...options,
       metrics,

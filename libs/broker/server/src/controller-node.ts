@@ -60,7 +60,7 @@ class Controller implements RunningNode {
     this.#member = new QuorumMember({
       ...options,
       metrics: this.#metrics,
-      topicCreation: topicCreationContext(config, ports.random),
+      topicCreation: topicCreationContext(config, ports.random, options.directory.ignoresCase),
       fatal: (error) => onFatal?.(error),
     });
     watchUncleanElections(this.#member.quorum, log, this.#metrics);

@@ -94,6 +94,7 @@ class DiskLogDirectory implements LogDirectory {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly directoryId: string;
+  readonly ignoresCase: boolean;
   readonly hadCleanShutdown: boolean;
   readonly previousBrokerEpoch: number | null;
   readonly failures = new Map<string, LogError>();
@@ -109,6 +110,10 @@ class DiskLogDirectory implements LogDirectory {
   readonly #logs = new Map<string, UnifiedLog>();
   readonly #onDisk = new Map<string, PartitionOnDisk>();
   readonly #failedLogs = new Map<string, ClosedLog>();
+  /** The topic ids of the directories that a failed `create` has left. */
+  readonly #halfCreated = new Map<string, string | null>();
+  /** The directories that a failed `delete` has left. */
+  readonly #undeleted = new Set<string>();
   #periodicTasks: Cancel[] = [];
   #isClosed = false;
 
@@ -120,6 +125,7 @@ class DiskLogDirectory implements LogDirectory {
     this.directoryId = directoryId;
     this.#options = options;
     this.#lock = lock;
+    this.ignoresCase = files.stat(`${path}/META.PROPERTIES`) !== null;
     const shutdown = readCleanShutdownMarker(files, path);
     this.hadCleanShutdown = shutdown !== null;
     this.#environment = createLogEnvironment(options, { ...DEFAULT_LOG_LIMITS, ...options.limits }, listener);
@@ -303,13 +309,18 @@ class DiskLogDirectory implements LogDirectory {
 
   create(topic: string, partition: number, { topicId, config }: CreatePartitionOptions): PartitionLog {
     const name = validPartitionName(topic, partition);
-    if (this.#logs.has(name) || this.#onDisk.has(name) || this.failures.has(name)) {
+    if (this.#hasLog(name)) {
       throw new LogError('PARTITION_EXISTS', `${name} already exists in ${this.path}`);
     }
     return withLogErrors(() => {
       const { fileSystem: files } = this.#options;
+      if (this.#halfCreated.get(name) !== topicId) {
+        this.delete(topic, partition);
+        this.#assertNoOtherTopic(name, topicId);
+      }
       this.#assertBelowMaxLogs();
       files.makeDirectory(this.#directoryOf(name));
+      this.#halfCreated.set(name, topicId);
       if (topicId !== null) writeTopicId(files, this.#directoryOf(name), topicId);
       this.#checkpoints.remove(name);
       const start = {
@@ -321,20 +332,39 @@ class DiskLogDirectory implements LogDirectory {
         cleanedOffset: null,
       };
       const log = runSync(this.#open({ topic, partition, topicId }, config, start));
+      this.#halfCreated.delete(name);
       log.scheduleParentSync(this.path);
       return log;
     });
   }
 
+  #hasLog(name: string): boolean {
+    return this.#logs.has(name) || this.#onDisk.has(name) || this.failures.has(name);
+  }
+
+  /** An unknown name can lead to a directory, for example `Orders-0` to `orders-0` on a disk that ignores case. */
+  #assertNoOtherTopic(name: string, topicId: string | null): void {
+    const { fileSystem: files } = this.#options;
+    const directory = this.#directoryOf(name);
+    if (files.stat(directory)?.type !== 'directory') return;
+    if (topicId !== null && readTopicId(files, directory) === topicId) return;
+    throw new LogError('PARTITION_ID_MISMATCH', `${directory} is the directory of another topic`);
+  }
+
   delete(topic: string, partition: number): void {
     const name = validPartitionName(topic, partition);
     const log = this.#logs.get(name);
+    if (!this.#hasLog(name) && !this.#halfCreated.has(name) && !this.#undeleted.has(name)) return;
+    this.#halfCreated.delete(name);
+    this.#undeleted.add(name);
     const directory = this.#detach(name, 'delete');
+    this.#undeleted.delete(name);
     if (directory !== null) this.#removal.scheduleRemoval(directory, log?.config.fileDeleteDelayMs ?? 0);
   }
 
   markStray(topic: string, partition: number): void {
-    this.#detach(validPartitionName(topic, partition), 'stray');
+    const name = validPartitionName(topic, partition);
+    if (this.#hasLog(name)) this.#detach(name, 'stray');
   }
 
   checkFreeSpace(done: FlushCallback): void {

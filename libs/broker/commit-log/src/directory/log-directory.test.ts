@@ -255,3 +255,36 @@ function snapshotOf(files: MemoryFileSystem, directory = '/logs'): Record<string
   }
   return found;
 }
+
+describe('the directory of another topic', () => {
+  const OTHER_ID = 'b3RoZXItdG9waWMtaWQtMQ';
+
+  it.each([ID, null])('F46: is neither taken over nor removed on a disk that ignores case (id %s)', (topicId) => {
+    const test = openTestDirectory({ files: new MemoryFileSystem({ ignoresCase: true }) });
+    const { directory, config } = test;
+    expect(directory.ignoresCase).toBe(true);
+    test.append(directory.create('seats', 0, { topicId, config }), testBatch({ count: 3 }));
+    expect(() => directory.create('Seats', 0, { topicId: OTHER_ID, config })).toThrow('directory of another topic');
+    directory.delete('Seats', 0);
+    directory.markStray('Seats', 0);
+    expect(test.crash('process').log()).toMatchObject({ topicId, logEndOffset: 3 });
+  });
+
+  it('is a separate one on a disk that respects case', () => {
+    const test = openTestDirectory();
+    expect(test.directory.ignoresCase).toBe(false);
+    test.append(test.log('seats'), testBatch({ count: 3 }));
+    expect(test.log('Seats').logEndOffset).toBe(0);
+  });
+
+  it('gives no records to a new topic of the same name, if its deletion has failed', () => {
+    const test = openTestDirectory();
+    const { directory, config, files } = test;
+    test.append(directory.create('seats', 0, { topicId: ID, config }), testBatch({ count: 3 }));
+    files.fault = ({ name }) => (name === 'rename' ? { code: 'ENOSPC' } : undefined);
+    expect(() => directory.delete('seats', 0)).toThrow('injected fault');
+    files.fault = () => undefined;
+    directory.create('seats', 0, { topicId: OTHER_ID, config });
+    expect(test.crash('process').log()).toMatchObject({ topicId: OTHER_ID, logEndOffset: 0 });
+  });
+});

@@ -21,6 +21,8 @@ export interface LogDirectory {
   readonly directoryId: string;
   /** Whether the last shutdown was clean. If so, logs are opened without recovery. */
   readonly hadCleanShutdown: boolean;
+  /** Whether names that differ only in case are the same file, which is the default on macOS. */
+  readonly ignoresCase: boolean;
   /**
    * Broker epoch in the clean shutdown marker. Null if there is no marker, or if partitions are missing that existed
    * at that shutdown: a broker that registers with this epoch claims that it has lost no data (F24).
@@ -55,7 +57,7 @@ export interface LogDirectory {
   partitions(): Iterable<PartitionLog>;
   /**
    * Creates an empty partition and does not sync it: its files become durable with the first sync, and there is
-   * nothing to lose before that. Throws if the partition exists.
+   * nothing to lose before that. Throws if the partition exists, or if its directory belongs to another topic.
    */
   create(topic: string, partition: number, options: CreatePartitionOptions): PartitionLog;
   /**

@@ -53,6 +53,18 @@ describe('createTopics', () => {
     expect(response.map((topic) => topic.errorCode)).toEqual([0, ErrorCode.INVALID_TOPIC_EXCEPTION]);
   });
 
+  it.each([
+    [true, ErrorCode.INVALID_TOPIC_EXCEPTION],
+    [false, ErrorCode.NONE],
+  ])('F46: rejects a name in another case only if the disk ignores case (%s)', (diskIgnoresCase, code) => {
+    const cluster = oneBroker();
+    cluster.create('orders');
+    const names = ['Orders', 'Prices', 'prices', '__Cluster_metadata', '__Consumer_offsets', '__consumer_offsets'];
+    const request = { topics: names.map((name) => topicRequest(name)), validateOnly: false };
+    const { response } = createTopics(cluster.image, request, { ...cluster.context, diskIgnoresCase });
+    expect(response.map((topic) => topic.errorCode)).toEqual([code, 0, code, code, code, 0]);
+  });
+
   it('rejects existing topics with TOPIC_ALREADY_EXISTS', () => {
     const cluster = oneBroker();
     cluster.create('orders');

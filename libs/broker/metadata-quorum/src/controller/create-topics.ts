@@ -47,6 +47,8 @@ export interface CreateTopicsContext {
   readonly defaults: TopicDefaults;
   readonly schema: ConfigSchema;
   readonly random: Random;
+  /** Whether the controller's disk ignores the case of names. The brokers' disks are assumed to be alike. */
+  readonly diskIgnoresCase?: boolean;
 }
 
 /** Result for one topic. On an error, counts are -1 and `configs` is empty. */
@@ -108,6 +110,7 @@ function createTopic(
   totals: RequestTotals,
 ): ControllerResult<CreatableTopicResult> {
   checkName(image, topic.name, totals.names);
+  if (context.diskIgnoresCase === true) checkCase(topic.name, totals.names);
   const configs = topicConfigs(topic, context.schema);
   const placement =
     topic.assignments.length === 0 ? automaticPlacement(image, topic, context) : manualPlacement(image, topic);
@@ -153,6 +156,15 @@ function checkName(image: MetadataImage, name: string, names: CollisionIndex): v
       `Topic ${name} collides with topic ${colliding}: names that differ only in "." and "_" share their metric names.`,
     );
   }
+}
+
+function checkCase(name: string, names: CollisionIndex): void {
+  const colliding = names.findOtherCase(name);
+  if (colliding === undefined) return;
+  throw new ApiError(
+    ErrorCode.INVALID_TOPIC_EXCEPTION,
+    `Topic ${name} collides with topic ${colliding}: on this disk, names that differ only in case share their directories.`,
+  );
 }
 
 function topicConfigs(topic: CreatableTopic, schema: ConfigSchema): ConfigMap {

@@ -36,6 +36,7 @@ function collisionKey(name: string): string {
 
 export class CollisionIndex {
   readonly #image: MetadataImage;
+  #lowerCaseNames: Map<string, string> | undefined;
   #names: Map<string, string> | undefined;
 
   constructor(image: MetadataImage) {
@@ -47,7 +48,17 @@ export class CollisionIndex {
     return other === name ? undefined : other;
   }
 
+  /** Returns a topic whose name differs only in case. Internal topics count even before they exist. */
+  findOtherCase(name: string): string | undefined {
+    this.#lowerCaseNames ??= new Map(
+      [...this.#index().values(), ...internalTopics, METADATA_TOPIC].map((each) => [each.toLowerCase(), each]),
+    );
+    const other = this.#lowerCaseNames.get(name.toLowerCase());
+    return other === name ? undefined : other;
+  }
+
   add(name: string): void {
+    this.#lowerCaseNames?.set(name.toLowerCase(), name);
     this.#index().set(collisionKey(name), name);
   }
 

@@ -21,6 +21,8 @@ export interface MemoryFileSystemOptions {
   readonly completions?: 'immediate' | 'held';
   /** Capacity for file contents in bytes. Writes beyond it are partial and fail with ENOSPC. */
   readonly capacityBytes?: number;
+  /** Finds a file under any case of its name, as macOS does. */
+  readonly ignoresCase?: boolean;
 }
 
 export interface CrashOptions {
@@ -51,7 +53,7 @@ export class MemoryFileSystem implements FileSystem {
   capacityBytes: number;
 
   readonly #random: SeededRandom;
-  readonly #tree = new MemoryTree();
+  readonly #tree: MemoryTree;
   #pending: HeldCompletion[] = [];
   #locks = new Set<string>();
   #generation = 0;
@@ -60,6 +62,7 @@ export class MemoryFileSystem implements FileSystem {
 
   constructor(options: MemoryFileSystemOptions = {}) {
     this.#random = options.random ?? new SeededRandom(1);
+    this.#tree = new MemoryTree(options.ignoresCase ?? false);
     this.completions = options.completions ?? 'immediate';
     this.capacityBytes = options.capacityBytes ?? Number.POSITIVE_INFINITY;
   }

@@ -23,12 +23,17 @@ interface EntryChange {
 export class MemoryTree {
   readonly #root = new MemoryDirectory();
   #journal: (readonly EntryChange[])[] = [];
+  readonly #ignoresCase: boolean;
+
+  constructor(ignoresCase: boolean) {
+    this.#ignoresCase = ignoresCase;
+  }
 
   find(path: string): MemoryNode | null {
     let node: MemoryNode = this.#root;
     for (const name of namesOf(path)) {
       if (!(node instanceof MemoryDirectory)) return null;
-      const next: MemoryNode | undefined = node.cached.get(name);
+      const next: MemoryNode | undefined = node.cached.get(this.#storedName(node, name));
       if (next === undefined) return null;
       node = next;
     }
@@ -104,7 +109,13 @@ export class MemoryTree {
     const names = namesOf(path);
     const name = names.pop();
     if (name === undefined) throw new FileSystemError('EINVAL', operation, path, 'the root has no name');
-    return { directory: this.directory(`/${names.join('/')}`, operation), name };
+    const directory = this.directory(`/${names.join('/')}`, operation);
+    return { directory, name: this.#storedName(directory, name) };
+  }
+
+  #storedName(directory: MemoryDirectory, name: string): string {
+    if (!this.#ignoresCase) return name;
+    return [...directory.cached.keys()].find((each) => each.toLowerCase() === name.toLowerCase()) ?? name;
   }
 }
 
