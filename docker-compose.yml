@@ -200,7 +200,7 @@ services:
     cpu_shares: 16384
     # The files contain generated secrets, for those that are not set.
     # The Dockerfile explains the size of the young generation.
-    command: [node, --enable-source-maps, --max-semi-space-size=32, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
+    command: [node, --enable-source-maps, --max-semi-space-size=32, --no-memory-reducer, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, --env-file-if-exists=/var/lib/seatlog/secrets/door.env, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/booking-api/dist/main.js]
     environment:
       <<: [*environment, *payments, *sale, *of-booking-api]
       REDIS_URL: *redis-url

@@ -90,4 +90,4 @@ COPY libs libs
 COPY examples/events examples/events
 COPY --from=programs /app/apps apps
 # Under a memory limit, V8 would choose so small a young generation that a crowd keeps the garbage collector busy.
-CMD ["node", "--enable-source-maps", "--max-semi-space-size=32", "apps/booking-api/dist/main.js"]
+CMD ["node", "--enable-source-maps", "--max-semi-space-size=32", "--no-memory-reducer", "apps/booking-api/dist/main.js"]

@@ -14,7 +14,7 @@ spec:
     spec:
       containers:
         - name: app
-          command: [node, --enable-source-maps, --max-semi-space-size=32, apps/booking-api/dist/main.js]
+          command: [node, --enable-source-maps, --max-semi-space-size=32, --no-memory-reducer, apps/booking-api/dist/main.js]
           env:
             - name: KAFKA_SASL_JAAS_CONFIG
               valueFrom: { secretKeyRef: { name: booking-api, key: sasl.jaas.config } }

@@ -6,7 +6,6 @@ import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient, InjectKafkaProducer } from '@seatlog/kafka-nest';
 import { SeatLock } from '@seatlog/seat-lock';
 import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
-import { readCoreShare } from '@seatlog/service/give-way';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
@@ -57,8 +56,6 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
     this.#loop.start({
       name: 'warm-up',
       run: async (signal) => {
-        // V8 compacts a heap after 100 s without a full collection. With a part of a core, that stops a sale for seconds.
-        if (readCoreShare() < 1) setFlagsFromString('--memory-reducer-gc-count=0');
         // The readiness check of the brokers reports their failures.
         const connected = this.producer.whenReady(reservationEvents, { signal, connect: true }).catch(() => {});
         await Promise.all([connected, this.#isWarm || this.#rehearse(signal)]);

@@ -11,6 +11,11 @@ import { endOrphans } from './process-file.ts';
 import { untilHttpOk } from './until.ts';
 
 const APP_START_DEADLINE_MS = 60_000;
+/**
+ * V8's memory reducer compacts a heap after 100 s without a full collection. With a part of a core, that stops a sale for
+ * seconds. Only the command line can turn it off safely.
+ */
+const V8_FLAGS: Readonly<Record<string, readonly string[]>> = { 'booking-api': ['--no-memory-reducer'] };
 
 export interface AppOptions {
   /** Name of the folder in apps/. */
@@ -52,7 +57,11 @@ export async function startApp(options: AppOptions): Promise<AppServer> {
   const host = options.machine?.address ?? '127.0.0.1';
   const url = `http://${host}:${port}`;
   const commandLine = () =>
-    onMachine(options.machine, process.execPath, ['--enable-source-maps', ...launchOf(app, name).args]);
+    onMachine(options.machine, process.execPath, [
+      '--enable-source-maps',
+      ...(V8_FLAGS[app] ?? []),
+      ...launchOf(app, name).args,
+    ]);
   const child = new StackProcess({
     name,
     command: commandLine().command,
