@@ -17,11 +17,16 @@ const fileOf = (dataDirectory: string, name: string): string => join(folderOf(da
 export function writeProcessRecord(dataDirectory: string, name: string, pid: number, stopSignal: NodeJS.Signals): void {
   const identity = identityOf(pid);
   if (identity === undefined) return;
-  mkdirSync(folderOf(dataDirectory), { recursive: true });
   const file = fileOf(dataDirectory, name);
   const record: ProcessRecord = { ...identity, stopSignal };
-  writeFileSync(`${file}.${process.pid}`, JSON.stringify(record));
-  renameSync(`${file}.${process.pid}`, file);
+  try {
+    mkdirSync(folderOf(dataDirectory), { recursive: true });
+    writeFileSync(`${file}.${process.pid}`, JSON.stringify(record));
+    renameSync(`${file}.${process.pid}`, file);
+  } catch (error) {
+    // The process is already running, and must be supervised on a full disk too.
+    if (!['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
 }
 
 /** Removes the entry only if it contains this pid, because a restarted process may have written a new one. */
