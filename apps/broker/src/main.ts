@@ -5,6 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { InputError, systemClock, watchParent } from '@seatlog/runtime';
+import { standardLog } from '@seatlog/runtime/log-output';
 import {
   CommandLineError,
   ConfigError,
@@ -110,9 +111,8 @@ class StopRequests {
 }
 
 const { config, warnings } = loadSettingsOrExit();
-// A broken pipe must not end the node when the reader of its log exits.
-process.stdout.on('error', () => {});
-const log = createLogger(systemClock, config.values['seatlog.log.level'], (line) => process.stdout.write(line));
+const output = standardLog((msg) => `${JSON.stringify({ level: 'warn', time: new Date(), msg })}\n`);
+const log = createLogger(systemClock, config.values['seatlog.log.level'], (line) => output.write(line));
 for (const warning of warnings) log.warn(warning);
 const onFatalError = fatalErrorHandler(log);
 process.on('uncaughtException', onFatalError);

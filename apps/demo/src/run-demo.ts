@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { join, relative } from 'node:path';
-import { claimPort, CommandError, print, supervise, type SupervisedProcess } from '@seatlog/local-stack';
+import { claimPort, CommandError, printLog, supervise, type SupervisedProcess } from '@seatlog/local-stack';
 import {
   type BrowserUrls,
   externalServices,
@@ -68,7 +68,7 @@ const DEFAULT_SETTINGS = {
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
   const ownIds = (options.ownEvents ?? []).map(({ details }) => details.eventId);
   const { settings, warnings } = demoSettings({ ...options, eventIds: ownIds });
-  for (const warning of warnings) print(`  ! ${warning}`);
+  for (const warning of warnings) printLog(`  ! ${warning}`);
   const browserUrls = readBrowserUrls();
   const processes: SupervisedProcess[] = [];
   // `npm run dev` sends this signal when it has new code.
@@ -103,15 +103,15 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   });
   await configureSale(stack, options);
   recordDemo(stack.dataDirectory);
-  processes.push(...supervise(stack, signal, print));
+  processes.push(...supervise(stack, signal, printLog));
   const { controlRoom, ghostBuyers } = stage === null ? {} : openStage(stack, stage, processes, signal);
   // Their orders would bury those of the organiser. The shop's slider starts them.
   if (ownIds.length > 0) ghostBuyers?.configure({ perMinute: 0 });
-  print(welcome(stack, ownIds, browserUrls));
+  printLog(welcome(stack, ownIds, browserUrls));
   if (!signal.aborted) await once(signal, 'abort');
   await Promise.all([ghostBuyers?.stop(), controlRoom?.[Symbol.asyncDispose]()]);
   await stack.stop();
-  print('Stopped.');
+  printLog('Stopped.');
   return 0;
 }
 
@@ -145,7 +145,7 @@ function openStage(stack: Stack, stage: Stage, processes: SupervisedProcess[], s
     processes.filter(({ status }) => status.name.startsWith(prefix));
   const add = async (): Promise<void> => {
     const worker = await stack.addWorker();
-    processes.push(...supervise({ processes: new Map([[worker.name, worker]]) }, signal, print));
+    processes.push(...supervise({ processes: new Map([[worker.name, worker]]) }, signal, printLog));
   };
   const workers = { all: () => named('reservation-worker'), add };
   const controlRoom = new ControlRoom({ stack, brokers: named('broker-'), workers, ghostBuyers });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { demoEvent } from '@seatlog/booking-database';
 import { shopServices } from '@seatlog/contracts';
-import { CommandError, print, runCommand, securityVariables, startApp, supervise } from '@seatlog/local-stack';
+import { CommandError, printLog, runCommand, securityVariables, startApp, supervise } from '@seatlog/local-stack';
 import { parseAddresses } from '@seatlog/runtime';
 import { simulatedFile, writeSimulated } from '@seatlog/ticketing-stack';
 import { ControlRoom } from '../control-room/control-room.ts';
@@ -65,7 +65,7 @@ async function startWorker(name: string, dataDirectory: string, signal: AbortSig
     SIMULATED_FILE: simulatedFile(dataDirectory),
   };
   const { process: worker } = await startApp({ app: WORKER, name, dataDirectory, environment, signal });
-  return supervise({ processes: new Map([[name, worker]]) }, signal, print)[0] as StagedProcess;
+  return supervise({ processes: new Map([[name, worker]]) }, signal, printLog)[0] as StagedProcess;
 }
 
 await runCommand(async (signal) => {
@@ -101,7 +101,7 @@ await runCommand(async (signal) => {
       return [...containers.services, ...containers.workers];
     },
   });
-  print('The stage is ready.');
+  printLog('The stage is ready.');
   if (!signal.aborted) await once(signal, 'abort');
   await ghostBuyers.stop();
   stack.simulate({ workPerSeatMs: 0, replicaDistanceMs: 0 });

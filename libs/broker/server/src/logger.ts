@@ -26,20 +26,26 @@ function toPlainValue(value: unknown): unknown {
   };
 }
 
+/** A field that JSON cannot express, such as a cycle, must not fail the caller. */
+function toJson(head: LogFields, sources: readonly LogFields[]): string {
+  try {
+    const line: Record<string, unknown> = { ...head };
+    for (const source of sources) {
+      for (const [name, value] of Object.entries(source)) line[name] = toPlainValue(value);
+    }
+    return JSON.stringify(line);
+  } catch (error) {
+    return JSON.stringify({ ...head, fieldsDropped: String(error) });
+  }
+}
+
 export function createLogger(clock: Clock, level: LogLevel, write: (line: string) => void): Logger {
   const threshold = severity[level];
   const make = (bound: LogFields): Logger => {
     const emit = (lineLevel: LogLevel, message: string, fields: LogFields | undefined): void => {
       if (severity[lineLevel] < threshold) return;
-      const line: Record<string, unknown> = {
-        level: lineLevel,
-        time: new Date(clock.now()).toISOString(),
-        msg: message,
-      };
-      for (const source of [bound, fields ?? {}]) {
-        for (const [name, value] of Object.entries(source)) line[name] = toPlainValue(value);
-      }
-      write(`${JSON.stringify(line)}\n`);
+      const head = { level: lineLevel, time: new Date(clock.now()).toISOString(), msg: message };
+      write(`${toJson(head, [bound, fields ?? {}])}\n`);
     };
     return {
       debug: (message, fields) => emit('debug', message, fields),

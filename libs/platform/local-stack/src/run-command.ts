@@ -1,4 +1,5 @@
 import { InputError, terminalLines, watchParent } from '@seatlog/runtime';
+import { standardLog } from '@seatlog/runtime/log-output';
 import { LocalStackError } from './local-stack-error.ts';
 
 /** An expected error of a command, for example invalid arguments. The user sees its message without a stack trace. */
@@ -11,6 +12,9 @@ const SAME_SIGNAL_MS = 1000;
 
 export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
+/** Like `print`, for the news of a command that runs servers. They keep running if the line cannot be written. */
+export const printLog = (line: string): void => standardLog((warning) => `  ! ${warning}\n`).write(`${line}\n`);
+
 /**
  * Runs a command and exits with the code that `main` returns, or with `failureCode` after an error. The first Ctrl-C,
  * SIGTERM or SIGHUP aborts the signal, and so does the exit of the parent process, because `npm run` does not forward
@@ -19,10 +23,11 @@ export const print = (line: string): void => void process.stdout.write(`${line}\
 export async function runCommand(main: (signal: AbortSignal) => Promise<number>, failureCode = 1): Promise<never> {
   const signal = shutdownSignal();
   // Ctrl-C also ends a `tee` that reads the output, and a terminal can close. The command must still finish its work.
-  for (const stream of [process.stdout, process.stderr])
-    stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
-    });
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
+  });
+  // Only stdout has results, whose loss on a full disk is a failure.
+  process.stderr.on('error', () => {});
   try {
     process.exitCode = await main(signal);
   } catch (error) {

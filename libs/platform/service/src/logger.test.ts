@@ -43,6 +43,17 @@ describe('the logger', () => {
     });
   });
 
+  it('writes the message of a line whose fields cannot be read', () => {
+    const { lines, logger } = loggerTo();
+    const fields = {
+      get seat(): never {
+        throw new Error('closed');
+      },
+    };
+    logger.child({ orderId: 'o1' }).error(fields, 'failed');
+    expect(lines).toMatchObject([{ level: 'error', msg: 'failed', orderId: 'o1', fieldsDropped: 'closed' }]);
+  });
+
   it('hides secrets, and omits messages below its level', () => {
     const { lines, logger } = loggerTo('warn');
     logger.info('not written');

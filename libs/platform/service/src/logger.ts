@@ -1,13 +1,15 @@
 /**
  * Writes one JSON line per event to stdout: level, time, service, msg and the fields of the call. Errors include code,
- * message, stack and cause.
+ * message, stack and cause. A call never throws.
  */
+import { errorMessage } from '@seatlog/runtime';
+import { standardLog } from '@seatlog/runtime/log-output';
 import {
-  destination,
   pino,
   stdSerializers,
   stdTimeFunctions,
   type DestinationStream,
+  type LogFn,
   type Logger as PinoLogger,
 } from 'pino';
 
@@ -34,7 +36,22 @@ export function createLogger(options: LoggerOptions): Logger {
     formatters: { level: (label: string) => ({ level: label }) },
     serializers: { error: stdSerializers.errWithCause, err: stdSerializers.errWithCause },
     redact: { paths: SECRET_FIELDS, censor: '[hidden]' },
+    hooks: { logMethod },
   };
-  // An asynchronous write that is in flight when the process exits is lost, or overtaken by the last lines.
-  return pino(settings, options.destination ?? destination({ sync: true }));
+  const formatWarning = (msg: string): string =>
+    `${JSON.stringify({ level: 'warn', time: new Date(), service: options.service, msg })}\n`;
+  return pino(settings, options.destination ?? standardLog(formatWarning));
+}
+
+/** Serializing a field can throw, for example for a frozen error or in a getter. */
+function logMethod(this: Logger, args: Parameters<LogFn>, log: LogFn): void {
+  try {
+    log.apply(this, args);
+  } catch (error) {
+    log.call(
+      this,
+      { fieldsDropped: errorMessage(error) },
+      args.find((each) => typeof each === 'string'),
+    );
+  }
 }
