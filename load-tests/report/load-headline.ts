@@ -135,6 +135,14 @@ function luckSentence({ fault, verdict: { lost }, shop, figures }: Attempt): str
 export function loadHeadline(load: LoadPlan, summary: Pick<Run, 'plan' | 'attempts'>): Headline {
   const attempt = mainAttempt(summary);
   const result = resultHeadline(load, attempt);
+  if (attempt?.bottleneck?.cause === 'standstill' && failedChecks(attempt).length === 0) {
+    const { text, remedy } = attempt.bottleneck;
+    return {
+      type: result.type === 'clean' ? 'unknown' : result.type,
+      text: `This test does not show the speed of the shop, because of ${text}.`,
+      detail: remedy?.text ?? '',
+    };
+  }
   const headline = { ...result, detail: join(result.detail, attempt ? luckSentence(attempt) : '') };
   const isCrowd = summary.plan.cells.find(({ cell }) => cell === attempt?.cell)?.settings.crowd === 'on';
   const offer = attempt === undefined ? '' : offerSentence(attempt, isCrowd);

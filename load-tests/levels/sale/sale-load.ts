@@ -6,6 +6,7 @@ import { curveSchedule } from '../../engine/generator/arrival-schedule.ts';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
 import { CLOCK_ORIGIN, steadyNow } from '../../engine/generator/steady-clock.ts';
 import { acceptQueueRemedy } from '../../engine/machine/network-limits.ts';
+import { Standstills } from '../../engine/machine/standstills.ts';
 import { type LoadPlan, MAX_LATE_START_MS } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../engine/run-folder/attempt.ts';
@@ -86,6 +87,7 @@ export class SaleLoad implements AsyncDisposable {
   readonly #decisions: DecisionSource;
   readonly #observer: ShopObserver;
   readonly #stopSignal: AbortSignal;
+  readonly #standstills = new Standstills();
   #seats = 0;
   #steps: readonly LimitStep[] | undefined;
   /** The steps of a search, in their order. */
@@ -201,9 +203,11 @@ export class SaleLoad implements AsyncDisposable {
     };
     const { beganAt, sellingMs, orders } = limiting.load;
     const signs = this.#observer.signs(beganAt, beganAt + sellingMs);
+    const lastConfirmationBy = limiting.load.endedAt + limiting.confirmations.latency.max;
     const verdict = judgeLoad(measurementOf(limiting.load, limiting.confirmations), this.#context.plan.load, settings, {
       ...{ beganAt, sellingMs, observedUntil, decisions, peakCores },
       ...signs,
+      standstillMs: this.#standstills.msBetween(beganAt, lastConfirmationBy),
       orders: orders.filter(({ orderId }) => !lostOrderIds?.has(orderId)),
       notConfirmed: unfinished?.notConfirmed ?? 0,
     });
@@ -227,6 +231,7 @@ export class SaleLoad implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    this.#standstills[Symbol.dispose]();
     return this.generator[Symbol.asyncDispose]();
   }
 

@@ -90,6 +90,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ rate: 100 }, {}, 'none', /^Nothing needs to change/],
   [{}, { ...failing('NO_RESPONSE'), ...onMac(32) }, 'accept-queue', /only 32 new .*kern\.ipc\.somaxconn=4096/],
   [{}, { ...failing('NO_RESPONSE'), ...onMac(128) }, 'failure', /not the load/],
+  [{ publish: 900 }, { ...failing('NOT_SENT'), standstillMs: 20_000 }, 'standstill', /stood still for 20.* again\.$/],
   [{}, failing('GENERATOR_LIMIT'), 'generator', /ran out of ports/],
   [{ noiseMs: 40 }, {}, 'none', /^Nothing needs to change/],
   [{ rate: 700, batchMs: 50, maxBatch: 500 }, {}, 'none', /room is left is unknown/],

@@ -21,8 +21,9 @@ export function judgeSale(sale: MeasuredSale): { readonly bottleneck: Bottleneck
   const [first = describeRoom(facts), ...others] = causes.filter(
     (cause, index) => index === causes.findIndex((earlier) => isSamePart(earlier, cause)),
   );
+  const isBehind = facts.backlog.isBehind && first.cause !== 'standstill';
   return {
-    bottleneck: { ...first, ...(facts.backlog.isBehind && { isBehind: true }), others },
+    bottleneck: { ...first, ...(isBehind && { isBehind }), others },
     stages: stagesOf(ways).map((stage) =>
       sale.isWithoutLog && stage.id === 'publish' ? { ...stage, name: 'insert during the request' } : stage,
     ),

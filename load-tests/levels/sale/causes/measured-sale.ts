@@ -59,6 +59,8 @@ export interface MeasuredSale extends Period, ShopSigns {
   /** Orders that may be lost or waiting. */
   readonly notConfirmed: number;
   readonly generatorDelayP99Ms: number;
+  /** How long the test itself did not run. */
+  readonly standstillMs?: number;
   /** By process, in its busiest seconds. Contains only the generator if the shop runs elsewhere. */
   readonly peakCores: ReadonlyMap<string, number>;
   /** The name of a threshold that the sale has missed. */

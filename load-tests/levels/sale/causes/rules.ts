@@ -109,7 +109,7 @@ const QUESTIONS = {
 
 type QuestionName = keyof typeof QUESTIONS;
 
-export type Finding = (typeof QUESTIONS)[QuestionName]['rules'][number][0];
+export type Finding = 'standstill' | (typeof QUESTIONS)[QuestionName]['rules'][number][0];
 
 /** The order of the report. The backlog comes before the services, unless the test has missed a threshold on responses. */
 function questionsFor({ services, responses }: Facts): readonly QuestionName[] {
@@ -122,6 +122,8 @@ function questionsFor({ services, responses }: Facts): readonly QuestionName[] {
 
 /** Returns the most important one first. */
 export function findingsOf(facts: Facts): Finding[] {
+  // Every stage seems to have taken that time, so no other finding can be trusted.
+  if ((facts.sale.standstillMs ?? 0) > 0) return ['standstill'];
   const findings = new Set<Finding>();
   for (const name of questionsFor(facts)) {
     const { when, rules }: Question = QUESTIONS[name];

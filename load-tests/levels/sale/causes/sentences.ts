@@ -311,6 +311,13 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
       : capacityCause(facts, 'few-workers', `too few workers: ${arrivals}`);
   },
 
+  standstill: ({ sale }) =>
+    causeOf(
+      'generator',
+      'standstill',
+      `the machine of the test, which stood still for ${formatMs(sale.standstillMs ?? 0)}`,
+      'It slept or was paused. Keep it awake, and run the test again.',
+    ),
   generator: ({ sale, cpu }) =>
     causeOf(
       'generator',
