@@ -10,6 +10,7 @@ spec:
     type: simple
     acls:
       - { resource: { type: topic, name: '*' }, operations: [Create, Describe] }
+      - { resource: { type: topic, name: waiting-room }, operations: [AlterConfigs] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
@@ -23,7 +24,7 @@ spec:
     acls:
       - { resource: { type: topic, name: reservation-events }, operations: [Write] }
       - { resource: { type: topic, name: simulated-payments }, operations: [Write] }
-      - { resource: { type: topic, name: waiting-room }, operations: [Read, Write] }
+      - { resource: { type: topic, name: waiting-room }, operations: [Read, Write, Delete] }
       - { resource: { type: group, name: db-writer }, operations: [Describe] }
       - { resource: { type: topic, name: shop-changes }, operations: [Describe] }
       - { resource: { type: group, name: shop-changes }, operations: [Describe] }

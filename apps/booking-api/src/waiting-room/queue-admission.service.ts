@@ -4,7 +4,6 @@ import {
   BookingProblem,
   isStrained,
   limitOfRound,
-  MAX_QUEUE_AGE_MS,
   mustPause,
   nextRound,
   type Queue,
@@ -162,10 +161,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     const now = Date.now();
     const fields = { eventId: entry.event.eventId, queueId: queue.id, at: now };
     const notOnSale = saleProblem(entry.event, now);
-    if (notOnSale?.code === 'SALE_ENDED') return { type: 'Closed', ...fields };
-    // A new queue replaces one that is too old for the topic's retention, so that the operator's limit lasts.
-    if (now - queue.id > MAX_QUEUE_AGE_MS)
-      return queue.isControlled ? this.#opened(entry, queue.control) : { type: 'Closed', ...fields };
+    if (notOnSale?.code === 'SALE_ENDED' || queue.isAbandoned(now)) return { type: 'Closed', ...fields };
     if (notOnSale !== null) return null;
     // The seed does not exist before the start, so nobody can choose a lucky time or session.
     if (queue.phase === 'before-draw') return { type: 'Drawn', ...fields, seed: randomUUID() };

@@ -10,6 +10,7 @@ import { EntranceService } from './entrance.service.ts';
 import { LoadMeter } from './load-meter.ts';
 import { QueueAdmissionService } from './queue-admission.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
+import { QueueRetentionService } from './queue-retention.service.ts';
 import { SeatCounter } from './seat-counter.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WaitingRoomController } from './waiting-room.controller.ts';
@@ -24,6 +25,7 @@ import { WaitingRoomService } from './waiting-room.service.ts';
     LoadMeter,
     QueueAdmissionService,
     QueueLogService,
+    QueueRetentionService,
     SeatCounter,
     VisitorCounter,
     WaitingRoomService,

@@ -1,7 +1,6 @@
 /** What must exist before the first sale, besides the schema: the topics and an event. All functions are idempotent. */
 import {
   eventStatistics,
-  MAX_QUEUE_AGE_MS,
   paymentEvents,
   refundEvents,
   reservationDeadLetters,
@@ -16,6 +15,7 @@ import { createClient, type NewTopic, securityFromEnvironment } from '@seatlog/k
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { createTopic } from './create-topic.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
+import { QUEUE_RETENTION_MS, upgradeQueueRetention } from './queue-retention.ts';
 import { applyEventDefinitions, type DefinitionOptions } from './statements/apply-event-definitions.ts';
 import { type EventToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
 
@@ -32,8 +32,7 @@ export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_
   const configs = { 'min.insync.replicas': String(Math.max(1, replicationFactor - 1)) };
   // Without the maximum lag, nothing would be compacted until a segment is full or a week old.
   const compacted = { ...configs, 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '600000' };
-  // A booking API reads the whole topic when it starts.
-  const shortLived = { ...configs, 'retention.ms': String(2 * MAX_QUEUE_AGE_MS), 'segment.ms': '3600000' };
+  const ofQueues = { ...configs, 'retention.ms': QUEUE_RETENTION_MS, 'segment.ms': '3600000' };
   // It is small, and a restore needs it for as long as it needs reservation-events, whose retention may be raised.
   const longLived = { ...configs, 'retention.ms': String(365 * 24 * 3_600_000) };
   return [
@@ -44,14 +43,14 @@ export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_
     { name: simulatedPayments.name, partitions: 1, replicationFactor, configs },
     { name: seatStates.name, partitions: 1, replicationFactor, configs: compacted },
     { name: eventStatistics.name, partitions, replicationFactor, configs: compacted },
-    { name: waitingRoom.name, partitions: 1, replicationFactor, configs: shortLived },
+    { name: waitingRoom.name, partitions: 1, replicationFactor, configs: ofQueues },
     { name: shopChanges.name, partitions: 1, replicationFactor, configs: longLived },
   ];
 }
 
 /**
- * Creates missing topics, and changes no existing one. `warn` gets a message for each config that the cluster refuses,
- * and for each broker that cannot be reached.
+ * Creates missing topics, and keeps the partitions and replicas of existing ones. `warn` gets a message for each config
+ * that the cluster refuses, and for each broker that cannot be reached.
  */
 export async function createTicketingTopics(
   brokers: string,
@@ -71,6 +70,7 @@ export async function createTicketingTopics(
   // Waits for all, because a retry would find a topic of this attempt, and never report what it lacks.
   const results = await Promise.allSettled(topics.map((topic) => createTopic(admin, topic, warn)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
+  await upgradeQueueRetention(admin, warn);
 }
 
 /** Creates a generated test event, unless it exists. Requires the schema. */

@@ -106,7 +106,6 @@ export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';
 export {
   applyQueueRecord,
   MAX_PLACES,
-  MAX_QUEUE_AGE_MS,
   type Queue,
   ROUND_MS,
 } from './waiting-room/queue.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { admissionCount, isCrowd, isStrained, nextRound, type RoundFacts } from './admission.ts';
 import { draw } from './draw.ts';
-import { applyQueueRecord, MAX_QUEUE_AGE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
+import { applyQueueRecord, OLD_QUEUE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
 import { type QueueRecord, queueRecordSchema } from './queue-record.ts';
 
@@ -59,7 +59,7 @@ describe('a queue', () => {
     });
     expect([queue.id, queue.places, queue.admitted]).toEqual([1, 3, 1]);
     expect(replay(...three, { type: 'Closed', ...fields })).toBeUndefined();
-    expect(replay(...three, { ...opened, queueId: 2 + MAX_QUEUE_AGE_MS }).places).toBe(0);
+    expect(replay(...three, { ...opened, queueId: 2 + OLD_QUEUE_MS }).places).toBe(0);
   });
 
   it('Q4: accepts one order per place', () => {
@@ -292,7 +292,7 @@ describe('the operator’s limit', () => {
 
   it('Q12: passes to the queue that replaces an old one', () => {
     const control = { isPaused: true, maxPace: 2 };
-    const successor = { ...opened, queueId: MAX_QUEUE_AGE_MS + 2, control };
+    const successor = { ...opened, queueId: OLD_QUEUE_MS + 2, control };
     expect(replay(opened, limited(2), successor)).toMatchObject({ id: successor.queueId, control });
   });
 

@@ -23,8 +23,8 @@ import { Shoppers } from './shoppers.ts';
 export const TURN_MS = 600_000;
 /** How long an admitted buyer counts as a shopper without entering the shop. */
 export const NO_SHOW_MS = 30_000;
-/** Half of the topic's retention, so that the log contains all records of an open queue. */
-export const MAX_QUEUE_AGE_MS = 12 * 3_600_000;
+/** A queue of this age closes as soon as nobody needs it, whatever its phase. */
+export const OLD_QUEUE_MS = 12 * 3_600_000;
 export const MAX_PLACES = 2_000_000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
 export const ROUND_MS = 1000;
@@ -100,6 +100,10 @@ export class Queue {
   /** Such a queue stays open without a crowd, because buyers would otherwise pass the operator's limit. */
   get isControlled(): boolean {
     return this.#control.isPaused || this.#control.maxPace !== null;
+  }
+
+  isAbandoned(now: number): boolean {
+    return now - this.id > OLD_QUEUE_MS && !this.isControlled && this.waiting + this.shoppers.count(now) === 0;
   }
 
   get lastRound(): Round | undefined {
@@ -359,7 +363,8 @@ export function applyQueueRecord(queues: Map<string, Queue>, record: QueueRecord
   const queue = queues.get(eventId);
   if (record.type === 'Opened') {
     // Retention can delete the first of two competing records. Nobody closes the queue that the second one then opens.
-    if (queue === undefined || queueId - queue.id > MAX_QUEUE_AGE_MS) queues.set(eventId, new Queue(record));
+    // Release 0.8.0 also replaces an old queue in this way.
+    if (queue === undefined || queueId - queue.id > OLD_QUEUE_MS) queues.set(eventId, new Queue(record));
   } else if (queue?.id === queueId) {
     if (record.type === 'Closed') queues.delete(eventId);
     else queue.apply(record);
