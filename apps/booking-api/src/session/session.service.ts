@@ -14,9 +14,14 @@ export interface OrderIdentity {
   readonly cardToken: string;
 }
 
+type Cookie = readonly [name: string, value: string | undefined];
+
+const COOKIE_NAME = new RegExp(`^${SESSION_COOKIE}(-\\d+)?$`);
 const SESSION_ID_BYTES = 16;
 const COOKIE_MAX_AGE_SECONDS = 30 * 24 * 60 * 60;
 const MAX_ISSUED = 50_000;
+/** Limits the signatures that one request makes the API verify. */
+const MAX_FURTHER_COOKIES = 8;
 const BEARER = /^Bearer +(\S+)$/i;
 
 /** Sessions are signed and not stored, so every instance with the same secret accepts them. */
@@ -43,9 +48,8 @@ export class SessionService {
 
   /** Returns the session id, or null if the request has no valid session. A bearer token overrides the cookie. */
   identify(headers: IncomingHttpHeaders): string | null {
-    const session = readSession(headers);
-    if (session === undefined) return null;
-    return this.#issued.get(session) ?? verifySession(session, acceptedSecrets(this.configuration));
+    const token = bearerToken(headers);
+    return token === undefined ? (this.#ownCookie(sessionCookies(headers))?.id ?? null) : this.#verify(token);
   }
 
   /** Returns the session id. Throws `SESSION_REQUIRED` if the request has no valid session. */
@@ -57,7 +61,8 @@ export class SessionService {
 
   /** Like `require`, but returns null if the request sends no session and the operator allows that. */
   requireIfSent(headers: IncomingHttpHeaders): string | null {
-    return readSession(headers) === undefined && !this.configuration.REQUIRE_SESSION ? null : this.require(headers);
+    const isSent = bearerToken(headers) !== undefined || sessionCookies(headers).length > 0;
+    return isSent || this.configuration.REQUIRE_SESSION ? this.require(headers) : null;
   }
 
   /**
@@ -77,7 +82,7 @@ export class SessionService {
   /** Returns the value of a Set-Cookie header. The cookie is `Secure` if a proxy received the request over HTTPS. */
   toCookie(session: string, headers: IncomingHttpHeaders): string {
     return stringifySetCookie({
-      name: SESSION_COOKIE,
+      name: this.#cookieName(headers),
       value: session,
       path: '/',
       maxAge: COOKIE_MAX_AGE_SECONDS,
@@ -85,6 +90,29 @@ export class SessionService {
       sameSite: 'lax',
       secure: headers['x-forwarded-proto'] === 'https',
     });
+  }
+
+  /**
+   * Browsers share cookies between the ports of a host, so an invalid session may be that of another shop, such as a second
+   * demo. This shop then leaves that cookie alone, and adds its port to the name of its own.
+   */
+  #cookieName(headers: IncomingHttpHeaders): string {
+    const cookies = sessionCookies(headers);
+    if (cookies.length === 0) return SESSION_COOKIE;
+    return this.#ownCookie(cookies)?.name ?? nameWithPort(headers) ?? SESSION_COOKIE;
+  }
+
+  /** Tries the cookies of other ports too, because a demo can get another port at its next start. */
+  #ownCookie(cookies: readonly Cookie[]): { readonly name: string; readonly id: string } | undefined {
+    for (const [name, session = ''] of cookies) {
+      const id = this.#verify(session);
+      if (id !== null) return { name, id };
+    }
+    return undefined;
+  }
+
+  #verify(session: string): string | null {
+    return this.#issued.get(session) ?? verifySession(session, acceptedSecrets(this.configuration));
   }
 
   #remember(session: string, id: string): void {
@@ -102,8 +130,20 @@ function newSessionId(): string {
   return randomPool.bytes.toString('base64url', randomPool.unused, randomPool.unused + SESSION_ID_BYTES);
 }
 
-function readSession({ authorization, cookie }: IncomingHttpHeaders): string | undefined {
-  return (
-    BEARER.exec(authorization ?? '')?.[1] ?? (cookie === undefined ? undefined : parseCookie(cookie)[SESSION_COOKIE])
-  );
+function bearerToken({ authorization }: IncomingHttpHeaders): string | undefined {
+  return BEARER.exec(authorization ?? '')?.[1];
+}
+
+/** Returns undefined for a shop on the default port, which has its host to itself. */
+function nameWithPort({ host }: IncomingHttpHeaders): string | undefined {
+  const port = /:(\d{1,5})$/.exec(host ?? '')?.[1];
+  return port === undefined ? undefined : `${SESSION_COOKIE}-${port}`;
+}
+
+/** Returns those that this shop may set, and the newest of other ports. Browsers send the oldest cookie first. */
+function sessionCookies(headers: IncomingHttpHeaders): readonly Cookie[] {
+  if (headers.cookie === undefined) return [];
+  const all = Object.entries(parseCookie(headers.cookie)).filter(([name]) => COOKIE_NAME.test(name));
+  const firstNew = all.length - MAX_FURTHER_COOKIES;
+  return all.filter(([name], index) => index >= firstNew || name === SESSION_COOKIE || name === nameWithPort(headers));
 }

@@ -72,3 +72,33 @@ describe('buyer sessions', () => {
     expect((await reserve(fixture.app, { userId: 'ann' })).status).toBe(202);
   });
 });
+
+describe('shops with different secrets in one browser', () => {
+  const cookies = new Map<string, string>();
+  beforeEach(() => cookies.clear());
+
+  function visit(secret: string, host: string): string {
+    const sessions = new SessionService({ REQUIRE_SESSION: true, TOKEN_SECRET: secret, FORMER_TOKEN_SECRETS: [] });
+    const { id, cookie } = sessions.renew({ host, cookie: [...cookies.values()].join('; ') });
+    cookies.set(cookie.slice(0, cookie.indexOf('=')), cookie.slice(0, cookie.indexOf(';')));
+    return id;
+  }
+
+  it('keep their own sessions, also after one has moved to another port', () => {
+    const ids = [visit('first', '127.0.0.1:8080'), visit('second', '127.0.0.1:20001')];
+    expect([visit('first', '127.0.0.1:8080'), visit('second', '127.0.0.1:20002')]).toEqual(ids);
+    expect([...cookies.keys()]).toEqual(['seatlog-session', 'seatlog-session-20001']);
+  });
+
+  it('keep them among the cookies of many others', () => {
+    const visitAll = () =>
+      Array.from({ length: 20 }, (_, index) => visit(`shop ${index}`, `localhost:${8000 + index}`));
+    const ids = visitAll();
+    expect(visitAll()).toEqual(ids);
+  });
+
+  it('replace the cookie on the default port, where only the secret can have changed', () => {
+    expect(visit('first', 'shop.example')).not.toBe(visit('second', 'shop.example'));
+    expect([...cookies.keys()]).toEqual(['seatlog-session']);
+  });
+});
