@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { expect, it } from 'vitest';
+import { createServer, Server } from 'node:net';
+import { expect, it, vi } from 'vitest';
 import { claimPort, freePort, isPortFree } from './free-port.ts';
 
 it('gives a port to only one claim, although no server listens on it yet', async () => {
@@ -17,4 +17,15 @@ it('claims no port while a server listens on it', async () => {
   expect(await claimPort(port)).toBe(false);
   await once(server.close(), 'close');
   expect(await claimPort(port)).toBe(true);
+});
+
+it('takes no port on which a server responds, even if the system allows binding it as macOS does', async () => {
+  const [port, other] = [await freePort(), await freePort()];
+  await using server = createServer().listen(port, '127.0.0.1');
+  await once(server, 'listening');
+  using _listen = vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server, _, onListening) {
+    onListening?.();
+    return this;
+  });
+  expect([await isPortFree(port), await isPortFree(other)]).toEqual([false, true]);
 });

@@ -3,23 +3,25 @@
  * take a port between the check and its use. Two processes may still select the same port, but this is rare.
  */
 import { createSocket } from 'node:dgram';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
+import { availableParallelism } from 'node:os';
 import { randomInt } from 'node:crypto';
 import { LocalStackError } from './local-stack-error.ts';
 
 export const FIRST_PORT = 20_000;
 const LAST_PORT = 32_000;
 const MAX_TRIES = 200;
+const CONNECT_TIMEOUT_MS = 1000;
 
 /** Test workers select from separate sets of ports, because a port is not in use while its server restarts. */
-const SHARDS = 4;
+const SHARDS = Math.min(16, Math.max(4, availableParallelism() + 2));
 const shard = Number(process.env['VITEST_POOL_ID'] ?? 0) % SHARDS;
 
 const assigned = new Set<number>();
 
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < MAX_TRIES; tries += 1) {
-    const port = FIRST_PORT + SHARDS * randomInt((LAST_PORT - FIRST_PORT) / SHARDS) + shard;
+    const port = FIRST_PORT + SHARDS * randomInt(Math.floor((LAST_PORT - FIRST_PORT) / SHARDS)) + shard;
     if (assigned.has(port) || !(await isPortFree(port))) continue;
     assigned.add(port);
     return port;
@@ -54,7 +56,25 @@ export async function claimPort(port: number): Promise<boolean> {
   return false;
 }
 
-export function isPortFree(port: number): Promise<boolean> {
+/**
+ * Binding is no proof. On macOS, it succeeds beside a server that listens on all addresses, and takes its local clients.
+ * On any system, a server on ::1 would get the clients that connect to `localhost`.
+ */
+export async function isPortFree(port: number): Promise<boolean> {
+  const responses = await Promise.all(['127.0.0.1', '::1'].map((host) => acceptsConnections(host, port)));
+  return !responses.includes(true) && (await canListen(port));
+}
+
+function acceptsConnections(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
+  return new Promise<boolean>((resolve) => {
+    socket.on('connect', () => resolve(true)).on('error', () => resolve(false));
+    // A firewall can drop the attempt. A busy process runs its timers before it notices a connection.
+    socket.on('timeout', () => setImmediate(resolve, false));
+  }).finally(() => socket.destroy());
+}
+
+function canListen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));
