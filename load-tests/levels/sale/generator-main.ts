@@ -1,5 +1,5 @@
 /** The process of the load generator. */
-import { systemClock, systemTimers } from '@seatlog/runtime';
+import { ignoreTypeOfServiceErrors, systemClock, systemTimers } from '@seatlog/runtime';
 import { serveObject } from '../../engine/generator/remote-object.ts';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import { Generator, type GeneratorJob, type GeneratorPorts } from './generator.ts';
@@ -20,4 +20,5 @@ function createMethods(emit: GeneratorPorts['emit']) {
 
 export type GeneratorMethods = ReturnType<typeof createMethods>;
 
+ignoreTypeOfServiceErrors();
 serveObject(createMethods);

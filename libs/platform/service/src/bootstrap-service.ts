@@ -9,7 +9,7 @@
 import { type INestApplicationContext, ShutdownSignal, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
-import { watchParent } from '@seatlog/runtime';
+import { ignoreTypeOfServiceErrors, watchParent } from '@seatlog/runtime';
 import { shareLookupsInProcess } from '@seatlog/runtime/dns';
 import { ignoreAbortedRequests } from './aborted-requests.ts';
 import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from './configuration.ts';
@@ -42,6 +42,7 @@ export async function bootstrapService<T extends ServiceConfiguration>(
   const configuration = readConfigurationOrExit(name, schema);
   const logger = createLogger({ service: name, level: configuration.LOG_LEVEL });
   shareLookupsInProcess();
+  ignoreTypeOfServiceErrors();
   const shutdown = new Shutdown(logger);
   let app: INestApplicationContext | null = null;
   const fail = async (reason: string, error?: unknown): Promise<void> => {
