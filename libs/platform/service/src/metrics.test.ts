@@ -5,6 +5,13 @@ it('counts the sockets of its process', async () => {
   expect(await createMetrics({ service: 'test' }).metrics()).toMatch(/^nodejs_active_resources_total\{.*\} \d+$/m);
 });
 
+it('counts the CPU time that its process has used before the first scrape', async () => {
+  const { user, system } = process.cpuUsage();
+  const text = await createMetrics({ service: 'test' }).metrics();
+  const seconds = Number(/^process_cpu_seconds_total\S* (.+)$/m.exec(text)?.[1]);
+  expect(seconds).toBeGreaterThanOrEqual((user + system) / 1e6);
+});
+
 it.each([
   [0.1, 30],
   [2.5, 6],

@@ -31,7 +31,11 @@ class ProcessRegistry extends Registry {
   }
 
   #start(): Promise<void> {
+    const { user, system } = process.cpuUsage();
     collectDefaultMetrics({ register: this });
+    // prom-client counts CPU time only from this call on.
+    for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system }))
+      (this.getSingleMetric(`process_${name}_seconds_total`) as Counter).inc(micros / 1e6);
     for (const name of SOCKET_GAUGES) {
       // Only Linux has the first one.
       const gauge = this.getSingleMetric(name) as { collect: () => void } | undefined;
