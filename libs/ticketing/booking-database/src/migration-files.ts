@@ -74,7 +74,18 @@ function readMigration(folder: string, file: string): Migration {
   };
 }
 
-/** Removes a BEGIN and COMMIT around the statements, because they would end the transaction in which the file runs. */
+/** A comment, which is the first group, or anything in quotes. */
+const NOT_CODE =
+  /(--.*|\/\*[^]*?\*\/)|\b[Ee]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(?<![\w$])(\$[\p{L}\d_]*\$)[^]*?\2/gu;
+
+/** Removes each BEGIN and COMMIT, because they would end the transaction in which the file runs. */
 function withoutTransaction(sql: string): string {
-  return /^(?:\s|--.*\n)*BEGIN(?: TRANSACTION)?;([^]*)\bCOMMIT;?$/i.exec(sql)?.[1] ?? sql;
+  const code = sql.replace(NOT_CODE, (text, comment) => (comment === undefined ? '?' : ' ').repeat(text.length));
+  // END means COMMIT, except after the body of a function that is not in quotes.
+  const end = /\bBEGIN\s+ATOMIC\b/i.test(code) ? '' : '|END';
+  const command = new RegExp(String.raw`(?<=^|;)\s*(BEGIN|START\s+TRANSACTION|COMMIT${end})\b[\w\s,]*(;|$)`, 'gi');
+  return [...code.matchAll(command)].reduceRight(
+    (rest, { index, 0: text }) => rest.slice(0, index) + rest.slice(index + text.length),
+    sql,
+  );
 }

@@ -1,7 +1,7 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
-import { MIGRATION_LOCK, type MigrationPlan } from './migrate.ts';
+import { MIGRATION_LOCK, type MigrationPlan, sqlToExecute } from './migrate.ts';
 import { isOwnMigration, type Migration } from './migration-files.ts';
 import { requiredConsumers } from './positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
@@ -90,14 +90,14 @@ export function sqlAfterRestore(transfer: AccessTransfer, { pending, renumbering
 
 /**
  * A fork's migration may use extensions on the search path. It may also say `public.orders`, which in a trial must mean
- * the copy. EXECUTE refuses a COMMIT, which would otherwise make half of a restore permanent.
+ * the copy.
  */
 function sqlToMigrate({ to, objects }: AccessTransfer, { version, name, checksum, sql }: Migration): string {
   const names = objects.map((object) => RegExp.escape(object.name)).join('|');
   const unqualified = sql.replace(new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi'), '');
   return `
     ${isOwnMigration({ version }) ? sqlToSearchFirst(to) : ''}
-    DO ${escapeLiteral(`BEGIN EXECUTE ${escapeLiteral(to === 'public' ? sql : unqualified)}; END`)};
+    ${sqlToExecute(to === 'public' ? sql : unqualified)}
     INSERT INTO schema_migrations (version, name, checksum) VALUES (${version}, ${escapeLiteral(name)}, '${checksum}');
   `;
 }
