@@ -39,3 +39,11 @@ it('says that records can be lost without the minimum of in-sync replicas', asyn
 it('fails if compaction is refused', async () => {
   await expect(create('state', 'cleanup.policy')).rejects.toThrow('cleanup.policy');
 });
+
+it('says if an existing topic keeps another replication factor', async () => {
+  await using client = createClient({ brokers: broker.address });
+  const warnings: string[] = [];
+  for (const replicationFactor of [1, 1, 3])
+    await createTopic(client.admin(), { name: 'single', replicationFactor }, (message) => warnings.push(message));
+  expect(warnings).toEqual([expect.stringContaining('keeps its replication factor of 1 instead of 3')]);
+});

@@ -11,7 +11,10 @@ const OPTIONAL_CONFIGS = ['segment.ms', 'max.compaction.lag.ms', 'retention.ms',
 const OTHER_RETENTION =
   "It keeps records for the cluster's default time, which may be shorter or longer. A restore needs shop-changes to reach back to its backup.";
 
-/** Leaves out only the configs that the cluster refuses, and reports each to `warn`. Does not change an existing topic. */
+/**
+ * Leaves out only the configs that the cluster refuses, and reports each to `warn`. Does not change an existing topic, but
+ * reports if it has another replication factor.
+ */
 export async function createTopic(admin: Admin, topic: NewTopic, warn: (message: string) => void): Promise<void> {
   const wanted = topic.configs ?? {};
   let refusal: unknown;
@@ -30,6 +33,7 @@ export async function createTopic(admin: Admin, topic: NewTopic, warn: (message:
           `The topic ${topic.name} was created without ${name}=${wanted[name]}, which the cluster refuses. ${effect}`,
         );
       }
+      if (result?.created === false) await compareReplicas(admin, topic, warn);
       return;
     } catch (error) {
       if (!(error instanceof KafkaClientError && REFUSAL_CODES.includes(error.code))) throw error;
@@ -37,6 +41,20 @@ export async function createTopic(admin: Admin, topic: NewTopic, warn: (message:
     }
   }
   throw refusal;
+}
+
+async function compareReplicas(admin: Admin, topic: NewTopic, warn: (message: string) => void): Promise<void> {
+  const { name, replicationFactor: wanted } = topic;
+  if (wanted === undefined) return;
+  // A user who may create topics need not be allowed to describe them.
+  const [description] = await admin.describeTopics([name], { timeoutMs: DEADLINE_MS }).catch(() => []);
+  const others = (description?.partitions ?? [])
+    .map(({ replicas }) => replicas.length)
+    .filter((count) => count !== wanted);
+  if (others.length === 0) return;
+  warn(
+    `The topic ${name} already exists, and keeps its replication factor of ${Math.min(...others)} instead of ${wanted}. To change that, reassign its partitions with kafka-reassign-partitions.sh, and then adjust its ${MIN_ISR}.`,
+  );
 }
 
 /** Begins with the empty set. An item appears only after all subsets of the items before it. */

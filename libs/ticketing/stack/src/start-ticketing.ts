@@ -64,7 +64,9 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
           const report = (detail: string): void => stack.onProgress?.({ step: 'features', state: 'started', detail });
           await upgradeOwnCluster(brokers, report, securityFromEnvironment());
         }
-        await createTicketingTopics(brokers, replicationFactor, partitions);
+        const { onProgress } = stack;
+        const warn = onProgress && ((detail: string): void => onProgress({ step: 'topics', state: 'started', detail }));
+        await createTicketingTopics(brokers, replicationFactor, partitions, warn);
       },
       seed: async (endpoints, dataDirectory) => {
         const { databaseUrl, brokers } = endpoints;
