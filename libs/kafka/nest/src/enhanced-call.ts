@@ -52,7 +52,7 @@ export function enhancedCall(method: HandlerMethod, enhancers: Enhancers, invoke
       logger.warn(message, { error, handler: `${method.type.name}.${method.name}`, ...positionOf(records) });
     const waitForMethod = (): Promise<PromiseSettledResult<unknown>> => {
       if (runs.isRunning) warn('an interceptor has ended the call, but the partition waits until the handler returns');
-      return runs.ended();
+      return runs.close();
     };
     try {
       const isAllowed = await guardsConsumer.tryActivate(guards, args, prototype, callback, CONTEXT_TYPE);

@@ -224,6 +224,25 @@ it.each<[string, MonoTypeOperatorFunction<unknown>, Reporter[], string[]]>([
   expect(calls).toEqual(expected);
 });
 
+it('does not start the method for an interceptor that calls it after its call has failed', async () => {
+  let late: CallHandler | undefined;
+  const intercept = (_context: unknown, next: CallHandler) => {
+    if (late !== undefined) return next.handle();
+    late = next;
+    return throwError(() => new Error('timeout'));
+  };
+  class Worker {
+    @UseInterceptors({ intercept })
+    @KafkaHandler(enhanced)
+    handle({ value }: Job) {
+      calls.push(value);
+    }
+  }
+  await run({ providers: [Worker] }, ['a', 'b']);
+  await expect(late?.handle().forEach(() => {})).rejects.toThrow('after its call had ended');
+  expect(calls).toEqual(['a', 'b']);
+});
+
 it.each<[string, MethodDecorator, RegExp[]]>([
   ['a global filter', UseFilters(), [/^Worker.handle loses .* global Reporter/, /^the filter Reporter has swallowed/]],
   ['its own filter', UseFilters(Reporter), [/^the filter Reporter has swallowed/]],

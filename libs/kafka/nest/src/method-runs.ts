@@ -9,6 +9,7 @@ export class MethodRuns {
   /** Belongs to the latest run, until that has ended. */
   #controller: AbortController | undefined;
   #latest: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
 
   /** `signal` aborts every run. */
   constructor(signal: AbortSignal) {
@@ -21,15 +22,17 @@ export class MethodRuns {
     return this.#controller !== undefined;
   }
 
-  /** Aborts the previous run, and calls `run` when that has ended. */
+  /** Aborts the previous run, and calls `run` when that has ended. Rejects after `close`. */
   start(run: (signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
+    if (this.#isClosed)
+      return Promise.reject(new Error('an interceptor has called the handler after its call had ended'));
     this.abort(new Error('an interceptor has called the handler again'));
     const controller = new AbortController();
     this.#controller = controller;
     const forward = (): void => controller.abort(this.#signal.reason);
     if (this.#signal.aborted) forward();
     this.#signal.addEventListener('abort', forward);
-    this.#latest = this.ended()
+    this.#latest = this.#ended()
       .then(() => run(controller.signal))
       .finally(() => {
         this.#signal.removeEventListener('abort', forward);
@@ -42,8 +45,13 @@ export class MethodRuns {
     this.#controller?.abort(reason);
   }
 
-  /** Waits for all runs that have been started, and returns the outcome of the last one. */
-  async ended(): Promise<PromiseSettledResult<unknown>> {
+  /** Refuses further runs, waits for those that have been started, and returns the outcome of the last one. */
+  close(): Promise<PromiseSettledResult<unknown>> {
+    this.#isClosed = true;
+    return this.#ended();
+  }
+
+  async #ended(): Promise<PromiseSettledResult<unknown>> {
     const [outcome] = await Promise.allSettled([this.#latest]);
     return outcome;
   }
