@@ -255,7 +255,8 @@ class StackStarter {
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
         environment: { GROUP_INSTANCE_ID: name, ...environment, ...ofService[service] },
       };
-      const server = await this.#step(name, () => startApp(options));
+      // A step has the name that the manual uses. The process and its log keep their released name.
+      const server = await this.#step(name.replace(service, options.app), () => startApp(options));
       this.#parts.add(server.process, service === 'booking-api' ? STOP_RANK.api : STOP_RANK.app);
       return [name, server.url];
     };
