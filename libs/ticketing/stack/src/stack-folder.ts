@@ -31,6 +31,8 @@ import {
 
 const MARKER = 'layout.json';
 const LOCK = 'stack.lock';
+/** The Finder of macOS leaves the first in any folder that it shows, and an empty ext4 disk has the second. */
+const SYSTEM_FILES = ['.DS_Store', 'lost+found'];
 const VERSION = 1;
 const SECRET_BYTES = 32;
 
@@ -58,7 +60,7 @@ export class StackFolder {
         },
       );
     }
-    const isEmpty = readdirSync(dataDirectory).every((name) => name.startsWith(LOCK));
+    const isEmpty = readdirSync(dataDirectory).every((name) => name.startsWith(LOCK) || SYSTEM_FILES.includes(name));
     const { version = 1, brokers } = readMarker(dataDirectory);
     if (version > VERSION) {
       throw new LocalStackError(
@@ -98,7 +100,8 @@ export class StackFolder {
     if (fresh) {
       removeCluster(cluster);
       for (const name of readdirSync(this.#dataDirectory)) {
-        if (name !== LOCK) rmSync(join(this.#dataDirectory, name), { recursive: true, force: true });
+        if (name !== LOCK && !SYSTEM_FILES.includes(name))
+          rmSync(join(this.#dataDirectory, name), { recursive: true, force: true });
       }
     }
     const stored = readMarker(this.#dataDirectory).brokers;

@@ -5,6 +5,7 @@ import { acquireLock, processStartTime, query } from '@seatlog/local-stack';
 import { folderOfTest, startSleeper } from '@seatlog/local-stack/testing';
 import { readRunningStack, writeStackFile } from './stack-file.ts';
 import { startStack } from './start-stack.ts';
+import { StackFolder } from './stack-folder.ts';
 import type { StackOptions, StackProgress, StackSteps } from './stack-types.ts';
 
 const done = (): Promise<void> => Promise.resolve();
@@ -126,6 +127,12 @@ describe('startStack', () => {
     });
     expect(readdirSync(folder)).toEqual(['layout.json', 'processes']);
     expect(readdirSync(join(folder, 'processes'))).toEqual(['notes.json']);
+  });
+
+  it('takes a folder that has only the file of the Finder', () => {
+    const folder = folderOfTest();
+    writeFileSync(join(folder, '.DS_Store'), '');
+    expect(() => StackFolder.claim(folder).release()).not.toThrow();
   });
 
   it('reports a folder that cannot be written to', async () => {
