@@ -3,6 +3,7 @@
  * connection replaces the one that has been idle for the longest time. If all are in use, it is closed after one response,
  * and the request of a program is refused.
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -92,11 +93,19 @@ function isIdle({ response }: Connection): boolean {
   return response === null || response.writableFinished || !response.req.complete;
 }
 
-/** Returns `wanted`, or less if the process may not open that many files. Only Linux reports that limit. */
+/** Returns `wanted`, or less if the process may not open that many files. */
 export function connectionLimit(wanted: number, logger: Pick<Logger, 'warn'>): number {
-  const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'utf8') : '';
-  const maxFiles = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
+  const maxFiles = maxOpenFiles();
   const limit = Math.min(wanted, Math.floor(maxFiles * SHARE_OF_FILES));
   if (limit < wanted) logger.warn({ maxFiles, limit }, 'MAX_CONNECTIONS is lowered to fit the limit of open files');
   return limit;
+}
+
+function maxOpenFiles(): number {
+  if (process.platform === 'darwin')
+    return (
+      Number(spawnSync('/usr/sbin/sysctl', ['-n', 'kern.maxfilesperproc'], { encoding: 'utf8' }).stdout) || Infinity
+    );
+  const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'utf8') : '';
+  return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }
