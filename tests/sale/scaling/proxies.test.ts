@@ -173,3 +173,39 @@ for (const proxy of ['caddy', 'nginx'] as const) {
     }
   });
 }
+
+it('caddy avoids a stuck instance, and retries past a stopped one that looks idle', {
+  tags: ['caddy', 'long'],
+}, async () => {
+  const [port, apiPort, otherPort] = [await freePort(), await freePort(), await freePort()];
+  const api = createServer((request, response) => {
+    if (request.url === '/wait') api.emit('waiting');
+    else request.pipe(response);
+  });
+  const stuck = createServer();
+  for (const server of [api, stuck]) onTestFinished(() => server.close().closeAllConnections());
+  await once(api.listen(apiPort, '127.0.0.1'), 'listening');
+  // With these limits, neither chance nor a slow machine decides the result.
+  await startCaddy(port, apiPort, (text) =>
+    text
+      .replace(/dynamic a [^]*?\n\t\t}/, `to 127.0.0.1:${otherPort}`)
+      .replace(/lb_retries \d+/, 'lb_retries 50')
+      .replace('{args[2]}', '10m'),
+  );
+  const post = (path = '/events/gala/reservations'): Promise<string> =>
+    fetch(`http://127.0.0.1:${port}${path}`, { method: 'POST', body: 'order' }).then(
+      (response) => response.text(),
+      String,
+    );
+  await expect.poll(() => post(), PATIENTLY).toBe('order');
+  await Promise.race([post('/wait'), once(api, 'waiting')]);
+  for (let count = 0; count < 20; count += 1) expect(await post()).toBe('order');
+
+  await once(stuck.listen(otherPort, '127.0.0.1'), 'listening');
+  let served = 0;
+  for (let count = 0; count < 100; count += 1) {
+    if ((await Promise.race([post(), once(stuck, 'request')])) === 'order') served += 1;
+    stuck.removeAllListeners('request').removeAllListeners('error');
+  }
+  expect(served).toBeGreaterThan(90);
+});
