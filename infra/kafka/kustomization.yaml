@@ -22,4 +22,4 @@ resources: [strimzi, ticketing]
 images:
   - name: seatlog-ticketing
     newName: registry.example.com/seatlog-ticketing
-    newTag: 0.8.0
+    newTag: 0.9.0
