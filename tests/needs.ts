@@ -45,8 +45,12 @@ function canMount(): boolean {
 
 const NEEDS: Readonly<Record<string, Need>> = {
   caddy: {
-    isMet: () => Number(/2\.(\d+)/.exec(String(spawnSync('caddy', ['version']).stdout))?.[1]) >= 8,
-    remedy: 'Install Caddy 2.8 or later (micromamba install caddy, or see caddyserver.com).',
+    // Older releases do not retry a POST after a refused connection.
+    isMet: () => {
+      const [version = ''] = /\d+\.\d+\.\d+/.exec(String(spawnSync('caddy', ['version']).stdout)) ?? [];
+      return version.localeCompare('2.11.2', 'en', { numeric: true }) >= 0;
+    },
+    remedy: 'Install Caddy 2.11.2 or later (micromamba install caddy, or see caddyserver.com).',
   },
   chromium: {
     isMet: () => findChromium() !== undefined,

@@ -8,7 +8,7 @@ import { loggingProcessesIn, reportLogTails } from '../../log-tails.ts';
 import { expectCleanSale, startSharedSale, TOKEN_SECRET } from './shared-sale.ts';
 
 it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster ends with a clean audit', {
-  tags: 'long',
+  tags: ['long', 'linux'],
 }, async () => {
   const redis = await startRedisCluster();
   onTestFinished(async () => redis[Symbol.asyncDispose]());
@@ -41,7 +41,7 @@ it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster e
 });
 
 it('L12: the metrics and the settings at the address of a shop cover all its APIs, also after a crash', {
-  tags: 'long',
+  tags: ['long', 'linux'],
 }, async () => {
   const stack = await SaleStack.start({ apis: 2, durable: false, appEnvironment: { SEATLOG_LAB: 'true' } });
   onTestFinished(() => stack[Symbol.asyncDispose]());
