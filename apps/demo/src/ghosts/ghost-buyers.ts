@@ -105,8 +105,13 @@ export class GhostBuyers {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    for (const { ticketFile, tickets } of this.#halls.values())
-      writeFileSync(ticketFile, JSON.stringify(tickets), { mode: 0o600 });
+    for (const { ticketFile, tickets } of this.#halls.values()) {
+      try {
+        writeFileSync(ticketFile, JSON.stringify(tickets), { mode: 0o600 });
+      } catch {
+        // The demo must stop in order on a full disk too. The ghosts then keep these seats.
+      }
+    }
     await this.#api.destroy();
   }
 
