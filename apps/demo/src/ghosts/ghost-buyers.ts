@@ -5,7 +5,7 @@
  * seats.
  */
 import { addAbortListener, setMaxListeners } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { type Random, systemRandom, systemSleep } from '@seatlog/runtime';
 import type { GhostBuyers as Settings, GhostCrowd } from '@seatlog/contracts';
 import { BookingApi, Buyer, Fan, SeatMap, Site, Visit, wishOf } from '@seatlog/shop-client';
@@ -107,7 +107,8 @@ export class GhostBuyers {
     this.#stopping.abort();
     for (const { ticketFile, tickets } of this.#halls.values()) {
       try {
-        writeFileSync(ticketFile, JSON.stringify(tickets), { mode: 0o600 });
+        writeFileSync(`${ticketFile}.written`, JSON.stringify(tickets), { mode: 0o600 });
+        renameSync(`${ticketFile}.written`, ticketFile);
       } catch {
         // The demo must stop in order on a full disk too. The ghosts then keep these seats.
       }
