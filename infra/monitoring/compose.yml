@@ -24,7 +24,7 @@ services:
     ports: ['127.0.0.1:${PROMETHEUS_PORT:-9090}:9090']
     volumes:
       - ./infra/monitoring/prometheus.yml:/etc/seatlog/prometheus.yml:ro
-      - ./infra/kafka/monitoring/alerts.yaml:/etc/seatlog/alerts.yaml:ro
+      - ./infra/kubernetes/monitoring/alerts.yaml:/etc/seatlog/alerts.yaml:ro
       - prometheus-data:/prometheus
     configs: [{ source: monitored-brokers, target: /etc/seatlog/brokers.yml }]
 
@@ -42,7 +42,7 @@ services:
     volumes:
       - ./infra/monitoring/grafana-datasource.yml:/etc/grafana/provisioning/datasources/seatlog.yml:ro
       - ./infra/monitoring/grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/seatlog.yml:ro
-      - ./infra/kafka/monitoring/dashboards:/etc/seatlog/dashboards:ro
+      - ./infra/kubernetes/monitoring/dashboards:/etc/seatlog/dashboards:ro
 
 volumes:
   prometheus-data:

@@ -1,5 +1,5 @@
 /**
- * Runs the services with the environment, users and ACLs of the manifests in infra/kafka. A secured Seatlog broker
+ * Runs the services with the environment, users and ACLs of the manifests in infra/kubernetes. A secured Seatlog broker
  * replaces Strimzi's cluster.
  *
  * @module-tag long
@@ -37,13 +37,14 @@ type KafkaUser = Manifest<{
   authorization: { acls: { resource: { type: string; name?: string; patternType?: string }; operations: string[] }[] };
 }>;
 
-const manifests = <T>(file: string): T[] => parseAllDocuments(readText(`infra/kafka/${file}`)).map((one) => one.toJS());
+const manifests = <T>(file: string): T[] =>
+  parseAllDocuments(readText(`infra/kubernetes/${file}`)).map((one) => one.toJS());
 const containerOf = ({ spec }: Workload) => spec.template.spec.containers[0];
 const deployments = [
   manifests<Workload>('ticketing/payment-simulator.yaml')[0]!,
   ...manifests<Workload>('ticketing/deployments.yaml'),
 ];
-const users = manifests<KafkaUser>('strimzi/users.yaml');
+const users = manifests<KafkaUser>('../kafka/strimzi/users.yaml');
 
 const dataDirectory = folderOfSuite();
 const resources = new AsyncDisposableStack();
@@ -176,7 +177,7 @@ it.each(['alerts.yaml', 'dashboards/ticketing.json', 'dashboards/kafka.json'])(
   '%s uses only metrics that exist',
   async (file) => {
     const exported = [...(await scrape()).matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name);
-    const used = readText(`infra/kafka/monitoring/${file}`).match(/\b[a-z]+_\w+\b(?!\()/g) ?? [];
+    const used = readText(`infra/kubernetes/monitoring/${file}`).match(/\b[a-z]+_\w+\b(?!\()/g) ?? [];
     expect(used.length).toBeGreaterThan(10);
     expect(used.filter((name) => !exported.includes(name.replace(/_bucket$/, '')))).toEqual([]);
   },

@@ -26,10 +26,10 @@ const write = (name: string, text: string): string => {
 };
 /** As in infra/monitoring/compose.yml. */
 const writeRules = () =>
-  write('alerts.yaml', readText('infra/kafka/monitoring/alerts.yaml').replace(/^.*?^spec:\n/ms, ''));
+  write('alerts.yaml', readText('infra/kubernetes/monitoring/alerts.yaml').replace(/^.*?^spec:\n/ms, ''));
 
 function queryOf(title: string, legend?: string): string {
-  const { panels } = JSON.parse(readText('infra/kafka/monitoring/dashboards/ticketing.json'));
+  const { panels } = JSON.parse(readText('infra/kubernetes/monitoring/dashboards/ticketing.json'));
   const { targets } = panels.find((panel: { title: string }) => panel.title === title);
   return targets.find((target: { legendFormat?: string }) => target.legendFormat === legend).expr;
 }
@@ -57,7 +57,7 @@ async function startPrometheus(targets: readonly string[]) {
 }
 
 it('the rules pass their own tests', async () => {
-  const tests = readText('infra/kafka/monitoring/alerts.test.yaml').replace(
+  const tests = readText('infra/kubernetes/monitoring/alerts.test.yaml').replace(
     /^rule_files: .*/m,
     `rule_files: [${writeRules()}]`,
   );

@@ -7,7 +7,7 @@ import { parseAllDocuments } from 'yaml';
 import { readCompose, repository } from './compose-file.ts';
 
 const SERVICES = 'libs/ticketing/contracts/src/services.ts';
-const MANIFESTS = ['infra/kafka/ticketing/deployments.yaml', 'infra/kafka/strimzi/users.yaml'];
+const MANIFESTS = ['infra/kubernetes/ticketing/deployments.yaml', 'infra/kafka/strimzi/users.yaml'];
 const PROMETHEUS = 'infra/monitoring/prometheus.yml';
 const SETTINGS = [
   'package.json',

@@ -19,7 +19,7 @@ it('changes only those flags of V8 in a running process that cannot abort it', (
   expect(new Set(flags)).toEqual(new Set(SAFE_AT_RUN_TIME));
 });
 
-it.each(['docker-compose.yml', 'infra/docker/Dockerfile', 'infra/kafka/ticketing/deployments.yaml'])(
+it.each(['docker-compose.yml', 'infra/docker/Dockerfile', 'infra/kubernetes/ticketing/deployments.yaml'])(
   '%s starts the booking API without the memory reducer',
   (file) => {
     expect(read(file)).toMatch(/--no-memory-reducer.*apps\/booking-api\/dist\/main\.js/);

@@ -24,6 +24,7 @@ it('is the version of every workspace, also in the lock file', () => {
 it.for([
   'docker-compose.yml',
   'infra/kafka/kustomization.yaml',
+  'infra/kubernetes/kustomization.yaml',
   'docs/deployment.md',
   'README.md',
   'examples/nest-starter/compose.seatlog.yml',

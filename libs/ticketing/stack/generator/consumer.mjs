@@ -55,7 +55,7 @@ export default function consumer(tree, { name }) {
   insert(COMPOSE, '  all: &of-all', `  ${name}: &of-${name} { LOG_LEVEL }\n`);
   insert('infra/own/authority.yml', '  console:', `  ${name}: *trusting\n`);
   insert('infra/monitoring/prometheus.yml', '          - console:8080\n', `          - ${name}:8080\n`);
-  append('infra/kafka/ticketing/deployments.yaml', 'deployment.template');
+  append('infra/kubernetes/ticketing/deployments.yaml', 'deployment.template');
   append('infra/kafka/strimzi/users.yaml', 'user.template');
   tree.write('package-lock.json', withWorkspace(lock, `apps/${name}`, JSON.parse(read(`apps/${name}/package.json`))));
 
