@@ -1,11 +1,11 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { authorizedAmount, decodeOrNull, reservationEvents, type ReservationEvent } from '@seatlog/booking';
+import { authorizedAmount, reservationEvents, type ReservationEvent } from '@seatlog/booking';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { listPartitions, OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
-import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
+import { BackgroundLoop, decodeOrSkip, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import type { CancellationRecord } from './journeys/journey.ts';
@@ -117,9 +117,9 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
       consumer.pause(consumer.assignment);
       await this.giveWay.wait(signal);
       consumer.resume(consumer.assignment);
-      for (const { offset, valueBytes } of records) {
-        const event = decodeOrNull(reservationEvents, valueBytes);
-        if (event !== null) this.#add(event, partition, offset);
+      for (const record of records) {
+        const event = decodeOrSkip(reservationEvents, record, { logger: this.logger, onNewer: 'skip' });
+        if (event !== null) this.#add(event, partition, record.offset);
       }
       while (this.#unrecorded.size > MAX_UNRECORDED) {
         const waiting = this.#unrecorded.size;

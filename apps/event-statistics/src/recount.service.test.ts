@@ -13,7 +13,7 @@ it('T17, T20: counts the orders of the database once after the brokers have lost
   const topic = { name: eventStatistics.name, partitions: 1, replicationFactor: 1 };
   await using cluster = await createTestCluster({ topics: [{ name: topic.name }] });
   await using client = createClient(cluster.clientOptions);
-  const statistics = new StoredStatistics(client);
+  const statistics = new StoredStatistics(client, createLogger({ service: 'test', level: 'silent' }));
   const signal = new AbortController().signal;
   const totals = async () => {
     const minutes = (await statistics.read(['gala'], signal)).minutesOf('gala');

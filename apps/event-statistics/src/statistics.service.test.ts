@@ -3,7 +3,8 @@ import { eventStatistics, orderIdOf, reservationCreatedEvents, reservationEvents
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { KafkaModule, type KafkaTransactionContext } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
-import { CONFIGURATION } from '@seatlog/service/nest';
+import { createLogger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { RECENT_MS } from './event-selection.ts';
 import { StatisticsController } from './statistics.controller.ts';
@@ -11,6 +12,7 @@ import { StatisticsService } from './statistics.service.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
 
 const GROUP = 'event-statistics';
+const logger = createLogger({ service: 'test', level: 'silent' });
 const configuration = { CONSUMER_GROUP: GROUP };
 
 let cluster: TestCluster;
@@ -46,7 +48,7 @@ async function write(
   );
 }
 
-const minutes = () => new StatisticsController(new StoredStatistics(client)).minutes('gala');
+const minutes = () => new StatisticsController(new StoredStatistics(client, logger)).minutes('gala');
 
 async function inputEnds() {
   const [input] = await client.admin().describeTopics([reservationEvents.name]);
@@ -67,7 +69,12 @@ async function runInstance(meanwhile = async () => {}) {
   const consumer = { groupId: GROUP, fetchMaxWaitMs: 20, heartbeatIntervalMs: 100 };
   const builder = Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: { ...cluster.clientOptions, metadataMaxAgeMs: 100 }, consumer })],
-    providers: [StatisticsService, StoredStatistics, { provide: CONFIGURATION, useValue: configuration }],
+    providers: [
+      StatisticsService,
+      StoredStatistics,
+      { provide: CONFIGURATION, useValue: configuration },
+      { provide: LOGGER, useValue: logger },
+    ],
   });
   const app = await (await builder.compile()).init();
   await meanwhile();
@@ -172,7 +179,7 @@ it('T12: keeps no past sale in memory, and reads it again for a late record', as
   const longAgo = vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 2 * RECENT_MS);
   await write('ReservationCreated', 1000);
   await runInstance().finally(() => longAgo.mockRestore());
-  const [stored, { signal }] = [new StoredStatistics(client), new AbortController()];
+  const [stored, { signal }] = [new StoredStatistics(client, logger), new AbortController()];
   expect((await stored.read(['other'], signal)).minutesOf('gala')).toEqual([]);
   const tables = await Promise.all([1, 2].map(() => stored.read(['gala'], signal)));
   for (const table of tables) expect(table.minutesOf('gala')).toMatchObject([{ orders: 1 }]);
@@ -181,9 +188,20 @@ it('T12: keeps no past sale in memory, and reads it again for a late record', as
   expect(await runInstance()).toMatchObject([{ orders: 1, cancellations: 1, revenue: 0 }]);
 });
 
-it('refuses totals of a newer version', async () => {
-  await client.producer().send({ topic: eventStatistics.name, key: 'gala', value: '{"version":3}' });
-  await expect(minutes()).rejects.toThrow('format version 3');
+it('refuses totals of a newer version, until their key is deleted', async () => {
+  const send = (value: string | null) =>
+    client.producer().send({ topic: eventStatistics.name, partition: 0, key: 'gala', value });
+  await send('{"version":3,"eventId":"gala"}');
+  await expect(minutes()).rejects.toThrow(/event-statistics-0 at offset 0: .*format version 3/);
+  await send(null);
+  expect(await minutes()).toEqual([]);
+});
+
+it('T7: counts on after foreign records in both of its topics', async () => {
+  const records = ['text', '{}', 'null', null].flatMap((value) => [{ key: 'a', value }, { value }]);
+  for (const { name } of [reservationEvents, eventStatistics]) await client.producer().sendAll(name, records);
+  await write('ReservationCreated', 1000);
+  expect(await runInstance()).toMatchObject([{ orders: 1 }]);
 });
 
 it.each([
@@ -198,7 +216,7 @@ it.each([
       groupId: 'other',
       autoOffsetReset: 'earliest',
     });
-    const service = new StatisticsService(client, new StoredStatistics(client), configuration);
+    const service = new StatisticsService(client, new StoredStatistics(client, logger), configuration, logger);
     for await (const { records, partition, signal } of consumer.batches()) {
       if (partition !== 0) continue;
       const countAndFail = async (transaction: KafkaTransactionContext['transaction']): Promise<void> => {

@@ -1,8 +1,9 @@
-import { Inject, Injectable, Logger } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { type ReservationEvent, reservationEvents } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient, KafkaBatch, type KafkaTransactionContext } from '@seatlog/kafka-nest';
-import { CONFIGURATION } from '@seatlog/service/nest';
+import { decodeOrSkip, type Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { countedInVersion1 } from './migration.ts';
 import { StoredStatistics } from './stored-statistics.service.ts';
@@ -19,12 +20,11 @@ type ReservationRecord = ConsumedRecord<typeof reservationEvents>;
  */
 @Injectable()
 export class StatisticsService {
-  readonly #logger = new Logger(StatisticsService.name);
-
   constructor(
     @InjectKafkaClient() private readonly kafka: KafkaClient,
     private readonly stored: StoredStatistics,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'CONSUMER_GROUP'>,
+    @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
   @KafkaBatch({
@@ -53,12 +53,7 @@ export class StatisticsService {
   }
 
   #decode(record: ReservationRecord): readonly { readonly event: ReservationEvent; readonly partition: number }[] {
-    const { partition, offset } = record;
-    try {
-      return [{ event: record.value, partition }];
-    } catch (error) {
-      this.#logger.warn('invalid record is not counted', { error, partition, offset });
-      return [];
-    }
+    const event = decodeOrSkip(reservationEvents, record, { logger: this.logger, onNewer: 'skip' });
+    return event === null ? [] : [{ event, partition: record.partition }];
   }
 }

@@ -1,9 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { eventStatistics } from '@seatlog/booking';
-import { type Consumer, type KafkaClient, KafkaClientError, type Transaction } from '@seatlog/kafka-client';
+import {
+  type ConsumedRecord,
+  type Consumer,
+  type KafkaClient,
+  KafkaClientError,
+  type Transaction,
+} from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';
+import { decodeOrSkip, type Logger } from '@seatlog/service';
+import { LOGGER } from '@seatlog/service/nest';
 import { EventSelection, RECENT_MS } from './event-selection.ts';
 import { StatisticsTable } from './statistics-table.ts';
 import { MinuteTally } from './tally.ts';
@@ -17,6 +25,8 @@ interface Follower {
   readonly selection: EventSelection;
   readonly table: StatisticsTable;
   readonly consumer: Consumer<typeof eventStatistics>;
+  /** The errors of the keys whose latest record is of a newer release. The table is not used while there is one. */
+  readonly refused: Map<string, Error>;
   /** Set when the consumer has ended. */
   error?: Error;
 }
@@ -27,7 +37,10 @@ export class StoredStatistics {
   #follower: Follower | null = null;
   #lastUpdate: Promise<unknown> = Promise.resolve();
 
-  constructor(@InjectKafkaClient() private readonly kafka: KafkaClient) {}
+  constructor(
+    @InjectKafkaClient() private readonly kafka: KafkaClient,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {}
 
   /** Sends what `count` adds to the table. Updates run one after the other, so that each sees the ids of the previous one. */
   update(
@@ -73,6 +86,8 @@ export class StoredStatistics {
       // Not from the batches, because markers and aborted records at the end of a partition are in no batch.
       const positions = new Map(follower.consumer.lag().map(({ partition, position }) => [partition, position]));
       if (ends.every(({ partition, offset }) => (positions.get(partition) ?? 0) >= (offset ?? 0))) {
+        const [refusal] = follower.refused.values();
+        if (refusal !== undefined) throw refusal;
         if (eventIds.every((eventId) => follower.selection.isComplete(eventId))) return follower.table;
         this.#follower = this.#follow(topicId, follower.selection.widened(eventIds));
       }
@@ -87,24 +102,28 @@ export class StoredStatistics {
       isolationLevel: 'read_committed',
       autoOffsetReset: 'earliest',
     });
-    const follower: Follower = { topicId, selection, table: new StatisticsTable(), consumer };
+    const follower: Follower = { topicId, selection, table: new StatisticsTable(), consumer, refused: new Map() };
     const run = async (): Promise<never> => {
       for await (const { records } of consumer.batches()) {
-        try {
-          for (const record of records) {
-            if (selection.keeps(record.key, record.timestamp)) follower.table.add(record.key, record.value);
-            else follower.table.skip();
-          }
-        } catch (error) {
-          // Before the consumer closes, because its position is already behind the record.
-          follower.error = error as Error;
-          throw error;
-        }
+        for (const record of records) this.#add(follower, record);
       }
       throw new Error('the client is closed');
     };
     run().catch((error: unknown) => (follower.error = error as Error));
     return follower;
+  }
+
+  #add({ selection, table, refused }: Follower, record: ConsumedRecord<typeof eventStatistics>): void {
+    const key = Buffer.from(record.keyBytes ?? []).toString();
+    refused.delete(key);
+    if (!selection.keeps(key, record.timestamp)) return table.skip();
+    try {
+      const value = decodeOrSkip(eventStatistics, record, { logger: this.logger, onNewer: 'throw' });
+      // A copy under another key would count twice.
+      if (value !== null && key.startsWith(`${value.eventId}/`)) table.add(key, value);
+    } catch (error) {
+      refused.set(key, error as Error);
+    }
   }
 }
 

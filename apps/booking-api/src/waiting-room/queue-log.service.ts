@@ -1,18 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
-import {
-  applyQueueRecord,
-  BookingProblem,
-  isLarge,
-  NewerRecordError,
-  type Queue,
-  type QueueRecord,
-  waitingRoom,
-} from '@seatlog/booking';
+import { applyQueueRecord, BookingProblem, isLarge, type Queue, type QueueRecord, waitingRoom } from '@seatlog/booking';
 import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { errorMessage, withTimeout } from '@seatlog/runtime';
-import { BackgroundLoop, HealthRegistry, type Logger, type Round } from '@seatlog/service';
+import { BackgroundLoop, decodeOrSkip, HealthRegistry, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 
@@ -140,9 +132,10 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     };
     advanceTo(start);
     for await (const { records, nextOffset } of round.follow(consumer.batches())) {
-      for (const { offset, valueBytes } of records) {
-        const record = this.#decode(offset, valueBytes);
-        if (record !== null) applyQueueRecord(queues, record);
+      for (const record of records) {
+        // Without a record of a newer release, the queue would differ from that of the upgraded processes.
+        const value = decodeOrSkip(waitingRoom, record, { logger: this.logger, onNewer: 'throw' });
+        if (value !== null) applyQueueRecord(queues, value);
       }
       advanceTo(nextOffset);
     }
@@ -151,16 +144,5 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   async #offset(position: 'earliest' | 'latest'): Promise<number> {
     const [found] = await this.client.admin().listOffsets([PARTITION], position);
     return found?.offset ?? 0;
-  }
-
-  #decode(offset: number, bytes: Uint8Array | null): QueueRecord | null {
-    try {
-      return waitingRoom.value.decode(bytes);
-    } catch (error) {
-      // Without this record, the queue would differ from that of the upgraded processes.
-      if (error instanceof NewerRecordError) throw error;
-      this.logger.error({ error, offset }, `skipping an invalid record of ${waitingRoom.name}`);
-      return null;
-    }
   }
 }

@@ -286,7 +286,9 @@ it('Q2: draws the numbers of early buyers when the sale starts', async () => {
 it('refuses to serve a queue with a record of a newer release, instead of skipping the record', async () => {
   const api = await startApi();
   await using client = createClient({ brokers });
-  await client.producer().send({ topic: waitingRoom.name, key: EVENT, value: '{"version":2}' });
+  await client
+    .producer()
+    .send({ topic: waitingRoom.name, key: EVENT, value: JSON.stringify({ version: 99, eventId: EVENT }) });
   await expect
     .poll(async () => (await get(api.app, `/waiting-room/${EVENT}`)).body['code'])
     .toBe('WAITING_ROOM_UNAVAILABLE');

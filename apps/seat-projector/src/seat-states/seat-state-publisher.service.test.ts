@@ -8,16 +8,16 @@ import {
 } from '@seatlog/booking';
 import type { CatalogueRepository } from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
-import { readCompacted } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { createLogger } from '@seatlog/service';
 import type { Shutdown } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { SEAT_STATES_GROUP, SeatStatePublisher } from './seat-state-publisher.service.ts';
-import { latestStates, readStatesByPartition } from './read-states.ts';
+import { latestStates, readPublishedStates } from './read-states.ts';
 
 const SEAT = 'gala:A-1-1';
 const POLL = { timeout: 60_000 };
+const logger = createLogger({ service: 'test', level: 'silent' });
 const stateAt = (version: number): SeatState => ({ status: 'FREE', epoch: 1, version });
 
 let resources: AsyncDisposableStack;
@@ -33,7 +33,6 @@ afterEach(() => resources.disposeAsync());
 
 /** Returns a function that stops the publisher and waits for its last transaction. */
 function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
-  const logger = createLogger({ service: 'test', level: 'silent' });
   const catalogue = {
     readSeatStates: async () => new Map([[SEAT, await readState()]]),
     readSeats: async (eventId: string) => (eventId === 'bad' ? Promise.reject(new Error('no')) : [{ seatId: SEAT }]),
@@ -58,9 +57,8 @@ function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
   return stop;
 }
 
-async function readStates() {
-  return Object.fromEntries(await readCompacted(client, seatStates, { signal: AbortSignal.timeout(POLL.timeout) }));
-}
+const read = async () => (await readPublishedStates(client, logger, AbortSignal.timeout(POLL.timeout))).partitions;
+const readStates = async () => Object.fromEntries((await read()).flatMap((states) => [...states]));
 
 it('T11: a publisher that has lost its partitions cannot overwrite a newer state', async () => {
   const orderId = orderIdOf({ sessionId: 'ann', eventId: 'gala', idempotencyKey: '1' });
@@ -128,7 +126,6 @@ it('T11, T21: publishes changes whose records retention has deleted, despite an 
   // The seat changes again between the first query and the write.
   const versions = [2];
   startPublisher(async () => stateAt(versions.pop() ?? 3));
-  const read = () => readStatesByPartition(client, AbortSignal.timeout(POLL.timeout));
   await expect.poll(async () => (await read())[0]?.get(SEAT), POLL).toEqual(stateAt(3));
   expect(latestStates(await read()).get(SEAT)).toEqual(stateAt(3));
 });
@@ -140,4 +137,12 @@ it('reads states without a format version, and refuses those of a newer one', as
   expect(await readStates()).toEqual({ [SEAT]: stateAt(7) });
   await store({ ...stateAt(8), format: 2 });
   await expect(readStates()).rejects.toThrow('format version 2');
+});
+
+it.each(['text', null])('T7, T11: publishes a state again that the value %j has replaced', async (value) => {
+  await client.producer().send({ topic: seatStates, key: SEAT, value: stateAt(3) });
+  await client.producer().sendAll(seatStates.name, [{ key: SEAT, value }, { key: 'other', value }, { value }]);
+  expect(await readStates()).toEqual({});
+  startPublisher(async () => stateAt(3));
+  await expect.poll(readStates, POLL).toEqual({ [SEAT]: stateAt(3) });
 });

@@ -15,7 +15,7 @@ import { systemSleep } from '@seatlog/runtime';
 import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
-import { latestStates, readStatesByPartition } from './read-states.ts';
+import { latestStates, readPublishedStates } from './read-states.ts';
 
 /** All instances share this group, so that each seat has one publisher. */
 export const SEAT_STATES_GROUP = 'seat-states';
@@ -84,7 +84,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
 
   async #publish(signal: AbortSignal, round: Round): Promise<void> {
     // Throws for states of a newer release, which must not be overwritten.
-    if (!this.#hasCheckedFormat) await readStatesByPartition(this.kafka, signal);
+    if (!this.#hasCheckedFormat) await readPublishedStates(this.kafka, this.logger, signal);
     this.#hasCheckedFormat = true;
     await using producer = this.kafka.producer({
       transactionalId: `${SEAT_STATES_GROUP}-${randomUUID()}`,
@@ -160,7 +160,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     this.#maintained = { at: performance.now(), losses };
   }
 
-  /** Deletes the states of past events, and publishes the changes whose records are deleted or lost. */
+  /** Deletes the states of past events, and publishes the changes whose records are deleted, lost or overwritten. */
   async #maintain(losses: number, signal: AbortSignal): Promise<void> {
     const events = await this.catalogue.readEvents({ includeOver: true });
     const over = new Set(
@@ -171,14 +171,17 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     const admin = this.kafka.admin();
     const starts = await admin.listOffsets(await listPartitions(admin, INPUTS, { signal }), 'earliest', { signal });
     const isComplete = losses === 0 && starts.every(({ offset }) => offset === 0);
-    if (over.size === 0 && isComplete) return;
-    const partitions = await readStatesByPartition(this.kafka, signal);
+    const { partitions, erased } = await readPublishedStates(this.kafka, this.logger, signal);
     await using producer = this.kafka.producer();
     for (const [partition, states] of partitions.entries()) {
       const seatIds = [...states.keys()].filter((seatId) => over.has(eventIdOf(seatId)));
       await Promise.all(seatIds.map((key) => producer.send({ topic: seatStates, partition, key, value: null })));
     }
-    if (isComplete) return;
+    const damaged = new Set(erased.map(eventIdOf));
+    const incomplete = events
+      .map(({ eventId }) => eventId)
+      .filter((eventId) => !over.has(eventId) && (!isComplete || damaged.has(eventId)));
+    if (incomplete.length === 0) return;
     if (!(await this.database.isCurrent(signal))) throw new Error('the database is behind the log');
     const published = latestStates(partitions);
     const repair = async (eventId: string): Promise<void> => {
@@ -188,10 +191,9 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
         await this.#sendUntilCurrent(producer, changedStates(states, published));
       }
     };
-    const current = events.map(({ eventId }) => eventId).filter((eventId) => !over.has(eventId));
     const sweep = new Sweep(1);
     await sweep.forEach(
-      current,
+      incomplete,
       (eventId) => `the event ${eventId}`,
       (part) => Promise.all(part.map(repair)),
     );

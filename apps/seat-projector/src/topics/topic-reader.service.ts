@@ -1,11 +1,12 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { NewerRecordError, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
+import { eventIdOf, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
 import { CatalogueRepository, RestoreWatch, listPartitions, OrderRepository } from '@seatlog/booking-database';
 import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import {
   addGauge,
   BackgroundLoop,
+  decodeOrSkip,
   HealthRegistry,
   type Logger,
   Registry,
@@ -15,7 +16,7 @@ import {
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { HallService } from '../halls/hall.service.ts';
-import { latestStates, readStatesByPartition } from '../seat-states/read-states.ts';
+import { latestStates, readPublishedStates } from '../seat-states/read-states.ts';
 import { SEAT_STATES_GROUP } from '../seat-states/seat-state-publisher.service.ts';
 import { hasLostRecords, type WorkerPosition } from './lost-records.ts';
 import { type PartitionRange, TopicPositions } from './topic-positions.ts';
@@ -208,7 +209,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
 
   /**
    * Returns offsets below which the states contain all reservation events. Refunds are still read from the start, because
-   * a later duplicate of an event must not sell a refunded seat.
+   * a later duplicate of an event must not sell a refunded seat. Returns none if a state of a current event is erased.
    */
   async #loadSeatStates(admin: Admin, soldSeats: SoldSeats, stopped: AbortSignal) {
     if (!this.#isFirstAttempt || this.configuration.PARTITION_KEY === 'user') return [];
@@ -216,7 +217,10 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(SEAT_STATES_TIMEOUT_MS)]);
     const committed = await admin.fetchOffsets(SEAT_STATES_GROUP, { signal });
     if (committed.length === 0) return [];
-    const states = latestStates(await readStatesByPartition(this.kafka, signal));
+    const { partitions, erased } = await readPublishedStates(this.kafka, this.logger, signal);
+    const damaged = new Set(erased.map(eventIdOf));
+    if (damaged.size > 0 && (await this.catalogue.readEvents()).some(({ eventId }) => damaged.has(eventId))) return [];
+    const states = latestStates(partitions);
     for (const [seatId, state] of states) {
       if (state.status === 'SOLD') soldSeats.create({ ...state, seatId }, `state ${seatId}`);
     }
@@ -305,24 +309,17 @@ function applyRecord(record: ConsumedRecord, reading: Reading, logger: Logger): 
     const [partition, offset] = ['dlq.partition', 'dlq.offset'].map((name) => headerOf(record, name));
     return soldSeats.addDeadLetter(`${partition}@${offset}`);
   }
-  try {
-    if (record.topic === refundEvents.name) {
-      const refund = refundEvents.value.decode(record.valueBytes);
-      soldSeats.refund(refund);
-      return refund.seatId;
-    }
-    const event = reservationEvents.value.decode(record.valueBytes);
-    // A cancellation takes effect with its refund.
-    if (event.type !== 'ReservationCreated') return null;
-    soldSeats.create(event, `${record.partition}@${record.offset}`);
-    if (!isComplete || soldSeats.hasForgotten) unverified.add(event);
-    return event.seatId;
-  } catch (error) {
-    const { topic, partition, offset } = record;
-    if (error instanceof NewerRecordError) logger.error({ error, topic, partition, offset }, 'cannot apply the record');
-    // The consumers of these topics cannot decode it either, and have stored it as a dead letter.
-    return null;
+  if (record.topic === refundEvents.name) {
+    const refund = decodeOrSkip(refundEvents, record, { logger, onNewer: 'skip' });
+    if (refund !== null) soldSeats.refund(refund);
+    return refund?.seatId ?? null;
   }
+  const event = decodeOrSkip(reservationEvents, record, { logger, onNewer: 'skip' });
+  // A cancellation takes effect with its refund.
+  if (event?.type !== 'ReservationCreated') return null;
+  soldSeats.create(event, `${record.partition}@${record.offset}`);
+  if (!isComplete || soldSeats.hasForgotten) unverified.add(event);
+  return event.seatId;
 }
 
 function headerOf({ headers }: ConsumedRecord, name: string): string {

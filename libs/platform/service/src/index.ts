@@ -25,3 +25,4 @@ export { LOOPBACK_HOSTS, originsOf, originsOnAnyLocalPort } from './origins.ts';
 export { askPeers, findPeers, type PeerResponse } from './peers.ts';
 export { Progress, type Stall, toReason } from './progress.ts';
 export { addGauge, addLabelledGauge, Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from './metrics.ts';
+export { decodeOrSkip, placeOf, type SkipOptions, unprocessedRecords } from './unprocessed-records.ts';

@@ -23,6 +23,7 @@ import { findPeers } from './peers.ts';
 import { parseBodies } from './request-body.ts';
 import { Shutdown } from './shutdown.ts';
 import type { Tracing } from './tracing/start-tracing.ts';
+import { unprocessedRecords } from './unprocessed-records.ts';
 
 /** Injection token of the configuration, as parsed by the schema of the service. */
 export const CONFIGURATION = Symbol('CONFIGURATION');
@@ -66,6 +67,7 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
     this.#operations = { health, metrics };
     this.#shutdown = shutdown;
     this.#tracing = tracing;
+    metrics.registerMetric(unprocessedRecords);
     const help = 'Time for which a loop or a consumer has had work and finished none, or 0 while it makes progress';
     addLabelledGauge(metrics, { name: 'seatlog_stalled_seconds', help, labelNames: ['work'] }, async () =>
       health.sources.map((source) => [{ work: source.name }, (source.stall()?.sinceMs ?? 0) / 1000]),

@@ -6,6 +6,7 @@ import { refundEvents, reservationEvents, simulatedPayments, waitingRoom } from 
 const bytesOf = (value: unknown) => Buffer.from(JSON.stringify(value));
 const voided = { type: 'voided', attemptId: 'a' } as const;
 const closed = { type: 'Closed', eventId: 'gala', queueId: 1, at: 2 } as const;
+const totals = { version: 2, eventId: 'gala', minute: 0, orders: 1, cancellations: 0, revenue: 1, currency: 'EUR' };
 
 describe('versions of records', () => {
   it('are written, and are 1 if they are missing', () => {
@@ -17,8 +18,10 @@ describe('versions of records', () => {
 
   it.for([reservationEvents, refundEvents, simulatedPayments, waitingRoom])(
     'are refused in $name if they are newer, even if the fields are known',
-    ({ value }) => {
-      for (const fields of [voided, closed, { type: 'Unknown' }]) {
+    ({ name, value }) => {
+      const known: Record<string, object> = { 'simulated-payments': voided, 'waiting-room': closed };
+      const own = known[name] ?? { type: 'SeatReturned' };
+      for (const fields of [own, { ...own, type: 'Unknown' }]) {
         const decode = () => value.decode(bytesOf({ ...fields, version: 3 }));
         expect(decode).toThrow(NewerRecordError);
         expect(decode).toThrow('has format version 3, but this release of Seatlog reads only up to version');
@@ -26,9 +29,12 @@ describe('versions of records', () => {
     },
   );
 
-  it.for([null, 7, { ...closed, version: '2' }, { ...closed, version: 0 }])('do not make %j newer', (value) => {
-    const decode = () => waitingRoom.value.decode(bytesOf(value));
-    expect(decode).toThrow(CodecError);
-    expect(decode).not.toThrow(NewerRecordError);
-  });
+  it.for([null, 7, { version: 2 }, totals, { ...closed, version: '2' }, { ...closed, version: 0 }])(
+    'do not make %j newer',
+    (value) => {
+      const decode = () => waitingRoom.value.decode(bytesOf(value));
+      expect(decode).toThrow(CodecError);
+      expect(decode).not.toThrow(NewerRecordError);
+    },
+  );
 });

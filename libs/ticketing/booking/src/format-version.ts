@@ -13,6 +13,8 @@ import {
 
 /** The record is valid for a later release, so a reader must not treat it as garbage. */
 export class NewerRecordError extends CodecError {
+  readonly isOfNewerRelease = true;
+
   constructor(message: string) {
     super('DECODE_FAILED', [message]);
   }
@@ -28,19 +30,26 @@ export function versionProblem(subject: string, found: unknown, latest: number):
   return `${subject} has format version ${found}, but this release of Seatlog reads only up to version ${latest}. Upgrade Seatlog.`;
 }
 
-/** Like `json`, but writes version `latest` into `field`, and throws a `NewerRecordError` for records of a later version. */
+/**
+ * Like `json`, but writes version `latest` into `field`, and throws a `NewerRecordError` for records of a later version.
+ * Any JSON can have such a field, so `isOwn` decides whether a later release can have written the value.
+ */
 export function versionedJson<Schema extends StandardSchema>(
   schema: Schema,
-  field = 'version',
-  latest = 1,
+  field: string,
+  latest: number,
+  isOwn: (value: object) => boolean,
 ): Codec<SchemaInput<Schema>, SchemaOutput<Schema>> {
   const plain = json(schema);
   const validate = (value: unknown) => {
     const found = (value as Readonly<Record<string, unknown>> | null)?.[field];
     const problem = versionProblem('The record', found, latest);
     if (problem === null) return schema['~standard'].validate(value);
-    if (Number.isInteger(found) && Number(found) > latest) throw new NewerRecordError(problem);
-    return { issues: [{ message: problem }] };
+    if (!Number.isInteger(found) || Number(found) <= latest) return { issues: [{ message: problem }] };
+    if (isOwn(value as object)) throw new NewerRecordError(problem);
+    return {
+      issues: [{ message: `The record has format version ${Number(found)}, and does not belong in this topic` }],
+    };
   };
   const checked = json({ '~standard': { ...schema['~standard'], validate } });
   return {

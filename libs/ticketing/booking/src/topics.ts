@@ -13,6 +13,14 @@ import { queueRecordSchema } from './waiting-room/queue-record.ts';
 /** The schema and the version of each topic's records, from which the AsyncAPI document is generated. */
 export const recordFormats = new Map<string, { schema: z.ZodType; field: string; latest: number }>();
 
+/** The field that the records of a topic must have in all future versions. In the other topics, it is `type`. */
+const LASTING_FIELDS: Readonly<Record<string, string>> = {
+  'event-statistics': 'eventId',
+  'seat-states': 'status',
+  'simulated-payments': 'attemptId',
+  'waiting-room': 'eventId',
+};
+
 function jsonTopic<const Name extends string, Schema extends z.ZodType>(
   name: Name,
   schema: Schema,
@@ -20,7 +28,22 @@ function jsonTopic<const Name extends string, Schema extends z.ZodType>(
   latest = 1,
 ) {
   recordFormats.set(name, { schema, field, latest });
-  return defineTopic({ name, key: string, value: versionedJson(schema, field, latest) });
+  return defineTopic({
+    name,
+    key: string,
+    value: versionedJson(schema, field, latest, (value) => belongsIn(name, value)),
+  });
+}
+
+/**
+ * Whether a value of an unknown version can be a record of this topic. It must have the topic's lasting field,
+ * and must not be a record of another topic, whose versions are counted separately.
+ */
+function belongsIn(topic: string, value: object): boolean {
+  const isOfAnother = [...recordFormats].some(
+    ([name, { schema }]) => name !== topic && schema.safeParse(value).success,
+  );
+  return !isOfAnother && (LASTING_FIELDS[topic] ?? 'type') in value;
 }
 
 export const reservationEvents = jsonTopic('reservation-events', reservationEventSchema, 'version', ORDER_VERSION);

@@ -2,7 +2,7 @@
  * Reads the records of gaps in the order of their timestamps. The order within each partition is not sufficient for a
  * replay: the seats of an order are in several partitions, and a buyer returned one of them only after all were confirmed.
  */
-import type { AnyTopic, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
+import type { AnyTopic, ConsumedRecord, ConsumerOptions, KafkaClient } from '@seatlog/kafka-client';
 import type { Gap } from './gaps.ts';
 
 /** Limits the memory of a replay, however long it is. */
@@ -15,13 +15,14 @@ export async function* readGaps<T extends AnyTopic>(
   topic: T,
   gaps: readonly Gap[],
   signal: AbortSignal,
+  options: Pick<ConsumerOptions, 'isolationLevel'> = {},
 ): AsyncGenerator<ConsumedRecord<T>> {
   const readable = gaps
     .map((gap) => ({ ...gap, from: gap.from + gap.deleted }))
     .filter(({ from, until }) => from < until);
   if (readable.length === 0) return;
   const ended = new AbortController();
-  const readers = readable.map((gap) => readGap(client, topic, gap, AbortSignal.any([signal, ended.signal])));
+  const readers = readable.map((gap) => readGap(client, topic, gap, AbortSignal.any([signal, ended.signal]), options));
   try {
     const heads = await Promise.all(readers.map(async (reader) => ({ reader, record: (await reader.next()).value })));
     for (;;) {
@@ -45,8 +46,10 @@ async function* readGap<T extends AnyTopic>(
   topic: T,
   { partition, from, until }: Gap,
   signal: AbortSignal,
+  options: Pick<ConsumerOptions, 'isolationLevel'>,
 ): AsyncGenerator<ConsumedRecord<T>, undefined> {
   await using consumer = client.consumer({
+    ...options,
     topics: [topic],
     autoOffsetReset: 'none',
     maxBufferedBytes: BUFFERED_BYTES_PER_PARTITION,

@@ -1,6 +1,6 @@
-import { NewerRecordError, type PaymentEntry, simulatedPayments } from '@seatlog/booking';
+import { type PaymentEntry, simulatedPayments } from '@seatlog/booking';
 import type { KafkaClient } from '@seatlog/kafka-client';
-import type { Logger } from '@seatlog/service';
+import { decodeOrSkip, type Logger } from '@seatlog/service';
 import type { DatedEntry, Ledger } from './ledger.ts';
 
 /** Nobody waits for a noted entry, so a killed process loses those of this time. */
@@ -37,9 +37,9 @@ export class TopicLedger implements Ledger {
       const { signal } = stalled;
       using timer = setTimeout(() => stalled.abort(), READ_TIMEOUT_MS);
       for await (const batch of consumer.batches({ signal })) {
-        for (const { value, timestamp } of batch.records) {
-          const entry = decode(value);
-          if (entry !== null) yield { entry, at: timestamp };
+        for (const record of batch.records) {
+          const entry = decodeOrSkip(simulatedPayments, record, { logger: this.#logger, onNewer: 'throw' });
+          if (entry !== null) yield { entry, at: record.timestamp };
         }
         if (batch.nextOffset >= end) break;
         timer.refresh();
@@ -68,15 +68,5 @@ export class TopicLedger implements Ledger {
       const first = firsts.find((each) => each.partition === partition)?.offset ?? -1;
       return end !== null && first >= 0 && first < end ? [{ partition, first, end }] : [];
     });
-  }
-}
-
-/** Returns null for a record that is not an entry. */
-function decode(value: Uint8Array | null): PaymentEntry | null {
-  try {
-    return simulatedPayments.value.decode(value);
-  } catch (error) {
-    if (error instanceof NewerRecordError) throw error;
-    return null;
   }
 }
