@@ -22,6 +22,8 @@ import { MAX_DELAY_MS, OutboxService } from './outbox.service.ts';
 const TOPIC = 'refund-events';
 /** Larger than the producer accepts. */
 const TOO_LARGE = { text: 'x'.repeat(2 * 1024 * 1024) };
+/** The shortest value that counts as a record of the topic. */
+const PAYLOAD = JSON.stringify({ type: 'RefundRequested', version: 99 });
 
 const watch = { check: async () => ({ stored: { replayId: null }, evidence: {} }) };
 
@@ -108,7 +110,7 @@ describe('with a database', () => {
     const put = (topic: string, ...keys: string[]) =>
       database
         .insertInto('outbox')
-        .values(keys.map((record_key) => ({ message_id: randomUUID(), topic, record_key, payload: '{}' })))
+        .values(keys.map((record_key) => ({ message_id: randomUUID(), topic, record_key, payload: PAYLOAD })))
         .execute();
     const relayUntil = (isDone: () => boolean | Promise<boolean>) => until(() => service.relayBatch().then(isDone));
     return { database, cluster, client, outbox, registry, put, relayUntil };
@@ -146,6 +148,26 @@ describe('with a database', () => {
     await backup.restore();
     const [first, second] = [new RestoreWatch(positions, client, []), new RestoreWatch(positions, client, [])];
     expect([(await first.check()).standing, (await second.inspect()).standing]).toEqual(['replaying', 'replaying']);
+  });
+
+  it('T15: foreign records neither look like a restore, nor hide one', async () => {
+    await using resources = new AsyncDisposableStack();
+    const { database, client, outbox, put, relayUntil } = await start(resources, 60_000);
+    const isCurrent = () => new RestoreWatch(new PositionRepository(database), client, []).isCurrent();
+    await relayUntil(() => true);
+    const backup = await snapshotOf(database);
+    const timestamp = Date.now() + 1_800_000;
+    await client.producer().sendAll(TOPIC, [
+      { timestamp, value: null },
+      { timestamp, value: PAYLOAD },
+      { timestamp, value: '{}', headers: { 'message-id': 'copied' } },
+    ]);
+    expect(await isCurrent()).toBe(true);
+    await put(TOPIC, 'a');
+    await relayUntil(() => outbox.isOutboxEmpty());
+    expect(await isCurrent()).toBe(true);
+    await backup.restore();
+    expect(await isCurrent()).toBe(false);
   });
 
   it('T21: keeps a failing message with its reason, and publishes its key once the cause is gone', async () => {

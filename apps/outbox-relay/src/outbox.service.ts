@@ -1,6 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import { OutboxRepository, DatabaseBatches, type OutboxMessage, RestoreWatch } from '@seatlog/booking-database';
+import {
+  OutboxRepository,
+  DatabaseBatches,
+  MESSAGE_ID_HEADER,
+  type OutboxMessage,
+  RestoreWatch,
+} from '@seatlog/booking-database';
 import { KafkaClientError, type Producer } from '@seatlog/kafka-client';
 import { InjectKafkaProducer } from '@seatlog/kafka-nest';
 import { backoffMs, errorMessage, withTimeout } from '@seatlog/runtime';
@@ -130,8 +136,7 @@ export class OutboxService {
       const { messageId, topic, recordKey, payload, attempts, traceContext, timestamp = Date.now() } = message;
       this.progress.begin();
       try {
-        // Consumers can detect duplicates by the header, without decoding the value.
-        const headers = { 'message-id': messageId };
+        const headers = { [MESSAGE_ID_HEADER]: messageId };
         const record = { topic, key: recordKey, value: JSON.stringify(payload), timestamp };
         const written = await traceSend(
           topic,

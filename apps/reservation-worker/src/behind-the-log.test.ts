@@ -140,7 +140,13 @@ async function startSale(statementTimeoutMs = 10_000) {
     /** Publishes the outcomes and the changes in the outbox. */
     relay: () =>
       relayOutbox(fixture.database, watch(), ({ topic: name, recordKey: key, payload }, time) =>
-        producer.send({ topic: name, key, value: JSON.stringify(payload), timestamp: time }),
+        producer.send({
+          topic: name,
+          key,
+          value: JSON.stringify(payload),
+          timestamp: time,
+          headers: { 'message-id': key },
+        }),
       ),
     changesKnown: () =>
       until(async () => (await client.admin().fetchOffsets('shop-changes')).some(({ offset }) => offset! > 0)),

@@ -45,7 +45,12 @@ export async function startBrokers(seed: number, log: Log) {
   const client = createClient(cluster.clientOptions);
   const [producer, admin] = [client.producer({ lingerMs: 0 }), client.admin()];
   const send = (lane: number, record: Log[number]['records'][number]) =>
-    producer.send({ topic: LANES[lane]!.topic, partition: LANES[lane]!.partition, ...record });
+    producer.send({
+      topic: LANES[lane]!.topic,
+      partition: LANES[lane]!.partition,
+      headers: { 'message-id': record.key },
+      ...record,
+    });
   const commit = (lane: number) => {
     const { group, topic, partition } = LANES[lane]!;
     return admin.commitOffsets(group, [{ topic, partition, offset: log[lane]!.committed }]);

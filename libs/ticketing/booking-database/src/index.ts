@@ -43,6 +43,7 @@ export {
   type TopicLog,
 } from './positions/gaps.ts';
 export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
+export { MESSAGE_ID_HEADER } from './positions/published-records.ts';
 export { readGaps } from './positions/read-gaps.ts';
 export { compareWithLog } from './positions/record-ids.ts';
 export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
