@@ -80,6 +80,26 @@ describe('relay batch', () => {
     expect(postponed).toEqual([{ ids: [2, 4], delayMs: 200 }]);
   });
 
+  it('T6: does not start a key again that is still in flight when its lease has expired', async () => {
+    const acknowledgement = Promise.withResolvers<object>();
+    const send = vi.fn().mockReturnValueOnce(acknowledgement.promise).mockResolvedValue({});
+    const outbox = { claimOutbox: async () => [message(1, 'a'), message(2, 'a')], deleteFromOutbox: vi.fn() };
+    const service = new OutboxService(
+      outbox as never,
+      watch as never,
+      { send } as never,
+      new OutboxMetrics(new Registry(), outbox as never),
+      { BATCH_MAX_MESSAGES: 10, LEASE_MS: 1 },
+      createLogger({ service: 'test', level: 'silent' }),
+    );
+    await service.relayBatch();
+    await service.relayBatch();
+    acknowledgement.resolve({});
+    await service.finish();
+    expect(send.mock.calls.map(([{ headers }]) => headers['message-id'])).toEqual(['message-1', 'message-2']);
+    expect(outbox.deleteFromOutbox.mock.calls).toEqual([[expect.any(String), [1, 2]]]);
+  });
+
   it('increases the delay with each attempt, up to a limit', async () => {
     const { postponed } = await relay(
       message(1, 'a', { attempts: 1, payload: TOO_LARGE }),

@@ -53,3 +53,18 @@ it('T6: is woken by the first order after the outbox has been empty for a while'
   await fixture.apply(...created(orderOf('ann', 1, 1)));
   await expect.poll(() => wake).toHaveBeenCalledTimes(2);
 });
+
+it('T6: shuts down only after its last batch has ended, and the messages in flight are finished', async () => {
+  const steps: string[] = [];
+  const slowly = async (step: string) => {
+    for (let turn = 0; turn < 10; turn += 1) await nextTurn();
+    steps.push(step);
+  };
+  const relayBatch = () => slowly('batch').then(() => ({ claimed: 1, isFull: false }));
+  const finish = () => slowly(`finish after ${steps.join()}`);
+  const outbox = { relayBatch, isEmpty: async () => false, finish, progress: new Progress('') };
+  const relay = new RelayService(outbox, new Shutdown(logger), configuration, logger);
+  relay.onApplicationBootstrap();
+  await relay.onApplicationShutdown();
+  expect(steps).toEqual(['batch', 'finish after batch']);
+});
