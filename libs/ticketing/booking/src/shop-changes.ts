@@ -7,8 +7,8 @@ import { totalSchema } from './money.ts';
 import { paymentReferenceSchema } from './reservation-events.ts';
 import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
-/** Only the types that release 0.5.0 does not know have this version. */
-export const SHOP_CHANGE_VERSION = 2;
+/** Each type has the version that has added it, so that an older release refuses only the types that it does not know. */
+export const SHOP_CHANGE_VERSION = 3;
 
 const instant = z.int().nonnegative();
 const admissionFields = {
@@ -71,7 +71,7 @@ const refundSchema = z.object({
 const paymentEditedSchema = z
   .object({
     type: z.literal('PaymentEdited'),
-    version: z.literal(SHOP_CHANGE_VERSION),
+    version: z.literal(2),
     orderId: z.uuid(),
     reference: paymentReferenceSchema,
     eventId: eventIdSchema,
@@ -90,12 +90,16 @@ const paymentEditedSchema = z
 const deadLetterResolvedSchema = z
   .object({
     type: z.literal('DeadLetterResolved'),
-    version: z.literal(SHOP_CHANGE_VERSION),
+    version: z.literal(2),
     partition: count,
     offset: count,
     resolvedAt: instant,
   })
   .describe('An operator has replayed or discarded this record of reservation-events, so it no longer parks its key.');
+
+const parkedRecordResolvedSchema = deadLetterResolvedSchema
+  .extend({ type: z.literal('ParkedRecordResolved'), version: z.literal(3), topic: z.string() })
+  .describe('An operator has replayed or discarded this record of another topic than reservation-events.');
 
 export const shopChangeSchema = z.discriminatedUnion('type', [
   eventEditedSchema,
@@ -105,6 +109,7 @@ export const shopChangeSchema = z.discriminatedUnion('type', [
   contactErasedSchema,
   paymentEditedSchema,
   deadLetterResolvedSchema,
+  parkedRecordResolvedSchema,
 ]);
 
 export type ShopChange = z.infer<typeof shopChangeSchema>;

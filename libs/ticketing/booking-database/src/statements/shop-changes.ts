@@ -107,11 +107,12 @@ function statementOf(change: SimpleChange): RawBuilder<unknown> {
       UPDATE events SET cancelled_at = ${at}, sale_ends_at = least(sale_ends_at, ${at}), revision = revision + 1
       WHERE id = ${change.eventId} AND coalesce(cancelled_at > ${at}, true) RETURNING id`;
   }
-  if (change.type === 'DeadLetterResolved') {
+  if (change.type === 'DeadLetterResolved' || change.type === 'ParkedRecordResolved') {
+    const topic = 'topic' in change ? change.topic : reservationEvents.name;
     // A record that was parked after the backup gets its row here, so that the replay does not park it again.
     return sql`
       INSERT INTO parked_records AS stored (topic, partition, record_offset, code, message, attempts, replayed_at)
-      VALUES (${reservationEvents.name}, ${change.partition}, ${change.offset}, 'RESOLVED', '', 1, ${new Date(change.resolvedAt)})
+      VALUES (${topic}, ${change.partition}, ${change.offset}, 'RESOLVED', '', 1, ${new Date(change.resolvedAt)})
       ON CONFLICT (topic, partition, record_offset) DO UPDATE SET replayed_at = excluded.replayed_at
       WHERE stored.replayed_at IS NULL RETURNING id`;
   }
