@@ -35,7 +35,12 @@ function storesOf(results: Record<string, unknown> = {}) {
     calls.push(['commit', records]);
     return result;
   };
-  const create = vi.fn().mockReturnValue({ advance: (records: unknown, work: () => unknown) => store(work, records) });
+  const create = vi
+    .fn()
+    .mockReturnValue({
+      advance: (records: unknown, work: () => unknown) => store(work, records),
+      park: (failed: unknown) => calls.push(['park', failed]),
+    });
   const replay = (records: unknown) => create.mock.lastCall?.[1].replay(records, store);
   return {
     calls,
@@ -61,10 +66,7 @@ it('P2, T15: makes a payment due for each request, and wakes the settlement afte
   await replay(payments.slice(3));
   expect(names()).toBe('recordOutcomes,wakePaymentsOfOrders,commit');
   await service.park({ record: 'bad' } as never);
-  expect(calls).toEqual([
-    ['parkRecord', { record: 'bad' }],
-    ['commit', ['bad']],
-  ]);
+  expect(calls).toEqual([['park', { record: 'bad' }]]);
 });
 
 it('E10, T15: stores contacts and mails, and gives up the contacts in Redis only after the commit', async () => {
@@ -90,8 +92,8 @@ it('E10, T15: stores contacts and mails, and gives up the contacts in Redis only
   results.add = 0;
   await replay(payments);
   expect(names()).toMatch(/^read,add,add,addMissedNotices,commit,\w+$/);
-  await service.skip({ record: 'bad' } as never);
-  expect(calls).toEqual([['commit', ['bad']]]);
+  await service.park({ record: 'bad' } as never);
+  expect(calls).toEqual([['park', { record: 'bad' }]]);
 });
 
 it('T15: a replay of refunds cancels their event again, if that was their reason', async () => {

@@ -115,8 +115,8 @@ describe('reservation events', () => {
         {
           provide: StoredPosition,
           useValue: {
-            advance: (_records: unknown, work: (repositories: object) => unknown) =>
-              work({ orders: repository, deadLetters: repository }),
+            advance: (_records: unknown, work: (repositories: object) => unknown) => work({ orders: repository }),
+            park: (failed: never) => repository.parkRecord(failed),
           },
         },
         {

@@ -124,7 +124,7 @@ export class ReservationService {
 
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
-    await this.position.advance([failed.record], ({ deadLetters }) => deadLetters.parkRecord(failed));
+    await this.position.park(failed);
     const { keyBytes } = failed.record;
     if (keyBytes !== null) this.#parkedKeys?.add(parkedKeyOf(keyBytes));
     await this.#rejectOrder(failed);

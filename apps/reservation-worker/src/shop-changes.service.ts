@@ -33,7 +33,7 @@ export class ShopChangesService {
 
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
-    await this.#position.advance([failed.record], ({ deadLetters }) => deadLetters.parkRecord(failed));
+    await this.#position.park(failed);
   }
 }
 

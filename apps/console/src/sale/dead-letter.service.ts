@@ -6,7 +6,6 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { ParkedKey, ParkedRecord, ResolvedKey } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
 
-const NO_KEY = '-';
 const MAX_RECORDS_PER_KEY = 10;
 const MAX_VALUE_BYTES = 1024;
 
@@ -19,7 +18,7 @@ export class DeadLetterService {
   ) {}
 
   async parkedKeys(): Promise<readonly ParkedKey[]> {
-    const byKey = Map.groupBy(await this.deadLetters.readDeadLetters(), ({ key }) => key ?? NO_KEY);
+    const byKey = Map.groupBy(await this.deadLetters.readDeadLetters(), ({ key }) => key);
     return Array.from(byKey, ([key, letters]) => ({
       key,
       count: letters.length,
@@ -30,19 +29,20 @@ export class DeadLetterService {
   /** The reason is written to the log. */
   async resolve(key: string, action: 'replay' | 'discard', reason?: string): Promise<ResolvedKey> {
     const options = { action, now: Date.now(), keyType: this.configuration.PARTITION_KEY };
-    const { decisions, undecodable } = await this.deadLetters
-      .resolveDeadLetters(key === NO_KEY ? null : key, options)
+    const { count, decisions, undecodable } = await this.deadLetters
+      .resolveDeadLetters(key, options)
       .catch((cause: unknown) => {
         if (isTransientDatabaseError(cause)) throw cause;
         throw new ConflictException(`The records are still parked: ${errorMessage(cause)}.`, { cause });
       });
-    if (decisions.length + undecodable.length === 0) throw new NotFoundException(`The key ${key} is not parked.`);
+    if (count === 0) throw new NotFoundException(`The key ${key} is not parked.`);
     this.logger.warn({ key, action, reason, decisions }, 'dead letters resolved');
-    return { decisions: decisions.map(({ type }) => type), undecodable: undecodable.length };
+    return { count, decisions: decisions.map(({ type }) => type), undecodable: undecodable.length };
   }
 }
 
-function toParkedRecord({ partition, offset, code, message, attempts, event, value }: DeadLetter): ParkedRecord {
+function toParkedRecord(letter: DeadLetter): ParkedRecord {
+  const { topic, partition, offset, code, message, attempts, type, event, value } = letter;
   const text = value?.toString('utf8', 0, MAX_VALUE_BYTES) ?? '';
-  return { partition, offset, code, message, attempts, eventType: event?.type ?? null, value: text };
+  return { topic, partition, offset, code, message, attempts, type, eventType: event?.type ?? null, value: text };
 }

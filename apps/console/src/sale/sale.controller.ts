@@ -10,7 +10,9 @@ import { DeadLetterService } from './dead-letter.service.ts';
 import { SaleService } from './sale.service.ts';
 
 const INTERVAL_MS = 1000;
-const discardSchema = z.object({ reason: z.string().trim().min(1).max(500) });
+const keySchema = z.object({ key: z.string().optional() });
+const replaySchema = keySchema.catch({});
+const discardSchema = keySchema.extend({ reason: z.string().trim().min(1).max(500) });
 
 @Controller('api')
 export class SaleController {
@@ -37,15 +39,18 @@ export class SaleController {
   @Post('parked/:key/replay')
   @HttpCode(200)
   @UseGuards(LabModeGuard, CurrentDatabaseGuard)
-  replay(@Param('key') key: string): Promise<ResolvedKey> {
-    return this.deadLetters.resolve(key, 'replay');
+  replay(@Param('key') key: string, @Body({ schema: replaySchema }) body: { key?: string }): Promise<ResolvedKey> {
+    return this.deadLetters.resolve(body.key ?? key, 'replay');
   }
 
   @Post('parked/:key/discard')
   @HttpCode(200)
   @UseGuards(LabModeGuard, CurrentDatabaseGuard)
-  discard(@Param('key') key: string, @Body({ schema: discardSchema }) body: { reason: string }): Promise<ResolvedKey> {
-    return this.deadLetters.resolve(key, 'discard', body.reason);
+  discard(
+    @Param('key') key: string,
+    @Body({ schema: discardSchema }) body: { key?: string; reason: string },
+  ): Promise<ResolvedKey> {
+    return this.deadLetters.resolve(body.key ?? key, 'discard', body.reason);
   }
 
   @Post('seat-map/rebuild')

@@ -53,10 +53,10 @@ export class MailService {
     return this.#request(records, (work) => this.#position.advance(records, work, signal));
   }
 
-  /** The payments group parks the record. */
+  /** If the payments group parks the record too, it is stored once. */
   @OnKafkaEvent('failed')
-  skip({ record }: FailedRecord): Promise<void> {
-    return this.#position.advance([record], async () => {});
+  park(failed: FailedRecord): Promise<void> {
+    return this.#position.park(failed);
   }
 
   /** Copies the contacts of the orders from Redis to the database, and records their mails. */

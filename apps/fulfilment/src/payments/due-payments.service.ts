@@ -44,7 +44,7 @@ export class DuePaymentsService {
   /** The reconciliation finds the payment of a record that cannot be decoded. */
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
-    await this.#position.advance([failed.record], ({ deadLetters }) => deadLetters.parkRecord(failed));
+    await this.#position.park(failed);
   }
 
   async #record(records: readonly PaymentRecord[], store: Store): Promise<void> {

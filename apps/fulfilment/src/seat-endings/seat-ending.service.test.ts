@@ -34,8 +34,8 @@ function refundOf(number: number): RefundRequested {
 }
 
 async function startFulfilment(cluster: TestCluster, repository: object) {
-  const advance = (_records: unknown, work: (repositories: object) => unknown) =>
-    work({ orders: repository, deadLetters: repository });
+  const advance = (_records: unknown, work: (repositories: object) => unknown) => work({ orders: repository });
+  const park = (failed: unknown) => (repository as { parkRecord(failed: unknown): unknown }).parkRecord(failed);
   const app = await Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],
     providers: [
@@ -44,7 +44,7 @@ async function startFulfilment(cluster: TestCluster, repository: object) {
       SeatEndingMetrics,
       Registry,
       { provide: OrderRepository, useValue: repository },
-      { provide: StoredPositions, useValue: { create: () => ({ advance }) } },
+      { provide: StoredPositions, useValue: { create: () => ({ advance, park }) } },
       { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat' } },
       { provide: LOGGER, useValue: logger },
     ],

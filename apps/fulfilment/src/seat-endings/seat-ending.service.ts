@@ -66,7 +66,7 @@ export class SeatEndingService {
   /** Parks a request that cannot be decoded, or that the database rejects (T7). */
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
-    await this.#position.advance([failed.record], ({ deadLetters }) => deadLetters.parkRecord(failed));
+    await this.#position.park(failed);
     this.metrics.parked.inc();
   }
 

@@ -323,5 +323,5 @@ function applyRecord(record: ConsumedRecord, reading: Reading, logger: Logger): 
 }
 
 function headerOf({ headers }: ConsumedRecord, name: string): string {
-  return Buffer.from(headers.find(({ key }) => key === name)?.value ?? []).toString();
+  return Buffer.from(headers.findLast(({ key }) => key === name)?.value ?? []).toString();
 }

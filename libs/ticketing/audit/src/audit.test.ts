@@ -290,6 +290,8 @@ describe('the audit of a damaged sale', () => {
     expect(found(withDatabase({ outbox: ['7'] }))).toEqual(['outbox-not-empty']);
     expect(found(withDatabase({ parked: ['7'] }))).toEqual(['parked-record']);
     expect(found(withLog({ deadLetters: [{ partition: 0, offset: 0 }] }))).toEqual(['dead-letter']);
+    const { log } = withLog({ deadLetters: [{ partition: 0, offset: 0, value: '7' }] });
+    expect(found({ ...withDatabase({ resolved: ['7'] }), log })).toEqual([]);
     const lags = [{ group: 'db-writer', topic: 'reservation-events', partition: 1, lag: 3 }];
     expect(audit({ ...sound, lags }).violations).toEqual([
       {

@@ -83,6 +83,8 @@ export interface DatabaseFacts {
   readonly payments?: readonly PaymentFact[];
   /** Ids of records that are parked because an earlier record of the same seat failed. */
   readonly parked: readonly string[];
+  /** Ids of the parked records that an operator has replayed or discarded. */
+  readonly resolved?: readonly string[];
   /** When the brokers have lost records, oldest first. */
   readonly logLosses?: readonly { readonly noticedAt: Date; readonly isRepaired: boolean }[];
   /** Events that are over. Redis does not get their seats back after it has lost its data. */
@@ -99,7 +101,8 @@ export interface LogFacts {
   readonly refundEvents: readonly Logged<RefundRequested>[];
   readonly payments: readonly Logged<PaymentEntry>[];
   readonly waitingRoom: readonly Logged<QueueRecord>[];
-  readonly deadLetters: readonly LogPosition[];
+  /** `value` is the id of the original record. */
+  readonly deadLetters: readonly (LogPosition & { readonly value?: string })[];
   /** First available offset by partition of `reservation-events`. Retention has deleted the records before it. */
   readonly firstOffsets: ReadonlyMap<number, number>;
   /** Names of the topics of which retention has deleted records, or the brokers have lost some. */

@@ -140,12 +140,15 @@ export interface StuckItem {
 }
 
 export interface ParkedRecord {
+  readonly topic: string;
   readonly partition: number;
   readonly offset: number;
   readonly code: string;
   readonly message: string;
   readonly attempts: number;
   /** Null if the record cannot be decoded. */
+  readonly type: string | null;
+  /** Like `type`, but null outside `reservation-events`. */
   readonly eventType: 'ReservationCreated' | 'ReservationCancelled' | 'SeatReturned' | null;
   /** The beginning of the value, as UTF-8. */
   readonly value: string;
@@ -160,8 +163,13 @@ export interface ParkedKey {
   readonly records: readonly ParkedRecord[];
 }
 
-/** `POST /api/parked/:key/replay`, and `POST /api/parked/:key/discard` with `{ reason }`. */
+/**
+ * `POST /api/parked/:key/replay`, and `POST /api/parked/:key/discard` with `{ reason }`. A `key` in the body replaces
+ * that of the path, because a path cannot hold every key.
+ */
 export interface ResolvedKey {
+  /** The number of records, in all topics. */
+  readonly count: number;
   /** What the booking rules decided for each record, such as `confirm`. */
   readonly decisions: readonly string[];
   /** Discarded records whose order is unknown. */

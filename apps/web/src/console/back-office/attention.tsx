@@ -73,7 +73,7 @@ export function Attention({ sale }: { readonly sale: Sale }) {
                   {countOf(count, 'parked record')} of {key}
                 </b>
               </a>
-              <p>The first one {records[0]?.eventType === null ? 'cannot be decoded' : 'could not be stored'}.</p>
+              <p>The first one {records[0]?.type === null ? 'cannot be decoded' : 'could not be stored'}.</p>
             </li>
           ))}
           {parkedCount > parked.length && <li>{countOf(parkedCount - parked.length, 'more key')}</li>}

@@ -24,10 +24,11 @@ export function DeadLetters({ parked: { key, count, records }, onResolved }: Dea
   const [reason, setReason] = useState('');
   const resolve = async (action: 'replay' | 'discard') => {
     setDiscarding(false);
-    const result = await post<ResolvedKey>(`/api/parked/${encodeURIComponent(key)}/${action}`, { reason });
+    const result = await post<ResolvedKey>(`/api/parked/-/${action}`, { key, reason });
     if (result !== null) onResolved(resolutionOf(key, action, result));
   };
-  const isUndecodable = records.some(({ eventType }) => eventType === null);
+  const isUndecodable = records.some(({ type }) => type === null);
+  const firstOrder = records.find(({ topic }) => topic === 'reservation-events');
   const quotedKey = `'${key.replaceAll("'", String.raw`'\''`)}'`;
   return (
     <section aria-label="Dead letters">
@@ -44,7 +45,11 @@ export function DeadLetters({ parked: { key, count, records }, onResolved }: Dea
           </thead>
           <tbody>
             {records.map((record) => (
-              <Row key={`${record.partition}@${record.offset}`} record={record} first={records[0] ?? record} />
+              <Row
+                key={`${record.topic}-${record.partition}@${record.offset}`}
+                record={record}
+                first={firstOrder ?? record}
+              />
             ))}
           </tbody>
         </table>
@@ -73,7 +78,11 @@ export function DeadLetters({ parked: { key, count, records }, onResolved }: Dea
       {isDiscarding && (
         <Dialog title={`Discard ${countOf(count, 'record')}?`} onClose={() => setDiscarding(false)}>
           <form method="dialog" onSubmit={() => void resolve('discard')}>
-            <p>Their orders are rejected and not charged, and the seat goes back on sale.</p>
+            <p>
+              {firstOrder === undefined
+                ? 'The shop will never process them. They stay in their topic.'
+                : 'Their orders are rejected and not charged, and the seat goes back on sale.'}
+            </p>
             <label class={styles['reason']}>
               Reason, for the log
               <input
@@ -101,15 +110,16 @@ export function DeadLetters({ parked: { key, count, records }, onResolved }: Dea
 }
 
 function Row({ record, first }: { readonly record: ParkedRecord; readonly first: ParkedRecord }) {
-  const { partition, offset, eventType, value, code, message, attempts } = record;
+  const { topic, partition, offset, type, eventType, value, code, message, attempts } = record;
   return (
     <tr class={styles['record']}>
       <td>
         <code>
           {partition} @ {offset}
         </code>
+        <p class="quiet">{topic}</p>
       </td>
-      <td>{eventType === null ? '?' : EVENT_NAMES[eventType]}</td>
+      <td>{eventType === null ? (type ?? '?') : EVENT_NAMES[eventType]}</td>
       <td>
         <details>
           <summary>
@@ -130,7 +140,7 @@ function Row({ record, first }: { readonly record: ParkedRecord; readonly first:
         </td>
       )}
       <td class="num">
-        <a href={`/topics/reservation-events/${partition}/at/${offset}`}>Bytes</a>
+        <a href={`/topics/${topic}/${partition}/at/${offset}`}>Bytes</a>
       </td>
     </tr>
   );

@@ -87,9 +87,10 @@ export function repairOf(seat: ComparedSeat): string {
 export function resolutionOf(
   key: string,
   action: 'replay' | 'discard',
-  { decisions, undecodable }: ResolvedKey,
+  { count, decisions, undecodable }: ResolvedKey,
 ): string {
-  const records = `${countOf(decisions.length + undecodable, 'record')} of ${key}`;
+  const records = `${countOf(count, 'record')} of ${key}`;
+  if (action === 'replay' && decisions.length === 0) return `Published ${records} again.`;
   if (action === 'replay') return `Replayed ${records}. Decisions, in order: ${decisions.join(', ')}.`;
   const warning = ` ${countOf(undecodable, 'record')} named no order: check whether a payment must be refunded.`;
   return `Discarded ${records}.${undecodable > 0 ? warning : ''}`;

@@ -104,7 +104,10 @@ export function SendForm({ view, actions, onAction }: SendFormProps) {
       {!actions.hasStage && <BrokerCommands />}
       {unconfirmed !== null && (
         <Dialog title={`Experiment with ${topic}?`} onClose={() => setUnconfirmed(null)}>
-          <p>Services use this topic. Test records become dead letters, and a higher min ISR can make orders fail.</p>
+          <p>
+            Services use this topic. They skip test records, or park them as dead letters. A higher min ISR can make
+            orders fail.
+          </p>
           <div class="actions">
             <a class="button main" href={partitionPath(PLAYGROUND)} data-focus>
               Use the playground

@@ -4,6 +4,7 @@ import { type Violation, violation } from '../violation.ts';
 export function checkLeftovers(facts: AuditFacts): readonly Violation[] {
   const { database, log, lags, hasDiverged, lostAddresses = [] } = facts;
   const divergence = 'The position of the workers names a record that the log has lost; run `seatlog recover`';
+  const resolved = new Set(database.resolved);
   return [
     ...(hasDiverged === true ? [violation('log-diverged', divergence, [])] : []),
     ...lostAddresses.map((id) =>
@@ -12,10 +13,14 @@ export function checkLeftovers(facts: AuditFacts): readonly Violation[] {
       ]),
     ),
     ...database.outbox.map((id) => violation('outbox-not-empty', `Message ${id} was not published`, [id])),
-    ...database.parked.map((id) => violation('parked-record', `Record ${id} is parked`, [id])),
-    ...log.deadLetters.map(({ partition, offset }) =>
-      violation('dead-letter', `Dead letter at ${partition}@${offset}`, [`${partition}@${offset}`]),
+    ...database.parked.map((id) =>
+      violation('parked-record', `Record ${id} is parked; see \`seatlog dead-letters list\``, [id]),
     ),
+    ...log.deadLetters
+      .filter(({ value = '' }) => !resolved.has(value))
+      .map(({ partition, offset }) =>
+        violation('dead-letter', `Dead letter at ${partition}@${offset}`, [`${partition}@${offset}`]),
+      ),
     ...lags
       .filter(({ lag }) => lag !== 0)
       .map(({ group, topic, partition, lag }) =>

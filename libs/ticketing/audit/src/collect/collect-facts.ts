@@ -36,7 +36,7 @@ export async function collectFacts(
     const database = await collectDatabase(endpoints.databaseUrl, scope?.eventIds);
     const logScope = scope && { ...scope, references: referencesOf(database) };
     const [log, locks] = await Promise.all([
-      collectLog(client, logScope),
+      collectLog(client, logScope, new Set(database.resolved)),
       collectLocks(endpoints.redisUrl, database.seatIds),
     ]);
     const isLost = (database.logLosses ?? []).length > 0;

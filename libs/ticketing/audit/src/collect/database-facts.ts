@@ -85,6 +85,8 @@ const PAST_EVENTS = `
 const PARKED = `
   SELECT topic || '-' || partition || '@' || record_offset AS id FROM parked_records
   WHERE replayed_at IS NULL ORDER BY parked_records.id`;
+const RESOLVED = `
+  SELECT topic || '-' || partition || '@' || record_offset AS id FROM parked_records WHERE replayed_at IS NOT NULL`;
 
 /** Without `eventIds`, it reads all events. */
 export async function collectDatabase(databaseUrl: string, eventIds?: readonly string[]): Promise<DatabaseFacts> {
@@ -114,6 +116,7 @@ export async function collectDatabase(databaseUrl: string, eventIds?: readonly s
       payments: await rowsOf<PaymentFact>(PAYMENTS),
       outbox: await ids(OUTBOX),
       parked: await ids(PARKED),
+      resolved: await ids(RESOLVED),
       pastEventIds: await ids(PAST_EVENTS),
     };
   } finally {

@@ -105,16 +105,20 @@ describe('facts from the log of a broker', () => {
     await using producer = client.producer();
     await producer.send({ topic: refundEvents.name, partition: 2, value: '{"version":2,"type":"RefundRequested"}' });
     await expect(collectLog(client)).rejects.toThrow(/refund-events-2 at offset 0: .*format version 2/);
+    expect((await collectLog(client, undefined, new Set(['refund-events-2@0']))).refundEvents).toEqual([]);
   });
 
   it('show dead letters, and records that no group has read', async () => {
     await publish(sampleFacts.log.reservationEvents);
     const producer = client.producer();
-    await producer.send({ topic: `${reservationEvents.name}.dlq`, key: null, value: 'garbage' });
+    await producer.send({ topic: `${reservationEvents.name}.dlq`, key: null, value: 'foreign' });
+    const headers = { 'dlq.partition': '5', 'dlq.offset': '0' };
+    await producer.send({ topic: `${reservationEvents.name}.dlq`, key: null, value: 'garbage', headers });
     await producer.send({ topic: reservationEvents.name, key: null, value: 'garbage', partition: 5 });
     await producer.close();
     const facts = await factsWithLog();
     expect(facts.log.reservationEvents).toHaveLength(sampleFacts.log.reservationEvents.length);
+    expect(facts.log.deadLetters).toMatchObject([{ value: 'reservation-events-5@0' }]);
     expect(found({ ...facts, lags: await collectLags(client) })).toEqual(['dead-letter', 'lag']);
   });
 

@@ -7,7 +7,7 @@ import {
   simulatedPayments,
   waitingRoom,
 } from '@seatlog/booking';
-import type { Admin, Codec, KafkaClient } from '@seatlog/kafka-client';
+import type { Admin, Codec, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/local-stack';
 import { attemptOf } from '@seatlog/payments';
 import type { Logged, LogFacts } from '../facts.ts';
@@ -27,7 +27,12 @@ export interface LogScope extends Scope {
   readonly references: readonly string[];
 }
 
-export async function collectLog(client: KafkaClient, scope?: LogScope): Promise<LogFacts> {
+/** `resolved` has the ids of the dead letters that an operator has replayed or discarded. */
+export async function collectLog(
+  client: KafkaClient,
+  scope?: LogScope,
+  resolved: ReadonlySet<string> = new Set(),
+): Promise<LogFacts> {
   const admin = client.admin();
   try {
     const offsetRanges = await fetchOffsetRanges(admin, reservationEvents.name);
@@ -42,7 +47,7 @@ export async function collectLog(client: KafkaClient, scope?: LogScope): Promise
       isWanted: (value: V) => boolean,
     ) =>
       read(name, scope?.since ?? 0, (record) => {
-        const value = decodeValue(name, record, codec);
+        const value = decodeValue(record, codec, resolved);
         return value !== undefined && (scope === undefined || isWanted(value)) ? value : undefined;
       });
     const eventIds = new Set(scope?.eventIds);
@@ -52,7 +57,7 @@ export async function collectLog(client: KafkaClient, scope?: LogScope): Promise
       refundEvents: await readValues(refundEvents, isOfEvents),
       payments: await readValues(simulatedPayments, paymentFilter(eventIds, scope?.references ?? [])),
       waitingRoom: await readValues(waitingRoom, isOfEvents),
-      deadLetters: await read(reservationDeadLetters.name, 0, ({ value }) => value),
+      deadLetters: await read(reservationDeadLetters.name, 0, originOf),
       firstOffsets: new Map(offsetRanges.map(({ partition, first }) => [partition, first] as const)),
       truncatedTopics,
     };
@@ -72,16 +77,25 @@ function paymentFilter(eventIds: ReadonlySet<string>, references: readonly strin
 }
 
 /** Returns undefined for a record that is not needed. */
-type Select<V> = (record: Logged<Uint8Array | null>) => V | undefined;
+type Select<V> = (record: ConsumedRecord) => V | undefined;
 
-/** Returns undefined for an invalid record. The worker sends it to the dead-letter topic, which is reported separately. */
-function decodeValue<V>(topic: string, record: Logged<Uint8Array | null>, codec: Codec<never, V>): V | undefined {
+/** Returns undefined for a foreign record. If a service has parked it, that is reported separately. */
+function decodeValue<V>(record: ConsumedRecord, codec: Codec<never, V>, resolved: ReadonlySet<string>): V | undefined {
   try {
-    return codec.decode(record.value);
+    return codec.decode(record.valueBytes);
   } catch (error) {
-    if (!(error instanceof NewerRecordError)) return undefined;
-    throw new CommandError(`Cannot read ${topic}-${record.partition} at offset ${record.offset}: ${error.message}`);
+    const { topic, partition, offset } = record;
+    if (!(error instanceof NewerRecordError) || resolved.has(`${topic}-${partition}@${offset}`)) return undefined;
+    throw new CommandError(`Cannot read ${topic}-${partition} at offset ${offset}: ${error.message}`);
   }
+}
+
+/** Returns the id of the record of which a dead letter is the copy, or undefined if no worker has written it. */
+function originOf({ headers }: ConsumedRecord): string | undefined {
+  const [partition, offset] = ['dlq.partition', 'dlq.offset'].map((name) =>
+    Buffer.from(headers.findLast(({ key }) => key === name)?.value ?? []).toString(),
+  );
+  return partition && offset ? `${reservationEvents.name}-${partition}@${offset}` : undefined;
 }
 
 async function skipUntil(

@@ -4,9 +4,10 @@
  */
 import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
-import { isolateFailures } from '@seatlog/service';
+import { isolateFailures, unprocessedRecords } from '@seatlog/service';
 import { DatabaseBatches } from '../database-batches.ts';
 import { isTransientDatabaseError } from '../database-error.ts';
+import type { RecordToPark } from '../statements/parked-records.ts';
 import type { Gap } from './gaps.ts';
 import type { Move, Repositories } from './position-repository.ts';
 import { readGaps } from './read-gaps.ts';
@@ -40,14 +41,14 @@ export async function replayGaps<T extends AnyTopic>(
     signal.throwIfAborted();
     if (part[0] !== waiting[0]) throw new Error('an earlier record could be neither applied nor parked');
     const store = storeUntil(movesPast(part));
-    await replay(part, store).catch((error: unknown) => {
+    try {
+      await replay(part, store);
+    } catch (error) {
       const [record] = part;
       if (record === undefined || part.length > 1 || isTransient(error)) throw error;
       const { code = 'Error' } = error as { readonly code?: string };
-      return store(({ deadLetters }) =>
-        deadLetters.parkRecord({ record, code, message: errorMessage(error), attempts: 1 }),
-      );
-    });
+      await park(store, { record, code, message: errorMessage(error), attempts: 1 });
+    }
     waiting.splice(0, part.length);
     onApplied(part.length);
   };
@@ -62,6 +63,12 @@ export async function replayGaps<T extends AnyTopic>(
     if (waiting.push(record) === MAX_BATCH) await applyBatch();
   }
   while (waiting.length > 0) await applyBatch();
+}
+
+/** Stores a record that can never be applied as a dead letter (T7), and counts it. */
+export async function park(store: Store, failed: RecordToPark): Promise<void> {
+  await store(({ deadLetters }) => deadLetters.parkRecord(failed));
+  unprocessedRecords.inc({ topic: failed.record.topic, action: 'parked' });
 }
 
 function isTransient(error: unknown): boolean {

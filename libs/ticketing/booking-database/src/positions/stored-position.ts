@@ -8,12 +8,13 @@ import type { Logger } from '@seatlog/service';
 import { TARGET_BATCH_MS } from '../database-batches.ts';
 import { Patience } from '../patience.ts';
 import { withStatementTimeout } from '../statement-timeout.ts';
+import type { RecordToPark } from '../statements/parked-records.ts';
 import { CatchUpLoop, WAIT_MS } from './catch-up-loop.ts';
 import { CheckedPosition, type MoveCondition, PositionMovedError } from './checked-position.ts';
 import { ConsumerReplay, type ReplayOptions } from './consumer-replay.ts';
 import type { PositionRepository, Repositories } from './position-repository.ts';
 import { stepOf } from './recovery-machine.ts';
-import { type Applied, movesPast } from './replay.ts';
+import { type Applied, movesPast, park } from './replay.ts';
 import { MAX_EVIDENCE_AGE_MS, type RestoreWatch } from './restore-watch.ts';
 
 /** If the database slows down suddenly, the batch that is too large wastes this time before it is split. */
@@ -88,6 +89,11 @@ export class StoredPosition<T extends AnyTopic> {
       if (attempt > 2) await systemSleep(WAIT_MS, aborted);
       await abortable(this.catchUp(firsts), aborted);
     }
+  }
+
+  /** Moves the position past a record that can never be applied, and stores it as a dead letter (T7). */
+  park(failed: RecordToPark & { readonly record: Applied }): Promise<void> {
+    return park((work) => this.advance([failed.record], work), failed);
   }
 
   /** See `CatchUpLoop.catchUp`. */

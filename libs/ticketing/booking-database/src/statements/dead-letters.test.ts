@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { reservationEvents, type ReservationEvent } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -29,6 +30,36 @@ describe('dead letters', () => {
     expect(await statusOf()).toBe('CONFIRMED');
     expect(await readDeadLetters(fixture.database)).toEqual([]);
     expect(await parkedKeys(fixture.database, reservationEvents.name)).toEqual(new Set());
+  });
+
+  async function parkChange(keyBytes: Buffer | null, value: string): Promise<void> {
+    const record = { topic: 'shop-changes', partition: 0, offset: 0, keyBytes, valueBytes: Buffer.from(value) };
+    await parkRecord(fixture.database, { record, code: 'X', message: value, attempts: 1 });
+  }
+
+  it.each([
+    ['no key', null],
+    ['an empty key', Buffer.alloc(0)],
+    ['the key -', Buffer.from('-')],
+    ['a long binary key', Buffer.concat([Buffer.alloc(1), randomBytes(10_000)])],
+  ])('T7: parks, lists and discards a binary record with %s', async (_, keyBytes) => {
+    await parkChange(keyBytes, '\0');
+    const [letter] = await readDeadLetters(fixture.database);
+    expect(letter).toMatchObject({ topic: 'shop-changes', type: null });
+    await resolveDeadLetters(fixture.database, letter!.key, { action: 'discard', now: NOW });
+    expect(await readDeadLetters(fixture.database)).toEqual([]);
+  });
+
+  it('T7: replays a record of another topic by publishing it, and can leave the same key parked elsewhere', async () => {
+    const change = { type: 'EventCancelled', version: 1, eventId: 'gala', cancelledAt: NOW };
+    await parkChange(Buffer.from(seat(1)), JSON.stringify(change));
+    await park(0, null);
+    await resolveDeadLetters(fixture.database, seat(1), { action: 'replay', topic: 'shop-changes', now: NOW });
+    expect(await fixture.database.selectFrom('outbox').selectAll().orderBy('id').execute()).toMatchObject([
+      { payload: { type: 'ParkedRecordResolved', topic: 'shop-changes' } },
+      { topic: 'shop-changes', record_key: seat(1), payload: change },
+    ]);
+    expect(await readDeadLetters(fixture.database)).toMatchObject([{ topic: reservationEvents.name }]);
   });
 
   it('T14: a replay keeps the order of a key that has moved to a lower partition', async () => {

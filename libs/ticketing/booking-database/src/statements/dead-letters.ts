@@ -1,41 +1,59 @@
-/** Dead letters of `reservation-events`. Their key stays parked until they are replayed or discarded. */
+/** The parked records of all topics. They stay until they are replayed or discarded. */
 import {
   type Decision,
   decodeOrNull,
   type PartitionKeyType,
+  paymentEvents,
+  refundEvents,
   type ReservationEvent,
   reservationEvents,
+  shopChanges,
 } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import { inTransaction } from '../transaction.ts';
+import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
 import { makeChange } from './shop-changes.ts';
 
+/** The topics whose consumers park records. */
+const TOPICS = [reservationEvents, refundEvents, paymentEvents, shopChanges];
+/** Stands for a missing or an empty key. */
+const NO_KEY = '-';
+
 export interface DeadLetter {
   readonly id: number;
+  readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  readonly key: string | null;
+  /** `-` if the record has none. */
+  readonly key: string;
   readonly code: string;
   readonly message: string;
   readonly attempts: number;
   readonly value: Buffer | null;
   readonly parkedAt: Date;
   /** null if the record cannot be decoded. */
+  readonly type: string | null;
+  /** null unless it is a valid record of `reservation-events`. */
   readonly event: ReservationEvent | null;
 }
 
 export interface ResolveOptions {
-  /** `replay` applies the events. `discard` rejects and refunds their orders. */
+  /**
+   * In `reservation-events`, `replay` applies the events, and `discard` rejects and refunds their orders. In other topics,
+   * `replay` publishes the records again, so that every consumer gets them.
+   */
   readonly action: 'replay' | 'discard';
+  /** Default: all topics. */
+  readonly topic?: string | undefined;
   readonly now: number;
   readonly keyType?: PartitionKeyType;
 }
 
 export interface ResolvedDeadLetters {
+  readonly count: number;
   readonly decisions: readonly Decision[];
-  /** Discarded records without an order. If they were paid for, the payments must be refunded manually. */
+  /** Discarded records of `reservation-events` without an order. Their payments, if any, must be refunded manually. */
   readonly undecodable: readonly DeadLetter[];
 }
 
@@ -44,23 +62,30 @@ export async function readDeadLetters(database: BookingDatabase): Promise<DeadLe
   const rows = await database
     .selectFrom('parked_records')
     .selectAll()
-    .where('topic', '=', reservationEvents.name)
     .where('replayed_at', 'is', null)
+    .orderBy('topic')
     .orderBy('partition')
     .orderBy('record_offset')
     .execute();
   return rows.map((row) => ({
     id: row.id,
+    topic: row.topic,
     partition: row.partition,
     offset: row.record_offset,
-    key: row.record_key?.toString() ?? null,
+    key: row.record_key?.toString() || NO_KEY,
     code: row.code,
     message: row.message,
     attempts: row.attempts,
     value: row.record_value,
     parkedAt: row.parked_at,
-    event: decodeOrNull(reservationEvents, row.record_value),
+    type: typeOf(row.topic, row.record_value),
+    event: row.topic === reservationEvents.name ? decodeOrNull(reservationEvents, row.record_value) : null,
   }));
+}
+
+function typeOf(topicName: string, value: Buffer | null): string | null {
+  const topic = TOPICS.find(({ name }) => name === topicName);
+  return (topic && decodeOrNull<{ readonly type: string }>(topic, value)?.type) ?? null;
 }
 
 /**
@@ -69,16 +94,19 @@ export async function readDeadLetters(database: BookingDatabase): Promise<DeadLe
  */
 export async function resolveDeadLetters(
   database: BookingDatabase,
-  key: string | null,
+  key: string,
   options: ResolveOptions,
 ): Promise<ResolvedDeadLetters> {
-  const { action, ...applyOptions } = options;
-  const letters = (await readDeadLetters(database)).filter((letter) => letter.key === key);
-  const undecodable = letters.filter(({ event }) => event === null);
-  const [first] = undecodable;
-  if (first !== undefined && action === 'replay') {
-    throw new Error(`record ${first.partition}@${first.offset} cannot be decoded; update the software or discard it`);
+  const { action, topic, ...applyOptions } = options;
+  const all = (await readDeadLetters(database)).filter(
+    (each) => each.key === key && each.topic === (topic ?? each.topic),
+  );
+  const invalid = all.find(({ type }) => type === null);
+  if (invalid !== undefined && action === 'replay') {
+    const place = `${invalid.partition}@${invalid.offset}`;
+    throw new Error(`${invalid.topic} record ${place} cannot be decoded; update the software or discard it`);
   }
+  const letters = all.filter((each) => each.topic === reservationEvents.name);
   const events = oldestPartitionFirst(letters).flatMap(({ event, partition, offset }): SourcedEvent[] =>
     event === null ? [] : [{ event, source: { partition, offset } }],
   );
@@ -89,20 +117,31 @@ export async function resolveDeadLetters(
   // The seat map ignores records that are dead letters, so it needs the sales again. For the workers they are
   // duplicates, which only update the seat lock.
   await inTransaction(database, async (transaction) => {
-    for (const { partition, offset } of letters)
-      await makeChange(transaction, {
-        type: 'DeadLetterResolved',
-        version: 2,
-        partition,
-        offset,
-        resolvedAt: options.now,
-      });
+    for (const letter of all) await markResolved(transaction, letter, options);
+    if (sales.length === 0) return;
     await sql`
       INSERT INTO outbox (message_id, topic, record_key, payload)
-      SELECT gen_random_uuid(), ${reservationEvents.name}, coalesce(${key}, sale ->> 'seatId'), sale
+      SELECT gen_random_uuid(), ${reservationEvents.name}, coalesce(nullif(${key}, ${NO_KEY}), sale ->> 'seatId'), sale
       FROM jsonb_array_elements(${JSON.stringify(sales)}::jsonb) AS sale`.execute(transaction);
   });
-  return { decisions, undecodable };
+  return { count: all.length, decisions, undecodable: letters.filter(({ event }) => event === null) };
+}
+
+async function markResolved(
+  transaction: BookingTransaction,
+  { topic, partition, offset, key, value }: DeadLetter,
+  { action, now: resolvedAt }: ResolveOptions,
+): Promise<void> {
+  const fields = { partition, offset, resolvedAt };
+  if (topic === reservationEvents.name) {
+    await makeChange(transaction, { type: 'DeadLetterResolved', version: 2, ...fields });
+    return;
+  }
+  const isNew = await makeChange(transaction, { type: 'ParkedRecordResolved', version: 3, topic, ...fields });
+  if (!isNew || action === 'discard') return;
+  await sql`
+    INSERT INTO outbox (message_id, topic, record_key, payload)
+    VALUES (gen_random_uuid(), ${topic}, ${key}, ${String(value)}::jsonb)`.execute(transaction);
 }
 
 /** Adding partitions moves a key, possibly to a lower partition. */

@@ -1,5 +1,5 @@
 /**
- * Records that can never be processed. Parking a record also parks its key: later records with that key are parked
+ * Records that can never be processed. In `reservation-events`, later records with the same key are parked
  * too, so that a replay preserves the order.
  */
 import { compileOnce } from '../compile-once.ts';
@@ -21,6 +21,8 @@ export interface RecordToPark {
 }
 
 const MAX_MESSAGE_LENGTH = 2000;
+/** The index refuses keys of a few kilobytes. No key of the shop is nearly this long. */
+const MAX_KEY_BYTES = 1000;
 
 /** Returns false if the record was already parked. */
 export async function parkRecord(database: BookingDatabase, parked: RecordToPark): Promise<boolean> {
@@ -31,10 +33,11 @@ export async function parkRecord(database: BookingDatabase, parked: RecordToPark
       topic,
       partition,
       record_offset: offset,
-      record_key: keyBytes === null ? null : Buffer.from(keyBytes),
+      record_key: keyBytes === null ? null : Buffer.from(keyBytes.subarray(0, MAX_KEY_BYTES)),
       record_value: valueBytes === null ? null : Buffer.from(valueBytes),
       code: parked.code,
-      message: parked.message.slice(0, MAX_MESSAGE_LENGTH),
+      // The message can quote the record, and PostgreSQL refuses a text with this character.
+      message: parked.message.slice(0, MAX_MESSAGE_LENGTH).replaceAll('\0', ' '),
       attempts: parked.attempts,
     })
     .onConflict((conflict) => conflict.columns(['topic', 'partition', 'record_offset']).doNothing())

@@ -200,7 +200,10 @@ async function collectPart(transaction: BookingTransaction, edited: EventEdited)
     SELECT string_agg(data, '' ORDER BY part) AS text FROM event_parts
     WHERE event_id = ${eventId} AND edited_at = ${editedAt} HAVING count(*) = ${parts}`.execute(transaction);
   for (const { text } of rows) {
-    const json = await promisify(gunzip)(Buffer.from(text, 'base64'));
+    // With its code, the error of zlib would count as transient.
+    const json = await promisify(gunzip)(Buffer.from(text, 'base64')).catch((cause: unknown) => {
+      throw new Error(`the data of the event ${eventId} is corrupt`, { cause });
+    });
     await storeEvent(transaction, eventId, JSON.parse(json.toString()) as EventRows);
     await sql`DELETE FROM event_parts WHERE event_id = ${eventId} AND edited_at <= ${editedAt}`.execute(transaction);
   }
