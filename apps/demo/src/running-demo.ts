@@ -46,6 +46,14 @@ export function findDemoAt(shopUrl: string, knownFolder?: string): RunningDemo |
   );
 }
 
+/** Returns the running demo that has one of these brokers, which are separated by commas. */
+export function findDemoOfBrokers(brokers: string): RunningDemo | undefined {
+  const addresses = (list: string): Set<string> => new Set(list.replaceAll('localhost:', '127.0.0.1:').split(','));
+  return demosIn(demoFolders()).find(
+    ({ endpoints }) => !addresses(endpoints.brokers).isDisjointFrom(addresses(brokers)),
+  );
+}
+
 /** The folder of the latest demo is the first. */
 export function demoFolders(): readonly string[] {
   const defaults = ['3-nodes', 'one-node'].map(layoutDirectory);

@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
-import { OrderRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { OrderRepository, StoredPositions, StuckWorkRepository } from '@seatlog/booking-database';
 import { reservationEvents } from '@seatlog/booking';
 import { GiveWayModule, giveWayBeforePoll } from '@seatlog/service/give-way';
 import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
@@ -44,11 +44,13 @@ export class AppModule {
     health: HealthRegistry,
     orders: OrderRepository,
     consumers: KafkaConsumers,
+    positions: StoredPositions,
     registry: Registry,
     stuckWork: StuckWorkRepository,
   ) {
     addFailingItemsGauge(registry, stuckWork, ['payment', 'mail']);
     health.register('database', () => orders.pingPrimary());
+    health.register('replay', () => positions.checkHealth());
     health.registerConsumers(consumers);
   }
 }

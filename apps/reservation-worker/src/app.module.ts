@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { OrderRepository } from '@seatlog/booking-database';
+import { OrderRepository, StoredPositions } from '@seatlog/booking-database';
 import { DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
 import { type ConsumerOptions, securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
@@ -41,8 +41,9 @@ function assignorsOf({ SIMULATED_FILE }: Configuration): Pick<ConsumerOptions, '
   providers: [DiskWatch],
 })
 export class AppModule {
-  constructor(health: HealthRegistry, orders: OrderRepository, consumers: KafkaConsumers) {
+  constructor(health: HealthRegistry, orders: OrderRepository, consumers: KafkaConsumers, positions: StoredPositions) {
     health.register('database', () => orders.pingPrimary());
+    health.register('replay', () => positions.checkHealth());
     health.registerConsumers(consumers);
   }
 }

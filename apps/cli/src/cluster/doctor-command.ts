@@ -8,7 +8,8 @@ import { checkCluster, type Finding } from './cluster-checks.ts';
 
 const NOTES = `
 With PUBLIC_SHOP=true or DATABASE_URL, it also runs the checks of a public shop, and tries
-the stores, the keys of the payment provider and the mail server. Give it the variables of all services.`;
+the stores, the keys of the payment provider and the mail server. Give it the variables of all services.
+For that shop, or for the demo of these brokers, it names stuck work and dead letters.`;
 const MARKS = { ok: '✓', warning: '!', failed: '✗' } as const;
 const RETRY_INTERVAL_MS = 1000;
 
@@ -30,6 +31,9 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       const isClusterHealthy = isHealthy(findings);
       const { checkShop } = await import('../sale/shop-checks.ts');
       findings.push(...(await abortable(checkShop(context.terminal.env), context.terminal.signal)));
+      const { checkWork } = await import('../sale/work-checks.ts');
+      const ofWork = await abortable(checkWork(context), context.terminal.signal);
+      findings.push(...ofWork);
       const healthy = isHealthy(findings);
       const lines = findings.flatMap(({ status, message, hint }) => [
         `${MARKS[status]} ${message}`,
@@ -38,6 +42,7 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       await context.result('doctor', { healthy, findings }, lines);
       if (!isClusterHealthy)
         throw new OperationError('the cluster is not healthy', 'if it is still starting, add --wait 60');
+      if (!isHealthy(ofWork)) throw new OperationError('work of the shop is stuck', 'follow the hints above');
       if (!healthy) throw new OperationError('the shop is not ready for the public', 'follow the hints above');
     });
 }

@@ -9,6 +9,7 @@ import {
   PositionRepository,
   servicesOf,
   skipMissingRecords,
+  StuckWorkRepository,
   workersOf,
 } from '@seatlog/booking-database';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
@@ -25,6 +26,7 @@ import {
 } from './recovery-findings.ts';
 import { auditEndpoints, findEndpoints } from './run-audit.ts';
 import { withDatabase } from './shop-database.ts';
+import { describeStall } from './work-checks.ts';
 
 interface RecoverOptions {
   readonly dryRun?: true;
@@ -177,6 +179,7 @@ function describeRedis({ unloadedEvents }: Findings): string[] {
 /** Shows the progress of the services until nothing is left. */
 async function follow(context: Context, stores: Stores): Promise<Findings> {
   let shown = { text: '', at: 0 };
+  const reasons = new Set<string>();
   for (;;) {
     const found = await readFindings(stores);
     const waiting = waitingFor(found);
@@ -189,6 +192,10 @@ async function follow(context: Context, stores: Stores): Promise<Findings> {
       context.note(
         `No progress. Check that these services run: ${waiting.services}. Their logs say what they wait for.`,
       );
+    }
+    for (const stall of await new StuckWorkRepository(stores.database).readStalls()) {
+      if (!reasons.has(stall.reason)) context.note(describeStall(stall));
+      reasons.add(stall.reason);
     }
     await systemSleep(POLL_MS, context.terminal.signal);
   }

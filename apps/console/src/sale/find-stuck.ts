@@ -1,4 +1,10 @@
-import type { FailingGroup, PendingOrder, ServiceStall } from '@seatlog/booking-database';
+import {
+  FAILING_REMEDIES,
+  type FailingGroup,
+  type PendingOrder,
+  remedyOf,
+  type ServiceStall,
+} from '@seatlog/booking-database';
 import type { SaleStatistics, ServiceLag, StuckItem } from '@seatlog/contracts';
 import { toReason } from '@seatlog/service';
 import { STUCK_AFTER_MS } from './compare-seats.ts';
@@ -10,12 +16,6 @@ export interface StuckWork {
   readonly failing: readonly FailingGroup[];
   readonly stalls: readonly ServiceStall[];
 }
-
-const REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = {
-  outbox: 'Only later messages with the same key wait. Correct the cause, and the relay publishes them within seconds.',
-  payment: 'Other payments continue. Correct the cause, or close the payment in the sale of its event.',
-  mail: 'Other mails continue. Correct the cause, or the address of the order, and the next attempt sends it.',
-};
 
 /** The consumer groups that give way to a crowd. */
 const GIVING_WAY = ['event-statistics', 'seat-states'];
@@ -46,11 +46,12 @@ const quoted = (text: string): string => `“${text.replace(/\.$/, '')}”`;
 function failingGroup({ kind, id, count, sinceMs, error }: FailingGroup): StuckItem {
   const others = count === 1 ? '' : ` The same goes for ${count - 1} more.`;
   const cause = `The latest attempt has failed with ${quoted(toReason(error))}.${others}`;
-  return { type: `${kind}-failing`, id, sinceMs, cause, remedy: REMEDIES[kind] };
+  return { type: `${kind}-failing`, id, sinceMs, cause, remedy: FAILING_REMEDIES[kind] };
 }
 
-function stalledWork({ service, name, sinceMs, reason }: ServiceStall): StuckItem {
-  const remedy = `It continues by itself once the cause is gone. The log of ${service} has the details.`;
+function stalledWork(stall: ServiceStall): StuckItem {
+  const { service, name, sinceMs, reason } = stall;
+  const remedy = remedyOf(stall);
   return { type: 'no-progress', id: `${service}: ${name}`, sinceMs, cause: `The reason is ${quoted(reason)}.`, remedy };
 }
 

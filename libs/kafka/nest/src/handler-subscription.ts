@@ -44,6 +44,8 @@ export interface HandlerProgress {
   readonly waitingMs: number;
   /** Why that work is not finished. Empty if it has none. */
   readonly reason: string;
+  /** The first record of that work, while it is running or being retried. */
+  readonly record?: { readonly topic: string; readonly partition: number; readonly offset: number };
 }
 
 /** Replaces the consumer, and does not count as one of its failures. */

@@ -3,7 +3,7 @@
  * process. It stops between two calls if the poll is interrupted, for example by a rebalance or a shutdown.
  */
 import { Logger } from '@nestjs/common';
-import { KafkaClientError, type Producer, type TopicPartition } from '@seatlog/kafka-client';
+import { KafkaClientError, type Producer, type TopicPartition, type TopicPartitionOffset } from '@seatlog/kafka-client';
 import { abortable, type BatchSizer, errorMessage, retry } from '@seatlog/runtime';
 import { realClock, setImmediate } from '@seatlog/runtime/real-time';
 import type { ClientTime } from './client-time.ts';
@@ -59,6 +59,17 @@ interface Wait {
   /** The time of the first failure, while it is being retried. */
   failedAt?: number;
   reason: string;
+  readonly record?: AnyRecord | undefined;
+}
+
+interface LongestWait {
+  readonly waitingMs: number;
+  readonly reason: string;
+  readonly record?: TopicPartitionOffset;
+}
+
+interface RetryContext extends Partial<Pick<Wait, 'reason' | 'record'>> {
+  readonly isInterrupted?: () => boolean;
 }
 
 const DEFAULT_RETRIES = 5;
@@ -96,10 +107,14 @@ export class RecordProcessor {
     );
   }
 
-  longestWait(assignment: readonly TopicPartition[]): { readonly waitingMs: number; readonly reason: string } {
+  longestWait(assignment: readonly TopicPartition[]): LongestWait {
     const paused = assignment.flatMap(({ partition }) => this.#paused.get(partition) ?? []);
     const [oldest] = [...this.#actions, ...paused].sort((one, other) => one.since - other.since);
-    return { waitingMs: oldest === undefined ? 0 : this.#time.now() - oldest.since, reason: oldest?.reason ?? '' };
+    if (oldest === undefined) return { waitingMs: 0, reason: '' };
+    const wait = { waitingMs: this.#time.now() - oldest.since, reason: oldest.reason };
+    if (oldest.record === undefined) return wait;
+    const { topic, partition, offset } = oldest.record;
+    return { ...wait, record: { topic, partition, offset } };
   }
 
   /** A new assignment ends the pause of a partition. */
@@ -138,7 +153,10 @@ export class RecordProcessor {
     let attempts = 0;
     try {
       const attempt = (): Promise<void> => this.#call(progress.open(records), (attempts += 1), poll);
-      await this.#retry(signal, options.retry, attempt, { isInterrupted: () => progress.open(records).length === 0 });
+      await this.#retry(signal, options.retry, attempt, {
+        isInterrupted: () => progress.open(records).length === 0,
+        record: records[0],
+      });
     } catch (error) {
       if (signal.aborted) throw error;
       if (!wasRunning || !this.#isRunning()) return this.#postpone(error, attempts, poll);
@@ -196,6 +214,7 @@ export class RecordProcessor {
         abortable(publishDeadLetter(this.#producer, deadLetterTopic, failed), signal);
       await this.#retry(signal, { retries: Infinity }, publish, {
         reason: `a dead letter waits for ${deadLetterTopic}`,
+        record,
       });
     }
     if (options.onFailure === 'pause') {
@@ -203,7 +222,7 @@ export class RecordProcessor {
       const reason = `partition ${partition} of ${topic} is paused at offset ${offset}: ${failed.message}`;
       this.#paused.set(partition, { since: this.#time.now(), reason });
     } else {
-      await this.#retry(signal, options.retry, () => emit('failed', failed));
+      await this.#retry(signal, options.retry, () => emit('failed', failed), { record });
       progress.markProcessed([record]);
     }
     const fields = { ...cause, handler: name, topic, partition, offset, onFailure: options.onFailure };
@@ -215,10 +234,10 @@ export class RecordProcessor {
     signal: AbortSignal,
     options: RetryOptions = {},
     action: () => Promise<unknown>,
-    { isInterrupted = (): boolean => false, reason = 'its handler does not return' } = {},
+    { isInterrupted = (): boolean => false, reason = 'its handler does not return', record }: RetryContext = {},
   ): Promise<void> {
     const { isTransient = () => true, isTimeout, retries = DEFAULT_RETRIES, backoffMs, maxBackoffMs } = options;
-    const wait: Wait = { since: this.#time.now(), reason };
+    const wait: Wait = { since: this.#time.now(), reason, record };
     this.#actions.add(wait);
     let failures = 0;
     try {

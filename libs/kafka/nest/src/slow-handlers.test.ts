@@ -215,6 +215,8 @@ it.each([
   await write(1);
   await until(() => consumers.progress()[0]!.waitingMs > 60_000);
   expect(consumers.progress()).toMatchObject([{ reason }]);
+  const { record, reason: text } = consumers.progress()[0]!;
+  expect(record === undefined ? text : `offset ${record.offset}`).toContain('offset 1');
 });
 
 describe.each([undefined, true] as const)('with transactional: %s', (transactional) => {

@@ -7,6 +7,7 @@
 import { errorMessage, withTimeout } from '@seatlog/runtime';
 import { BackgroundLoop } from './background-loop.ts';
 import { type ProgressSource, type Stall, STALL_MS, toReason } from './progress.ts';
+import { placeOf, type RecordPlace } from './unprocessed-records.ts';
 
 type HealthCheck = () => void | Promise<void>;
 
@@ -25,7 +26,12 @@ export interface HealthReport {
 /** `KafkaConsumers` of the NestJS module. */
 interface Consumers {
   checkHealth(): void;
-  progress(): readonly { readonly groupId: string | null; readonly waitingMs: number; readonly reason: string }[];
+  progress(): readonly {
+    readonly groupId: string | null;
+    readonly waitingMs: number;
+    readonly reason: string;
+    readonly record?: RecordPlace;
+  }[];
 }
 
 const DEFAULT_DEADLINE_MS = 1000;
@@ -52,10 +58,13 @@ export class HealthRegistry {
 
   /** All that is watched for progress. */
   get sources(): readonly ProgressSource[] {
-    const consumers = (this.#consumers?.progress() ?? []).map(({ groupId, waitingMs, reason }): ProgressSource => {
-      const stall = { name: `consumer ${groupId}`, sinceMs: Math.round(waitingMs), reason: toReason(reason) };
-      return { name: stall.name, stall: () => (waitingMs < STALL_MS ? null : stall) };
-    });
+    const consumers = (this.#consumers?.progress() ?? []).map(
+      ({ groupId, waitingMs, reason, record }): ProgressSource => {
+        const text = record === undefined ? reason : `${reason} (next record: ${placeOf(record)})`;
+        const stall = { name: `consumer ${groupId}`, sinceMs: Math.round(waitingMs), reason: toReason(text) };
+        return { name: stall.name, stall: () => (waitingMs < STALL_MS ? null : stall) };
+      },
+    );
     return [...BackgroundLoop.sources, ...consumers];
   }
 

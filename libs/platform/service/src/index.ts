@@ -23,6 +23,6 @@ export { LISTENING_SOCKET_COUNT, type ListenAddress, ListeningSockets } from './
 export { createLogger, type Logger } from './logger.ts';
 export { LOOPBACK_HOSTS, originsOf, originsOnAnyLocalPort } from './origins.ts';
 export { askPeers, findPeers, type PeerResponse } from './peers.ts';
-export { Progress, type Stall, toReason } from './progress.ts';
+export { Progress, type Stall, STALL_MS, toReason } from './progress.ts';
 export { addGauge, addLabelledGauge, Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from './metrics.ts';
 export { decodeOrSkip, placeOf, type SkipOptions, unprocessedRecords } from './unprocessed-records.ts';

@@ -91,7 +91,7 @@ export { type DeadLetter, readDeadLetters, resolveDeadLetters } from './statemen
 export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
 export { recordRefunds } from './statements/record-refunds.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './statements/seed-event.ts';
-export type { FailingGroup, ServiceStall } from './statements/stuck-work.ts';
+export { FAILING_REMEDIES, type FailingGroup, remedyOf, type ServiceStall } from './statements/stuck-work.ts';
 export { ContactRepository } from './tickets/contact-repository.ts';
 export {
   type DueMail,

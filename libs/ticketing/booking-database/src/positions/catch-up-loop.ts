@@ -1,10 +1,12 @@
 /** Asks recovery-machine.ts for the next step of a consumer, periodically and on demand, and starts its replay. */
 import { isDeepStrictEqual } from 'node:util';
 import type { AnyTopic } from '@seatlog/kafka-client';
-import { BackgroundLoop, type Round, type RoundResult } from '@seatlog/service';
+import { errorMessage } from '@seatlog/runtime';
+import { BackgroundLoop, type Round, type RoundResult, STALL_MS, toReason } from '@seatlog/service';
 import { ReplayBlockedError } from '../database-error.ts';
 import { type CheckedPosition, type PositionContext, PositionMovedError } from './checked-position.ts';
 import type { ConsumerReplay } from './consumer-replay.ts';
+import { servicesOf } from './consumers.ts';
 import { countRecords, gapsToEnd } from './gaps.ts';
 import { stepOf } from './recovery-machine.ts';
 
@@ -22,6 +24,8 @@ export class CatchUpLoop<T extends AnyTopic> {
   #catchingUp: Promise<boolean> | null = null;
   #complainedAt = -Infinity;
   #remaining = 0;
+  /** The latest error of the steps that have failed in a row without progress, and the time of the first. */
+  #failure: { readonly error: unknown; readonly since: number } | null = null;
   /** Receives the progress of a long replay, which would otherwise count as a stall. */
   #round: Round | null = null;
 
@@ -41,6 +45,12 @@ export class CatchUpLoop<T extends AnyTopic> {
     return this.#remaining;
   }
 
+  /** Throws if its replay keeps failing. */
+  checkHealth(): void {
+    if (this.#remaining === 0 || this.#failure === null || performance.now() - this.#failure.since < STALL_MS) return;
+    throw new Error(toReason(errorMessage(this.#failure.error)));
+  }
+
   /** Checks periodically, because a restore does not cause any record. */
   start(): void {
     const { name } = this.#context.identity;
@@ -53,7 +63,8 @@ export class CatchUpLoop<T extends AnyTopic> {
       if (!hasChanged && !this.#position.isComparisonDue) return 'idle';
       seen = (await this.catchUp()) ? state : undefined;
       if (seen !== undefined || standing === 'current') return hasChanged ? undefined : 'idle';
-      round.waitFor('the replay of the log');
+      if (this.#failure !== null) throw this.#failure.error;
+      round.waitFor(`the replay of the log by ${servicesOf(stored.pending).join(' and ') || 'all services'}`);
       return WAIT_MS;
     };
     this.#loop.start({
@@ -75,7 +86,7 @@ export class CatchUpLoop<T extends AnyTopic> {
    */
   catchUp(firsts: ReadonlyMap<number, number> = new Map()): Promise<boolean> {
     this.#catchingUp ??= this.#catchUp(firsts)
-      .catch((error: unknown) => (this.#complain(error), false))
+      .catch((error: unknown) => (this.#fail(error), false))
       .finally(() => (this.#catchingUp = null));
     return this.#catchingUp;
   }
@@ -95,10 +106,18 @@ export class CatchUpLoop<T extends AnyTopic> {
     if (step === 'replay') {
       await this.#replay.run(stored.replayId, this.#loop.signal, (remaining) => {
         this.#remaining = remaining;
+        this.#failure = null;
         this.#round?.advance();
       });
     }
+    this.#failure = null;
     return step === 'apply';
+  }
+
+  #fail(error: unknown): void {
+    const since = this.#failure?.since ?? performance.now();
+    this.#failure = error instanceof PositionMovedError ? null : { error, since };
+    this.#complain(error);
   }
 
   #complain(error: unknown): void {

@@ -4,10 +4,11 @@
  */
 import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
-import { isolateFailures, unprocessedRecords } from '@seatlog/service';
+import { isolateFailures, placeOf, unprocessedRecords } from '@seatlog/service';
 import { DatabaseBatches } from '../database-batches.ts';
 import { isTransientDatabaseError } from '../database-error.ts';
 import type { RecordToPark } from '../statements/parked-records.ts';
+import { PositionMovedError } from './checked-position.ts';
 import type { Gap } from './gaps.ts';
 import type { Move, Repositories } from './position-repository.ts';
 import { readGaps } from './read-gaps.ts';
@@ -53,12 +54,18 @@ export async function replayGaps<T extends AnyTopic>(
     onApplied(part.length);
   };
   const applyBatch = (): Promise<unknown> =>
-    batches.run(async (limit) => {
-      const batch = waiting.slice(0, limit);
-      const [failure] = await isolateFailures(batch, apply, (error) => signal.aborted || isTransient(error));
-      if (failure !== undefined) throw failure[1];
-      return batch.length;
-    });
+    batches
+      .run(async (limit) => {
+        const batch = waiting.slice(0, limit);
+        const [failure] = await isolateFailures(batch, apply, (error) => signal.aborted || isTransient(error));
+        if (failure !== undefined) throw failure[1];
+        return batch.length;
+      })
+      .catch((cause: unknown) => {
+        const [next] = waiting;
+        if (next === undefined || cause instanceof PositionMovedError) throw cause;
+        throw new Error(`cannot replay ${placeOf(next)}: ${errorMessage(cause)}`, { cause });
+      });
   for await (const record of readGaps(client, topic, gaps, signal)) {
     if (waiting.push(record) === MAX_BATCH) await applyBatch();
   }

@@ -17,6 +17,7 @@ const { pass, after } = useVirtualTime();
 const OUTAGE = Object.assign(new Error('down'), { code: 'ECONNREFUSED' });
 const clientError = (retriable: boolean) => new KafkaClientError('DECODE_FAILED', '', { retriable, hint: '' });
 const recordAt = (partition: number, offset: number) => ({
+  topic: 't',
   partition,
   offset,
   timestamp: 2 * offset + partition,
@@ -197,6 +198,31 @@ it.each([
   positions.onApplicationBootstrap();
   await pass(70_000);
   expect(BackgroundLoop.sources.flatMap((source) => source.stall()?.name ?? [])).toEqual(stalls);
+});
+
+it('T20: names the record at which a replay keeps failing, and is not ready until it continues', async () => {
+  const { positions, write } = positionAt(1);
+  write.mockRejectedValue(OUTAGE);
+  positions.onApplicationBootstrap();
+  await pass(30_000);
+  expect(() => positions.checkHealth()).not.toThrow();
+  await pass(40_000);
+  const reason = 'cannot replay t-0 at offset 1: down';
+  expect(BackgroundLoop.sources.map((source) => source.stall()?.reason)).toEqual([reason]);
+  expect(() => positions.checkHealth()).toThrow(reason);
+  write.mockResolvedValue(null);
+  await pass(5000);
+  expect(() => positions.checkHealth()).not.toThrow();
+});
+
+it('T7: a replay parks the records for which its consumer throws before it returns a promise', async () => {
+  const replay = () => {
+    throw clientError(false);
+  };
+  const { position, recovery, state } = positionAt(4, { replay });
+  recovery.state = { ...recovery.state, replayId: 'stuck', pending: ['reservations'] };
+  await position.catchUp();
+  expect([state(), recovery.state.pending]).toEqual(['DECODE_FAILED DECODE_FAILED: 5,5', []]);
 });
 
 it('T15: notices a restore by itself, reports its progress, and stops after a transaction', async () => {

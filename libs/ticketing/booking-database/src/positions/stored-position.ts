@@ -55,6 +55,10 @@ export class StoredPosition<T extends AnyTopic> {
     return this.#loop.remaining;
   }
 
+  checkHealth(): void {
+    this.#loop.checkHealth();
+  }
+
   start(): void {
     this.#loop.start();
   }

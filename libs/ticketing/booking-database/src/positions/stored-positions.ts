@@ -22,7 +22,7 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
   readonly #watch: RestoreWatch;
   readonly #registry: Registry;
   readonly #logger: Logger;
-  readonly #all = new Map<string, Pick<StoredPosition<AnyTopic>, 'remaining' | 'start' | 'stop'>>();
+  readonly #all = new Map<string, Pick<StoredPosition<AnyTopic>, 'remaining' | 'checkHealth' | 'start' | 'stop'>>();
 
   constructor(repository: PositionRepository, watch: RestoreWatch, registry: Registry, logger: Logger) {
     this.#repository = repository;
@@ -37,6 +37,11 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
     const position = new StoredPosition(this.#repository, this.#watch, client, this.#logger, options);
     this.#all.set(options.name, position);
     return position;
+  }
+
+  /** A readiness check, which throws if a replay keeps failing. The shop is closed for as long as it does. */
+  checkHealth(): void {
+    for (const position of this.#all.values()) position.checkHealth();
   }
 
   onApplicationBootstrap(): void {

@@ -25,6 +25,18 @@ export interface FailingGroup {
   readonly error: string;
 }
 
+export const FAILING_REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = {
+  outbox: 'Only later messages with the same key wait. Correct the cause, and the relay publishes them within seconds.',
+  payment: 'Other payments continue. Correct the cause, or close the payment in the sale of its event.',
+  mail: 'Other mails continue. Correct the cause, or the address of the order, and the next attempt sends it.',
+};
+
+export function remedyOf({ service, name }: ServiceStall): string {
+  const remedy = `It continues by itself once the cause is gone. The log of ${service} has the details.`;
+  if (!name.startsWith('replay of ')) return remedy;
+  return `The shop is closed until the replay ends, and seatlog recover shows what is left. ${remedy}`;
+}
+
 export async function announceStalls(
   database: BookingDatabase,
   service: string,

@@ -1,0 +1,25 @@
+import { DeadLetterRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { databaseFixture } from '@seatlog/booking-database/testing';
+import { expect, it } from 'vitest';
+import { withBroker } from '../testing/run-seatlog.ts';
+
+it('T20: doctor warns of a dead letter and fails for a stall, each with its record and its remedy', async () => {
+  const { cluster, run } = await withBroker();
+  await using stored = await databaseFixture();
+  const doctor = () => run('doctor', { env: { BROKERS: cluster.bootstrapServers, DATABASE_URL: stored.url } });
+  expect((await doctor()).stdout).toContain('✓ no service reports work that is stuck');
+
+  const record = { topic: 'payment-events', partition: 2, offset: 5, keyBytes: null, valueBytes: null };
+  await new DeadLetterRepository(stored.database).parkRecord({ record, code: 'X', message: '', attempts: 1 });
+  expect(await doctor()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/! .*payment-events-2 at offset 5 is parked\n.*seatlog dead-letters/),
+  });
+
+  const stall = { name: 'replay of refunds', sinceMs: 60_000, reason: 'cannot replay refund-events-0 at offset 1' };
+  await new StuckWorkRepository(stored.database).announceStalls('refund-notifier', [stall], 3_600_000);
+  expect(await doctor()).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/✗ refund-notifier: replay of refunds .* at offset 1\n.*seatlog recover/),
+  });
+});

@@ -1,0 +1,65 @@
+/** The part of `seatlog doctor` about work that is stuck (T20, T21). The services report it to the database. */
+import {
+  type BookingDatabase,
+  FAILING_REMEDIES,
+  PositionRepository,
+  readDeadLetters,
+  remedyOf,
+  type ServiceStall,
+  servicesOf,
+  StuckWorkRepository,
+} from '@seatlog/booking-database';
+import { findDemoOfBrokers } from '@seatlog/demo';
+import { errorMessage } from '@seatlog/runtime';
+import { placeOf, toReason } from '@seatlog/service';
+import type { Finding } from '../cluster/cluster-checks.ts';
+import type { Context } from '../context.ts';
+import { withDatabase } from './shop-database.ts';
+
+/** Checks the shop of DATABASE_URL, else the demo whose brokers the command uses. Returns nothing without either. */
+export async function checkWork(context: Context): Promise<Finding[]> {
+  const databaseUrl =
+    context.terminal.env['DATABASE_URL'] ||
+    findDemoOfBrokers(context.properties().get('bootstrap.servers') ?? '')?.endpoints.databaseUrl;
+  if (databaseUrl === undefined) return [];
+  try {
+    const findings = await withDatabase({ databaseUrl, shopUrl: null }, async (database) => [
+      ...(await findStuckWork(new StuckWorkRepository(database))),
+      ...(await findReplay(database)),
+      ...(await findDeadLetters(database)),
+    ]);
+    return findings.length > 0 ? findings : [{ status: 'ok', message: 'no service reports work that is stuck' }];
+  } catch (error) {
+    return [{ status: 'warning', message: `cannot check for work that is stuck: ${errorMessage(error)}` }];
+  }
+}
+
+export function describeStall({ service, name, sinceMs, reason }: ServiceStall): string {
+  return `${service}: ${name} has made no progress for ${Math.round(sinceMs / 1000)} s: ${reason}`;
+}
+
+async function findStuckWork(work: StuckWorkRepository): Promise<Finding[]> {
+  const [stalls, failing] = [await work.readStalls(), await work.readFailing(['outbox', 'payment', 'mail'])];
+  return [
+    ...stalls.map((stall): Finding => ({ status: 'failed', message: describeStall(stall), hint: remedyOf(stall) })),
+    ...failing.map(({ kind, id, count, error }): Finding => {
+      const subject = kind === 'outbox' ? `the message ${id} in the outbox` : `the ${kind} of order ${id}`;
+      const message = `${subject} ${count === 1 ? 'keeps' : `and ${count - 1} more keep`} failing: ${toReason(error)}`;
+      return { status: 'warning', message, hint: FAILING_REMEDIES[kind] };
+    }),
+  ];
+}
+
+async function findReplay(database: BookingDatabase): Promise<Finding[]> {
+  const { pending } = await new PositionRepository(database).readRecovery();
+  if (pending.length === 0) return [];
+  const message = `the shop is closed until the log is replayed by ${servicesOf(pending).join(' and ')}`;
+  return [{ status: 'warning', message, hint: 'check that they run, and follow them with `seatlog recover`' }];
+}
+
+async function findDeadLetters(database: BookingDatabase): Promise<Finding[]> {
+  const [first, ...others] = await readDeadLetters(database);
+  if (first === undefined) return [];
+  const message = `the record of ${placeOf(first)} ${others.length === 0 ? 'is' : `and ${others.length} more are`} parked`;
+  return [{ status: 'warning', message, hint: 'run `seatlog dead-letters list`, and then `replay` or `discard`' }];
+}
