@@ -38,6 +38,7 @@ import { ReservationMetrics } from './reservation-metrics.ts';
 import { reservationPosition } from './reservation-position.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
+import { SpeedReportService } from './speed-report.service.ts';
 import { ShopChangesService } from './shop-changes.service.ts';
 import { relayOutbox, startFulfilment } from './testing/other-services.ts';
 
@@ -85,6 +86,7 @@ async function startSale(statementTimeoutMs = 10_000) {
         ],
         providers: [
           ReservationService,
+          { provide: SpeedReportService, useValue: { add: () => {} } },
           ShopChangesService,
           reservationPosition,
           GroupOffsetsService,

@@ -25,6 +25,7 @@ import { GroupOffsetsService } from './group-offsets.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
+import { SpeedReportService } from './speed-report.service.ts';
 
 const GROUP = 'db-writer';
 const DEAD_LETTERS = 'reservation-events.dlq';
@@ -106,6 +107,7 @@ describe('reservation events', () => {
       ],
       providers: [
         ReservationService,
+        { provide: SpeedReportService, useValue: { add: () => {} } },
         GroupOffsetsService,
         ReservationMetrics,
         Registry,
@@ -304,6 +306,7 @@ describe('the worker', () => {
         { updateSeats: async () => {} } as never,
         {} as never,
         new ReservationMetrics(new Registry(), {} as never),
+        { add: () => {} } as never,
         { BATCH_INTERVAL_MS: 50, BATCH_MAX_RECORDS, PARTITION_KEY: 'seat' },
         {} as never,
       );

@@ -32,6 +32,7 @@ import { GroupOffsetsService } from './group-offsets.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import type { ReservationPosition } from './reservation-position.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
+import { SpeedReportService } from './speed-report.service.ts';
 
 type ReservationRecord = ConsumedRecord<typeof reservationEvents>;
 
@@ -53,6 +54,7 @@ export class ReservationService {
     private readonly seatLockSync: SeatLockSyncService,
     private readonly group: GroupOffsetsService,
     private readonly metrics: ReservationMetrics,
+    private readonly speed: SpeedReportService,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'BATCH_INTERVAL_MS' | 'BATCH_MAX_RECORDS' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -67,6 +69,7 @@ export class ReservationService {
    */
   @KafkaBatch({ topic: reservationEvents, ...databaseHandlerOptions, onFailure: 'dead-letter' })
   async apply(records: readonly ReservationRecord[], { signal }: KafkaContext): Promise<void> {
+    const startedAt = Date.now();
     const nextAt = performance.now() + this.configuration.BATCH_INTERVAL_MS;
     if (this.#replayId !== this.watch.replayId) [this.#parkedKeys, this.#replayId] = [null, this.watch.replayId];
     this.#parkedKeys ??= new Set(await this.deadLetters.parkedKeys(reservationEvents.name));
@@ -97,6 +100,7 @@ export class ReservationService {
       () => this.seatLockSync.updateSeats(seatUpdates),
     );
     for (const [index, { event, source }] of events.entries()) this.#report(event, source, decisions[index]);
+    this.speed.add(records, startedAt);
     // A transaction and a commit of offsets cost as much as many events, so the next events are left to accumulate.
     const pauseMs = nextAt - performance.now();
     const hasBacklog = records.length >= Math.min(LARGE_BATCH, this.configuration.BATCH_MAX_RECORDS);

@@ -8,6 +8,7 @@ import { reservationPosition } from './reservation-position.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 import { ShopChangesService } from './shop-changes.service.ts';
+import { SpeedReportService } from './speed-report.service.ts';
 
 @Module({
   providers: [
@@ -20,6 +21,7 @@ import { ShopChangesService } from './shop-changes.service.ts';
     LostLogService,
     MaintenanceService,
     ReservationMetrics,
+    SpeedReportService,
   ],
   exports: [reservationPosition],
 })

@@ -88,6 +88,7 @@ export function startServices(
     seatLocks,
     {} as never,
     new ReservationMetrics(new Registry(), {} as never),
+    { add: () => {} } as never,
     configuration,
     logger,
   );

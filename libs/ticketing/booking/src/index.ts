@@ -137,3 +137,4 @@ export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecr
 export { signStatusToken, MAX_TOKEN_LENGTH, readStatusToken, verifyStatusToken } from './status-token.ts';
 export { BookingProblem, problems, type ProblemCode, type ProblemDefinition } from './problems.ts';
 export { type Acceptance, decodeAcceptance, encodeAcceptance } from './acceptance.ts';
+export { speedOfWorkers, type WorkerReport, WorkerSpeed } from './waiting-room/worker-speed.ts';

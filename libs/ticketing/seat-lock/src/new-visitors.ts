@@ -9,8 +9,8 @@ export class NewVisitors {
     this.#redis = redis;
   }
 
-  /** Adds one, and returns how many have come in the current window. Every error is a `SeatLockError`. */
-  async add(eventId: string, windowMs: number): Promise<number> {
-    return Number(await runScript(this.#redis, 'count-visitor', [`seatlog:new-visitors:${eventId}`], [windowMs]));
+  /** Adds one, and returns how many have come in the current window of that counter. Every error is a `SeatLockError`. */
+  async add(counter: string, windowMs: number): Promise<number> {
+    return Number(await runScript(this.#redis, 'count-visitor', [`seatlog:new-visitors:${counter}`], [windowMs]));
   }
 }

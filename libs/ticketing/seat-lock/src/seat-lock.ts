@@ -39,6 +39,7 @@ import { requestKey } from './keys.ts';
 import { LinkRequests } from './link-requests.ts';
 import { MailCounts } from './mail-counts.ts';
 import { NewVisitors } from './new-visitors.ts';
+import { WorkerReports } from './worker-reports.ts';
 import { PendingContacts } from './pending-contacts.ts';
 import { findNotLoaded, findUnknownSales, reconcile, type StoredSales } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
@@ -88,6 +89,7 @@ export class SeatLock {
   readonly mails: MailCounts;
   readonly linkRequests: LinkRequests;
   readonly newVisitors: NewVisitors;
+  readonly workerReports: WorkerReports;
   readonly #redis: RedisClient;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
@@ -105,6 +107,7 @@ export class SeatLock {
     this.mails = new MailCounts(redis);
     this.linkRequests = new LinkRequests(redis);
     this.newVisitors = new NewVisitors(redis);
+    this.workerReports = new WorkerReports(redis);
     this.#redis = redis;
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
     this.#baskets = redis.isCluster ? new SectionBaskets(redis, settings) : new SlotLocks(redis, settings);
