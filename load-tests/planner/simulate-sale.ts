@@ -8,11 +8,11 @@
  */
 import {
   admissionCount,
+  causeOfPause,
   CROWD_WINDOW_MS,
   isCrowd,
   isStrained,
   maxHoldMs,
-  mustPause,
   Pace,
   pollDelayMs,
   type SaleLoad,
@@ -222,10 +222,10 @@ class SaleSimulation {
   #admit(): number {
     if (this.#now < this.#queueOpenedAt) return 0;
     this.#adjustPace();
-    if (mustPause(this.#load())) return 0;
+    if (causeOfPause(this.#load()) !== null) return 0;
     const { abandoned, declined } = this.#sale;
     // The turn of a buyer who does not order goes to the next one.
-    const ordersPerSecond = Math.min(this.#pace.perSecond, maxPaymentsPerSecond(this.#sale) * (1 - declined));
+    const ordersPerSecond = Math.min(this.#pace.lasting(null), maxPaymentsPerSecond(this.#sale) * (1 - declined));
     const count = admissionCount({
       waiting: this.#waiting,
       shoppers: this.#shoppers,
@@ -245,9 +245,9 @@ class SaleSimulation {
       ordersPerSecond,
       entriesPerSecond: this.#recentRate('admitted'),
       strength: 1,
-      utilization,
-      isSlow: utilization > 1 || isStrained(this.#load()),
-      isProviderSlow: false,
+      slowPart: utilization > 1 || isStrained(this.#load()) ? 'api' : null,
+      // The model has neither the reports of the workers, nor the cautious start before them.
+      ...{ workersPerSecond: null, backlog: 0, places: 0 },
       confirmedPerSecond: backlogSeconds > SLOW_BACKLOG_SECONDS ? ordersPerSecond * this.#storedShare : null,
       shoppingMs: this.#shoppingMs,
     });

@@ -1,3 +1,4 @@
+import { MAX_PACE } from '@seatlog/booking';
 import { fileURLToPath } from 'node:url';
 import {
   DEFAULT_SEATS_PER_ORDER,
@@ -146,6 +147,12 @@ export const configurationSchema = z
     WAITING_ROOM_MAX_SHOPPERS: count(15_000).describe(
       'Maximum number of admitted buyers who choose seats of an event at the same time, on all instances together.',
     ),
+    WAITING_ROOM_PACE: field
+      .integer({ min: 0, max: MAX_PACE })
+      .default(0)
+      .describe(
+        'Number of buyers that a queue admits per second, or 0 for the automatic pace. seatlog load --pace find measures it, and the console can replace it. It must be the same on all instances.',
+      ),
     WAITING_ROOM_MAX_PACE: limit(0).describe(
       'Maximum number of buyers that a queue admits per second, or 0 for no limit. The console can replace it during a sale.',
     ),

@@ -12,7 +12,7 @@ import { QueueLogService } from './queue-log.service.ts';
 /** Short, so that the operator soon sees the effect of a change. */
 const RATE_WINDOW_MS = 10_000;
 
-/** Lets the console pause or limit admission. Its requests do not wait in the line, because they matter most in an overload. */
+/** Lets the console set the pace, or pause. Its requests do not wait in the line, because they matter most in an overload. */
 @ApiExcludeController()
 @Controller('events/:id/admission')
 @UseGuards(OperatorGuard)
@@ -20,7 +20,8 @@ export class AdmissionController {
   constructor(
     private readonly admission: QueueAdmissionService,
     private readonly log: QueueLogService,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'WAITING_ROOM_MAX_PACE'>,
+    @Inject(CONFIGURATION)
+    private readonly configuration: Pick<Configuration, 'WAITING_ROOM_PACE' | 'WAITING_ROOM_MAX_PACE'>,
   ) {}
 
   @Get()
@@ -28,10 +29,13 @@ export class AdmissionController {
   @Header('cache-control', 'no-store')
   read(@Param('id', { schema: eventIdSchema }) eventId: string): Admission {
     const queue = this.log.queueOf(eventId);
-    const defaultMaxPace = this.configuration.WAITING_ROOM_MAX_PACE || null;
-    if (queue === undefined) return { isPaused: false, maxPace: null, defaultMaxPace, queue: null };
+    const { WAITING_ROOM_PACE, WAITING_ROOM_MAX_PACE } = this.configuration;
+    const defaults = { defaultPace: WAITING_ROOM_PACE || null, defaultMaxPace: WAITING_ROOM_MAX_PACE || null };
+    if (queue === undefined) return { isPaused: false, maxPace: null, pace: null, ...defaults, queue: null };
+    const { control, waiting, lastRound, history } = queue;
     const admittedPerSecond = queue.admittedPerSecond(Date.now(), RATE_WINDOW_MS);
-    return { ...queue.control, defaultMaxPace, queue: { waiting: queue.waiting, admittedPerSecond } };
+    const { perSecond: pace = 0, limit = null } = lastRound?.pace ?? {};
+    return { ...control, ...defaults, queue: { waiting, admittedPerSecond, pace, limit, history: history.points } };
   }
 
   @Post()

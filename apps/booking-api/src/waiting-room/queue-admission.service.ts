@@ -2,9 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import {
   BookingProblem,
+  causeOfPause,
+  hasSetting,
   isStrained,
   limitOfRound,
-  mustPause,
   nextRound,
   type Queue,
   type QueueRecord,
@@ -13,12 +14,13 @@ import {
 } from '@seatlog/booking';
 import type { AdmissionChange } from '@seatlog/contracts';
 import { errorMessage } from '@seatlog/runtime';
-import { alignedPause, BackgroundLoop, Counter, Gauge, type Logger, Registry } from '@seatlog/service';
+import { alignedPause, BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
 import { CheckIns } from './check-ins.ts';
 import { QueueLogService } from './queue-log.service.ts';
+import { QueueMetrics } from './queue-metrics.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WaitingRoomService } from './waiting-room.service.ts';
 import { LoadMeter } from './load-meter.ts';
@@ -36,8 +38,6 @@ const IDLE_INTERVAL_MS = 1000;
 @Injectable()
 export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #loop = new BackgroundLoop();
-  readonly #waiting: Gauge<'event'>;
-  readonly #rounds: Counter<'limit'>;
   /** When this process last considered a round. A round that changes nothing is not in the log. */
   readonly #consideredAt = new WeakMap<Queue, number>();
   /** Whether the latest round has found no queue and no visitor. */
@@ -52,23 +52,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     private readonly provider: ProviderLimit,
     private readonly seats: SeatCounter,
     private readonly load: LoadMeter,
-    registry: Registry,
+    private readonly metrics: QueueMetrics,
     @Inject(CONFIGURATION) private readonly configuration: Configuration,
     @Inject(LOGGER) private readonly logger: Logger,
-  ) {
-    this.#waiting = new Gauge({
-      name: 'booking_waiting_buyers',
-      help: 'Buyers in the waiting room who are present and have not been admitted yet',
-      labelNames: ['event'],
-      registers: [registry],
-    });
-    this.#rounds = new Counter({
-      name: 'booking_admission_rounds_total',
-      help: 'Rounds of a queue that left buyers waiting, by their limit: provider, api, workers, shoppers, seats, operator or growth',
-      labelNames: ['limit'],
-      registers: [registry],
-    });
-  }
+  ) {}
 
   onApplicationBootstrap(): void {
     if (!this.log.isEnabled) return;
@@ -92,14 +79,14 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     void this.#loop.stop();
   }
 
-  /** Applies the operator's change (Q12). A pause or a limit opens a queue if the event has none. */
+  /** Applies the operator's change (Q12). A pace, a limit or a pause opens a queue if the event has none. */
   async control(eventId: string, control: AdmissionChange): Promise<void> {
     const entry = this.catalogue.find(eventId);
     if (!this.log.mayQueue(eventId)) throw new BookingProblem('VALIDATION', 'Admission needs WAITING_ROOM=auto');
     if (this.log.queueOf(eventId) === undefined) {
-      const { isPaused = false, maxPace = null } = control;
-      if (!isPaused && maxPace === null) return;
-      const opened = this.#opened(entry, { isPaused, maxPace });
+      if (!hasSetting(control)) return;
+      const { isPaused = false, maxPace = null, pace = null } = control;
+      const opened = this.#opened(entry, { isPaused, maxPace, pace });
       if (opened === null) throw new BookingProblem('SALE_ENDED');
       await this.log.append(opened);
     }
@@ -117,7 +104,6 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     try {
       const queue = this.log.queueOf(eventId);
       if (queue !== undefined || this.visitors.count(eventId, Date.now()) > 0) this.#isIdle = false;
-      this.#waiting.set({ event: eventId }, queue?.waiting ?? 0);
       // The first visitors wait for the first round, so its count begins at once.
       if (queue?.awaitsFirstRound) void this.seats.count(queue, entry);
       if (queue !== undefined) await this.#recordBuyers(queue, eventId);
@@ -137,9 +123,9 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     const at = Date.now();
     const numbers = this.checkIns.take(queue, at);
     if (numbers === null) return;
-    const load = queue.isSelling ? this.load.report(this.seats.perBuyer(queue)) : undefined;
+    const load = queue.isSelling ? this.load.report(this.#busyQueues(queue), this.seats.perBuyer(queue)) : undefined;
     await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers, load });
-    this.logger.debug({ load, pace: queue.pace.perSecond }, 'reported the load');
+    this.logger.debug({ load }, 'reported the load');
   }
 
   #opening(entry: CatalogueEntry): QueueRecord | null {
@@ -170,27 +156,26 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     this.#consideredAt.set(queue, now);
     const seats = await this.seats.count(queue, entry);
     if (queue.lastRound !== lastRound) return null;
-    const { pace } = queue;
     const facts = {
       now,
       seats,
-      isPaused: mustPause(this.load.sale),
-      pace: pace.besideArrivals,
-      paymentsPerSecond: this.provider.authorizationsPerSecond / (1 + this.#otherBusyQueues(queue)),
+      pausedBy: causeOfPause(this.load.sale),
+      pace: this.configuration.WAITING_ROOM_PACE || null,
+      paymentsPerSecond: this.provider.authorizationsPerSecond / this.#busyQueues(queue),
       paymentDelayMs: this.provider.delayMs,
       maxPace: maxPace > 0 ? maxPace : undefined,
       maxShoppers,
       threshold: this.visitors.threshold,
     };
     const limit = limitOfRound(queue, facts);
-    if (limit !== null) this.#rounds.inc({ limit: limit === 'pace' ? pace.limit : limit });
+    if (limit !== null) this.metrics.rounds.inc({ limit });
     const round = nextRound(queue, facts);
     return round && { ...round, ...fields };
   }
 
-  /** They share the provider's limit. */
-  #otherBusyQueues(own: Queue): number {
+  /** Counts this queue and those with which it shares the workers and the provider's limit. */
+  #busyQueues(own: Queue): number {
     const queues = this.catalogue.events.map(({ event }) => this.log.queueOf(event.eventId));
-    return queues.filter((queue) => queue !== own && queue?.phase === 'admitting' && queue.waiting > 0).length;
+    return 1 + queues.filter((queue) => queue !== own && queue?.phase === 'admitting' && queue.waiting > 0).length;
   }
 }

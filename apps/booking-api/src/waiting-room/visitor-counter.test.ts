@@ -8,6 +8,8 @@ interface Stream {
   isPage?: boolean;
   coreShare?: number;
   maxPace?: number;
+  pace?: number;
+  seatsPerSecond?: number | null;
   apis?: number;
   add?: () => Promise<number>;
 }
@@ -22,13 +24,25 @@ it.each<[string, Stream, number]>([
   ['a rush on a fifth of a core', { gapMs: 10, coreShare: 0.2 }, 20],
   ['a steady stream on a fifth of a core', { gapMs: 50, coreShare: 0.2 }, 100],
   ['a stream above the maximum pace', { gapMs: 50, maxPace: 3 }, 30],
+  ['a stream above the pace that is set', { gapMs: 50, pace: 3 }, 30],
+  ['a steady stream before the workers have shown their speed', { gapMs: 50, seatsPerSecond: null }, 100],
+  ['a stream that slow workers cannot confirm', { gapMs: 125, seatsPerSecond: 10 }, 50],
 ])('Q1: recognises a crowd in %s', async (_name, stream, expected) => {
-  const { gapMs, isPage = true, coreShare = 1, maxPace = 0, apis = 1 } = stream;
+  const { gapMs, isPage = true, coreShare = 1, maxPace = 0, pace = 0, seatsPerSecond = 5000, apis = 1 } = stream;
   let count = 0;
-  const add = stream.add ?? (async (_eventId: string, windowMs: number) => (count % (windowMs / gapMs)) + 1);
+  const windows = new Map<string, number>();
+  const add =
+    stream.add ??
+    (async (name: string, windowMs: number) => {
+      if (!windows.has(name)) windows.set(name, windowMs);
+      return (count % (windows.get(name)! / gapMs)) + 1;
+    });
   const seatLock = { newVisitors: { add } } as SeatLock;
-  const configuration = { WAITING_ROOM_THRESHOLD: 500, WAITING_ROOM_MAX_PACE: maxPace };
-  const counters = Array.from({ length: apis }, () => new VisitorCounter(configuration, seatLock));
+  const configuration = { WAITING_ROOM_THRESHOLD: 500, WAITING_ROOM_PACE: pace, WAITING_ROOM_MAX_PACE: maxPace };
+  const counters = Array.from(
+    { length: apis },
+    () => new VisitorCounter(configuration, seatLock, { seatsPerSecond } as never),
+  );
   for (const counter of counters) counter.readCoreShare = () => coreShare;
   for (; count < 2000 && !counters[count % apis]!.isCrowd('gala', count * gapMs); count += 1) {
     const visit = { sessionId: `${count}`, isOrder: false, isPage, at: count * gapMs };

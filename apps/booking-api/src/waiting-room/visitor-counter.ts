@@ -1,16 +1,19 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SHOPPING_MS } from '@seatlog/booking';
+import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SEATS_PER_BUYER, SHOPPING_MS } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
 import { SeatLock } from '@seatlog/seat-lock';
 import { readCoreShare } from '@seatlog/service/give-way';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import { WorkerSpeeds } from './worker-speeds.ts';
 
 /** As long as a turn lasts. Pages that wait for the start of a sale ask at least this often. */
 const REMEMBERED_MS = 600_000;
 const MAX_REMEMBERED = 5000;
 /** Pages that open this quickly, at all processes together, fill the shop within seconds. The queue opens before that. */
 const RUSH = { shareOfThreshold: 0.2, minVisitors: 100, withinMs: 600 };
+/** Fewer visitors than this share of a rush open no queue, however slow the workers are. */
+const MIN_SHARE_OF_RUSH = 0.2;
 
 interface Window {
   readonly endsAt: number;
@@ -43,15 +46,19 @@ export class VisitorCounter {
 
   constructor(
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<Configuration, 'WAITING_ROOM_THRESHOLD' | 'WAITING_ROOM_MAX_PACE'>,
+    private readonly configuration: Pick<
+      Configuration,
+      'WAITING_ROOM_THRESHOLD' | 'WAITING_ROOM_PACE' | 'WAITING_ROOM_MAX_PACE'
+    >,
     private readonly seatLock: SeatLock,
+    private readonly workers: WorkerSpeeds,
   ) {}
 
   /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
   get threshold(): number {
-    const { WAITING_ROOM_THRESHOLD, WAITING_ROOM_MAX_PACE } = this.configuration;
-    const withinMaxPace = WAITING_ROOM_MAX_PACE > 0 ? (WAITING_ROOM_MAX_PACE * CROWD_WINDOW_MS) / 1000 : Infinity;
-    return Math.min(withinMaxPace, Math.ceil(WAITING_ROOM_THRESHOLD * this.#coreShare));
+    const { WAITING_ROOM_THRESHOLD, WAITING_ROOM_PACE, WAITING_ROOM_MAX_PACE } = this.configuration;
+    const pace = Math.min(WAITING_ROOM_PACE || Infinity, WAITING_ROOM_MAX_PACE || Infinity);
+    return Math.min((pace * CROWD_WINDOW_MS) / 1000, Math.ceil(WAITING_ROOM_THRESHOLD * this.#coreShare));
   }
 
   add({ eventId, saleStartsAt }: Pick<CatalogueEvent, 'eventId' | 'saleStartsAt'>, visit: Visit): void {
@@ -68,7 +75,7 @@ export class VisitorCounter {
     }
     if (window.sessions.size >= this.threshold || window.sessions.has(sessionId)) return;
     window.sessions.add(sessionId);
-    if (visit.isPage) void this.#watchForRush(eventId, window);
+    if (visit.isPage) void this.#watchPages(eventId, window, now);
   }
 
   count(eventId: string, now: number): number {
@@ -97,10 +104,20 @@ export class VisitorCounter {
     this.#visits.delete(eventId);
   }
 
-  /** No page waits for this. While Redis is unavailable, only the threshold opens a queue. */
-  async #watchForRush(eventId: string, window: Window): Promise<void> {
-    const visitors = await this.seatLock.newVisitors.add(eventId, RUSH.withinMs).catch(() => 0);
-    window.isRush ||= visitors >= Math.max(RUSH.minVisitors * this.#coreShare, RUSH.shareOfThreshold * this.threshold);
+  /**
+   * Counts the pages of all processes. They are a crowd if they come in a rush, or faster than the workers can confirm
+   * orders. No page waits for this. While Redis is unavailable, only the threshold opens a queue.
+   */
+  async #watchPages(eventId: string, window: Window, now: number): Promise<void> {
+    const count = (name: string, ms: number): Promise<number> => this.seatLock.newVisitors.add(name, ms).catch(() => 0);
+    const [inRush, inWindow] = await Promise.all([
+      count(eventId, RUSH.withinMs),
+      count(`${eventId}:window`, window.endsAt - now),
+    ]);
+    const few = Math.max(RUSH.minVisitors * this.#coreShare, RUSH.shareOfThreshold * this.threshold);
+    const { seatsPerSecond } = this.workers;
+    const confirmable = seatsPerSecond === null ? few : (seatsPerSecond / SEATS_PER_BUYER) * (CROWD_WINDOW_MS / 1000);
+    window.isRush ||= inRush >= few || inWindow >= Math.max(confirmable, MIN_SHARE_OF_RUSH * few);
   }
 
   #remember(eventId: string, visit: Visit): void {

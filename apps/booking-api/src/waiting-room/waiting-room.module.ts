@@ -10,11 +10,13 @@ import { EntranceService } from './entrance.service.ts';
 import { LoadMeter } from './load-meter.ts';
 import { QueueAdmissionService } from './queue-admission.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
+import { QueueMetrics } from './queue-metrics.ts';
 import { QueueRetentionService } from './queue-retention.service.ts';
 import { SeatCounter } from './seat-counter.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WaitingRoomController } from './waiting-room.controller.ts';
 import { WaitingRoomService } from './waiting-room.service.ts';
+import { WorkerSpeeds } from './worker-speeds.ts';
 
 @Module({
   imports: [CatalogueModule, CheckoutStateModule, SessionModule],
@@ -25,10 +27,12 @@ import { WaitingRoomService } from './waiting-room.service.ts';
     LoadMeter,
     QueueAdmissionService,
     QueueLogService,
+    QueueMetrics,
     QueueRetentionService,
     SeatCounter,
     VisitorCounter,
     WaitingRoomService,
+    WorkerSpeeds,
   ],
   exports: [EntranceService, LoadMeter, QueueLogService, WaitingRoomService],
 })

@@ -14,6 +14,7 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { BuyerQueue } from '../checkout/ports.ts';
+import type { Configuration } from '../configuration.ts';
 import { CheckIns } from './check-ins.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
@@ -23,8 +24,6 @@ import { EntranceService, type Visitor } from './entrance.service.ts';
 const HEAD_START_MS = 500;
 /** How long a newcomer waits for a queue that is about to open, and a visitor of the shop for the queue's first round. */
 const OPENING = { maxMs: 3000, firstRoundMs: 500, checkMs: 50 };
-/** Polls follow the pace of this time, so that buyers are not late when it rises. */
-const RECENT_PACE_MS = 5000;
 
 export interface JoinCommand extends Visitor {
   readonly address: string;
@@ -49,7 +48,7 @@ export class WaitingRoomService implements BuyerQueue {
     private readonly entrance: EntranceService,
     private readonly visitors: VisitorCounter,
     private readonly checkIns: CheckIns,
-    @Inject(CONFIGURATION) private readonly configuration: TokenSecrets,
+    @Inject(CONFIGURATION) private readonly configuration: TokenSecrets & Pick<Configuration, 'WAITING_ROOM_PACE'>,
   ) {}
 
   status(eventId: string): QueueStatus {
@@ -57,7 +56,7 @@ export class WaitingRoomService implements BuyerQueue {
     const queue = this.log.queueOf(eventId);
     const now = Date.now();
     const admittedPerSecond = queue?.admittedPerSecond(now) ?? 0;
-    const { seatsLeft = null, outlook } = queue?.lastRound ?? {};
+    const { seatsLeft = null, outlook, pace } = queue?.lastRound ?? {};
     return {
       phase: queue?.phase ?? 'off',
       queueId: queue?.id ?? null,
@@ -67,8 +66,8 @@ export class WaitingRoomService implements BuyerQueue {
       waiting: queue?.waiting ?? 0,
       admittedPerSecond,
       seatsLeft,
-      outlook,
-      poll: pollSchedule(queue?.admittedPerSecond(now, RECENT_PACE_MS) ?? 0, queue?.uncalled, queue?.pace.strength),
+      outlook: outlook && pace?.limit === 'first-orders' ? { ...outlook, isPaceUnknown: true } : outlook,
+      poll: pollSchedule(queue, this.configuration.WAITING_ROOM_PACE || null),
       saleStartsAt: saleStartsAt?.getTime() ?? null,
       now,
     };

@@ -40,6 +40,7 @@ import { CheckIns } from '../waiting-room/check-ins.ts';
 import { EntranceService } from '../waiting-room/entrance.service.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
+import { WorkerSpeeds } from '../waiting-room/worker-speeds.ts';
 import { WaitingRoomController } from '../waiting-room/waiting-room.controller.ts';
 import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
 import { buy, HOST } from './rehearsed-buyer.ts';
@@ -150,6 +151,7 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
       DocumentsService,
       EntranceService,
       VisitorCounter,
+      WorkerSpeeds,
       WaitingRoomService,
       { provide: APP_FILTER, useClass: ProblemFilter },
       { provide: APP_PIPE, useClass: SchemaPipe },

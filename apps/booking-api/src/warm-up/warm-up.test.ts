@@ -73,7 +73,7 @@ it.each([
   ['a fast core', 1500, 2000, 1],
   ['a slow core', 1500, 8000, 0.5],
   ['a slow core whose time was up', 500, 4000, 0.5],
-  ['any core after too few orders', 20, 8000, 1],
+  ['any core after too few orders', 20, 8000, 0.5],
 ])('L18: shows the speed of %s', (_name, orders, cpuMs, speed) => {
   expect(coreSpeedOf(orders, cpuMs)).toBe(speed);
 });

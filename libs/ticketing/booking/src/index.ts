@@ -88,6 +88,7 @@ export { ReservationLedger, type EventSource, type LedgerChanges, type StoredSta
 export type { ReservedSeat, SeatUpdate } from './seat-update.ts';
 export {
   admissionCount,
+  causeOfPause,
   CROWD_WINDOW_MS,
   isCrowd,
   isStrained,
@@ -95,21 +96,30 @@ export {
   LOBBY_MS,
   isLarge,
   maxHoldMs,
-  mustPause,
   nextRound,
   type SaleLoad,
 } from './waiting-room/admission.ts';
 export { SEATS_PER_BUYER, type SeatCounts } from './waiting-room/supply.ts';
-export { Pace } from './waiting-room/pace.ts';
+export { Pace, UNKNOWN_STRENGTH } from './waiting-room/pace.ts';
+export type { PacePoint } from './waiting-room/pace-history.ts';
+export { speedOfWorkers, type WorkerReport, WorkerSpeed } from './waiting-room/worker-speed.ts';
 export { SHOPPING_MS } from './waiting-room/shoppers.ts';
 export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';
 export {
   applyQueueRecord,
+  hasSetting,
   MAX_PLACES,
   type Queue,
   ROUND_MS,
 } from './waiting-room/queue.ts';
-export { admissionControlSchema, type ApiLoad, type QueueRecord } from './waiting-room/queue-record.ts';
+export {
+  admissionControlSchema,
+  type ApiLoad,
+  MAX_PACE,
+  PACE_LIMITS,
+  type PaceLimit,
+  type QueueRecord,
+} from './waiting-room/queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SoldSeats } from './sold-seats.ts';
 export {
@@ -137,4 +147,3 @@ export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecr
 export { signStatusToken, MAX_TOKEN_LENGTH, readStatusToken, verifyStatusToken } from './status-token.ts';
 export { BookingProblem, problems, type ProblemCode, type ProblemDefinition } from './problems.ts';
 export { type Acceptance, decodeAcceptance, encodeAcceptance } from './acceptance.ts';
-export { speedOfWorkers, type WorkerReport, WorkerSpeed } from './waiting-room/worker-speed.ts';

@@ -1,5 +1,5 @@
 /** The waiting room of the booking API. Times are in milliseconds since the epoch. */
-import { admissionControlSchema } from '@seatlog/booking';
+import { admissionControlSchema, type PaceLimit, type PacePoint } from '@seatlog/booking';
 import { z } from 'zod';
 import type { EventSummary } from './events.ts';
 
@@ -21,9 +21,17 @@ export const queueStatusSchema = z.object({
   seatsLeft: z.int().nullable(),
   /**
    * The first `likelyTurns` waiting buyers can expect a seat, and are admitted at about `turnsPerSecond`. Beyond
-   * `possibleTurns`, a ticket is unlikely. Missing until the seats have been counted.
+   * `possibleTurns`, a ticket is unlikely. Missing until the seats have been counted. With `isPaceUnknown`, the queue
+   * waits for its first orders, and `turnsPerSecond` may be far too high.
    */
-  outlook: z.object({ likelyTurns: z.int(), possibleTurns: z.int(), turnsPerSecond: z.number() }).optional(),
+  outlook: z
+    .object({
+      likelyTurns: z.int(),
+      possibleTurns: z.int(),
+      turnsPerSecond: z.number(),
+      isPaceUnknown: z.boolean().optional(),
+    })
+    .optional(),
   /**
    * Read the status again after `msPerPlace` for each buyer ahead, within the limits. Request the place instead once
    * `checkInMs` have passed since you last did, or you count as gone.
@@ -59,8 +67,18 @@ export type AdmissionChange = z.infer<typeof admissionChangeSchema>;
 export interface Admission extends z.infer<typeof admissionControlSchema> {
   /** `WAITING_ROOM_MAX_PACE`, which applies while `maxPace` is null. */
   readonly defaultMaxPace: number | null;
+  /** `WAITING_ROOM_PACE`, which applies while `pace` is null. */
+  readonly defaultPace: number | null;
   /** null without a queue. */
-  readonly queue: { readonly waiting: number; readonly admittedPerSecond: number } | null;
+  readonly queue: {
+    readonly waiting: number;
+    readonly admittedPerSecond: number;
+    /** The pace of the latest round, and what kept it from being higher. The limit is null before the first round. */
+    readonly pace: number;
+    readonly limit: PaceLimit | null;
+    /** The last ten minutes in which the queue was busy, oldest first. */
+    readonly history: readonly PacePoint[];
+  } | null;
 }
 
 export interface WaitingEvent

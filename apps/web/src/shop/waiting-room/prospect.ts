@@ -21,7 +21,7 @@ export function prospectOf(place: Place, shown: Prospect): Prospect {
   if (ahead >= outlook.possibleTurns * (shown.type === 'unlikely' ? MARGIN : 1)) return { type: 'unlikely' };
   if (ahead >= outlook.likelyTurns * (shown.type === 'turn' ? 1 : MARGIN))
     return { type: outlook.likelyTurns === 0 ? 'in-baskets' : 'uncertain' };
-  if (phase === 'paused') return { type: 'unknown' };
+  if (phase === 'paused' || outlook.isPaceUnknown) return { type: 'unknown' };
   const ms = (1000 * (ahead + 1)) / outlook.turnsPerSecond;
   const [from, to] = [now + RANGE.low * ms, now + RANGE.high * ms + RANGE.pollMs];
   if (shown.type !== 'turn' || now + ms < shown.from || now + ms > shown.to) return { type: 'turn', from, to };

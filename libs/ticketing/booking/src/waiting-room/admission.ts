@@ -1,5 +1,6 @@
 /** When a queue opens and closes, and how many buyers it admits. */
-import type { QueueRecordOf } from './queue-record.ts';
+import { type LimitedPace, lowest } from './pace.ts';
+import type { PaceLimit, QueueRecordOf } from './queue-record.ts';
 import { type Queue, ROUND_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
 import { type SeatCounts, type Supply, supplyOf } from './supply.ts';
@@ -13,6 +14,7 @@ const MAX_DRAIN_MS = 2000;
 const MAX_FAILURES_PER_ORDER = 0.25;
 /** The expected pace is an average over about so many rounds, so that a stall does not change everyone's wait. */
 const OUTLOOK_ROUNDS = 10;
+const MAX_OUTLOOK_EXCESS = 1.5;
 /** The first hold of a basket while the seats do not suffice for the queue. */
 const SHORT_HOLD_MS = 90_000;
 /**
@@ -40,8 +42,9 @@ export function isStrained({ drainMs, accepted, failed }: SaleLoad): boolean {
 }
 
 /** Workers that are behind but make progress only lower the pace, because a pause would leave them idle afterwards. */
-export function mustPause(load: SaleLoad): boolean {
-  return isStrained(load.isDraining ? { ...load, drainMs: 0 } : load);
+export function causeOfPause(load: SaleLoad): PaceLimit | null {
+  if (isStrained({ ...load, drainMs: 0 })) return 'api';
+  return isStrained(load) && !load.isDraining ? 'workers' : null;
 }
 
 /** A crowd is more visitors than the shop lets in without a queue. `visitors` are the different sessions of one window. */
@@ -78,9 +81,9 @@ export interface RoundFacts {
   readonly now: number;
   /** null if they cannot be counted. */
   readonly seats: SeatCounts | null;
-  readonly isPaused: boolean;
-  /** The orders per second that the shop can take. */
-  readonly pace: number;
+  readonly pausedBy: PaceLimit | null;
+  /** The configured pace. The operator's pace for this queue replaces it. */
+  readonly pace: number | null;
   /** The configured limit of buyers per second. The operator's limit for this queue replaces it. */
   readonly maxPace?: number | undefined;
   /** This queue's share of the provider's rate limit; Infinity if the limit is unknown. */
@@ -97,7 +100,7 @@ type Round = Omit<QueueRecordOf<'Admitted'>, 'eventId' | 'queueId' | 'at'>;
 export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly type: 'Closed' } | null {
   const { now, seats, threshold } = facts;
   const { lastRound, admitted, places } = queue;
-  const { phase, count, supply } = classify(queue, facts);
+  const { phase, count, pace, supply } = classify(queue, facts);
   const numbers = queue.line.slice(0, count);
   // Clients that do not check in count as gone, and return when their numbers are called.
   const upTo = Math.min(places, Math.max(admitted + count, numbers.at(-1) ?? 0));
@@ -105,53 +108,85 @@ export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly t
   const hasEmptied = phase === 'admitting' && upTo === places && count >= queue.waiting;
   if (isCalm && hasEmptied && !queue.isControlled) return { type: 'Closed' };
   const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
-  if (numbers.length > 0 || upTo > admitted || phase !== lastRound?.phase || seatsLeft !== lastRound.seatsLeft) {
+  const shown = { ...pace, perSecond: Math.round(10 * pace.perSecond) / 10 };
+  const isNewPace = shown.limit !== lastRound?.pace?.limit || shown.perSecond !== lastRound.pace.perSecond;
+  if (
+    isNewPace ||
+    numbers.length > 0 ||
+    upTo > admitted ||
+    phase !== lastRound.phase ||
+    seatsLeft !== lastRound.seatsLeft
+  ) {
     const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
-    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, upTo, numbers, phase, seatsLeft, outlook };
+    return {
+      type: 'Admitted',
+      round: (lastRound?.round ?? 0) + 1,
+      upTo,
+      numbers,
+      phase,
+      seatsLeft,
+      outlook,
+      pace: shown,
+    };
   }
   return phase === 'sold-out' && !queue.isControlled && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
 }
 
-type RoundLimit = 'pace' | 'provider' | 'shoppers' | 'seats' | 'operator';
-
 /** Returns why the next round leaves buyers waiting, or null if it does not, or if there is nothing to sell. */
-export function limitOfRound(queue: Queue, facts: RoundFacts): RoundLimit | null {
-  const { count, limit } = classify(queue, facts);
-  return count < queue.waiting ? limit : null;
+export function limitOfRound(queue: Queue, facts: RoundFacts): PaceLimit | null {
+  const { phase, count, pace } = classify(queue, facts);
+  return count < queue.waiting && phase !== 'sold-out' && facts.seats !== null ? pace.limit : null;
 }
 
 interface Decision {
   readonly phase: Round['phase'];
   readonly count: number;
-  readonly limit: RoundLimit | null;
+  readonly pace: LimitedPace;
   readonly supply?: Supply;
 }
 
 function classify(queue: Queue, facts: RoundFacts): Decision {
-  const { now, seats, maxShoppers } = facts;
-  if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0)
-    return { phase: 'sold-out', count: 0, limit: null };
-  if (queue.control.isPaused) return { phase: 'paused', count: 0, limit: 'operator' };
-  if (seats === null || facts.isPaused) return { phase: 'paused', count: 0, limit: seats && 'pace' };
+  const { now, seats, maxShoppers, pausedBy } = facts;
+  const nobody = (phase: Round['phase'], limit: PaceLimit): Decision => ({
+    phase,
+    count: 0,
+    pace: { perSecond: 0, limit },
+  });
+  if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0) return nobody('sold-out', 'seats');
+  if (queue.control.isPaused) return nobody('paused', 'operator');
+  if (seats === null || pausedBy !== null) return nobody('paused', pausedBy ?? 'seats');
   const supply = supplyOf(queue.shoppers, seats, now);
   const { shoppers, vacancies } = supply;
-  if (vacancies <= 0) return { phase: 'last-seats', count: 0, limit: 'seats', supply };
+  if (vacancies <= 0) return { ...nobody('last-seats', 'seats'), supply };
   const waiting = Math.max(queue.waiting, queue.uncalled);
+  const ofShop = paceOfShop(queue, facts, shoppers);
   // Those who are in the shop when the queue opens stay there.
-  const allowance = Math.max(queue.earlierVisitors, allowanceOf(queue, facts));
+  const allowance = Math.max(queue.earlierVisitors, allowanceOf(queue, facts, ofShop.perSecond));
+  const pace = lowest(
+    { perSecond: maxPaceOf(queue, facts), limit: 'operator' },
+    ofShop,
+    { perSecond: providerShare(facts) * Math.min(ofShop.perSecond, facts.paymentsPerSecond), limit: 'provider' },
+    { perSecond: vacancies, limit: 'seats' },
+    { perSecond: Math.max(0, maxShoppers - shoppers), limit: 'shoppers' },
+  );
   const count = admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance });
-  const admitting = { phase: 'admitting', count, supply } as const;
-  if (count < allowance) return { ...admitting, limit: count === vacancies ? 'seats' : 'shoppers' };
-  if (maxPaceOf(queue, facts) <= Math.min(facts.pace, facts.paymentsPerSecond))
-    return { ...admitting, limit: 'operator' };
-  return { ...admitting, limit: facts.paymentsPerSecond <= facts.pace ? 'provider' : 'pace' };
+  return { phase: 'admitting', count, pace, supply };
+}
+
+function paceOfShop(queue: Queue, facts: RoundFacts, shoppers: number): LimitedPace {
+  const pace = queue.pace.current(queue.control.pace ?? facts.pace, shoppers);
+  // Those who hear of the draw late enter together with those who were admitted after them.
+  return queue.isDrawKnown(facts.now)
+    ? pace
+    : { perSecond: pace.perSecond / 2, limit: pace.limit === 'first-orders' ? pace.limit : 'arrivals' };
 }
 
 /** What the buyers who are still waiting after this round can expect (Q8). */
 function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: number): Round['outlook'] {
   const ofShoppers = (1000 * facts.maxShoppers) / (queue.shoppers.shoppingMs ?? SHOPPING_MS);
-  const planned = Math.min(queue.pace.perSecond, facts.paymentsPerSecond, ofShoppers);
-  const previous = queue.lastRound?.outlook?.turnsPerSecond ?? planned;
+  const planned = Math.min(queue.pace.lasting(queue.control.pace ?? facts.pace), facts.paymentsPerSecond, ofShoppers);
+  // The average does not hide a large fall, such as when the first orders show a slow database.
+  const previous = Math.min(queue.lastRound?.outlook?.turnsPerSecond ?? planned, MAX_OUTLOOK_EXCESS * planned);
   return {
     likelyTurns: Math.max(0, supply.likelyTurns - admitted),
     possibleTurns: Math.max(0, supply.possibleTurns - admitted),
@@ -160,10 +195,9 @@ function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: nu
 }
 
 /** Each admitted buyer gets one order of the pace. If the buyer does not order, it goes to the next one. */
-function allowanceOf(queue: Queue, facts: RoundFacts): number {
-  const { now, pace, paymentsPerSecond } = facts;
-  // Those who hear of the draw late enter together with those who were admitted after them.
-  const perSecond = Math.min(paymentsPerSecond, queue.isDrawKnown(now) ? pace : pace / 2);
+function allowanceOf(queue: Queue, facts: RoundFacts, pace: number): number {
+  const { now, paymentsPerSecond } = facts;
+  const perSecond = Math.min(paymentsPerSecond, pace);
   // Many buyers can lapse in one round, and their successors must not all come at once.
   const successors = Math.min(queue.shoppers.lapsed(now), Math.ceil(pace));
   const allowance = Math.round(providerShare(facts) * (turnsAt(perSecond, queue, now) + successors));

@@ -1,5 +1,5 @@
 /** Combines the reports of all API processes into the load of the whole shop. Pure. */
-import type { ShopLoad } from './pace.ts';
+import { type ShopLoad, UNKNOWN_STRENGTH } from './pace.ts';
 import type { ApiLoad } from './queue-record.ts';
 
 /** A process reports every second. After this time without a report, it counts as gone. */
@@ -13,24 +13,26 @@ export class ApiLoads {
     for (const [api, { at }] of this.#reports) if (now - at > MAX_REPORT_AGE_MS) this.#reports.delete(api);
   }
 
-  /** Any buyer can reach any process, so the weakest and the busiest one decide. */
-  get combined(): Pick<ShopLoad, 'strength' | 'competeForCores' | (keyof ShopLoad & keyof ApiLoad)> {
+  /** How many fast cores the processes have together. */
+  get cores(): number {
+    let cores = 0;
+    for (const { coreSpeed, coreShare } of this.#reports.values()) cores += coreSpeed * coreShare;
+    return cores || UNKNOWN_STRENGTH;
+  }
+
+  /** Any buyer can reach any process, so the weakest and the slowest one decide. */
+  get combined(): Pick<ShopLoad, 'strength' | 'slowPart' | (keyof ShopLoad & keyof ApiLoad)> {
     const reports = [...this.#reports.values()];
-    const utilizations = reports.map(({ utilization }) => utilization);
-    // Processes that share a busy machine cannot all use their spare time, so their loads add up.
-    const shared = Math.min(
-      utilizations.reduce((sum, each) => sum + each),
-      Math.max(...reports.map(({ machineUtilization }) => machineUtilization)),
-    );
+    const isProviderSlow = reports.some((report) => report.isProviderSlow);
     return {
+      // More processes count only up to one core, because they may share their machine.
       strength: Math.min(
         ...reports.map(({ coreSpeed, coreShare }) => coreSpeed * Math.min(1, reports.length * coreShare)),
       ),
-      utilization: Math.max(shared, ...utilizations),
-      competeForCores: reports.some(({ coreShare }) => coreShare >= 1) && shared > Math.max(...utilizations),
-      isSlow: reports.some(({ isSlow }) => isSlow),
-      isProviderSlow: reports.some(({ isProviderSlow }) => isProviderSlow),
+      slowPart: isProviderSlow ? 'provider' : reports.some(({ isSlow }) => isSlow) ? 'api' : null,
+      workersPerSecond: reports.find((report) => report.workersPerSecond !== undefined)?.workersPerSecond ?? null,
       confirmedPerSecond: reports.find((report) => report.confirmedPerSecond !== null)?.confirmedPerSecond ?? null,
+      backlog: Math.max(...reports.map(({ backlog = 0 }) => backlog)),
     };
   }
 }

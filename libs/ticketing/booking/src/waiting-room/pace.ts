@@ -1,130 +1,139 @@
 /**
- * Finds the number of orders per second that the shop can take (L18). Pure.
+ * How many buyers per second a queue admits (L18). Pure.
  *
- * An admitted buyer orders a shopping time later. A pace that rose until the shop is slow would therefore be far too high
- * by then, and one that fell until the shop is quick would be far too low. So the pace is always derived from the work
- * that the shop is doing: a shop that serves 100 purchases per second at half of its capacity can serve nearly 200.
- * That estimate is too low for a weak API. Below `START_PACE`, the pace therefore also rises as long as the shop is quick.
+ * An admitted buyer orders a shopping time later, so no controller can find the shop's capacity both quickly and safely.
+ * The operator therefore sets the pace, after a rehearsal. Without a setting, the pace starts low and stays a little above
+ * what the shop is serving. Either pace is lowered by the speed of the workers, by the brake, and by a rush of arrivals.
  */
-import type { ApiLoad } from './queue-record.ts';
+import { Brake } from './brake.ts';
+import type { PaceLimit } from './queue-record.ts';
 
-/** Orders per second before the shop has shown what it can take, if its APIs have at least one fast core. */
-const START_PACE = 80;
-const MIN_PACE = 5;
+/** The automatic pace of APIs with a whole fast core, before they have shown that they can take more. */
+const START_PACE = 160;
+/** The strength of APIs that have not measured their core. */
+export const UNKNOWN_STRENGTH = 0.5;
+/** The automatic pace is this multiple of the purchases that the shop is serving. */
+const GROWTH = 1.2;
 /** Entering the shop is this share of the work of a purchase. It shows the effect of a new pace within seconds. */
 const ENTRY_SHARE = 0.35;
-/** The share of its capacity at which the API should work. */
-const TARGET_LOAD = 0.85;
-/** Only orders show what the workers and the provider can take, so the pace is at most this multiple of them. */
-const MAX_GROWTH = 2;
-/** In each second, the pace moves this share of the way to its target, so that a single measurement decides little. */
-const APPROACH = 0.25;
-/** A slow shop gets this share of what it serves, so that it catches up. The pace keeps at least this share each second. */
-const CATCH_UP_SHARE = 0.8;
-/** The API counts as slow after so many slow seconds in a row. A shorter time is a stall. */
-const SLOW_SECONDS = 3;
-const MIN_PROBE_MS = 30_000;
-/** So many new visitors cost as much as a whole purchase. They take at most `maxShare` of the pace. */
-const ARRIVALS = { perOrder: 6, maxShare: 0.8 };
+/** The brake leaves this share of the start pace, so that the shop can show that it has recovered. */
+const MIN_SHARE_OF_START = 0.05;
+/** The workers get `load` of their speed. They clear a backlog within a shopping time, but have at least `minDrainMs`. */
+const WORKERS = { load: 0.9, minDrainMs: 20_000, minPerSecond: 0.1 };
+/** Until the workers have shown their speed, only so many buyers are let in, and `perSecond` more in case those do not order. */
+const FIRST_BUYERS = { count: 60, perSecond: 1 };
+/** Workers that have reported nothing after so many seconds with orders are of a release that does not report. */
+const MAX_UNREPORTED_SECONDS = 15;
+/** So many new visitors cost the API as much as a whole purchase. They take at most `maxShare` of the pace. */
+const ARRIVALS = { perPurchase: 6, maxShare: 0.8 };
+/** Waiting pages are ready for this multiple of the pace, because it can rise while they sleep. */
+const POSSIBLE_RISE = 1.25;
 
-export interface ShopLoad extends Omit<ApiLoad, 'api' | 'machineUtilization' | 'coreShare' | 'coreSpeed'> {
+export interface ShopLoad {
+  readonly now: number;
   /** How much of a fast core the APIs have together, up to 1. */
   readonly strength: number;
-  /** Whether the machine that the APIs share is busier than any of them. */
-  readonly competeForCores?: boolean;
-  readonly now: number;
-  /** Recent paid orders. */
+  /** What requests are waiting for, if anything. */
+  readonly slowPart: 'api' | 'provider' | null;
+  /** The orders per second that the workers report they can confirm; null without a report. */
+  readonly workersPerSecond: number | null;
+  /** The orders per second of workers that are behind; null while they keep up. */
+  readonly confirmedPerSecond: number | null;
+  /** Orders that wait for the workers. */
+  readonly backlog: number;
+  /** Recent paid orders, and recent entries of admitted buyers into the shop. */
   readonly ordersPerSecond: number;
-  /** Admitted buyers who have recently entered the shop. */
   readonly entriesPerSecond: number;
-  /** How many visitors have taken a place so far. */
-  readonly places?: number;
+  /** How many places the queue has had so far. */
+  readonly places: number;
   readonly shoppingMs: number | null;
 }
 
-/** `growth` means that the shop has room, and the pace waits for more orders before it rises. */
-export type PaceLimit = 'api' | 'workers' | 'provider' | 'growth';
+/** A pace, and what keeps it from being higher. */
+export interface LimitedPace {
+  readonly perSecond: number;
+  readonly limit: PaceLimit;
+}
 
+/** In all methods, `setting` is the operator's pace, or null for the automatic one. */
 export class Pace {
-  /** The orders per second for which buyers should be admitted. */
-  perSecond = START_PACE;
-  limit: PaceLimit = 'growth';
-  strength = 1;
-  /** What the shop served when it was last slow. */
-  #ceiling: { readonly perSecond: number; readonly at: number; readonly limit: PaceLimit } | null = null;
-  #places = 0;
-  #arrivals = 0;
-  #adjustedAt: number | null = null;
-  #slowSeconds = 0;
+  strength = UNKNOWN_STRENGTH;
+  readonly #brake = new Brake();
+  /** Purchases per second. */
+  #served = 0;
+  /** null until the first orders have shown it. */
+  #ofWorkers: number | null = null;
+  #unreportedSeconds = 0;
+  #arrivalsPerSecond = 0;
+  #previous: ShopLoad | null = null;
 
-  /** The pace, less what new visitors take of the shop. Their rush lasts seconds, and they see nothing until they have a place. */
-  get besideArrivals(): number {
-    // One arrival is part of each purchase.
-    const extra = Math.max(0, this.#arrivals - this.perSecond);
-    return this.perSecond - Math.min(extra / ARRIVALS.perOrder, ARRIVALS.maxShare * this.perSecond);
+  /** The pace of the next round, while so many shop. */
+  current(setting: number | null, shoppers: number): LimitedPace {
+    const ofApis = this.#ofApis(setting, this.#brake.current);
+    // New visitors see nothing until they have a place, so they go first. One arrival is a part of each purchase.
+    const extra = Math.max(0, this.#arrivalsPerSecond - ofApis.perSecond) / ARRIVALS.perPurchase;
+    const besideArrivals = ofApis.perSecond - Math.min(extra, ARRIVALS.maxShare * ofApis.perSecond);
+    const unconfirmed = shoppers + (this.#previous?.backlog ?? 0);
+    return lowest(
+      ofApis,
+      { perSecond: besideArrivals, limit: 'arrivals' },
+      this.#ofWorkers === null
+        ? { perSecond: Math.max(FIRST_BUYERS.perSecond, FIRST_BUYERS.count - unconfirmed), limit: 'first-orders' }
+        : { perSecond: this.#ofWorkers, limit: 'workers' },
+    );
+  }
+
+  /** The pace without the limits that pass within seconds. The expected waits are based on it. */
+  lasting(setting: number | null): number {
+    return Math.min(this.#ofApis(setting, this.#brake.ceiling).perSecond, this.#ofWorkers ?? Infinity);
+  }
+
+  /** The pace that waiting pages must be ready for, or they could sleep through their turn. Workers can be added at any time. */
+  possible(setting: number | null): number {
+    return POSSIBLE_RISE * this.#ofApis(setting, this.#brake.ceiling).perSecond;
   }
 
   /** Has an effect at most once per second. */
   adjust(load: ShopLoad): void {
-    const { now, places = 0 } = load;
-    const seconds = this.#adjustedAt === null ? 1 : (now - this.#adjustedAt) / 1000;
-    if (seconds < 1) return;
+    const { now, places, shoppingMs } = load;
+    const previous = this.#previous ?? { now: now - 1000, places: 0 };
+    if (now - previous.now < 1000) return;
+    this.#previous = load;
     this.strength = load.strength;
-    const start = START_PACE * load.strength;
-    if (this.#adjustedAt === null) this.perSecond = start;
-    [this.#arrivals, this.#places, this.#adjustedAt] = [(places - this.#places) / seconds, places, now];
-    const limit = slowPart(load);
-    // A rush of arrivals says nothing about what the shop can take afterwards.
-    const isExcused = this.#arrivals > MAX_GROWTH * start && this.perSecond <= start;
-    this.#slowSeconds = limit === null || isExcused ? 0 : this.#slowSeconds + 1;
-    if (limit === null) this.#approachCapacity(load, start);
-    else if (this.#slowSeconds >= (limit === 'api' ? SLOW_SECONDS : 1)) this.#catchUp(load, limit);
+    this.#arrivalsPerSecond = (1000 * (places - previous.places)) / (now - previous.now);
+    this.#served = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * load.ordersPerSecond;
+    this.#unreportedSeconds =
+      load.workersPerSecond === null ? this.#unreportedSeconds + Math.min(1, load.ordersPerSecond) : 0;
+    this.#ofWorkers = this.#unreportedSeconds > MAX_UNREPORTED_SECONDS ? Infinity : paceOfWorkers(load);
+    // The arrivals of a rush are work too. Without them, a slow API would seem far weaker than it is afterwards.
+    const served = this.#served + Math.max(0, this.#arrivalsPerSecond - this.#served) / ARRIVALS.perPurchase;
+    // Workers that do not report show their speed only by falling behind.
+    if (load.workersPerSecond === null && load.confirmedPerSecond)
+      this.#brake.adjust({ now, shoppingMs, served: load.confirmedPerSecond, slowPart: 'workers' });
+    else this.#brake.adjust({ now, shoppingMs, served, slowPart: load.slowPart });
   }
 
-  #catchUp(load: ShopLoad, limit: PaceLimit): void {
-    const served = load.confirmedPerSecond ?? load.ordersPerSecond;
-    const target = CATCH_UP_SHARE * served;
-    const next = Math.min(target, this.perSecond + APPROACH * (target - this.perSecond));
-    this.perSecond = Math.max(MIN_PACE * load.strength, CATCH_UP_SHARE * this.perSecond, next);
-    this.limit = limit;
-    // While the pace still falls by whole steps, the cause may be a stall, which says nothing about what the shop can take.
-    // So may a short slow time of an API. An overload lasts longer, because the admitted buyers keep coming.
-    const isLasting = limit !== 'api' || this.#slowSeconds >= 2 * SLOW_SECONDS;
-    if (isLasting && this.perSecond <= target) this.#ceiling = { perSecond: served, at: load.now, limit };
-  }
-
-  #approachCapacity(load: ShopLoad, start: number): void {
-    const { now, ordersPerSecond, shoppingMs } = load;
-    const purchases = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * ordersPerSecond;
-    const capacity = capacityOfApi(purchases, load.utilization);
-    // With few orders, batches are so small that an API is busy at half of its capacity. It gets more as long as it is quick.
-    const whileQuick = Math.max(start, Math.min(START_PACE, purchases / TARGET_LOAD));
-    // On a saturated machine, each step of an order waits for a core. Even the start pace can then be too high.
-    // A much lower one would gain little, because smaller batches keep the machine nearly as busy.
-    const least = load.competeForCores && load.utilization > TARGET_LOAD ? CATCH_UP_SHARE * start : whileQuick;
-    let target = Math.min(Math.max(least, TARGET_LOAD * capacity), MAX_GROWTH * Math.max(start, ordersPerSecond));
-    this.limit = TARGET_LOAD * capacity <= this.perSecond / TARGET_LOAD ? 'api' : 'growth';
-    if (this.#ceiling !== null) {
-      // The pace stays just below the ceiling for three shopping times. Then it rises ever faster, because the cause may be gone.
-      const probes = (now - this.#ceiling.at) / Math.max(MIN_PROBE_MS, 3 * (shoppingMs ?? 0));
-      const ceiling = Math.max(0.9 * ordersPerSecond, this.#ceiling.perSecond * (0.9 + 0.1 * probes ** 2));
-      if (ceiling < target) [target, this.limit] = [ceiling, this.#ceiling.limit];
-    }
-    this.perSecond += APPROACH * (target - this.perSecond);
+  #ofApis(setting: number | null, braked: LimitedPace): LimitedPace {
+    const start = START_PACE * this.strength;
+    return lowest(
+      setting === null
+        ? { perSecond: Math.max(start, GROWTH * this.#served), limit: 'growth' }
+        : { perSecond: setting, limit: 'setting' },
+      { ...braked, perSecond: Math.max(MIN_SHARE_OF_START * start, braked.perSecond) },
+    );
   }
 }
 
-/**
- * Estimates the purchases per second at which the API is saturated. A busy API gets more done in the same time, because its
- * batches grow and it is woken less often. The exponent is fitted to measured sales: at half of its capacity, the API
- * works for 63 % of the time.
- */
-function capacityOfApi(purchasesPerSecond: number, utilization: number): number {
-  return purchasesPerSecond === 0 ? 0 : purchasesPerSecond / utilization ** 1.5;
+/** Of equal paces, returns the first. */
+export function lowest(first: LimitedPace, ...others: readonly LimitedPace[]): LimitedPace {
+  return others.reduce((min, other) => (other.perSecond < min.perSecond ? other : min), first);
 }
 
-function slowPart({ confirmedPerSecond, isProviderSlow, isSlow }: ShopLoad): PaceLimit | null {
-  if (confirmedPerSecond !== null) return 'workers';
-  if (isProviderSlow) return 'provider';
-  return isSlow ? 'api' : null;
+function paceOfWorkers({ workersPerSecond, confirmedPerSecond, backlog, shoppingMs }: ShopLoad): number | null {
+  if (workersPerSecond === null) return null;
+  // Workers that are behind show their real speed, unless they have stalled, which pauses the queue.
+  const speed = Math.min(workersPerSecond, confirmedPerSecond || Infinity);
+  const backlogMs = (1000 * backlog) / speed;
+  const drainMs = Math.max(WORKERS.minDrainMs, shoppingMs ?? 0);
+  return Math.max(WORKERS.minPerSecond, (WORKERS.load * speed) / (1 + backlogMs / drainMs));
 }

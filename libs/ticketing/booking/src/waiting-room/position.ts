@@ -1,10 +1,11 @@
 import { CHECK_IN_MS, maxPollMs } from './presence.ts';
+import type { Queue } from './queue.ts';
 
 /** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
 const FRONT_FACTOR = 10;
 const SLOWEST_AT_FRONT_MS = 4000;
-/** A queue that is slower than this, or that stands still, can speed up at any moment if its APIs have a fast core. */
-const MIN_EXPECTED_PACE = 90;
+/** A queue that has no seats left moves at most this fast when some return, if its APIs have a fast core. */
+const PACE_OF_LAST_SEATS = 90;
 
 export interface PollSchedule {
   readonly minMs: number;
@@ -15,16 +16,22 @@ export interface PollSchedule {
 
 /**
  * How often buyers ask about the queue: after `msPerPlace` for each buyer ahead, within the limits. A buyer thus sleeps
- * until the turn is expected, and the polls per second depend on the pace instead of the size of the crowd (Q10).
+ * until the turn is possible, and the polls per second depend on the pace instead of the size of the crowd (Q10).
  */
-export function pollSchedule(admittedPerSecond: number, waiting = 0, strength = 1): PollSchedule {
-  const maxMs = maxPollMs(waiting, strength);
-  const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.round(maxMs / FRONT_FACTOR));
-  const msPerPlace = 1000 / Math.max(strength * MIN_EXPECTED_PACE, admittedPerSecond);
-  return { minMs, maxMs, msPerPlace, checkInMs: CHECK_IN_MS };
+export function pollSchedule(queue: Queue | undefined, defaultPace: number | null): PollSchedule {
+  if (queue === undefined) return scheduleAt(PACE_OF_LAST_SEATS, maxPollMs(0));
+  const { pace, phase, control, uncalled, cores } = queue;
+  const ofSeats = phase === 'last-seats' || phase === 'sold-out' ? PACE_OF_LAST_SEATS * pace.strength : Infinity;
+  return scheduleAt(Math.min(pace.possible(control.pace ?? defaultPace), ofSeats), maxPollMs(uncalled, cores));
 }
 
+/** The pause of one buyer in a queue that admits at this rate. */
 export function pollDelayMs(ahead: number, admittedPerSecond: number, waiting = 0): number {
-  const { minMs, maxMs, msPerPlace } = pollSchedule(admittedPerSecond, waiting);
+  const { minMs, maxMs, msPerPlace } = scheduleAt(Math.max(PACE_OF_LAST_SEATS, admittedPerSecond), maxPollMs(waiting));
   return Math.min(maxMs, Math.max(minMs, ahead * msPerPlace));
+}
+
+function scheduleAt(perSecond: number, maxMs: number): PollSchedule {
+  const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.round(maxMs / FRONT_FACTOR));
+  return { minMs, maxMs, msPerPlace: 1000 / perSecond, checkInMs: CHECK_IN_MS };
 }

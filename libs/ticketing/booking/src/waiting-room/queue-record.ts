@@ -23,21 +23,46 @@ const apiLoadSchema = z.object({
   coreShare: z.number().positive(),
   /** The speed of that core in the warm-up of the process, up to 1 for a fast one. */
   coreSpeed: z.number().positive(),
-  /** The share of its time in which the process has worked or waited for a core, and the busy share of its machine. */
+  /** Deprecated. Nothing reads these two, but release 0.8.0 needs them during a rolling upgrade. */
   utilization: z.number(),
   machineUtilization: z.number(),
-  /** Whether requests wait for the process, or its orders are slow or fail. */
+  /** Whether requests wait for the process, or its orders are slow. */
   isSlow: z.boolean(),
   /** Whether orders wait for a rate limit that was not configured. */
   isProviderSlow: z.boolean(),
   /** Orders per second of workers that are behind; null while they keep up. */
   confirmedPerSecond: z.number().nullable(),
+  /** This queue's share of the orders per second that the workers can confirm. Missing until they have reported it. */
+  workersPerSecond: z.number().positive().optional(),
+  /** Its share of the orders that wait for the workers. */
+  backlog: z.number().nonnegative().optional(),
 });
 
-/** What the operator has decided. `maxPace` is in buyers per second. */
+/**
+ * What keeps the pace from being higher. `growth` is the automatic pace, `setting` is the pace that the operator has set,
+ * and `operator` is the operator's limit or pause.
+ */
+export const PACE_LIMITS = [
+  'growth',
+  'setting',
+  'operator',
+  'first-orders',
+  'workers',
+  'api',
+  'arrivals',
+  'provider',
+  'seats',
+  'shoppers',
+] as const;
+
+export const MAX_PACE = 100_000;
+const buyersPerSecond = z.int().min(1).max(MAX_PACE).nullable();
+
+/** What the operator has decided. `pace` replaces the automatic pace, and `maxPace` limits either. */
 export const admissionControlSchema = z.object({
   isPaused: z.boolean(),
-  maxPace: z.int().min(1).max(100_000).nullable(),
+  maxPace: buyersPerSecond,
+  pace: buyersPerSecond.optional(),
 });
 
 export const queueRecordSchema = z.discriminatedUnion('type', [
@@ -75,6 +100,8 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     seatsLeft: count.nullable(),
     /** As in the status of the queue. */
     outlook: z.object({ likelyTurns: count, possibleTurns: count, turnsPerSecond: z.number() }).optional(),
+    /** The buyers per second that this round could admit, and what kept that from being higher. */
+    pace: z.object({ perSecond: z.number(), limit: z.enum(PACE_LIMITS) }).optional(),
   }),
   z.object({ type: z.literal('Entered'), ...placeFields }),
   z.object({ type: z.literal('Left'), ...placeFields, number: count }),
@@ -85,5 +112,6 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
 
 export type AdmissionControl = z.infer<typeof admissionControlSchema>;
 export type ApiLoad = z.infer<typeof apiLoadSchema>;
+export type PaceLimit = (typeof PACE_LIMITS)[number];
 export type QueueRecord = z.infer<typeof queueRecordSchema>;
 export type QueueRecordOf<Type extends QueueRecord['type']> = Extract<QueueRecord, { readonly type: Type }>;

@@ -14,6 +14,18 @@ const admitted = (round: number, upTo: number) =>
 const three = [opened, ...['ann', 'bob', 'cy'].map(joined)];
 
 const unlimited = { pace: 50, paymentsPerSecond: Infinity, paymentDelayMs: 0 };
+/** An API with half of a fast core, and quick workers. */
+const load = {
+  api: 'a',
+  coreShare: 1,
+  coreSpeed: 0.5,
+  utilization: 1,
+  machineUtilization: 0,
+  isSlow: false,
+  isProviderSlow: false,
+  confirmedPerSecond: null,
+  workersPerSecond: 1000,
+};
 
 function replay(...records: readonly QueueRecord[]): Queue {
   const queues = new Map<string, Queue>();
@@ -94,7 +106,7 @@ describe('a queue', () => {
 
 describe('admission', () => {
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts: RoundFacts = { now: 1000, seats, isPaused: false, maxShoppers: 2, threshold: 10, ...unlimited };
+  const facts: RoundFacts = { now: 1000, seats, pausedBy: null, maxShoppers: 2, threshold: 10, ...unlimited };
 
   it('Q1: needs a smaller crowd if the sale is strained', () => {
     expect([499, 500].map((visitors) => isCrowd(visitors, 500, false))).toEqual([false, true]);
@@ -118,7 +130,7 @@ describe('admission', () => {
 
   it.each([
     [{}, 'admitting', 2],
-    [{ isPaused: true }, 'paused', 1],
+    [{ pausedBy: 'api' as const }, 'paused', 1],
     [{ seats: null }, 'paused', 1],
     [{ seats: { ...seats, free: 0 } }, 'last-seats', 1],
     [{ seats: { ...seats, free: 0, unsold: 0 } }, 'sold-out', 1],
@@ -146,14 +158,19 @@ describe('admission', () => {
   });
 
   it('Q1: closes after a calm minute, unless buyers would have to wait', () => {
-    const queue = replay(...three, admitted(1, 2));
+    const queue = replay(...three, { ...admitted(1, 2), pace: { perSecond: 0, limit: 'shoppers' } });
     expect(nextRound(queue, facts)).toBeNull();
     expect(nextRound(queue, { ...facts, now: 60_000 })?.type).toBe('Closed');
     expect(nextRound(replay(...three, admitted(1, 0)), { ...facts, now: 60_000 })?.type).toBe('Admitted');
   });
 
   it('Q7: stays sold out without Redis, offers returned seats in order, and closes in the end', () => {
-    const queue = replay(...three, { ...admitted(1, 0), phase: 'sold-out', seatsLeft: 0 });
+    const queue = replay(...three, {
+      ...admitted(1, 0),
+      phase: 'sold-out',
+      seatsLeft: 0,
+      pace: { perSecond: 0, limit: 'seats' },
+    });
     expect(nextRound(queue, { ...facts, seats: null })).toBeNull();
     expect(nextRound(queue, { ...facts, seats: { free: 1, unsold: 1, at: 0 } })).toMatchObject({ upTo: 1 });
     expect(nextRound(queue, { ...facts, seats: null, now: 900_000 })?.type).toBe('Closed');
@@ -173,13 +190,15 @@ function simulate(
 ) {
   const numbers = Array.from({ length: buyers }, (_, index) => index + 1);
   const queue = replay(opened, ...numbers.map((number) => joined(`b${number}`)));
+  // The rush of their arrival is over when the first round begins.
+  queue.pace.adjust({ ...load, now: -1000, places: buyers } as never);
   const turns: { second: number; number: number }[] = [];
   for (let second = 0; second < options.seconds; second += 1) {
     const now = second * (options.msPerRound ?? 1000);
     const present = numbers.filter((number) => (number + second) % 20 === 0 && options.present(number, second));
-    queue.apply({ type: 'Present', ...fields, at: now, numbers: present });
+    queue.apply({ type: 'Present', ...fields, at: now, numbers: present, load });
     const seats = { free: 100_000, unsold: 100_000, at: now };
-    const facts = { now, seats, isPaused: false, maxShoppers: 5000, threshold: 0, ...unlimited };
+    const facts = { now, seats, pausedBy: null, maxShoppers: 5000, threshold: 0, ...unlimited };
     const round = nextRound(queue, { ...facts, ...options.facts(second) });
     if (round?.type !== 'Admitted') continue;
     queue.apply({ ...round, ...fields, at: now });
@@ -214,7 +233,7 @@ describe('a queue that buyers leave without notice', () => {
   });
 
   it('L17: calls the numbers of clients that never check in, at the usual pace', () => {
-    const paused = (second: number) => ({ isPaused: second < 50 });
+    const paused = (second: number) => ({ pausedBy: second < 50 ? ('api' as const) : null });
     const { queue, turns } = simulate(1000, { seconds: 52, present: () => false, facts: paused });
     expect([turns, queue.admitted]).toEqual([[], 75 + 50]);
   });
@@ -233,7 +252,7 @@ describe('a queue that buyers leave without notice', () => {
       const round = nextRound(queue, {
         now: 1000,
         seats,
-        isPaused: false,
+        pausedBy: null,
         maxShoppers: 9,
         threshold: 9,
         ...unlimited,
@@ -281,16 +300,17 @@ describe('the pace of a queue', () => {
 });
 
 describe('the operator’s limit', () => {
+  const paced = { type: 'Controlled', ...fields, control: { pace: 2 } } as const;
   const limited = (maxPace: number | null) => ({ type: 'Controlled', ...fields, control: { maxPace } }) as const;
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts = { ...unlimited, now: 1000, seats, isPaused: false, maxShoppers: 10, threshold: 10, maxPace: 1 };
+  const facts = { ...unlimited, now: 1000, seats, pausedBy: null, maxShoppers: 10, threshold: 10, maxPace: 1 };
 
   it('Q12: replaces the configured one until it is removed', () => {
     expect(nextRound(replay(...three, limited(2)), facts)).toMatchObject({ numbers: [1, 2] });
     expect(nextRound(replay(...three, limited(2), limited(null)), facts)).toMatchObject({ numbers: [1] });
   });
 
-  it('Q12: passes to the queue that replaces an old one', () => {
+  it('Q12: passes to the queue with which release 0.8.0 has replaced an old one', () => {
     const control = { isPaused: true, maxPace: 2 };
     const successor = { ...opened, queueId: OLD_QUEUE_MS + 2, control };
     expect(replay(opened, limited(2), successor)).toMatchObject({ id: successor.queueId, control });
@@ -302,12 +322,19 @@ describe('the operator’s limit', () => {
       '{"type":"Present","eventId":"gala","queueId":1,"at":0,"numbers":[],"load":{"api":"a","coreShare":0.5,"coreSpeed":0.5,"utilization":0.1,"machineUtilization":0.1,"isSlow":false,"isProviderSlow":false,"confirmedPerSecond":null}}',
     ];
     const { control, pace } = replay(opened, ...stored.map((text) => queueRecordSchema.parse(JSON.parse(text))));
-    expect([control, pace.perSecond]).toEqual([{ isPaused: true, maxPace: 7 }, 20]);
+    expect([control, pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
   });
 
   it('Q12: keeps an empty queue open', () => {
     const later = { ...facts, now: 600_000 };
     expect(nextRound(replay(...three, admitted(1, 3)), later)).toEqual({ type: 'Closed' });
-    expect(nextRound(replay(...three, admitted(1, 3), limited(2)), later)).toBeNull();
+    expect(nextRound(replay(...three, admitted(1, 3), limited(2)), later)).toMatchObject({ numbers: [] });
+    expect(nextRound(replay(...three, admitted(1, 3), paced), later)).toMatchObject({ numbers: [] });
+  });
+
+  it('Q12: also limits a pace that is set, which replaces the configured pace', () => {
+    expect(nextRound(replay(...three, paced), facts)).toMatchObject({ numbers: [1], pace: { limit: 'operator' } });
+    const round = nextRound(replay(...three, paced), { ...facts, maxPace: undefined, pace: 1 });
+    expect(round).toMatchObject({ numbers: [1, 2], pace: { perSecond: 2, limit: 'setting' } });
   });
 });

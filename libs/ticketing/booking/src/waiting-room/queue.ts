@@ -15,6 +15,7 @@
 import { ApiLoads } from './api-loads.ts';
 import { draw } from './draw.ts';
 import { Pace } from './pace.ts';
+import { PaceHistory } from './pace-history.ts';
 import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
 import type { AdmissionControl, ApiLoad, QueueRecord, QueueRecordOf } from './queue-record.ts';
 import { Shoppers } from './shoppers.ts';
@@ -28,6 +29,8 @@ export const OLD_QUEUE_MS = 12 * 3_600_000;
 export const MAX_PLACES = 2_000_000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
 export const ROUND_MS = 1000;
+/** Fewer shoppers cause no reports of the load, which would fill the log while a setting keeps a quiet queue open. */
+const FEW_SHOPPERS = 10;
 
 export type PlaceState = 'in-draw' | 'after-draw' | 'waiting' | 'admitted' | 'used' | 'expired';
 
@@ -68,6 +71,7 @@ export class Queue {
   readonly shoppers = new Shoppers();
   /** Follows the loads that the processes report, so it is the same in all of them, and after a restart. */
   readonly pace = new Pace();
+  readonly history = new PaceHistory();
   readonly #loads = new ApiLoads();
   /** Until then, some buyers have not heard of the draw yet. */
   #drawKnownAt = -Infinity;
@@ -85,7 +89,7 @@ export class Queue {
 
   constructor(opened: QueueRecordOf<'Opened'>) {
     this.id = opened.queueId;
-    this.#control = opened.control ?? { isPaused: false, maxPace: null };
+    this.#control = { isPaused: false, maxPace: null, pace: null, ...opened.control };
     this.#lobby = opened.draw && { ...opened.draw, entries: [], countByAddress: new Map() };
   }
 
@@ -97,9 +101,14 @@ export class Queue {
     return this.#control;
   }
 
-  /** Such a queue stays open without a crowd, because buyers would otherwise pass the operator's limit. */
+  /** Such a queue stays open without a crowd, because buyers would otherwise pass the operator's setting. */
   get isControlled(): boolean {
-    return this.#control.isPaused || this.#control.maxPace !== null;
+    return hasSetting(this.#control);
+  }
+
+  /** How many fast cores the APIs have together. */
+  get cores(): number {
+    return this.#loads.cores;
   }
 
   isAbandoned(now: number): boolean {
@@ -159,7 +168,7 @@ export class Queue {
 
   /** Whether the pace matters, so that the processes must report their load. */
   get isSelling(): boolean {
-    return this.phase !== 'sold-out' && this.line.length + this.shoppers.size > 0;
+    return this.phase !== 'sold-out' && (this.line.length > 0 || this.shoppers.size >= FEW_SHOPPERS);
   }
 
   needsPresenceRecord(now: number): boolean {
@@ -238,8 +247,9 @@ export class Queue {
       case 'Ordered':
         return this.#order(record);
       case 'Controlled': {
-        const { isPaused = this.#control.isPaused, maxPace = this.#control.maxPace } = record.control;
-        this.#control = { isPaused, maxPace };
+        const old = this.#control;
+        const { isPaused = old.isPaused, maxPace = old.maxPace, pace = old.pace } = record.control;
+        this.#control = { isPaused, maxPace, pace };
       }
     }
   }
@@ -281,14 +291,17 @@ export class Queue {
   }
 
   #adjustPace(load: ApiLoad, now: number): void {
-    const { shoppers, places } = this;
+    const { shoppers, places, turns } = this;
     this.#loads.add(load, now);
+    const [shop, orders] = [this.#loads.combined, this.#orderIds.size];
     const rates = { ordersPerSecond: shoppers.ordersPerSecond(now), entriesPerSecond: shoppers.entriesPerSecond(now) };
-    this.pace.adjust({ ...this.#loads.combined, ...rates, now, places, shoppingMs: shoppers.shoppingMs });
+    this.pace.adjust({ ...shop, ...rates, now, places, shoppingMs: shoppers.shoppingMs });
+    const pace = this.lastRound?.pace?.perSecond ?? 0;
+    this.history.add({ at: now, pace, admitted: turns, confirmed: orders - shop.backlog });
   }
 
   get #nextGoneAt(): number {
-    return this.#presence.elapsedMs + goneMs(this.uncalled, this.pace.strength);
+    return this.#presence.elapsedMs + goneMs(this.uncalled, this.cores);
   }
 
   #entriesOf(numbers: readonly number[]): readonly Entry[] {
@@ -355,6 +368,10 @@ export class Queue {
     this.shoppers.order(sessionId, at, entry?.enteredAt ?? null);
     if (entry?.state === 'admitted') entry.state = 'used';
   }
+}
+
+export function hasSetting({ isPaused = false, maxPace, pace }: QueueRecordOf<'Controlled'>['control']): boolean {
+  return isPaused || (maxPace ?? pace ?? null) !== null;
 }
 
 /** Applies a record to the open queues, which are keyed by event id. */

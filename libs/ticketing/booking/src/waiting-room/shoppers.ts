@@ -3,7 +3,7 @@
 /** How long a buyer counts as a shopper after entering the shop, until the sale has shown how long shopping takes. */
 export const SHOPPING_MS = 120_000;
 const MIN_PATIENCE_MS = 20_000;
-const RATE_WINDOW_MS = 5000;
+export const RATE_WINDOW_MS = 5000;
 /** The shopping time is the 95th percentile of the latest orders. */
 const SAMPLES = { min: 50, max: 500, share: 0.95 };
 

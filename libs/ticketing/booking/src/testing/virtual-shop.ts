@@ -1,0 +1,60 @@
+/** The API and the workers of a sale in virtual time. The workers estimate their speed with the real code. */
+import { type WorkerReport, WorkerSpeed } from '../waiting-room/worker-speed.ts';
+
+export const TICK_MS = 50;
+/** The work of each request as a share of a purchase, in the order in which the API serves them. */
+const WORK = { poll: 0.02, entry: 0.35, order: 0.45, basket: 0.2, place: 0.125 };
+const MAX_BATCH_SEATS = 500;
+
+export type Step = keyof typeof WORK;
+
+interface Request {
+  readonly since: number;
+  work: number;
+  readonly respond: (waitedMs: number) => void;
+}
+
+export class VirtualApi {
+  readonly #lanes: Record<Step, Request[]> = { poll: [], entry: [], order: [], basket: [], place: [] };
+
+  send(step: Step, since: number, respond: Request['respond']): void {
+    this.#lanes[step].push({ since, work: WORK[step], respond });
+  }
+
+  /** How long orders and baskets wait. */
+  delayMs(now: number): number {
+    return now - Math.min(this.#lanes.order[0]?.since ?? now, this.#lanes.basket[0]?.since ?? now);
+  }
+
+  tick(now: number, purchasesPerSecond: number): void {
+    let budget = (purchasesPerSecond * TICK_MS) / 1000;
+    for (const lane of Object.values(this.#lanes)) {
+      const unfinished = lane.findIndex((request) => {
+        [budget, request.work] = [Math.max(0, budget - request.work), request.work - budget];
+        return request.work > 0;
+      });
+      for (const { since, respond } of lane.splice(0, unfinished < 0 ? lane.length : unfinished)) respond(now - since);
+    }
+  }
+}
+
+export class VirtualWorker {
+  /** Each is called when its seat is stored. */
+  readonly unread: (() => void)[] = [];
+  readonly #speed = new WorkerSpeed(MAX_BATCH_SEATS);
+  #batch: { readonly seats: (() => void)[]; readonly ms: number; readonly endsAt: number } | null = null;
+
+  get report(): WorkerReport | null {
+    return this.#speed.report();
+  }
+
+  tick(now: number, fixedMs: number, seatMs: number): void {
+    const done = this.#batch;
+    if (done !== null && now < done.endsAt) return;
+    if (done !== null) this.#speed.add({ seats: done.seats.length, ms: done.ms }, now);
+    for (const store of done?.seats ?? []) store();
+    const seats = this.unread.splice(0, Math.min(MAX_BATCH_SEATS, Math.ceil(1000 / seatMs)));
+    const ms = fixedMs + seats.length * seatMs;
+    this.#batch = seats.length === 0 ? null : { seats, ms, endsAt: (done?.endsAt ?? now) + ms };
+  }
+}

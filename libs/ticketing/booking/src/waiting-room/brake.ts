@@ -1,0 +1,51 @@
+/** Lowers the pace while requests really wait, and keeps it below the rate at which that happened (L18). Pure. */
+import type { PaceLimit } from './queue-record.ts';
+import { RATE_WINDOW_MS } from './shoppers.ts';
+
+/** In its first slow second, the shop gets this share of what it serves. Each further one applies it again. */
+const CATCH_UP_SHARE = 0.8;
+/** So many slow seconds in a row are an overload. A shorter time is a stall, which says nothing about the capacity. */
+const OVERLOAD_SECONDS = 5;
+/** After an overload, the pace starts at `share` of the rate that was served. It is back there after `shoppingTimes`. */
+const RECOVERY = { share: 0.85, shoppingTimes: 2, minMs: 30_000 };
+const RELEASED: Cap = { perSecond: Infinity, limit: 'api' };
+
+interface Cap {
+  readonly perSecond: number;
+  readonly limit: PaceLimit;
+}
+
+interface Second {
+  readonly now: number;
+  /** Purchases per second. */
+  readonly served: number;
+  readonly slowPart: PaceLimit | null;
+  readonly shoppingMs: number | null;
+}
+
+export class Brake {
+  /** The highest pace in this second. */
+  current = RELEASED;
+  /** The highest pace for a shop that is quick again. */
+  ceiling = RELEASED;
+  #slowSeconds = 0;
+  #overload: (Cap & { readonly at: number }) | null = null;
+
+  adjust({ now, served, slowPart, shoppingMs }: Second): void {
+    this.#slowSeconds = slowPart === null ? 0 : this.#slowSeconds + 1;
+    // The served rate is an average, so it shows the end of an overload or an outage only a few seconds later.
+    const recent = this.#overload !== null && now - this.#overload.at <= RATE_WINDOW_MS ? this.#overload : null;
+    const peak = Math.max(1, served, recent?.perSecond ?? 0);
+    if (slowPart !== null && this.#slowSeconds >= OVERLOAD_SECONDS)
+      this.#overload = { perSecond: peak, limit: slowPart, at: now };
+    else if (recent !== null) this.#overload = { ...recent, perSecond: peak };
+    if (this.#overload !== null) {
+      const { perSecond, limit, at } = this.#overload;
+      // The ceiling rises ever faster, because the cause may be gone.
+      const progress = (now - at) / Math.max(RECOVERY.minMs, RECOVERY.shoppingTimes * (shoppingMs ?? 0));
+      this.ceiling = { perSecond: perSecond * RECOVERY.share ** (1 - progress ** 2), limit };
+    }
+    if (slowPart === null) this.current = this.ceiling;
+    else this.current = { perSecond: served * CATCH_UP_SHARE ** this.#slowSeconds, limit: slowPart };
+  }
+}

@@ -1,0 +1,36 @@
+/** The pace of a queue over time, with the rates that followed from it, for the console's chart. Pure. */
+import { RATE_WINDOW_MS } from './shoppers.ts';
+
+const MAX_AGE_MS = 10 * 60_000;
+
+export interface PacePoint {
+  readonly at: number;
+  readonly pace: number;
+  /** Buyers. */
+  readonly admitted: number;
+  /** Orders. */
+  readonly confirmed: number;
+}
+
+export class PaceHistory {
+  /** Oldest first, and at most one per second. */
+  #totals: readonly PacePoint[] = [];
+
+  /** Takes the totals since the queue has opened. */
+  add(totals: PacePoint): void {
+    if (totals.at - (this.#totals.at(-1)?.at ?? -Infinity) < 1000) return;
+    this.#totals = [...this.#totals.filter(({ at }) => totals.at - at <= MAX_AGE_MS), totals];
+  }
+
+  /** The points have rates per second. */
+  get points(): readonly PacePoint[] {
+    let first = 0;
+    return this.#totals.slice(1).map((to) => {
+      while ((this.#totals[first + 1]?.at ?? Infinity) <= to.at - RATE_WINDOW_MS) first += 1;
+      const from = this.#totals[first] ?? to;
+      const rate = (name: 'admitted' | 'confirmed'): number =>
+        Math.max(0, Math.round((10_000 * (to[name] - from[name])) / (to.at - from.at)) / 10);
+      return { ...to, admitted: rate('admitted'), confirmed: rate('confirmed') };
+    });
+  }
+}
