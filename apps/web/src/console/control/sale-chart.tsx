@@ -1,53 +1,12 @@
 /** Everything about the sale on one time axis (L10). */
 import type { ControlRoom, Experiment, ExperimentStep } from '@seatlog/contracts';
-import { useState } from 'preact/hooks';
-import { axisTicks } from '../axis.ts';
-import { formatDuration, formatNumber, formatTime } from '../../page/formats.ts';
-import { useWidth } from '../../page/use-width.ts';
-import { mean, reasonName, SMOOTHED_SECONDS, sum } from './control-texts.ts';
-import styles from './control.module.css';
+import { mean, reasonName, SMOOTHED_SECONDS } from './control-texts.ts';
+import { type Lane, LaneCharts, type Point, type Range, runsOf, type Series } from './lane-charts.tsx';
 
 const [MIN_SPAN_MS, MAX_SPAN_MS] = [60_000, 300_000];
 /** The chart stands still this long after the last thing that happened. */
 const TAIL_MS = 8000;
-/** A line is broken where points are further apart. */
-const MAX_GAP_MS = 2500;
-const TICK_SECONDS = [10, 20, 30, 60, 120];
 const COLOURS = 8;
-/** Pixels. */
-const [LEFT, RIGHT, TOP, BADGE] = [48, 10, 7, 9];
-
-type Point = readonly [at: number, value: number];
-
-interface Series {
-  readonly name: string;
-  readonly hint?: string | undefined;
-  readonly colour: string;
-  /** Default: a line. Bars are stacked. */
-  readonly shape?: 'line' | 'dashed' | 'area' | 'bars';
-  readonly points: readonly Point[];
-}
-
-interface Lane {
-  readonly title: string;
-  readonly height: number;
-  readonly series: readonly Series[];
-  /** Latencies have a logarithmic scale, because a failover takes a thousand times as long as an order. */
-  readonly unit?: 'latency' | 'duration';
-  readonly isSimulated?: boolean;
-}
-
-interface Axis {
-  readonly from: number;
-  readonly to: number;
-  /** Later points are not drawn. */
-  readonly end: number;
-  readonly width: number;
-  readonly x: (at: number) => number;
-  readonly marks: ControlRoom['marks'];
-  /** The time under the pointer. */
-  readonly pointed: number | null;
-}
 
 const smoothed = (points: readonly Point[]): readonly Point[] =>
   runsOf(points).flatMap((run) =>
@@ -162,7 +121,7 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
   return [rates, wait, response, lost, lag].toSpliced(failures.series.length > 0 ? 1 : 4, 0, failures);
 }
 
-function rangeOf({ at, seconds, tickets, marks, experiment }: ControlRoom): Pick<Axis, 'from' | 'to' | 'end'> {
+function rangeOf({ at, seconds, tickets, marks, experiment }: ControlRoom): Range {
   const [first, last] = [seconds[0], seconds.at(-1)];
   if (first === undefined || last === undefined) return { from: at - MIN_SPAN_MS, to: at, end: at };
   if (typeof experiment?.endedAt === 'number') {
@@ -176,136 +135,8 @@ function rangeOf({ at, seconds, tickets, marks, experiment }: ControlRoom): Pick
 }
 
 export function SaleChart({ room }: { readonly room: ControlRoom }) {
-  const [element, width] = useWidth<HTMLDivElement>();
-  const [pointer, setPointer] = useState<number | null>(null);
-  const { from, to, end } = rangeOf(room);
-  const pixelsPerMs = Math.max(1, width - LEFT - RIGHT) / (to - from);
-  const x = (at: number) => Math.round(10 * (LEFT + (at - from) * pixelsPerMs)) / 10;
-  const marks = room.marks.filter(({ at }) => at >= from);
-  const pointed = pointer === null || pointer < LEFT ? null : from + (pointer - LEFT) / pixelsPerMs;
-  const axis = { from, to, end, width, x, marks, pointed };
-  const stepMs = 1000 * (TICK_SECONDS.find((seconds) => seconds * 1000 * pixelsPerMs > 80) ?? 150);
-  const firstTick = Math.ceil(from / stepMs) * stepMs;
-  const ticks = Array.from({ length: Math.ceil((to - firstTick) / stepMs) }, (_, index) => firstTick + index * stepMs);
-  const isSimulated = room.seconds.some((second) => second.at >= from && second.isSimulated);
-  let badge = -Infinity;
-  return (
-    <div
-      ref={element}
-      class={styles['chart']}
-      onPointerMove={({ clientX, currentTarget }) => setPointer(clientX - currentTarget.getBoundingClientRect().left)}
-      onPointerLeave={() => setPointer(null)}
-    >
-      {lanesOf(room).map((lane, index) => (
-        <LaneChart key={lane.title} lane={index === 0 ? { ...lane, isSimulated } : lane} axis={axis} />
-      ))}
-      <svg width="100%" height="40" aria-hidden="true">
-        {ticks
-          .filter((at) => x(at) < width - 28)
-          .map((at) => (
-            <text key={at} x={x(at)} y="36" text-anchor="middle">
-              {formatTime(at)}
-            </text>
-          ))}
-        {marks.map(({ id, at, type }) => {
-          badge = Math.max(x(at), badge + 2 * BADGE);
-          return (
-            <g key={id} class={styles['badge']} data-type={type}>
-              <circle cx={badge} cy={BADGE} r={BADGE} />
-              <text x={badge} y={BADGE + 4} text-anchor="middle">
-                {id}
-              </text>
-            </g>
-          );
-        })}
-      </svg>
-    </div>
-  );
-}
-
-function LaneChart({ lane, axis }: { readonly lane: Lane; readonly axis: Axis }) {
-  const { title, height, unit, isSimulated } = lane;
-  const isLatency = unit === 'latency';
-  const { from, end, width, x, marks, pointed } = axis;
-  const series = lane.series.map((one) => ({ ...one, points: one.points.filter(([at]) => at >= from && at <= end) }));
-  const below = (index: number, point: number) =>
-    sum(series.slice(0, index).map(({ points }) => points[point]?.[1] ?? 0));
-  const max = Math.max(
-    0,
-    ...series.flatMap(({ shape, points }, index) =>
-      points.map(([, value], point) => value + (shape === 'bars' ? below(index, point) : 0)),
-    ),
-  );
-  const ticks = isLatency
-    ? Array.from({ length: Math.max(2, Math.ceil(Math.log10(max))) + 1 }, (_, power) => 10 ** power)
-    : axisTicks(Math.max(unit === 'duration' ? 1000 : 10, max), height > 120 ? 5 : height > 80 ? 4 : 2);
-  const scale = (value: number) => (isLatency ? Math.log10(Math.max(1, value)) : value);
-  const base = height - TOP;
-  const y = (value: number) => Math.round(10 * (base - (scale(value) / scale(ticks.at(-1) ?? 1)) * (base - TOP))) / 10;
-  const format = unit === undefined ? formatNumber : formatDuration;
-  const barWidth = Math.max(1.5, x(from + 800) - x(from));
-  return (
-    <figure aria-label={title}>
-      <figcaption>
-        <b>{title}</b>
-        {series.length === 0 && <span class="quiet">none</span>}
-        {series.map((one) => {
-          const value = valueOf(one, pointed);
-          return (
-            <span key={one.name} class={styles['key']} style={`--colour:var(--${one.colour})`} title={one.hint}>
-              {one.name} <b>{value === undefined ? '–' : format(value)}</b>
-            </span>
-          );
-        })}
-        {isSimulated && <span class="simulated">With simulated waiting</span>}
-      </figcaption>
-      <svg width="100%" height={height} aria-hidden="true">
-        {ticks.map((tick) => (
-          <g key={tick}>
-            <path class="hair" d={`M${LEFT} ${y(tick)}H${width}`} />
-            <text x={LEFT - 6} y={y(tick) + 4} text-anchor="end">
-              {format(tick)}
-            </text>
-          </g>
-        ))}
-        {series.map(({ name, colour, shape = 'line', points }, index) => {
-          const runs = runsOf(points).map((run) => run.map(([at, value]) => [x(at), y(value)] as const));
-          const paths = {
-            line: () => runs.map((run) => `M${run.join('L')}h0`),
-            dashed: () => runs.map((run) => `M${run.join('L')}`),
-            area: () => runs.map((run) => `M${run[0]?.[0]} ${base}L${run.join('L')}V${base}Z`),
-            bars: () =>
-              points.flatMap(([at, value], point) => {
-                const [bottom, top] = [y(below(index, point)), y(below(index, point) + value)];
-                return value === 0
-                  ? []
-                  : `M${x(at - 900)} ${bottom}V${Math.min(top, bottom - 1)}h${barWidth}V${bottom}Z`;
-              }),
-          };
-          return (
-            <path key={name} class={styles[shape]} style={`--colour:var(--${colour})`} d={paths[shape]().join('')} />
-          );
-        })}
-        {marks.map(({ id, at, type }) => (
-          <path key={id} class={styles['mark']} data-type={type} d={`M${x(at)} 0V${height}`} />
-        ))}
-        {pointed !== null && <path class="rule" d={`M${x(pointed)} 0V${height}`} />}
-      </svg>
-    </figure>
-  );
-}
-
-/** The value under the pointer. Without one, the latest value of a line, and the total of bars. */
-function valueOf({ shape, points }: Series, pointed: number | null): number | undefined {
-  if (pointed !== null) return points.find(([at]) => at >= pointed && at < pointed + MAX_GAP_MS)?.[1];
-  return shape === 'bars' ? sum(points.map(([, value]) => value)) : points.at(-1)?.[1];
-}
-
-function runsOf(points: readonly Point[]): readonly (readonly Point[])[] {
-  const runs: Point[][] = [];
-  for (const [index, point] of points.entries()) {
-    if (point[0] - (points[index - 1]?.[0] ?? -Infinity) > MAX_GAP_MS) runs.push([]);
-    runs.at(-1)?.push(point);
-  }
-  return runs;
+  const range = rangeOf(room);
+  const isSimulated = room.seconds.some((second) => second.at >= range.from && second.isSimulated);
+  const lanes = lanesOf(room).map((lane, index) => (index === 0 ? { ...lane, isSimulated } : lane));
+  return <LaneCharts lanes={lanes} marks={room.marks.filter(({ at }) => at >= range.from)} {...range} />;
 }
