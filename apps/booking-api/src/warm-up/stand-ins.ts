@@ -1,4 +1,4 @@
-/** What a rehearsed buyer meets instead of the real event, queue, provider and log. None of them stores anything. */
+/** What a buyer of the dry run meets instead of the real event, queue, provider and log. None of them stores anything. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { Injectable } from '@nestjs/common';
@@ -15,19 +15,19 @@ export const PRICE = 5000;
 const FAR_FUTURE = new Date('9999-01-01T00:00:00Z');
 
 const PAYMENT = JSON.stringify({
-  id: 'pi_rehearsal',
+  id: 'pi_warmup',
   object: 'payment_intent',
   status: 'requires_capture',
   amount: PRICE,
   amount_received: 0,
   currency: 'eur',
-  description: 'Rehearsal',
+  description: 'Warm-up',
   created: 0,
   cancellation_reason: null,
   last_payment_error: null,
   next_action: null,
   payment_method: null,
-  metadata: { seatlog_attempt: 'rehearsal', seatlog_order: 'rehearsal', seatlog_event: 'rehearsal' },
+  metadata: { seatlog_attempt: 'warm-up', seatlog_order: 'warm-up', seatlog_event: 'warm-up' },
 });
 
 /** Has one event, which exists nowhere else. */
@@ -38,7 +38,7 @@ export function catalogueOf(
   const entry: EventOnSale = {
     event: {
       eventId,
-      name: 'Rehearsal',
+      name: 'Warm-up',
       startsAt: FAR_FUTURE,
       saleStartsAt: null,
       saleEndsAt: FAR_FUTURE,

@@ -11,20 +11,20 @@ import type { Configuration } from '../configuration.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { LoadMeter } from '../waiting-room/load-meter.ts';
 import { coreSpeedOf } from './core-speed.ts';
-import { rehearse } from './rehearsal.ts';
+import { dryRun } from './dry-run.ts';
 
-/** A slow machine rehearses fewer orders, instead of starting later. */
-const MAX_REHEARSAL_MS = 15_000;
+/** A slow machine places fewer orders, instead of starting later. */
+const MAX_DRY_RUN_MS = 15_000;
 /**
  * More connections than probes need. A proxy that does not wait for readiness has then sent real buyers, and the
- * rehearsal must not take their CPU time.
+ * dry run must not take their CPU time.
  */
 const BUSY_CONNECTIONS = 20;
 /** Far below the time after which the client forgets a topic, or a broker closes a connection. */
 const RECONNECT_INTERVAL_MS = 60_000;
 
 /**
- * Makes the first second of a sale as fast as the later ones. The process is ready only after a rehearsal, and it keeps its
+ * Makes the first second of a sale as fast as the later ones. The process is ready only after a dry run, and it keeps its
  * compiled code and its connections to the brokers through quiet hours. Redis gets its scripts with the connection.
  * The warm-up also shows how fast the core is, which sets the first pace of a queue.
  */
@@ -58,7 +58,7 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
       run: async (signal) => {
         // The readiness check of the brokers reports their failures.
         const connected = this.producer.whenReady(reservationEvents, { signal, connect: true }).catch(() => {});
-        await Promise.all([connected, this.#isWarm || this.#rehearse(signal)]);
+        await Promise.all([connected, this.#isWarm || this.#dryRun(signal)]);
         this.#isWarm = true;
       },
       pauseMs: RECONNECT_INTERVAL_MS,
@@ -71,11 +71,11 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   /** A cold shop is better than none, so a failure is only logged. */
-  async #rehearse(stopped: AbortSignal): Promise<void> {
+  async #dryRun(stopped: AbortSignal): Promise<void> {
     const { configuration, seatLock, kafka, logger } = this;
     const [startedAt, cpu] = [performance.now(), process.threadCpuUsage()];
-    const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_REHEARSAL_MS)]);
-    // Read when the rehearsal is cut short, because its last orders then share the core with the real buyers.
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_DRY_RUN_MS)]);
+    // Read when the dry run is cut short, because its last orders then share the core with the real buyers.
     let cpuAtEnd: NodeJS.CpuUsage | undefined;
     const isOver = (): boolean => {
       const hasBuyers = this.adapterHost.httpAdapter.connections.count >= BUSY_CONNECTIONS;
@@ -83,7 +83,7 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
       return cpuAtEnd !== undefined;
     };
     try {
-      const orders = await rehearse({ configuration, seatLock, kafka, isOver });
+      const orders = await dryRun({ configuration, seatLock, kafka, isOver });
       const { user, system } = cpuAtEnd ?? process.threadCpuUsage(cpu);
       const cpuMs = Math.round((user + system) / 1000);
       this.load.coreSpeed = coreSpeedOf(orders, cpuMs);
@@ -92,7 +92,7 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
         'warmed up',
       );
     } catch (error) {
-      const hint = 'A service that the checkout injects needs a stand-in in warm-up/rehearsal.ts, or WARM_UP_ORDERS=0.';
+      const hint = 'A service that the checkout injects needs a stand-in in warm-up/dry-run.ts, or WARM_UP_ORDERS=0.';
       logger.warn({ error, hint }, 'cannot warm up, so the first orders will be slow');
     }
   }

@@ -8,7 +8,7 @@ import { coreSpeedOf } from './core-speed.ts';
 const warmUpOf = async ({ app }: ApiFixture) =>
   ((await get(app, '/health/ready')).body['checks'] as Record<string, { status: string }>)['warm-up']?.status;
 
-it('F73: is ready only after its rehearsal, which leaves no order, payment, key or count behind', async () => {
+it('F73: is ready only after its dry run, which leaves no order, payment, key or count behind', async () => {
   const redis = Promise.withResolvers<void>();
   const acquire = Reflect.get(SeatLock.prototype, 'acquire');
   using locks = vi.spyOn(SeatLock.prototype, 'acquire').mockImplementation(async function (this: SeatLock, request) {
@@ -44,13 +44,13 @@ it('F73: is ready only after its rehearsal, which leaves no order, payment, key 
   expect(counts?.filter((line) => !line.endsWith(' 0'))).toEqual([]);
 });
 
-it('F73: becomes ready although its rehearsal fails', async () => {
+it('F73: becomes ready although its dry run fails', async () => {
   using _locks = vi.spyOn(SeatLock.prototype, 'acquire').mockRejectedValue(new Error('no Redis'));
   await using api = await apiFixture({ configuration: { WARM_UP_ORDERS: 20, PUBLISH_TIMEOUT_MS: 100 } });
   await expect.poll(() => warmUpOf(api)).toBe('up');
 });
 
-it('F73: ends its rehearsal when real buyers come before it is ready', async () => {
+it('F73: ends its dry run when real buyers come before it is ready', async () => {
   const redis = Promise.withResolvers<void>();
   const acquire = Reflect.get(SeatLock.prototype, 'acquire');
   using locks = vi.spyOn(SeatLock.prototype, 'acquire').mockImplementation(async function (this: SeatLock, request) {

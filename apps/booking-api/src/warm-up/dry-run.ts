@@ -3,7 +3,7 @@
  * real buyer arrives. Interpreted code takes several times as long, and a sale is at its busiest in its first seconds.
  *
  * The copy has the same classes as the shop, but its own port on loopback, its own metrics, and stand-ins for everything
- * that could keep an order. The shop's own code therefore needs no special case for a rehearsal.
+ * that could keep an order. The shop's own code therefore needs no special case for a dry run.
  */
 import { randomUUID } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
@@ -43,7 +43,7 @@ import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
 import { WorkerSpeeds } from '../waiting-room/worker-speeds.ts';
 import { WaitingRoomController } from '../waiting-room/waiting-room.controller.ts';
 import { WaitingRoomService } from '../waiting-room/waiting-room.service.ts';
-import { buy, HOST } from './rehearsed-buyer.ts';
+import { buy, HOST } from './dry-run-buyer.ts';
 import { catalogueOf, droppingProducer, GrantingLimits, queueLogOf, startApprovingProvider } from './stand-ins.ts';
 
 const CONCURRENCY = 32;
@@ -51,20 +51,20 @@ const SEAT_COUNT = 10;
 /** A busy machine can delay even the provider in this process for seconds. */
 const PAYMENT_TIMEOUT_MS = 60_000;
 
-export interface RehearsalOptions {
+export interface DryRunOptions {
   readonly configuration: Configuration;
   readonly seatLock: SeatLock;
   readonly kafka: KafkaClient;
-  /** Ends the rehearsal early. */
+  /** Ends the dry run early. */
   readonly isOver: () => boolean;
 }
 
 /** Returns how many orders it has placed. Rejects if one of them is not accepted. */
-export async function rehearse(options: RehearsalOptions): Promise<number> {
+export async function dryRun(options: DryRunOptions): Promise<number> {
   const { seatLock, kafka, isOver } = options;
-  const eventId = `rehearsal-${randomUUID().slice(0, 8)}`;
+  const eventId = `warm-up-${randomUUID().slice(0, 8)}`;
   const seatIds = Array.from({ length: SEAT_COUNT }, (_, index) => `${eventId}:A-1-${index + 1}`);
-  const logger = createLogger({ service: 'rehearsal', level: 'silent' });
+  const logger = createLogger({ service: 'warm-up', level: 'silent' });
   await using provider = await startApprovingProvider();
   const { STRIPE_SECRET_KEY: _withoutStripe, ...settings } = options.configuration;
   const configuration = {
@@ -137,9 +137,9 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
     ],
   });
   const module: DynamicModule = {
-    module: class Rehearsal {},
+    module: class DryRun {},
     imports: [
-      OperationsModule.forRoot({ name: 'rehearsal', configuration, logger, shutdown }),
+      OperationsModule.forRoot({ name: 'warm-up', configuration, logger, shutdown }),
       { module: class StandIns {}, global: true, providers, exports: providers },
       checkout,
     ],

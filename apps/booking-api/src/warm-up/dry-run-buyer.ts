@@ -1,4 +1,4 @@
-/** A buyer of the rehearsal. Each request has a connection of its own, because accepting connections must be warm too. */
+/** A buyer of the dry run. Each request has a connection of its own, because accepting connections must be warm too. */
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
@@ -6,9 +6,9 @@ import { PRICE } from './stand-ins.ts';
 
 export const HOST = '127.0.0.1';
 /** What the shop's page adds to an order. */
-const FORM = { name: 'Rehearsal', email: 'rehearsal@example.org', expectedTotal: { amount: PRICE, currency: 'EUR' } };
+const FORM = { name: 'Warm-up', email: 'warm-up@example.org', expectedTotal: { amount: PRICE, currency: 'EUR' } };
 
-export interface RehearsedBuyer {
+export interface DryRunBuyer {
   readonly port: number;
   readonly eventId: string;
   readonly seatId: string;
@@ -17,7 +17,7 @@ export interface RehearsedBuyer {
 }
 
 /** Rejects if a request fails. */
-export async function buy({ port, eventId, seatId, isBrowser }: RehearsedBuyer): Promise<void> {
+export async function buy({ port, eventId, seatId, isBrowser }: DryRunBuyer): Promise<void> {
   const headers: string[] = [];
   if (isBrowser) {
     const page = await send(port, `GET /hall/${eventId}`, ['accept-encoding: gzip, br']);
@@ -26,7 +26,7 @@ export async function buy({ port, eventId, seatId, isBrowser }: RehearsedBuyer):
     await send(port, `GET /waiting-room/${eventId}`, headers);
   }
   headers.push('content-type: application/json', `idempotency-key: ${randomUUID()}`);
-  const order = { userId: 'rehearsal', seats: [seatId], payment: { method: 'card', cardToken: 'tok_ok' } };
+  const order = { userId: 'warm-up', seats: [seatId], payment: { method: 'card', cardToken: 'tok_ok' } };
   await send(
     port,
     `POST /events/${eventId}/reservations`,
@@ -49,5 +49,5 @@ async function send(port: number, route: string, headers: readonly string[], bod
   const response = (await buffer(socket)).toString('latin1');
   // Pages that are not built still set the session.
   if (/^HTTP\/1\.1 2|^set-cookie:/m.test(response)) return response;
-  throw new Error(`The rehearsed request ${route} got ${response.slice(response.lastIndexOf('\n') + 1)}`);
+  throw new Error(`The warm-up's request ${route} got ${response.slice(response.lastIndexOf('\n') + 1)}`);
 }
