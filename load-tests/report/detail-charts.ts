@@ -225,7 +225,7 @@ export function cpuTimes(summary: RunSummary): Content {
     );
     return html`<p class="bar-label"><span>${label}</span><b>${formatNumber(sum(parts))} ms</b></p><div class="bar" aria-hidden="true">${segments}</div>`;
   });
-  const guide = `CPU time per 1,000 acknowledged ${unitOfWork(plan)}s, in the order of the legend. It depends less on the number of cores than a rate does.`;
+  const guide = `CPU time per 1,000 ${plan.load ? 'accepted' : 'acknowledged'} ${unitOfWork(plan)}s, in the order of the legend. It depends less on the number of cores than a rate does.`;
   return section(
     { title: 'CPU time by process', guide, isWorthless: isTooNoisy(summary) },
     legend(names),

@@ -87,6 +87,9 @@ export function figureLabel(name: string): string {
   return figureLabels[name] ?? words.replace('cpu', 'CPU');
 }
 
+/** The label in a load test. Brokers acknowledge records, but a shop accepts orders. */
+export const saleLabel = (name: string): string => figureLabel(name).replace('acknowledged', 'accepted');
+
 /** Returns `(12–15)` in the unit of the median, or nothing if both ends are equal. */
 export function formatRange(name: string, { median, low, high }: Figure): string {
   const [, factor] = unitOf(name, median);

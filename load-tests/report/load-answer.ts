@@ -5,7 +5,7 @@ import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { judgeThresholds, limitOf, loadReaders, wasInterrupted } from '../engine/statistics/load-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { figureLabel, formatMs, formatNumber, formatPercent, listOf, optional, plural } from './labels.ts';
+import { saleLabel, formatMs, formatNumber, formatPercent, listOf, optional, plural } from './labels.ts';
 import { failedChecks, thresholdText } from './load-headline.ts';
 import { listNotes } from './load-values.ts';
 import { rehearsalFacts } from './rehearsal-answer.ts';
@@ -174,7 +174,7 @@ export function stepTable({ steps = [] }: Attempt): string[][] {
     ({ offeredPerSecond, ackedPerSecond, confirmedPerSecond, maxBacklog, p50Ms, p99Ms, missed }) => [
       ...[offeredPerSecond, ackedPerSecond, confirmedPerSecond, maxBacklog].map(optional),
       ...[p50Ms, p99Ms].map(formatMs),
-      missed.length === 0 ? '✓ held' : `✗ ${missed.map(({ name }) => figureLabel(name)).join(', ')}`,
+      missed.length === 0 ? '✓ held' : `✗ ${missed.map(({ name }) => saleLabel(name)).join(', ')}`,
     ],
   );
   return rows.length === 0

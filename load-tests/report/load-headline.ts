@@ -5,16 +5,8 @@ import type { Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import { allTakenText } from '../engine/statistics/numbers.ts';
-import {
-  faultLabel,
-  figureLabel,
-  formatMs,
-  formatNumber,
-  formatPercent,
-  formatValue,
-  listOf,
-  plural,
-} from './labels.ts';
+import { faultLabel, saleLabel, formatMs, formatNumber, formatPercent, formatValue, listOf, plural } from './labels.ts';
+import { refusalCostSentence } from './refusal-cost.ts';
 import { fanTroubles, raceSentence, saleSentences } from './rehearsal-answer.ts';
 import type { Headline } from './sentences.ts';
 
@@ -43,7 +35,7 @@ const join = (...sentences: readonly string[]): string => sentences.filter((text
 export function thresholdText({ name, operator, limit, value }: Threshold & { readonly value: number | null }): string {
   const side = { '<': 'below', '<=': 'at most', '>': 'above', '>=': 'at least' }[operator];
   const found = value === null ? 'not measured' : formatValue(name, value);
-  return `${figureLabel(name)} ${name.startsWith('failed') ? 'are' : 'is'} ${found}, and should be ${side} ${formatValue(name, limit)}`;
+  return `${saleLabel(name)} ${name.startsWith('failed') ? 'are' : 'is'} ${found}, and should be ${side} ${formatValue(name, limit)}`;
 }
 
 /** Returns a sentence for each thing that must not happen. */
@@ -227,7 +219,8 @@ function failedHeadline(attempt: Attempt, check: string): Headline {
 
 /** For a sale whose checks have passed. Its text can be empty if requests failed. */
 function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
-  const [rates, cause, trouble] = [rateSentence(attempt), causesOf(attempt), troubleOf(attempt)];
+  const rates = join(rateSentence(attempt), refusalCostSentence([attempt]));
+  const [cause, trouble] = [causesOf(attempt), troubleOf(attempt)];
   if (attempt.isInterrupted) {
     // Buyers who shop stay for longer than they take to arrive.
     const seconds = Math.max(attempt.seconds, attempt.series.length);
