@@ -1,7 +1,7 @@
 /** Compares two load tests, and decides whether the later one is worse. Pure. */
 import { CommandError } from '@seatlog/local-stack';
 import { terminalLines } from '@seatlog/runtime';
-import { DEFAULT_TOLERANCE } from '@seatlog/view-contracts/noise';
+import { CONFIDENCE, DEFAULT_TOLERANCE, excludesEquality } from '@seatlog/view-contracts/noise';
 import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { ExitCode } from '../engine/runner/exit-code.ts';
@@ -18,7 +18,7 @@ import {
 } from '../engine/statistics/load-changes.ts';
 import { judgeThresholds } from '../engine/statistics/load-figures.ts';
 import {
-  figureLabel,
+  saleLabel,
   formatInterval,
   formatNumber,
   formatPercent,
@@ -87,12 +87,13 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
         ? judge(figures, COMPARED[kindOf(sides[1])].main, newlyMissed(after, earlier, later), tolerance)
         : [ExitCode.NO_RESULT, 'The speeds cannot be compared, because the tests had different loads.'];
   const changed = differences.map((one) => `${one.name} ${one.before} → ${one.after}`);
+  const ofSingleTests = sides.some(isSaturated)
+    ? 'The machine was saturated, so single tests differ by chance.'
+    : 'The ratios cover only the noise within a test, and --repeats 3 adds the noise between tests.';
   const notes = [
     `Before: ${before.plan.run}, ${plural(earlier.length, 'repeat')}. After: ${after.plan.run}, ${plural(later.length, 'repeat')}.`,
     ...simulationNotes(before, after),
-    ...(sides.some(hasOnlyParts) && sides.some(isSaturated)
-      ? ['The machine was saturated, so single tests differ by chance.']
-      : []),
+    ...(sides.some(hasOnlyParts) ? [ofSingleTests] : []),
   ];
   return {
     ...{ ok: exitCode === ExitCode.OK, exitCode, before: before.plan.run, after: after.plan.run },
@@ -190,7 +191,7 @@ function judge(
     .filter(({ change }) => change === 'worse')
     .map(
       ({ name, before, after }) =>
-        `${figureLabel(name)} from ${formatValue(name, before)} to ${formatValue(name, after)}`,
+        `${saleLabel(name)} from ${formatValue(name, before)} to ${formatValue(name, after)}`,
     );
   const problems = [
     ...(worse.length > 0 ? [`The later test is worse: ${listOf(worse, 'and')}.`] : []),
@@ -208,7 +209,7 @@ function judge(
   const remedy = open.repeatsNeeded ? `--repeats ${open.repeatsNeeded}` : 'a quieter machine';
   return [
     ExitCode.OK,
-    `There is no new failure, but it is undecided whether the ${figureLabel(open.name)} has changed; ${remedy} may decide it.`,
+    `There is no new failure, but it is undecided whether the ${saleLabel(open.name)} has changed${excludesEquality(open.interval) ? ' by enough to matter' : ''}; ${remedy} may decide it.`,
   ];
 }
 
@@ -216,14 +217,14 @@ export function terminalLoadComparison({ ok, headline, figures, notes }: LoadCom
   const judged = figures.filter(({ answer }) => answer !== undefined);
   const rows = (judged.length > 0 ? judged : figures).map(
     ({ name, before, after, change, answer = change, interval }) => [
-      figureLabel(name),
+      saleLabel(name),
       formatValue(name, before),
       formatValue(name, after),
       interval && before > 0 ? formatInterval(interval) : '–',
-      answer === 'worse' ? '✗ worse' : answer,
+      answer === 'worse' ? '✗ worse' : answer === 'same' && excludesEquality(interval) ? 'small difference' : answer,
     ],
   );
-  const table = alignedText([['', 'before', 'after', 'interval', ''], ...rows]);
+  const table = alignedText([['', 'before', 'after', `ratio (${formatPercent(CONFIDENCE)} confidence)`, ''], ...rows]);
   const parts = [table, bullets(notes)].toSpliced(isResultLast ? 2 : 0, 0, `${ok ? '✓' : '✗'} ${headline}`);
   return terminalLines(paragraphs(...parts));
 }

@@ -1,12 +1,21 @@
 /** The three answers of a list in words: one value is better, they are the same, or that is undecided. Pure. */
-import { DEFAULT_TOLERANCE, MIN_SAMPLES } from '@seatlog/view-contracts/noise';
+import {
+  CONFIDENCE,
+  DEFAULT_TOLERANCE,
+  excludesEquality,
+  MIN_ROUNDS,
+  MIN_SAMPLES,
+  MIN_SHOPS,
+} from '@seatlog/view-contracts/noise';
 import { commandLine } from '../engine/plan/command-line.ts';
 import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
+import { ROUNDS_PER_SHOP } from '../engine/plan/turn-plan.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
 import { distanceFromOne } from '../engine/statistics/difference.ts';
 import { hasOnlyParts, isSaturated } from '../engine/statistics/load-changes.ts';
+import { median } from '../engine/statistics/median.ts';
 import { type Pair, type Ranking, rankValues } from '../engine/statistics/rank-values.ts';
-import { figureLabel, formatInterval, formatValue, listOf, plural } from './labels.ts';
+import { saleLabel, formatInterval, formatPercent, formatValue, listOf, plural } from './labels.ts';
 
 /** The commands in which these settings make a difference on one machine. */
 const EXAMPLES = {
@@ -23,17 +32,29 @@ const namesOf = (plan: Plan, values: readonly PlannedCell[]): string =>
     'and',
   );
 
+/** A turn and a whole test have different figures, so the label says which one is meant. */
+const labelOf = ({ from, deciding }: Pair): string => `${saleLabel(deciding.name)}${from.turns ? ' in a turn' : ''}`;
+
 export function answerSentence(plan: Plan, { answer, leaders, values, pairs, shown, open }: Ranking): string {
-  if (answer === 'same') return `${namesOf(plan, values)} are the same within ${withinText(pairs)}.`;
-  if (answer === 'undecided') return `It is undecided whether ${namesOf(plan, [shown.from, shown.to])} differ.`;
-  const { name, before, after } = shown.deciding;
-  const figures = `the ${figureLabel(name)} is ${formatValue(name, after)}, against ${formatValue(name, before)} with ${flagsOf(plan, shown.from)}`;
+  const { name, before, after, interval } = shown.deciding;
+  if (answer === 'undecided') return undecidedSentence(plan, shown);
+  if (answer === 'same')
+    return excludesEquality(interval)
+      ? `There is a small difference between ${namesOf(plan, values)}, of at most ${withinText(pairs)}.`
+      : `${namesOf(plan, values)} are the same within ${withinText(pairs)}.`;
+  const figures = `the ${labelOf(shown)} is ${formatValue(name, after)}, against ${formatValue(name, before)} with ${flagsOf(plan, shown.from)}`;
   const risk = shown.to.settings.acks === 'all' ? '' : ', but a broker that fails can then lose accepted orders';
   const [better, best] = /Ms$|PerSecond$/.test(name) ? ['faster', 'fastest'] : ['better', 'best'];
   const claim = open
     ? `${flagsOf(plan, shown.to)} is ${better} than ${flagsOf(plan, shown.from)}`
     : `${namesOf(plan, leaders)} ${leaders.length > 1 ? 'are' : 'is'} ${best}`;
   return `${claim}: ${figures}${risk}.`;
+}
+
+function undecidedSentence(plan: Plan, { from, to, deciding: { interval, isAhead } }: Pair): string {
+  if (isAhead && interval !== null)
+    return `It is undecided whether ${flagsOf(plan, to)} is faster than ${flagsOf(plan, from)}, or was only lucky.`;
+  return `It is undecided whether ${namesOf(plan, [from, to])} differ${excludesEquality(interval) ? ' by enough to matter' : ''}.`;
 }
 
 /** Small figures can be the same although their ratio is large, so these have their bound in their own unit. */
@@ -49,26 +70,44 @@ function withinText(pairs: readonly Pair[]): string {
   return small === undefined ? percent : `${percent} or ${formatValue(small.name, small.amount)}`;
 }
 
-export function intervalSentence(plan: Plan, { from, to, deciding: { name, interval } }: Pair): string {
-  if (interval !== null)
-    return `The ${figureLabel(name)} with ${flagsOf(plan, to)} is ${formatInterval(interval)} that with ${flagsOf(plan, from)}.`;
+export function intervalSentence(plan: Plan, pair: Pair): string {
+  const { from, to, deciding } = pair;
+  if (deciding.interval !== null)
+    return `With ${formatPercent(CONFIDENCE)} confidence, the ${labelOf(pair)} with ${flagsOf(plan, to)} is ${formatInterval(deciding.interval)} that with ${flagsOf(plan, from)}.`;
+  if (from.turns) return `An answer needs at least ${MIN_ROUNDS} turns of each value.`;
   return [from, to].some((value) => hasOnlyParts(value) && isSaturated(value))
     ? 'The machine was saturated, so single tests differ by chance.'
-    : `Measuring the noise of the ${figureLabel(name)} takes ${MIN_SAMPLES} rounds.`;
+    : `Measuring the noise of the ${labelOf(pair)} takes ${MIN_SAMPLES} tests of each value.`;
+}
+
+/** Says what the interval rests on. */
+export function evidenceSentence(plan: Plan, { answer, shops, shown: { from, to, deciding } }: Ranking): string {
+  if (deciding.interval === null) return '';
+  if (hasOnlyParts(from))
+    return from.isSimulated
+      ? ''
+      : `That covers only the noise within a test, and \`--repeats ${MIN_SAMPLES}\` adds the noise between tests.`;
+  if (from.turns === undefined) return '';
+  if (answer === 'better') return `${flagsOf(plan, to)} won in each of its ${shops} shops.`;
+  return deciding.isAhead && shops < MIN_SHOPS
+    ? 'A winner must also win in a second shop.'
+    : 'That allows for the luck by which equal shops differ.';
 }
 
 /** Says what would decide the pair that is still open. */
-export function remedySentence({ plan, turns = [] }: Run, { answer, open, rounds }: Ranking): string {
+export function remedySentence({ plan, turns }: Run, { answer, open }: Ranking): string {
   if (open === undefined) return '';
   const { countNeeded, interval } = open.deciding;
   const question = answer === 'better' ? `whether ${namesOf(plan, [open.from, open.to])} differ` : 'it';
   if (countNeeded === undefined)
-    return `More rounds are unlikely to decide ${question}. Stop other programs, or compare values that are further apart.`;
-  const [first, last] = [turns[0], turns.at(-1)];
+    return `More time is unlikely to decide ${question}. Stop other programs, or compare values that are further apart.`;
   const verb = interval === null || hasOnlyParts(open.from) ? 'may' : 'would probably';
-  if (first === undefined || last === undefined) return `\`--repeats ${countNeeded}\` ${verb} decide ${question}.`;
-  const minutes = Math.ceil((first.startMs + ((countNeeded + 1) * (last.endMs - first.startMs)) / rounds) / 60_000);
-  return `About ${countNeeded} rounds instead of ${rounds} ${verb} decide ${question}, so allow \`--for ${minutes}m\`.`;
+  if (turns === undefined) return `\`--repeats ${countNeeded}\` ${verb} decide ${question}.`;
+  const [first] = turns;
+  const turnMs = median(turns.map(({ startMs, endMs }) => endMs - startMs));
+  const shopsMs = first ? first.startMs + ROUNDS_PER_SHOP * plan.cells.length * turnMs : (plan.load?.compareForMs ?? 0);
+  const minutes = Math.ceil((countNeeded * shopsMs) / 60_000);
+  return `Run it again with \`--for ${minutes}m\`, which ${verb} decide ${question}.`;
 }
 
 /** Says why partitions or acks showed no difference, and where they do. */
@@ -101,7 +140,12 @@ export function lessons({ dimensions }: Plan, { answer, values }: Ranking): stri
 export function answerSoFar(run: Run): string {
   const ranking = rankValues(run);
   if (ranking === null) return 'no answer yet';
-  return `after ${plural(ranking.rounds, 'round')}: ${answerSentence(run.plan, ranking)} ${intervalSentence(run.plan, ranking.shown)}`;
+  const { round, shop = 1 } = run.turns?.at(-1) ?? { round: ranking.rounds };
+  const state =
+    shop > ranking.shops
+      ? `The fresh shops count after ${MIN_ROUNDS} turns.`
+      : intervalSentence(run.plan, ranking.shown);
+  return `after ${plural(round, run.turns ? 'turn' : 'test')} of each value: ${state}`;
 }
 
 /** The answer for programs. `interval` is for the figure of the cell `to`, divided by that of `from`. */
@@ -119,5 +163,6 @@ export function answerOutput(run: Run) {
     from: shown.from.cell,
     to: shown.to.cell,
     interval: interval && [...interval],
+    confidence: CONFIDENCE as number,
   };
 }

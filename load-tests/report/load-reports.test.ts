@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { FAN_THRESHOLDS } from '../engine/plan/load-plan.ts';
 import { defaultSettings } from '../engine/plan/settings.ts';
-import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
+import { type Attempt, emptyMeasurement, type Run } from '../engine/run-folder/attempt.ts';
 import { exitCodeOf } from '../engine/runner/exit-code.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { outcome, syntheticList, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
@@ -21,6 +21,11 @@ function loadTest(...repeats: Partial<Attempt>[]): Run {
 const fault = { name: 'kill-leader', atMs: 2000, leaderlessMs: 0, wholeMs: 0, killed: ['broker-1'] };
 const failures = [{ reason: 'OVERLOADED', count: 3, explanation: 'it is full' }];
 const bottleneck = { type: 'cpu', text: 'this machine', isBehind: true } as const;
+const refusing = (buyers: number): Partial<Attempt> => ({
+  counts: { ...emptyMeasurement.counts, offered: 1000 + buyers, acked: 1000, refused: { OVERLOADED: buyers } },
+  figures: { failedBuyers: buyers },
+  wasCpuFull: true,
+});
 const lost = {
   verdict: { lost: { ...outcome(2), examples: ['o1'] } },
   shop: { acks: [], acksOfLost: ['all'], partitions: 1 },
@@ -49,6 +54,9 @@ it.each<[Partial<Attempt>, number, RegExp]>([
     /^6,000 of 10,000 buyers \(60 %\) got no response in time\. Another 3 failed: it is full\.\n/,
   ],
   [{ failures, bottleneck, figures: { failedBuyers: 5000 } }, 0, /^5,000 of 10,000 buyers .* full\. Orders waited/],
+  [{ ...refusing(15_000), bottleneck }, 0, /cost most of the accepted rate\. .*capacity, use about `--rate 400`/],
+  [{ ...refusing(2000), bottleneck }, 0, /^(?!.*capacity)/s],
+  [{ ...refusing(15_000), bottleneck: { type: 'provider', text: '' } }, 0, /^(?!.*capacity)/s],
   [{ fault: { ...fault, noEffect: 'why' } }, 2, /^The test is inconclusive/],
 ])('L8 the headline hides no failure: %#', (attempt, exitCode, expected) => {
   const summary = summarizeRun(loadTest(attempt));
@@ -150,7 +158,7 @@ it.each([
   ],
   [{ partitions: [1, 4, 8] }, /^--partitions 4 and --partitions 8 are fastest/],
   [{ acks: ['1', 'all'] }, /^--acks 1 is fastest: the p50 latency is 12 ms, against 99 ms.*can then lose/],
-  [{ workers: [1, 2] }, /^--workers 1 and --workers 2 are the same within 3 %/],
+  [{ workers: [1, 2] }, /^--workers 1 and --workers 2 are the same within 4 %/],
 ])('L8 a load test with the list %j ends with its answer', (list, sentence) => {
   const run = syntheticList(list, ({ partitions, acks }) => {
     const p50Ms = acks === '1' ? 12 : 99;
@@ -159,26 +167,39 @@ it.each([
   expect(answerOf(run)).toMatch(sentence);
 });
 
-it.each([
-  [[], /^It is undecided.*saturated.*`--repeats 3` may decide it/s],
-  [[490, 510, 505, 495], /are the same within \d %.*every worker already had one.*--partitions 1,2,4`/s],
-  [[400, 620, 450, 560], /^It is undecided.*0\.\d\d to 1\.\d\d times.*About \d+ rounds instead of 4.*`--for \dm`/s],
-  [[300, 320, 310, 305], /^--partitions 12 is fastest: the acknowledged rate is 500\/s, against 308\/s/],
-])('L8 turns of %j against 500 per second outweigh the first tests', (rates, sentence) => {
+const slower = [300, 320, 310, 305, 308];
+
+it.each<[number[][] | undefined, RegExp]>([
+  [undefined, /^It is undecided.*saturated.*`--repeats 3` may decide it/s],
+  [[], /^It is undecided.*at least 5 turns.*`--for 6m`/s],
+  [[slower.slice(1)], /^It is undecided.*at least 5 turns/s],
+  [[[490, 510, 505, 495, 500]], /are the same within \d+ %.*every worker already had one.*--partitions 1,2,4`/s],
+  [[[540, 545, 535, 542, 538]], /^There is a small difference .* at most \d+ %.*1\.0\d to 1\.1\d times/s],
+  [[[400, 620, 450, 560, 500]], /^It is undecided.*With 95 % confidence.*0\.\d\d to 1\.\d\d times.*`--for \d+m`/s],
+  [[slower], /^It is undecided whether --partitions 12 is faster.*must also win in a second shop.*`--for \dm`/s],
+  [[slower, slower.slice(1)], /^It is undecided.*must also win in a second shop/s],
+  [
+    [slower, slower],
+    /^--partitions 12 is fastest: the accepted rate in a turn is 500\/s, against 308\/s.*its 2 shops/s,
+  ],
+])('L8 turns of %j against 500 per second outweigh the first tests', (shops, sentence) => {
   const run = syntheticList({ partitions: [12, 13] }, ({ place }) => ({
     ...saturated(300 * place),
     saturated: true,
     bottleneck,
   }));
-  const turns = rates.flatMap((rate, index) =>
-    run.plan.cells.map(({ cell }, place) => ({
-      ...{ cell, round: index + 1, startMs: 9000 * index, endMs: 9000 * (index + 1) },
-      figures: { offeredPerSecond: 1500, ratePerSecond: place === 0 ? 500 : rate },
-    })),
-  );
-  expect(answerOf({ ...run, turns })).toMatch(sentence);
-  const page = htmlReport(summarizeRun({ ...run, turns }));
+  const turns = shops
+    ?.flatMap((rates, shop) => rates.map((rate) => ({ rate, shop: shop + 1 })))
+    .flatMap(({ rate, shop }, index) =>
+      run.plan.cells.map(({ cell }, place) => ({
+        ...{ cell, shop, round: index + 1, startMs: 9000 * index, endMs: 9000 * (index + 1) },
+        figures: { offeredPerSecond: 1500, ratePerSecond: place === 0 ? 500 : rate },
+      })),
+    );
+  expect(answerOf({ ...run, ...(turns && { turns }) })).toMatch(sentence);
+  const page = htmlReport(summarizeRun({ ...run, ...(turns && { turns }) }));
   expect(page.match(/waiting is this machine/g)).toHaveLength(1);
-  expect(page.includes('rate in each round')).toBe(rates.length > 0);
-  expect(page.includes('ran without statistics')).toBe(rates.length > 0);
+  expect(page.includes('in each turn')).toBe(shops?.[0]?.length === 5);
+  expect(page.includes('ran without statistics')).toBe(Boolean(shops?.length));
+  expect(page).not.toContain('acknowledged');
 });

@@ -1,4 +1,5 @@
 /** A load test with a list, such as `--partitions 1,2,4`, ends with its tables and one answer. Pure. */
+import { CONFIDENCE } from '@seatlog/view-contracts/noise';
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import { planTurns } from '../engine/plan/turn-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
@@ -14,9 +15,10 @@ import {
 import { median } from '../engine/statistics/median.ts';
 import { changeOf, rankValues } from '../engine/statistics/rank-values.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { figureLabel, formatInterval, formatValue, listOf, plural } from './labels.ts';
-import { answerSentence, flagsOf, intervalSentence, lessons, remedySentence } from './list-answer.ts';
+import { saleLabel, formatInterval, formatPercent, formatValue, listOf, plural } from './labels.ts';
+import { answerSentence, evidenceSentence, flagsOf, intervalSentence, lessons, remedySentence } from './list-answer.ts';
 import { loadHeadline, thresholdText } from './load-headline.ts';
+import { refusalCostSentence } from './refusal-cost.ts';
 import type { Headline } from './sentences.ts';
 import { causeName, type Table } from './tables.ts';
 
@@ -64,14 +66,14 @@ export function attemptTable(load: LoadPlan, summary: RunSummary): Table {
       ? `held ${limitOf(attempt).held?.offeredPerSecond ?? 0}/s`
       : outcomeOf(load, attempt).replace('-', ' '),
   ];
-  const header = [isList ? 'one test of' : 'repeat', ...Object.values(columns), 'lost', 'cause', 'result'];
+  const header = [isList ? 'in a whole test' : 'repeat', ...Object.values(columns), 'lost', 'cause', 'result'];
   return isList || rows.length > 1 ? [header, ...rows.map(([name, attempt]) => [name, ...cellsOf(attempt)])] : [];
 }
 
 /** Has the medians of all rounds. Empty if each value was measured once. */
 export function roundTable(summary: RunSummary): Table {
   const ranking = rankValues(summary);
-  if (ranking === null || (ranking.rounds < 2 && summary.turns === undefined)) return [];
+  if (ranking === null || ranking.rounds < (summary.turns ? 1 : 2)) return [];
   const { name } = ranking.shown.deciding;
   const rows = ranking.values.map((value) => {
     const [samples, interval] = [measured(value, name), changeOf(ranking, value)?.interval];
@@ -82,8 +84,10 @@ export function roundTable(summary: RunSummary): Table {
       interval ? formatInterval(interval) : '–',
     ];
   });
-  const title = `${plural(ranking.rounds, summary.turns ? 'short turn' : 'test')} of`;
-  return [[title, `median ${figureLabel(name)}`, 'lowest', 'highest', 'interval'], ...rows];
+  const title = `in ${plural(ranking.rounds, summary.turns ? 'turn' : 'whole test')}`;
+  const columns: Readonly<Record<string, string>> = { ...FAN_COLUMNS, ...COLUMNS };
+  const ratio = `against ${flagsOf(summary.plan, ranking.shown.from)} (${formatPercent(CONFIDENCE)} confidence)`;
+  return [[title, `${columns[name] ?? saleLabel(name)} (median)`, 'lowest', 'highest', ratio], ...rows];
 }
 
 /** Says once what several values share. It gives no remedies, because the answer shows what helps. */
@@ -127,11 +131,11 @@ export function listNotes(load: LoadPlan, summary: RunSummary): string[] {
 
 function notesOnTurns(attempts: readonly Attempt[]): string[] {
   const { isOverload, maxBuyers } = planTurns(attempts);
-  const burst = maxBuyers === Infinity ? '' : ` Each turn had at most ${plural(maxBuyers, 'buyer')}.`;
+  const burst = maxBuyers === Infinity ? 'a short burst of buyers' : `a burst of at most ${plural(maxBuyers, 'buyer')}`;
   return [
-    'Single tests differ by chance, so the answer comes from short turns. Each begins in a warm shop without a backlog, so it can be faster than a whole test.',
+    `Whole tests differ by chance, so the answer comes from turns. In its turn, the idle shop of one value gets ${burst}. It has no backlog and few buyers to refuse, so it can be much faster than in a whole test.`,
     ...(isOverload
-      ? [`All shops were overloaded, so their turns ran without statistics, refund notices and the console.${burst}`]
+      ? ['All shops were overloaded, so their turns ran without statistics, refund notices and the console.']
       : []),
   ];
 }
@@ -173,9 +177,11 @@ export function listHeadline(load: LoadPlan, summary: RunSummary): Headline {
   const refused = shown && ranking.answer === 'better' ? loadReaders.failedBuyers(shown.attempt) : 0;
   const sentences = [
     intervalSentence(plan, ranking.shown),
-    refused > 0 ? `The test of ${shown?.flags} still refused ${plural(refused, 'buyer')}.` : '',
-    wasInterrupted(summary) ? `The comparison was interrupted after ${plural(ranking.rounds, 'round')}.` : '',
+    evidenceSentence(plan, ranking),
+    refused > 0 ? `The whole test of ${shown?.flags} still refused ${plural(refused, 'buyer')}.` : '',
+    wasInterrupted(summary) ? 'The comparison was interrupted.' : '',
     remedySentence(summary, ranking),
+    refusalCostSentence(values.map(({ attempt }) => attempt)),
     ...lessons(plan, ranking),
   ];
   const type = values.some(({ headline }) => headline.type === 'unexpected')

@@ -1,11 +1,11 @@
 /** Draws the measurements and the intervals from which the answer of a list follows. */
 import * as Plot from '@observablehq/plot';
-import { DEFAULT_TOLERANCE } from '@seatlog/view-contracts/noise';
+import { CONFIDENCE, DEFAULT_TOLERANCE } from '@seatlog/view-contracts/noise';
 import type { Plan } from '../engine/plan/plan.ts';
 import { distanceFromOne } from '../engine/statistics/difference.ts';
 import { hasOnlyParts, measured, measuredParts } from '../engine/statistics/load-changes.ts';
 import { changeOf, type Ranking } from '../engine/statistics/rank-values.ts';
-import { capitalize, figureLabel, formatInterval, formatNumber, formatPercent, formatValue } from './labels.ts';
+import { capitalize, saleLabel, formatInterval, formatNumber, formatPercent, formatValue } from './labels.ts';
 import { flagsOf } from './list-answer.ts';
 import { type Content, html, type Markup, section } from './markup.ts';
 import { colour, legend, lines, MAX_SERIES, panels, plot, type Point } from './plot.ts';
@@ -15,11 +15,11 @@ const ROW_HEIGHT = 44;
 export function turnSection(plan: Plan, ranking: Ranking): Content {
   const { from, deciding } = ranking.shown;
   if (deciding.interval === null) return null;
-  const guide = `Each bar is the range in which the true ratio probably lies. Values are the same if their bar is inside the grey band of ${formatPercent(DEFAULT_TOLERANCE)}, or if the difference is too small to feel.`;
+  const guide = `Each bar contains the true ratio with ${formatPercent(CONFIDENCE)} confidence. A difference is small if its bar is inside the grey band of ${formatPercent(DEFAULT_TOLERANCE)}, or if no buyer would feel it.`;
   return section(
     { title: 'How sure the answer is', guide, isWide: true },
     panels([
-      [html`<b>${capitalize(figureLabel(deciding.name))}</b>`, sampleChart(plan, ranking)],
+      [html`<b>${capitalize(saleLabel(deciding.name))}</b>`, sampleChart(plan, ranking)],
       [html`<b>Compared with ${flagsOf(plan, from)}</b>`, ratioChart(plan, ranking)],
     ]),
   );
@@ -27,13 +27,28 @@ export function turnSection(plan: Plan, ranking: Ranking): Content {
 
 function sampleChart(plan: Plan, { values, shown: { from, to, deciding } }: Ranking): Content {
   const drawn = values.length > MAX_SERIES ? [from, to] : values;
-  const [read, label] = values.some(hasOnlyParts) ? [measuredParts, 'part of the test'] : [measured, 'round'];
+  const [read, label] = values.some(hasOnlyParts)
+    ? [measuredParts, 'part of the test']
+    : [measured, from.turns ? 'turn' : 'test'];
   const series = drawn.map((value) => read(value, deciding.name).map((sample, index): Point => [index + 1, sample]));
-  const chart = plot(`The ${figureLabel(deciding.name)} in each ${label}`, {
+  const freshShops = (from.turns ?? []).flatMap(({ shop }, index, all) =>
+    index > 0 && shop !== all[index - 1]?.shop ? index + 0.5 : [],
+  );
+  const chart = plot(`The ${saleLabel(deciding.name)} in each ${label}`, {
     marginLeft: 56,
     x: { label, tickFormat: (tick: number) => (Number.isInteger(tick) ? String(tick) : '') },
     y: { zero: true, label: null, tickFormat: (tick: number) => formatValue(deciding.name, tick) },
-    marks: lines(series),
+    marks: [
+      Plot.ruleX(freshShops, { strokeDasharray: '3 3', strokeOpacity: 0.5 }),
+      Plot.textX(freshShops.slice(0, 1), {
+        text: () => 'fresh shops',
+        frameAnchor: 'bottom',
+        textAnchor: 'start',
+        dx: 6,
+        dy: -6,
+      }),
+      lines(series),
+    ],
   });
   return [legend(drawn.map((value) => flagsOf(plan, value))), chart];
 }

@@ -68,6 +68,8 @@ export interface LoadPlan {
   readonly findsLimit?: boolean | undefined;
   /** A list goes on until it can answer, but at most this long. Without it, the list has exactly its repeats. */
   readonly compareForMs?: number | undefined;
+  /** The further time that a list gets while a value is about to win, and must do so again in a fresh shop. */
+  readonly overtimeMs?: number | undefined;
   readonly thresholds: readonly Threshold[];
   /** How long the check from outside waits while no order ends. */
   readonly settleMs: number;

@@ -4,6 +4,8 @@ import { ackedPerSecond } from '../statistics/attempt-figures.ts';
 
 /** A shop serves a smaller burst in so few batches that it shows no rate. */
 const MIN_BURST = 300;
+/** After this many rounds, the luck of the shops outweighs the noise of the turns, so fresh shops show more. */
+export const ROUNDS_PER_SHOP = 10;
 
 /** The same for all values, so that their turns are comparable. */
 export interface TurnPlan {

@@ -258,8 +258,8 @@ export interface Turn extends Pick<PlannedAttempt, 'round' | 'cell'> {
   /** Since the start of the run. A turn ends when its shop is idle again. */
   readonly startMs: number;
   readonly endMs: number;
-  /** Whether the time of the comparison was up after this round. */
-  readonly isLast?: boolean;
+  /** Counts the shops that the value has had, from 1. Runs of earlier releases lack it, and had only one. */
+  readonly shop?: number;
 }
 
 /** Everything that a report needs. */
@@ -267,7 +267,7 @@ export interface Run {
   readonly plan: Plan;
   readonly attempts: readonly Attempt[];
   readonly capacities: readonly Capacity[];
-  /** Only of rounds that all values have finished. */
+  /** Only of rounds that all values have finished. Empty if the turns ended before the first such round. */
   readonly turns?: readonly Turn[];
   /** Whether the user interrupted a list that would have gone on. */
   readonly isStopped?: boolean;

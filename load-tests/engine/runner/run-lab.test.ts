@@ -109,23 +109,30 @@ describe('the runner', () => {
   });
 
   it.each([
-    [Infinity, 0, { answer: 'better', rounds: 8 }],
-    [10, 130, { answer: 'undecided', rounds: 2 }],
-  ])('keeps the shops of a list open for their turns; Ctrl-C in turn %d exits with %d', async (last, code, answer) => {
-    const { plan } = syntheticList({ partitions: [1, 2], rate: [100] });
-    const folder = RunFolder.create(plan, join(createRun({}).path, '..'));
-    const [stop, steps] = [new AbortController(), [] as string[]];
-    const trial = ({ partitions }: Settings): Partial<Trial> => ({
-      async takeTurn() {
-        if (steps.push(`${partitions}`) === last) stop.abort();
-        return sleep(1, { ratePerSecond: 100 * partitions });
-      },
-      [Symbol.asyncDispose]: async () => void steps.push('stop'),
-    });
-    expect(await run(folder, trial, { signal: stop.signal })).toBe(code);
-    expect(steps.join(' ')).toBe(`${'1 2 '.repeat(Math.min(10, last / 2))}stop stop`);
-    expect(rankValues(folder.read())).toMatchObject(answer);
-  });
+    [Infinity, 0, { answer: 'better', rounds: 10, shops: 2 }, [7, 7]],
+    [2, 130, { answer: 'undecided', rounds: 0 }, [1, 0]],
+    [14, 130, { answer: 'undecided', rounds: 4 }, [7, 0]],
+    [30, 130, { answer: 'undecided', rounds: 5, shops: 1 }, [7, 7]],
+  ] as const)(
+    'gives a winner fresh shops; Ctrl-C in step %d exits with %d',
+    async (last, code, answer, [first, second]) => {
+      const { plan } = syntheticList({ partitions: [1, 2], rate: [100] });
+      const folder = RunFolder.create(plan, join(createRun({}).path, '..'));
+      const [stop, steps] = [new AbortController(), [] as string[]];
+      const trial = ({ partitions }: Settings): Partial<Trial> => ({
+        async takeTurn() {
+          if (steps.push(`${partitions}`) === last) stop.abort();
+          return sleep(1, { ratePerSecond: 100 * partitions });
+        },
+        [Symbol.asyncDispose]: async () => void steps.push('stop'),
+      });
+      expect(await run(folder, trial, { signal: stop.signal })).toBe(code);
+      expect(steps.join(' ')).toBe(
+        `${'1 2 '.repeat(first)}stop stop${second > 0 ? ` ${'2 1 '.repeat(second)}stop stop` : ''}`,
+      );
+      expect(rankValues(folder.read())).toMatchObject(answer);
+    },
+  );
 
   it('allows one run per machine', async () => {
     const first = createRun({});

@@ -11,14 +11,14 @@ import { capacityGroups } from '../plan/create-plan.ts';
 import { type Plan, type PlannedAttempt, settingsOfCells } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
 import { planTurns } from '../plan/turn-plan.ts';
-import type { Attempt, Capacity, CapacityStep, Run } from '../run-folder/attempt.ts';
+import type { Attempt, Capacity, CapacityStep, Run, Turn } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
 import { ackedPerSecond } from '../statistics/attempt-figures.ts';
 import { summarizeRun } from '../statistics/summarize-run.ts';
 import { isAsExpected } from '../verdict.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
-import { commonRate, findCapacity } from './load-steps.ts';
+import { commonRate, findCapacity, warmUp } from './load-steps.ts';
 import { lockMachine } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
 import type { Level, Subject, Trial } from './subject.ts';
@@ -68,6 +68,7 @@ class Runner {
   readonly #takesTurns: boolean;
   /** The order of the plan, and the rounds that a list has added. */
   readonly #order: PlannedAttempt[];
+  #replacements = 0;
   #isSelling = false;
   #hasEnded = false;
 
@@ -144,6 +145,10 @@ class Runner {
   #takeTurns(): Promise<void> {
     const run = this.#folder.read();
     const turnPlan = planTurns(run.attempts);
+    const save = (turns: readonly Turn[], message: string): void => {
+      this.#folder.write('turns.json', JSON.stringify({ turns }));
+      this.#emit({ type: 'progress', message });
+    };
     return takeTurns(run, {
       elapsedMs: () => Math.round(performance.now() - this.#startedAt),
       takeTurn: (cell) => {
@@ -152,13 +157,24 @@ class Runner {
         if (turn === undefined) throw new Error(`${cell} has no trial that can take a turn`);
         return abortable(turn, this.#options.signal);
       },
-      onRound: (turns) => {
-        if (turns.length === 0)
-          return this.#emit({ type: 'progress', message: 'warming the shops up for their turns' });
-        this.#folder.write('turns.json', JSON.stringify({ turns }));
-        this.#emit({ type: 'progress', message: this.#options.answerSoFar({ ...run, turns }) });
-      },
+      replaceShops: (cells) => this.#replaceShops(cells),
+      onWarmUp: (turns) => save(turns, 'warming the shops up for their turns'),
+      onRound: (turns) => save(turns, this.#options.answerSoFar({ ...run, turns })),
     });
+  }
+
+  /** Starts one shop after the other, because a small machine cannot start several within their deadlines. */
+  async #replaceShops(cells: readonly string[]): Promise<void> {
+    await this.#stopSubjects();
+    this.#replacements += 1;
+    for (const cell of cells) {
+      this.#emit({ type: 'progress', message: `starting a fresh shop for ${cell}, because one shop can be lucky` });
+      const settings = this.#settingsOf({ cell });
+      await this.#withTrial(cell, settings, this.#plan.seed + this.#replacements, async (trial) => {
+        const offerSecond = trial.offer?.bind(trial, Number(settings.rate), 1, 'warm-up');
+        if (offerSecond !== undefined) await warmUp(offerSecond, settings['warm-up'], false);
+      });
+    }
   }
 
   async #addRounds(): Promise<void> {
@@ -304,7 +320,10 @@ class Runner {
   }
 
   #directoryOf(cell: string): string {
-    const index = this.#takesTurns ? this.#plan.cells.findIndex((one) => one.cell === cell) : 0;
+    const { cells } = this.#plan;
+    const index = this.#takesTurns
+      ? this.#replacements * cells.length + cells.findIndex((one) => one.cell === cell)
+      : 0;
     return index === 0 ? this.#dataDirectory : `${this.#dataDirectory}-${index + 1}`;
   }
 
@@ -317,16 +336,18 @@ class Runner {
         await endOrphans(directory);
         if (this.#options.keepDataIn === undefined) wipeDataDirectory(directory);
       });
-    for (const trial of this.#warmTrials.values()) stopping.use(trial);
+    const stops = [...this.#warmTrials.values()].map(async (trial) => trial[Symbol.asyncDispose]());
+    for (const stop of stops) stopping.defer(() => stop);
     this.#subjects.clear();
     this.#warmTrials.clear();
+    await Promise.allSettled(stops);
   }
 
   #remaining(): readonly PlannedAttempt[] {
     return remainingAttempts({ plan: { ...this.#plan, order: this.#order }, attempts: this.#attempts });
   }
 
-  #settingsOf({ cell }: PlannedAttempt): Settings {
+  #settingsOf({ cell }: Pick<PlannedAttempt, 'cell'>): Settings {
     const found = this.#plan.cells.find((one) => one.cell === cell);
     if (found === undefined) throw new CommandError(`plan.json is corrupt, because it has no cell ${cell}.`);
     return found.settings;

@@ -1,4 +1,5 @@
 import { SeededRandom } from '@seatlog/runtime/testing';
+import { CONFIDENCE } from '@seatlog/view-contracts/noise';
 import { describe, expect, it } from 'vitest';
 import type { Run, Turn } from '../run-folder/attempt.ts';
 import { normal } from '../statistics/difference.ts';
@@ -6,38 +7,51 @@ import { type Ranking, rankValues } from '../statistics/rank-values.ts';
 import { syntheticList } from '../testing/synthetic-run.ts';
 import { nextRound, takeTurns } from './take-turns.ts';
 
-const TURN_MS = 2500;
-const FIRST_TEST_MS = 27_000;
+/** In ms. Stopping and starting a shop takes most of the time of its test. */
+const FAST = { test: 27_000, start: 15_000, turn: 2500 };
+const SLOW = { test: 58_000, start: 46_000, turn: 2000 };
 
-/** Standard deviations of the speed. A `neighbour` halves it for random stretches of 5 to 40 s. */
+/** Standard deviations of the speed. That of a `shop` lasts. A `neighbour` halves it for random stretches of 5 to 40 s. */
 interface Machine {
   readonly drift: number;
   readonly turn: number;
   readonly shop: number;
   readonly neighbour?: true;
+  readonly isSlow?: true;
 }
-const DRIFTING: Machine = { drift: 0.25, turn: 0.06, shop: 0.03 };
-/** A virtual machine whose host is busy. */
-const RESTLESS: Machine = { drift: 0.25, turn: 0.14, shop: 0 };
-const DISTURBED: Machine = { drift: 0.25, turn: 0.15, shop: 0.05, neighbour: true };
+const STEADY: Machine = { drift: 0, turn: 0, shop: 0 };
+const DRIFTING: Machine = { drift: 0.25, turn: 0.06, shop: 0.06 };
+/** Two slow cores, on which there is just enough time for a second shop. */
+const SMALL: Machine = { ...DRIFTING, turn: 0.1, isSlow: true };
+const DISTURBED: Machine = { ...DRIFTING, turn: 0.15, neighbour: true };
+
+type Result = Ranking & { readonly isOvertime: boolean };
 
 /** `speeds` has the true speed of each value. */
 async function compare(
   speeds: readonly number[],
   machine: Machine,
   random: SeededRandom,
-  firstSpeeds: number[] = [],
-): Promise<Ranking> {
-  const run = syntheticList({ partitions: speeds.map((_, index) => index + 1) }, () => ({ wasCpuFull: true }));
+  { firstSpeeds = [], forMs }: { firstSpeeds?: number[]; forMs?: number | undefined } = {},
+): Promise<Result> {
+  const list = syntheticList({ partitions: speeds.map((_, index) => index + 1) }, () => ({ wasCpuFull: true }));
+  const load = { ...list.plan.load!, ...(forMs && { compareForMs: forMs, overtimeMs: 0 }) };
+  const [run, times] = [{ ...list, plan: { ...list.plan, load } }, machine.isSlow ? SLOW : FAST];
   const noise = (deviation: number): number => Math.exp(deviation * normal(random));
-  const shops = new Map(run.plan.cells.map(({ cell }, index) => [cell, speeds[index]! * noise(machine.shop)]));
-  let [ms, drift, isShared, stretchEndMs] = [FIRST_TEST_MS * speeds.length, noise(machine.drift), false, 0];
+  const startShops = () =>
+    new Map(run.plan.cells.map(({ cell }, index) => [cell, speeds[index]! * noise(machine.shop)]));
+  let [ms, drift, isShared, stretchEndMs] = [times.test * speeds.length, noise(machine.drift), false, 0];
+  let shops = startShops();
   let turns: readonly Turn[] = [];
   await takeTurns(run, {
     elapsedMs: () => ms,
+    onWarmUp: () => undefined,
     onRound: (all) => (turns = all),
+    async replaceShops() {
+      [shops, ms] = [startShops(), ms + times.start * speeds.length];
+    },
     async takeTurn(cell) {
-      ms += TURN_MS;
+      ms += times.turn;
       drift = drift ** 0.95 * noise(machine.drift * Math.sqrt(1 - 0.95 ** 2));
       if (machine.neighbour && ms > stretchEndMs)
         [isShared, stretchEndMs] = [!isShared, ms + 5000 + random.below(35_000)];
@@ -45,52 +59,70 @@ async function compare(
       return { offeredPerSecond: 1500, ratePerSecond: rate, confirmedPerSecond: rate * noise(machine.turn / 2) };
     },
   });
-  expect(ms).toBeLessThanOrEqual(run.plan.load!.compareForMs!);
-  return rankValues({ ...run, turns })!;
+  expect(ms).toBeLessThanOrEqual(load.compareForMs! + load.overtimeMs!);
+  return { ...rankValues({ ...run, turns })!, isOvertime: ms > load.compareForMs! };
 }
 
-async function shareOf(answer: Ranking['answer'], speeds: readonly number[], machine: Machine): Promise<number> {
-  const [random, count] = [new SeededRandom(1), speeds.length > 2 ? 60 : 600];
-  let found = 0;
-  for (let index = 0; index < count; index += 1)
-    if ((await compare(speeds, machine, random)).answer === answer) found += 1;
-  return found / count;
+/** Returns the shares of many comparisons. `covered` is for those whose reported interval contains the true ratio. */
+async function sharesOf(speeds: readonly number[], machine: Machine, forMs?: number) {
+  const [random, count] = [new SeededRandom(1), speeds.length > 2 || forMs ? 60 : 300];
+  const counts = { better: 0, same: 0, undecided: 0, covered: 0, overtime: 0 };
+  for (let index = 0; index < count; index += 1) {
+    const { answer, shown, isOvertime } = await compare(speeds, machine, random, { forMs });
+    const ratio = speeds[shown.to.settings.partitions - 1]! / speeds[shown.from.settings.partitions - 1]!;
+    const [low, high] = shown.deciding.interval!;
+    counts[answer] += 1;
+    if (low <= ratio && ratio <= high) counts.covered += 1;
+    if (isOvertime) counts.overtime += 1;
+  }
+  return (name: keyof typeof counts): number => counts[name] / count;
 }
 
-describe('L20 values that take turns on a machine whose speed drifts by 25 %', () => {
+describe('L20 values that take turns in lucky and unlucky shops, on a machine whose speed drifts by 25 %', () => {
   it.each([
     [2, DRIFTING],
+    [2, SMALL],
     [2, DISTURBED],
-    [5, DRIFTING],
+    [5, SMALL],
     [5, DISTURBED],
   ])('have a false winner in at most 1 of 20 comparisons, with %d values on %j', async (length, machine) => {
-    const equal = Array.from({ length }, () => 1);
-    expect(await shareOf('better', equal, machine)).toBeLessThanOrEqual(0.05);
+    const share = await sharesOf(Array<number>(length).fill(1), machine);
+    expect(share('better')).toBeLessThanOrEqual(0.05);
+    expect(share('covered')).toBeGreaterThanOrEqual(CONFIDENCE);
   });
 
-  it('are mostly called the same if they are, and rarely if they differ by a quarter', async () => {
-    expect(await shareOf('same', [1, 1], DRIFTING)).toBeGreaterThan(0.7);
-    expect(await shareOf('same', [1, 1.25], DRIFTING)).toBeLessThanOrEqual(0.05);
+  it('rarely have a false winner even if their shops differ far more than the rule assumes', async () => {
+    expect((await sharesOf([1, 1], { ...SMALL, shop: 0.1 }))('better')).toBeLessThanOrEqual(0.05);
   });
 
-  it('are mostly called the same on a restless machine too, but not at the edge of the tolerance', async () => {
-    expect(await shareOf('same', [1, 1], RESTLESS)).toBeGreaterThan(0.7);
-    expect(await shareOf('same', [1, 1.2], RESTLESS)).toBeLessThanOrEqual(0.05);
+  it('rarely go into overtime if they are equal, and are called the same if they get enough time', async () => {
+    expect((await sharesOf([1, 1], SMALL))('overtime')).toBeLessThan(0.2);
+    expect((await sharesOf([1, 1], DRIFTING, 600_000))('same')).toBeGreaterThan(0.9);
+  });
+
+  it('are rarely called the same at the edge of the tolerance', async () => {
+    const share = await sharesOf([1, 1.2], DRIFTING);
+    expect(share('same')).toBeLessThanOrEqual(0.05);
+    expect(share('covered')).toBeGreaterThanOrEqual(CONFIDENCE);
   });
 
   it('are not judged by the first turns, in which one shop is still cold', async () => {
-    const ranking = await compare([1, 1], { drift: 0, turn: 0, shop: 0 }, new SeededRandom(1), [0.5, 1, 0.7, 1]);
-    expect(ranking).toMatchObject({ answer: 'same', rounds: 8 });
+    const ranking = await compare([1, 1], STEADY, new SeededRandom(1), { firstSpeeds: [0.5, 1, 0.7, 1] });
+    expect(ranking).toMatchObject({ answer: 'same', rounds: 5, shops: 1 });
   });
 
-  it('have no winner because one shop was slow for three rounds', async () => {
-    const firstSpeeds = [1, 1, 1, 1, 1, 0.7, 1, 0.7, 1, 0.7];
-    const ranking = await compare([1, 1], { drift: 0, turn: 0, shop: 0 }, new SeededRandom(1), firstSpeeds);
-    expect(ranking.answer).toBe('same');
+  it('have no winner because one shop was slow in all its turns', async () => {
+    const firstSpeeds = Array.from({ length: 14 }, (_, index) => (index % 2 === 0 ? 1 : 0.5));
+    expect(await compare([1, 1], STEADY, new SeededRandom(1), { firstSpeeds })).toMatchObject({
+      answer: 'undecided',
+      shops: 2,
+    });
   });
 
-  it('have a winner if the other one loses a third of its rate', async () => {
-    expect(await shareOf('better', [1, 2 / 3], DRIFTING)).toBeGreaterThan(0.9);
+  it.each([DRIFTING, SMALL])('have a winner if the other one loses a third of its rate, on %j', async (machine) => {
+    const share = await sharesOf([1, 2 / 3], machine);
+    expect(share('better')).toBeGreaterThan(0.9);
+    expect(share('covered')).toBeGreaterThanOrEqual(CONFIDENCE);
   });
 });
 

@@ -32,7 +32,7 @@ export interface Side {
   /** Only complete ones. */
   readonly attempts: readonly Attempt[];
   /** If there are any, they replace the attempts as samples. */
-  readonly turns?: readonly Turn[];
+  readonly turns?: readonly Turn[] | undefined;
   /** Whether simulated waiting sets its speeds, which a busy machine hardly changes. */
   readonly isSimulated?: boolean;
 }
@@ -71,8 +71,8 @@ export function isSaturated({ attempts, isSimulated }: Side): boolean {
   );
 }
 
-export const hasOnlyParts = ({ attempts, turns = [] }: Side): boolean =>
-  turns.length === 0 && attempts.length < MIN_SAMPLES;
+export const hasOnlyParts = ({ attempts, turns }: Side): boolean =>
+  turns === undefined && attempts.length < MIN_SAMPLES;
 
 /** Returns the figure for each part of each repeat. */
 export function measuredParts(side: Side, name: string): number[] {
@@ -96,9 +96,21 @@ export function changesBetween(from: Side, to: Side, names: readonly string[], d
     const [earlier, later] = [measured(from, name), measured(to, name)];
     const figure = { name, before: median(earlier), after: median(later) };
     if ([...earlier, ...later].every((value) => value === 0)) return { ...figure, answer: 'same', interval: [1, 1] };
+    if (from.turns && to.turns) return { ...figure, ...differenceOfTurns(name, from.turns, to.turns, ofFigures) };
     if (![from, to].some(hasOnlyParts)) return { ...figure, ...differenceOf(name, earlier, later, ofFigures) };
     const ofParts: Design = { ...ofFigures, samples: 'parts', isSequential: false };
     const { answer, interval } = differenceOf(name, measuredParts(from, name), measuredParts(to, name), ofParts);
     return { ...figure, answer, interval, ...(answer === 'undecided' && { countNeeded: MIN_SAMPLES }) };
   });
+}
+
+/** A turn without an accepted order has no times, so its round does not count for those. */
+function differenceOfTurns(name: string, from: readonly Turn[], to: readonly Turn[], design: Design): Difference {
+  const rounds = from.flatMap(({ shop, figures }, index) => {
+    const [before, after] = [figures[name], to[index]?.figures[name]];
+    return before === undefined || after === undefined ? [] : { shop, before, after };
+  });
+  const turnsByShop = [...Map.groupBy(rounds, ({ shop }) => shop).values()].map(({ length }) => length);
+  const [earlier, later] = [rounds.map(({ before }) => before), rounds.map(({ after }) => after)];
+  return differenceOf(name, earlier, later, { ...design, turnsByShop });
 }

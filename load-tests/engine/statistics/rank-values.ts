@@ -1,8 +1,8 @@
 /** Compares all values of a list, such as `--partitions 1,2,4`, with each other. Pure. */
-import { type Design, differs } from '@seatlog/view-contracts/noise';
+import { type Design, differs, excludesEquality, MIN_ROUNDS } from '@seatlog/view-contracts/noise';
 import type { PlannedCell } from '../plan/plan.ts';
 import { waitingFiguresOf } from '../plan/simulated-waiting.ts';
-import type { Run } from '../run-folder/attempt.ts';
+import type { Run, Turn } from '../run-folder/attempt.ts';
 import { type Change, changesBetween, COMPARED, isComplete, kindOf, measured, type Side } from './load-changes.ts';
 import { median } from './median.ts';
 
@@ -33,15 +33,18 @@ export interface Ranking {
   readonly open: Pair | undefined;
   /** The rounds of turns, or else of whole tests, that all values have finished. */
   readonly rounds: number;
+  /** The shops in which each value took those turns. */
+  readonly shops: number;
 }
 
 /** Returns null until every value has a result. */
-export function rankValues({ plan, attempts, turns = [] }: Omit<Run, 'capacities'>): Ranking | null {
+export function rankValues({ plan, attempts, turns: taken }: Omit<Run, 'capacities'>): Ranking | null {
+  const turns = taken && withoutUnfinishedShops(taken, plan.cells.length);
   const values = plan.cells.map(
     (planned): Value => ({
       ...planned,
       attempts: attempts.filter((attempt) => attempt.cell === planned.cell && isComplete(attempt)),
-      turns: turns.filter(({ cell }) => cell === planned.cell),
+      turns: turns?.filter(({ cell }) => cell === planned.cell),
       isSimulated: waitingFiguresOf(plan).length > 0,
     }),
   );
@@ -51,21 +54,27 @@ export function rankValues({ plan, attempts, turns = [] }: Omit<Run, 'capacities
     samples: 'turns',
     questions,
     isSequential: plan.load?.compareForMs !== undefined,
-    isLastLook: turns.at(-1)?.isLast,
   };
   const pairs = values.flatMap((from) => values.flatMap((to) => (to === from ? [] : (pairOf(from, to, design) ?? []))));
   const wins = pairs.filter(({ deciding }) => deciding.answer === 'better');
   const leaders = values.filter((value) => !wins.some(({ from }) => from === value));
-  const [open] = pairs
+  const undecided = pairs
     .filter(({ from, to, deciding }) => leaders.includes(from) && leaders.includes(to) && deciding.answer !== 'same')
     .sort((a, b) => (b.deciding.countNeeded ?? Infinity) - (a.deciding.countNeeded ?? Infinity));
+  const [open = undecided[0]] = undecided.filter(({ deciding }) => deciding.isAhead).sort(byClearest);
   const [win] = wins.filter(({ to }) => leaders.includes(to)).sort(byClearest);
-  const shown = win ?? open ?? pairs[0];
+  const shown = win ?? open ?? pairs.find(({ deciding }) => excludesEquality(deciding.interval)) ?? pairs[0];
   if (shown === undefined) return null;
   // Values can beat each other in a circle, each in another figure, which leaves no leader.
   const answer = win ? 'better' : open || leaders.length === 0 ? 'undecided' : 'same';
-  const rounds = Math.min(...values.map((value) => value.turns?.length || value.attempts.length));
-  return { answer, values, pairs, leaders, shown, open, rounds };
+  const rounds = Math.min(...values.map((value) => value.turns?.length ?? value.attempts.length));
+  return { answer, values, pairs, leaders, shown, open, rounds, shops: turns?.at(-1)?.shop ?? 1 };
+}
+
+/** Until fresh shops have taken enough turns, the answer is that of the earlier ones. */
+function withoutUnfinishedShops(turns: readonly Turn[], values: number): readonly Turn[] {
+  const earlier = turns.filter(({ shop }) => shop !== turns.at(-1)?.shop);
+  return earlier.length > 0 && turns.length - earlier.length < MIN_ROUNDS * values ? earlier : turns;
 }
 
 /** Compares any value with the one that the answer refers to, in the figure of the answer. */
@@ -81,7 +90,9 @@ function pairOf(from: Value, to: Value, design: Design): Pair | undefined {
   const changes = all.filter(({ name }) => main.includes(name));
   const deciding =
     all.find(differs) ??
+    changes.find(({ isAhead }) => isAhead) ??
     changes.find(({ answer }) => answer === 'undecided') ??
+    changes.find(({ interval }) => excludesEquality(interval)) ??
     changes.find(({ before }) => before > 0) ??
     changes[0];
   return deciding && { from, to, changes, deciding };
