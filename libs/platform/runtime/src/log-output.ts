@@ -25,7 +25,7 @@ export class LogOutput {
   #dropped = 0;
   /** The code of the latest failed write. */
   #failure = '';
-  #retry: NodeJS.Timeout | undefined;
+  #isRetryScheduled = false;
 
   constructor(output: WriteBytes, errorOutput: WriteBytes, format: FormatWarning) {
     this.#output = output;
@@ -70,8 +70,10 @@ export class LogOutput {
       while (this.#lines[0] !== undefined) this.#writeFirst(this.#lines[0]);
     } catch (error) {
       this.#failure = (error as NodeJS.ErrnoException).code ?? 'unknown error';
-      this.#retry ??= setTimeout(() => {
-        this.#retry = undefined;
+      if (this.#isRetryScheduled) return;
+      this.#isRetryScheduled = true;
+      setTimeout(() => {
+        this.#isRetryScheduled = false;
         this.#flush();
       }, RETRY_MS).unref();
     }
