@@ -1,6 +1,6 @@
 import { DefaultReporter, type TestModule, type TestSpecification } from 'vitest/node';
 
-const FILES_PER_LINE = 25;
+const MS_PER_LINE = 30_000;
 
 /**
  * Vitest's default reporter without the files that pass, for a run of all tests. Vitest's own `minimal` reporter would show
@@ -9,6 +9,7 @@ const FILES_PER_LINE = 25;
 export default class ProgressReporter extends DefaultReporter {
   #fileCount = 0;
   #endedCount = 0;
+  #printedAt = performance.now();
 
   override onTestRunStart(specifications: readonly TestSpecification[]): void {
     super.onTestRunStart(specifications);
@@ -19,7 +20,8 @@ export default class ProgressReporter extends DefaultReporter {
     super.onTestModuleEnd(testModule);
     this.#endedCount += 1;
     // In a terminal, Vitest shows the counts and the running files itself.
-    if (!this.isTTY && this.#endedCount % FILES_PER_LINE === 0) {
+    if (!this.isTTY && performance.now() - this.#printedAt >= MS_PER_LINE) {
+      this.#printedAt = performance.now();
       this.log(`${this.#endedCount} of ${this.#fileCount} test files have run`);
     }
   }

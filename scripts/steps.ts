@@ -52,7 +52,7 @@ export function toolStep(name: string, tool: string, parameters: readonly string
   return { name, run: () => capture(toolPath(tool), parameters) };
 }
 
-/** Runs one step per core at a time, and prints the output of each when it ends. Returns whether all have passed. */
+/** Runs one step per core at a time, and prints the output of those that fail. Returns whether all have passed. */
 export async function runSteps(steps: readonly Step[], { onlyFailures = false } = {}): Promise<boolean> {
   const waiting = steps.values();
   const failed: string[] = [];
@@ -63,7 +63,9 @@ export async function runSteps(steps: readonly Step[], { onlyFailures = false } 
       if (!hasPassed) failed.push(name);
       else if (onlyFailures) continue;
       const seconds = ((performance.now() - started) / 1000).toFixed(1);
-      process.stdout.write(`\n— ${name}\n${output}${name}: ${hasPassed ? 'passed' : 'failed'} (${seconds} s)\n`);
+      process.stdout.write(
+        hasPassed ? `${name}: passed (${seconds} s)\n` : `\n— ${name}\n${output}${name}: failed (${seconds} s)\n`,
+      );
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
