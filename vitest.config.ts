@@ -1,21 +1,43 @@
-import { availableParallelism } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { RestSequencer } from './scripts/rest-sequencer.ts';
 import { SlowFirstSequencer } from './scripts/slow-first-sequencer.ts';
-import { runsLongTests, sweepSizes, testPart } from './tests/long-run.ts';
+import { completedFiles, readResults } from './scripts/test-results.ts';
+import { isQuickRun, runsLongTests, sweepSizes, testPart } from './tests/long-run.ts';
 import { tagsOfNeeds } from './tests/needs.ts';
+import { CENTRAL_SYSTEM_TESTS, SLOW_UNIT_TESTS } from './tests/quick-tests.ts';
+
+/** A system test can run a whole shop and a browser. */
+const BYTES_PER_WORKER = 2e9;
+/** The workers share the connections of one PostgreSQL. */
+const MAX_WORKERS = 8;
+/** A container can have a lower limit than its machine. */
+const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+/** Some tests wait for servers, and the additional worker uses that time. */
+const maxWorkers = Math.min(availableParallelism() + 1, Math.ceil(memoryBytes / BYTES_PER_WORKER), MAX_WORKERS);
+
+const isRest = testPart === 'rest';
 
 const shared = {
-  exclude: ['**/node_modules/**', '**/dist/**'],
+  exclude: [
+    '**/node_modules/**',
+    '**/dist/**',
+    ...(isQuickRun ? SLOW_UNIT_TESTS : []),
+    ...(isRest ? completedFiles(readResults()) : []),
+  ],
+  maxWorkers,
   /** One PostgreSQL and one Redis per run, which start when the first test needs them. */
   globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts'],
   /** Files share the modules of a worker. Importing them per file takes two thirds of the CPU time of unit tests. */
   isolate: false,
   /**
-   * In `npm test`, Node.js loads the libraries itself. That is faster, but Vitest does not know who imports them then, which
-   * its watch mode and `--changed` need.
+   * In the npm scripts, Node.js loads the libraries itself. That is faster, but Vitest does not know who imports them then,
+   * which its watch mode and `--changed` need.
    */
-  server: { deps: { external: process.env['TEST_BUNDLES'] === 'true' ? [/\/libs\/.*(?<!\.test)\.ts$/] : [] } },
+  server: {
+    deps: { external: testPart || process.env['TEST_BUNDLES'] === 'true' ? [/\/libs\/.*(?<!\.test)\.ts$/] : [] },
+  },
   tags: [
     {
       name: 'long',
@@ -38,8 +60,6 @@ const shared = {
 /** `nx test` names the folder of its project. */
 const projectFolder = process.env['VITEST_FOLDER'];
 const unitFolders = projectFolder ? [projectFolder] : ['libs/*/*/src', 'apps/*/src', 'tests/repository', 'load-tests'];
-/** Some tests wait for servers, and the additional worker uses that time. */
-const unitWorkers = availableParallelism() + 1;
 const systemTimeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 /**
  * System tests that add network interfaces. Chromium aborts its requests whenever an address of the machine changes, so
@@ -52,7 +72,7 @@ export default defineConfig({
     // A run of all tests prints only what fails. A run of selected files also lists them, and shows what they log.
     silent: testPart ? 'passed-only' : false,
     reporters: [testPart ? './scripts/progress-reporter.ts' : 'default', './scripts/closing-line-reporter.ts'],
-    sequence: { sequencer: SlowFirstSequencer },
+    sequence: { sequencer: isRest ? RestSequencer : SlowFirstSequencer },
     projects: [
       {
         test: {
@@ -62,21 +82,19 @@ export default defineConfig({
           setupFiles: ['./tests/property-seed.ts'],
           testTimeout: 120_000,
           hookTimeout: 180_000,
-          maxWorkers: unitWorkers,
         },
       },
-      { test: { ...shared, ...systemTimeouts, name: 'network', include: networkTests, maxWorkers: unitWorkers } },
+      { test: { ...shared, ...systemTimeouts, name: 'network', include: isQuickRun ? [] : networkTests } },
       {
         // Tests of whole processes: other clients, injected faults, and the system from end to end.
         test: {
           ...shared,
           name: 'system',
-          include: ['tests/**/*.test.ts'],
+          include: isQuickRun ? [...CENTRAL_SYSTEM_TESTS] : ['tests/**/*.test.ts'],
           exclude: [...shared.exclude, 'tests/repository/**', ...networkTests],
           ...systemTimeouts,
-          // Three keep two CPUs busy. A fourth adds only idle shops, each of which takes a quarter of a CPU.
-          maxWorkers: 3,
-          sequence: { groupOrder: 1 },
+          // A quick run has no network tests to wait for.
+          sequence: { groupOrder: isQuickRun ? 0 : 1 },
         },
       },
     ],

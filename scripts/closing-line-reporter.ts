@@ -1,19 +1,13 @@
 // Ends the output with the failures, because CI may keep only the last lines, and with the counts, for tools.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
-import { testPart } from '../tests/long-run.ts';
+import { isQuickRun, testPart } from '../tests/long-run.ts';
 import { root } from './steps.ts';
-import { joinResults, ruleIdsIn, summarize, type TestResult } from './test-summary.ts';
-
-/** The results of the latest `npm test` that ran all files. */
-export const RESULTS_FILE: string = join(root, '.cache', 'test-results.json');
+import { readResults, RESULTS_FILE } from './test-results.ts';
+import { joinResults, ruleIdsIn, summarize, summarizeQuickRun, type TestResult } from './test-summary.ts';
 
 const MAX_MESSAGE_CHARACTERS = 1500;
-
-export function readResults(): TestResult[] {
-  return existsSync(RESULTS_FILE) ? (JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) as TestResult[]) : [];
-}
 
 /** Removes stack frames, because the message of a failed child process contains its whole error output. */
 function abbreviate(message = ''): string {
@@ -63,11 +57,14 @@ export default class ClosingLineReporter implements Reporter {
       ...unhandledErrors.map(({ message }, index) => failure('unhandled error', String(index + 1), message)),
     ]);
     if (testPart === 'first') writeFileSync(RESULTS_FILE, JSON.stringify(results));
-    const rules = testPart && {
+    const rules = {
       ids: ruleIdsIn(readFileSync(join(root, 'docs/reference/rules.md'), 'utf8')),
       excusesMachine: testPart === 'first',
     };
-    const { text, hasPassed } = summarize(results, rules);
+    const hasAllTests = testPart === 'first' || testPart === 'rest';
+    const { text, hasPassed } = isQuickRun
+      ? summarizeQuickRun(results)
+      : summarize(results, hasAllTests ? rules : undefined);
     if (!hasPassed) process.exitCode = 1;
     // Print after the summary of the default reporter, which writes it in the same tick.
     setImmediate(() => process.stdout.write(`\n${text}\n`));

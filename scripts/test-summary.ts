@@ -27,6 +27,9 @@ export interface Summary {
 }
 
 const MAX_NAMES_PER_REASON = 5;
+const LEFT_OUT =
+  'LEFT OUT to save time: most system tests, and the slow unit tests.\n' +
+  '  `npm run test:all` runs every test. After `npm test`, `npm run test:rest` runs only the remaining ones.';
 
 /** Returns the ids of the rules in the tables of rules.md. */
 export function ruleIdsIn(page: string): string[] {
@@ -53,6 +56,14 @@ export function summarize(results: readonly TestResult[], rules?: RuleCheck): Su
   const worthNaming = skipped.filter(({ remedy, isLong }) => remedy !== undefined || (rules !== undefined && !isLong));
   const counts = `${passed.length} passed, ${failures.length} failed, ${skipped.length} skipped`;
   return { text: [...describeSkipped(worthNaming), ...failures, counts].join('\n'), hasPassed: failures.length === 0 };
+}
+
+/** The tests that are left to a later run do not count as skipped. That run also checks the rules. */
+export function summarizeQuickRun(results: readonly TestResult[]): Summary {
+  const selected = results.filter(({ isLong, state }) => !isLong || state !== 'skipped');
+  const { text, hasPassed } = summarize(selected, { ids: [], excusesMachine: true });
+  const lines = text.split('\n');
+  return { text: lines.toSpliced(-1, 0, LEFT_OUT).join('\n'), hasPassed };
 }
 
 function untestedRules(results: readonly TestResult[], { ids, excusesMachine }: RuleCheck): string[] {

@@ -1,37 +1,32 @@
-// `npm test`: static checks, the build of the apps, and the tests. `npm run test:rest` then runs the tests that it left out.
+// `npm test`: static checks, the build of the apps, and the quick tests. `npm run test:rest` then runs all other tests.
 import { mkdtempDisposableSync, rmSync } from 'node:fs';
 import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { print, redisProgram } from '@seatlog/local-stack';
 import { findChromium } from '@seatlog/test-services/chromium';
-import { testPart } from '../tests/long-run.ts';
-import { readResults, recordFailure, RESULTS_FILE } from './closing-line-reporter.ts';
+import { isLongRun, testPart } from '../tests/long-run.ts';
+import { recordFailure } from './closing-line-reporter.ts';
 import { staticChecks } from './static-checks.ts';
 import { capture, runSteps, runTool, toolStep } from './steps.ts';
+import { readResults, RESULTS_FILE } from './test-results.ts';
 
 const isRest = testPart === 'rest';
-const selection = isRest ? restOfTests() : process.argv.slice(2);
+const selection = isRest ? [] : process.argv.slice(2);
 const isFirstPart = !isRest && selection.length === 0;
 if (isFirstPart) rmSync(RESULTS_FILE, { force: true });
-
-/** Names the files too, because Vitest would otherwise load every file to see its tags. */
-function restOfTests(): string[] {
-  const results = readResults();
-  if (results.length === 0) {
-    print('`npm run test:rest` completes a run of `npm test`, so run that first.');
-    process.exit(1);
-  }
-  return ['--tags-filter=long', ...new Set(results.filter(({ isLong }) => isLong).map(({ file }) => file))];
+if (isRest && readResults().length === 0) {
+  print('`npm run test:rest` completes a run of `npm test`. Run that first, or run both with `npm run test:all`.');
+  process.exit(1);
 }
+/** The quick tests need neither the tarballs nor a browser. */
+const isQuick = isFirstPart && !isLongRun;
 
 // Several tests need the tarballs of the libraries. They take them from this folder (tests/packaging/install.ts).
 using tarballs = mkdtempDisposableSync(join(tmpdir(), 'seatlog-tarballs-'));
-const builds = [
-  toolStep('build', 'nx', ['run-many', '--targets=build']),
-  { name: 'pack', run: () => capture(process.execPath, ['scripts/pack.ts', tarballs.path]) },
-];
+const build = toolStep('build', 'nx', ['run-many', '--targets=build']);
+const pack = { name: 'pack', run: () => capture(process.execPath, ['scripts/pack.ts', tarballs.path]) };
 const bundle = { name: 'bundle', run: () => capture(process.execPath, ['scripts/packaging/seatlog-package.ts']) };
-const built = runSteps(builds);
+const built = runSteps(isQuick ? [build] : [build, pack]);
 // Many tests start a Redis of their own, whatever TEST_SERVICES says. Without one, each would fail minutes later.
 const redis = await redisProgram(print).catch((error: unknown) =>
   print(error instanceof Error ? error.message : String(error)),
@@ -41,10 +36,10 @@ if (!(await built) || !redis || !(await runSteps([bundle]))) {
   process.exitCode = 1;
 } else {
   // Without a browser, the tests of the web pages are skipped, and the last lines of the run report it.
-  if (findChromium() === undefined) await runTool('playwright-core', ['install', '--no-shell', 'chromium']);
+  if (!isQuick && findChromium() === undefined) await runTool('playwright-core', ['install', '--no-shell', 'chromium']);
   const tests = runTool('vitest', ['run', ...selection], {
     ...(isFirstPart && { TEST_PART: 'first' }),
-    TEST_TARBALLS: tarballs.path,
+    ...(!isQuick && { TEST_TARBALLS: tarballs.path }),
     TEST_BUNDLES: 'true',
   });
   // The static checks inherit this priority, so they only use the CPU time that waiting tests leave.

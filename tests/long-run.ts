@@ -1,10 +1,13 @@
 /** Whether this is `npm run test:long`, which runs the sweeps in full. Other runs have a fixed sample of each. */
 export const isLongRun: boolean = process.env['LONG_TESTS'] === 'true';
 
-/** `first` in an `npm test` of all files, and `rest` in `npm run test:rest`, which adds the tests with the tag `long`. */
-export const testPart = process.env['TEST_PART'] as 'first' | 'rest' | undefined;
+/** `check` in `npm run check`, `first` in `npm test`, and `rest` in `npm run test:rest`. Unset if arguments select files. */
+export const testPart = process.env['TEST_PART'] as 'check' | 'first' | 'rest' | undefined;
 
 export const runsLongTests: boolean = isLongRun || testPart === 'rest';
+
+/** Whether this run has only the files that quick-tests.ts selects. */
+export const isQuickRun: boolean = testPart !== undefined && !runsLongTests;
 
 /** The options of a test or suite that `npm test` runs only if it is in the sample of its variations. */
 export const longUnless = (isInSample: boolean): { tags: string[] } => ({ tags: isInSample ? [] : ['long'] });

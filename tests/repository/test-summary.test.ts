@@ -1,6 +1,7 @@
 // The ids in this file belong to no real rule, because a title with a real one would count as its test.
 import { expect, it } from 'vitest';
-import { joinResults, summarize, type TestResult } from '../../scripts/test-summary.ts';
+import { completedFiles } from '../../scripts/test-results.ts';
+import { joinResults, summarize, summarizeQuickRun, type TestResult } from '../../scripts/test-summary.ts';
 
 const result = (name: string, state: TestResult['state'], more = {}): TestResult => ({
   id: name,
@@ -38,6 +39,25 @@ it('names a test that is switched off, unless the run is a selection', () => {
   const results = [result('A1: works', 'passed'), result('forgotten', 'skipped')];
   expect(summarize(results, rules).text).toContain('a.test.ts forgotten');
   expect(summarize(results).text).toBe('1 passed, 0 failed, 1 skipped');
+});
+
+it('tells the tests that a quick run leaves out from those that lack a program', () => {
+  const results = [result('quick', 'passed'), result('slow', 'skipped', { isLong: true }), withoutKcat];
+  const { text, hasPassed } = summarizeQuickRun(results);
+  expect(text).toMatch(
+    /^SKIPPED 1 test\. Install kcat.*\nLEFT OUT.*npm run test:all.*\n1 passed, 0 failed, 1 skipped$/s,
+  );
+  expect(hasPassed).toBe(true);
+  expect(summarizeQuickRun([...results, result('broken', 'failed')]).hasPassed).toBe(false);
+});
+
+it('leaves a file to the second run while it has a long test', () => {
+  const results = [
+    result('quick', 'passed'),
+    result('slow', 'skipped', { isLong: true }),
+    result('other', 'passed', { file: 'b.test.ts' }),
+  ];
+  expect(completedFiles(results)).toEqual(['b.test.ts']);
 });
 
 it('counts each test of two runs once, and keeps the failures of the first', () => {

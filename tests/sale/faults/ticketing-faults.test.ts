@@ -157,7 +157,7 @@ describe('F65: the worker is killed', () => {
   );
 });
 
-describe('F66: two relays at the same time', { tags: 'long' }, () => {
+describe('F66: two relays at the same time', () => {
   it(
     'one is killed between publishing and deleting: events are duplicated, applied once, and in order per seat',
     TEST_OPTIONS,
