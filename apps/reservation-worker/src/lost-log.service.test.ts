@@ -23,6 +23,8 @@ import { GroupOffsetsService } from './group-offsets.service.ts';
 import { LostLogService } from './lost-log.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
+/** Only a full read notices that the topic is a new one. */
+const FULL_READ_INTERVAL_MS = 1000;
 const topic = reservationEvents.name;
 const configuration = { CONSUMER_GROUP: 'db-writer', PARTITION_KEY: 'seat' } as const;
 const logger = createLogger({ service: 'test', level: 'silent' });
@@ -38,7 +40,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   const client = resources.use(createClient(cluster.clientOptions));
   const [positions, orders] = [new PositionRepository(database), new OrderRepository(database)];
   const options = { ...workersOf('db-writer'), topic: reservationEvents, onDeleted: 'stop' } as const;
-  const watch = new RestoreWatch(positions, client, []);
+  const watch = new RestoreWatch(positions, client, [], FULL_READ_INTERVAL_MS);
   const position = new StoredPosition(positions, watch, client, logger, { ...options, replay: async () => {} });
   const progress = new GroupOffsetsService(client, configuration);
   const sync = new SeatLockSyncService(seatLock, new CatalogueRepository(database), logger);

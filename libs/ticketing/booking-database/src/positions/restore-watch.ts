@@ -33,6 +33,7 @@ export interface Verdict {
 export class RestoreWatch {
   readonly #positions: PositionRepository;
   readonly #client: KafkaClient;
+  readonly #fullReadIntervalMs: number;
   readonly #published: PublishedRecords;
   readonly #groups = new Map<string, GroupOffsets>();
   #evidence: Evidence = { publishedAt: null, logs: new Map() };
@@ -43,9 +44,15 @@ export class RestoreWatch {
   #areBrokersUnavailable = false;
 
   /** `consumers` are those whose groups this process knows, and may describe. */
-  constructor(positions: PositionRepository, client: KafkaClient, consumers: readonly ConsumerIdentity[]) {
+  constructor(
+    positions: PositionRepository,
+    client: KafkaClient,
+    consumers: readonly ConsumerIdentity[],
+    fullReadIntervalMs: number = FULL_READ_INTERVAL_MS,
+  ) {
     this.#positions = positions;
     this.#client = client;
+    this.#fullReadIntervalMs = fullReadIntervalMs;
     this.#published = new PublishedRecords(client.admin());
     for (const consumer of consumers) this.add(consumer);
   }
@@ -139,7 +146,7 @@ export class RestoreWatch {
   }
 
   async #read({ publishedUntil }: StoredRecovery, startedAt: number): Promise<void> {
-    const isFull = startedAt - this.#fullyReadAt >= FULL_READ_INTERVAL_MS;
+    const isFull = startedAt - this.#fullyReadAt >= this.#fullReadIntervalMs;
     const readLog = async ([name, group]: readonly [string, GroupOffsets]): Promise<void> => {
       const known = this.#evidence.logs.get(name);
       const log: TopicLog = await (isFull || known === undefined ? group.readLog() : group.updateLog(known));
