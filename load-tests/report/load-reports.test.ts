@@ -55,6 +55,7 @@ it.each<[Partial<Attempt>, number, RegExp]>([
   ],
   [{ failures, bottleneck, figures: { failedBuyers: 5000 } }, 0, /^5,000 of 10,000 buyers .* full\. Orders waited/],
   [{ ...refusing(15_000), bottleneck }, 0, /cost most of the accepted rate\. .*capacity, use about `--rate 400`/],
+  [{ ...refusing(15_000), wasCpuFull: false, bottleneck: { type: 'gate', cause: 'gate', text: '' } }, 0, /--rate 400/],
   [{ ...refusing(2000), bottleneck }, 0, /^(?!.*capacity)/s],
   [{ ...refusing(15_000), bottleneck: { type: 'provider', text: '' } }, 0, /^(?!.*capacity)/s],
   [{ fault: { ...fault, noEffect: 'why' } }, 2, /^The test is inconclusive/],

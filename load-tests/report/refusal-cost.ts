@@ -9,8 +9,8 @@ const REFUSAL_COST = 0.2;
 function hiddenCapacity(attempt: Attempt): number {
   const { counts, bottleneck, wasCpuFull, rehearsal, steps, fault } = attempt;
   // If a slow service causes the refusals, fewer buyers would not raise the rate.
-  const isCpuBound =
-    bottleneck?.type === 'cpu' || (wasCpuFull && ['generator', 'gate'].includes(bottleneck?.type ?? ''));
+  const { type, cause } = bottleneck ?? {};
+  const isCpuBound = type === 'cpu' || cause === 'gate' || (type === 'generator' && wasCpuFull);
   if (!isCpuBound || rehearsal || steps || fault || counts.acked === 0) return 0;
   const displaced = REFUSAL_COST * (counts.refused['OVERLOADED'] ?? 0);
   return displaced > counts.acked ? loadReaders.ratePerSecond(attempt) * (1 + displaced / counts.acked) : 0;
