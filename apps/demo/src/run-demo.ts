@@ -32,6 +32,8 @@ export interface DemoOptions {
   /** Default: PRODUCER_ACKS, or all. */
   readonly acks?: SaleSettings['acks'];
   readonly key?: SaleSettings['key'];
+  /** Default: WAITING_ROOM_PACE, or automatic. */
+  readonly pace?: number | undefined;
   readonly simulated: Simulated;
   /** Settings of reservation-events. Default: as the topic has them. */
   readonly minIsr?: number | undefined;

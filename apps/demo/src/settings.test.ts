@@ -38,3 +38,7 @@ it("passes on Stripe's keys only with --stripe, which needs all of them", () => 
 it('reads a quoted secret as the services do, because the demo prints it in its links', () => {
   expect(demoSettings({}, { DOOR_SECRET: ' "a-secret" ' }).settings).toEqual({ DOOR_SECRET: 'a-secret' });
 });
+
+it('--pace sets the pace of every queue', () => {
+  expect(demoSettings({ pace: 120 }, { WAITING_ROOM_PACE: '50' }).settings).toEqual({ WAITING_ROOM_PACE: '120' });
+});

@@ -14,6 +14,7 @@ const STRIPE_VARIABLES = ['STRIPE_SECRET_KEY', 'STRIPE_PUBLISHABLE_KEY', 'STRIPE
 export interface SettingFlags {
   readonly acks?: string | undefined;
   readonly key?: string | undefined;
+  readonly pace?: number | undefined;
   readonly providerLimit?: number | undefined;
   /** Ids of the events of `--event`. */
   readonly eventIds?: readonly string[];
@@ -54,6 +55,7 @@ export function demoSettings(flags: SettingFlags, environment: NodeJS.ProcessEnv
   ignore(variables.ignored, 'the demo chooses its addresses, names, files and broker configs itself.');
   override('PRODUCER_ACKS', '--acks', flags.acks);
   override('PAYMENT_RATE_LIMIT', '--provider-limit', flags.providerLimit?.toString());
+  override('WAITING_ROOM_PACE', '--pace', flags.pace?.toString());
   override('FEATURED_EVENTS', '--event', flags.eventIds?.join(',') || undefined);
   // The demo applies this flag after the start, as the control room does.
   if (flags.key !== undefined) ignore(['PARTITION_KEY'], '--key takes precedence.');
