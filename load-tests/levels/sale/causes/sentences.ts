@@ -348,6 +348,7 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
       'gate',
       'waiting-room',
       `the waiting room, in which ${formatPercent(buyers.queued / buyers.offered)} of the buyers waited`,
+      'A rehearsal with `--fans` and `--pace find` says how many buyers it can admit.',
     ),
 };
 
