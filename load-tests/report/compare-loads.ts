@@ -36,6 +36,7 @@ const OF_THE_BUYERS = new Set([
   'seconds',
   'stages',
   'find-limit',
+  'pace find',
   'profile',
   'mix',
   'think',
@@ -129,6 +130,7 @@ function settingsOf({ plan }: Run, [attempt]: readonly Attempt[]): Record<string
       'replica-distance': attempt.shop.simulated.replicaDistanceMs,
     }),
     ...{ target: target ?? 'a temporary shop', event: event ?? 'generated', stages: stages?.join() ?? 'none' },
+    'pace find': plan.load?.findsPace ? 'on' : 'off',
     'find-limit': findsLimit ? 'on' : 'off',
     machine: `${plural(cores, 'core')} (${cpu}) with Node.js ${node}`,
   };

@@ -24,7 +24,7 @@ const EXAMPLES = {
 };
 
 export const flagsOf = ({ dimensions }: Plan, { settings }: PlannedCell): string =>
-  dimensions.map(({ name }) => `--${name} ${settings[name]}`).join(' ');
+  dimensions.map(({ name }) => `--${name === 'queue-pace' ? 'pace' : name} ${settings[name]}`).join(' ');
 
 const namesOf = (plan: Plan, values: readonly PlannedCell[]): string =>
   listOf(

@@ -21,6 +21,8 @@ import {
   tableSection,
   unbrokenUnits,
 } from './markup.ts';
+import { paceStepTable } from './pace-answer.ts';
+import { paceChart } from './pace-chart.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
 import { fanStepTable } from './rehearsal-answer.ts';
 import { stageSection } from './stage-charts.ts';
@@ -70,6 +72,13 @@ export function loadSections(load: LoadPlan, summary: RunSummary, attempt: Attem
   const ofRepeats = 'The report shows the repeat with the worst result, and among equals the one with the median p99.';
   const ofFailures = 'Each retry counts. A seat that is taken or a declined card is not a failure.';
   return [
+    paceChart(attempt),
+    tableSection(
+      'Steps of the pace',
+      'After a step that was too high, the shop had a rest.',
+      paceStepTable(attempt),
+      'reasons',
+    ),
     tableSection('Repeats', ofRepeats, attemptTable(load, summary)),
     tableSection('Failed requests', ofFailures, failureTable(attempt), 'reasons'),
     attempt.rehearsal && attempt.stages?.[0] && stageSection(attempt.stages),

@@ -1,12 +1,13 @@
 /** The first two lines of the report of a load test: what happened, and why. */
 import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
 import type { Attempt, Failure, Run } from '../engine/run-folder/attempt.ts';
-import type { Rehearsal } from '../engine/run-folder/rehearsal.ts';
+import type { FoundPace, Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import { allTakenText } from '../engine/statistics/numbers.ts';
 import { faultLabel, saleLabel, formatMs, formatNumber, formatPercent, formatValue, listOf, plural } from './labels.ts';
 import { refusalCostSentence } from './refusal-cost.ts';
+import { foundPaceHeadline } from './pace-answer.ts';
 import { fanTroubles, raceSentence, saleSentences } from './rehearsal-answer.ts';
 import type { Headline } from './sentences.ts';
 
@@ -182,6 +183,7 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
   const explainedChecks = counts.acked === 0 && trouble !== undefined ? 1 : 0;
   if (isInterrupted || failedChecks(attempt).length > explainedChecks) return null;
   const missed = judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
+  if (rehearsal.foundPace && counts.acked > 0) return searchHeadline(load, attempt, rehearsal.foundPace, trouble);
   const problem = trouble ?? (missed && `A threshold was missed: ${thresholdText(missed)}.`);
   if (problem === undefined && fault?.noEffect !== undefined) return null;
   const [sale = '', end = ''] = saleSentences(attempt, rehearsal);
@@ -195,6 +197,14 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
     };
   const detail = join(end, cause, 'No fan saw an error, no order was lost, and no seat was sold twice.');
   return { type: rehearsal.pace?.setBy === 'generator' || race ? 'unknown' : 'clean', text: sale, detail };
+}
+
+/** A search for the pace causes trouble on purpose, so only the user's own thresholds come before its answer. */
+function searchHeadline(load: LoadPlan, attempt: Attempt, found: FoundPace, trouble: string | undefined): Headline {
+  const { type, text, detail } = foundPaceHeadline(attempt, found);
+  const missed = judgeThresholds(load.thresholds, attempt).find(({ held, isDefault }) => !held && !isDefault);
+  if (missed === undefined) return { type, text, detail: join(trouble ? `During the search, ${trouble}` : '', detail) };
+  return { type: 'unexpected', text: `A threshold was missed: ${thresholdText(missed)}.`, detail: join(text, detail) };
 }
 
 /** Fans who had trouble were not served as fast as they came, so that sentence is left out. */

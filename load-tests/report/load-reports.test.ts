@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { FAN_THRESHOLDS } from '../engine/plan/load-plan.ts';
 import { defaultSettings } from '../engine/plan/settings.ts';
 import { type Attempt, emptyMeasurement, type Run } from '../engine/run-folder/attempt.ts';
+import type { FoundPace } from '../engine/run-folder/rehearsal.ts';
 import { exitCodeOf } from '../engine/runner/exit-code.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { outcome, syntheticList, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
@@ -142,6 +143,21 @@ it.each<[Partial<Attempt>, RegExp]>([
 ])('L8 a rehearsal begins with what its fans found: %#', (attempt, expected) => {
   const { type, text, detail } = headline(summarizeRun(loadTest(attempt)));
   expect(`${type}: ${text} ${detail}`).toMatch(expected);
+});
+
+const larger = { fans: 9, seats: 18, command: 'seatlog load --fans 9' };
+
+it.each<[Partial<FoundPace>, RegExp]>([
+  [{}, /^✓ Set the pace to 90 buyers.*At 115 per second, requests waited for the API.*WAITING_ROOM_PACE=90/s],
+  [{ limit: 'workers' }, /^✓ Set the pace to 90 buyers.*the workers were the limit/s],
+  [{ limit: 'seats', isLowerBound: true, larger }, /^! .*at least 90 buyers.*seats ran out.*load --fans 9/s],
+  [{ pace: null, limit: 'fans', larger }, /^✗ This sale was too small.*load --fans 9/s],
+])('a search for the pace begins with its answer: %j', (found, expected) => {
+  const attempt = fans({});
+  const steps = [{ pace: 115, seconds: 9, enteredPerSecond: 99, outcome: 'too-high', reason: 'brake' }] as const;
+  const foundPace: FoundPace = { pace: 90, heldPerSecond: 100, limit: 'shop', isLowerBound: false, steps, ...found };
+  const run = loadTest({ ...attempt, rehearsal: { ...attempt.rehearsal!, foundPace } });
+  expect(terminalReport(summarizeRun(run))).toMatch(expected);
 });
 
 it('the terminal and cells.jsonl have the same rate for a shop that sold for longer than planned', () => {

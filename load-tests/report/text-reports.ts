@@ -7,6 +7,7 @@ import { fanTable } from './fan-chart.ts';
 import { plural, simulatedIn } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';
 import { attemptTable, listNotes, roundTable } from './load-values.ts';
+import { paceStepTable } from './pace-answer.ts';
 import { fanStepTable } from './rehearsal-answer.ts';
 import {
   caveats,
@@ -86,6 +87,7 @@ function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; re
     attemptTable(load, summary),
     failureTable(attempt),
     stepTable(attempt),
+    paceStepTable(attempt),
     cpu,
   ];
   return { tables, notes: loadNotes(summary, attempt) };

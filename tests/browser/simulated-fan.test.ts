@@ -31,6 +31,7 @@ beforeAll(async () => {
     hall('slow', 2),
     hall('club', 6),
     hall('faulty', 20),
+    hall('paced', 20),
   ];
   const appEnvironment = { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: String(THRESHOLD), SEND_MAIL: 'true' };
   stack = await SaleStack.start({ seatMap: true, durable: false, events, appEnvironment });
@@ -153,6 +154,22 @@ describe('a rehearsal', () => {
       figures: { errorFans: 0, firstScreenP99Ms: time, payToTicketP99Ms: time, mailP99Ms: time },
     });
     expect(readFileSync(result.report, 'utf8')).toContain('aria-label="Where the fans were"');
+  });
+
+  it('ends a search for the pace when the seats run out, and restores the setting of the event', async () => {
+    const { bookingApiUrl, operatorSecret } = stack.endpoints;
+    const url = `${bookingApiUrl}/events/paced/admission`;
+    const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
+    await fetch(url, { method: 'POST', headers, body: JSON.stringify({ pace: 7 }) });
+    vi.stubEnv('OPERATOR_SECRET', operatorSecret);
+    // Abandoned baskets keep the hall from selling out, so the other fans wait until they are sent home.
+    const result = await rehearse('--event paced --fans 20 --pace find --seed 1 --mix pairs=1,best=1,leaving=0.5');
+    expect(result).toMatchObject({
+      figures: { failedBuyers: 0 },
+      rehearsal: { foundPace: { limit: 'seats', larger: { command: expect.stringContaining('--pace find') } } },
+    });
+    expect(readFileSync(result.report, 'utf8')).toContain('aria-label="The pace of the queue"');
+    expect(await (await fetch(url, { headers })).json()).toMatchObject({ pace: 7, maxPace: null });
   });
 
   it('fails behind a proxy that delays the files', async () => {

@@ -35,6 +35,7 @@ Send buyers to a shop, check the sale, and say where the time went.
 
 Buyers:
   --fans <n> --seats <n>     rehearse a whole sale, with pages and a queue
+  --pace <n|find>            fans that the queue admits per second, or find out
   --rate <n>                 or only send orders: buyers per second
   --seconds <n>              the time within which they arrive
   --crowd                    a spike: each buyer has a connection of their own
@@ -51,8 +52,7 @@ A temporary shop, in which a list such as 1,2,4 compares its values:
   --fault <name>             a failure during the sale, such as kill-worker@5s
 
 A running shop:
-  --target <url>             its address
-  --event <id>               one of its test events
+  --target <url> --event <id>  its address, and one of its test events
 
 Examples:
   seatlog load --fans 3000 --seconds 10 --seats 5000

@@ -66,6 +66,8 @@ export interface LoadPlan {
   readonly startAt?: number | undefined;
   /** The settings `rate` and `seconds` are then those of the first step. */
   readonly findsLimit?: boolean | undefined;
+  /** Whether the rehearsal searches for the pace of the queue, and ends when it has found it. */
+  readonly findsPace?: boolean | undefined;
   /** A list goes on until it can answer, but at most this long. Without it, the list has exactly its repeats. */
   readonly compareForMs?: number | undefined;
   /** The further time that a list gets while a value is about to win, and must do so again in a fresh shop. */

@@ -194,6 +194,11 @@ export const settingDefinitions = {
     'mean time from the basket to the payment in the profile page, and from the seat map for fans, in ms',
     time('ms', 2000, 0, 180_000),
   ),
+  'queue-pace': setting(
+    TICKETING,
+    'buyers per second that the queue admits; with 0, the shop decides',
+    integer(0, 0, 100_000),
+  ),
   seats: setting(TICKETING, 'seats on sale; with 0, the profile decides', integer(0, 0, 200_000)),
   mix: setting(
     TICKETING,

@@ -6,7 +6,7 @@ import type { Fingerprint } from '../machine/fingerprint.ts';
 import type { Plan, PlannedAttempt } from '../plan/plan.ts';
 import type { Threshold } from '../plan/load-plan.ts';
 import type { Verdict } from '../verdict.ts';
-import type { FanCounts, Rehearsal } from './rehearsal.ts';
+import type { AdmissionPoint, FanCounts, Rehearsal } from './rehearsal.ts';
 
 /** Records or orders of the measurement, without the warm-up. */
 export interface Counts {
@@ -44,6 +44,8 @@ export interface SeriesPoint {
   readonly verdict?: LiveVerdict | undefined;
   /** Only in a rehearsal: all fans so far, at the end of this second. */
   readonly fans?: FanCounts | undefined;
+  /** Only while the event has a queue. */
+  readonly admission?: AdmissionPoint | undefined;
   /** Size of the smallest ISR. */
   readonly isr: number | null;
 }

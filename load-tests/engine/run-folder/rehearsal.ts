@@ -20,12 +20,52 @@ export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail'] as const
 /** The names of the figures that only a rehearsal has. A time is missing if no fan got that far. */
 export const FAN_FIGURES = [
   ...[...Object.keys(FAN_STEPS), ...FAN_WAITS].flatMap((name) => [`${name}P50Ms`, `${name}P99Ms`]),
-  ...['allTakenMs', 'admittedFans'],
+  ...['allTakenMs', 'admittedFans', 'foundPace'],
   ...['soldOutMs', 'lastTicketMs', 'lastSeatsMs', 'pacePerSecond', 'errorFans', 'earlyFans', 'unsentMails'],
 ];
 
 /** How many fans are in each state. */
 export type FanCounts = Readonly<Record<FanState, number>>;
+
+/** What the fans did in one second. */
+export interface FanActivity {
+  /** Fans who went from the queue to the shop. */
+  readonly entries: number;
+  /** The steps that fans finished, those of them that did not seem instant, and those that exceeded their `maxMs`. */
+  readonly steps: number;
+  readonly delayedSteps: number;
+  readonly slowSteps: number;
+}
+
+/** One second of a queue, from the metrics of the shop. */
+export interface AdmissionPoint {
+  /** The buyers per second that the queue may admit, and the name of what limits them. */
+  readonly pace: number;
+  readonly limit: string | null;
+  readonly admittedPerSecond: number;
+}
+
+type QueueLimit = 'workers' | 'provider' | 'shoppers' | 'operator';
+
+/** One step of `--pace find`. It is `limited` if the queue stayed below the pace without any fan feeling it. */
+export type PaceStep = { readonly pace: number; readonly seconds: number; readonly enteredPerSecond: number } & (
+  | { readonly outcome: 'held'; readonly reason: null }
+  | { readonly outcome: 'too-high'; readonly reason: 'errors' | 'slow' | 'brake' }
+  | { readonly outcome: 'limited'; readonly reason: QueueLimit }
+);
+
+export interface FoundPace {
+  /** The value for `WAITING_ROOM_PACE`, which is `heldPerSecond` less a margin. Null if no step held. */
+  readonly pace: number | null;
+  readonly heldPerSecond: number;
+  /** What ended the search. `shop` means that a step was too high. */
+  readonly limit: 'shop' | 'fans' | 'seats' | QueueLimit;
+  /** Whether the search ended before it had reached what the shop can take. */
+  readonly isLowerBound: boolean;
+  readonly steps: readonly PaceStep[];
+  /** The sale to rehearse next, if the fans or the seats ran out. */
+  readonly larger?: { readonly fans: number; readonly seats: number; readonly command: string } | undefined;
+}
 
 export interface StepErrors {
   readonly step: FanStep;
@@ -48,4 +88,6 @@ export interface Rehearsal {
   /** A clause with the most frequent reason for which fans gave up. */
   readonly gaveUpBecause: string | null;
   readonly pace?: Pace;
+  /** Only with `--pace find`. */
+  readonly foundPace?: FoundPace | undefined;
 }

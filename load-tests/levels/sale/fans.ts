@@ -5,6 +5,7 @@ import {
   Fan,
   type FanState,
   type FanStep,
+  type FanWait,
   type ListedRow,
   type NoResponse,
   SeatMap,
@@ -13,16 +14,19 @@ import {
   wishOf,
 } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
-import type { Rehearsal } from '../../engine/run-folder/rehearsal.ts';
+import { FAN_STEPS, type FanActivity, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
 import { partsOf } from '../../engine/statistics/parts.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { explain, reasonOf } from './failures.ts';
-import { NO_VISITS, runVisit, type ShoppersOptions } from './shoppers.ts';
+import { countVisit, NO_VISITS, type ShoppersOptions } from './shoppers.ts';
 import type { Tally } from './tally.ts';
 
 /** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
 const STEADY = { from: 0.1, to: 0.9 };
 const LAST_SEATS_SHARE = 0.05;
+/** A step seems instant within this share of the time that it may take. */
+const INSTANT_SHARE = 0.05;
+const NO_ACTIVITY: FanActivity = { entries: 0, steps: 0, delayedSteps: 0, slowSteps: 0 };
 
 export interface FansOptions extends ShoppersOptions {
   readonly site: Site;
@@ -61,6 +65,10 @@ export class Fans {
   readonly #untaken: Set<string>;
   #allTakenMs: number | undefined;
   #boughtSeats = 0;
+  #activity = { ...NO_ACTIVITY };
+  /** Ends the pause of each fan who waits. */
+  readonly #sleepers = new Set<(goesOn: boolean) => void>();
+  #isDismissed = false;
 
   constructor(options: FansOptions) {
     const { api, eventId, seed, saleStartsAt = 0 } = options;
@@ -78,6 +86,7 @@ export class Fans {
     const failedSteps: FanStep[] = [];
     let state: FanState = 'waiting';
     let wasUnanswered = false;
+    let wasDismissed = false;
     this.counts.waiting += 1;
     if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
     const wish = wishOf(habits, this.#wishes);
@@ -88,7 +97,12 @@ export class Fans {
       wish: { ...wish, thinkMs: (wish.thinkMs + habits.thinkMs) / 2 },
       random: this.#random,
       seatMap: this.#seatMap,
-      pause: this.#pause,
+      pause: async (ms) => {
+        if (state !== 'waiting') return this.#pause(ms);
+        const goesOn = await this.#pauseInQueue(ms);
+        wasDismissed = this.#isDismissed;
+        return goesOn;
+      },
       journal: { write: (entry) => void journal.push(entry) },
       onTime: (name, ms) => this.#record(name, name === 'firstScreen' ? ms + lateMs : ms),
       onAbandoned: ({ seats, heldUntil, now }) => {
@@ -106,9 +120,24 @@ export class Fans {
         this.counts[(state = next)] += 1;
       },
     });
-    const end = await runVisit(fan, this.figures);
+    const end = await fan.run();
+    if (wasDismissed && end.type === 'failed') return countVisit(fan, { type: 'left' }, this.figures);
+    countVisit(fan, end, this.figures);
     if (end.type === 'failed' && wasUnanswered) tally.count('noResponseBuyers');
     this.#countEnd(end);
+  }
+
+  /** Sends the waiting fans home. Those in the shop finish, so that no order or basket is left half done. */
+  dismiss(): void {
+    this.#isDismissed = true;
+    for (const wake of this.#sleepers) wake(false);
+  }
+
+  /** Returns what has happened since the previous call. */
+  takeActivity(): FanActivity {
+    const activity = this.#activity;
+    this.#activity = { ...NO_ACTIVITY };
+    return activity;
   }
 
   /** Only the shop's seat list shows whether the hall is sold out, because others may have bought seats too. */
@@ -138,9 +167,25 @@ export class Fans {
   readonly #pause = (ms: number): Promise<boolean> =>
     new Promise((resolve) => setTimeout(() => resolve(!this.#options.isCalledOff()), Math.ceil(ms)));
 
-  #record(name: string, ms: number): void {
+  async #pauseInQueue(ms: number): Promise<boolean> {
+    if (this.#isDismissed) return false;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    this.#sleepers.add(resolve);
+    void this.#pause(ms).then(resolve);
+    const goesOn = await promise;
+    this.#sleepers.delete(resolve);
+    return goesOn;
+  }
+
+  #record(name: FanStep | FanWait, ms: number): void {
     if (!this.#times.has(name)) this.#times.set(name, []);
     this.#times.get(name)?.push(ms);
+    if (name === 'turn') this.#activity.entries += 1;
+    if (!(name in FAN_STEPS)) return;
+    const { maxMs } = FAN_STEPS[name as FanStep];
+    this.#activity.steps += 1;
+    if (ms > INSTANT_SHARE * maxMs) this.#activity.delayedSteps += 1;
+    if (ms > maxMs) this.#activity.slowSteps += 1;
   }
 
   #take(seatIds: readonly string[], ms = performance.now() - this.#opensAt): void {

@@ -14,6 +14,7 @@ function createMethods(emit: GeneratorPorts['emit']) {
     },
     offer: (...load: Parameters<Generator['offer']>) => generator.offer(...load),
     stop: () => generator.stop(),
+    dismiss: () => generator.dismiss(),
     journal: () => generator.journal,
   };
 }

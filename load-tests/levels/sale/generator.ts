@@ -10,6 +10,7 @@ import { type Arrival, OpenArrivals } from '../../engine/generator/open-arrivals
 import { crowdConnectionLimit } from '../../engine/machine/network-limits.ts';
 import type { Shard } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
+import type { FanActivity } from '../../engine/run-folder/rehearsal.ts';
 import { allTakenText } from '../../engine/statistics/numbers.ts';
 import { parseApiName, parseSteps } from './causes/order-stages.ts';
 import type { OrderTimes } from './confirmations.ts';
@@ -73,7 +74,7 @@ export interface AcceptedOrder extends OrderTimes {
 
 /** Only emitted during the measurement. */
 export type GeneratorEvent =
-  | { readonly type: 'second'; readonly point: TallySecond }
+  | { readonly type: 'second'; readonly point: TallySecond; readonly activity?: FanActivity | undefined }
   | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'orders'; readonly orders: readonly AcceptedOrder[] };
 
@@ -112,6 +113,8 @@ interface Buyers {
   readonly connection: 'visit' | 'request' | 'browser';
   /** Adds to the figures of each second. */
   second?(): Pick<TallySecond, 'fans'>;
+  activity?(): FanActivity;
+  dismiss?(): void;
   result?(): BuyersResult | Promise<BuyersResult>;
 }
 
@@ -129,6 +132,8 @@ export class Generator {
   readonly #stopped = Promise.withResolvers<void>();
   #stoppedAt: number | null = null;
   #arrivals: OpenArrivals | null = null;
+  #buyers: Buyers | null = null;
+  #dismissedAt: number | null = null;
   #tally = new Tally();
   #times: OrderTimes[] = [];
   #orders: AcceptedOrder[] = [];
@@ -174,6 +179,13 @@ export class Generator {
     this.#ports.timers.schedule(STOP_GRACE_MS, this.#stopped.resolve);
   }
 
+  /** Ends a rehearsal in good order: no more fans arrive, and those who wait go home. */
+  dismiss(): void {
+    this.#dismissedAt ??= this.#ports.now();
+    this.#arrivals?.stop();
+    this.#buyers?.dismiss?.();
+  }
+
   /** Resolves when all requests have ended. Only fans wait for `saleStartsAt`. */
   async offer(phase: Phase, rate: number, plannedSeconds: number, saleStartsAt?: number): Promise<LoadResult> {
     const { clock, timers, now } = this.#ports;
@@ -205,7 +217,7 @@ export class Generator {
       },
     });
     const [beganAt, firstSecond] = [now(), this.#reportedSeconds + 1];
-    [this.#arrivals, this.#times] = [arrivals, []];
+    [this.#arrivals, this.#buyers, this.#times] = [arrivals, buyers, []];
     this.#lastArrivalAt = beganAt + plannedSeconds * 1000;
     const running = arrivals.run();
     const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
@@ -213,7 +225,10 @@ export class Generator {
     await Promise.race([Promise.all([running, reporting]), this.#stopped.promise]);
     this.#reportOrders();
     tally.count('heldBackBuyers', arrivals.heldBack);
-    const seconds = Math.min(plannedSeconds, Math.max(1, (this.#stoppedAt ?? Infinity) - beganAt) / 1000);
+    const seconds = Math.min(
+      plannedSeconds,
+      Math.max(1, (this.#dismissedAt ?? this.#stoppedAt ?? Infinity) - beganAt) / 1000,
+    );
     this.#earlierBuyers += schedule.count;
     this.#earlierSeconds += seconds;
     const figures = await buyers.result?.();
@@ -234,6 +249,8 @@ export class Generator {
         connection: 'browser',
         visit: (userId, { scheduledAt }) => fans.visit(userId, this.#ports.clock.monotonic() - scheduledAt),
         second: () => ({ fans: { ...fans.counts } }),
+        activity: () => fans.takeActivity(),
+        dismiss: () => fans.dismiss(),
         result: async () => ({ shoppers: fans.figures, fans: await fans.result(this.#stoppedAt !== null) }),
       };
     }
@@ -338,13 +355,14 @@ export class Generator {
   async #reportSeconds(seconds: number, isShopping: () => boolean, buyers: Buyers): Promise<void> {
     const { clock, timers, emit } = this.#ports;
     const beganAt = clock.monotonic();
-    for (let second = 1; this.#stoppedAt === null && (second <= seconds || isShopping()); second += 1) {
+    const areArriving = (second: number): boolean => second <= seconds && this.#dismissedAt === null;
+    for (let second = 1; this.#stoppedAt === null && (areArriving(second) || isShopping()); second += 1) {
       const remainingMs = beganAt + second * 1000 - clock.monotonic();
       if (remainingMs > 0) await new Promise<void>((resolve) => timers.schedule(remainingMs, resolve));
       this.#reportOrders();
       this.#reportedSeconds += 1;
       const point = this.#tally.endSecond(this.#reportedSeconds);
-      emit({ type: 'second', point: { ...point, ...buyers.second?.() } });
+      emit({ type: 'second', point: { ...point, ...buyers.second?.() }, activity: buyers.activity?.() });
     }
   }
 

@@ -10,10 +10,11 @@ import { Standstills } from '../../engine/machine/standstills.ts';
 import { type LoadPlan, MAX_LATE_START_MS } from '../../engine/plan/load-plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../engine/run-folder/attempt.ts';
-import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
+import { FAN_FIGURES, type FoundPace } from '../../engine/run-folder/rehearsal.ts';
 import { findCapacity } from '../../engine/runner/load-steps.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
 import { judgeThresholds, limitOf, loadReaders } from '../../engine/statistics/load-figures.ts';
+import { sum } from '../../engine/statistics/sum.ts';
 import { addLoads } from './add-loads.ts';
 import { judgeSale } from './causes/bottleneck.ts';
 import type { MeasuredSale } from './causes/measured-sale.ts';
@@ -23,6 +24,9 @@ import { type Confirmations, type Decisions, measureConfirmations, type OrderTim
 import { PLACE_TARGET_MS } from './crowd.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
 import type { GeneratorMethods } from './generator-main.ts';
+import { largerSale } from './pace/larger-sale.ts';
+import { type ControlledEvent, PaceControl } from './pace/pace-control.ts';
+import { PaceSearch } from './pace/pace-search.ts';
 import { isMeantToSellOut, parseMix, profiles, sellOutWarning } from './profiles.ts';
 import { MAX_BUYERS } from './sale-stack.ts';
 import type { Checked } from './sale-verdict.ts';
@@ -89,6 +93,8 @@ export class SaleLoad implements AsyncDisposable {
   readonly #stopSignal: AbortSignal;
   readonly #standstills = new Standstills();
   #seats = 0;
+  #event: ControlledEvent = { bookingApiUrl: '', eventId: '', operatorSecret: undefined };
+  #foundPace: FoundPace | undefined;
   #steps: readonly LimitStep[] | undefined;
   /** The steps of a search, in their order. */
   readonly #tried: { readonly rate: number; readonly load: LoadResult; readonly confirmations: Confirmations }[] = [];
@@ -117,6 +123,8 @@ export class SaleLoad implements AsyncDisposable {
     const { curve, shard, settleMs: patienceMs } = plan.load ?? {};
     const { rate, seconds } = this.#settings;
     this.#seats = job.venues.measurement.seatIds.length;
+    const { bookingApiUrl, operatorSecret, venues } = job;
+    this.#event = { bookingApiUrl, operatorSecret, eventId: venues.measurement.event.eventId };
     const buyers = (curve === undefined ? Number(rate) * seconds : curveSchedule(curve).count) * (demand?.sales ?? 1);
     const warning =
       plan.load && rate !== 'auto' && sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
@@ -147,9 +155,15 @@ export class SaleLoad implements AsyncDisposable {
     return 1000 * this.#settings.seconds * parseMix(this.#settings.mix).early;
   }
 
-  /** `saleStartsAt` is for a rehearsal whose sale has not opened yet. */
-  async measure(rate: number, saleStartsAt?: number): Promise<LoadResult> {
+  /** `saleStartsAt` is for a rehearsal whose sale has not opened yet. `operatorSecret` is for setting the pace. */
+  async measure(rate: number, saleStartsAt?: number, operatorSecret = this.#event.operatorSecret): Promise<LoadResult> {
     const { plan, signal, onProgress } = this.#context;
+    const pace = this.#settings['queue-pace'] || null;
+    // A temporary shop has started with its pace.
+    const setsPace = plan.load?.findsPace || (pace !== null && plan.load?.target !== undefined);
+    await using control = setsPace
+      ? await PaceControl.open({ ...this.#event, operatorSecret }, pace, onProgress)
+      : null;
     const untilFirstFanMs = Math.max(0, (saleStartsAt ?? 0) - this.earlyMs - Date.now());
     const waitMs = plan.load?.startAt === undefined ? untilFirstFanMs : plan.load.startAt - Date.now();
     if (waitMs < -MAX_LATE_START_MS)
@@ -161,6 +175,8 @@ export class SaleLoad implements AsyncDisposable {
     await this.#observer.start();
     onProgress('selling');
     using _stop = addAbortListener(this.#stopSignal, () => void this.generator.call('stop').catch(() => undefined));
+    this.#addAdmissionToSeconds();
+    if (control !== null && plan.load?.findsPace) return await this.#findPace(control, rate, saleStartsAt);
     return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate, saleStartsAt));
   }
 
@@ -199,6 +215,7 @@ export class SaleLoad implements AsyncDisposable {
     const startAt = this.#context.plan.load?.startAt;
     const figures = {
       ...measurement.figures,
+      ...(this.#foundPace && { foundPace: this.#foundPace.pace ?? 0 }),
       ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }),
     };
     const { beganAt, sellingMs, orders } = limiting.load;
@@ -219,6 +236,7 @@ export class SaleLoad implements AsyncDisposable {
       parts: { ...confirmations.parts, ...load.fans?.parts },
       rehearsal: load.fans && {
         ...load.fans.rehearsal,
+        foundPace: this.#foundPace,
         pace: paceOf(
           verdict.bottleneck,
           { ...signs, hasFlags: this.#context.plan.load?.target === undefined },
@@ -237,6 +255,36 @@ export class SaleLoad implements AsyncDisposable {
 
   #offer(rate: number, saleStartsAt?: number): Promise<LoadResult> {
     return this.generator.call('offer', 'measurement', rate, this.#settings.seconds, saleStartsAt);
+  }
+
+  #addAdmissionToSeconds(): void {
+    const { onEvent } = this.generator;
+    this.generator.onEvent = (event) => {
+      if (event.type !== 'second') return onEvent(event);
+      onEvent({ ...event, point: { ...event.point, admission: this.#observer.admissionOf(this.#event.eventId) } });
+    };
+  }
+
+  async #findPace(control: PaceControl, rate: number, saleStartsAt?: number): Promise<LoadResult> {
+    const { plan, onProgress } = this.#context;
+    const { onEvent } = this.generator;
+    const search = new PaceSearch(this.#settings.think);
+    this.generator.onEvent = (event) => {
+      onEvent(event);
+      if (event.type !== 'second' || event.activity === undefined || search.isOver || this.#stopSignal.aborted) return;
+      const { offered: arrivals, acked: orders, failures = {} } = event.point;
+      const previous = search.pace;
+      const failedRequests = sum(Object.values(failures));
+      search.observe({ ...event.activity, arrivals, orders, failedRequests, queue: control.queue });
+      if (search.pace !== previous) onProgress(`setting the pace to ${search.pace} per second`);
+      if (!search.isOver) return control.update(search.pace);
+      onProgress('the search has ended, so the waiting fans go home');
+      this.generator.call('dismiss').catch(() => undefined);
+    };
+    const load = await this.#offer(rate, saleStartsAt);
+    if (this.#stopSignal.aborted && !search.isOver) return load;
+    this.#foundPace = { ...search.result, larger: largerSale(plan, this.#settings, search.result) };
+    return load;
   }
 
   /** Leaves out the time between the steps, like the series. */

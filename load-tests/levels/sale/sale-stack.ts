@@ -23,7 +23,7 @@ export const WARM_UP_SHARE = 0.5;
 const MIN_SEATS = 20_000;
 /** For all steps of `--find-limit`, up to about 3,000 buyers per second. */
 const SEARCH_SEATS = 100_000;
-const MAX_SEATS = 200_000;
+export const MAX_SEATS = 200_000;
 /** More seats than requested, so that buyers are not rejected because the event is sold out. */
 const SPARE_SEATS = 1.05;
 /** With `--rate auto`, the halls are created before the rate is known. */
@@ -124,6 +124,7 @@ export function startSaleStack(
       SEATLOG_LAB: '1',
       WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
       ...(settings.profile === 'fans' && LIMITS_OF_THE_DEMO),
+      ...(settings['queue-pace'] > 0 && { WAITING_ROOM_PACE: String(settings['queue-pace']) }),
       PRODUCER_ACKS: settings.acks,
       PARTITION_KEY: settings.key,
       ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),

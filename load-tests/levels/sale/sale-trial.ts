@@ -133,7 +133,7 @@ export class SaleTrial implements Trial {
     const cue = half === undefined ? undefined : abortable(middle.promise, stopSignal);
     const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers(), cue);
     this.#measured = await Promise.all([
-      this.#load.measure(rate, saleStartsAt).finally(middle.resolve),
+      this.#load.measure(rate, saleStartsAt, this.#stack.endpoints.operatorSecret).finally(middle.resolve),
       abortable(injecting, stopSignal).catch((error: unknown) => {
         if (stopSignal?.aborted) return null;
         throw error;

@@ -5,6 +5,7 @@ import type { Acks } from '@seatlog/view-contracts';
 import pg from 'pg';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
 import { type AcceptQueue, shortAcceptQueue } from '../../engine/machine/network-limits.ts';
+import type { AdmissionPoint } from '../../engine/run-folder/rehearsal.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { fetchMetrics, metricValue, metricValues } from '../checks/metrics.ts';
 import { AcksHistory } from './api-switches.ts';
@@ -18,6 +19,7 @@ const INTERVAL_MS = 1000;
 const DATABASE_INTERVAL_MS = 230;
 const PEAK_SAMPLES = 5;
 const TIMEOUT_MS = 2000;
+const LIMIT_LABEL = /limit="([\w-]+)"/;
 const WORKERS_IN_TRANSACTION = `
   SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time FROM pg_stat_activity
   WHERE datname = current_database() AND application_name = 'reservation-worker' AND xact_start IS NOT NULL`;
@@ -77,6 +79,25 @@ export class ShopObserver implements AsyncDisposable {
     return this.#samples.reduce((max, { eventLoopSeconds = 0 }) => Math.max(max, 1000 * eventLoopSeconds), 0);
   }
 
+  /** Undefined if the event has no queue, or if the latest sample does not show it. */
+  admissionOf(eventId: string): AdmissionPoint | undefined {
+    const last = this.#samples.at(-1);
+    const read = (sample: Sample | undefined, name: string): number | undefined =>
+      metricValues(sample?.queues ?? '', name, `event="${eventId}"`).sort((a, b) => b - a)[0];
+    const pace = read(last, 'booking_admission_pace');
+    const previous = this.#samples.findLast((sample) => sample !== last && sample.acks !== undefined);
+    if (last === undefined || previous === undefined || pace === undefined) return undefined;
+    const [before = 0, admitted = 0] = [previous, last].map((sample) => read(sample, 'booking_admitted_buyers'));
+    const ofLimit = last.queues
+      .match(/^booking_admission_limit\{.*\} 1$/gm)
+      ?.find((line) => line.includes(`event="${eventId}"`));
+    return {
+      pace,
+      limit: LIMIT_LABEL.exec(ofLimit ?? '')?.[1] ?? null,
+      admittedPerSecond: (1000 * Math.max(0, admitted - before)) / (last.at - previous.at),
+    };
+  }
+
   /** Resolves after the first sample. */
   async start(): Promise<void> {
     const sample = async () => this.#samples.push(sampleOf(steadyNow(), await fetchMetrics(this.#url, TIMEOUT_MS)));
@@ -116,6 +137,7 @@ export class ShopObserver implements AsyncDisposable {
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
       shortAcceptQueue: this.shortAcceptQueue,
       admissionRounds: roundsIn(samples),
+      reportsPace: samples.some(({ queues }) => queues !== ''),
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
@@ -172,7 +194,7 @@ function roundsIn(samples: readonly Sample[]): Record<string, number> {
   const latest = new Map(first);
   const total: Record<string, number> = {};
   for (const [labels, count] of later.flatMap((rounds) => [...rounds])) {
-    const [, limit = ''] = /limit="([\w-]+)"/.exec(labels) ?? [];
+    const [, limit = ''] = LIMIT_LABEL.exec(labels) ?? [];
     total[limit] = (total[limit] ?? 0) + Math.max(0, count - (latest.get(labels) ?? 0));
     latest.set(labels, count);
   }
@@ -208,6 +230,8 @@ function sampleOf(at: number, metrics: string) {
         Number(rounds),
       ]),
     ),
+    /** The lines with the gauges of each queue. */
+    queues: metrics.match(/^booking_(admission_pace|admission_limit|admitted_buyers)\{.*$/gm)?.join('\n') ?? '',
     eventLoopSeconds: read('nodejs_eventloop_lag_p99_seconds'),
     idleMs: sum(times.map(({ idle }) => idle)),
     cpuMs: sum(times.flatMap((one) => Object.values(one))),

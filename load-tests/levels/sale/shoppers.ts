@@ -38,12 +38,10 @@ export interface ShoppersOptions extends VisitOptions {
 export const NO_VISITS = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0 };
 const ENDS = { left: 'leftBuyers', 'sold-out': 'soldOutBuyers', failed: 'failedBuyers' } as const;
 
-/** Runs the visit of a shopper or a fan, and adds it to the figures. */
-export async function runVisit(visit: Visit, figures: typeof NO_VISITS): Promise<VisitEnd> {
-  const end = await visit.run();
+/** Adds the visit of a shopper or a fan to the figures. */
+export function countVisit(visit: Visit, end: VisitEnd, figures: typeof NO_VISITS): void {
   if (visit.hasQueued) figures.queuedBuyers += 1;
   if (end.type !== 'bought') figures[ENDS[end.type]] += 1;
-  return end;
 }
 
 export class Shoppers {
@@ -66,6 +64,8 @@ export class Shoppers {
     const buyer = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS, pause });
     const wish = wishOf(this.#options.habits, this.#random);
     const visit = new Visit({ ...this.#options, buyer, seatMap: this.#seatMap, userId, wish });
-    return (await runVisit(visit, this.figures)).type === 'failed';
+    const end = await visit.run();
+    countVisit(visit, end, this.figures);
+    return end.type === 'failed';
   }
 }

@@ -7,7 +7,10 @@ import { addFailures, explain, NOT_SENT, reasonOf } from './failures.ts';
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
 
-export type TallySecond = Pick<SeriesPoint, 'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans'>;
+export type TallySecond = Pick<
+  SeriesPoint,
+  'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans' | 'admission'
+>;
 
 /**
  * `ofRefusals` counts from the scheduled time. It is separate, because refusals are fast and would improve the other

@@ -6,7 +6,7 @@ import type { Plan } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
-import { parseMix } from './profiles.ts';
+import { parseMix, profiles } from './profiles.ts';
 import { needs, saleFaults, victimOf } from './sale-faults.ts';
 import {
   failsBroker,
@@ -124,6 +124,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   };
   parseMix(settings.mix);
   checkApiCount(settings.apis);
+  if (settings['queue-pace'] > 0 && !profiles[profile].queues)
+    throw new CommandError('A pace needs buyers who wait in a queue. Use --fans, or --profile fans, page or crowd.');
   if (settings['replica-distance'] > 0 && brokers === 1)
     throw new CommandError('--replica-distance is the delay between brokers, so it needs --brokers 3.');
   if (settings['work-per-seat'] > 0 && settings.mode === 'sync' && /api/.test(settings.fault))

@@ -92,6 +92,7 @@ export function secondText({
   isr,
   failures,
   fans,
+  admission,
 }: EventOf<'second'>): string {
   const reasons = Object.entries(failures ?? {}).map(([reason, count]) => `${formatNumber(count)} ${reason}`);
   const failed = reasons.length > 0 && `failed: ${reasons.join(', ')}`;
@@ -100,6 +101,7 @@ export function secondText({
       `  ${second} s`,
       ...Object.entries(fans).map(([state, count]) => `${state} ${formatNumber(count)}`),
       `orders ${formatNumber(acked)}/s`,
+      admission !== undefined && `pace ${formatNumber(admission.pace)}/s`,
       failed,
     ]);
   return joined([

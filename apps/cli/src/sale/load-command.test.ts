@@ -57,6 +57,12 @@ it.each([
   ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
   ['--rate 5 --seconds 2 --for 1m', '--for needs a list'],
   ['--rate 5 --seconds 2 --apis 2 --kill booking-api-3@1', 'booking-api, booking-api-2, outbox-relay'],
+  ['--fans 50 --pace fast', '--pace must be find or an integer'],
+  ['--fans 50 --pace 50,find', '--pace must be find or an integer'],
+  ['--fans 50 --pace find --workers 1,2', 'one search for each value'],
+  ['--rate 5 --seconds 2 --pace find', '--pace find needs --fans'],
+  ['--rate 5 --seconds 2 --pace 5', 'buyers who wait in a queue'],
+  ['--fans 50 --pace 1,500', 'ambiguous'],
   ['--fans 0', 'an integer from 1 to 300000'],
   ['--fans 50 --rate 5', '--fans cannot be used with --rate'],
   ['--fans 50 --seconds soon', '--seconds must be'],
@@ -133,4 +139,10 @@ it('a list has one attempt for each value, and a list of acks has three brokers'
   const { cells, order } = parse('--rate 5 --seconds 5 --acks 1,all --partitions [1,6]');
   expect(cells.map(({ settings }) => settings.brokers)).toEqual([3, 3, 3, 3]);
   expect(order).toHaveLength(4);
+});
+
+it('--pace sets the pace of the queue, and not that of a replay', () => {
+  const paces = (list: string) => parse(`--fans 50 --pace ${list}`).cells.map(({ settings }) => settings['queue-pace']);
+  expect(['5', '0,80', '100,140', '80,100,140'].map(paces)).toEqual([[5], [0, 80], [100, 140], [80, 100, 140]]);
+  expect(parse('--fans 50 --pace find').load).toMatchObject({ findsPace: true, thresholds: [{ name: 'foundPace' }] });
 });

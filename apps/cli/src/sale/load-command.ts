@@ -7,14 +7,15 @@ import { UsageError } from '../failures.ts';
 const NOTES = `
 Examples:
   seatlog load --fans 3000 --seconds 10 --seats 5000
+  seatlog load --fans 12000 --seconds 10 --seats 20000 --pace find
   seatlog load --crowd --rate 500 --seconds 20
   seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:0 --threshold 'confirmP99Ms<2s'
   seatlog load --rate 200 --duration 20s --repeats 3 --name after && seatlog load compare before after
 
 Exit code: 0 passed, 1 a check failed or no order was accepted, 2 no result or a fault without an effect,
 99 a threshold was missed, 130 interrupted. Unless the output is a terminal, its last line is JSON.
-OPERATOR_SECRET lifts the target's limits per address. DATABASE_URL, REDIS_URL and BROKERS name its stores for the full
-audit; without a target, these servers are used instead of new ones.
+OPERATOR_SECRET lifts the target's limits per address, and allows --pace. DATABASE_URL, REDIS_URL and BROKERS name its
+stores for the full audit; without a target, these servers are used instead of new ones.
 Without a target, a list such as --partitions 1,2,4 or --acks 1,all compares its values.`;
 
 const COMPARE_NOTES = `
@@ -77,6 +78,10 @@ export function defineLoad(program: CommandUnknownOpts) {
       'rehearse a whole sale: this many fans arrive within --seconds (10), and do what a browser does',
       integer(1, MAX_FANS),
     )
+    .option(
+      '--pace <n|find>',
+      'buyers per second that the queue admits (default: 0, which leaves it to the shop); with --fans, find raises it in steps, and says which pace to set',
+    )
     .option('--rate <n>', 'buyers per second, such as 500 or 0.5; they do not wait for earlier responses')
     .option('--seconds <n>', 'duration of the measurement')
     .option('--duration <time>', 'the same, as in 90s or 5m')
@@ -123,7 +128,10 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--brokers <n>',
       'number of brokers: 1, or 3 that replicate all topics (default: 1, and 3 for a list of --acks)',
     )
-    .option('--apis <n>', 'number of booking API processes, which share one address; more than one needs Linux (default: 1)')
+    .option(
+      '--apis <n>',
+      'number of booking API processes, which share one address; more than one needs Linux (default: 1)',
+    )
     .option('--workers <n>', 'number of reservation worker processes (default: 1)')
     .option('--key <key>', 'key of the records: seat (default), section, event or user')
     .option(

@@ -43,6 +43,12 @@ const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
 /** A list gets this long for each value, in addition to the load of its first test. */
 const COMPARE_SECONDS = 75;
+/** A search for the pace overloads the shop on purpose, so it fails only if it has no answer. */
+const PACE_THRESHOLD: Threshold = { name: 'foundPace', operator: '>', limit: 0, isDefault: true };
+/** The options whose settings have other names. The lab's own `pace` is the speed of a replay. */
+const SETTING_NAMES: Readonly<Record<string, string>> = { duration: 'seconds', pace: 'queue-pace' };
+/** `80,120` is far too high for one pace, so it is a list. `1,500` stays ambiguous. */
+const TWO_PACES = /^(0|\d{2,3}),[1-9]/;
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
@@ -72,6 +78,8 @@ const flag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) =
 const hasFans = ({ fans, profile = '' }: LoadOptions): boolean =>
   fans !== undefined || bareValue(profile).toLowerCase() === 'fans';
 
+const findsPace = ({ pace = '' }: LoadOptions): boolean => bareValue(pace).toLowerCase() === 'find';
+
 export function planLoad(given: LoadOptions, args: readonly string[], note: (line: string) => void = () => {}): Plan {
   const options = { ...defaultsOfModes(given), ...given };
   checkCombination(options);
@@ -85,6 +93,8 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
   if (name === 'last') throw new UsageError('--name last would mean the latest run', 'choose another name');
   const plan = planRun(matrix, { name, command: commandLine('load', args) });
   const planned = plan.cells[0]?.settings as Settings;
+  if (load.findsPace && plan.cells.length > 1)
+    throw new UsageError('--pace find cannot be used with a list', 'run one search for each value');
   if (planned.rate === 'auto' && (target !== undefined || load.findsLimit))
     throw new UsageError(
       '--rate needs a number here',
@@ -98,7 +108,7 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
     .map((attempt, index) => ({ ...attempt, place: (index % plan.cells.length) + 1 }));
   // They describe the temporary shop.
   const notes = target === undefined ? plan.notes : [];
-  const thresholds = withDefaults(load.thresholds, guardsOf(planned));
+  const thresholds = withDefaults(load.thresholds, load.findsPace ? [PACE_THRESHOLD] : guardsOf(planned));
   return { ...plan, order, notes, load: { ...load, thresholds, compareForMs: timeLimitOf(plan, options) } };
 }
 
@@ -148,6 +158,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     durability: options.fsync ? 'synced' : 'page-cache',
     'keep-alive': options.keepAlive ? 'on' : 'off',
     crowd: crowd ? 'on' : 'off',
+    'queue-pace': load.findsPace ? undefined : options.pace,
     apis: options.apis,
     key: options.key,
     mode: options.mode,
@@ -204,7 +215,7 @@ function guardsOf(settings: Settings): Threshold[] {
 function listsOf(options: LoadOptions): Record<string, string[]> {
   const lists: Record<string, string[]> = {};
   for (const [option, text] of Object.entries(options)) {
-    const name = option === 'duration' ? 'seconds' : flag(option).slice(2);
+    const name = SETTING_NAMES[option] ?? flag(option).slice(2);
     if (typeof text !== 'string' || !Object.hasOwn(settingDefinitions, name)) continue;
     const { parse, accepts }: SettingDefinition = settingDefinitions[name as keyof typeof settingDefinitions];
     const accept = (value: string): boolean => {
@@ -217,7 +228,8 @@ function listsOf(options: LoadOptions): Record<string, string[]> {
         return false;
       }
     };
-    if (accept(text)) continue;
+    if (option === 'pace' && findsPace(options)) continue;
+    if (!(option === 'pace' && TWO_PACES.test(text)) && accept(text)) continue;
     const values = text
       .replaceAll(/[[\]\s]/g, '')
       .replace(/,$/, '')
@@ -226,8 +238,11 @@ function listsOf(options: LoadOptions): Record<string, string[]> {
     if (values.every(accept) && options.target === undefined) lists[name] = values;
     else {
       const expected =
-        { rate: 'a number above 0, such as 500 or 0.5', key: `one of ${partitionKeyTypes.join(', ')}` }[name] ??
-        accepts;
+        {
+          rate: 'a number above 0, such as 500 or 0.5',
+          'queue-pace': `find or ${accepts}`,
+          key: `one of ${partitionKeyTypes.join(', ')}`,
+        }[name] ?? accepts;
       const hint = values.every(accept)
         ? 'only a test without --target compares a list'
         : 'see seatlog load --help-all';
@@ -290,6 +305,14 @@ function checkCombination(options: LoadOptions): void {
     [...given('connections'), ...(options.keepAlive ? [] : ['--no-keep-alive'])],
     'the buyers of a crowd share no connections',
   );
+  if (findsPace(options) && fans.length === 0)
+    throw new UsageError('--pace find needs --fans', 'use it as in --fans 12000 --seats 20000 --pace find');
+  exclude(
+    findsPace(options) ? ['--pace find'] : [],
+    given('fault', 'kill'),
+    'find the pace first, and then use its number',
+  );
+  exclude(given('pace'), given('shard'), 'set the pace in the console of the shop instead');
   if (fans.length === 0) need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
   need(given('speed'), 'arrivals', 'it changes the speed of a recording');
   need(
@@ -336,6 +359,7 @@ function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPla
     shard: shard === undefined ? undefined : inputAt('--shard', () => parseShard(shard)),
     startAt: start,
     findsLimit: findLimit || undefined,
+    findsPace: findsPace(options) || undefined,
     thresholds: [...thresholds, ...defaults.filter(isMissing)],
     settleMs: settle * 1000,
   };
