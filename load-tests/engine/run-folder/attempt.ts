@@ -151,7 +151,7 @@ export interface Measurement {
   readonly violations: readonly string[];
   /** Whether the system could not keep up with the rate. */
   readonly saturated?: boolean;
-  /** Of a sale: whether the machine was at its CPU limit. */
+  /** Of a sale: whether the machine, or a process that can use only one core, was at its CPU limit. */
   readonly wasCpuFull?: boolean;
   /** Of a sale: some figures for each of its successive parts. */
   readonly parts?: Readonly<Record<string, readonly number[]>>;

@@ -98,10 +98,18 @@ export async function mergeShards(
     period &&
     load.bottleneck?.type !== 'generator' &&
     judgeLoad(load, first.load, settings, { ...period, ...observed });
+  // The verdict of the merge sees no CPU times.
+  const wasCpuFull = load.wasCpuFull === true;
   const note = `${shards.length} shards sent the load, the first with: ${first.plan.command}. The latency of a single second is that of the slowest shard.`;
   return {
     plan: { ...first.plan, load: { ...first.load, shard: undefined }, notes: [...first.plan.notes, note] },
-    attempt: { ...load, ...verdict, ...checked, violations: [...checkAccepted(load), ...checked.violations] },
+    attempt: {
+      ...load,
+      ...verdict,
+      ...checked,
+      wasCpuFull,
+      violations: [...checkAccepted(load), ...checked.violations],
+    },
   };
 }
 

@@ -19,7 +19,6 @@ import { addLoads } from './add-loads.ts';
 import { judgeSale } from './causes/bottleneck.ts';
 import type { MeasuredSale } from './causes/measured-sale.ts';
 import { paceOf } from './causes/pace.ts';
-import { FULL_CPU } from './causes/thresholds.ts';
 import { type Confirmations, type Decisions, measureConfirmations, type OrderTimes } from './confirmations.ts';
 import { PLACE_TARGET_MS } from './crowd.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
@@ -232,7 +231,6 @@ export class SaleLoad implements AsyncDisposable {
       ...measurement,
       figures,
       ...verdict,
-      wasCpuFull: (signs.machineShare ?? 0) >= FULL_CPU,
       parts: { ...confirmations.parts, ...load.fans?.parts },
       rehearsal: load.fans && {
         ...load.fans.rehearsal,

@@ -218,3 +218,11 @@ it('L8 the stages add up to the time of an order, and leave out what the shop do
   });
   expect(parseSteps('total;dur=5, gate;dur=1', 30)).toEqual({ gate: 1, arrival: 24 });
 });
+
+it.each([
+  [0.99, 0.5, true],
+  [0.2, 0.95, true],
+  [0.2, 0.5, false],
+])('with %d of the machine and %d of a core for the API, the CPU is full: %s', (machineShare, cores, isFull) => {
+  expect(judge({}, { machineShare, peakCores: new Map([['booking-api', cores]]) }).wasCpuFull).toBe(isFull);
+});

@@ -13,7 +13,11 @@ import { findingsOf } from './rules.ts';
 import { describeFinding, describeRoom } from './sentences.ts';
 import { batchesByWorker } from './worker-batches.ts';
 
-export function judgeSale(sale: MeasuredSale): { readonly bottleneck: Bottleneck; readonly stages: OrderStage[] } {
+export function judgeSale(sale: MeasuredSale): {
+  readonly bottleneck: Bottleneck;
+  readonly stages: OrderStage[];
+  readonly wasCpuFull: boolean;
+} {
   const batches = batchesByWorker(sale);
   const ways = waysOf(sale, batches);
   const facts = factsOf(sale, new Times(ways), batches);
@@ -27,6 +31,7 @@ export function judgeSale(sale: MeasuredSale): { readonly bottleneck: Bottleneck
     stages: stagesOf(ways).map((stage) =>
       sale.isWithoutLog && stage.id === 'publish' ? { ...stage, name: 'insert during the request' } : stage,
     ),
+    wasCpuFull: facts.cpu.isFull,
   };
 }
 
