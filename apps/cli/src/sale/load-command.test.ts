@@ -135,6 +135,11 @@ it.each([
   expect(parse(`--rate 5 --seconds 8 ${flags}`).load?.compareForMs).toBe(ms);
 });
 
+it('only a list without --for gets more time to confirm a winner', () => {
+  const overtimeOf = (flags: string) => parse(`--rate 5 --seconds 8 --partitions ${flags}`).load?.overtimeMs;
+  expect(['12,13', '12,13 --for 10m', '12'].map(overtimeOf)).toEqual([130_000, undefined, undefined]);
+});
+
 it('a list has one attempt for each value, and a list of acks has three brokers', () => {
   const { cells, order } = parse('--rate 5 --seconds 5 --acks 1,all --partitions [1,6]');
   expect(cells.map(({ settings }) => settings.brokers)).toEqual([3, 3, 3, 3]);

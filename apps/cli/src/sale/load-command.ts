@@ -112,7 +112,11 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--repeats <n>',
       'run the test this many times; each one must pass (default: 1; a list goes on until it can answer)',
     )
-    .option('--for <time>', 'the time limit of a list (default: 75s and --seconds for each value)', seconds(86_400))
+    .option(
+      '--for <time>',
+      'the time limit of a list (default: 75s and --seconds for each value, and 65s more to confirm a winner)',
+      seconds(86_400),
+    )
     .option('--shard <i/n>', 'send only this part of the arrivals; see seatlog load merge')
     .option('--start-at <time>', 'start at this time in ISO 8601, or in seconds since 1970')
     .option(

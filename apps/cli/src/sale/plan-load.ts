@@ -43,6 +43,8 @@ const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
 /** A list gets this long for each value, in addition to the load of its first test. */
 const COMPARE_SECONDS = 75;
+/** The further time for each value while one is about to win. A limit that the user has set is never extended. */
+const OVERTIME_MS = 65_000;
 /** A search for the pace overloads the shop on purpose, so it fails only if it has no answer. */
 const PACE_THRESHOLD: Threshold = { name: 'foundPace', operator: '>', limit: 0, isDefault: true };
 /** The options whose settings have other names. The lab's own `pace` is the speed of a replay. */
@@ -109,7 +111,9 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
   // They describe the temporary shop.
   const notes = target === undefined ? plan.notes : [];
   const thresholds = withDefaults(load.thresholds, load.findsPace ? [PACE_THRESHOLD] : guardsOf(planned));
-  return { ...plan, order, notes, load: { ...load, thresholds, compareForMs: timeLimitOf(plan, options) } };
+  const compareForMs = timeLimitOf(plan, options);
+  const overtimeMs = compareForMs && options.for === undefined ? OVERTIME_MS * plan.cells.length : undefined;
+  return { ...plan, order, notes, load: { ...load, thresholds, compareForMs, overtimeMs } };
 }
 
 /** Returns undefined if the test has exactly its repeats. Faults and modes do not ask which value is faster. */
