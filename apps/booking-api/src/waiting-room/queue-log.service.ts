@@ -19,7 +19,7 @@ const RETRY_DELAY_MS = 1000;
 
 /**
  * This process's replica of all queues. It is rebuilt from the topic at every start, and then follows the topic. Memory
- * and start time therefore grow with the queues that the topic retains, which are those of the last 24 hours.
+ * and start time therefore grow with the queues that the topic retains, which `QueueRetentionService` limits.
  */
 @Injectable()
 export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy {
