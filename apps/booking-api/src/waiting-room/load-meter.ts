@@ -22,6 +22,8 @@ const MAX_SAMPLE_AGE_MS = 5000;
  * orders takes longer without the provider's time. A ticket then takes about 2 s.
  */
 const SLOW = { lineMs: 300, drainMs: 1500, orderMs: 1300 };
+/** A rehearsed pace keeps the API busy on purpose, so its requests may take this many times as long. */
+const TOLERANCE_OF_SET_PACE = 2;
 
 interface Sample {
   readonly at: number;
@@ -64,9 +66,10 @@ export class LoadMeter {
   }
 
   /** The busy queues share the workers equally. */
-  report(busyQueues: number, seatsPerBuyer = SEATS_PER_BUYER): ApiLoad {
+  report(busyQueues: number, isPaceSet: boolean, seatsPerBuyer = SEATS_PER_BUYER): ApiLoad {
     const toOrders = (seats: number | null): number => (seats ?? 0) / seatsPerBuyer / busyQueues;
-    const areOrdersSlow = (this.metrics.latency.p95(performance.now()) ?? 0) > SLOW.orderMs;
+    const tolerance = isPaceSet ? TOLERANCE_OF_SET_PACE : 1;
+    const areOrdersSlow = (this.metrics.latency.p95(performance.now()) ?? 0) > tolerance * SLOW.orderMs;
     const areWorkersBehind = (this.backlog.estimatedDrainMs() ?? 0) > SLOW.drainMs;
     return {
       api: this.#api,
@@ -75,7 +78,7 @@ export class LoadMeter {
       // With these values, a process of release 0.8.0 keeps a cautious pace.
       utilization: 1,
       machineUtilization: 0,
-      isSlow: areOrdersSlow || this.gates.delayMs > SLOW.lineMs,
+      isSlow: areOrdersSlow || this.gates.delayMs > tolerance * SLOW.lineMs,
       // A known limit of the provider is a pace of its own.
       isProviderSlow: this.provider.authorizationsPerSecond === Infinity && this.provider.delayMs > ROUND_MS,
       confirmedPerSecond: areWorkersBehind ? toOrders(this.backlog.recordsPerSecond) : null,

@@ -123,7 +123,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     const at = Date.now();
     const numbers = this.checkIns.take(queue, at);
     if (numbers === null) return;
-    const load = queue.isSelling ? this.load.report(this.#busyQueues(queue), this.seats.perBuyer(queue)) : undefined;
+    const isPaceSet = (queue.control.pace ?? this.configuration.WAITING_ROOM_PACE) > 0;
+    const load = queue.isSelling
+      ? this.load.report(this.#busyQueues(queue), isPaceSet, this.seats.perBuyer(queue))
+      : undefined;
     await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers, load });
     this.logger.debug({ load }, 'reported the load');
   }

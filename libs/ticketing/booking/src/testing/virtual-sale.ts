@@ -189,7 +189,7 @@ export class VirtualSale {
     const seatsPerSecond = speedOfWorkers(this.#workers.flatMap(({ report }) => report ?? []));
     return {
       ...{ coreShare: 1, coreSpeed: this.#strength, utilization: 1, machineUtilization: 0, isProviderSlow: false },
-      isSlow: this.#api.delayMs(now) > 300,
+      isSlow: this.#api.delayMs(now) > (this.#options.pace === null ? 300 : 600),
       confirmedPerSecond: isBehind ? confirmed : null,
       workersPerSecond: seatsPerSecond && this.#options.doWorkersReport ? seatsPerSecond / 2 : undefined,
       backlog,

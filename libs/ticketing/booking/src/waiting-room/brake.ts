@@ -29,13 +29,16 @@ export class Brake {
   /** The highest pace for a shop that is quick again. */
   ceiling = RELEASED;
   #slowSeconds = 0;
+  /** The most that the shop has served in those seconds. It serves less once the brake has acted. */
+  #peak = 0;
   #overload: (Cap & { readonly at: number }) | null = null;
 
   adjust({ now, served, slowPart, shoppingMs }: Second): void {
     this.#slowSeconds = slowPart === null ? 0 : this.#slowSeconds + 1;
+    this.#peak = slowPart === null ? 0 : Math.max(this.#peak, served);
     // The served rate is an average, so it shows the end of an overload or an outage only a few seconds later.
     const recent = this.#overload !== null && now - this.#overload.at <= RATE_WINDOW_MS ? this.#overload : null;
-    const peak = Math.max(1, served, recent?.perSecond ?? 0);
+    const peak = Math.max(1, served, this.#peak, recent?.perSecond ?? 0);
     if (slowPart !== null && this.#slowSeconds >= OVERLOAD_SECONDS)
       this.#overload = { perSecond: peak, limit: slowPart, at: now };
     else if (recent !== null) this.#overload = { ...recent, perSecond: peak };

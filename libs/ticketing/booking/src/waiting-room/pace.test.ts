@@ -25,9 +25,9 @@ describe.each([2, 12, 60])('the pace, with a shopping time of %i s', (shoppingS)
   });
 
   it('L18: keeps a pace that is set from the first orders on', () => {
-    const sale = sell({ shoppingS, fans: 7000, api: () => 60, pace: 45 });
+    const sale = sell({ shoppingS, fans: 9000, api: () => 60, pace: 45 });
     const from = 30 + 2 * shoppingS;
-    expect(sale.rate(from, from + 30) / 45).toBeCloseTo(1, 0.7);
+    expect(sale.rate(from, from + 60) / 45).toBeCloseTo(1, 0.7);
     expect(sale.wait('ticket', 0.99)).toBeLessThan(2);
   });
 
