@@ -4,6 +4,8 @@ import type { Queue } from './queue.ts';
 /** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
 const FRONT_FACTOR = 10;
 const SLOWEST_AT_FRONT_MS = 4000;
+/** While a queue admits, its front pauses this long for each waiting buyer, so that polls leave room for a rush of arrivals. */
+const FRONT_MS_PER_WAITING = 2;
 /** A queue that has no seats left moves at most this fast when some return, if its APIs have a fast core. */
 const PACE_OF_LAST_SEATS = 90;
 
@@ -21,8 +23,10 @@ export interface PollSchedule {
 export function pollSchedule(queue: Queue | undefined, defaultPace: number | null): PollSchedule {
   if (queue === undefined) return scheduleAt(PACE_OF_LAST_SEATS, maxPollMs(0));
   const { pace, phase, control, uncalled, cores } = queue;
-  const ofSeats = phase === 'last-seats' || phase === 'sold-out' ? PACE_OF_LAST_SEATS * pace.strength : Infinity;
-  return scheduleAt(Math.min(pace.possible(control.pace ?? defaultPace), ofSeats), maxPollMs(uncalled, cores));
+  const [possible, maxMs] = [pace.possible(control.pace ?? defaultPace), maxPollMs(uncalled, cores)];
+  if (phase === 'last-seats' || phase === 'sold-out')
+    return scheduleAt(Math.min(possible, PACE_OF_LAST_SEATS * pace.strength), maxMs);
+  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * uncalled);
 }
 
 /** The pause of one buyer in a queue that admits at this rate. */
@@ -31,7 +35,7 @@ export function pollDelayMs(ahead: number, admittedPerSecond: number, waiting = 
   return Math.min(maxMs, Math.max(minMs, ahead * msPerPlace));
 }
 
-function scheduleAt(perSecond: number, maxMs: number): PollSchedule {
-  const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.round(maxMs / FRONT_FACTOR));
+function scheduleAt(perSecond: number, maxMs: number, frontMs = 0): PollSchedule {
+  const minMs = Math.min(SLOWEST_AT_FRONT_MS, Math.max(frontMs, Math.round(maxMs / FRONT_FACTOR)));
   return { minMs, maxMs, msPerPlace: 1000 / perSecond, checkInMs: CHECK_IN_MS };
 }
