@@ -1,10 +1,11 @@
 /**
  * Measures all published figures, and writes them into the README and docs/performance.md:
  *
- *     npm run bench -- figures [sale] [crowd] [kafka] [compose] [--runs 3] [--mix leaving=0] [--max-warm-up 20]
+ *     npm run bench -- figures [sale] [crowd] [kafka] [compose] [--runs 3] [--pace N] [--mix leaving=0] [--max-warm-up 20]
  *
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
- * an interruption. Named figures are measured again. The pages show only runs of the current code.
+ * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is
+ * until it is measured again. A rehearsal finds the pace of the sale, unless `--pace` gives the answer of one.
  *
  * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. The README gets the
  * ratios to Kafka only if it has finished warming up, which can take 200 rounds.
@@ -22,7 +23,8 @@ import { printReport } from './report.ts';
 const { values, positionals } = parseArgs({
   options: {
     runs: { type: 'string', default: '3' },
-    mix: { type: 'string', default: '' },
+    mix: { type: 'string', default: 'leaving=0' },
+    pace: { type: 'string' },
     'max-warm-up': { type: 'string', default: '20' },
     headline: { type: 'boolean', default: false },
     small: { type: 'boolean', default: false },
@@ -31,12 +33,13 @@ const { values, positionals } = parseArgs({
 });
 const runs = parseInteger(values.runs, { min: 1 });
 const maxWarmUp = parseInteger(values['max-warm-up'], { min: 0 });
+const pace = values.pace === undefined ? undefined : parseInteger(values.pace, { min: 1 });
 const named = positionals.map((name) => parseChoice(name, FIGURE_NAMES));
 const isPublished = !values.headline && !values.small;
 const results: Results = isPublished ? readResults() : {};
 
 function measure(name: FigureName): void {
-  const { command, run } = MEASUREMENTS[name]({ runs, maxWarmUp, mix: values.mix, isSmall: values.small });
+  const { command, run } = MEASUREMENTS[name]({ runs, maxWarmUp, pace, mix: values.mix, isSmall: values.small });
   const saved = results[name];
   const done = saved?.command === command && !named.includes(name) ? [...saved.runs] : [];
   if (done.length >= runs) return console.error(`— ${name} is already measured; name it to measure it again`);

@@ -15,13 +15,14 @@ const wholeSeconds: Format = (ms) => thousands(ms / 1000);
 const seconds: Format = (ms) => (ms / 1000).toFixed(1);
 const ratio: Format = (value) => value.toFixed(2);
 
-const PAGES: Readonly<Record<string, Readonly<Record<string, (results: Results) => string>>>> = {
-  'README.md': { headline },
+/** A block without runs is undefined, and keeps its text. */
+const PAGES: Readonly<Record<string, Readonly<Record<string, (results: Results) => string | undefined>>>> = {
+  'README.md': { headline: (results) => results.sale && headline(results) },
   'docs/performance.md': {
-    machine: () => `Measured on ${describeMachine(fingerprint())}.`,
-    sale: saleBlock,
-    crowd: crowdBlock,
-    kafka: kafkaBlock,
+    sale: ({ sale }) => sale && saleBlock('one broker', sale),
+    compose: ({ compose }) => compose && saleBlock('Compose, three brokers', compose),
+    crowd: ({ crowd }) => crowd && crowdBlock(crowd),
+    kafka: ({ kafka }) => kafka && kafkaBlock(kafka),
   },
 };
 
@@ -32,7 +33,8 @@ export function writePages(results: Results): void {
     for (const [name, write] of Object.entries(blocks)) {
       const pattern = new RegExp(`(?<=<!-- figures: ${name} -->\\n)[^]*?(?=<!-- end -->)`);
       if (!pattern.test(text)) throw new Error(`${page} has no block "${name}"`);
-      text = text.replace(pattern, () => `${write(results)}\n`);
+      const block = write(results);
+      if (block !== undefined) text = text.replace(pattern, () => `${block}\n`);
     }
     writeFileSync(file, text);
   }
@@ -40,7 +42,7 @@ export function writePages(results: Results): void {
 
 export function headline({ sale, crowd, kafka, compose }: Results): string {
   const soldOut = (result: Result | undefined): string =>
-    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold or in an abandoned basket after ${figure(result, 'allTakenMs', wholeSeconds, ' s**')}, and none is sold twice.`;
+    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold after ${figure(result, 'soldOutMs', wholeSeconds, ' s**')}, and none is sold twice.`;
   const speed = (name: string): string => `**${figure(kafka, name, ratio, ' times**')}`;
   // A Kafka that is still compiling its code would flatter Seatlog.
   const isKafkaWarm = kafka?.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
@@ -57,64 +59,53 @@ export function headline({ sale, crowd, kafka, compose }: Results): string {
     [compose, `In Compose, ${soldOut(compose)}`],
   ] as const;
   return markdownTable([
-    [`median (range) on ${fingerprint().cores} cores that all processes share`, 'command'],
-    ...rows.flatMap(([result, text]) => (result === undefined ? [] : [[text, `\`${result.command}\``]])),
+    [`median (range) on ${fingerprint().cores} cores that all processes share`, 'runs', 'command'],
+    ...rows.flatMap(([result, text]) =>
+      result === undefined ? [] : [[text, String(result.runs.length), `\`${result.command}\``]],
+    ),
   ]);
 }
 
-function saleBlock({ sale, compose }: Results): string {
-  const row = (label: string, name: string, format?: Format): Row => [
-    label,
-    figure(sale, name, format),
-    figure(compose, name, format),
-  ];
-  return withCommands(
-    [sale, compose],
-    [
-      ['', 'one broker', 'Compose, three brokers'],
-      row('fans', 'fans'),
-      row('seats', 'seats'),
-      row('sold or in an abandoned basket after, s', 'allTakenMs', wholeSeconds),
-      row('sold out after, s', 'soldOutMs', wholeSeconds),
-      row('orders per second in mid-sale', 'pacePerSecond'),
-      row('p99 of a page, s', 'pageP99Ms', seconds),
-      row('p99 of an order, s', 'orderP99Ms', seconds),
-      row('fans who saw an error', 'errorFans'),
-    ],
-  );
+function saleBlock(title: string, sale: Result): string {
+  const row = (label: string, name: string, format?: Format): Row => [label, figure(sale, name, format)];
+  return withMethod(sale, [
+    ['', title],
+    row('fans', 'fans'),
+    row('seats', 'seats'),
+    row('sold out after, s', 'soldOutMs', wholeSeconds),
+    row('orders per second in mid-sale', 'pacePerSecond'),
+    row('p99 of a page, s', 'pageP99Ms', seconds),
+    row('p99 of a place in the queue, s', 'placeP99Ms', seconds),
+    row('p99 from Pay to the ticket, s', 'payToTicketP99Ms', seconds),
+    row('fans who saw an error', 'errorFans'),
+  ]);
 }
 
-function crowdBlock({ crowd }: Results): string {
-  return withCommands(
-    [crowd],
-    [
-      ['buyers per second', figure(crowd, 'rate')],
-      ['accepted orders per second', figure(crowd, 'acceptedPerSecond')],
-      ['p99 until accepted, s', figure(crowd, 'acceptP99Ms', seconds)],
-      ['p99 until confirmed, s', figure(crowd, 'confirmP99Ms', seconds)],
-      ['buyers without a response', figure(crowd, 'unservedBuyers')],
-    ],
-  );
+function crowdBlock(crowd: Result): string {
+  return withMethod(crowd, [
+    ['buyers per second', figure(crowd, 'rate')],
+    ['accepted orders per second', figure(crowd, 'acceptedPerSecond')],
+    ['p99 from the planned arrival of a buyer until accepted, s', figure(crowd, 'acceptP99Ms', seconds)],
+    ['p99 from sending the order until confirmed, s', figure(crowd, 'confirmP99Ms', seconds)],
+    ['buyers without a response', figure(crowd, 'unservedBuyers')],
+  ]);
 }
 
-function kafkaBlock({ kafka }: Results): string {
+function kafkaBlock(kafka: Result): string {
   const row = (label: string, name: string, format?: Format): Row => [
     label,
     figure(kafka, `read${name}`, format),
     figure(kafka, `write${name}`, format),
   ];
-  return withCommands(
-    [kafka],
-    [
-      ['', 'reading', 'writing'],
-      row('Seatlog, records per second', 'Own'),
-      row(`Kafka ${KAFKA_VERSION}, records per second`, 'Peer'),
-      row("Kafka's best round", 'PeerBest'),
-      row("Seatlog's rate, relative to that round", 'Ratio', ratio),
-      row("Seatlog's CPU time, relative to Kafka's lowest", 'CpuRatio', ratio),
-      row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
-    ],
-  );
+  return withMethod(kafka, [
+    ['', 'reading', 'writing'],
+    row('Seatlog, records per second', 'Own'),
+    row(`Kafka ${KAFKA_VERSION}, records per second`, 'Peer'),
+    row("Kafka's best round", 'PeerBest'),
+    row("Seatlog's rate, relative to that round", 'Ratio', ratio),
+    row("Seatlog's CPU time, relative to Kafka's lowest", 'CpuRatio', ratio),
+    row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
+  ]);
 }
 
 /** Returns the median with its unit, and the range if the runs differ. */
@@ -125,9 +116,11 @@ function figure(result: Result | undefined, name: string, format: Format = thous
   return `${median}${unit}${low === high ? '' : ` (${low}–${high})`}`;
 }
 
-function withCommands(results: readonly (Result | undefined)[], rows: readonly Row[]): string {
-  const commands = results.flatMap((one) => (one === undefined ? [] : `${one.command}  # runs: ${one.runs.length}`));
-  return commands.length === 0 ? 'Not measured.' : [markdownTable(rows), '', '```', ...commands, '```'].join('\n');
+function withMethod({ command, runs }: Result, rows: readonly Row[]): string {
+  const count = runs.length === 1 ? 'A single run' : `The median and the range of ${runs.length} runs`;
+  return [markdownTable(rows), '', `${count} on ${describeMachine(fingerprint())}:`, '', '```', command, '```'].join(
+    '\n',
+  );
 }
 
 function markdownTable([header = [], ...rows]: readonly Row[]): string {

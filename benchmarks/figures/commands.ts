@@ -2,10 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { repositoryRoot } from '@seatlog/local-stack';
 
-/** A load test that was too slow for a threshold has still passed its audit. Its figures show what it missed. */
-const MISSED_THRESHOLD = 99;
-
-/** Returns the standard output. No argument of the command may contain a space. */
+/** Returns the standard output. No argument of the command may contain a space. A missed threshold is a failure. */
 export function execute(command: string): string {
   const [program = '', ...args] = command.replace(/^seatlog /, 'node apps/cli/bin/seatlog.mjs ').split(' ');
   const { status, stdout, error } = spawnSync(program === 'node' ? process.execPath : program, args, {
@@ -14,7 +11,7 @@ export function execute(command: string): string {
     maxBuffer: Infinity,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status !== 0 && status !== MISSED_THRESHOLD) throw new Error(`${command}\n${error?.message ?? stdout}`);
+  if (status !== 0) throw new Error(`${command}\n${error?.message ?? stdout}`);
   return stdout.trimEnd();
 }
 

@@ -21,13 +21,15 @@ export type Results = Partial<Record<FigureName, Result>>;
 interface Options {
   readonly runs: number;
   readonly mix: string;
+  /** The pace of the sale. Without one, a rehearsal finds it first. */
+  readonly pace: number | undefined;
   readonly maxWarmUp: number;
   readonly isSmall: boolean;
 }
 
 interface Measurement {
   readonly command: string;
-  /** Yields each run as soon as it has ended. Throws if an audit finds anything. */
+  /** Yields each run as soon as it has ended. Throws if an audit finds anything, or if a threshold is missed. */
   readonly run: (count: number) => Iterable<Run>;
 }
 
@@ -41,7 +43,9 @@ interface KafkaRow {
 }
 
 const SMALL_SALE = { fans: 50, seats: 50 };
-export const ARRIVAL_SECONDS = 10;
+const CROWD_SECONDS = 10;
+/** Two slow cores, which also run the fans, cannot give 12,000 of them a place within ten seconds. */
+export const ARRIVAL_SECONDS = 30;
 
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
@@ -52,8 +56,15 @@ export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Mea
 
 function sale(options: Options): Measurement {
   const { fans, seats } = options.isSmall ? SMALL_SALE : { fans: 12_000, seats: 20_000 };
-  const command = `seatlog load ${fanOptions(fans, options)} --seats ${seats}`;
+  const load = `seatlog load ${fanOptions(fans, options)} --seats ${seats}`;
+  const command = options.isSmall ? load : `${load} --pace ${options.pace ?? findPace(load)}`;
   return { command, run: (count) => repeat(count, () => rehearse(command, seats)) };
+}
+
+function findPace(load: string): number {
+  const pace = (reportOf(`${load} --pace find`) as LoadReport).figures['foundPace'];
+  if (pace === undefined) throw new Error('The rehearsal found no pace');
+  return pace;
 }
 
 function compose(options: Options): Measurement {
@@ -71,13 +82,13 @@ function compose(options: Options): Measurement {
 
 function crowd({ isSmall }: Options): Measurement {
   const rate = isSmall ? 20 : 1000;
-  const command = `seatlog load --crowd --rate ${rate} --seconds ${ARRIVAL_SECONDS}`;
+  const command = `seatlog load --crowd --rate ${rate} --seconds ${CROWD_SECONDS}`;
   const send = (): Run => {
     const { counts, figures, latencyMs } = reportOf(command) as LoadReport;
     return {
       ...figures,
       rate,
-      acceptedPerSecond: (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * ARRIVAL_SECONDS),
+      acceptedPerSecond: (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * CROWD_SECONDS),
       acceptP99Ms: latencyMs.fromSchedule?.p99,
       unservedBuyers: (figures['noResponseBuyers'] ?? 0) + counts.dropped,
     };
