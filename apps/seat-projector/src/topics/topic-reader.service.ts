@@ -151,18 +151,25 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     repeat('check for lost data', PARTITION_CHECK_INTERVAL_MS, () => this.#checkLosses(reading, chores.signal));
     repeat('drop past events', PARTITION_CHECK_INTERVAL_MS, () => this.#dropPastEvents(reading));
     repeat('verify reservations', VERIFY_INTERVAL_MS, () => unverified.verify());
+    const report = this.#progressReporter(reading);
+    // The consumer delivers no batch for the marker that ends a foreign transaction.
+    repeat('pass markers', COMMIT_INTERVAL_MS, () => {
+      for (const each of consumer.lag()) if (each.position !== null) positions.advance(each, each.position);
+      return report();
+    });
     try {
-      await this.#consume(reading, signal, round);
+      await this.#consume(reading, report, signal, round);
     } finally {
       void chores.stop();
     }
   }
 
-  async #consume(reading: Reading, signal: AbortSignal, round: Round): Promise<void> {
-    const { consumer, positions, unverified } = reading;
+  /** Returns a function that reports the progress to the halls, until the seat map is complete. */
+  #progressReporter({ positions, unverified }: Reading): () => Promise<void> {
     let isBuilding = true;
     let reportedAt = -Infinity;
-    const report = async (): Promise<void> => {
+    return async (): Promise<void> => {
+      if (!isBuilding) return;
       const { progress } = positions;
       isBuilding = progress.read < progress.of;
       if (!isBuilding) {
@@ -175,6 +182,10 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
         this.halls.reportProgress(progress);
       }
     };
+  }
+
+  async #consume(reading: Reading, report: () => Promise<void>, signal: AbortSignal, round: Round): Promise<void> {
+    const { consumer, positions } = reading;
     await report();
     for await (const { batches } of round.follow(consumer.polls({ signal }))) {
       for (const batch of batches) {
@@ -184,7 +195,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
         }
         positions.advance(batch, batch.nextOffset);
       }
-      if (isBuilding) await report();
+      await report();
     }
   }
 
