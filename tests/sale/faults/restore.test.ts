@@ -1,10 +1,7 @@
 /** PostgreSQL is restored from a backup while the shop runs. */
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { waitUntilIdle } from '@seatlog/audit';
 import { backUp } from '@seatlog/booking-database/testing';
-import { repositoryRoot, until } from '@seatlog/local-stack';
+import { until } from '@seatlog/local-stack';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
 import { CardBuyers } from './card-buyers.ts';
@@ -16,14 +13,6 @@ beforeAll(async () => {
 });
 afterAll(() => stack?.[Symbol.asyncDispose]());
 beforeEach(() => reportLogTails(() => stack.processes.values()));
-
-async function seatlog(...parameters: readonly string[]): Promise<string> {
-  const { databaseUrl, redisUrl, brokers, paymentSimulatorUrl } = stack.endpoints;
-  const stores = { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, BROKERS: brokers };
-  const env = { ...process.env, ...stores, PAYMENT_SIMULATOR_URL: paymentSimulatorUrl };
-  const command = [join(repositoryRoot, 'apps/cli/src/main.ts'), ...parameters];
-  return (await promisify(execFile)(process.execPath, command, { env })).stdout;
-}
 
 it('T15: is closed after a restore, and then has every order and refund once, although the keys have expired', async () => {
   const eventId = await stack.putOnSale();
@@ -48,12 +37,12 @@ it('T15: is closed after a restore, and then has every order and refund once, al
   const anyOrder = async () =>
     (await fetch(`${stack.endpoints.bookingApiUrl}/events/x/reservations`, { method: 'POST' })).text();
   await expect.poll(anyOrder).toContain('closed until its database has caught up with the log: 5 records');
-  expect(await seatlog('recover', '--dry-run')).toContain('the database lacks 5 records of reservation-events');
+  expect(await stack.seatlog('recover', '--dry-run')).toContain('the database lacks 5 records of reservation-events');
   stack.process('reservation-worker').kill('SIGCONT');
-  expect(await seatlog('recover')).toContain('✓ no violations');
+  expect(await stack.seatlog('recover')).toContain('✓ no violations');
   await buyers.returnSeats(String(statusUrl), seats.slice(2));
   await until('the last refund', async () => (await stack.queryNumber('SELECT amount - refunded FROM payments')) === 0);
-  expect(await seatlog('audit')).toContain('✓ no violations');
+  expect(await stack.seatlog('audit')).toContain('✓ no violations');
 });
 
 it('T15, E21, E22: issued tickets and undone admissions pass the audit, also after a restore', {
@@ -83,10 +72,10 @@ it('T15, E21, E22: issued tickets and undone admissions pass the audit, also aft
   expect(await call(`/door/events/${eventId}/undone-admissions`, doorSecret, { code, admittedAt })).toEqual({
     undone: true,
   });
-  expect(await seatlog('audit')).toContain('✓ no violations');
+  expect(await stack.seatlog('audit')).toContain('✓ no violations');
 
   await restore();
-  expect(await seatlog('recover')).toContain('✓ no violations');
+  expect(await stack.seatlog('recover')).toContain('✓ no violations');
   expect(await call(sold.statusUrl)).toMatchObject({ status: 'CONFIRMED', issuedAs: 'box-office' });
   expect((await scan('second-scan')).result).toBe('ADMITTED');
 });

@@ -3,13 +3,22 @@
  * and store their data durably, because a killed process must find its data again. Leases are short, so that the
  * claims of a dead process expire soon. The stack can serve many sales, each with its own event.
  */
+import { execFile } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { reservationEvents } from '@seatlog/booking';
 import { appOf } from '@seatlog/contracts';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
-import { type AppServer, type Machine, type ManagedProcess, startApp, until } from '@seatlog/local-stack';
+import {
+  type AppServer,
+  type Machine,
+  type ManagedProcess,
+  repositoryRoot,
+  startApp,
+  until,
+} from '@seatlog/local-stack';
 import { type Stack, type StackEndpoints, startTicketing, type TicketingOptions } from '@seatlog/ticketing-stack';
 import { putOnSale } from '@seatlog/booking-database';
 import { configureSimulator, type SimulatorSettings } from '@seatlog/payments';
@@ -131,6 +140,15 @@ export class SaleStack implements AsyncDisposable {
     });
     this.#additionalApps.push(server);
     return server;
+  }
+
+  /** Runs the command for this shop, and returns its output. Rejects if it fails. */
+  async seatlog(...parameters: readonly string[]): Promise<string> {
+    const { databaseUrl, redisUrl, brokers, paymentSimulatorUrl } = this.endpoints;
+    const stores = { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, BROKERS: brokers };
+    const env = { ...process.env, ...stores, PAYMENT_SIMULATOR_URL: paymentSimulatorUrl };
+    const command = [join(repositoryRoot, 'apps/cli/src/main.ts'), ...parameters];
+    return (await promisify(execFile)(process.execPath, command, { env })).stdout;
   }
 
   /** Creates an event and waits until the API sells its seats. */
