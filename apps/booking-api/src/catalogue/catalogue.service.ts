@@ -58,6 +58,8 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
   #running: Promise<void> | null = null;
   /** What the latest refresh could not do. */
   #failures: readonly string[] = [];
+  /** Whether a refresh has read the events, and has then tried to load their seats into Redis, which an order needs. */
+  #hasRefreshed = false;
 
   constructor(
     private readonly deadLetters: DeadLetterRepository,
@@ -85,7 +87,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
     );
     this.#past = new PastEvents(catalogue, toEntry);
     health.register('catalogue', () => {
-      if (this.#entries === null) throw new Error('the catalogue has not been loaded yet');
+      if (!this.#hasRefreshed) throw new Error('the catalogue has not been loaded yet');
     });
   }
 
@@ -181,6 +183,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
       }
     }
     this.#failures = failures;
+    this.#hasRefreshed = this.#entries !== null;
   }
 
   /** Reads the events, and the seats of those whose revision has changed. */
