@@ -31,9 +31,11 @@ export const FAILING_REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = 
   mail: 'Other mails continue. Correct the cause, or the address of the order, and the next attempt sends it.',
 };
 
-export function remedyOf({ service, name }: ServiceStall): string {
-  const remedy = `It continues by itself once the cause is gone. The log of ${service} has the details.`;
-  if (!name.startsWith('replay of ')) return remedy;
+const isReplay = ({ name }: Stall): boolean => name.startsWith('replay of ');
+
+export function remedyOf(stall: ServiceStall): string {
+  const remedy = `It continues by itself once the cause is gone. The log of ${stall.service} has the details.`;
+  if (!isReplay(stall)) return remedy;
   return `The shop is closed until the replay ends, and seatlog recover shows what is left. ${remedy}`;
 }
 
@@ -53,11 +55,13 @@ export async function announceStalls(
     SET since = excluded.since, reason = excluded.reason, valid_until = excluded.valid_until`.execute(database);
 }
 
+/** A replay that fails comes first. The loops that only wait for it are left out, because they would hide the cause. */
 export async function readStalls(database: BookingDatabase): Promise<ServiceStall[]> {
   const { rows } = await sql<ServiceStall>`
     SELECT service, name, reason, (extract(epoch FROM now() - since) * 1000)::float8 AS "sinceMs"
     FROM stalls WHERE valid_until > now() ORDER BY since`.execute(database);
-  return rows;
+  const causes = rows.filter(({ reason }) => !reason.startsWith('it waits for the replay of the log'));
+  return causes.some(isReplay) ? [...causes.filter(isReplay), ...causes.filter((stall) => !isReplay(stall))] : rows;
 }
 
 const FAILING = {
