@@ -124,8 +124,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   };
   parseMix(settings.mix);
   checkApiCount(settings.apis);
-  if (settings['queue-pace'] > 0 && !profiles[profile].queues)
-    throw new CommandError('A pace needs buyers who wait in a queue. Use --fans, or --profile fans, page or crowd.');
+  checkPace(settings);
   if (settings['replica-distance'] > 0 && brokers === 1)
     throw new CommandError('--replica-distance is the delay between brokers, so it needs --brokers 3.');
   if (settings['work-per-seat'] > 0 && settings.mode === 'sync' && /api/.test(settings.fault))
@@ -156,6 +155,11 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   }
   checkExternal(settings, external);
   return settings;
+}
+
+function checkPace(settings: Settings): void {
+  if (settings['queue-pace'] > 0 && !profiles[settings.profile].queues)
+    throw new CommandError('A pace needs buyers who wait in a queue. Use --fans, or --profile fans, page or crowd.');
 }
 
 function checkExternal(settings: Settings, external: ExternalServices): void {
