@@ -63,7 +63,7 @@ export function paceChart(attempt: Attempt): Content {
     optional(seconds.length),
     optional(mean(seconds.map(({ pace }) => pace))),
   ]);
-  return html`<div class="panels halves">${[
+  return html`<div class="wide panels halves">${[
     section(
       { title, guide: 'The pace is how many buyers the queue may admit. Their orders follow a shopping time later.' },
       html`<figure>${legend(Object.values(SERIES))}${chart}</figure>`,
