@@ -55,7 +55,7 @@ export type PaceStep = { readonly pace: number; readonly seconds: number; readon
 );
 
 export interface FoundPace {
-  /** The value for `WAITING_ROOM_PACE`, which is `heldPerSecond` less a margin. Null if no step held. */
+  /** The value for `WAITING_ROOM_PACE`, which is `heldPerSecond` less a margin. Null if no rate held. */
   readonly pace: number | null;
   readonly heldPerSecond: number;
   /** What ended the search. `shop` means that a step was too high. */

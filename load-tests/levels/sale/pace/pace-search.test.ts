@@ -80,6 +80,10 @@ it('searches downwards from a first pace that is too high', () => {
   expect(pace).toBeLessThanOrEqual(20);
 });
 
+it('gives a lower bound if the queue never reaches the first step', () => {
+  expect(search({ capacity: 140, hall: 6000, limit: ['api', 70] })).toMatchObject({ pace: 63, isLowerBound: true });
+});
+
 it('has no answer for a shop that is always slow', () => {
   expect(search({ capacity: 140, isStalled: () => true })).toMatchObject({ pace: null, limit: 'shop' });
 });

@@ -7,7 +7,7 @@
  */
 import type { FoundPace, PaceStep } from '../../../engine/run-folder/rehearsal.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
-import { FELT_SHARE, isTroubled, judgeStep, type SaleSecond, stepSeconds } from './pace-step.ts';
+import { FELT_SHARE, isTroubled, judgeStep, type SaleSecond, stepSeconds, sustainedRate } from './pace-step.ts';
 
 /** The share by which the answer is below the highest rate that held. */
 const MARGIN = 0.1;
@@ -35,6 +35,8 @@ export class PaceSearch {
   #stepPace = 0;
   #hasOrders = false;
   #paceOfQueue = 0;
+  /** The highest rate that lasted as long as a step, even below the pace. It is the answer if no step has held. */
+  #sustained = 0;
   #endedBy: FoundPace['limit'] | null = null;
 
   /** `thinkMs` is the mean shopping time. */
@@ -58,7 +60,7 @@ export class PaceSearch {
     const hasRunOut = endedBy === 'fans' || endedBy === 'seats';
     const limit = hasRunOut && this.#held > 0 && this.#tooHigh.length > 0 ? 'shop' : endedBy;
     const last = this.#steps.at(-1);
-    const heldPerSecond = last?.outcome === 'limited' ? last.enteredPerSecond : this.#held;
+    const heldPerSecond = last?.outcome === 'limited' ? last.enteredPerSecond : this.#held || this.#sustained;
     return {
       pace: heldPerSecond === 0 ? null : Math.max(1, Math.round((1 - MARGIN) * heldPerSecond)),
       heldPerSecond,
@@ -74,6 +76,7 @@ export class PaceSearch {
     const isBraking = second.queue?.limit === 'api' && second.queue.pace < this.#paceOfQueue;
     this.#paceOfQueue = second.queue?.pace ?? this.#paceOfQueue;
     this.#seconds.push({ ...second, isBraking });
+    this.#sustained = Math.max(this.#sustained, sustainedRate(this.#seconds, stepSeconds(this.#thinkMs)));
     this.#hasOrders ||= second.orders > 0;
     if (this.#hasOrders && this.#lasts(({ queue }) => queue?.limit === 'seats')) this.#endedBy = 'seats';
     else if (this.#phase === 'rush') this.#observeRush();

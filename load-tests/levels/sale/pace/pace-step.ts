@@ -64,6 +64,13 @@ export function judgeStep(pace: number, seconds: readonly SaleSecond[], length: 
   return limit === undefined || isRising ? null : { ...step, outcome: 'limited', reason: limit };
 }
 
+/** The rate at which fans entered in the last `length` seconds. It is 0 if those had more trouble than a stall causes. */
+export function sustainedRate(seconds: readonly SaleSecond[], length: number): number {
+  const recent = seconds.slice(-length);
+  const hasTrouble = recent.some(TROUBLES.errors) || recent.filter(isTroubled).length > CALM_SECONDS;
+  return recent.length < length || hasTrouble ? 0 : entryRate(recent);
+}
+
 function entryRate(seconds: readonly SaleSecond[]): number {
   return sum(seconds.map(({ entries }) => entries)) / seconds.length;
 }
