@@ -110,9 +110,9 @@ export class Gates implements ProcessLoad {
     );
   }
 
-  /** How long orders and baskets wait in the line. */
+  /** How long orders, baskets and tickets wait in the line. */
   get delayMs(): number {
-    return Math.max(...WRITES.map((name) => this.line.delayMs(name)));
+    return Math.max(...[...WRITES, 'paying reads' as const].map((name) => this.line.delayMs(name)));
   }
 
   get isUnderPressure(): boolean {

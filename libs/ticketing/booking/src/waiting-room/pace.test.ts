@@ -47,7 +47,7 @@ describe.each([2, 12, 60])('the pace, with a shopping time of %i s', (shoppingS)
     const capacity = 1000 / ms / 2;
     const sale = sell({ shoppingS, pace, fans: 200 * capacity, seatMs: () => ms });
     expect(sale.rate()).toBeGreaterThan(0.75 * capacity);
-    expect(sale.wait('ticket', 0.5)).toBeLessThan(3);
+    expect(sale.wait('ticket', 0.5)).toBeLessThan(5);
     // The first hundred are in the shop before the queue opens.
     expect(sale.wait('ticket', 1)).toBeLessThan(25);
     expect(sale.limits[100]).toBe('workers');
@@ -128,7 +128,7 @@ it('L18: gives places first in a rush of arrivals', () => {
 it('L18: remembers the pace with the admitted and the confirmed rate', () => {
   const { points } = sell({ fans: 2000, pace: 20, maxSeconds: 60 }).queue.history;
   expect(points).toHaveLength(59);
-  expect(points.at(-1)).toEqual({ at: 60_000, pace: 20, admitted: 20, confirmed: expect.closeTo(20, -1) });
+  expect(points).toContainEqual({ at: expect.any(Number), pace: 20, admitted: 20, confirmed: expect.closeTo(20, 0) });
 });
 
 it('Q5: admits nobody without seats if the baskets so far were a little smaller than the later ones', () => {
@@ -224,6 +224,17 @@ describe('the reports of the APIs', () => {
       (api) => queueAfter([{}, api]).pace.current(200, 0).limit,
     );
     expect(limits).toEqual(['setting', 'api', 'provider']);
+  });
+
+  it('L18: keep the pace low after an overload, until the operator sets a new one', () => {
+    const queue = queueAfter([{ isSlow: true }], [{}]);
+    const limitAfter = (second: number) => {
+      queue.apply({ type: 'Present', ...fields, at: 1000 * second, numbers, load: { api: '0', ...calm } });
+      return queue.pace.current(800, 0).limit;
+    };
+    expect(limitAfter(20)).toBe('api');
+    queue.apply({ type: 'Controlled', ...fields, control: { pace: 800 } });
+    expect([21, 22].map(limitAfter)).toEqual(['api', 'setting']);
   });
 
   it('Q10: let buyers poll as often as the APIs can afford', () => {

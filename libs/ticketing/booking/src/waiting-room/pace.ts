@@ -93,14 +93,20 @@ export class Pace {
     return POSSIBLE_RISE * this.#ofApis(setting, this.#brake.ceiling).perSecond;
   }
 
+  /** An operator who sets a pace may have removed the cause of an overload, and expects to see the new pace. */
+  forgetOverload(): void {
+    this.#brake.forgetOverload();
+  }
+
   /** Has an effect at most once per second. */
   adjust(load: ShopLoad): void {
     const { now, places, shoppingMs } = load;
     const previous = this.#previous ?? { now: now - 1000, places: 0 };
-    if (now - previous.now < 1000) return;
+    const seconds = (now - previous.now) / 1000;
+    if (seconds < 1) return;
     this.#previous = load;
     this.strength = load.strength;
-    this.#arrivalsPerSecond = (1000 * (places - previous.places)) / (now - previous.now);
+    this.#arrivalsPerSecond = (places - previous.places) / seconds;
     this.#served = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * load.ordersPerSecond;
     this.#unreportedSeconds =
       load.workersPerSecond === null ? this.#unreportedSeconds + Math.min(1, load.ordersPerSecond) : 0;
@@ -109,8 +115,8 @@ export class Pace {
     const served = this.#served + Math.max(0, this.#arrivalsPerSecond - this.#served) / ARRIVALS.perPurchase;
     // Workers that do not report show their speed only by falling behind.
     if (load.workersPerSecond === null && load.confirmedPerSecond)
-      this.#brake.adjust({ now, shoppingMs, served: load.confirmedPerSecond, slowPart: 'workers' });
-    else this.#brake.adjust({ now, shoppingMs, served, slowPart: load.slowPart });
+      this.#brake.adjust({ now, seconds, shoppingMs, served: load.confirmedPerSecond, slowPart: 'workers' });
+    else this.#brake.adjust({ now, seconds, shoppingMs, served, slowPart: load.slowPart });
   }
 
   #ofApis(setting: number | null, braked: LimitedPace): LimitedPace {

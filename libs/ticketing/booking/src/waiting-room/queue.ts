@@ -250,6 +250,7 @@ export class Queue {
         const old = this.#control;
         const { isPaused = old.isPaused, maxPace = old.maxPace, pace = old.pace } = record.control;
         this.#control = { isPaused, maxPace, pace };
+        if (record.control.pace !== undefined) this.pace.forgetOverload();
       }
     }
   }
