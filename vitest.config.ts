@@ -27,6 +27,8 @@ const shared = {
     ...(isRest ? completedFiles(readResults()) : []),
   ],
   maxWorkers,
+  /** Tests provoke warnings, such as those of a client without a broker, which would fill the screen. */
+  execArgv: isQuickRun ? ['--no-warnings'] : [],
   /** One PostgreSQL and one Redis per run, which start when the first test needs them. */
   globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts'],
   /** Files share the modules of a worker. Importing them per file takes two thirds of the CPU time of unit tests. */
