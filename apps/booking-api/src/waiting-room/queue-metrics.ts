@@ -16,9 +16,9 @@ export class QueueMetrics {
       labelNames: ['limit'],
       registers: [registry],
     });
-    type Collect = (gauge: Gauge<string>, event: string, queue: Queue | undefined) => void;
+    type Collect = (gauge: Gauge, event: string, queue: Queue | undefined) => void;
     const addGauge = (name: string, help: string, collect: Collect, labelNames = ['event']): void => {
-      const gauge: Gauge<string> = new Gauge({
+      const gauge: Gauge = new Gauge({
         name,
         help,
         labelNames,

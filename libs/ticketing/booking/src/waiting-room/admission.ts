@@ -108,28 +108,17 @@ export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly t
   const hasEmptied = phase === 'admitting' && upTo === places && count >= queue.waiting;
   if (isCalm && hasEmptied && !queue.isControlled) return { type: 'Closed' };
   const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
-  const shown = { ...pace, perSecond: Math.round(10 * pace.perSecond) / 10 };
-  const isNewPace = shown.limit !== lastRound?.pace?.limit || shown.perSecond !== lastRound.pace.perSecond;
-  if (
-    isNewPace ||
-    numbers.length > 0 ||
-    upTo > admitted ||
-    phase !== lastRound.phase ||
-    seatsLeft !== lastRound.seatsLeft
-  ) {
+  const state = { upTo, phase, seatsLeft, pace: { ...pace, perSecond: Math.round(10 * pace.perSecond) / 10 } };
+  if (lastRound === undefined || numbers.length > 0 || differs(state, lastRound)) {
     const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
-    return {
-      type: 'Admitted',
-      round: (lastRound?.round ?? 0) + 1,
-      upTo,
-      numbers,
-      phase,
-      seatsLeft,
-      outlook,
-      pace: shown,
-    };
+    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, numbers, outlook, ...state };
   }
   return phase === 'sold-out' && !queue.isControlled && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
+}
+
+function differs(next: Omit<Round, 'type' | 'round'>, last: Round): boolean {
+  const isNewPace = next.pace?.limit !== last.pace?.limit || next.pace?.perSecond !== last.pace?.perSecond;
+  return isNewPace || next.upTo > last.upTo || next.phase !== last.phase || next.seatsLeft !== last.seatsLeft;
 }
 
 /** Returns why the next round leaves buyers waiting, or null if it does not, or if there is nothing to sell. */
