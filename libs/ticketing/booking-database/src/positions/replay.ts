@@ -62,9 +62,9 @@ export async function replayGaps<T extends AnyTopic>(
         return batch.length;
       })
       .catch((cause: unknown) => {
-        const [next] = waiting;
-        if (next === undefined || cause instanceof PositionMovedError) throw cause;
-        throw new Error(`cannot replay ${placeOf(next)}: ${errorMessage(cause)}`, { cause });
+        const [record] = waiting;
+        if (record === undefined || cause instanceof PositionMovedError) throw cause;
+        throw new Error(`cannot replay ${placeOf(record)}: ${errorMessage(cause)}`, { cause });
       });
   for await (const record of readGaps(client, topic, gaps, signal)) {
     if (waiting.push(record) === MAX_BATCH) await applyBatch();
