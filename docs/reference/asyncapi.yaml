@@ -1076,6 +1076,12 @@ channels:
                       minimum: 1
                       maximum: 100000
                     - type: "null"
+                pace:
+                  anyOf:
+                    - type: integer
+                      minimum: 1
+                      maximum: 100000
+                    - type: "null"
               required:
                 - isPaused
                 - maxPace
@@ -1194,6 +1200,12 @@ channels:
                   type:
                     - number
                     - "null"
+                workersPerSecond:
+                  type: number
+                  exclusiveMinimum: 0
+                backlog:
+                  type: number
+                  minimum: 0
               required:
                 - api
                 - coreShare
@@ -1323,6 +1335,27 @@ channels:
                 - likelyTurns
                 - possibleTurns
                 - turnsPerSecond
+            pace:
+              type: object
+              properties:
+                perSecond:
+                  type: number
+                limit:
+                  type: string
+                  enum:
+                    - growth
+                    - setting
+                    - operator
+                    - first-orders
+                    - workers
+                    - api
+                    - arrivals
+                    - provider
+                    - seats
+                    - shoppers
+              required:
+                - perSecond
+                - limit
             version:
               type: integer
               minimum: 1
@@ -1505,6 +1538,12 @@ channels:
                       minimum: 1
                       maximum: 100000
                     - type: "null"
+                pace:
+                  anyOf:
+                    - type: integer
+                      minimum: 1
+                      maximum: 100000
+                    - type: "null"
             version:
               type: integer
               minimum: 1
@@ -1578,7 +1617,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             eventId:
               type: string
@@ -1631,7 +1670,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             eventId:
               type: string
@@ -1664,7 +1703,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             reservationId:
               type: string
@@ -1702,7 +1741,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             reservationId:
               type: string
@@ -1748,7 +1787,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             orderId:
               type: string
@@ -1779,7 +1818,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             orderId:
               type: string
@@ -1932,7 +1971,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 2
+              maximum: 3
               description: Version of the format
             partition:
               type: integer
@@ -1952,6 +1991,45 @@ channels:
             - partition
             - offset
             - resolvedAt
+      ParkedRecordResolved:
+        description: An operator has replayed or discarded this record of another topic than reservation-events.
+        bindings:
+          kafka:
+            key:
+              type: string
+              description: The id of the event, the reservation or the order, or the position of a dead letter
+        payload:
+          type: object
+          properties:
+            type:
+              type: string
+              const: ParkedRecordResolved
+            version:
+              type: integer
+              minimum: 1
+              maximum: 3
+              description: Version of the format
+            partition:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            offset:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            resolvedAt:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            topic:
+              type: string
+          required:
+            - type
+            - version
+            - partition
+            - offset
+            - resolvedAt
+            - topic
 operations:
   booking-api_receive_waiting-room:
     action: receive
