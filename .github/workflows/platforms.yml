@@ -30,7 +30,7 @@ jobs:
         run: cat .data/deployment/*/compose.log
 
   tests:
-    name: npm test with containers
+    name: All tests with containers
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - uses: ./.github/actions/test-programs
-      - run: npm test
+      - run: npm run test:all
 
   demo:
     name: Demo on ${{ matrix.container || matrix.os }}
