@@ -9,7 +9,7 @@ const TROUBLE_SECONDS = { errors: 2, slow: 5, brake: 6 };
 /** A step holds only if its last seconds had no trouble, because an overload builds up slowly. */
 const CALM_SECONDS = 2;
 /** The share of the pace at which fans must have entered the shop. Their pages learn of a turn a little late. */
-const MIN_ENTERED_SHARE = 0.9;
+const MIN_ENTERED_SHARE = 0.95;
 /** A brake that acts for fewer seconds than above still fails a step, if it keeps fans out. */
 const BRAKED = { seconds: 4, minEnteredShare: 0.94 };
 /** A lowered pace that grows by more than this factor has not reached its limit. Workers get faster with larger batches. */
