@@ -102,7 +102,7 @@ export {
 export { SEATS_PER_BUYER, type SeatCounts } from './waiting-room/supply.ts';
 export { Pace, UNKNOWN_STRENGTH } from './waiting-room/pace.ts';
 export type { PacePoint } from './waiting-room/pace-history.ts';
-export { speedOfWorkers, type WorkerReport, WorkerSpeed } from './waiting-room/worker-speed.ts';
+export { MAX_SPEED_AGE_MS, speedOfWorkers, type WorkerReport, WorkerSpeed } from './waiting-room/worker-speed.ts';
 export { SHOPPING_MS } from './waiting-room/shoppers.ts';
 export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';
 export {

@@ -1,10 +1,8 @@
-import type { WorkerReport } from '@seatlog/booking';
+import { MAX_SPEED_AGE_MS, type WorkerReport } from '@seatlog/booking';
 import type { RedisClient } from './redis-connection.ts';
 import { rethrow } from './seat-lock-error.ts';
 
 const KEY = 'seatlog:worker-reports';
-/** An older report says little, because the database or the workers may have changed since. */
-const MAX_AGE_MS = 120_000;
 
 /** The speeds that the workers report for the pace of the waiting room. Every error is a `SeatLockError`. */
 export class WorkerReports {
@@ -16,7 +14,7 @@ export class WorkerReports {
 
   async save(worker: string, report: WorkerReport): Promise<void> {
     const saved = this.#redis.hset(KEY, worker, JSON.stringify(report));
-    await Promise.all([saved, this.#redis.pexpire(KEY, MAX_AGE_MS)]).catch(rethrow);
+    await Promise.all([saved, this.#redis.pexpire(KEY, MAX_SPEED_AGE_MS)]).catch(rethrow);
   }
 
   /** Also deletes the reports of workers that have gone. */
@@ -24,7 +22,7 @@ export class WorkerReports {
     const reports: WorkerReport[] = [];
     for (const [worker, text] of Object.entries(await this.#redis.hgetall(KEY).catch(rethrow))) {
       const report = JSON.parse(text) as WorkerReport;
-      if (now - report.at <= MAX_AGE_MS) reports.push(report);
+      if (now - report.at <= MAX_SPEED_AGE_MS) reports.push(report);
       else await this.#redis.hdel(KEY, worker).catch(rethrow);
     }
     return reports;

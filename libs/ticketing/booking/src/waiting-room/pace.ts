@@ -22,7 +22,7 @@ const MIN_SHARE_OF_START = 0.05;
 const WORKERS = { load: 0.9, minDrainMs: 20_000, minPerSecond: 0.1 };
 /** Until the workers have shown their speed, only so many buyers are let in, and `perSecond` more in case those do not order. */
 const FIRST_BUYERS = { count: 60, perSecond: 1 };
-/** Workers that have reported nothing after so many seconds with orders are of a release that does not report. */
+/** Workers that have reported nothing after so many seconds of a busy sale are of a release that does not report. */
 const MAX_UNREPORTED_SECONDS = 15;
 /** So many new visitors cost the API as much as a whole purchase. They take at most `maxShare` of the pace. */
 const ARRIVALS = { perPurchase: 6, maxShare: 0.8 };
@@ -108,8 +108,8 @@ export class Pace {
     this.strength = load.strength;
     this.#arrivalsPerSecond = (places - previous.places) / seconds;
     this.#served = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * load.ordersPerSecond;
-    this.#unreportedSeconds =
-      load.workersPerSecond === null ? this.#unreportedSeconds + Math.min(1, load.ordersPerSecond) : 0;
+    const isUnreported = load.workersPerSecond === null && seconds < MAX_UNREPORTED_SECONDS;
+    this.#unreportedSeconds = isUnreported ? this.#unreportedSeconds + Math.min(1, load.ordersPerSecond) : 0;
     this.#ofWorkers = this.#unreportedSeconds > MAX_UNREPORTED_SECONDS ? Infinity : paceOfWorkers(load);
     // The arrivals of a rush are work too. Without them, a slow API would seem far weaker than it is afterwards.
     const served = this.#served + Math.max(0, this.#arrivalsPerSecond - this.#served) / ARRIVALS.perPurchase;

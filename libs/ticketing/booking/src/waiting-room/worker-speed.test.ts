@@ -33,3 +33,10 @@ it('L18: adds up workers only as far as they share the work', () => {
   expect(speedOfWorkers([worker(50), worker(25), worker(25)])).toBe(20);
   expect(speedOfWorkers([worker(50), worker(50, 0)])).toBeCloseTo(10, 1);
 });
+
+it('L18: starts anew after a long pause, in which the database may have become slow', () => {
+  const speed = new WorkerSpeed(500);
+  for (const seats of SIZES) speed.add({ seats, ms: 10 }, 0);
+  speed.add({ seats: 2, ms: 200 }, 600_000);
+  expect(speed.report()).toBeNull();
+});

@@ -10,6 +10,8 @@ const FULL_BATCH = { ms: 1000, maxGrowth: 10 };
 const SEAT_TIME_QUANTILE = 0.4;
 /** In this time, a seat loses about two thirds of its weight in a worker's share of the work. */
 const SHARE_DECAY_MS = 8000;
+/** Older batches and reports say little, because the database or the workers may have changed since. */
+export const MAX_SPEED_AGE_MS = 120_000;
 
 export interface Batch {
   readonly seats: number;
@@ -40,6 +42,7 @@ export class WorkerSpeed {
 
   add(batch: Batch, at: number): void {
     const batches = this.#batches;
+    if (at - this.#share.at > MAX_SPEED_AGE_MS) batches.length = 0;
     batches.push(batch);
     while (batches.length > (this.#workMs > RECENT.workMs ? RECENT.min : RECENT.max)) batches.shift();
     this.#share = { recentSeats: weightAt(this.#share, at) + batch.seats, at };
