@@ -35,12 +35,10 @@ function storesOf(results: Record<string, unknown> = {}) {
     calls.push(['commit', records]);
     return result;
   };
-  const create = vi
-    .fn()
-    .mockReturnValue({
-      advance: (records: unknown, work: () => unknown) => store(work, records),
-      park: (failed: unknown) => calls.push(['park', failed]),
-    });
+  const create = vi.fn().mockReturnValue({
+    advance: (records: unknown, work: () => unknown) => store(work, records),
+    park: (failed: unknown) => calls.push(['park', failed]),
+  });
   const replay = (records: unknown) => create.mock.lastCall?.[1].replay(records, store);
   return {
     calls,
