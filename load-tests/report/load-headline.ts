@@ -211,7 +211,10 @@ function searchHeadline(load: LoadPlan, attempt: Attempt, found: FoundPace, trou
 function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: boolean): string {
   const { setBy, text = '' } = rehearsal?.pace ?? {};
   const hasRemedy = setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue';
-  const remedy = hasRemedy ? causeSentences(bottleneck, true) : '';
+  // The sentence on the pace has said why fans waited in the queue.
+  const causes = bottleneck ? [bottleneck, ...(bottleneck.others ?? [])] : [];
+  const [main, ...others] = causes.filter(({ cause }) => cause !== 'waiting-room');
+  const remedy = hasRemedy ? causeSentences(main && { ...main, others }, true) : '';
   return join(fault ? causesOf({ fault }) : '', hasTrouble && setBy === 'fans' ? '' : text, remedy);
 }
 
