@@ -127,7 +127,7 @@ it('L18: gives places first in a rush of arrivals', () => {
 
 it('L18: remembers the pace with the admitted and the confirmed rate', () => {
   const { points } = sell({ fans: 2000, pace: 20, maxSeconds: 60 }).queue.history;
-  expect(points).toHaveLength(59);
+  expect(points).toHaveLength(58);
   expect(points).toContainEqual({ at: expect.any(Number), pace: 20, admitted: 20, confirmed: expect.closeTo(20, 0) });
 });
 

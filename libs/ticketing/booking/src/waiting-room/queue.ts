@@ -297,7 +297,9 @@ export class Queue {
     const [shop, orders] = [this.#loads.combined, this.#orderIds.size];
     const rates = { ordersPerSecond: shoppers.ordersPerSecond(now), entriesPerSecond: shoppers.entriesPerSecond(now) };
     this.pace.adjust({ ...shop, ...rates, now, places, shoppingMs: shoppers.shoppingMs });
-    const pace = this.lastRound?.pace?.perSecond ?? 0;
+    // The first round admits all who are already in the shop. As a rate, that would dwarf the rest of the chart.
+    if (this.lastRound === undefined) return;
+    const pace = this.lastRound.pace?.perSecond ?? 0;
     this.history.add({ at: now, pace, admitted: turns, confirmed: orders - shop.backlog });
   }
 
