@@ -4,7 +4,8 @@ import { waitingRoom } from '@seatlog/booking';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import type { Place } from '@seatlog/contracts';
-import { Progress } from '@seatlog/service';
+import { SeatLock } from '@seatlog/seat-lock';
+import { Progress, Registry } from '@seatlog/service';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import {
   type ApiFixture,
@@ -18,6 +19,7 @@ import {
 } from '../testing/api-fixture.ts';
 import { SeatCounter } from './seat-counter.ts';
 import { VisitorCounter } from './visitor-counter.ts';
+import { WorkerSpeeds } from './worker-speeds.ts';
 
 const pagesFolder = folderOfSuite();
 let resources: AsyncDisposableStack;
@@ -265,6 +267,25 @@ it('Q12: pauses admission for the operator, also without a crowd, and a new proc
   await expect.poll(() => join(second, 'ann')).toMatchObject({ state: 'waiting', queue: { phase: 'paused' } });
   expect(await control(second, { isPaused: false })).toMatchObject({ isPaused: false, maxPace: 7 });
   await turnOf(first, 'ann');
+});
+
+it('L18: admits at the configured pace, at that of the console, or at that of slow workers, and says which', async () => {
+  const OPERATOR_SECRET = 'operator'.repeat(4);
+  const api = await startApi({
+    configuration: { OPERATOR_SECRET, WAITING_ROOM_PACE: 2, WAITING_ROOM_MAX_SHOPPERS: 9 },
+  });
+  const request = { url: `/events/${EVENT}/admission`, headers: { authorization: `Bearer ${OPERATOR_SECRET}` } };
+  const read = async () => (await api.app.inject(request)).json();
+  await api.app.inject({ ...request, method: 'POST', payload: { maxPace: 50 } });
+  await expect.poll(read).toMatchObject({ pace: null, defaultPace: 2, queue: { pace: 2, limit: 'setting' } });
+  await api.app.inject({ ...request, method: 'POST', payload: { pace: 3 } });
+  await expect.poll(read).toMatchObject({ pace: 3, queue: { pace: 3, limit: 'setting' } });
+
+  await api.app.get(SeatLock).workerReports.save('slow', { seatsPerSecond: 0.2, recentSeats: 1, at: Date.now() });
+  await expect.poll(() => api.app.get(WorkerSpeeds).seatsPerSecond).toBe(0.2);
+  await Promise.all(['ann', 'bob', 'cy', 'di'].map((buyer) => join(api, buyer)));
+  const metrics = () => api.app.get(Registry).metrics();
+  await expect.poll(metrics).toMatch(/^booking_admission_pace.* 0\.1$[^]*^booking_admission_limit.*"workers".* 1$/m);
 });
 
 it('Q2: draws the numbers of early buyers when the sale starts', async () => {
