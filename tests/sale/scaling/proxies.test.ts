@@ -178,9 +178,11 @@ it('caddy avoids a stuck instance, and retries past a stopped one that looks idl
   tags: ['caddy', 'long'],
 }, async () => {
   const [port, apiPort, otherPort] = [await freePort(), await freePort(), await freePort()];
+  const attempts = new Set();
   const api = createServer((request, response) => {
+    attempts.add(request.headers['x-attempted-at']);
     if (request.url === '/wait') api.emit('waiting');
-    else request.pipe(response);
+    else void request.toArray().then((chunks) => response.end(chunks.join('')));
   });
   const stuck = createServer();
   for (const server of [api, stuck]) onTestFinished(() => server.close().closeAllConnections());
@@ -194,12 +196,14 @@ it('caddy avoids a stuck instance, and retries past a stopped one that looks idl
   );
   const post = (path = '/events/gala/reservations'): Promise<string> =>
     fetch(`http://127.0.0.1:${port}${path}`, { method: 'POST', body: 'order' }).then(
-      (response) => response.text(),
+      async (response) => (await response.text()) || `status ${response.status}`,
       String,
     );
   await expect.poll(() => post(), PATIENTLY).toBe('order');
   await Promise.race([post('/wait'), once(api, 'waiting')]);
   for (let count = 0; count < 20; count += 1) expect(await post()).toBe('order');
+  // Caddy leaves an unknown placeholder as it is. Every retry would then go to the same instance.
+  expect(attempts.size).toBeGreaterThan(20);
 
   await once(stuck.listen(otherPort, '127.0.0.1'), 'listening');
   let served = 0;
