@@ -55,14 +55,14 @@ it.each([5, 22, 90, 140, 400, 1000].flatMap((capacity) => [2, 12, 60].map((think
   (capacity, thinkSeconds) => {
     const found = search({ capacity, thinkSeconds });
     expect(found).toMatchObject({ limit: 'shop', isLowerBound: false });
-    expect(found.pace).toBeGreaterThanOrEqual(0.75 * capacity);
+    expect(found.pace).toBeGreaterThanOrEqual(0.7 * capacity);
     expect(found.pace).toBeLessThanOrEqual(capacity);
   },
 );
 
 it.each([100, 110, 120, 130, 140])('needs only an arena and three minutes for a capacity of %d', (capacity) => {
   const { pace, seconds } = search({ capacity, automatic: 75, fans: 12_000, hall: 10_500 });
-  expect(pace).toBeGreaterThanOrEqual(0.75 * capacity);
+  expect(pace).toBeGreaterThanOrEqual(0.7 * capacity);
   expect(pace).toBeLessThanOrEqual(capacity);
   expect(seconds).toBeLessThan(180);
 });
@@ -81,7 +81,7 @@ it('searches downwards from a first pace that is too high', () => {
 });
 
 it('gives a lower bound if the queue never reaches the first step', () => {
-  expect(search({ capacity: 140, hall: 6000, limit: ['api', 70] })).toMatchObject({ pace: 63, isLowerBound: true });
+  expect(search({ capacity: 140, hall: 6000, limit: ['api', 70] })).toMatchObject({ pace: 56, isLowerBound: true });
 });
 
 it('has no answer for a shop that is always slow', () => {
@@ -100,7 +100,7 @@ it.each([
   ['fans', { fans: 8000 }],
   ['seats', { hall: 8000 }],
 ])('gives a lower bound if the %s run out', (limit, size) => {
-  expect(search({ capacity: 1000, ...size })).toMatchObject({ limit, pace: 187, isLowerBound: true });
+  expect(search({ capacity: 1000, ...size })).toMatchObject({ limit, pace: 166, isLowerBound: true });
 });
 
 it.each([

@@ -9,8 +9,10 @@ import type { FoundPace, PaceStep } from '../../../engine/run-folder/rehearsal.t
 import { sum } from '../../../engine/statistics/sum.ts';
 import { FELT_SHARE, isTroubled, judgeStep, type SaleSecond, stepSeconds, sustainedRate } from './pace-step.ts';
 
-/** The share by which the answer is below the highest rate that held. */
-const MARGIN = 0.1;
+/** The share by which the answer is below the highest rate that held. A short step can hold at a pace that a whole sale cannot. */
+const MARGIN = 0.2;
+/** The queue keeps to the limit of the workers or the provider by itself, so that needs less of a margin. */
+const MARGIN_OF_LIMIT = 0.1;
 /** A shop that responds at once is far from its limit, and small steps would use up the seats before they reach it. */
 const GROWTH = { usual: 1.3, instant: 1.6 };
 /** The search ends when the pace that was too high is at most this multiple of one that held. */
@@ -61,8 +63,9 @@ export class PaceSearch {
     const limit = hasRunOut && this.#held > 0 && this.#tooHigh.length > 0 ? 'shop' : endedBy;
     const last = this.#steps.at(-1);
     const heldPerSecond = last?.outcome === 'limited' ? last.enteredPerSecond : this.#held || this.#sustained;
+    const margin = last?.outcome === 'limited' ? MARGIN_OF_LIMIT : MARGIN;
     return {
-      pace: heldPerSecond === 0 ? null : Math.max(1, Math.round((1 - MARGIN) * heldPerSecond)),
+      pace: heldPerSecond === 0 ? null : Math.max(1, Math.round((1 - margin) * heldPerSecond)),
       heldPerSecond,
       limit,
       isLowerBound: !['shop', 'workers', 'provider'].includes(limit),
