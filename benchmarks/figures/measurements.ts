@@ -44,8 +44,8 @@ interface KafkaRow {
 
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
-/** Two slow cores, which also run the fans, cannot give 12,000 of them a place within ten seconds. */
-export const ARRIVAL_SECONDS = 30;
+/** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
+export const ARRIVAL_SECONDS = 60;
 
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
