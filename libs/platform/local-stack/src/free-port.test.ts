@@ -29,3 +29,8 @@ it('takes no port on which a server responds, even if the system allows binding 
   });
   expect([await isPortFree(port), await isPortFree(other)]).toEqual([false, true]);
 });
+
+it('gives different ports to servers that start at the same time', async () => {
+  const ports = await Promise.all(Array.from({ length: 250 }, freePort));
+  expect(new Set(ports).size).toBe(250);
+});

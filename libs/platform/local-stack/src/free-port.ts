@@ -22,9 +22,10 @@ const assigned = new Set<number>();
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < MAX_TRIES; tries += 1) {
     const port = FIRST_PORT + SHARDS * randomInt(Math.floor((LAST_PORT - FIRST_PORT) / SHARDS)) + shard;
-    if (assigned.has(port) || !(await isPortFree(port))) continue;
+    if (assigned.has(port)) continue;
+    // Services start at the same time, so another call could select this port during the check.
     assigned.add(port);
-    return port;
+    if (await isPortFree(port)) return port;
   }
   throw new LocalStackError('PORT_IN_USE', `No free port found between ${FIRST_PORT} and ${LAST_PORT}`, {
     hint: 'Stop other servers on this machine, or specify the ports.',
