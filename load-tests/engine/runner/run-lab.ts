@@ -258,11 +258,17 @@ class Runner {
     const result = await this.#withTrial(planned.cell, settings, seed, measure).catch((error: unknown) => {
       if (this.#options.signal.aborted || error instanceof CommandError) throw error;
       const cause: unknown = error instanceof SuppressedError ? error.suppressed : error;
-      return failedTrial(errorMessage(cause));
+      const [logs, keptLogs] = this.#logFolders({ ...planned, number });
+      return failedTrial(errorMessage(cause).replaceAll(logs, keptLogs));
     });
     this.#isSelling = false;
     const origin = this.#otherFingerprint === null ? {} : { fingerprint: this.#otherFingerprint };
     return { number, ...planned, startedAt, rate, ...result, ...origin };
+  }
+
+  /** Where the processes write their logs, and where those of a failed attempt are kept after the run. */
+  #logFolders(attempt: PlannedAttempt & Pick<Attempt, 'number'>): [string, string] {
+    return [join(this.#directoryOf(attempt.cell), 'logs'), join(this.#folder.path, 'logs', attemptName(attempt))];
   }
 
   #record(attempt: Attempt): void {
@@ -270,9 +276,8 @@ class Runner {
     this.#folder.writeAttempt(attempt);
     this.#attempts.push(attempt);
     const isUnexpected = status === 'failed' || violations.length > 0 || !Object.values(verdict).every(isAsExpected);
-    const logs = join(this.#directoryOf(cell), 'logs');
-    if (isUnexpected && existsSync(logs))
-      cpSync(logs, join(this.#folder.path, 'logs', attemptName(attempt)), { recursive: true });
+    const [logs, keptLogs] = this.#logFolders(attempt);
+    if (isUnexpected && existsSync(logs)) cpSync(logs, keptLogs, { recursive: true });
     if (status === 'noisy') this.#emit({ type: 'noise', number, signs, why: why ?? '' });
     this.#emit({
       type: 'attempt-ended',

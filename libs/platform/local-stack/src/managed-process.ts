@@ -231,14 +231,14 @@ export class StackProcess implements ManagedProcess {
     return new LocalStackError(
       'NOT_READY_IN_TIME',
       `${this.name} was not ready within ${this.#specification.readyWithinMs} ms`,
-      { hint: `See ${this.logFile}. Last lines:\n${this.logTail()}` },
+      { hint: `See ${this.logFile}.\nLast lines:\n${this.logTail()}` },
     );
   }
 
   #endedEarly(exit: ProcessExit, from: number): LocalStackError {
     const how = exit.signal === null ? `code ${exit.code}` : `signal ${exit.signal}`;
     return new LocalStackError('PROCESS_ENDED_EARLY', `${this.name} ended with ${how} before it was ready`, {
-      hint: `See ${this.logFile}. Last lines:\n${readLogTail(this.logFile, from)}`,
+      hint: `See ${this.logFile}.\nLast lines:\n${readLogTail(this.logFile, from)}`,
     });
   }
 }
