@@ -10,6 +10,7 @@ interface Sale {
   readonly automatic?: number;
   readonly thinkSeconds?: number;
   readonly fans?: number;
+  readonly rushSeconds?: number;
   /** The orders for which the seats suffice. */
   readonly hall?: number;
   readonly limit?: readonly [name: string, perSecond: number];
@@ -25,7 +26,7 @@ function search(sale: Sale): FoundPace & { readonly seconds: number } {
   let slowSeconds = 0;
   let overloadAt = -Infinity;
   while (!finder.isOver && sum(entered) < fans && entered.length < 3600) {
-    const isRush = entered.length < 10;
+    const isRush = entered.length < (sale.rushSeconds ?? 10);
     const wait = backlog / capacity + (isRush || sale.isStalled?.(entered.length) ? 3 : 0);
     slowSeconds = wait > 0.3 ? slowSeconds + 1 : 0;
     if (slowSeconds >= 5) overloadAt = entered.length;
@@ -33,6 +34,7 @@ function search(sale: Sale): FoundPace & { readonly seconds: number } {
     const limits: NonNullable<Sale['limit']>[] = [
       finder.pace === null ? ['growth', automatic] : ['setting', finder.pace],
       ['api', slowSeconds > 0 ? capacity * Math.max(0.05, 0.8 ** slowSeconds) : ceiling],
+      ['arrivals', isRush ? automatic / 2 : Infinity],
       ['seats', hall - sum(entered)],
       sale.limit ?? ['none', Infinity],
     ];
@@ -65,6 +67,13 @@ it.each([100, 110, 120, 130, 140])('needs only an arena and three minutes for a 
   expect(pace).toBeGreaterThanOrEqual(0.7 * capacity);
   expect(pace).toBeLessThanOrEqual(capacity);
   expect(seconds).toBeLessThan(180);
+});
+
+it('begins above the automatic pace, also after a long rush that has lowered it', () => {
+  expect(search({ capacity: 140, automatic: 80, rushSeconds: 60 }).steps[0]).toMatchObject({
+    pace: 104,
+    outcome: 'held',
+  });
 });
 
 it('ignores short stalls, and repeats a step that a long one has spoiled', () => {

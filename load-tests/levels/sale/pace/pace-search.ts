@@ -20,7 +20,7 @@ const RESOLUTION = 1.2;
 /** One step can fail because the machine stalled. */
 const MIN_FAILED_STEPS = 2;
 const MAX_STEPS = 20;
-/** A rush is more arrivals than `factor` times the pace. One that lasts longer than `maxSeconds` is part of the load. */
+/** A rush is more arrivals than `factor` times the pace. After it, the shop has `maxSeconds` to become calm. */
 const RUSH = { factor: 2, maxSeconds: 30 };
 /** During a rest, the pace is `share` of the next step. A rest lasts at most as long as `maxSteps` steps. */
 const REST = { share: 0.75, maxSteps: 3 };
@@ -98,7 +98,7 @@ export class PaceSearch {
   }
 
   #observeRush(): void {
-    const queues = this.#seconds.flatMap(({ queue }) => (queue?.pace && queue.limit !== 'first-orders' ? queue : []));
+    const queues = this.#seconds.filter(showsOwnPace).map(({ queue }) => queue);
     const { pace, limit } = queues.at(-1) ?? {};
     if (pace === undefined || !this.#hasOrders) return;
     const isCalm = this.#lasts((second) => second.arrivals <= RUSH.factor * pace && !isTroubled(second));
@@ -143,4 +143,10 @@ export class PaceSearch {
   #lasts(condition: (second: SaleSecond) => boolean): boolean {
     return this.#seconds.length >= LASTING_SECONDS && this.#seconds.slice(-LASTING_SECONDS).every(condition);
   }
+}
+
+/** Before the first orders and during a rush, the queue stays far below its own pace, and no step could hold. */
+function showsOwnPace({ queue, arrivals }: SaleSecond): boolean {
+  if (!queue?.pace || queue.limit === 'first-orders') return false;
+  return arrivals <= RUSH.factor * queue.pace || (queue.limit !== 'arrivals' && queue.limit !== 'api');
 }
