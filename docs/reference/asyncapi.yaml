@@ -1206,6 +1206,10 @@ channels:
                 backlog:
                   type: number
                   minimum: 0
+                newcomers:
+                  type: integer
+                  minimum: 0
+                  maximum: 9007199254740991
               required:
                 - api
                 - coreShare

@@ -247,7 +247,7 @@ class SaleSimulation {
       strength: 1,
       slowPart: utilization > 1 || isStrained(this.#load()) ? 'api' : null,
       // The model has neither the reports of the workers, nor the cautious start before them.
-      ...{ workersPerSecond: null, backlog: 0, places: 0 },
+      ...{ workersPerSecond: null, backlog: 0, places: 0, newcomers: 0 },
       confirmedPerSecond: backlogSeconds > SLOW_BACKLOG_SECONDS ? ordersPerSecond * this.#storedShare : null,
       shoppingMs: this.#shoppingMs,
     });

@@ -84,6 +84,7 @@ export class LoadMeter {
       confirmedPerSecond: areWorkersBehind ? toOrders(this.backlog.recordsPerSecond) : null,
       workersPerSecond: toOrders(this.workers.seatsPerSecond) || undefined,
       backlog: toOrders(this.backlog.lag),
+      newcomers: this.gates.line.length('arriving'),
     };
   }
 }

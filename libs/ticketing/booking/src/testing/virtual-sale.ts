@@ -21,6 +21,8 @@ const DEFAULTS = {
   /** The mean. Fans need from half to one and a half times as long, and take a basket after a quarter of their time. */
   shoppingS: 12,
   fans: 12_000,
+  /** The fans arrive at this multiple of `api`. */
+  rush: 5,
   pairs: 1e6,
   /** Every so many fans abandon their basket. */
   leaving: Infinity,
@@ -67,11 +69,11 @@ export class VirtualSale {
 
   constructor(options: SaleOptions) {
     this.#options = { ...DEFAULTS, ...options };
-    const { seed, api, fans } = this.#options;
+    const { seed, api, fans, rush } = this.#options;
     this.#random = new SeededRandom(seed);
     this.#strength = Math.min(1, api(0) / FAST_CORE);
     this.queue = new Queue({ type: 'Opened', ...this.#fields, draw: null });
-    for (let fan = 0; fan < fans; fan += 1) this.#after(fan / (5 * api(0)), () => this.#arrive());
+    for (let fan = 0; fan < fans; fan += 1) this.#after(fan / (rush * api(0)), () => this.#arrive());
   }
 
   run(): this {
@@ -193,6 +195,7 @@ export class VirtualSale {
       confirmedPerSecond: isBehind ? confirmed : null,
       workersPerSecond: seatsPerSecond && this.#options.doWorkersReport ? seatsPerSecond / 2 : undefined,
       backlog,
+      newcomers: Math.round(this.#api.newcomers / this.#options.apis),
     };
   }
 

@@ -21,6 +21,10 @@ export class VirtualApi {
     this.#lanes[step].push({ since, work: WORK[step], respond });
   }
 
+  get newcomers(): number {
+    return this.#lanes.place.length;
+  }
+
   /** How long orders and baskets wait. */
   delayMs(now: number): number {
     return now - Math.min(this.#lanes.order[0]?.since ?? now, this.#lanes.basket[0]?.since ?? now);

@@ -33,6 +33,7 @@ export class ApiLoads {
       workersPerSecond: reports.find((report) => report.workersPerSecond !== undefined)?.workersPerSecond ?? null,
       confirmedPerSecond: reports.find((report) => report.confirmedPerSecond !== null)?.confirmedPerSecond ?? null,
       backlog: Math.max(...reports.map(({ backlog = 0 }) => backlog)),
+      newcomers: reports.reduce((sum, { newcomers = 0 }) => sum + newcomers, 0),
     };
   }
 }

@@ -125,6 +125,11 @@ it('L18: gives places first in a rush of arrivals', () => {
   expect(sale.wait('place', 1)).toBeLessThan(2);
 });
 
+it('L18: makes room for new visitors whom a busy API keeps waiting', () => {
+  const sale = sell({ api: changesAt(40, 100, 85), rush: 2, pace: 95, fans: 20_000, maxSeconds: 200 });
+  expect(sale.wait('place', 1)).toBeLessThan(REFUSAL_S);
+});
+
 it('L18: remembers the pace with the admitted and the confirmed rate', () => {
   const { points } = sell({ fans: 2000, pace: 20, maxSeconds: 60 }).queue.history;
   expect(points).toHaveLength(58);

@@ -46,6 +46,8 @@ export interface ShopLoad {
   readonly entriesPerSecond: number;
   /** How many places the queue has had so far. */
   readonly places: number;
+  /** New visitors whose requests wait for the APIs, and who therefore have no place yet. */
+  readonly newcomers: number;
   readonly shoppingMs: number | null;
 }
 
@@ -71,7 +73,8 @@ export class Pace {
   current(setting: number | null, shoppers: number): LimitedPace {
     const ofApis = this.#ofApis(setting, this.#brake.current);
     // New visitors see nothing until they have a place, so they go first. One arrival is a part of each purchase.
-    const extra = Math.max(0, this.#arrivalsPerSecond - ofApis.perSecond) / ARRIVALS.perPurchase;
+    const arrivals = this.#arrivalsPerSecond + (this.#previous?.newcomers ?? 0);
+    const extra = Math.max(0, arrivals - ofApis.perSecond) / ARRIVALS.perPurchase;
     const besideArrivals = ofApis.perSecond - Math.min(extra, ARRIVALS.maxShare * ofApis.perSecond);
     const unconfirmed = shoppers + (this.#previous?.backlog ?? 0);
     return lowest(

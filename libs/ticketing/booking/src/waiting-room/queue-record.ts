@@ -36,6 +36,8 @@ const apiLoadSchema = z.object({
   workersPerSecond: z.number().positive().optional(),
   /** Its share of the orders that wait for the workers. */
   backlog: z.number().nonnegative().optional(),
+  /** New visitors whose requests wait for the process. */
+  newcomers: count.optional(),
 });
 
 /**
