@@ -24,6 +24,8 @@ const MAX_SAMPLE_AGE_MS = 5000;
 const SLOW = { lineMs: 300, drainMs: 1500, orderMs: 1300 };
 /** A rehearsed pace keeps the API busy on purpose, so its requests may take this many times as long. */
 const TOLERANCE_OF_SET_PACE = 2;
+/** Buyers who take their turn wait behind all shoppers, so they can be stuck while baskets and orders are still quick. */
+const SLOW_TURN_MS = 1500;
 
 interface Sample {
   readonly at: number;
@@ -70,6 +72,7 @@ export class LoadMeter {
     const toOrders = (seats: number | null): number => (seats ?? 0) / seatsPerBuyer / busyQueues;
     const tolerance = isPaceSet ? TOLERANCE_OF_SET_PACE : 1;
     const areOrdersSlow = (this.metrics.latency.p95(performance.now()) ?? 0) > tolerance * SLOW.orderMs;
+    const areTurnsSlow = this.gates.line.delayMs('waiting') > SLOW_TURN_MS;
     const areWorkersBehind = (this.backlog.estimatedDrainMs() ?? 0) > SLOW.drainMs;
     return {
       api: this.#api,
@@ -78,7 +81,7 @@ export class LoadMeter {
       // With these values, a process of release 0.8.0 keeps a cautious pace.
       utilization: 1,
       machineUtilization: 0,
-      isSlow: areOrdersSlow || this.gates.delayMs > tolerance * SLOW.lineMs,
+      isSlow: areOrdersSlow || areTurnsSlow || this.gates.delayMs > tolerance * SLOW.lineMs,
       // A known limit of the provider is a pace of its own.
       isProviderSlow: this.provider.authorizationsPerSecond === Infinity && this.provider.delayMs > ROUND_MS,
       confirmedPerSecond: areWorkersBehind ? toOrders(this.backlog.recordsPerSecond) : null,

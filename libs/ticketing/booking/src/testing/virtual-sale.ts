@@ -44,6 +44,7 @@ export class VirtualSale {
     entry: [],
     order: [],
     basket: [],
+    turn: [],
     place: [],
     ticket: [],
     asleep: [],
@@ -149,6 +150,10 @@ export class VirtualSale {
       return this.#sleep(number);
     }
     this.waits.asleep.push((this.#fields.at - admittedAt) / 1000);
+    this.#request('turn', () => this.#enter(number));
+  }
+
+  #enter(number: number): void {
     this.queue.apply({ type: 'Entered', ...this.#fields, sessionId: `${number}` });
     const takesS = this.#options.shoppingS * this.#between(0.5, 1.5);
     const choose = (): void => this.#request('basket', () => this.#hold(number, 0.75 * takesS));
@@ -191,7 +196,9 @@ export class VirtualSale {
     const seatsPerSecond = speedOfWorkers(this.#workers.flatMap(({ report }) => report ?? []));
     return {
       ...{ coreShare: 1, coreSpeed: this.#strength, utilization: 1, machineUtilization: 0, isProviderSlow: false },
-      isSlow: this.#api.delayMs(now) > (this.#options.pace === null ? 300 : 600),
+      isSlow:
+        this.#api.delayMs(now, 'order', 'basket') > (this.#options.pace === null ? 300 : 600) ||
+        this.#api.delayMs(now, 'turn') > 1500,
       confirmedPerSecond: isBehind ? confirmed : null,
       workersPerSecond: seatsPerSecond && this.#options.doWorkersReport ? seatsPerSecond / 2 : undefined,
       backlog,

@@ -3,7 +3,7 @@ import { type WorkerReport, WorkerSpeed } from '../waiting-room/worker-speed.ts'
 
 export const TICK_MS = 50;
 /** The work of each request as a share of a purchase, in the order in which the API serves them. */
-const WORK = { poll: 0.02, entry: 0.35, order: 0.45, basket: 0.2, place: 0.125 };
+const WORK = { poll: 0.02, entry: 0.3, order: 0.45, basket: 0.2, turn: 0.05, place: 0.125 };
 const MAX_BATCH_SEATS = 500;
 
 export type Step = keyof typeof WORK;
@@ -15,7 +15,7 @@ interface Request {
 }
 
 export class VirtualApi {
-  readonly #lanes: Record<Step, Request[]> = { poll: [], entry: [], order: [], basket: [], place: [] };
+  readonly #lanes: Record<Step, Request[]> = { poll: [], entry: [], order: [], basket: [], turn: [], place: [] };
 
   send(step: Step, since: number, respond: Request['respond']): void {
     this.#lanes[step].push({ since, work: WORK[step], respond });
@@ -25,9 +25,9 @@ export class VirtualApi {
     return this.#lanes.place.length;
   }
 
-  /** How long orders and baskets wait. */
-  delayMs(now: number): number {
-    return now - Math.min(this.#lanes.order[0]?.since ?? now, this.#lanes.basket[0]?.since ?? now);
+  /** How long the oldest request of these steps has been waiting. */
+  delayMs(now: number, ...steps: readonly Step[]): number {
+    return now - Math.min(...steps.map((step) => this.#lanes[step][0]?.since ?? now));
   }
 
   tick(now: number, purchasesPerSecond: number): void {

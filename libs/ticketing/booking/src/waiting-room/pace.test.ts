@@ -130,6 +130,10 @@ it('L18: makes room for new visitors whom a busy API keeps waiting', () => {
   expect(sale.wait('place', 1)).toBeLessThan(REFUSAL_S);
 });
 
+it.each([null, 130, 200])('L18: does not leave admitted buyers waiting for a busy API, with the pace %s', (pace) => {
+  expect(sell({ api: () => 110, pace }).wait('turn', 0.99)).toBeLessThan(REFUSAL_S);
+});
+
 it('L18: remembers the pace with the admitted and the confirmed rate', () => {
   const { points } = sell({ fans: 2000, pace: 20, maxSeconds: 60 }).queue.history;
   expect(points).toHaveLength(58);
