@@ -25,7 +25,7 @@ const SLOW = { lineMs: 300, drainMs: 1500, orderMs: 1300 };
 /** A rehearsed pace keeps the API busy on purpose, so its requests may take this many times as long. */
 const TOLERANCE_OF_SET_PACE = 2;
 /** Buyers who take their turn wait behind all shoppers, so they can be stuck while baskets and orders are still quick. */
-const SLOW_TURN_MS = 1500;
+const SLOW_TURN_MS = 2000;
 
 interface Sample {
   readonly at: number;

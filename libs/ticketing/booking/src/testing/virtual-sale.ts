@@ -198,7 +198,7 @@ export class VirtualSale {
       ...{ coreShare: 1, coreSpeed: this.#strength, utilization: 1, machineUtilization: 0, isProviderSlow: false },
       isSlow:
         this.#api.delayMs(now, 'order', 'basket') > (this.#options.pace === null ? 300 : 600) ||
-        this.#api.delayMs(now, 'turn') > 1500,
+        this.#api.delayMs(now, 'turn') > 2000,
       confirmedPerSecond: isBehind ? confirmed : null,
       workersPerSecond: seatsPerSecond && this.#options.doWorkersReport ? seatsPerSecond / 2 : undefined,
       backlog,
