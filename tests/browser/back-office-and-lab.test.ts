@@ -39,7 +39,7 @@ async function expectCounts(page: Page, counts: Readonly<Record<string, string>>
 }
 
 describe('the console', { tags: 'chromium' }, () => {
-  const system = useConsoleStack();
+  const system = useConsoleStack({ appEnvironment: { WAITING_ROOM: 'auto' } });
 
   async function openSale(): Promise<{ shop: Shop; page: Page }> {
     const shop = await Shop.open(system.stack);
@@ -98,6 +98,19 @@ describe('the console', { tags: 'chromium' }, () => {
     await shop.reload();
     await shop.getByRole('heading', { name: /cancelled/ }).waitFor();
     expect(await shop.getByRole('img', { name: /^QR code/ }).count()).toBe(0);
+  });
+
+  it('Q12: an operator sets the pace, and returns to the automatic one', async () => {
+    const { eventId } = await Shop.open(system.stack);
+    const page = await system.open(`/sale?event=${eventId}#secret=${system.stack.endpoints.operatorSecret}`);
+    const heading = () => page.getByRole('region', { name: 'Admission' }).getByRole('heading').first().textContent();
+    await page.getByLabel('Pace per second').fill('300');
+    await click(page, 'Set the pace');
+    await expect.poll(heading).toBe('The pace is set to 300 buyers per second');
+    await expectAccessible(page);
+    await page.getByLabel('Pace per second').fill('');
+    await click(page, 'Set the pace');
+    await expect.poll(heading).toBe('The pace is automatic');
   });
 
   it('E21, E22, E23: the box office issues a ticket, the door undoes its admission, and the export has it', {
