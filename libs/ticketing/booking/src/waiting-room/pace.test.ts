@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type SaleOptions, VirtualSale } from '../testing/virtual-sale.ts';
 import { nextRound } from './admission.ts';
+import { Pace } from './pace.ts';
 import { pollDelayMs, pollSchedule } from './position.ts';
 import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
 import { Queue } from './queue.ts';
@@ -138,6 +139,15 @@ it.each([null, 130, 200])('L18: does not leave admitted buyers waiting for a bus
   expect(sell({ api: () => 110, pace }).wait('turn', 1)).toBeLessThan(PLACE_REFUSAL_S);
 });
 
+it('L18: does not take a burst of places for the capacity of an overloaded API', () => {
+  const pace = new Pace();
+  const load = { strength: 1, ordersPerSecond: 90, entriesPerSecond: 90, shoppingMs: 12_000, newcomers: 0 };
+  const workers = { workersPerSecond: 1000, confirmedPerSecond: null, backlog: 0 };
+  for (let second = 0; second < 10; second += 1)
+    pace.adjust({ ...load, ...workers, now: 1000 * second, slowPart: 'api', places: second < 8 ? 0 : 1200 });
+  expect(pace.lasting(400)).toBeLessThan(100);
+});
+
 it('L18: remembers the pace with the admitted and the confirmed rate', () => {
   const { points } = sell({ fans: 2000, pace: 20, maxSeconds: 60 }).queue.history;
   expect(points).toHaveLength(58);
@@ -247,7 +257,7 @@ describe('the reports of the APIs', () => {
     };
     expect(limitAfter(20)).toBe('api');
     queue.apply({ type: 'Controlled', ...fields, control: { pace: 800 } });
-    expect([21, 22].map(limitAfter)).toEqual(['api', 'setting']);
+    expect([21, 22, 23, 24].map(limitAfter)).toEqual(['api', 'api', 'api', 'setting']);
   });
 
   it('Q10: let buyers poll as often as the APIs can afford', () => {

@@ -7,6 +7,7 @@
  */
 import { Brake } from './brake.ts';
 import type { PaceLimit } from './queue-record.ts';
+import { RATE_WINDOW_MS } from './shoppers.ts';
 
 /** The automatic pace of APIs with a whole fast core, before they have shown that they can take more. */
 const START_PACE = 160;
@@ -67,6 +68,8 @@ export class Pace {
   #ofWorkers: number | null = null;
   #unreportedSeconds = 0;
   #arrivalsPerSecond = 0;
+  /** Its moving average. A busy API gives places in bursts, which the brake must not mistake for its capacity. */
+  #meanArrivals = 0;
   #previous: ShopLoad | null = null;
 
   /** The pace of the next round, while so many shop. */
@@ -110,12 +113,14 @@ export class Pace {
     this.#previous = load;
     this.strength = load.strength;
     this.#arrivalsPerSecond = (places - previous.places) / seconds;
+    this.#meanArrivals +=
+      (this.#arrivalsPerSecond - this.#meanArrivals) * Math.min(1, (1000 * seconds) / RATE_WINDOW_MS);
     this.#served = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * load.ordersPerSecond;
     const isUnreported = load.workersPerSecond === null && seconds < MAX_UNREPORTED_SECONDS;
     this.#unreportedSeconds = isUnreported ? this.#unreportedSeconds + Math.min(1, load.ordersPerSecond) : 0;
     this.#ofWorkers = this.#unreportedSeconds > MAX_UNREPORTED_SECONDS ? Infinity : paceOfWorkers(load);
     // The arrivals of a rush are work too. Without them, a slow API would seem far weaker than it is afterwards.
-    const served = this.#served + Math.max(0, this.#arrivalsPerSecond - this.#served) / ARRIVALS.perPurchase;
+    const served = this.#served + Math.max(0, this.#meanArrivals - this.#served) / ARRIVALS.perPurchase;
     // Workers that do not report show their speed only by falling behind.
     if (load.workersPerSecond === null && load.confirmedPerSecond)
       this.#brake.adjust({ now, seconds, shoppingMs, served: load.confirmedPerSecond, slowPart: 'workers' });
