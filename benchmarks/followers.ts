@@ -34,7 +34,8 @@ async function prepare(cluster: LocalCluster, count: number): Promise<void> {
 
 async function percentPerBroker({ nodes }: LocalCluster): Promise<number> {
   const cpuMs = (): number => nodes.reduce((sum, node) => sum + cpuNanoseconds(node.process.pid), 0) / 1e6;
-  const [cpuBefore, startedAt] = [cpuMs(), performance.now()];
+  const cpuBefore = cpuMs();
+  const startedAt = performance.now();
   await sleep(seconds * 1000);
   return (100 * (cpuMs() - cpuBefore)) / (performance.now() - startedAt) / BROKERS;
 }

@@ -100,7 +100,8 @@ async function run(rounds: number): Promise<FootprintReport> {
 }
 
 function recoveryOf({ start: { largeKilled, empty, bareLoop } }: Footprint): Recovery {
-  const [wallMs, cpuMs] = [largeKilled.wallMs - empty.wallMs, largeKilled.cpuMs - empty.cpuMs];
+  const wallMs = largeKilled.wallMs - empty.wallMs;
+  const cpuMs = largeKilled.cpuMs - empty.cpuMs;
   return {
     wallMs,
     cpuMs,

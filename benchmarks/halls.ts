@@ -19,7 +19,9 @@ import { printReport, table, thousands, times } from './report.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const EVENT = 'stadium';
-const [SEATS_PER_ROW, ROWS_PER_SECTION, SECTIONS_PER_TIER] = [40, 25, 10];
+const SEATS_PER_ROW = 40;
+const ROWS_PER_SECTION = 25;
+const SECTIONS_PER_TIER = 10;
 const BUYERS = 8;
 const SERVICES = ['booking-api', 'seat-projector', 'console'] as const;
 const MAX_BACK_OFFICE_PERCENT = 10;
@@ -36,10 +38,13 @@ const seconds = parseInteger(values.seconds, { min: 1, max: 3600 });
 
 function readStadium(seats: number) {
   const lines = Array.from({ length: seats }, (_, index) => {
-    const [seat, rows] = [index % SEATS_PER_ROW, Math.floor(index / SEATS_PER_ROW)];
-    const [row, section] = [rows % ROWS_PER_SECTION, Math.floor(rows / ROWS_PER_SECTION)];
+    const seat = index % SEATS_PER_ROW;
+    const rows = Math.floor(index / SEATS_PER_ROW);
+    const row = rows % ROWS_PER_SECTION;
+    const section = Math.floor(rows / ROWS_PER_SECTION);
     const tier = Math.floor(section / SECTIONS_PER_TIER);
-    const [x, y] = [(section % SECTIONS_PER_TIER) * (SEATS_PER_ROW + 3) + seat, tier * (ROWS_PER_SECTION + 3) + row];
+    const x = (section % SECTIONS_PER_TIER) * (SEATS_PER_ROW + 3) + seat;
+    const y = tier * (ROWS_PER_SECTION + 3) + row;
     return `Block ${section + 1},${row + 1},${seat + 1},Tier ${tier + 1},${120 - 5 * tier},${x},${y}`;
   });
   const settings = { id: EVENT, name: 'Stadium', timeZone: 'UTC', startsAt: '2999-01-01 20:00', currency: 'EUR' };

@@ -95,7 +95,8 @@ function best(pairs: readonly Pair[], key: 'recordsPerSecond' | 'cpuMicros'): Fi
 
 function figure(pairs: readonly Pair[], key: keyof Round): Figure {
   const read = (round: Round): number => round[key] ?? Number.NaN;
-  const [own, peer] = [median(pairs.map(([first]) => read(first))), median(pairs.map(([, second]) => read(second)))];
+  const own = median(pairs.map(([first]) => read(first)));
+  const peer = median(pairs.map(([, second]) => read(second)));
   return { own, peer, ratio: own / peer };
 }
 

@@ -17,7 +17,8 @@ import { measureTurn } from './sale/cost-per-order.ts';
 import { storeOldOrders } from './sale/old-orders.ts';
 import { type Sale, startSale } from './sale/sale.ts';
 
-const [RATE, SECONDS] = [300, 4];
+const RATE = 300;
+const SECONDS = 4;
 /** Services go on working in the background when they are ready. */
 const AFTER_START_MS = 2000;
 const VIEWS = 5;
@@ -30,7 +31,8 @@ const rounds = parseInteger(values.rounds, { min: 1, max: 20 });
 
 /** Includes this process, which runs the audit. */
 async function cpuMsOf(sale: Sale, work: () => Promise<unknown>): Promise<number> {
-  const [meter, own] = [new CpuMeter(() => sale.pids), process.cpuUsage()];
+  const meter = new CpuMeter(() => sale.pids);
+  const own = process.cpuUsage();
   await work();
   const { user, system } = process.cpuUsage(own);
   return meter
@@ -87,7 +89,8 @@ for (const measure of [measureSelling, measureStart]) {
   }
   for (const name of Object.keys(pairs[0]?.[0] ?? {})) {
     const figures = pairs.map(([none, many]) => [none?.[name] ?? 0, many?.[name] ?? 0] as const);
-    const [none, many] = [median(figures.map(([first]) => first)), median(figures.map(([, second]) => second))];
+    const none = median(figures.map(([first]) => first));
+    const many = median(figures.map(([, second]) => second));
     rows.push({ name, without: none, with: many, ratio: many / none });
   }
 }

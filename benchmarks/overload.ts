@@ -39,7 +39,8 @@ const { values, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const [share, seconds] = [Number(values.cpu), Number(values.seconds)];
+const share = Number(values.cpu);
+const seconds = Number(values.seconds);
 if (!(share > 0 && share <= 1 && seconds >= 1)) throw new Error('--cpu must be in (0, 1], and --seconds at least 1');
 const connections = parseInteger(values.connections, { min: 1, max: 20_000 });
 const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);

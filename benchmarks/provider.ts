@@ -34,7 +34,9 @@ const { values, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const [rate, seconds, buyers] = [Number(values.rate), Number(values.seconds), Number(values.buyers)];
+const rate = Number(values.rate);
+const seconds = Number(values.seconds);
+const buyers = Number(values.buyers);
 const PARTS = ['latency', 'limit', 'queue'];
 const parts = positionals.length > 0 ? positionals : PARTS;
 if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) => !PARTS.includes(part))) {
@@ -126,7 +128,8 @@ async function measureLimit() {
   const { counts, crowd } = await offered;
   const { served: total = 0, rateLimited = 0 } = samples.at(-1) ?? {};
   const steady = samples.filter(({ served }) => served >= total * STEADY.from && served <= total * STEADY.to);
-  const [first, last] = [steady[0], steady.at(-1)];
+  const first = steady[0];
+  const last = steady.at(-1);
   const perSecond = first && last ? (1000 * (last.served - first.served)) / (last.at - first.at) : Number.NaN;
   const result = { buyers, orders: counts.acked, perSecond, rateLimited, errorPages: crowd?.errorPages };
   const text = `  ${buyers} buyers for ${LIMIT.seats} seats: ${result.orders} orders, and ${result.errorPages} buyers saw an error. Limit: 0.

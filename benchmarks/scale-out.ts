@@ -95,7 +95,8 @@ async function numberOf(api: BookingApi, session: string): Promise<unknown> {
 /** Returns how many of the witnesses have kept their number. */
 async function crashInTheMiddle({ endpoints, processes }: Stack, ended: AbortSignal): Promise<number> {
   const connect = (url = '') => resources.adopt(new BookingApi(url, WITNESSES), (api) => api.destroy());
-  const [shop, victim] = [connect(shopUrl), connect(endpoints.apps[VICTIM])];
+  const shop = connect(shopUrl);
+  const victim = connect(endpoints.apps[VICTIM]);
   const sessions = await Promise.all(
     Array.from({ length: WITNESSES }, async () => String((await victim.createSession()).body['session'])),
   );

@@ -34,7 +34,9 @@ const { values, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const [delayMs, rounds, concurrency] = [Number(values.delay), Number(values.rounds), Number(values.concurrency)];
+const delayMs = Number(values.delay);
+const rounds = Number(values.rounds);
+const concurrency = Number(values.concurrency);
 const parts = positionals.length > 0 ? positionals : PARTS;
 if (!(delayMs >= 1 && rounds >= 1 && concurrency >= 1) || parts.some((part) => !PARTS.includes(part))) {
   throw new Error('Use provider, mail or database, and --delay, --rounds and --concurrency from 1');
@@ -118,7 +120,8 @@ async function measure(part: string) {
   const calls = async () =>
     part === 'mail' ? mail.received : (await readSimulator(paymentSimulatorUrl)).requests.served;
   const [table, isOpen] = part === 'mail' ? ['mails', `status <> 'SENT'`] : ['payments', `status <> 'CAPTURED'`];
-  const [before, callsBefore] = [await count(table), await calls()];
+  const before = await count(table);
+  const callsBefore = await calls();
   const restarted = fulfilment?.restart();
   await until('the first due row', async () => (await count(table)) > before, WAIT);
   const startedAt = performance.now();

@@ -38,7 +38,9 @@ try {
 } finally {
   await Promise.all([pool.close(), server.stop()]);
 }
-const [cpuMicros, min, max] = [median(micros), Math.min(...micros), Math.max(...micros)];
+const cpuMicros = median(micros);
+const min = Math.min(...micros);
+const max = Math.max(...micros);
 printReport(
   `  bare Fastify route: ${cpuMicros.toFixed(0)} µs of CPU time per request (${min.toFixed(0)} to ${max.toFixed(0)} in ${ROUNDS} rounds)`,
   { benchmark: 'yardstick', cpuMicros, min, max },

@@ -10,7 +10,9 @@ import http from 'k6/http';
 import { Counter, Rate } from 'k6/metrics';
 
 const { TARGET = 'http://127.0.0.1:8080', EVENT = 'midsummer-open-air', OPERATOR_SECRET } = __ENV;
-const [RATE, SECONDS, PATIENCE_SECONDS] = [Number(__ENV.RATE ?? 100), Number(__ENV.SECONDS ?? 10), 10];
+const RATE = Number(__ENV.RATE ?? 100);
+const SECONDS = Number(__ENV.SECONDS ?? 10);
+const PATIENCE_SECONDS = 10;
 
 const accepted = new Counter('accepted_orders');
 const noResponse = new Rate('buyers_without_response');

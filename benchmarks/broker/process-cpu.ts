@@ -20,7 +20,8 @@ export function cpuNanoseconds(processId: number, threads?: RegExp): number {
 /** Returns how long the work takes, and the CPU time that these processes use meanwhile. */
 export async function timed(processIds: readonly number[], work: () => Promise<unknown>) {
   const micros = (): number => processIds.reduce((sum, processId) => sum + cpuNanoseconds(processId), 0) / 1000;
-  const [before, start] = [micros(), performance.now()];
+  const before = micros();
+  const start = performance.now();
   await work();
   return { seconds: (performance.now() - start) / 1000, cpuMicros: micros() - before };
 }

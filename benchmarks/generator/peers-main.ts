@@ -18,7 +18,9 @@ interface Cannon {
   readonly amount: number;
 }
 
-const [id, token, price] = [randomUUID(), 't'.repeat(220), { amount: 4500, currency: 'EUR' }];
+const id = randomUUID();
+const token = 't'.repeat(220);
+const price = { amount: 4500, currency: 'EUR' };
 /** As long as the response of the booking API. */
 const accepted = JSON.stringify({
   reservationId: id,

@@ -73,7 +73,8 @@ export class Contender {
     if (workload.isFirstRead === true) await this.#fill(workload);
     else if (isFull) await this.#replaceTopic();
     const compilers = (): number => this.#sum((processId) => cpuNanoseconds(processId, /^C[12] Compiler/));
-    const [before, compilersBefore] = [this.#sum(cpuNanoseconds), compilers()];
+    const before = this.#sum(cpuNanoseconds);
+    const compilersBefore = compilers();
     const tool = (): number =>
       workload.usesKcat === true ? childrenCpuNanoseconds() : cpuNanoseconds(this.#tools.processId);
     const toolBefore = tool();

@@ -6,12 +6,16 @@ const PERIOD_MS = 100;
 
 /** Limits a process to a share of one CPU, by pausing it whenever it has used its quota. Needs no privileges. */
 export function limitCpu(processId: number, share: number): Disposable {
-  let [checkedAt, usedMs, quotaMs] = [performance.now(), cpuNanoseconds(processId) / 1e6, 0];
+  let checkedAt = performance.now();
+  let usedMs = cpuNanoseconds(processId) / 1e6;
+  let quotaMs = 0;
   const timer = setInterval(() => {
-    const [now, totalMs] = [performance.now(), cpuNanoseconds(processId) / 1e6];
+    const now = performance.now();
+    const totalMs = cpuNanoseconds(processId) / 1e6;
     const wasRunning = quotaMs >= 0;
     quotaMs = Math.min(share * PERIOD_MS, quotaMs + share * (now - checkedAt) - (totalMs - usedMs));
-    [checkedAt, usedMs] = [now, totalMs];
+    checkedAt = now;
+    usedMs = totalMs;
     if (wasRunning !== quotaMs >= 0) process.kill(processId, wasRunning ? 'SIGSTOP' : 'SIGCONT');
   }, CHECK_INTERVAL_MS);
   return {

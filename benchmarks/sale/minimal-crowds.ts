@@ -43,7 +43,9 @@ export async function measureMinimalSale(
 async function sendCrowd(destination: Destination, row: string, rate: number, seconds: number): Promise<CrowdResult> {
   const beganAt = systemClock.monotonic();
   const waits: number[] = [];
-  let [accepted, noResponse, sellingMs] = [0, 0, 1000 * seconds];
+  let accepted = 0;
+  let noResponse = 0;
+  let sellingMs = 1000 * seconds;
   const buy = async (seat: string, dueAt: number): Promise<void> => {
     const headers = { 'content-type': 'application/json', 'idempotency-key': seat };
     const body = JSON.stringify({ seat, card: 'tok_ok' });
@@ -53,7 +55,10 @@ async function sendCrowd(destination: Destination, row: string, rate: number, se
     await connections.destroy();
     if (status === null) noResponse += 1;
     else waits.push(now - dueAt);
-    if (status === 202) [accepted, sellingMs] = [accepted + 1, Math.max(sellingMs, now - beganAt)];
+    if (status === 202) {
+      accepted = accepted + 1;
+      sellingMs = Math.max(sellingMs, now - beganAt);
+    }
   };
   await new OpenArrivals({
     clock: systemClock,

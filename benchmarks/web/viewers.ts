@@ -30,7 +30,8 @@ export async function measureViewers(seconds: number): Promise<ProjectorLoad> {
 /** Warms up for `seconds`, then measures for as long. */
 async function measureLoad(processId: number, sale: Sale, seconds: number): Promise<number> {
   await sale.offer(ORDERS_PER_SECOND, seconds);
-  const [cpuBefore, start] = [cpuNanoseconds(processId), performance.now()];
+  const cpuBefore = cpuNanoseconds(processId);
+  const start = performance.now();
   await sale.offer(ORDERS_PER_SECOND, seconds);
   return (cpuNanoseconds(processId) - cpuBefore) / 1e6 / (performance.now() - start);
 }

@@ -33,7 +33,8 @@ export function latencyQuantileMs(calibration: Calibration, seconds: readonly Lo
     seconds.filter(({ accepted }) => accepted > 0),
   );
   const target = share * sum(parts.map(({ accepted }) => accepted));
-  let [low, high] = [0, parts.reduce((max, { latency }) => Math.max(max, latency.max), 0)];
+  let low = 0;
+  let high = parts.reduce((max, { latency }) => Math.max(max, latency.max), 0);
   for (let round = 0; round < BISECTIONS; round += 1) {
     const middle = (low + high) / 2;
     if (sum(parts.map(({ accepted, latency }) => accepted * shareWithin(latency, middle))) < target) low = middle;
@@ -85,10 +86,12 @@ function latencyAt(curve: Curve, utilization: number): Step['latencyMs'] {
 }
 
 function shareWithin(latency: Step['latencyMs'], ms: number): number {
-  let [fromMs, fromShare] = [0, 0];
+  let fromMs = 0;
+  let fromShare = 0;
   for (const [name, share] of QUANTILES) {
     if (ms < latency[name]) return fromShare + ((share - fromShare) * (ms - fromMs)) / (latency[name] - fromMs);
-    [fromMs, fromShare] = [latency[name], share];
+    fromMs = latency[name];
+    fromShare = share;
   }
   return 1;
 }

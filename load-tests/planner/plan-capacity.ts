@@ -84,7 +84,8 @@ function findProviderLimit(sale: Sale, system: System): { readonly cause: 'provi
       ({ payers }) => payers > maxPaymentsPerSecond(sale),
     );
   if (sale.providerLimit === 0 || !exceeds(sale.buyers)) return null;
-  let [low, high] = [1, sale.buyers];
+  let low = 1;
+  let high = sale.buyers;
   for (let round = 0; round < BISECTIONS; round += 1) {
     const middle = Math.round(Math.sqrt(low * high));
     if (exceeds(middle)) high = middle;

@@ -145,7 +145,8 @@ class SaleSimulation {
   }
 
   #step(): Second {
-    const [sale, now] = [this.#sale, this.#now];
+    const sale = this.#sale;
+    const now = this.#now;
     this.#abandonedBaskets.take(now);
     this.#absentShoppers.take(now);
     const arrived = arrivedBy(sale, now + 1) - arrivedBy(sale, now);
@@ -272,7 +273,8 @@ class SaleSimulation {
   }
 
   #polls(): number {
-    const [size, rate] = [this.#waiting / POLL_SAMPLES, this.#recentRate('admitted')];
+    const size = this.#waiting / POLL_SAMPLES;
+    const rate = this.#recentRate('admitted');
     let polls = 0;
     for (let ahead = size / 2; ahead < this.#waiting; ahead += size)
       polls += (size * 1000) / pollDelayMs(ahead, rate, this.#waiting);

@@ -72,7 +72,8 @@ export interface LoadComparison {
 
 /** `tolerance` is the share by which a figure may be worse. */
 export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERANCE): LoadComparison {
-  const [earlier, later] = [completeAttempts(before), completeAttempts(after)];
+  const earlier = completeAttempts(before);
+  const later = completeAttempts(after);
   const differences = differencesOf(settingsOf(before, earlier), settingsOf(after, later));
   const isComparable = !differences.some(({ name }) => OF_THE_BUYERS.has(name));
   const sides = [

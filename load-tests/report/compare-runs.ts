@@ -50,7 +50,8 @@ export function compareRuns(earlier: Run, later: Run, { anyway = false } = {}): 
   );
   const cells = pairs.map(([a, b]): Cell => {
     const figures = mainFigures.flatMap((name) => {
-      const [from, to] = [a.figures[name], b.figures[name]];
+      const from = a.figures[name];
+      const to = b.figures[name];
       return from && to
         ? [[name, compareFigures(name, from, to, noise[name] ?? 0, pairs.length * mainFigures.length)] as const]
         : [];

@@ -27,7 +27,8 @@ function sample({ series }: Attempt, count: number): (FanCounts & { readonly sec
 
 export function fanTable(attempt: Attempt): Table {
   const rows = sample(attempt, TEXT.rows).map((point) => {
-    let [bar, fans] = ['', 0];
+    let bar = '';
+    let fans = 0;
     for (const { state, glyph } of STATES) {
       fans += point[state];
       bar = bar.padEnd(Math.round((TEXT.width * fans) / attempt.counts.offered), glyph);

@@ -93,7 +93,8 @@ export const saleLabel = (name: string): string => figureLabel(name).replace('ac
 /** Returns `(12–15)` in the unit of the median, or nothing if both ends are equal. */
 export function formatRange(name: string, { median, low, high }: Figure): string {
   const [, factor] = unitOf(name, median);
-  const [from, to] = [formatNumber(low * factor), formatNumber(high * factor)];
+  const from = formatNumber(low * factor);
+  const to = formatNumber(high * factor);
   return from === to ? '' : `(${from}–${to})`;
 }
 

@@ -99,7 +99,8 @@ function secondsOf({ series, confirmations = [] }: Attempt): Second[] {
 }
 
 function seconds(attempt: Attempt): Markup {
-  const [series, { fault }] = [secondsOf(attempt), attempt];
+  const series = secondsOf(attempt);
+  const { fault } = attempt;
   const size = Math.ceil(series.length / MAX_POINTS);
   const groups = [...Map.groupBy(series, (_, index) => Math.floor(index / size)).values()];
   const end = series.at(-1)?.second ?? 0;

@@ -59,7 +59,8 @@ export function failedChecks({ verdict, violations, shop }: Attempt): string[] {
 function refusalSentence(attempt: Attempt): string {
   // A fan fails if the ticket of a lost order never comes. The headline names that loss, and no refusal has caused it.
   const lost = attempt.rehearsal ? (attempt.verdict.lost?.found ?? 0) : 0;
-  const [buyers, [main]] = [loadReaders.failedBuyers(attempt) - lost, attempt.failures ?? []];
+  const buyers = loadReaders.failedBuyers(attempt) - lost;
+  const [main] = attempt.failures ?? [];
   const otherReason = attempt.figures['queuedBuyers']
     ? 'the waiting room did not admit them in time'
     : 'other buyers kept taking the seats that they chose';
@@ -69,8 +70,10 @@ function refusalSentence(attempt: Attempt): string {
     return `${formatNumber(count)} of ${plural(attempt.counts.offered, 'buyer')} (${share < 0.01 ? 'under 1 %' : formatPercent(share)})`;
   };
   if (unanswered > 0) {
-    const [isSilence, others] = [({ reason }: Failure) => SILENT_REASONS.includes(reason), buyers - unanswered];
-    const [silence, other] = [attempt.failures?.find(isSilence), attempt.failures?.find((one) => !isSilence(one))];
+    const isSilence = ({ reason }: Failure) => SILENT_REASONS.includes(reason);
+    const others = buyers - unanswered;
+    const silence = attempt.failures?.find(isSilence);
+    const other = attempt.failures?.find((one) => !isSilence(one));
     const why = silence === undefined || silence.reason === 'TIMEOUT' ? ' in time' : `: ${silence.explanation}`;
     return join(
       `${some(unanswered)} got no response${why}.`,
@@ -233,7 +236,8 @@ function failedHeadline(attempt: Attempt, check: string): Headline {
 /** For a sale whose checks have passed. Its text can be empty if requests failed. */
 function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
   const rates = join(rateSentence(attempt), refusalCostSentence([attempt]));
-  const [cause, trouble] = [causesOf(attempt), troubleOf(attempt)];
+  const cause = causesOf(attempt);
+  const trouble = troubleOf(attempt);
   if (attempt.isInterrupted) {
     // Buyers who shop stay for longer than they take to arrive.
     const seconds = Math.max(attempt.seconds, attempt.series.length);

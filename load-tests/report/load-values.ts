@@ -76,7 +76,8 @@ export function roundTable(summary: RunSummary): Table {
   if (ranking === null || ranking.rounds < (summary.turns ? 1 : 2)) return [];
   const { name } = ranking.shown.deciding;
   const rows = ranking.values.map((value) => {
-    const [samples, interval] = [measured(value, name), changeOf(ranking, value)?.interval];
+    const samples = measured(value, name);
+    const interval = changeOf(ranking, value)?.interval;
     const figures = [median(samples), Math.min(...samples), Math.max(...samples)];
     return [
       flagsOf(summary.plan, value),
@@ -169,7 +170,8 @@ export function listHeadline(load: LoadPlan, summary: RunSummary): Headline {
     ['failed-check', 'no-result', 'inconclusive'].includes(outcomeOf(load, attempt)),
   );
   if (failed !== undefined) return { ...failed.headline, text: `With ${failed.flags}: ${failed.headline.text}` };
-  const [{ plan }, ranking] = [summary, rankValues(summary)];
+  const { plan } = summary;
+  const ranking = rankValues(summary);
   if (ranking === null)
     return { type: 'unknown', text: 'The comparison was interrupted before every value had a result.', detail: '' };
   if (plan.dimensions.map(({ name }) => name).join() === 'mode' && !load.findsLimit) return modeHeadline(values);

@@ -33,7 +33,8 @@ export function saleSentences(attempt: Attempt, rehearsal: Rehearsal): string[] 
 }
 
 function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {
-  const [fans, seats] = [plural(counts.offered, 'fan'), plural(rehearsal.seats.bought, 'seat')];
+  const fans = plural(counts.offered, 'fan');
+  const seats = plural(rehearsal.seats.bought, 'seat');
   if (soldOutMs !== undefined) return `The hall was sold out after ${duration(soldOutMs)}: ${fans} came for ${seats}.`;
   if (lastTicketMs === undefined) return 'No fan got a ticket.';
   return `${fans} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.`;
@@ -79,7 +80,8 @@ export function rehearsalFacts({ figures, counts, seconds }: Attempt, rehearsal:
     unsentMails,
   } = figures;
   const wait = (label: string, name: string, since: string, otherwise: string) => {
-    const [p50, p99 = 0] = [figures[`${name}P50Ms`], figures[`${name}P99Ms`]];
+    const p50 = figures[`${name}P50Ms`];
+    const p99 = figures[`${name}P99Ms`] ?? 0;
     if (p50 === undefined) return { label, value: '–', remark: otherwise };
     return { label, value: duration(p50), remark: `median ${since}; 99 % within ${duration(p99)}` };
   };

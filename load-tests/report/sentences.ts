@@ -41,7 +41,8 @@ const attemptsOf = (cells: readonly Cell[]) =>
 
 /** A report on a question begins with its answer. If there was damage, that is the answer. */
 export function headline(summary: RunSummary): Headline {
-  const [first, simulated] = [plainHeadline(summary), simulatedIn(summary)];
+  const first = plainHeadline(summary);
+  const simulated = simulatedIn(summary);
   return simulated === null ? first : { ...first, detail: `${first.detail} Simulated: ${simulated}.`.trim() };
 }
 
@@ -182,7 +183,8 @@ export function answer({ plan, cells, mainFigures: [name] }: RunSummary): string
   const rows = cells
     .flatMap((cell) => (cell.figures[name] === undefined ? [] : [{ ...cell.figures[name], cell }]))
     .sort((a, b) => a.median - b.median);
-  const [lowest, highest] = [rows[0], rows.at(-1)];
+  const lowest = rows[0];
+  const highest = rows.at(-1);
   if (lowest === undefined || highest === undefined) return null;
   const label = capitalize(figureLabel(name));
   const shared = (row: typeof lowest, other: typeof lowest | undefined): string[] =>
@@ -197,7 +199,8 @@ export function answer({ plan, cells, mainFigures: [name] }: RunSummary): string
   if (largest !== undefined && baseline !== undefined) {
     return `${label}: ${describe(largest, baseline)}, against ${describe(baseline, largest)}.`;
   }
-  const [from, to] = [formatValue(name, lowest.median), formatValue(name, highest.median)];
+  const from = formatValue(name, lowest.median);
+  const to = formatValue(name, highest.median);
   if (from === to) return `${label}: ${from}.`;
   if (rows.some(({ toBaseline }) => toBaseline !== null)) {
     return `${label}: ${from} to ${to}. No cell differs from the baseline by more than the noise.`;

@@ -30,7 +30,8 @@ export function stageTable(stages: readonly OrderStage[] = []): Table {
     name,
     ...columns.map(({ bars }) => {
       const { time = '', from = 0, width = 0 } = bars[index] ?? {};
-      const [start, end] = [Math.round(from * TEXT_WIDTH), Math.round((from + width) * TEXT_WIDTH)];
+      const start = Math.round(from * TEXT_WIDTH);
+      const end = Math.round((from + width) * TEXT_WIDTH);
       return `${time.padStart(7)} ${' '.repeat(start)}${'█'.repeat(end - start)}`.padEnd(8 + TEXT_WIDTH);
     }),
   ]);

@@ -45,7 +45,9 @@ const loadText = (one: Headline): string => headlineText(one, one.type === 'unkn
 
 /** `footer` says where the report is. A reader at a terminal sees the end of the output, so the result can come last. */
 export function terminalReport(summary: RunSummary, { footer = '', isResultLast = false } = {}): string {
-  const [first, advice, { load }] = [headline(summary), adviceOf(summary), summary.plan];
+  const first = headline(summary);
+  const advice = adviceOf(summary);
+  const { load } = summary.plan;
   const arranged = (result: string, ...parts: readonly (string | null)[]): string =>
     terminalLines(isResultLast ? paragraphs(...parts, footer, result) : paragraphs(result, ...parts, footer));
   if (load !== undefined && summary.cells.length > 1) {
@@ -73,7 +75,8 @@ export function terminalReport(summary: RunSummary, { footer = '', isResultLast 
 /** The first table has no header. */
 function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; readonly notes: readonly string[] } {
   const { load, cells } = summary.plan;
-  const [cell, attempt] = [cells[0], mainAttempt(summary)];
+  const cell = cells[0];
+  const attempt = mainAttempt(summary);
   if (load === undefined || cell === undefined || attempt === undefined || attempt.status === 'failed')
     return { tables: [], notes: [] };
   const facts = loadFacts(load, cell.settings, attempt).map(({ label, value, remark }) => [

@@ -31,7 +31,8 @@ export interface RealPlan {
   readonly settings: object;
 }
 
-const [CENTRE, SIDES] = ['0b0c5c0e-6f0b-4a53-9d0c-2f1f6f1d7a11', '7d1e2a44-90c3-4f6e-8b57-c4a9e0f3b262'];
+const CENTRE = '0b0c5c0e-6f0b-4a53-9d0c-2f1f6f1d7a11';
+const SIDES = '7d1e2a44-90c3-4f6e-8b57-c4a9e0f3b262';
 export const NOT_AVAILABLE = 'NOT AVAILABLE';
 
 /** `seat_guid` repeats in each row. */

@@ -153,7 +153,8 @@ export const STEPS: Readonly<Record<string, Step>> = {
   load: {
     description: 'a load test of an event from a file, and the other commands of `docker compose run`',
     async run(project, folder) {
-      const [events, results] = [relative(repository, join(folder, 'events')), relative(repository, folder)];
+      const events = relative(repository, join(folder, 'events'));
+      const results = relative(repository, folder);
       await project.seatlog('events', 'export', LARGE_EVENT, events);
       const file = join(events, `${LARGE_EVENT}.yaml`);
       const exported = readFileSync(join(repository, file), 'utf8');

@@ -71,7 +71,10 @@ export class ReservationService {
   async apply(records: readonly ReservationRecord[], { signal }: KafkaContext): Promise<void> {
     const startedAt = Date.now();
     const nextAt = performance.now() + this.configuration.BATCH_INTERVAL_MS;
-    if (this.#replayId !== this.watch.replayId) [this.#parkedKeys, this.#replayId] = [null, this.watch.replayId];
+    if (this.#replayId !== this.watch.replayId) {
+      this.#parkedKeys = null;
+      this.#replayId = this.watch.replayId;
+    }
     this.#parkedKeys ??= new Set(await this.deadLetters.parkedKeys(reservationEvents.name));
     if (records.some((record) => this.#isParked(record))) {
       // An operator may have replayed or discarded the dead letters.

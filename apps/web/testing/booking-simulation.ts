@@ -214,7 +214,8 @@ export class BookingSimulation {
   }
 
   #accept(session: string, seats: readonly string[]): AcceptedReservation {
-    const [token, orderId] = [randomUUID(), randomUUID()];
+    const token = randomUUID();
+    const orderId = randomUUID();
     const reservation: AcceptedReservation = {
       orderId,
       reservationId: orderId,

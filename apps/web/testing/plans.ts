@@ -10,7 +10,8 @@ const repeat = <T>(times: number, value: T): readonly T[] => Array.from({ length
 
 function planOf(eventId: string, name: string, sections: readonly Section[]): SeatingPlan {
   const seats = sections.flatMap(({ rows }) => rows).reduce((sum, { count }) => sum + count, 0);
-  const [startsAt, currency] = ['2030-05-18T19:30:00Z', 'EUR'];
+  const startsAt = '2030-05-18T19:30:00Z';
+  const currency = 'EUR';
   return { eventId, revision: 1, name, startsAt, currency, seats, test: true, sections: [...sections] };
 }
 

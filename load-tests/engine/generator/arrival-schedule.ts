@@ -36,7 +36,8 @@ export function curveSeconds(curve: Curve): number {
 
 /** Arrival n is due when the integral of the rate reaches n + ½, so none is due in a stage without a rate. */
 export function curveSchedule(curve: Curve): ArrivalSchedule {
-  let [seconds, arrivals] = [0, 0];
+  let seconds = 0;
+  let arrivals = 0;
   const starts = curve.map((stage) => {
     const start = { stage, seconds, arrivals };
     seconds += stage[0];

@@ -100,12 +100,16 @@ export class OpenArrivals {
       }
     }
     this.#countHeldBack();
-    if (this.#first > this.waiting) [this.#due, this.#first] = [this.#due.slice(this.#first), 0];
+    if (this.#first > this.waiting) {
+      this.#due = this.#due.slice(this.#first);
+      this.#first = 0;
+    }
     this.#scheduleTurn();
   }
 
   #countHeldBack(): void {
-    const [first, last] = [this.#due[this.#first], this.#due.at(-1)];
+    const first = this.#due[this.#first];
+    const last = this.#due.at(-1);
     if (first === undefined || last === undefined) return;
     this.#heldBack += last.index + 1 - Math.max(first.index, this.#heldBackEnd);
     this.#heldBackEnd = last.index + 1;

@@ -42,7 +42,8 @@ export class Standstills implements Disposable {
   }
 
   #check(): void {
-    const [before, now] = [this.#latest, this.#read()];
+    const before = this.#latest;
+    const now = this.#read();
     this.#latest = now;
     const ms = now.uptimeMs - before.uptimeMs;
     // A long computation delays the timer too.

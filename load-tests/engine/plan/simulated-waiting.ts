@@ -25,7 +25,8 @@ export const waitingFiguresOf = (plan: Plan): readonly string[] => waitingFigure
 export function simulatedText(cells: readonly Waiting[]): string | null {
   const phrase = (name: keyof Waiting, what: string): string[] => {
     const values = cells.map((settings) => settings[name]);
-    const [min, max] = [Math.min(...values), Math.max(...values)];
+    const min = Math.min(...values);
+    const max = Math.max(...values);
     return max > 0 ? [`${min < max ? `${min} to ` : ''}${max} ms ${what}`] : [];
   };
   const phrases = [

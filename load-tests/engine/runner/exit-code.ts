@@ -33,7 +33,8 @@ const loadExitCodes: Readonly<Record<LoadOutcome, number>> = {
 
 /** Every repeat must pass. */
 function loadExitCode(summary: RunSummary): number {
-  const [{ load }, attempt] = [summary.plan, mainAttempt(summary)];
+  const { load } = summary.plan;
+  const attempt = mainAttempt(summary);
   if (load === undefined || attempt === undefined) return ExitCode.NO_RESULT;
   const outcome = outcomeOf(load, attempt);
   return loadExitCodes[outcome === 'passed' && wasInterrupted(summary) ? 'interrupted' : outcome];

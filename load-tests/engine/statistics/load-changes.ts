@@ -93,7 +93,8 @@ export function changesBetween(from: Side, to: Side, names: readonly string[], d
   const known = names.filter((name) => [from, to].every((side) => measured(side, name).length > 0));
   const ofFigures = { ...design, questions: design.questions * known.length };
   return known.map((name): Change => {
-    const [earlier, later] = [measured(from, name), measured(to, name)];
+    const earlier = measured(from, name);
+    const later = measured(to, name);
     const figure = { name, before: median(earlier), after: median(later) };
     if ([...earlier, ...later].every((value) => value === 0)) return { ...figure, answer: 'same', interval: [1, 1] };
     if (from.turns && to.turns) return { ...figure, ...differenceOfTurns(name, from.turns, to.turns, ofFigures) };
@@ -107,10 +108,12 @@ export function changesBetween(from: Side, to: Side, names: readonly string[], d
 /** A turn without an accepted order has no times, so its round does not count for those. */
 function differenceOfTurns(name: string, from: readonly Turn[], to: readonly Turn[], design: Design): Difference {
   const rounds = from.flatMap(({ shop, figures }, index) => {
-    const [before, after] = [figures[name], to[index]?.figures[name]];
+    const before = figures[name];
+    const after = to[index]?.figures[name];
     return before === undefined || after === undefined ? [] : { shop, before, after };
   });
   const turnsByShop = [...Map.groupBy(rounds, ({ shop }) => shop).values()].map(({ length }) => length);
-  const [earlier, later] = [rounds.map(({ before }) => before), rounds.map(({ after }) => after)];
+  const earlier = rounds.map(({ before }) => before);
+  const later = rounds.map(({ after }) => after);
   return differenceOf(name, earlier, later, { ...design, turnsByShop });
 }

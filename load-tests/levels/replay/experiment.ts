@@ -42,7 +42,8 @@ export interface Finding {
 }
 
 export function expectEqual(rule: string, statement: string, expected: unknown, found: unknown): Finding {
-  const [expectedText, foundText] = [JSON.stringify(expected), JSON.stringify(found) ?? 'nothing'];
+  const expectedText = JSON.stringify(expected);
+  const foundText = JSON.stringify(found) ?? 'nothing';
   return { rule, statement, held: expectedText === foundText, expected: expectedText, found: foundText };
 }
 

@@ -81,7 +81,8 @@ export class BrokerObserver implements AsyncDisposable {
 
   async #probeBrokers(clients: readonly (readonly [number, KafkaClient])[]): Promise<void> {
     for (let count = 0; ; count += 1) {
-      const [at, previous] = [steadyNow(), this.#rounds.at(-1)?.probes];
+      const at = steadyNow();
+      const previous = this.#rounds.at(-1)?.probes;
       const probes = clients.map(([id, client]) => {
         const last = previous?.get(id);
         return [id, last !== undefined && last.endedAt === undefined ? last : probe(client, id, at)] as const;
@@ -123,7 +124,8 @@ function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
 /** Pure. Returns nothing unless some broker has responded. */
 export function compareBrokers(rounds: readonly Round[], now: number): Pick<ShopSigns, 'brokers' | 'replicasBehind'> {
   if (!rounds.some(({ probes }) => probes.values().some(({ sizes }) => sizes !== undefined))) return {};
-  const [behind, calm] = [replicasBehind(rounds), calmRounds(rounds, now)];
+  const behind = replicasBehind(rounds);
+  const calm = calmRounds(rounds, now);
   const brokers = [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
     id,
     slowResponseMs: slowMeanOf(calm.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),

@@ -126,7 +126,10 @@ function extremes(waits: readonly Wait[]): { maxBacklog: number; stallMs: number
   const changes = waits
     .flatMap(({ from, to }) => [[from, 1] as const, [to, -1] as const])
     .sort(([a, aChange], [b, bChange]) => a - b || bChange - aChange);
-  let [backlog, maxBacklog, stallMs, quietSince] = [0, 0, 0, 0];
+  let backlog = 0;
+  let maxBacklog = 0;
+  let stallMs = 0;
+  let quietSince = 0;
   for (const [at, change] of changes) {
     if (change < 0) stallMs = Math.max(stallMs, at - quietSince);
     if (change < 0 || backlog === 0) quietSince = at;
@@ -144,7 +147,8 @@ export function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Pe
   const thirdMs = sellingMs / 3;
   const meanBacklog = (start: number): number =>
     sum(waits.map(({ from, to }) => Math.max(0, Math.min(to, start + thirdMs) - Math.max(from, start)))) / thirdMs;
-  const [first, last] = [meanBacklog(beganAt), meanBacklog(beganAt + 2 * thirdMs)];
+  const first = meanBacklog(beganAt);
+  const last = meanBacklog(beganAt + 2 * thirdMs);
   if (last <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
   return Math.min(1, Math.max(0, (last - first) / ((2 / 3) * waits.length)));
 }

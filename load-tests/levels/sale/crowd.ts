@@ -23,7 +23,9 @@ import type { SeatsOnSale } from './venue.ts';
 
 /** Of this many buyers, one orders before its turn, one places two orders at once, and one reloads at the end. */
 const HABITS = 20;
-const [JUMPS_QUEUE, ORDERS_TWICE, RELOADS] = [3, 7, 11];
+const JUMPS_QUEUE = 3;
+const ORDERS_TWICE = 7;
+const RELOADS = 11;
 const PATIENCE_MS = 300_000;
 const SEAT_MAP_INTERVAL_MS = 1000;
 export const PLACE_TARGET_MS = 1000;
@@ -90,7 +92,8 @@ export class Crowd {
 
   async #arrive(api: BookingApi, userId: string): Promise<Buyer | null> {
     const { clock, timers, eventId, journal } = this.#options;
-    const [arrivedAt, leavesAt] = [clock.now(), clock.monotonic() + PATIENCE_MS];
+    const arrivedAt = clock.now();
+    const leavesAt = clock.monotonic() + PATIENCE_MS;
     const pause = (ms: number) =>
       new Promise<boolean>((resolve) => timers.schedule(ms, () => resolve(clock.monotonic() < leavesAt)));
     const { status, body } = await retryTransient(() => api.createSession(), pause);

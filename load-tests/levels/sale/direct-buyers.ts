@@ -84,7 +84,8 @@ export class DirectBuyers {
     const outcome = outcomeOf(result);
     tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
     const hasFailed = this.#end(response, isLate);
-    const [at, sessionId] = [clock.now(), sessionIdOf(session)];
+    const at = clock.now();
+    const sessionId = sessionIdOf(session);
     journal.push({ userId, idempotencyKey: userId, eventId, at, sessionId, request: 'reserve', seatIds, outcome });
     if (result.type !== 'accepted') return hasFailed;
     const isCancelled = type === 'cancel' ? await this.#cancel(api, result.order) : undefined;

@@ -216,8 +216,11 @@ export class Generator {
         return buyers.visit(this.#buyerName(phase, arrival.index), arrival);
       },
     });
-    const [beganAt, firstSecond] = [now(), this.#reportedSeconds + 1];
-    [this.#arrivals, this.#buyers, this.#times] = [arrivals, buyers, []];
+    const beganAt = now();
+    const firstSecond = this.#reportedSeconds + 1;
+    this.#arrivals = arrivals;
+    this.#buyers = buyers;
+    this.#times = [];
     this.#lastArrivalAt = beganAt + plannedSeconds * 1000;
     const running = arrivals.run();
     const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
@@ -242,7 +245,8 @@ export class Generator {
   }
 
   #createBuyers(phase: Phase, count: number, rate: number, saleStartsAt: number | undefined): Buyers {
-    const [{ settings }, tally] = [this.#job, this.#tally];
+    const { settings } = this.#job;
+    const tally = this.#tally;
     if (settings.profile === 'fans') {
       const fans = this.#createFans(phase, saleStartsAt);
       return {

@@ -24,7 +24,8 @@ export async function mailFigures(
   signal: AbortSignal,
 ): Promise<Record<string, number>> {
   if (databaseUrl === undefined) return {};
-  let [times, unsentMails] = [[] as number[], 0];
+  let times = [] as number[];
+  let unsentMails = 0;
   const count = async (): Promise<number> => {
     const { rows } = await query(databaseUrl, MAILS, [orders.map(({ orderId }) => orderId)]);
     times = rows.flatMap(({ ms }) => (ms === null ? [] : Number(ms)));

@@ -62,7 +62,8 @@ export async function mergeShards(
   const { shop } = first.attempt;
   const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
   const kept = orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
-  const [period, decisions] = [periodOf(shards, kept), decisionsOf(kept)];
+  const period = periodOf(shards, kept);
+  const decisions = decisionsOf(kept);
   const confirmations = period && measureConfirmations(kept, decisions, period);
   const load: Attempt = {
     ...(attempts.find(({ bottleneck }) => bottleneck?.type === 'generator') ?? first.attempt),

@@ -89,7 +89,8 @@ export class OrderWatcher implements DecisionSource, Disposable {
 
   /** Begins with the newest seat, so that a shop that keeps up needs one request, and a lost order blocks nothing. */
   async #advance(queue: Seat[]): Promise<void> {
-    let [done, open] = [0, queue.length];
+    let done = 0;
+    let open = queue.length;
     for (let index = open - 1; done < open; index = Math.floor((done + open) / 2)) {
       const isDecided = await this.#isDecided(queue[index] as Seat);
       if (isDecided === null) break;

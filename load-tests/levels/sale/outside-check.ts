@@ -46,7 +46,8 @@ export async function readOrders(
 ): Promise<CheckedOrder[]> {
   const { api, settleMs, waitMs, signal } = options;
   const orders = accepted.map((order): CheckedOrder => ({ ...order, status: 'UNKNOWN', soldSeatIds: [] }));
-  let [endedAt, respondedAt] = [performance.now(), performance.now()];
+  let endedAt = performance.now();
+  let respondedAt = performance.now();
   const poll = async (open: Iterable<readonly [number, CheckedOrder]>): Promise<void> => {
     for (const [index, { problem: _, ...order }] of open) {
       if (signal.aborted || performance.now() - respondedAt > settleMs) return;

@@ -65,7 +65,10 @@ export async function settle(
   for (let [decided, progressAt] = [-1, performance.now()]; performance.now() - progressAt < quietMs; ) {
     const current = await source.count();
     if (current >= accepted) return;
-    if (current > decided) [decided, progressAt] = [current, performance.now()];
+    if (current > decided) {
+      decided = current;
+      progressAt = performance.now();
+    }
     await systemSleep(intervalMs, signal);
   }
 }
@@ -203,7 +206,8 @@ export class SaleLoad implements AsyncDisposable {
   /** Returns the speeds of the sale, and what limited them. */
   summarize(load: LoadResult, aftermath: Aftermath): LoadMeasurement {
     const { decisions, observedUntil, lostOrderIds, unfinished, peakCores } = aftermath;
-    const [steps, settings] = [this.#steps, this.#settings];
+    const steps = this.#steps;
+    const settings = this.#settings;
     const { held, broken } = limitOf({ steps });
     const stepAt = (step?: LimitStep) => this.#tried.findLast(({ rate }) => rate === step?.offeredPerSecond);
     const kept = load.orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
@@ -298,7 +302,8 @@ export class SaleLoad implements AsyncDisposable {
   async #findLimit(firstRate: number): Promise<LoadResult> {
     const { seconds, profile, mix } = this.#settings;
     const { thresholds = [], settleMs = 0 } = this.#context.plan.load ?? {};
-    const [signal, tried] = [this.#stopSignal, this.#tried];
+    const signal = this.#stopSignal;
+    const tried = this.#tried;
     const needsSeats = profiles[profile].seats !== 1;
     let buyersLeft = Math.min(MAX_BUYERS, needsSeats ? this.#seats / (1 + parseMix(mix).pairs) : Infinity);
     let accepted = 0;

@@ -194,7 +194,8 @@ const MAX_WARM_SHOPS = 5;
 
 /** Whether each value of a list can keep a shop of its own for short turns. Only a steady load can be cut into turns. */
 export function takesTurns(plan: Plan): boolean {
-  const [cells, { curve, event, findsLimit } = {}] = [settingsOfCells(plan), plan.load];
+  const cells = settingsOfCells(plan);
+  const { curve, event, findsLimit } = plan.load ?? {};
   const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   return (
     [curve, event, findsLimit, ...Object.values(externalServices())].every((one) => one === undefined) &&

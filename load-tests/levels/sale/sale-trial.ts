@@ -113,16 +113,15 @@ export class SaleTrial implements Trial {
     if (this.#settings.mode === 'sync') await setSwitches(this.#stack.endpoints, work);
     else this.#stack.simulate(work);
     this.#faults.onMessage = (message) => listener.onFault(message);
-    const [middle, half] = [
-      Promise.withResolvers<void>(),
-      buyersBeforeFault(this.#settings, this.#venue.seatIds.length),
-    ];
+    const middle = Promise.withResolvers<void>();
+    const half = buyersBeforeFault(this.#settings, this.#venue.seatIds.length);
     this.#load.generator.onEvent = (event) => {
       if (event.type === 'progress') return this.#context.onProgress(event.message);
       if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
       if ((event.point.fans?.bought ?? 0) >= (half ?? 0)) middle.resolve();
       // Waits for the previous second, so that a slow response does not change their order.
-      const [counting, { lag }] = [this.#observer.count(STORED_ORDERS, this.#venue.event.eventId), this.#observer];
+      const counting = this.#observer.count(STORED_ORDERS, this.#venue.event.eventId);
+      const { lag } = this.#observer;
       reported = Promise.all([counting, this.#faults.smallestIsr(), reported]).then(([count, isr]) => {
         listener.onSecond({ ...event.point, delivered: (count ?? stored) - stored, lag, isr });
         stored = count ?? stored;

@@ -125,7 +125,8 @@ export class ShopObserver implements AsyncDisposable {
   /** Of the selling between two times. */
   signs(from: number, to: number): ShopSigns {
     const samples = this.#samples.filter(({ at }) => at >= from - INTERVAL_MS && at <= to + INTERVAL_MS);
-    const [first, last] = [samples[0], samples.findLast(({ at }) => at <= to)];
+    const first = samples[0];
+    const last = samples.findLast(({ at }) => at <= to);
     const { acks, replicas, workers, owners, maxPaymentRate } = samples.findLast((one) => one.acks !== undefined) ?? {};
     const limited = samples.flatMap(({ limitedPayments }) => limitedPayments ?? []);
     const lags = this.#samples.flatMap(({ at, lag }) => (at >= from ? (lag ?? []) : []));

@@ -42,7 +42,8 @@ export const JOURNAL_FILE = 'journal.jsonl';
 /** A shop may limit the seats per session. */
 const SEATS_PER_SESSION = 4;
 const MAX_MINUTES_UNTIL_SALE = 30;
-const [MIN_LIVE_SECONDS, LIVE_SECONDS] = [3, 8];
+const MIN_LIVE_SECONDS = 3;
+const LIVE_SECONDS = 8;
 
 /** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
 export interface ShopAccess extends ObserverAccess {
@@ -117,7 +118,8 @@ export class TargetTrial implements Trial {
         decided += delivered;
         seconds.push(event.point);
         const verdict = this.#access.judgesSeconds ? this.#judge(seconds.slice(-LIVE_SECONDS)) : undefined;
-        const [{ backlog }, { lag }] = [watcher, this.#observer];
+        const { backlog } = watcher;
+        const { lag } = this.#observer;
         listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
       }
     };
@@ -141,7 +143,9 @@ export class TargetTrial implements Trial {
     peakCores: ReadonlyMap<string, number>,
     signal: AbortSignal,
   ): Promise<Measurement> {
-    const [{ onProgress }, { settleMs, event = '' }, { stores }] = [this.#context, this.#plan, this.#access];
+    const { onProgress } = this.#context;
+    const { settleMs, event = '' } = this.#plan;
+    const { stores } = this.#access;
     const watcher = this.#watcher;
     onProgress(`checking ${this.#orders.length} orders`);
     // A search has waited after each step.
@@ -203,7 +207,9 @@ export class TargetTrial implements Trial {
 
   /** The verdict on the latest seconds. It includes the earlier orders that still waited in them. */
   #judge(seconds: readonly TallySecond[]): LiveVerdict | undefined {
-    const [now, sellingMs, { decisions }] = [steadyNow(), 1000 * seconds.length, this.#watcher];
+    const now = steadyNow();
+    const sellingMs = 1000 * seconds.length;
+    const { decisions } = this.#watcher;
     const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > now - sellingMs);
     const failures = addFailures(
       seconds.flatMap((second) =>

@@ -22,7 +22,8 @@ export function partitionsAdvice({ plan, cells }: RunSummary): Advice | null {
   const hotKeyLast = cells.toSorted((a, b) => isHot(a) - isHot(b));
   const rows = hotKeyLast.flatMap((cell): Row[] => {
     const [attempt] = cell.attempts.filter(({ status }) => status !== 'failed');
-    const [measured, perWorker] = [cell.figures['confirmedPerSecond']?.median, attempt?.figures['oneWorkerPerSecond']];
+    const measured = cell.figures['confirmedPerSecond']?.median;
+    const perWorker = attempt?.figures['oneWorkerPerSecond'];
     const rate = attempt?.rate;
     if (cell.settings.fault !== 'none' || measured === undefined || perWorker === undefined || typeof rate !== 'number')
       return [];

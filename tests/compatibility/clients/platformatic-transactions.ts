@@ -20,7 +20,8 @@ async function begin(producer: Producer, value: string) {
   return transaction;
 }
 
-const [zombie, successor] = [newProducer(), newProducer()];
+const zombie = newProducer();
+const successor = newProducer();
 await (await begin(zombie, 'committed')).commit();
 // This client's consumer filters only the last aborted transaction of each producer id in a response.
 await (await begin(newProducer(`${topic}-other`), 'aborted')).abort();

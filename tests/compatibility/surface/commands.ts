@@ -7,7 +7,8 @@
 import type { Outcome, Program } from './programs.ts';
 
 /** No program has these flags. A program that is given one stops before it does anything. */
-const [UNKNOWN, GUARD] = ['--qqqq', '--zzzz'];
+const UNKNOWN = '--qqqq';
+const GUARD = '--zzzz';
 const FLAG = /(?<![\w-])--?[a-zA-Z][\w.-]*(?<!\.)/g;
 const HELP_FLAGS = ['-h', '--help'];
 /** Sections of Commander's help that describe something else than the command itself. */
@@ -47,7 +48,8 @@ export class CommandLine {
   }
 
   async #works(words: readonly string[]): Promise<boolean> {
-    const [path, last = ''] = [words.slice(0, -1), words.at(-1)];
+    const path = words.slice(0, -1);
+    const last = words.at(-1) ?? '';
     if (path.length > 0 && !(await this.#isCommand(path))) return false;
     if (last.startsWith('-')) return this.#acceptsFlag(path, last);
     if (!last.startsWith('<')) return this.#isCommand(words);
@@ -57,7 +59,8 @@ export class CommandLine {
 
   /** For an unknown command, a program fails or prints the help of the parent. */
   async #isCommand(path: readonly string[]): Promise<boolean> {
-    const [own, parent] = [await this.#run([...path, '--help']), await this.#run([...path.slice(0, -1), '--help'])];
+    const own = await this.#run([...path, '--help']);
+    const parent = await this.#run([...path.slice(0, -1), '--help']);
     return own.ok && own.output !== parent.output;
   }
 

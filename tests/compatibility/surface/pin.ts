@@ -31,7 +31,8 @@ export function checkPin(file: string, surface: Surface, update = process.env['U
   const { text, entriesOf = linesOf } = surface;
   const pinned = new Set(entriesOf(read(file)));
   const current = new Set(entriesOf(text));
-  const [removed, added] = [[...pinned.difference(current)], [...current.difference(pinned)]];
+  const removed = [...pinned.difference(current)];
+  const added = [...current.difference(pinned)];
   if (removed.length > 0) {
     throw new Error(
       `These entries of ${file} were removed or changed, which breaks programs:\n${list(removed)}` +

@@ -148,7 +148,8 @@ function runCardBuyers(stack: SaleStack, buyers: CardBuyers, seatIds: readonly s
 
 /** Orders one seat, because a crash can leave an order with several seats incomplete. It is then refunded. */
 async function orderAndLeave(api: ImpatientApi, journal: Journal, session: string, seatId: string): Promise<void> {
-  const [seatIds, eventId] = [[seatId], eventIdOf(seatId)];
+  const seatIds = [seatId];
+  const eventId = eventIdOf(seatId);
   const buyer = { userId: `${eventId}-leaving-${seatLabelOf(seatId)}`, eventId, idempotencyKey: 'key' };
   const response = await api.reserve({ ...buyer, session, seatIds, card: 'good' });
   if (response.status !== null) throw new Error(`unexpected response: ${response.status}`);

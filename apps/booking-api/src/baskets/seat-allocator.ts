@@ -74,7 +74,8 @@ export class SeatAllocator {
     const start = performance.now();
     const ageMs = this.#taken.length / SEATS_PER_MS_OF_AGE;
     const certainFrom = this.#taken.length <= SMALL_HALL ? start : start - ageMs;
-    const [own, excluded] = [this.#toSeats(allocation.own), this.#toSeats(allocation.excluded)];
+    const own = this.#toSeats(allocation.own);
+    const excluded = this.#toSeats(allocation.excluded);
     const isUnsold = (seat: number) => (this.#taken[seat] === 0 || own.has(seat)) && !excluded.has(seat);
     const isFree = (seat: number) => isUnsold(seat) && !this.#pending.has(seat);
     // Reading a large hall takes many round trips, which add up to seconds on a busy machine. So only the buyer who

@@ -59,7 +59,8 @@ export class BacklogEstimator {
   }
 
   get #perMs(): number | null {
-    const [first, latest] = [this.#commits[0], this.#commits.at(-1)];
+    const first = this.#commits[0];
+    const latest = this.#commits.at(-1);
     if (first === undefined || latest === undefined || latest.committed <= first.committed) return null;
     return (latest.committed - first.committed) / (latest.at - first.at);
   }

@@ -253,11 +253,9 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
   const log: Record<string, unknown>[] = [];
   const destination = { write: (line: string) => void log.push(JSON.parse(line)) };
   const logger = createLogger({ service: 'booking-api', level: 'debug', destination });
-  const [publisher, payments, repository] = [
-    new FakePublisher(),
-    new FakePayments(new MemoryLedger()),
-    new FakeRepository(),
-  ];
+  const publisher = new FakePublisher();
+  const payments = new FakePayments(new MemoryLedger());
+  const repository = new FakeRepository();
   const shutdown = new Shutdown(logger);
   const configuration = {
     BROKERS: 'unused:9092',

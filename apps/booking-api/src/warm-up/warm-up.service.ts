@@ -73,7 +73,8 @@ export class WarmUpService implements OnApplicationBootstrap, OnModuleDestroy {
   /** A cold shop is better than none, so a failure is only logged. */
   async #dryRun(stopped: AbortSignal): Promise<void> {
     const { configuration, seatLock, kafka, logger } = this;
-    const [startedAt, cpu] = [performance.now(), process.threadCpuUsage()];
+    const startedAt = performance.now();
+    const cpu = process.threadCpuUsage();
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(MAX_DRY_RUN_MS)]);
     // Read when the dry run is cut short, because its last orders then share the core with the real buyers.
     let cpuAtEnd: NodeJS.CpuUsage | undefined;

@@ -91,7 +91,8 @@ export function offsetsByGroup(
 function columnsOf({ cells }: CsvRow): Columns | null {
   const names = cells.map((cell) => cell.toLowerCase().replaceAll(/[^a-z]/g, ''));
   const find = (pattern: RegExp): number => names.findIndex((name) => pattern.test(name));
-  const [topic, partition] = [find(/^topic(name)?$/), find(/^partition(id)?$/)];
+  const topic = find(/^topic(name)?$/);
+  const partition = find(/^partition(id)?$/);
   const offset = [/^newoffset$/, /^offset$/, /^(current|committed)offset$/].map(find).find((index) => index >= 0);
   if (topic < 0 || partition < 0 || offset === undefined) return null;
   return { group: find(/group/), topic, partition, offset, count: cells.length };

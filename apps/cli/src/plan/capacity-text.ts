@@ -106,7 +106,8 @@ function experienceLines(sale: Sale, forecast: Forecast): (string | false)[] {
 
 function providerLines(sale: Sale, { firstLimit, forecast, withoutProviderLimit }: CapacityPlan): (string | false)[] {
   if (firstLimit.cause !== 'provider') return [];
-  const [limited, unlimited] = [forecast.mostlySoldSeconds, withoutProviderLimit.mostlySoldSeconds];
+  const limited = forecast.mostlySoldSeconds;
+  const unlimited = withoutProviderLimit.mostlySoldSeconds;
   return [
     `The payment provider is at its limit of ${formatNumber(sale.providerLimit)} requests per second from about ${about(firstLimit.buyers)} buyers. An order takes two.`,
     `${sale.waitingRoom ? 'Buyers then wait longer' : 'Payments then fail and are repeated'}. Ask the provider for a higher limit.`,

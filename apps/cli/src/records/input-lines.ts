@@ -120,7 +120,8 @@ async function* splitLines(input: Chunks, options: LineOptions): AsyncGenerator<
       if (partsBytes + end - start > options.maxLineBytes) break;
       const last = bytes.subarray(start, end);
       lines.push(partsBytes === 0 ? last : Buffer.concat([...parts, last]));
-      [parts, partsBytes] = [[], 0];
+      parts = [];
+      partsBytes = 0;
       start = end + delimiter.length;
     }
     const overlapStart = Math.max(start, bytes.length - delimiter.length + 1);

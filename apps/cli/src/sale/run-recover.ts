@@ -215,7 +215,8 @@ async function followBacklog(context: Context, { client }: Stores, group: string
 function waitingFor(found: Findings): { text: string; services: string } | null {
   const { pending, behind, lostTopics, unloadedEvents } = found;
   if (pending.length > 0) {
-    const [count, services] = [countRecords(behind.flatMap(({ gaps }) => gaps)), servicesOf(pending).join(', ')];
+    const count = countRecords(behind.flatMap(({ gaps }) => gaps));
+    const services = servicesOf(pending).join(', ');
     return { text: count > 0 ? `${count} records are left` : `Waiting for the replay of ${services}`, services };
   }
   const services = 'reservation-worker, refund-notifier';

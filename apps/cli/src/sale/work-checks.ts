@@ -39,7 +39,8 @@ export function describeStall({ service, name, sinceMs, reason }: ServiceStall):
 }
 
 async function findStuckWork(work: StuckWorkRepository): Promise<Finding[]> {
-  const [stalls, failing] = [await work.readStalls(), await work.readFailing(['outbox', 'payment', 'mail'])];
+  const stalls = await work.readStalls();
+  const failing = await work.readFailing(['outbox', 'payment', 'mail']);
   return [
     ...stalls.map((stall): Finding => ({ status: 'failed', message: describeStall(stall), hint: remedyOf(stall) })),
     ...failing.map(({ kind, id, count, error }): Finding => {

@@ -16,7 +16,8 @@ interface RunOptions {
 export async function runSeatlog(command: string | readonly string[], options: RunOptions = {}) {
   const { input = '', env = {}, signal = new AbortController().signal } = options;
   const stdin = Readable.from([Buffer.from(input)]);
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
   if (options.isTerminal === true) for (const stream of [stdin, stdout]) Object.assign(stream, { isTTY: true });
   const output = Promise.all([buffer(stdout), text(stderr)]);
   const args = typeof command === 'string' ? command.split(' ') : command;

@@ -51,7 +51,8 @@ export class FailoverService {
 
   async #waitForAppend(name: PartitionName): Promise<void> {
     const logEnd = () => this.cluster.state.leaderReport(name)?.logEndOffset;
-    const [before, deadline] = [logEnd(), Date.now() + APPEND_TIMEOUT_MS];
+    const before = logEnd();
+    const deadline = Date.now() + APPEND_TIMEOUT_MS;
     while (logEnd() === before && Date.now() < deadline) await delay(POLL_MS);
   }
 }

@@ -13,7 +13,8 @@ export function partsOf(hall: readonly HallSeat[]): HallPart[] {
     const parts: HallSeat[][] = [];
     for (const row of Map.groupBy(ofSection, ({ row }) => row).values()) {
       for (let from = 0; from < row.length; from += MAX_SEATS_PER_PART) {
-        const [seats, last] = [row.slice(from, from + MAX_SEATS_PER_PART), parts.at(-1)];
+        const seats = row.slice(from, from + MAX_SEATS_PER_PART);
+        const last = parts.at(-1);
         if (last !== undefined && last.length + seats.length <= MAX_SEATS_PER_PART) last.push(...seats);
         else parts.push(seats);
       }

@@ -121,7 +121,9 @@ export class ProtocolPoller {
     epochs: readonly EpochStart[],
   ): void {
     const { topic, partition, leader, isr, replicas } = described;
-    const [key, at, before] = [keyOf(described), Date.now(), this.#state.summary(described)];
+    const key = keyOf(described);
+    const at = Date.now();
+    const before = this.#state.summary(described);
     const leadership = { leader, leaderEpoch: described.leaderEpoch ?? -1, partitionEpoch: this.#round };
     const changes: PartitionChange[] = [];
     if (before !== null && new Set(isr).symmetricDifference(new Set(before.isr)).size > 0) {

@@ -22,7 +22,8 @@ const PREFLIGHT_CACHE_SECONDS = 600;
 export function restrictAccess(app: NestFastifyApplication): void {
   const { SHOP_URL, CONSOLE_URL, OPERATOR_SECRET, PROTECT_CONSOLE } = app.get<ClusterConfiguration>(CONFIGURATION);
   const hosts = new Set([...LOOPBACK_HOSTS, new URL(CONSOLE_URL).hostname]);
-  const [shop, own] = [SHOP_URL === undefined ? [] : originsOf(SHOP_URL), originsOf(CONSOLE_URL)];
+  const shop = SHOP_URL === undefined ? [] : originsOf(SHOP_URL);
+  const own = originsOf(CONSOLE_URL);
 
   const checkRequest = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
     const path = pathOf(request);

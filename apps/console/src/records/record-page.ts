@@ -80,7 +80,8 @@ async function readBackwards(
 ): Promise<Found> {
   const { partition } = summary;
   const records: TopicRecord[] = [];
-  let [from, searched] = [end, 0];
+  let from = end;
+  let searched = 0;
   while (from > start && records.length < PAGE_SIZE) {
     const to = from;
     from = Math.max(start, to - (matches === null ? PAGE_SIZE : SEARCH_STEP));

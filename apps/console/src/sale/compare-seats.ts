@@ -33,7 +33,9 @@ export function compareSeats(seats: readonly ListedSeat[], copies: SeatCopies): 
   const soldAnywhere: SoldSeat[] = [];
   for (const [index, seat] of seats.entries()) {
     const { seatId } = seat;
-    const [inLog, inDatabase, inLock] = [log?.get(seatId), database?.get(seatId), lock?.[index]?.state ?? 'FREE'];
+    const inLog = log?.get(seatId);
+    const inDatabase = database?.get(seatId);
+    const inLock = lock?.[index]?.state ?? 'FREE';
     if (inLog?.isSold !== true && inDatabase?.isSold !== true && inLock !== 'SOLD') continue;
     const states = {
       log: stateIn(log, seatId),

@@ -209,7 +209,8 @@ export class ControlRoom implements AsyncDisposable {
       throw new ControlError(409, "This needs three of Seatlog's own brokers.");
     if (this.#experiment !== null) throw new ControlError(409, 'Another experiment has just started.');
     this.#requireNoSpike();
-    const [before, ghosts] = [this.#settings, ghostBuyers.settings];
+    const before = this.#settings;
+    const ghosts = ghostBuyers.settings;
     const spike = { rate: plan.rate, seconds: SPIKE_SECONDS, waitingRoom: false, isDirect: true };
     ghostBuyers.configure({ perMinute: 0 });
     for (const worker of workers.all()) if (worker.status.state === 'paused') worker.resume();

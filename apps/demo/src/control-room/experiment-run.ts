@@ -149,7 +149,8 @@ export class ExperimentRun {
     const to = from + WINDOW_MS[figure];
     const sale = await this.#until('The orders could not be counted', ({ tickets }) => (tickets.at(-1)?.at ?? 0) >= to);
     const isWithin = ({ at }: { readonly at: number }): boolean => at > from && at <= to;
-    const [seconds, tickets] = [sale.seconds.filter(isWithin), sale.tickets.filter(isWithin)];
+    const seconds = sale.seconds.filter(isWithin);
+    const tickets = sale.tickets.filter(isWithin);
     // A busy machine can only make a second slower, so this takes the lower quartile of the medians.
     const medians = seconds.flatMap(({ p50Ms }) => p50Ms ?? []).sort((one, other) => one - other);
     const responseMs = medians[(medians.length - 1) >> 2];

@@ -84,7 +84,8 @@ export class Tickets {
       this.#undecided.delete(orderId);
       if (!isConfirmed) continue;
       // A fast worker can store an order before its buyer has the response.
-      const [responseMs, waitMs] = [acceptedAt - orderedAt, Math.max(0, at - acceptedAt)];
+      const responseMs = acceptedAt - orderedAt;
+      const waitMs = Math.max(0, at - acceptedAt);
       this.#waitsAt(at).push(waitMs);
       this.#timed.push({ orderedAt, responseMs, ticketMs: responseMs + waitMs });
     }

@@ -71,7 +71,8 @@ export function planSmoke(freeSeatIds: readonly string[], size: SmokeSize, seed:
     tasks.push({ type: 'compete', buyers: buyers.slice(0, size.buyersPerContest), seatIds: takeSeats(1) });
   }
   for (let index = 0; index < size.repeats; index += 1) {
-    const [seatIds, otherSeatIds] = [takeSeats(2), takeSeats(1)];
+    const seatIds = takeSeats(2);
+    const otherSeatIds = takeSeats(1);
     tasks.push({ type: 'repeat', buyer: anyBuyer(), seatIds, otherSeatIds, times: REPEATED_TIMES });
   }
   for (let index = 0; index < size.declines; index += 1) {

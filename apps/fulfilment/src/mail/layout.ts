@@ -46,7 +46,8 @@ export function toHtml(blocks: readonly Block[]): string {
 }
 
 function blockToHtml(block: Block): string {
-  const [text, style] = [escape(block.text).replaceAll('\n', '<br>'), `style="${STYLES[block.type]}"`];
+  const text = escape(block.text).replaceAll('\n', '<br>');
+  const style = `style="${STYLES[block.type]}"`;
   switch (block.type) {
     case 'title':
       return `<h1 ${style}>${text}</h1>`;

@@ -66,7 +66,8 @@ function moveNews(messageId: string, { event }: Order, mails: readonly StoredMai
     (mail): mail is Stored<Extract<MailRequest, { kind: 'moved' }>> => mail.request.kind === 'moved',
   );
   const untold = moves.slice(moves.findLastIndex(isDelivered) + 1);
-  const [first, last] = [untold[0], untold.at(-1)];
+  const first = untold[0];
+  const last = untold.at(-1);
   if (first === undefined || last?.messageId !== messageId) return null;
   const since = (previous: Schedule): MoveNews | null => {
     const changes = compareSchedules(previous, scheduleOf(event));

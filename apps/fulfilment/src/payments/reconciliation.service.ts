@@ -107,12 +107,14 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   }
 
   #searchProvider(task: string, search: OrphansService | ProviderChangesService): void {
-    let [searchedAt, searchedAfter] = [-Infinity, this.#replayId];
+    let searchedAt = -Infinity;
+    let searchedAfter = this.#replayId;
     this.#repeat(task, this.configuration.PAYMENT_RECONCILE_INTERVAL_MS, async () => {
       const now = performance.now();
       const isRecent = searchedAfter === this.#replayId && now - searchedAt < NO_SALES_MS;
       if (isRecent && now - this.settlement.settledAt > NO_SALES_MS) return;
-      [searchedAt, searchedAfter] = [-Infinity, this.#replayId];
+      searchedAt = -Infinity;
+      searchedAfter = this.#replayId;
       await search.sweep(Date.now(), this.#loop.signal);
       searchedAt = now;
     });

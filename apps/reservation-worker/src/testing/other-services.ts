@@ -31,7 +31,8 @@ export class ListedPositions extends StoredPositions {
 export function startFulfilment(repository: PositionRepository, client: KafkaClient, logger: Logger) {
   const watch = new RestoreWatch(repository, client, [workersOf('db-writer')]);
   const positions = new ListedPositions(repository, watch, new Registry(), logger);
-  const [metrics, settings] = [new SeatEndingMetrics(new Registry()), { CONSUMER_GROUP: 'refund-notifier' }];
+  const metrics = new SeatEndingMetrics(new Registry());
+  const settings = { CONSUMER_GROUP: 'refund-notifier' };
   const endings = new SeatEndingService(positions, client, {} as never, metrics, settings, logger);
   const payments = new DuePaymentsService(positions, client, { wake() {} } as never);
   const mail = { name: 'mail', group: 'mail', topic: paymentEvents, onDeleted: 'skip' } as const;
@@ -49,7 +50,8 @@ export async function relayOutbox(
   const seen = (await watch.check()).evidence.publishedAt ?? 0;
   // Ends the leases of the last call, also those in a restored backup.
   await database.updateTable('outbox').set({ claimed_until: null }).execute();
-  const [published, blocked] = [[] as number[], new Set<string>()];
+  const published = [] as number[];
+  const blocked = new Set<string>();
   for (const message of await claimOutbox(database, { claimant: 'test', limit: 10_000, leaseMs: 0, seen })) {
     const key = `${message.topic} ${message.recordKey}`;
     if (blocked.has(key) || isRefused(message)) blocked.add(key);

@@ -43,7 +43,8 @@ export async function startBrokers(seed: number, log: Log) {
   const topics = Object.values(TOPICS).map(({ name }) => ({ name, partitions: name === 'reservation-events' ? 3 : 1 }));
   const cluster = await createTestCluster({ seed, topics, brokerConfig: { 'offsets.topic.num.partitions': '1' } });
   const client = createClient(cluster.clientOptions);
-  const [producer, admin] = [client.producer({ lingerMs: 0 }), client.admin()];
+  const producer = client.producer({ lingerMs: 0 });
+  const admin = client.admin();
   const send = (lane: number, record: Log[number]['records'][number]) =>
     producer.send({
       topic: LANES[lane]!.topic,

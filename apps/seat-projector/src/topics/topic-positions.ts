@@ -39,7 +39,8 @@ export class TopicPositions {
 
   /** Counts only the records that existed when reading began. */
   get progress(): HallProgress {
-    let [read, of] = [0, 0];
+    let read = 0;
+    let of = 0;
     for (const { range, offset } of this.#positions.values()) {
       read += Math.min(offset, range.end) - range.start;
       of += range.end - range.start;

@@ -1,7 +1,9 @@
 import { formatNumber } from '../page/formats.ts';
 import { axisTicks } from './axis.ts';
 
-const [TOP, BASE, HEIGHT] = [12, 112, 132];
+const TOP = 12;
+const BASE = 112;
+const HEIGHT = 132;
 const INTERVALS = 4;
 /** Horizontal positions are percentages, so that the chart fits its column and the text keeps its size. */
 const LEFT = 10;

@@ -102,7 +102,8 @@ function restore(element: Rendered | null): void {
 
 /** The old node is not used again, because a translation of its old text may still be in flight. */
 function renewText(text: Rendered): Text {
-  const [old, renewed] = [text.__e, new Text(String(text.props))];
+  const old = text.__e;
+  const renewed = new Text(String(text.props));
   old?.remove();
   for (let node: Rendered | null = text; node?.__e === old; node = node.__) node.__e = renewed;
   return renewed;

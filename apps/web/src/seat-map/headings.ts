@@ -64,7 +64,8 @@ export function placeHeadings(
       const wordings = hasOwnText(layout, section) ? [] : wordingsOf(section, priceOf(section), scale, size);
       const optionsOf = (wording: Wording): Heading[] => {
         const width = widthOf(wording, size);
-        const [halfWidth, halfHeight] = [width / 2 / scale, (section.heading === null ? 8 : 5) / scale];
+        const halfWidth = width / 2 / scale;
+        const halfHeight = (section.heading === null ? 8 : 5) / scale;
         const places =
           section.heading === null ? placesAround(layout, section, halfWidth, halfHeight) : [section.heading];
         return places.map(({ x, y, turn }) => {
@@ -118,8 +119,10 @@ function obstaclesOf(layout: HallLayout): readonly Bounds[] {
       const { outline, text } = area;
       const shapes = outline !== undefined && isFilled(layout, area) ? [boundsOf(outline)] : [];
       if (text === undefined) return shapes;
-      const [halfWidth, halfHeight] = [textWidth(text.text, text.size) / 2, text.size / 2];
-      const [cos, sin] = [Math.abs(Math.cos(text.turn)), Math.abs(Math.sin(text.turn))];
+      const halfWidth = textWidth(text.text, text.size) / 2;
+      const halfHeight = text.size / 2;
+      const cos = Math.abs(Math.cos(text.turn));
+      const sin = Math.abs(Math.sin(text.turn));
       return [...shapes, around(text, halfWidth * cos + halfHeight * sin, halfWidth * sin + halfHeight * cos)];
     });
   obstacles.set(layout, known);

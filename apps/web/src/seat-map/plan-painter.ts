@@ -102,7 +102,8 @@ function roomForText(layout: HallLayout, area: Area): number {
   const { text, outline } = area;
   if (text?.turn !== 0 || outline === undefined || !isFilled(layout, area)) return 0;
   const { left, top, right, bottom } = boundsOf(outline);
-  const [halfWidth, halfHeight] = [Math.min(text.x - left, right - text.x), Math.min(text.y - top, bottom - text.y)];
+  const halfWidth = Math.min(text.x - left, right - text.x);
+  const halfHeight = Math.min(text.y - top, bottom - text.y);
   return 1.5 * Math.min(halfWidth / textWidth(text.text, 1), halfHeight);
 }
 
@@ -118,7 +119,8 @@ function clearHeadings(context: CanvasRenderingContext2D, { headings, view }: Pl
   for (const { x, y, turn, width, section, isHidden } of headings) {
     const isOnLine = (section.heading?.line.length ?? 0) > 0;
     if (isHidden || (section.heading !== null && !isOnLine)) continue;
-    const [length, height] = [(width + (isOnLine ? 24 : 4)) / view.scale, (isOnLine ? 20 : 14) / view.scale];
+    const length = (width + (isOnLine ? 24 : 4)) / view.scale;
+    const height = (isOnLine ? 20 : 14) / view.scale;
     context.save();
     context.translate(x, y);
     context.rotate(turn);
@@ -152,7 +154,8 @@ function paintRowNames(
   const taken: Bounds[] = headings.flatMap(({ bounds, isHidden }) => (isHidden ? [] : [bounds]));
   for (const row of rows) {
     if (row.section.heading === null && row.section.seatCount < MIN_SEATS_OF_NAMES) continue;
-    const [halfWidth, halfHeight] = [textWidth(row.label, 11) / 2 / view.scale, 5 / view.scale];
+    const halfWidth = textWidth(row.label, 11) / 2 / view.scale;
+    const halfHeight = 5 / view.scale;
     for (const at of endsOf(layout, row, halfWidth)) {
       // Arcs leave room for the names.
       if (row.section.heading === null) {
@@ -176,7 +179,8 @@ function endsOf(layout: HallLayout, { seats }: LayoutRow, halfWidth: number): re
     const end = layout.positionOf(last ?? 0);
     const inner = previous === undefined ? { x: end.x + 1, y: end.y } : layout.positionOf(previous);
     const length = distance(end, inner) || 1;
-    const [x, y] = [(end.x - inner.x) / length, (end.y - inner.y) / length];
+    const x = (end.x - inner.x) / length;
+    const y = (end.y - inner.y) / length;
     const reach = Math.max(0.95 * SEAT_PITCH, 0.65 * SEAT_PITCH + halfWidth * Math.abs(x));
     return { x: end.x + x * reach, y: end.y + y * reach };
   };
@@ -188,7 +192,8 @@ function endsOf(layout: HallLayout, { seats }: LayoutRow, halfWidth: number): re
 function yOnRow(layout: HallLayout, { seats }: LayoutRow, x: number): number | null {
   const next = seats.findIndex((seat) => layout.positionOf(seat).x >= x);
   if (next < 1) return null;
-  const [a, b] = [layout.positionOf(seats[next - 1] ?? 0), layout.positionOf(seats[next] ?? 0)];
+  const a = layout.positionOf(seats[next - 1] ?? 0);
+  const b = layout.positionOf(seats[next] ?? 0);
   return Math.abs(b.y - a.y) > b.x - a.x || b.x - a.x > 4 * SEAT_PITCH
     ? null
     : a.y + ((b.y - a.y) * (x - a.x)) / (b.x - a.x);

@@ -6,10 +6,8 @@ const ACROSS_SPREAD = 3;
 /** At the end of a row, only seats that are almost straight ahead continue it. */
 const ALONG_SPREAD = 0.25;
 
-const [UP, DOWN] = [
-  { x: 0, y: -1 },
-  { x: 0, y: 1 },
-];
+const UP = { x: 0, y: -1 };
+const DOWN = { x: 0, y: 1 };
 const moves: Readonly<Record<string, readonly [direction: Position, times: number]>> = {
   ArrowLeft: [{ x: -1, y: 0 }, 1],
   ArrowRight: [{ x: 1, y: 0 }, 1],
@@ -37,8 +35,10 @@ export function seatAfterKey(layout: HallLayout, seat: number, key: string): num
 function move(layout: HallLayout, seat: number, direction: Position): number {
   const { seats } = layout.rowOf(seat);
   const place = seats.indexOf(seat);
-  const [before = seat, after = seat] = [seats[place - 1], seats[place + 1]];
-  const [from, to] = [layout.positionOf(before), layout.positionOf(after)];
+  const before = seats[place - 1] ?? seat;
+  const after = seats[place + 1] ?? seat;
+  const from = layout.positionOf(before);
+  const to = layout.positionOf(after);
   const length = distance(from, to);
   if (length === 0) return nearestAhead(layout, seat, direction, ACROSS_SPREAD) ?? seat;
   const tangent = { x: (to.x - from.x) / length, y: (to.y - from.y) / length };

@@ -100,7 +100,8 @@ export class SeatPainter {
       const { x, y } = this.#toPixels(seat);
       const look = this.#lookOf(seat);
       const { canvas } = this.#pictureOf(look, seat);
-      const [left, top] = [Math.round(x - canvas.width / 2), Math.round(y - canvas.height / 2)];
+      const left = Math.round(x - canvas.width / 2);
+      const top = Math.round(y - canvas.height / 2);
       const toEdge = canvas.width / 2 - half;
       this.#context.clearRect(left + toEdge, top + toEdge, 2 * half, 2 * half);
       this.#context.drawImage(canvas, left, top);
@@ -180,7 +181,8 @@ function copyCutPicture(
 ): void {
   for (let index = 0; index < pixels.length; index += 1) {
     const offset = offsets[index] ?? 0;
-    const [x, at] = [left + (offset % width), start + offset];
+    const x = left + (offset % width);
+    const at = start + offset;
     if (x >= 0 && x < width && at >= 0 && at < target.length) target[at] = pixels[index] ?? 0;
   }
 }

@@ -13,7 +13,8 @@ const NX_BUILD = ['node_modules/nx/dist/bin/nx.js', 'run-many', '--targets=build
 export async function buildApps(signal: AbortSignal, report = print): Promise<void> {
   // `npm test` has built everything.
   if (!isCheckout || process.env['TEST_BUNDLES'] === 'true') return;
-  const [begin, folder] = [performance.now(), bundleFolder()];
+  const begin = performance.now();
+  const folder = bundleFolder();
   const wantsBundles = process.env['TEST_BUNDLES'] !== 'false';
   // The web pages are in no bundle.
   if (wantsBundles && existsSync(folder) && existsSync(join(repositoryRoot, 'apps/web/dist'))) return;

@@ -34,7 +34,8 @@ export function unbundledFile(name: string): string {
 }
 
 function bundlesFor(name: string): string | null {
-  const [ofPackage, inTests] = [join(repositoryRoot, 'dist/seatlog'), process.env['TEST_BUNDLES']];
+  const ofPackage = join(repositoryRoot, 'dist/seatlog');
+  const inTests = process.env['TEST_BUNDLES'];
   if (!isCheckout) return ofPackage;
   if (inTests === 'false') return null;
   // `npm test` has built the bundles of the package. Its command line would behave like an installed one.

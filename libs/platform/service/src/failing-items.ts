@@ -90,7 +90,8 @@ export class FailingItems implements ProgressSource {
   }
 
   #fail(id: string, error: unknown): void {
-    const [known, now] = [this.#failures.get(id), performance.now()];
+    const known = this.#failures.get(id);
+    const now = performance.now();
     if (known === undefined && this.size >= MAX_ITEMS) throw error;
     const earlier = known?.failures ?? 0;
     const retryAt = now + backoffMs(earlier, FIRST_DELAY_MS, MAX_DELAY_MS);

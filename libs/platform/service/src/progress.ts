@@ -60,7 +60,9 @@ export class Progress implements ProgressSource {
 
   /** Records that a long attempt has finished a part of its work. */
   advance(): void {
-    [this.#since, this.#failure, this.#retryUntil] = [performance.now(), null, -Infinity];
+    this.#since = performance.now();
+    this.#failure = null;
+    this.#retryUntil = -Infinity;
   }
 
   /** Ends an attempt that has neither finished work nor failed. */

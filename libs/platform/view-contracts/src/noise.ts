@@ -102,7 +102,8 @@ export function differenceOf(name: string, before: Samples, after: Samples, desi
   const logsOf = (values: Samples): Samples => values.map((value) => Math.log(Math.max(zero, value)));
   const logs = [logsOf(before), logsOf(after)] as const;
   const estimate = samples === 'turns' ? pairedEstimate(...logs, turnsByShop) : welchEstimate(...logs);
-  const [ratio, base] = [Math.exp(estimate.log), Math.exp(mean(logs[0]))];
+  const ratio = Math.exp(estimate.log);
+  const base = Math.exp(mean(logs[0]));
   const matters = (one: number, factor: number): boolean =>
     Math.max(one, 1 / one) > factor && base * Math.abs(one - 1) > min;
   const isBetter = ratio > 1 === (figure.isHigherBetter ?? false);
@@ -166,7 +167,8 @@ function pairedEstimate(before: Samples, after: Samples, turnsByShop?: Samples):
 }
 
 function welchEstimate(before: Samples, after: Samples): Estimate {
-  const [one, other] = [variance(before, true) / before.length, variance(after, true) / after.length];
+  const one = variance(before, true) / before.length;
+  const other = variance(after, true) / after.length;
   const degrees = (one + other) ** 2 / (one ** 2 / (before.length - 1) + other ** 2 / (after.length - 1));
   return { log: mean(after) - mean(before), error: Math.sqrt(one + other), degrees };
 }
@@ -187,7 +189,8 @@ function intervalOf(
     const ofSamples = error === 0 ? 0 : studentt.inv(1 - risk / looks, (degrees + 1) * growth - 1) * error;
     return Math.hypot(ofSamples, normal.inv(1 - risk, 0, 1) * (shops?.error ?? 0)) / Math.sqrt(growth);
   };
-  const [narrow, wide] = [widthAt(RISK), widthAt(RISK / questions)];
+  const narrow = widthAt(RISK);
+  const wide = widthAt(RISK / questions);
   const lowEnd = (middle: number): number => Math.min(middle - narrow, Math.max(0, middle - wide));
   return [Math.exp(lowEnd(log)), Math.exp(-lowEnd(-log))];
 }

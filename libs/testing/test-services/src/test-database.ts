@@ -66,12 +66,14 @@ async function prepare(servers: SharedServers, template: DatabaseTemplate, name:
   await query(servers.adminUrl, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1`, [
     unfinished,
   ]);
-  const [from, to] = [pg.escapeIdentifier(unfinished), pg.escapeIdentifier(name)];
+  const from = pg.escapeIdentifier(unfinished);
+  const to = pg.escapeIdentifier(name);
   await query(servers.adminUrl, `ALTER DATABASE ${from} RENAME TO ${to}`);
 }
 
 async function createDatabase(adminUrl: string, name: string, source: string): Promise<void> {
-  const [created, template] = [pg.escapeIdentifier(name), pg.escapeIdentifier(source)];
+  const created = pg.escapeIdentifier(name);
+  const template = pg.escapeIdentifier(source);
   await query(adminUrl, `CREATE DATABASE ${created} TEMPLATE ${template}`);
 }
 

@@ -25,7 +25,8 @@ export class DatabaseBatches {
   /** `work` handles at most `limit` items and returns their number. After a timeout, it is called with a lower limit. */
   async run(work: (limit: number) => Promise<number>): Promise<number> {
     for (;;) {
-      const [limit, startedAt] = [this.size, performance.now()];
+      const limit = this.size;
+      const startedAt = performance.now();
       try {
         const count = await (limit === 1 ? this.#patience.run(() => work(1)) : work(limit));
         if (count > 0) this.#sizer.onFinished(count, performance.now() - startedAt);

@@ -24,7 +24,8 @@ const MAX_PRICE_CHANGES = 20;
 
 /** `after` has the seat ids of `before`, as `mergeHall` returns them. */
 export function compareEvents(before: EventDefinition, after: EventDefinition, sales: Sales): EventChanges {
-  const [from, to] = [before.details, after.details];
+  const from = before.details;
+  const to = after.details;
   const old = new Map(before.hall.seats.map((seat) => [seat.seatId, seat]));
   const kept = new Set(after.hall.seats.map(({ seatId }) => seatId));
   const changed = (differs: (earlier: HallSeat, seat: HallSeat) => boolean): HallSeat[] =>

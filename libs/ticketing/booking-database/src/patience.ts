@@ -14,7 +14,8 @@ export class Patience {
   /** Repeats `work` with twice the time after each timeout, up to ten minutes per statement. */
   async run<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
-      const [timeoutMs, startedAt] = [this.#timeoutMs, performance.now()];
+      const timeoutMs = this.#timeoutMs;
+      const startedAt = performance.now();
       try {
         const result = await (timeoutMs === null ? work() : withStatementTimeout(timeoutMs, work));
         if (performance.now() - startedAt < DEFAULT_STATEMENT_TIMEOUT_MS / 100) this.#timeoutMs = null;

@@ -97,7 +97,8 @@ function withObjectsIn(schema: string, { objects, to }: AccessTransfer): string 
 }
 
 export function sqlToNoteAccess(transfer: AccessTransfer): string {
-  const [from, to] = [escapeLiteral(transfer.from), escapeLiteral(transfer.to)];
+  const from = escapeLiteral(transfer.from);
+  const to = escapeLiteral(transfer.to);
   const statements = [OWNERS, GRANTS, POLICIES, PUBLICATIONS, REPLICA_IDENTITIES].join(' UNION ALL ');
   return `
     DO $note$ DECLARE noted json; owners regrole[]; each_owner regrole; BEGIN

@@ -47,7 +47,8 @@ export function objectsAfter(migrations: readonly Migration[]): ShopObject[] {
 function changesOf({ sql }: Migration): { readonly added?: ShopObject; readonly removed?: ShopObject }[] {
   const statements = sql.replace(NOT_EXECUTED, ' ').replace(/\s+/g, ' ').split(';');
   return statements.flatMap((statement): ReturnType<typeof changesOf> => {
-    const [created, renamed] = [CREATE.exec(statement), RENAME.exec(statement)];
+    const created = CREATE.exec(statement);
+    const renamed = RENAME.exec(statement);
     if (created !== null) return PARTITIONED.test(statement) ? [] : [{ added: objectOf(created[1], created[2]) }];
     if (renamed !== null)
       return [{ removed: objectOf(renamed[1], renamed[2]), added: objectOf(renamed[1], renamed[3]) }];

@@ -150,7 +150,8 @@ export class ReservationLedger {
     const reasons: EndReason[] = [];
     for (const seat of order.seats) {
       const id = reservationIdOf(orderId, seat.seatId);
-      const [ending, stored] = [this.#outcomes.endings.get(id), this.#reservations.get(id)];
+      const ending = this.#outcomes.endings.get(id);
+      const stored = this.#reservations.get(id);
       if (ending === undefined) continue;
       const { reason, endedAt } = ending;
       reasons.push(reason);

@@ -174,7 +174,8 @@ export function withProviderState(payment: Payment, found: ProviderState, now: n
   );
   const isUnclear = hasUnknownFailure(payment, found);
   const refunds = payment.refunds.map((refund): PaymentRefund => {
-    const [sent, ownAmount] = [sentFor(refund), ownAmountOf(refund)];
+    const sent = sentFor(refund);
+    const ownAmount = ownAmountOf(refund);
     if (refund.status === 'REPAID') {
       unassigned -= Math.min(unassigned, refund.credited ?? 0);
       return refund;

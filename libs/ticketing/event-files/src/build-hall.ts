@@ -139,7 +139,8 @@ function listSections(
   { settings, source, problems }: Context,
 ): HallSection[] {
   const { sections = [], standing = [] } = settings;
-  const [names, ids] = [new Set<string>(), new Set<string>()];
+  const names = new Set<string>();
+  const ids = new Set<string>();
   for (const [setting, list] of [
     ['sections', sections],
     ['standing', standing],

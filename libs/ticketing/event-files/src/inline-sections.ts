@@ -21,7 +21,8 @@ export function readInlineSections(
       if (name !== 'price') problems.add({ source, at }, `${name} is missing`);
       return undefined;
     };
-    const [rows = [], labels = []] = [read('rows', countOrLabels), read('seats', countOrLabels)];
+    const rows = read('rows', countOrLabels) ?? [];
+    const labels = read('seats', countOrLabels) ?? [];
     const price = read('price', (text) => parsePrice(text, currency)) ?? null;
     const { name: sectionLabel, category = '', frontRows = [] } = section;
     if (

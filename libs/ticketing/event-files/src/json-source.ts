@@ -21,7 +21,8 @@ export function jsonSource(json: string, file: string): Source {
 function indexLines(json: string): Container {
   const root: Container = { line: 1, children: new Map(), key: 0 };
   const open = [root];
-  let [line, lastText] = [1, ''];
+  let line = 1;
+  let lastText = '';
   for (const [token] of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:\n]/g)) {
     const parent = open.at(-1) ?? root;
     if (token === '\n') line++;

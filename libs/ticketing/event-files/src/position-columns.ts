@@ -29,7 +29,8 @@ export function findPositions(
   const complete = pairs.filter((pair) => placesEverySeat(rows, pair));
   const pair = complete[0] ?? pairs[0];
   if (pair === undefined) return null;
-  const [x, y] = [quoted(cells[pair.x] ?? ''), quoted(cells[pair.y] ?? '')];
+  const x = quoted(cells[pair.x] ?? '');
+  const y = quoted(cells[pair.y] ?? '');
   if (complete.length === 1) {
     problems.warn(header, `taking the positions of the seats from the columns ${x} and ${y}`);
     return pair;

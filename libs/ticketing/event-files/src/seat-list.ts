@@ -134,12 +134,10 @@ function withoutTotals(rows: readonly CsvRow[], cellOf: CellOf, onTotals: (row: 
   const sizes = new Map<string, number>();
   for (const row of rows) sizes.set(cellOf(row, 'section'), (sizes.get(cellOf(row, 'section')) ?? 0) + 1);
   return rows.filter((row, index) => {
-    const [level, section, rowLabel, seat] = [
-      cellOf(row, 'level'),
-      cellOf(row, 'section'),
-      cellOf(row, 'row'),
-      cellOf(row, 'seat'),
-    ];
+    const level = cellOf(row, 'level');
+    const section = cellOf(row, 'section');
+    const rowLabel = cellOf(row, 'row');
+    const seat = cellOf(row, 'seat');
     const isAlone = sizes.get(section) === 1;
     const lacksRow = hasRows && rowLabel === '';
     const countsOthers = index > 2 && index === rows.length - 1 && seat === String(index);

@@ -64,7 +64,8 @@ export function placeOnArcs(sections: readonly ArcSection[], isSmall = false): A
   const headings: ArcHeading[] = [];
   let start = centre + STAGE.gap;
   for (const tier of tiers) {
-    const [nameRadius, front] = [start + nameGap / 2, start + nameGap];
+    const nameRadius = start + nameGap / 2;
+    const front = start + nameGap;
     let along = -widthOfTier(tier) / 2;
     for (const section of tier) {
       const halfWidth = widthOf(section) / 2;

@@ -79,7 +79,8 @@ export class SeatPicker {
     this.#layout = layout;
     this.#costs = new Float32Array(layout.plan.seats);
     positions.forEach((position, seat) => {
-      const [x, y] = [position.x - stage.x, position.y - stage.y];
+      const x = position.x - stage.x;
+      const y = position.y - stage.y;
       this.#costs[seat] = Math.hypot(x * ahead.x + y * ahead.y, weight * (x * ahead.y - y * ahead.x));
     });
   }
@@ -143,7 +144,8 @@ export class SeatPicker {
     for (let from = 0, end = 0; from + count <= seats.length; from = end + 1) {
       for (end = from; end < seats.length && isFree(seats[end] ?? 0); ) end += 1;
       for (let start = from; start + count <= end; start += 1) {
-        const [before, after] = [start - from, end - start - count];
+        const before = start - from;
+        const after = end - start - count;
         if (isTidy && (before === 1 || after === 1)) continue;
         let sum = 0;
         for (let at = start; at < start + count; at += 1) sum += this.#costs[seats[at] ?? 0] ?? 0;

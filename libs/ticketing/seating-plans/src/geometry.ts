@@ -9,7 +9,10 @@ export interface Bounds {
 
 /** Without points, the bounds are the origin. */
 export function boundsOf(points: Iterable<Position>): Bounds {
-  let [left, top, right, bottom] = [Infinity, Infinity, -Infinity, -Infinity];
+  let left = Infinity;
+  let top = Infinity;
+  let right = -Infinity;
+  let bottom = -Infinity;
   for (const { x, y } of points) {
     left = Math.min(left, x);
     right = Math.max(right, x);

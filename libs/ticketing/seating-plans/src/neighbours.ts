@@ -15,7 +15,8 @@ const MAX_CURVED_ROW = 1000;
 /** Returns the seats of a row from left to right, or downwards in a vertical row, split at aisles. */
 export function splitIntoBlocks(seats: readonly number[], positionOf: PositionOf): number[][] {
   const path = runsForwards(seats.map(positionOf)) ? seats : follow(seats, positionOf);
-  const [first, last] = [positionOf(path[0] ?? 0), positionOf(path.at(-1) ?? 0)];
+  const first = positionOf(path[0] ?? 0);
+  const last = positionOf(path.at(-1) ?? 0);
   const isVertical = Math.abs(last.y - first.y) > Math.abs(last.x - first.x);
   const ordered = (isVertical ? last.y < first.y : last.x < first.x) ? path.toReversed() : path;
   const gaps = ordered.slice(1).map((seat, index) => distance(positionOf(seat), positionOf(ordered[index] ?? 0)));
@@ -46,7 +47,8 @@ export function groupSeats(blocks: readonly (readonly number[])[], matches: (sea
 /** Returns whether the path through the points never turns back. */
 function runsForwards(points: readonly Position[]): boolean {
   return points.every((c, index) => {
-    const [a, b] = [points[index - 2], points[index - 1]];
+    const a = points[index - 2];
+    const b = points[index - 1];
     return a === undefined || b === undefined || (b.x - a.x) * (c.x - b.x) + (b.y - a.y) * (c.y - b.y) > 0;
   });
 }
@@ -58,9 +60,11 @@ function follow(seats: readonly number[], positionOf: PositionOf): readonly numb
     const axis = right - left >= bottom - top ? 'x' : 'y';
     return seats.toSorted((a, b) => positionOf(a)[axis] - positionOf(b)[axis]);
   }
-  const [path, rest] = [seats.slice(0, 1), seats.slice(1)];
+  const path = seats.slice(0, 1);
+  const rest = seats.slice(1);
   while (rest.length > 0) {
-    const [start, end] = [positionOf(path[0] ?? 0), positionOf(path.at(-1) ?? 0)];
+    const start = positionOf(path[0] ?? 0);
+    const end = positionOf(path.at(-1) ?? 0);
     let best = { index: 0, gap: Infinity, isAtEnd: true };
     rest.forEach((seat, index) => {
       const toStart = distance(positionOf(seat), start);

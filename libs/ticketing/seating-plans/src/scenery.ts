@@ -52,7 +52,8 @@ function onArcs(sections: readonly Section[], isSmall: boolean): Scenery {
 function readPositions({ areas = [], stage }: SeatingPlan, sections: readonly Section[]): Scenery {
   const seats: Position[] = [];
   for (const { steps = [] } of sections.flatMap(({ rows }) => rows)) {
-    let [x, y] = [0, 0];
+    let x = 0;
+    let y = 0;
     for (let index = 0; index < steps.length; index += 2) {
       x += steps[index] ?? 0;
       y += steps[index + 1] ?? 0;
@@ -69,7 +70,8 @@ function readPositions({ areas = [], stage }: SeatingPlan, sections: readonly Se
 function guessStage(seats: Bounds, sections: readonly Section[], stage: Position | undefined) {
   const centre = centreOf(seats);
   const { x, y } = stage === undefined ? towardsFirstRow(sections) : { x: stage.x - centre.x, y: stage.y - centre.y };
-  const [width, height] = [seats.right - seats.left, seats.bottom - seats.top];
+  const width = seats.right - seats.left;
+  const height = seats.bottom - seats.top;
   const isBeside = Math.abs(x) > 2 * Math.abs(y);
   const length = Math.max(8 * SEAT_PITCH, (isBeside ? height : width) / 2);
   const depth = Math.max(2 * SEAT_PITCH, length / 10);
@@ -98,7 +100,8 @@ function towardsFirstRow(sections: readonly Section[]): Position {
     }
     return { x: sum.x / sum.count, y: sum.y / sum.count };
   };
-  const [first, last] = [middleOf(names[0]), middleOf(names.at(-1))];
+  const first = middleOf(names[0]);
+  const last = middleOf(names.at(-1));
   return { x: first.x - last.x, y: first.y - last.y };
 }
 

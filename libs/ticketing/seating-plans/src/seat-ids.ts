@@ -98,7 +98,8 @@ function placeStanding(seats: readonly LabelledSeat[], known: readonly HallSeat[
   let index = 0;
   const nextPlace = (): Omit<Placed, 'seat'> => {
     for (; ; index++) {
-      const [row, number] = [String(Math.floor(index / STANDING_PER_ROW) + 1), (index % STANDING_PER_ROW) + 1];
+      const row = String(Math.floor(index / STANDING_PER_ROW) + 1);
+      const number = (index % STANDING_PER_ROW) + 1;
       if (used.has(`${row}-${number}`)) continue;
       index++;
       return { row, number };

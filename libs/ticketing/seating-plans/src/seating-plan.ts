@@ -156,7 +156,8 @@ function backgroundOf(first: HallArea | undefined, seats: readonly Position[]): 
 
 function toArea(area: HallArea, scale: number, background: string): Area {
   const turn = (area.rotation * Math.PI) / 180;
-  const [cos, sin] = [Math.cos(turn), Math.sin(turn)];
+  const cos = Math.cos(turn);
+  const sin = Math.sin(turn);
   const place = ({ x, y }: Position): Position =>
     scaled({ x: area.position.x + x * cos - y * sin, y: area.position.y + x * sin + y * cos }, scale);
   const outline = outlineOf(area).map(place);

@@ -61,7 +61,10 @@ export class Browser implements Transport {
     const response = await this.#retry(this.#shop, this.step, { ...request, headers });
     const cookies = response.status === null ? '' : (response.raw?.headers['set-cookie'] ?? '');
     const [cookie, session] = /seatlog-session=([^;]+)/.exec(cookies) ?? [];
-    if (cookie !== undefined && session !== undefined) [this.#headers['cookie'], this.session] = [cookie, session];
+    if (cookie !== undefined && session !== undefined) {
+      this.#headers['cookie'] = cookie;
+      this.session = session;
+    }
     return response;
   }
 

@@ -229,7 +229,8 @@ export class Fan extends Visit {
   }
 
   async #openMap(settings: ShopSettings): Promise<boolean> {
-    const [map, path] = [this.#options.site.mapOf(settings), `/halls/${this.#options.eventId}`];
+    const map = this.#options.site.mapOf(settings);
+    const path = `/halls/${this.#options.eventId}`;
     if (!(await this.#loadPlan(map))) return false;
     const stream = await this.#browser.watchMap(map, { method: 'GET', path: `${path}/stream`, headers: COMPRESSED });
     return stream.status === 200;
@@ -255,7 +256,9 @@ export class Fan extends Visit {
         if (response.status !== 200) return response;
         const basket = response.body as unknown as Basket;
         if (basket.refused.length > 0) continue;
-        [held, token, result] = [basket.seats.map((seat) => seat.seatId), basket.token, response];
+        held = basket.seats.map((seat) => seat.seatId);
+        token = basket.token;
+        result = response;
       }
     }
     return result;

@@ -56,7 +56,8 @@ export class ResponseParser {
       if (!(size >= 0)) throw new Error('the response has a corrupt chunk');
       if (size === 0)
         return this.#bytes.includes('\r\n\r\n', end) ? this.#response(this.#head) : this.#waitForHead(null);
-      [this.#missingBytes, this.#bytes] = [size, this.#bytes.subarray(end + 2)];
+      this.#missingBytes = size;
+      this.#bytes = this.#bytes.subarray(end + 2);
     }
   }
 
@@ -77,7 +78,8 @@ export class ResponseParser {
     const headers: Record<string, string> = {};
     for (const line of lines) {
       const colon = line.indexOf(':');
-      const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()];
+      const name = line.slice(0, colon).toLowerCase();
+      const value = line.slice(colon + 1).trim();
       headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}, ${value}` : value;
     }
     this.#head = { status, headers };

@@ -148,7 +148,8 @@ export class Visit {
   /** Returns null if the seat map shows no free seat. */
   protected async fillBasket(): Promise<ApiResponse | NoResponse | null> {
     const { buyer, eventId, wish, seatMap } = this.#options;
-    const [api, session] = [buyer.api, this.session ?? ''];
+    const api = buyer.api;
+    const session = this.session ?? '';
     // The buyers share the parsed list, but each causes the load of reading it.
     await Promise.all([api.downloadSeats(eventId), seatMap?.refresh()]);
     const { choice, count } = wish;

@@ -33,7 +33,9 @@ export function externalServices(environment: NodeJS.ProcessEnv = process.env): 
       return text;
     }
   };
-  const [databaseUrl, redisUrl, brokers] = [read('DATABASE_URL'), read('REDIS_URL'), read('BROKERS')];
+  const databaseUrl = read('DATABASE_URL');
+  const redisUrl = read('REDIS_URL');
+  const brokers = read('BROKERS');
   return {
     ...(databaseUrl === '' ? {} : { databaseUrl }),
     ...(redisUrl === '' ? {} : { redisUrl }),

@@ -79,7 +79,8 @@ function equalLogs(harness: LabHarness): boolean {
 }
 
 function verdict(observed: LostAcks1, _pace: Pace): readonly Finding[] {
-  const [first, second] = [FIRST_EPOCH, BOTH_EPOCHS];
+  const first = FIRST_EPOCH;
+  const second = BOTH_EPOCHS;
   return [
     expectEqual('R16', 'ten records are written with acks=all', [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], observed.ok),
     expectEqual(

@@ -35,7 +35,9 @@ export interface StageTime {
 }
 
 export function factsOf(sale: MeasuredSale, times: Times, batches: readonly Batch[][]) {
-  const [buyers, cpu, ofWorkers] = [buyerFacts(sale), cpuFacts(sale), workerFacts(sale, batches)];
+  const buyers = buyerFacts(sale);
+  const cpu = cpuFacts(sale);
+  const ofWorkers = workerFacts(sale, batches);
   const workers: WorkerFacts = { ...ofWorkers, ...capacityFacts(sale, batches, ofWorkers.pace) };
   const services = {
     lock: serviceFacts('lock', times, buyers),
@@ -164,7 +166,8 @@ function responseFacts({ missed }: MeasuredSale, times: Times) {
 }
 
 function backlogFacts(sale: MeasuredSale, times: Times, { stallMs }: WorkerFacts, hasSlowService: boolean) {
-  const [slowMs, fastMs] = [times.mean('wait', 'slow'), times.mean('wait', 'fastest')];
+  const slowMs = times.mean('wait', 'slow');
+  const fastMs = times.mean('wait', 'fastest');
   const isGrowing =
     slowMs > BACKLOG.growingSpread * fastMs &&
     backlogGrowth(waitsOf(sale.orders, sale.decisions, sale), sale) >= BACKLOG.growthShare;

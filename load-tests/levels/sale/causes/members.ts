@@ -21,7 +21,8 @@ const NONE = { names: [], groupSize: 0, value: 0, othersValue: 0 };
 function outliersOf<Name>(values: readonly (readonly [Name, number])[], minValue: number): Outliers<Name> {
   const sorted = values.toSorted(([, a], [, b]) => b - a);
   for (let count = 1; 2 * count <= sorted.length; count += 1) {
-    const [value = 0, othersValue = 0] = [sorted[count - 1]?.[1], sorted[count]?.[1]];
+    const value = sorted[count - 1]?.[1] ?? 0;
+    const othersValue = sorted[count]?.[1] ?? 0;
     if (value >= Math.max(minValue, MEMBER.factor * othersValue))
       return { names: sorted.slice(0, count).map(([name]) => name), groupSize: sorted.length, value, othersValue };
   }

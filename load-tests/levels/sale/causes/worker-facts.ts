@@ -9,7 +9,9 @@ export type WorkerFacts = ReturnType<typeof workerFacts> & ReturnType<typeof cap
 
 export function workerFacts(sale: MeasuredSale, workers: readonly Batch[][]) {
   const { workersInDatabase, maxLag = Infinity, peakCores } = sale;
-  const [busy, stallMs, pace] = [busyShares(sale, workers), stallOf(workers), paceOf(sale, workers)];
+  const busy = busyShares(sale, workers);
+  const stallMs = stallOf(workers);
+  const pace = paceOf(sale, workers);
   const databaseShare = Math.min(1, (workersInDatabase ?? 0) / sum(busy));
   const cores = [...peakCores].flatMap(([name, used]) => (name.startsWith('reservation-worker') ? used : []));
   const coresInDatabase = (databaseShare * (peakCores.get('postgres') ?? 0)) / Math.max(1, cores.length);
@@ -39,7 +41,8 @@ export function capacityFacts(sale: MeasuredSale, workers: readonly Batch[][], p
   const loads = workers.map((batches) => seatsOf(batches).filter(({ order }) => order.acceptedAt >= sale.beganAt));
   const seats = loads.flat();
   const shares = loads.map(({ length }) => length / seats.length);
-  const [offered, busiestShare] = [offeredRate(sale), Math.max(...shares)];
+  const offered = offeredRate(sale);
+  const busiestShare = Math.max(...shares);
   const perWorker = (pace * new Set(seats.map(({ order }) => order)).size) / seats.length;
   const peak = offered * peakFactorOf(sale, seats);
   const owned = [...Map.groupBy(owners, (owner) => owner).values()].map(({ length }) => length);

@@ -127,7 +127,8 @@ export class PaceSearch {
 
   /** Returns null if the answer is known. */
   #nextPace(): number | null {
-    const [low, high] = [this.#held, Math.min(...this.#tooHigh)];
+    const low = this.#held;
+    const high = Math.min(...this.#tooHigh);
     if (high === Infinity) {
       const count = (name: 'steps' | 'delayedSteps'): number => sum(this.#seconds.map((second) => second[name]));
       return Math.ceil(low * (count('delayedSteps') <= FELT_SHARE * count('steps') ? GROWTH.instant : GROWTH.usual));
@@ -137,7 +138,9 @@ export class PaceSearch {
   }
 
   #begin(phase: 'step' | 'rest', pace: number): void {
-    [this.#phase, this.#stepPace, this.#seconds] = [phase, pace, []];
+    this.#phase = phase;
+    this.#stepPace = pace;
+    this.#seconds = [];
   }
 
   #lasts(condition: (second: SaleSecond) => boolean): boolean {

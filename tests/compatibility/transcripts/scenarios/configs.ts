@@ -75,7 +75,10 @@ async function describeConfigs(session: Session): Promise<void> {
 async function alterConfigs(session: Session): Promise<void> {
   const topic = session.name('changed');
   await createTopic(session, topic);
-  const [set, remove, append, subtract] = [0, 1, 2, 3];
+  const set = 0;
+  const remove = 1;
+  const append = 2;
+  const subtract = 3;
   const request = (
     step: string,
     configs: readonly [string, number, string | null][],

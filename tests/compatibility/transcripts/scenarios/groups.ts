@@ -131,7 +131,8 @@ async function statics(session: Session): Promise<void> {
   const instance = { groupInstanceId: 'desk-1' };
   await group.join('an unknown member id with an instance id', { ...instance, memberId: 'nobody' });
   const joined = await group.join('a static member joins', instance);
-  const [first, { memberId }] = [{ ...joined, ...instance }, joined];
+  const first = { ...joined, ...instance };
+  const { memberId } = joined;
   await group.sync('the static member syncs', first, { [memberId]: 'mine' });
   const second = { ...(await group.join('the static member restarts', instance)), ...instance };
   await group.heartbeat('the replaced member sends a heartbeat', first);

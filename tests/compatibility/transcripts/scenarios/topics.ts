@@ -161,7 +161,9 @@ async function deletions(session: Session): Promise<void> {
       topics: topics.map(({ name = null, topicId = ZERO_UUID }) => ({ name, topicId })),
       timeoutMs: 30_000,
     });
-  const [first, second, third] = [session.name('first'), session.name('second'), session.name('third')];
+  const first = session.name('first');
+  const second = session.name('second');
+  const third = session.name('third');
   const id = await createTopic(session, first);
   const secondId = await createTopic(session, second);
   await createTopic(session, third);

@@ -22,7 +22,9 @@ export async function* fitScript(
   schema: string,
 ): AsyncGenerator<string> {
   const move = mover(dump, schema);
-  let [rest, endOfObject, isInRows] = ['', '', false];
+  let rest = '';
+  let endOfObject = '';
+  let isInRows = false;
   const fit = (line: string): string => {
     if (isInRows) {
       isInRows = line !== '\\.';
@@ -49,7 +51,8 @@ export async function* fitScript(
 /** Names that the dump only uses, such as the function of a trigger, keep their schema. */
 function mover(dump: DumpFile, schema: string): (line: string) => string {
   const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
-  const [source, target] = [asBytes(dump.schema), quoteName(asBytes(schema))];
+  const source = asBytes(dump.schema);
+  const target = quoteName(asBytes(schema));
   const created = asBytes(
     dump.entries
       .filter((entry) => HAS_NAME.test(entry))

@@ -110,7 +110,8 @@ function RateForm({ name, value, otherwise, onSet }: RateFormProps) {
 }
 
 function PaceChart({ history }: Pick<Queue, 'history'>) {
-  const [from, end] = [history[0]?.at, history.at(-1)?.at];
+  const from = history[0]?.at;
+  const end = history.at(-1)?.at;
   if (from === undefined || end === undefined) return null;
   const pointsOf = (name: 'pace' | 'admitted' | 'confirmed'): Point[] =>
     history.map((point) => [point.at, point[name]]);
@@ -129,7 +130,8 @@ function PaceChart({ history }: Pick<Queue, 'history'>) {
 
 function headingOf(admission: Admission): string {
   if (admission.isPaused) return 'Admission is paused';
-  const [pace, limit] = [admission.pace ?? admission.defaultPace, admission.maxPace ?? admission.defaultMaxPace];
+  const pace = admission.pace ?? admission.defaultPace;
+  const limit = admission.maxPace ?? admission.defaultMaxPace;
   if (limit !== null && limit < (pace ?? Infinity)) return `At most ${countOf(limit, 'buyer')} per second`;
   return pace ? `The pace is set to ${countOf(pace, 'buyer')} per second` : 'The pace is automatic';
 }

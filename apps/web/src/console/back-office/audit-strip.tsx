@@ -8,7 +8,8 @@ import { audit, auditError, auditNow, CHECKS, failedAudit, hasPassed, lostOrders
 
 export function AuditStrip() {
   useEffect(watchAudit, []);
-  const [latest, failed] = [audit.value, failedAudit.value];
+  const latest = audit.value;
+  const failed = failedAudit.value;
   const shown = failed ?? latest;
   return (
     <footer class={styles['strip']} data-failed={failed !== null}>

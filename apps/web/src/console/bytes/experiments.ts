@@ -18,7 +18,8 @@ export interface Experiment {
 
 export function experimentsOf(batch: Uint8Array, fields: readonly BatchField[]): readonly Experiment[] {
   const view = new DataView(batch.buffer, batch.byteOffset);
-  const [offset, epoch] = [view.getBigInt64(0), view.getInt32(12)];
+  const offset = view.getBigInt64(0);
+  const epoch = view.getInt32(12);
   const value = fields.find(({ group }) => group === 'value');
   const changes = [
     ...(value === undefined ? [] : [valueChange(batch, value)]),

@@ -50,7 +50,8 @@ export function HexView({ bytes, fields, highlighted, onHighlight, edits }: HexV
   const outline = `M${x(covered)} ${TOP}H${RIGHT}V${y(end - 1)}H${x(end - 1) + CELL}v${ROW}H${LEFT}V${TOP + ROW}H${x(covered)}z`;
   const cell = (field: BatchField, position: number) => {
     const byte = bytes[position] ?? 0;
-    const [before, after] = [Number(position === field.from), Number(position === field.to - 1)];
+    const before = Number(position === field.from);
+    const after = Number(position === field.to - 1);
     return (
       <g key={position} data-flipped={edits?.flipped.includes(position)} onClick={() => edits?.flip(position)}>
         <rect x={x(position) + before} y={y(position) + 1} width={CELL - before - after} height={ROW - 2} />

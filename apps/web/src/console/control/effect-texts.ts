@@ -81,7 +81,8 @@ const settingClauses = (before: Side, after: Side): readonly (string | false)[] 
 /** A fault lasts a few seconds, so its extremes are compared. */
 function faultClauses(before: Side, after: Side): readonly (string | false)[] {
   const slowest = (seconds: readonly SpikeSecond[]): number => Math.max(0, ...seconds.map(({ p99Ms }) => p99Ms ?? 0));
-  const [from, to] = [slowest(before.seconds), slowest(after.seconds)];
+  const from = slowest(before.seconds);
+  const to = slowest(after.seconds);
   const failures = sum(after.failures);
   return [
     to > Math.max(1000, MIN_FAULT_FACTOR * from) &&
@@ -110,7 +111,8 @@ export function effectOf(mark: ControlMark, history: History): string {
   const latest = Math.min(to, ...others.filter(({ id }) => id > mark.id).map(startOf));
   // The figures of a second arrive up to two seconds late.
   if (history.at < latest + 2000) return 'Measuring the seconds after it…';
-  const [before, after] = [samplesOf(history, earliest, start), samplesOf(history, from, latest)];
+  const before = samplesOf(history, earliest, start);
+  const after = samplesOf(history, from, latest);
   if (Math.min(before.seconds.length, after.seconds.length) < MIN_SECONDS) {
     if (earliest > start - WINDOW_MS || latest < to) return 'Another change was too close for a comparison.';
     return 'The spike did not run long enough on both sides of it for a comparison.';

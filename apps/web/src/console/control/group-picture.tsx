@@ -8,8 +8,12 @@ import styles from './group-picture.module.css';
 
 /** A full column stands for at least this many records, so that the usual few do not look like a backlog. */
 const MIN_SCALE = 100;
-/** Pixels. */
-const [WORKER_GAP, PARTITION_GAP, MAX_COLUMN, MIN_LABELLED, MIN_WIDE_WORKER] = [12, 3, 96, 24, 110];
+// Sizes in pixels.
+const WORKER_GAP = 12;
+const PARTITION_GAP = 3;
+const MAX_COLUMN = 96;
+const MIN_LABELLED = 24;
+const MIN_WIDE_WORKER = 110;
 
 type Partition = WorkerGroup['partitions'][number];
 

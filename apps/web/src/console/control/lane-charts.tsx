@@ -10,8 +10,11 @@ import styles from './control.module.css';
 /** A line is broken where points are further apart. */
 const MAX_GAP_MS = 2500;
 const TICK_SECONDS = [10, 20, 30, 60, 120, 150];
-/** Pixels. */
-const [LEFT, RIGHT, TOP, BADGE] = [48, 10, 7, 9];
+// Sizes in pixels.
+const LEFT = 48;
+const RIGHT = 10;
+const TOP = 7;
+const BADGE = 9;
 
 export type Point = readonly [at: number, value: number];
 
@@ -153,7 +156,8 @@ function LaneChart({ lane, axis }: { readonly lane: Lane; readonly axis: Axis })
             area: () => runs.map((run) => `M${run[0]?.[0]} ${base}L${run.join('L')}V${base}Z`),
             bars: () =>
               points.flatMap(([at, value], point) => {
-                const [bottom, top] = [y(below(index, point)), y(below(index, point) + value)];
+                const bottom = y(below(index, point));
+                const top = y(below(index, point) + value);
                 return value === 0
                   ? []
                   : `M${x(at - 900)} ${bottom}V${Math.min(top, bottom - 1)}h${barWidth}V${bottom}Z`;

@@ -3,7 +3,8 @@ import type { ControlRoom, Experiment, ExperimentStep } from '@seatlog/contracts
 import { mean, reasonName, SMOOTHED_SECONDS } from './control-texts.ts';
 import { type Lane, LaneCharts, type Point, type Range, runsOf, type Series } from './lane-charts.tsx';
 
-const [MIN_SPAN_MS, MAX_SPAN_MS] = [60_000, 300_000];
+const MIN_SPAN_MS = 60_000;
+const MAX_SPAN_MS = 300_000;
 /** The chart stands still this long after the last thing that happened. */
 const TAIL_MS = 8000;
 const COLOURS = 8;
@@ -122,7 +123,8 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
 }
 
 function rangeOf({ at, seconds, tickets, marks, experiment }: ControlRoom): Range {
-  const [first, last] = [seconds[0], seconds.at(-1)];
+  const first = seconds[0];
+  const last = seconds.at(-1);
   if (first === undefined || last === undefined) return { from: at - MIN_SPAN_MS, to: at, end: at };
   if (typeof experiment?.endedAt === 'number') {
     // The backlog is cleared afterwards, which is not a part of the experiment.

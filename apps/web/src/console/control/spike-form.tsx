@@ -26,7 +26,8 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
     const [rate, seconds] = ['rate', 'seconds'].map((field) => Number(form.get(field)));
-    const [waitingRoom, ownConnections] = [form.has('waitingRoom'), form.has('ownConnections')];
+    const waitingRoom = form.has('waitingRoom');
+    const ownConnections = form.has('ownConnections');
     void post(
       ACTIONS,
       isBusy

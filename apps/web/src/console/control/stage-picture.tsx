@@ -28,7 +28,8 @@ export function StagePicture({ stages = [] }: { readonly stages?: readonly Order
           <tr key={name}>
             <th scope="row">{name}</th>
             {columns.map(({ title, times }) => {
-              const [ms = 0, total] = [times[row], sum(times) || 1];
+              const ms = times[row] ?? 0;
+              const total = sum(times) || 1;
               return (
                 <td
                   key={title}

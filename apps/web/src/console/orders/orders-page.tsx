@@ -23,7 +23,8 @@ function Orders({ events }: { readonly events: readonly OrderEvent[] }) {
   const submit = (event: Event) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
-    const [text, chosen] = [(form.get('search') as string).trim(), form.get('event') as string];
+    const text = (form.get('search') as string).trim();
+    const chosen = form.get('event') as string;
     if (text === search && chosen === eventId) refresh();
     else route(`/orders?search=${encodeURIComponent(text)}&event=${chosen}`);
   };

@@ -26,7 +26,8 @@ export function decodeIndex(bytes: Uint8Array, baseOffset: number): readonly Ind
 /** Finds the last entry whose offset is at most the target. `slot` is -1 if there is none. */
 export function searchIndex(entries: readonly IndexEntry[], target: number) {
   const comparisons: Comparison[] = [];
-  let [low, high] = [0, entries.length - 1];
+  let low = 0;
+  let high = entries.length - 1;
   while (low <= high) {
     const middle = (low + high) >>> 1;
     const offset = entries[middle]?.offset ?? 0;

@@ -24,7 +24,8 @@ interface LookupProps {
 
 /** Shows how the broker finds an offset in its files. */
 export function Lookup(props: LookupProps) {
-  const [first, end] = [props.segments[0]?.baseOffset ?? 0, props.segments.at(-1)?.nextOffset ?? 0];
+  const first = props.segments[0]?.baseOffset ?? 0;
+  const end = props.segments.at(-1)?.nextOffset ?? 0;
   return end > first ? (
     <LookupForm {...props} first={first} last={end - 1} />
   ) : (

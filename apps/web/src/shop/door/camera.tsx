@@ -56,7 +56,8 @@ async function watch(video: HTMLVideoElement, onCode: (code: string) => void, si
 function readFrame(video: HTMLVideoElement, canvas: HTMLCanvasElement): ImageData | undefined {
   if (video.videoWidth === 0) return undefined;
   const scale = Math.min(1, MAX_FRAME_PIXELS / Math.max(video.videoWidth, video.videoHeight));
-  const [width, height] = [Math.round(video.videoWidth * scale), Math.round(video.videoHeight * scale)];
+  const width = Math.round(video.videoWidth * scale);
+  const height = Math.round(video.videoHeight * scale);
   const context = Object.assign(canvas, { width, height }).getContext('2d', { willReadFrequently: true });
   context?.drawImage(video, 0, 0, width, height);
   return context?.getImageData(0, 0, width, height);

@@ -4,7 +4,8 @@ import styles from './ticket-card.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
 
 /** Section, row and seats get the largest letters up to the first number of characters, and large ones up to the second. */
-const [MAX_SHORT, MAX_MEDIUM] = [10, 32];
+const MAX_SHORT = 10;
+const MAX_MEDIUM = 32;
 
 interface PlacesProps {
   readonly layout: HallLayout;

@@ -161,7 +161,8 @@ export class GroupHarness {
 /** Returns a stable group of two members, in which Ada is the leader. */
 export function stablePair(): { harness: GroupHarness; ada: GroupActor; bob: GroupActor } {
   const harness = new GroupHarness();
-  const [ada, bob] = [harness.member('ada'), harness.member('bob')];
+  const ada = harness.member('ada');
+  const bob = harness.member('bob');
   stabilize(harness, ada, bob);
   return { harness, ada, bob };
 }

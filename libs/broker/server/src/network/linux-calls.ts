@@ -33,7 +33,8 @@ export function loadLinuxCalls(platform = process.platform): SystemCalls | strin
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
     const sendfile = findSendfile(koffi.load(null));
     const setsockopt = koffi.load(null).func('int setsockopt(int, int, int, void *, unsigned int)');
-    const [off, on] = [Int32Array.of(0), Int32Array.of(1)];
+    const off = Int32Array.of(0);
+    const on = Int32Array.of(1);
     const offset = new BigInt64Array(1);
     return {
       sendfile: (socket, file, position, length) => {

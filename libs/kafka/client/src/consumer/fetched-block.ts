@@ -66,8 +66,10 @@ export function extentOf(bytes: Uint8Array, fetchOffset: number): BlockExtent {
     const reached = endOffsetOf(bytes, previous, fetchOffset);
     const followsGap = batchBaseOffset(bytes, last) > reached;
     const jumps = followsGap || epochOf(bytes, last) !== epochOf(bytes, previous);
-    if (hasCorruptEnd(bytes, last)) [last, corruption] = [previous, 'batch'];
-    else if ((jumps && reached > fetchOffset) || (followsGap && corruption === 'offsets')) last = previous;
+    if (hasCorruptEnd(bytes, last)) {
+      last = previous;
+      corruption = 'batch';
+    } else if ((jumps && reached > fetchOffset) || (followsGap && corruption === 'offsets')) last = previous;
   }
   return {
     nextOffset: endOffsetOf(bytes, last, fetchOffset),

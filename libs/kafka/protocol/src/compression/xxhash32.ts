@@ -12,7 +12,10 @@ export function xxhash32(bytes: Uint8Array): number {
   let at = 0;
   let hash = PRIME_5;
   if (bytes.length >= STRIPE_BYTES) {
-    let [a, b, c, d] = [(PRIME_1 + PRIME_2) | 0, PRIME_2, 0, -PRIME_1];
+    let a = (PRIME_1 + PRIME_2) | 0;
+    let b = PRIME_2;
+    let c = 0;
+    let d = -PRIME_1;
     for (; at + STRIPE_BYTES <= bytes.length; at += STRIPE_BYTES) {
       a = round(a, view.getInt32(at, true));
       b = round(b, view.getInt32(at + 4, true));

@@ -31,7 +31,8 @@ export class MachineNetwork implements Disposable {
 
   add(): Machine {
     const number = this.#machines.length + 2;
-    const [namespace, address] = [`${this.#bridge}-${number}`, `${this.#subnet}.${number}`];
+    const namespace = `${this.#bridge}-${number}`;
+    const address = `${this.#subnet}.${number}`;
     ip(`netns add ${namespace}`);
     this.#machines.push({ namespace, address });
     ip(`link add ${namespace} up master ${this.#bridge} type veth peer name eth0 netns ${namespace}`);

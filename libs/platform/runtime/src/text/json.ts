@@ -21,7 +21,8 @@ export function parseJson(text: string, source: string): unknown {
 
 /** `JSON.parse` has no position for an unexpected token or end. This bisection finds a position in the faulty line. */
 function endOfValidStart(json: string): number {
-  let [valid, faulty] = [0, json.length];
+  let valid = 0;
+  let faulty = json.length;
   while (json.slice(valid, faulty - 1).includes('\n')) {
     const middle = Math.floor((valid + faulty) / 2);
     if (hasUnexpectedToken(json.slice(0, middle))) faulty = middle;

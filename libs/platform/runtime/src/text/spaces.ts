@@ -17,7 +17,8 @@ export function trimSpaces(text: string): string {
 /** Removes spaces and one pair of quotes around a value. Docker's `--env-file` and cmd.exe pass quotes on. */
 export function bareValue(text: string): string {
   const value = trimSpaces(text);
-  const [first, last] = [value.charAt(0), value.charAt(value.length - 1)];
+  const first = value.charAt(0);
+  const last = value.charAt(value.length - 1);
   const inner = value.slice(1, -1);
   return value.length >= 2 && QUOTE_PAIRS.has(first + last) && !inner.includes(last) ? trimSpaces(inner) : value;
 }

@@ -52,7 +52,8 @@ function readCores(read: ReadText): CpuTimes {
   const allowed = cores.filter(([, id]) =>
     ranges.some(([first = 0, last = first]) => first <= Number(id) && Number(id) <= last),
   );
-  let [used, available] = [0, 0];
+  let used = 0;
+  let available = 0;
   // Some container runtimes list only the allowed cores, under other numbers.
   for (const [, , ticks = ''] of allowed.length > 0 ? allowed : cores) {
     const [user = 0, nice = 0, system = 0, idle = 0, iowait = 0, irq = 0, softirq = 0] = ticks.split(' ').map(Number);
@@ -65,7 +66,8 @@ function readCores(read: ReadText): CpuTimes {
 
 /** Not for Linux, where `os.cpus()` reads the frequency of each core and can block for half a second. */
 function readCoresWithoutProc(): CpuTimes {
-  let [used, available] = [0, 0];
+  let used = 0;
+  let available = 0;
   for (const { times } of process.platform === 'linux' ? [] : cpus()) {
     const busy = times.user + times.nice + times.sys + times.irq;
     used += busy;

@@ -32,7 +32,8 @@ export async function collectLostAddresses(
     commandTimeoutMs: COMMAND_TIMEOUT_MS,
   });
   try {
-    const [pending, sent] = [await new PendingContacts(redis).read([...missing]), new SentMails(redis)];
+    const pending = await new PendingContacts(redis).read([...missing]);
+    const sent = new SentMails(redis);
     const lost: string[] = [];
     for (const { orderId, paymentReference } of confirmed) {
       if (!missing.has(orderId) || pending.has(orderId)) continue;

@@ -91,7 +91,8 @@ function publish(sale: Sale): Published {
     orders.push(order);
     const reservationIds = seatIds.map((seatId) => reservationIdOf(orderId, seatId));
     const total = { ...PRICE, amount: PRICE.amount * seats.length };
-    const [attemptId, reference] = [`attempt-${index}`, `paid-${index}`];
+    const attemptId = `attempt-${index}`;
+    const reference = `paid-${index}`;
     const payment = { type: 'authorized', attemptId, reference, orderId, total } as const;
     payments.push({ partition: 0, offset: payments.length, value: payment });
     for (let times = action.repeated ? 2 : 1; times > 0; times -= 1) {

@@ -37,7 +37,8 @@ export class ConsumerReplay<T extends AnyTopic> {
     const log = await this.#position.compare();
     const start = await positions.read(consumer);
     const gaps = gapsToEnd(start, log);
-    const [total, deleted] = [countRecords(gaps), countDeleted(gaps)];
+    const total = countRecords(gaps);
+    const deleted = countDeleted(gaps);
     if (deleted > 0 && onDeleted === 'stop') {
       throw new ReplayBlockedError(
         `the database lacks ${deleted} records that retention has deleted from ${topic.name}, so the shop stays closed; restore a newer backup, or see \`seatlog recover --dry-run\``,

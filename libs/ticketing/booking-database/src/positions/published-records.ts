@@ -59,7 +59,8 @@ export class PublishedRecords {
 
   /** Returns the latest timestamp of all records, or `known` if none is later. The steps grow, and then shrink again. */
   async findLatest(known: number): Promise<number> {
-    let [latest, limit] = [known, Infinity];
+    let latest = known;
+    let limit = Infinity;
     for (let step = 1; latest < limit; step *= 8) {
       const probe = Math.min(latest + step - 1, Math.floor((latest + limit) / 2));
       const found = await this.findAfter(probe, false);

@@ -156,7 +156,8 @@ export class RestoreWatch {
       if (publishedUntil !== null) this.#notePublished(await this.#published.findAfter(publishedUntil, isFull));
     };
     await Promise.all([readPublished(), ...Array.from(this.#groups, readLog)]);
-    [this.#readAt, this.#areBrokersUnavailable] = [startedAt, false];
+    this.#readAt = startedAt;
+    this.#areBrokersUnavailable = false;
     if (isFull) this.#fullyReadAt = startedAt;
   }
 

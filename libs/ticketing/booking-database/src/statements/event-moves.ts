@@ -50,7 +50,8 @@ export function compareSchedules(from: Schedule, to: Schedule): Pick<EventMove, 
 }
 
 export async function planMove(database: BookingDatabase, from: EventDetails, to: EventDetails): Promise<MovePlan> {
-  const [previous, now] = [scheduleOf(from), Date.now()];
+  const previous = scheduleOf(from);
+  const now = Date.now();
   const { hasNewDate, hasNewVenue } = compareSchedules(previous, scheduleOf(to));
   const latest = await sql<{ until: Date | null }>`
     SELECT refundable_until AS until FROM event_moves WHERE event_id = ${to.eventId}

@@ -39,7 +39,8 @@ export async function lockLedger(
     orderIds: orders.map((order) => order.orderId),
   });
   const cancelledEventIds = seats.flatMap((seat) => (seat.isEventCancelled ? seat.event_id : []));
-  const [seatIds, blockedSeatIds] = [seatsThatAre('ON_SALE', seats, events), seatsThatAre('BLOCKED', seats, events)];
+  const seatIds = seatsThatAre('ON_SALE', seats, events);
+  const blockedSeatIds = seatsThatAre('BLOCKED', seats, events);
   return { seatIds, blockedSeatIds, cancelledEventIds, orders, reservations };
 }
 

@@ -83,7 +83,8 @@ export class TicketRepository {
       venue: describeVenue(events.get(order.eventId)?.venue ?? null),
       tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
         const seat = seats.get(row.seatId);
-        const [place, state] = [seat === undefined ? row.seatId : describeSeat(seat), stateOf(row, order)];
+        const place = seat === undefined ? row.seatId : describeSeat(seat);
+        const state = stateOf(row, order);
         return { ...row, place, flags: seat?.flags, state, disputed: state === 'valid' && order.dispute === 'open' };
       }),
     }));
@@ -145,7 +146,8 @@ export class TicketRepository {
     const { rows } = await sql<{ id: string }>`
       SELECT id FROM orders WHERE event_id = ${eventId} ORDER BY created_at, id`.execute(this.#database);
     return inParts(rows, async (orderIds) => {
-      const [orders, figures] = [await this.readOrders(orderIds), await readOrderFigures(this.#database, orderIds)];
+      const orders = await this.readOrders(orderIds);
+      const figures = await readOrderFigures(this.#database, orderIds);
       return orders.flatMap((order): [TicketOrder, OrderFigures][] => {
         const ofOrder = figures.get(order.orderId);
         return ofOrder === undefined ? [] : [[order, ofOrder]];

@@ -11,7 +11,8 @@ export async function warmUpSimulator(count: number): Promise<number> {
   await using copy = await startSimulator();
   const { signal } = new AbortController();
   const payment = { eventId: 'rehearsal', isTestEvent: true, amount: 5000, currency: 'EUR', cardToken: 'tok_ok' };
-  let [started, approved] = [0, 0];
+  let started = 0;
+  let approved = 0;
   const authorize = async (): Promise<void> => {
     while (started++ < count) {
       const request = { ...payment, attemptId: randomUUID(), orderId: randomUUID(), returnUrl: copy.url };

@@ -164,7 +164,8 @@ export class StripeGateway extends PaymentGateway {
   override async *listChanges(from: number): AsyncIterable<ProviderChange | null> {
     const created = { gte: Math.floor(from / 1000) };
     for await (const refund of this.#listRefunds({ created })) {
-      const [reference, { refundId, status }] = [referenceOf(refund), toRefund(refund)];
+      const reference = referenceOf(refund);
+      const { refundId, status } = toRefund(refund);
       yield reference !== null && (refundId === null || status === 'failed')
         ? { reference, id: refund.id, status }
         : null;

@@ -67,7 +67,8 @@ export class SectionOrders {
 
   async addHolders({ parts = [], seats }: Attempt, holders: readonly LimitedHolder[]): Promise<OverLimit | null> {
     const results = await Promise.all(parts.map((part) => this.#slots.addHolders(part, holders)));
-    const [eventId, sections] = [eventIdOf(seats[0]?.seatId ?? ''), parts.map(({ tag }) => tag)];
+    const eventId = eventIdOf(seats[0]?.seatId ?? '');
+    const sections = parts.map(({ tag }) => tag);
     return results.find((result) => result !== null) ?? findOverLimit(this.#redis, { eventId, holders }, sections);
   }
 
@@ -82,7 +83,8 @@ export class SectionOrders {
     const sections = Map.groupBy(request.seatIds.toSorted(), sectionOf);
     const [, ...later] = sections.keys();
     const firstRole = (await this.#hasBasketSeats(request, later)) ? 'first-without-basket' : 'first';
-    const [claim, seatSet] = [this.#settings.randomId(), requestFingerprint(request.seatIds)];
+    const claim = this.#settings.randomId();
+    const seatSet = requestFingerprint(request.seatIds);
     for (const [tag, seatIds] of sections) {
       const previous = parts.at(-1)?.attempt;
       const { orderId = request.orderId, token = request.token ?? this.#settings.randomId() } = previous ?? {};
@@ -112,7 +114,8 @@ export class SectionOrders {
     const values = [last.token, request.fingerprint, this.#settings.requestTtlMs];
     if ((await runScript(this.#redis, 'bind-request', [requestKey], values)) === 0) return { type: 'mismatch' };
     const lockedUntil = Math.min(...parts.map((part) => part.lockedUntil));
-    const [seats, prices] = [parts.flatMap((part) => part.seats), new Map(parts.flatMap((part) => [...part.prices]))];
+    const seats = parts.flatMap((part) => part.seats);
+    const prices = new Map(parts.flatMap((part) => [...part.prices]));
     return { type, attempt: { ...last, seats, prices, lockedUntil, requestKey, parts } };
   }
 

@@ -49,7 +49,8 @@ const scenarios = {
 
   async 'slow-coordinator'(cluster) {
     const ongoing = await WireProducer.begin(cluster, 2);
-    const [first, second] = [new WireProducer(cluster, 2, 'first'), new WireProducer(cluster, 2, 'second')];
+    const first = new WireProducer(cluster, 2, 'first');
+    const second = new WireProducer(cluster, 2, 'second');
     for (const producer of [first, second]) await producer.init();
     const held = cluster.hold(1, apis.addPartitionsToTxn);
     const responses = [
