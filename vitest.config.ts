@@ -1,12 +1,10 @@
+import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { RestSequencer } from './scripts/rest-sequencer.ts';
 import { SlowFirstSequencer } from './scripts/slow-first-sequencer.ts';
-import { completedFiles, readResults } from './scripts/test-results.ts';
-import { isQuickRun, runsLongTests, sweepSizes, testPart } from './tests/long-run.ts';
+import { sweepSizes, testPart } from './tests/long-run.ts';
 import { tagsOfNeeds } from './tests/needs.ts';
-import { CENTRAL_SYSTEM_TESTS, SLOW_UNIT_TESTS } from './tests/quick-tests.ts';
 
 /** A system test can run a whole shop and a browser. */
 const BYTES_PER_WORKER = 2e9;
@@ -17,15 +15,20 @@ const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity
 /** Some tests wait for servers, and the additional worker uses that time. */
 const maxWorkers = Math.min(availableParallelism() + 1, Math.ceil(memoryBytes / BYTES_PER_WORKER), MAX_WORKERS);
 
-const isRest = testPart === 'rest';
+const isQuickRun = testPart === 'quick';
+
+/** Returns the files that have no test for this run. Vitest would import each of them, only to skip its tests. */
+function filesOfOtherPart(): string[] {
+  if (testPart !== 'quick' && testPart !== 'rest') return [];
+  const files = globSync('{apps,libs,load-tests,tests}/**/*.test.ts', { exclude: ['**/node_modules'] });
+  return files.filter((file) => {
+    const text = readFileSync(file, 'utf8');
+    return isQuickRun ? text.includes('@module-tag long') : !/@module-tag long|'long'|longUnless/.test(text);
+  });
+}
 
 const shared = {
-  exclude: [
-    '**/node_modules/**',
-    '**/dist/**',
-    ...(isQuickRun ? SLOW_UNIT_TESTS : []),
-    ...(isRest ? completedFiles(readResults()) : []),
-  ],
+  exclude: ['**/node_modules/**', '**/dist/**', ...filesOfOtherPart()],
   maxWorkers,
   /** Tests provoke warnings, such as those of a client without a broker, which would fill the screen. */
   execArgv: isQuickRun ? ['--no-warnings'] : [],
@@ -43,8 +46,8 @@ const shared = {
   tags: [
     {
       name: 'long',
-      description: 'A slow variation. `npm test` leaves it to `npm run test:rest`.',
-      ...(!runsLongTests && { skip: true }),
+      description: 'A slow test. `npm test` leaves it to `npm run test:rest`.',
+      ...(isQuickRun && { skip: true }),
     },
     ...tagsOfNeeds(),
   ],
@@ -74,7 +77,7 @@ export default defineConfig({
     // A run of all tests prints only what fails. A run of selected files also lists them, and shows what they log.
     silent: testPart ? 'passed-only' : false,
     reporters: [testPart ? './scripts/progress-reporter.ts' : 'default', './scripts/closing-line-reporter.ts'],
-    sequence: { sequencer: isRest ? RestSequencer : SlowFirstSequencer },
+    sequence: { sequencer: SlowFirstSequencer },
     projects: [
       {
         test: {
@@ -86,13 +89,13 @@ export default defineConfig({
           hookTimeout: 180_000,
         },
       },
-      { test: { ...shared, ...systemTimeouts, name: 'network', include: isQuickRun ? [] : networkTests } },
+      { test: { ...shared, ...systemTimeouts, name: 'network', include: networkTests } },
       {
         // Tests of whole processes: other clients, injected faults, and the system from end to end.
         test: {
           ...shared,
           name: 'system',
-          include: isQuickRun ? [...CENTRAL_SYSTEM_TESTS] : ['tests/**/*.test.ts'],
+          include: ['tests/**/*.test.ts'],
           exclude: [...shared.exclude, 'tests/repository/**', ...networkTests],
           ...systemTimeouts,
           // A quick run has no network tests to wait for.

@@ -3,6 +3,6 @@ import { runSteps, runTool } from './steps.ts';
 import { staticChecks } from './static-checks.ts';
 
 const selection = process.argv.slice(2);
-const environment = selection.length === 0 ? { TEST_PART: 'check' } : {};
+const environment = selection.length === 0 ? { TEST_PART: 'quick' } : {};
 const hasPassed = await runSteps(staticChecks);
 process.exitCode = hasPassed ? await runTool('vitest', ['run', '--project', 'unit', ...selection], environment) : 1;

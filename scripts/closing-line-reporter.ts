@@ -2,12 +2,24 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
-import { isQuickRun, testPart } from '../tests/long-run.ts';
+import { isLongRun, testPart } from '../tests/long-run.ts';
 import { root } from './steps.ts';
-import { readResults, RESULTS_FILE } from './test-results.ts';
 import { joinResults, ruleIdsIn, summarize, summarizeQuickRun, type TestResult } from './test-summary.ts';
 
 const MAX_MESSAGE_CHARACTERS = 1500;
+/**
+ * An empty file in which `.ci/run` collects the results of `npm test` and `npm run test:rest`, so that its last lines
+ * cover both. It has no influence on which tests run.
+ */
+const RESULTS_FILE = process.env['TEST_RESULTS'];
+
+/** Adds results to those that were collected, and returns all of them. */
+function collect(results: TestResult[]): TestResult[] {
+  if (!RESULTS_FILE) return results;
+  const all = joinResults(JSON.parse(readFileSync(RESULTS_FILE, 'utf8') || '[]') as TestResult[], results);
+  writeFileSync(RESULTS_FILE, JSON.stringify(all));
+  return all;
+}
 
 /** Removes stack frames, because the message of a failed child process contains its whole error output. */
 function abbreviate(message = ''): string {
@@ -34,9 +46,9 @@ function failure(file: string, name: string, message: string | undefined): TestR
   return { id: `${testPart} ${file} ${name}`, file, name, state: 'failed', error: abbreviate(message) };
 }
 
-/** Adds a failure to the results of `npm test`, so that the last lines of `npm run test:rest` name and count it. */
+/** Adds a failure from outside Vitest, so that the last lines of `.ci/run` name and count it. */
 export function recordFailure(name: string, message: string): void {
-  writeFileSync(RESULTS_FILE, JSON.stringify([...readResults(), failure('npm test', name, message)]));
+  collect([failure('npm test', name, message)]);
 }
 
 /** A file that fails to load, or a suite whose hook fails, counts as one failed test. */
@@ -47,24 +59,23 @@ function resultsOf(testModule: TestModule): TestResult[] {
     const name = suite.type === 'suite' ? suite.fullName : '';
     return error === undefined ? [] : failure(relativeModuleId, name, error.message);
   });
-  return [...children.allTests().map(resultOf), ...outsideOfTests];
+  const tests = children.allTests().filter(({ tags }) => testPart !== 'rest' || tags.includes('long'));
+  return [...tests.map(resultOf), ...outsideOfTests];
 }
 
 export default class ClosingLineReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly { readonly message: string }[]): void {
-    const results = joinResults(testPart === 'rest' ? readResults() : [], [
+    const results = collect([
       ...modules.flatMap(resultsOf),
       ...unhandledErrors.map(({ message }, index) => failure('unhandled error', String(index + 1), message)),
     ]);
-    if (testPart === 'first') writeFileSync(RESULTS_FILE, JSON.stringify(results));
     const rules = {
       ids: ruleIdsIn(readFileSync(join(root, 'docs/reference/rules.md'), 'utf8')),
-      excusesMachine: testPart === 'first',
+      excusesMachine: isLongRun,
     };
-    const hasAllTests = testPart === 'first' || testPart === 'rest';
-    const { text, hasPassed } = isQuickRun
-      ? summarizeQuickRun(results)
-      : summarize(results, hasAllTests ? rules : undefined);
+    const hasAllTests = testPart === 'all' || (testPart === 'rest' && RESULTS_FILE !== undefined);
+    const { text, hasPassed } =
+      testPart === 'quick' ? summarizeQuickRun(results) : summarize(results, hasAllTests ? rules : undefined);
     if (!hasPassed) process.exitCode = 1;
     // Print after the summary of the default reporter, which writes it in the same tick.
     setImmediate(() => process.stdout.write(`\n${text}\n`));

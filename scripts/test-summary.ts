@@ -28,8 +28,8 @@ export interface Summary {
 
 const MAX_NAMES_PER_REASON = 5;
 const LEFT_OUT =
-  'LEFT OUT to save time: most system tests, and the slow unit tests.\n' +
-  '  `npm run test:all` runs every test. After `npm test`, `npm run test:rest` runs only the remaining ones.';
+  'LEFT OUT to save time: the tests with the tag `long`, which include most system tests.\n' +
+  '  `npm run test:all` runs every test. `npm run test:rest` runs only those that were left out.';
 
 /** Returns the ids of the rules in the tables of rules.md. */
 export function ruleIdsIn(page: string): string[] {
@@ -53,7 +53,7 @@ export function summarize(results: readonly TestResult[], rules?: RuleCheck): Su
     ...failed.map(({ file, name, error }) => `FAILED: ${file} ${name}\n  ${error}`),
     ...untested.map((id) => `FAILED: rule ${id} has no test that ran and passed, with ${id} in its title`),
   ];
-  const worthNaming = skipped.filter(({ remedy, isLong }) => remedy !== undefined || (rules !== undefined && !isLong));
+  const worthNaming = skipped.filter(({ remedy }) => remedy !== undefined || rules !== undefined);
   const counts = `${passed.length} passed, ${failures.length} failed, ${skipped.length} skipped`;
   return { text: [...describeSkipped(worthNaming), ...failures, counts].join('\n'), hasPassed: failures.length === 0 };
 }

@@ -1,5 +1,5 @@
-// `npm test`: static checks, the build of the apps, and the quick tests. `npm run test:rest` then runs all other tests.
-import { mkdtempDisposableSync, rmSync } from 'node:fs';
+// `npm test`: static checks, the build of the apps, and the quick tests. TEST_PART selects other tests.
+import { mkdtempDisposableSync } from 'node:fs';
 import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { print, redisProgram } from '@seatlog/local-stack';
@@ -8,18 +8,13 @@ import { isLongRun, testPart } from '../tests/long-run.ts';
 import { recordFailure } from './closing-line-reporter.ts';
 import { staticChecks } from './static-checks.ts';
 import { capture, runSteps, runTool, toolStep } from './steps.ts';
-import { readResults, RESULTS_FILE } from './test-results.ts';
 
+const parameters = process.argv.slice(2);
+const hasSelection = parameters.some((parameter) => !parameter.startsWith('--coverage'));
+const part = hasSelection ? undefined : (testPart ?? (isLongRun ? 'all' : 'quick'));
 const isRest = testPart === 'rest';
-const selection = isRest ? [] : process.argv.slice(2);
-const isFirstPart = !isRest && selection.length === 0;
-if (isFirstPart) rmSync(RESULTS_FILE, { force: true });
-if (isRest && readResults().length === 0) {
-  print('`npm run test:rest` completes a run of `npm test`. Run that first, or run both with `npm run test:all`.');
-  process.exit(1);
-}
 /** The quick tests need neither the tarballs nor a browser. */
-const isQuick = isFirstPart && !isLongRun;
+const isQuick = part === 'quick';
 
 // Several tests need the tarballs of the libraries. They take them from this folder (tests/packaging/install.ts).
 using tarballs = mkdtempDisposableSync(join(tmpdir(), 'seatlog-tarballs-'));
@@ -37,8 +32,8 @@ if (!(await built) || !redis || !(await runSteps([bundle]))) {
 } else {
   // Without a browser, the tests of the web pages are skipped, and the last lines of the run report it.
   if (!isQuick && findChromium() === undefined) await runTool('playwright-core', ['install', '--no-shell', 'chromium']);
-  const tests = runTool('vitest', ['run', ...selection], {
-    ...(isFirstPart && { TEST_PART: 'first' }),
+  const tests = runTool('vitest', ['run', ...(isRest ? ['--tags-filter=long'] : []), ...parameters], {
+    TEST_PART: part,
     ...(!isQuick && { TEST_TARBALLS: tarballs.path }),
     TEST_BUNDLES: 'true',
   });
@@ -52,7 +47,7 @@ if (!(await built) || !redis || !(await runSteps([bundle]))) {
   if (!haveChecksPassed) {
     const remedy = '`npm run check` shows their messages again.';
     print(`Failed: static checks. ${remedy}`);
-    if (isFirstPart) recordFailure('static checks', remedy);
+    recordFailure('static checks', remedy);
     process.exitCode = 1;
   }
 }

@@ -1,13 +1,11 @@
 /** Whether this is `npm run test:long`, which runs the sweeps in full. Other runs have a fixed sample of each. */
 export const isLongRun: boolean = process.env['LONG_TESTS'] === 'true';
 
-/** `check` in `npm run check`, `first` in `npm test`, and `rest` in `npm run test:rest`. Unset if arguments select files. */
-export const testPart = process.env['TEST_PART'] as 'check' | 'first' | 'rest' | undefined;
-
-export const runsLongTests: boolean = isLongRun || testPart === 'rest';
-
-/** Whether this run has only the files that quick-tests.ts selects. */
-export const isQuickRun: boolean = testPart !== undefined && !runsLongTests;
+/**
+ * The tests that an npm script runs: the `quick` ones, which lack the tag `long`, the `rest`, or `all`. It is unset if the
+ * caller selects files, or starts Vitest directly. All tests of the selected files run then.
+ */
+export const testPart = process.env['TEST_PART'] as 'quick' | 'rest' | 'all' | undefined;
 
 /** The options of a test or suite that `npm test` runs only if it is in the sample of its variations. */
 export const longUnless = (isInSample: boolean): { tags: string[] } => ({ tags: isInSample ? [] : ['long'] });

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import type { LabPlan } from '@seatlog/view-contracts';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';

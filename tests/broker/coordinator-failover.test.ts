@@ -1,3 +1,4 @@
+// @module-tag long
 import { until } from '@seatlog/local-stack';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Consumer, createClient, type KafkaClient } from '@seatlog/kafka-client';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Runs the four replication experiments on real processes. Shorter timeouts change no order, offset or epoch.
  */

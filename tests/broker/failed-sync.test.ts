@@ -1,3 +1,4 @@
+// @module-tag long
 import { dirname, join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
 import { dumpLog } from '@seatlog/load-tests/levels/replay';

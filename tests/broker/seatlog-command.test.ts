@@ -1,3 +1,4 @@
+// @module-tag long
 import { spawn } from 'node:child_process';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';

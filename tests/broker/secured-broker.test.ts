@@ -1,3 +1,4 @@
+// @module-tag long
 /** The SDK and kafkajs on a broker process that has a listener for each security protocol. */
 import { randomBytes } from 'node:crypto';
 import { createClient, type SaslOptions, type SecurityOptions } from '@seatlog/kafka-client';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Two consume-transform-produce chains run on three broker processes, one with transactions and one without. In each
  * round, the transaction coordinator, the leader of an output partition and the workers are killed.

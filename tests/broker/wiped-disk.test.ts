@@ -1,3 +1,4 @@
+// @module-tag long
 import { rmSync } from 'node:fs';
 import { createClient } from '@seatlog/kafka-client';
 import { type ClusterNode, type PartitionStateResponse, separateNodes, until } from '@seatlog/local-stack';

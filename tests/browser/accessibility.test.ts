@@ -1,3 +1,4 @@
+// @module-tag long
 import { BookingError, createPlan, galaPlan } from '@seatlog/web/testing';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';

@@ -2,14 +2,13 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
-import { expect, TestRunner } from 'vitest';
-import { isLongRun } from '../long-run.ts';
+import { expect } from 'vitest';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 const OTHER_COLOURS = [{ colorScheme: 'dark' }, { colorScheme: 'light', forcedColors: 'active' }] as const;
 
-/** Checks a page in light and dark colours, and in the long run or a test with the tag `long` also in forced ones. */
+/** Checks a page in light, dark and forced colours. */
 export async function expectAccessible(page: Page): Promise<void> {
   const check = async (rules: readonly string[] | null) => {
     const { violations } = await page.evaluate<AxeResults, readonly string[] | null>((only) => {
@@ -26,8 +25,7 @@ export async function expectAccessible(page: Page): Promise<void> {
   await page.evaluate(axe);
   // Live pages can change during a check, and new colours apply with the next frame.
   await expect.poll(() => check(null)).toEqual([]);
-  const isLong = isLongRun || TestRunner.getCurrentTest()?.tags?.includes('long');
-  for (const media of OTHER_COLOURS.slice(0, isLong ? 2 : 1)) {
+  for (const media of OTHER_COLOURS) {
     await page.emulateMedia(media);
     await expect.poll(() => check(['color-contrast']), { message: JSON.stringify(media) }).toEqual([]);
   }

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The back office and the lab page with the real services. All tests share one stack, and each sale has its own event. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { BookingError } from '@seatlog/web/testing';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';

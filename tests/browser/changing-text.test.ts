@@ -1,3 +1,4 @@
+// @module-tag long
 /** The pages stay correct in browsers that translate them, hide them, or sleep. */
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';

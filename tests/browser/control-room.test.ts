@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * A newcomer's first five minutes in the real demo. This command replaces the pictures in the README:
  *

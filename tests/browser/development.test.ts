@@ -1,3 +1,4 @@
+// @module-tag long
 /** `npm run dev`. The tests only touch sources, because other tests use the checkout at the same time. */
 import { once } from 'node:events';
 import { readFileSync, utimesSync } from 'node:fs';

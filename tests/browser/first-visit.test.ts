@@ -1,3 +1,4 @@
+// @module-tag long
 import { createPlan, galaPlan } from '@seatlog/web/testing';
 import type { Request } from 'playwright-core';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** A copy of the checkout, with the changes that docs/checkout.md describes. */
 import * as fs from 'node:fs';
 import { join, relative } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * The console's views of a real cluster of three brokers. This command replaces their picture in the README:
  *

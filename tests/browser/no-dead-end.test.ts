@@ -1,3 +1,4 @@
+// @module-tag long
 /** Whatever fails or is blocked, a page says so, and goes on by itself when it can. */
 import { join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';

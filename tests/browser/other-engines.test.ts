@@ -1,3 +1,4 @@
+// @module-tag long
 import { until } from '@seatlog/local-stack';
 import { BookingApi, createSession } from '@seatlog/shop-client';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * The picture in the README. This command replaces it:
  *

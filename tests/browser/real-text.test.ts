@@ -1,3 +1,4 @@
+// @module-tag long
 import type { OrderTickets, ReservationStatus, SeatingPlan } from '@seatlog/contracts';
 import { seatIdsOf } from '@seatlog/contracts';
 import { createPlan } from '@seatlog/web/testing';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The pages with the real services. All tests share one stack, and each has its own event. */
 import { Journal } from '@seatlog/audit';
 import { putEventsOnSale } from '@seatlog/booking-database';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { DEMO_EVENTS_FOLDER, readEventFile } from '@seatlog/event-files';
 import { createSeatingPlan } from '@seatlog/seating-plans';
 import { createPlan } from '@seatlog/web/testing';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The fans of `seatlog load --fans`, beside Chromium and in a shop that fails. Requires built apps (npm run build). */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

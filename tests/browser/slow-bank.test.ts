@@ -1,3 +1,4 @@
+// @module-tag long
 /** The real system with a slow and strict provider. It takes minutes, so it is part of the long run. */
 import { audit, collectWhenIdle } from '@seatlog/audit';
 import type { Page } from 'playwright-core';

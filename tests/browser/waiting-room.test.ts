@@ -1,3 +1,4 @@
+// @module-tag long
 import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import type { BrowserContextOptions, Page } from 'playwright-core';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { AdminError, createClient, type Admin, type KafkaClient, type TopicDescription } from '@seatlog/kafka-client';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { uniqueName, createUniqueTopic, usesExternalBrokers, IntegrationCluster } from './test-cluster.ts';

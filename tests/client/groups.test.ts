@@ -1,3 +1,4 @@
+// @module-tag long
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import {
   type AssignorName,

@@ -1,3 +1,4 @@
+// @module-tag long
 import { createClient, defineTopic, json, partitionOfKey, string, type KafkaClient } from '@seatlog/kafka-client';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { createClient, type KafkaClient, type TopicPartition } from '@seatlog/kafka-client';
 import { until } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Third-party clients in their own processes, with three brokers and acks=all. One client writes and a group of two
  * reads, while the coordinator of the group is killed and restarted. The coordinator also leads a partition of the

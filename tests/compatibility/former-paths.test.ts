@@ -1,3 +1,4 @@
+// @module-tag long
 // Requires built apps (npm run build).
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Groups of three third-party members, which join, leave, crash and return. The broker crashes as well. All records
  * are handled between two changes, so each value must be handled exactly once.

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Starts Seatlog's broker on the log directory of an Apache Kafka 4.4.0 node (metadata.version 29, clean shutdown).
  * Records, log start offsets, epochs, producers and committed offsets must be the same as in Kafka.

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Starts Seatlog's broker on the directory of an Apache Kafka 4.4.0 that was killed after `manual/open-transactions.ts`. */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Whatever the broker accepts, consumers must be able to read. librdkafka takes part if `kcat` is on the PATH. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Runs the services with the environment, users and ACLs of the manifests in infra/kubernetes. A secured Seatlog broker
  * replaces Strimzi's cluster.

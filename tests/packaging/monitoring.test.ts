@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Lets Prometheus scrape a sale with known figures, and evaluates the queries of the dashboard and the alert rules.
  *

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Installs the `seatlog` package outside of the checkout, and runs the smoke sale from it. Requires built apps. */
 import { cpSync, existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

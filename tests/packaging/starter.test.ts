@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Copies the NestJS starter as its README says, installs it outside the repository, and changes it.
  *

@@ -1,3 +1,4 @@
+// @module-tag long
 // Installs the output of `npm run pack` into an empty project outside the repository, and uses it. The long run also
 // uses it on the older releases of Node.js that are supported, which npm provides for Linux only.
 import { copyFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest';
 import { PlantedRepository, type PlantedProject } from './planted-repository.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag long
 // Checks docker-compose.yml against its schema, against the configuration of the programs that it starts, and for
 // consistency.
 import { execFileSync } from 'node:child_process';

@@ -1,3 +1,4 @@
+// @module-tag long
 // Runs `npx nx g consumer` on a copy of the files that it changes, and then the test of the new service.
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { parseEnv } from 'node:util';
 import { shopServices } from '@seatlog/contracts';
 import { securityFromEnvironment } from '@seatlog/kafka-client';

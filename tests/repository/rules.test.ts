@@ -1,4 +1,4 @@
-// Checks docs/reference/rules.md. The summary of `npm run test:rest` checks that each rule has a test that passed.
+// Checks docs/reference/rules.md. The summary of `npm run test:all` checks that each rule has a test that passed.
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,6 +1,5 @@
 // The ids in this file belong to no real rule, because a title with a real one would count as its test.
 import { expect, it } from 'vitest';
-import { completedFiles } from '../../scripts/test-results.ts';
 import { joinResults, summarize, summarizeQuickRun, type TestResult } from '../../scripts/test-summary.ts';
 
 const result = (name: string, state: TestResult['state'], more = {}): TestResult => ({
@@ -14,8 +13,8 @@ const rules = { ids: ['A1'], excusesMachine: false };
 const withoutKcat = result('A1: reads', 'skipped', { remedy: 'Install kcat.' });
 
 it('passes if a test of each rule has passed, and ends with the counts', () => {
-  const results = [result('a suite > A2, A1: works', 'passed'), result('slow', 'skipped', { isLong: true })];
-  expect(summarize(results, rules)).toEqual({ text: '1 passed, 0 failed, 1 skipped', hasPassed: true });
+  const results = [result('a suite > A2, A1: works', 'passed'), result('slow', 'passed', { isLong: true })];
+  expect(summarize(results, rules)).toEqual({ text: '2 passed, 0 failed, 0 skipped', hasPassed: true });
 });
 
 it.for([
@@ -36,7 +35,7 @@ it('names a test that lacks a program, with what to install', () => {
 });
 
 it('names a test that is switched off, unless the run is a selection', () => {
-  const results = [result('A1: works', 'passed'), result('forgotten', 'skipped')];
+  const results = [result('A1: works', 'passed'), result('forgotten', 'skipped', { isLong: true })];
   expect(summarize(results, rules).text).toContain('a.test.ts forgotten');
   expect(summarize(results).text).toBe('1 passed, 0 failed, 1 skipped');
 });
@@ -49,15 +48,6 @@ it('tells the tests that a quick run leaves out from those that lack a program',
   );
   expect(hasPassed).toBe(true);
   expect(summarizeQuickRun([...results, result('broken', 'failed')]).hasPassed).toBe(false);
-});
-
-it('leaves a file to the second run while it has a long test', () => {
-  const results = [
-    result('quick', 'passed'),
-    result('slow', 'skipped', { isLong: true }),
-    result('other', 'passed', { file: 'b.test.ts' }),
-  ];
-  expect(completedFiles(results)).toEqual(['b.test.ts']);
 });
 
 it('counts each test of two runs once, and keeps the failures of the first', () => {

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Uses the demo like a user: starts it, buys a seat, kills it, restarts it and stops it. Requires built apps (npm run
  * build).

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Load-tests a running shop. Requires built apps (npm run build). */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

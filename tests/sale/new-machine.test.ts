@@ -1,3 +1,4 @@
+// @module-tag long
 /** A demo starts from a backup and its secret alone. Requires built apps (npm run build). */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Starts each service with settings that a public shop must refuse. It exits before it connects to anything. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

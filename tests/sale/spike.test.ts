@@ -1,3 +1,4 @@
+// @module-tag long
 /** Runs small sales in the lab. Requires built apps (npm run build). */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 // The services run as processes, and export their spans over OTLP to a collector in the test.
 import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { DEFAULT_EVENTS, simulate } from '@seatlog/simulation';
 import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../long-run.ts';

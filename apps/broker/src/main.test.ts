@@ -1,3 +1,4 @@
+// @module-tag long
 /** The broker as a process: exit codes, the exit of the parent process, and resource limits. */
 import { type ChildProcess, spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { eventStatistics, seatReturnedEvents } from '@seatlog/booking';
 import { PositionRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { cancelled, created, databaseFixture, NOW, orderOf, PRICE, seat } from '@seatlog/booking-database/testing';

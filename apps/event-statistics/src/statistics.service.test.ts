@@ -1,3 +1,4 @@
+// @module-tag long
 import { Test } from '@nestjs/testing';
 import { eventStatistics, orderIdOf, reservationCreatedEvents, reservationEvents } from '@seatlog/booking';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The worker with a real database that is slow, or behind the log. The test is the booking API. */
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';

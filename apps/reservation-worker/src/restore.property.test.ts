@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Random histories of a shop, with backups, restores and lost stores. The consumers are the real ones, on a real PostgreSQL,
  * Redis and broker. A seed decides which of them is behind or down, which topic or order the brokers refuse, and at which

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { brokerLevel } from '../../levels/broker/broker-level.ts';
 import { planRun } from '../../lab.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { CONFIDENCE } from '@seatlog/view-contracts/noise';
 import { describe, expect, it } from 'vitest';

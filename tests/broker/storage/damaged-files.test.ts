@@ -1,3 +1,4 @@
+// @module-tag long
 import { until } from '@seatlog/local-stack';
 import {
   copyFileSync,

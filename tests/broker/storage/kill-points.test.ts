@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Kills a broker during its n-th sync or rename since its start (F5). By default, tests a few values of n. To test a
  * range, which takes about four seconds per value and system call:

@@ -1,3 +1,4 @@
+// @module-tag long
 /** A broker process that runs out of disk space or of open files, and is not restarted to get over it. */
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

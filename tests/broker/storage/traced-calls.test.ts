@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { ONE_RETRY } from './acked-journal.ts';
 import { startFlushingBroker } from './broker-on-disk.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Tests with their own file systems: one that fills up, and one whose device is copied to simulate a power failure.
  */

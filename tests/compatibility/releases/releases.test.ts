@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Starts the demo's services on the data of every release, which add-release.ts has recorded. The data ages, so the
  * broker applies no retention here, open authorizations are renewed, and the events are moved into the far future.

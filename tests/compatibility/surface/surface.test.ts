@@ -1,3 +1,4 @@
+// @module-tag long
 // Compares what programs can use with the files in pins/. Requires built apps (npm run build).
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { crashPoints } from './crash-points.ts';
 import { replayVariables, roundsFor, fixedRounds } from './crash-rounds.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Records that no service has written, in every topic that a service of `shopServices` reads. */
 import { waitUntilIdle } from '@seatlog/audit';
 import type { MinuteTotals } from '@seatlog/booking';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** `CANCELLED_ORDERS=5000` cancels an event of that size, and kills every process on the way. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

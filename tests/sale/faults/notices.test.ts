@@ -1,3 +1,4 @@
+// @module-tag long
 /** `MOVED_ORDERS=5000` moves an event of that size. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';

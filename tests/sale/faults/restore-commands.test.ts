@@ -1,3 +1,4 @@
+// @module-tag long
 /** Runs `seatlog backup` and `seatlog restore` as a role that owns its database and is no superuser. */
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';

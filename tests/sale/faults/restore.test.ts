@@ -1,3 +1,4 @@
+// @module-tag long
 /** PostgreSQL is restored from a backup while the shop runs. */
 import { waitUntilIdle } from '@seatlog/audit';
 import { backUp } from '@seatlog/booking-database/testing';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Set BROKERS to run the sale on other brokers, such as Apache Kafka. */
 import { setSwitches } from '@seatlog/load-tests/levels/sale/api-switches';
 import { startRedisCluster } from '@seatlog/local-stack';

@@ -1,7 +1,8 @@
+// @module-tag long
 /**
  * Runs infra/nginx and the services on machines that are network namespaces. Needs Linux, root, iproute2 and nginx:
  *
- *     LONG_TESTS=true npx vitest run tests/sale/scaling/machines.test.ts
+ *     npx vitest run tests/sale/scaling/machines.test.ts
  *
  * Three machines each have a booking API, a Redis primary and the replica of another. Two of them also have a projector and
  * a worker. nginx has a fourth machine. PostgreSQL, the broker and the buyers are on the host.

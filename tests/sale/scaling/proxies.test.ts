@@ -1,3 +1,4 @@
+// @module-tag long
 /** The configurations of nginx and Caddy in `infra`, in front of a small server. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect, type AddressInfo, Server, Socket } from 'node:net';

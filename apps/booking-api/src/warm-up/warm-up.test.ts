@@ -1,3 +1,4 @@
+// @module-tag long
 import { type AddressInfo, connect } from 'node:net';
 import { SeatLock } from '@seatlog/seat-lock';
 import { expect, it, vi } from 'vitest';

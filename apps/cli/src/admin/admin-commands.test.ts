@@ -1,3 +1,4 @@
+// @module-tag long
 // The expected text is that of the tools of Apache Kafka 4.4.0.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { createClient } from '@seatlog/kafka-client';
 import { combinedNodes, startCluster } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';

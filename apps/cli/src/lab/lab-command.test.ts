@@ -1,3 +1,4 @@
+// @module-tag long
 import { Command } from '@commander-js/extra-typings';
 import type { Finding } from '@seatlog/load-tests/levels/replay';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag long
 // The expected lines are those of the tools of Apache Kafka 4.4.0.
 import { expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';

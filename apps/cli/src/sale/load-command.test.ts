@@ -1,3 +1,4 @@
+// @module-tag long
 import { Command } from '@commander-js/extra-typings';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Load tests of shops with flaws that the real one does not have. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The test plays the services, which do the work. */
 import { crc32 } from 'node:zlib';
 import { auditShop } from '@seatlog/audit';

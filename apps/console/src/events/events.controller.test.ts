@@ -1,3 +1,4 @@
+// @module-tag long
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { CatalogueRepository, migrate, openDatabase, readEvent } from '@seatlog/booking-database';

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Payments and orders that keep failing, with a real database and the simulated provider. */
 import { randomUUID } from 'node:crypto';
 import { reservationCreatedEvents } from '@seatlog/booking';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { createLogger, HealthRegistry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { testServices } from '@seatlog/test-services';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Runs a group in virtual time whose handlers take random times, postpone records, throw and close their consumer, while
  * members join, leave, seek and pause. `CONSUMER_SEEDS` sets the number of runs.

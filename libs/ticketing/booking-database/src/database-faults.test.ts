@@ -1,3 +1,4 @@
+// @module-tag long
 import { SilentRelay, startPostgres, type PostgresServer } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql, type RawBuilder } from 'kysely';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { query, SilentRelay, startPostgres, type PostgresServer } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';

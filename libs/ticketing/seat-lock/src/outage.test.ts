@@ -1,3 +1,4 @@
+// @module-tag long
 import { freePort, SilentRelay, startRedis, type RedisServer } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';

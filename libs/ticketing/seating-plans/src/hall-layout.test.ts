@@ -1,3 +1,4 @@
+// @module-tag long
 import { type SeatingPlan, seatIdsOf, seatingPlanSchema } from '@seatlog/contracts';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';

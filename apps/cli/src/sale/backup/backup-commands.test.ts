@@ -1,3 +1,4 @@
+// @module-tag long
 /** With a real database and broker. The tests play the services. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';

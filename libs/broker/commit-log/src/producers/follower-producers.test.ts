@@ -1,3 +1,4 @@
+// @module-tag long
 /** Producer state on followers, and their responses to retries after they become leader (F29). */
 import { batchBaseOffset, batchBaseSequence, batchesIn, batchProducerId } from '@seatlog/kafka-protocol';
 import fc from 'fast-check';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { testBatch } from '../testing/test-batch.ts';
 import { openTestDirectory, type TestDirectory } from '../testing/test-directory.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { SeededRandom, MemoryFileSystem } from '@seatlog/runtime/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

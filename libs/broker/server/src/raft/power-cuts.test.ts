@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Three voters on slow disks, driven by a seed. Topics are created while nodes are killed or lose power, one or all
  * simultaneously, with syncs in flight, small segments and many snapshots. After a power failure, data that was not

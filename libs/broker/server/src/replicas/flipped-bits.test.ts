@@ -1,3 +1,4 @@
+// @module-tag long
 /** Seatlog's client reads corrupt logs from a broker that sends file regions without verifying them. */
 import { createClient, type KafkaClient, type KafkaClientError } from '@seatlog/kafka-client';
 import { batchesIn } from '@seatlog/kafka-protocol';

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Explores every history of a small shop: a door that makes two changes, a relay, a consumer of the changes, a worker, and two
  * restores at any step. The brokers lose nothing.

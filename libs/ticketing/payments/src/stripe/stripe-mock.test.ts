@@ -1,3 +1,4 @@
+// @module-tag long
 // Validates the adapter's requests against Stripe's OpenAPI. stripe-mock is on the PATH, or in STRIPE_MOCK.
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
