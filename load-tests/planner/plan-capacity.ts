@@ -1,5 +1,5 @@
 /** Finds the processes for a sale, and simulates it on them with failures and with more buyers. Pure. */
-import { MAX_PLACES } from '@seatlog/booking';
+import { MAX_PLACES } from '@seatlog/waiting-room';
 import { sum } from '../engine/statistics/sum.ts';
 import { byRole, type Calibration, type Role, roles } from './calibration.ts';
 import { forecastSale } from './forecast.ts';

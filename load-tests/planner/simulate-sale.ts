@@ -17,7 +17,7 @@ import {
   pollDelayMs,
   type SaleLoad,
   SHOPPING_MS,
-} from '@seatlog/booking';
+} from '@seatlog/waiting-room';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { sum } from '../engine/statistics/sum.ts';
 import type { Role } from './calibration.ts';

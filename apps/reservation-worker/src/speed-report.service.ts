@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import { WorkerSpeed } from '@seatlog/booking';
+import { WorkerSpeed } from '@seatlog/waiting-room';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';

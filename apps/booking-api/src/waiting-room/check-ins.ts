@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { type Queue, ROUND_MS } from '@seatlog/booking';
+import { type Queue, ROUND_MS } from '@seatlog/waiting-room';
 
 /** Keeps a record far below the size limit of the brokers. */
 const MAX_NUMBERS_PER_RECORD = 50_000;

@@ -1,14 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import {
-  type ApiLoad,
-  isLarge,
-  type SaleLoad,
-  type Queue,
-  ROUND_MS,
-  SEATS_PER_BUYER,
-  UNKNOWN_STRENGTH,
-} from '@seatlog/booking';
+import type { ApiLoad } from '@seatlog/booking';
+import { isLarge, type SaleLoad, type Queue, ROUND_MS, SEATS_PER_BUYER, UNKNOWN_STRENGTH } from '@seatlog/waiting-room';
 import { readCoreShare } from '@seatlog/service/give-way';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
 import { BacklogService } from '../overload/backlog.service.ts';

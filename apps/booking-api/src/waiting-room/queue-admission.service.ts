@@ -1,17 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import { BookingProblem, type QueueRecord, saleProblem } from '@seatlog/booking';
 import {
-  BookingProblem,
   causeOfPause,
   hasSetting,
   isStrained,
   limitOfRound,
   nextRound,
   type Queue,
-  type QueueRecord,
   ROUND_MS,
-  saleProblem,
-} from '@seatlog/booking';
+} from '@seatlog/waiting-room';
 import type { AdmissionChange } from '@seatlog/contracts';
 import { errorMessage } from '@seatlog/runtime';
 import { alignedPause, BackgroundLoop, type Logger } from '@seatlog/service';

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
-import { applyQueueRecord, BookingProblem, isLarge, type Queue, type QueueRecord, waitingRoom } from '@seatlog/booking';
+import { BookingProblem, type QueueRecord, waitingRoom } from '@seatlog/booking';
+import { applyQueueRecord, isLarge, type Queue } from '@seatlog/waiting-room';
 import type { KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { errorMessage, withTimeout } from '@seatlog/runtime';

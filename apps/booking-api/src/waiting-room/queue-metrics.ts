@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { PACE_LIMITS, type Queue } from '@seatlog/booking';
+import { PACE_LIMITS } from '@seatlog/booking';
+import type { Queue } from '@seatlog/waiting-room';
 import { Counter, Gauge, Registry } from '@seatlog/service';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { QueueLogService } from './queue-log.service.ts';

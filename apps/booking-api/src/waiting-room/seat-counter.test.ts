@@ -1,4 +1,4 @@
-import type { Queue } from '@seatlog/booking';
+import type { Queue } from '@seatlog/waiting-room';
 import type { SeatLock } from '@seatlog/seat-lock';
 import { createLogger } from '@seatlog/service';
 import { expect, it } from 'vitest';

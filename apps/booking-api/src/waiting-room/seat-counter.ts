@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { type Queue, ROUND_MS, type SeatCounts } from '@seatlog/booking';
+import { type Queue, ROUND_MS, type SeatCounts } from '@seatlog/waiting-room';
 import { errorMessage } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';

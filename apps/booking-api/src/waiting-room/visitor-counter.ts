@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SEATS_PER_BUYER, SHOPPING_MS } from '@seatlog/booking';
+import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SEATS_PER_BUYER, SHOPPING_MS } from '@seatlog/waiting-room';
 import type { CatalogueEvent } from '@seatlog/booking-database';
 import { SeatLock } from '@seatlog/seat-lock';
 import { readCoreShare } from '@seatlog/service/give-way';

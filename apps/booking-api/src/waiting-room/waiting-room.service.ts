@@ -4,12 +4,10 @@ import {
   acceptedSecrets,
   type TokenSecrets,
   BookingProblem,
-  maxHoldMs,
-  pollSchedule,
-  type Queue,
   type QueueRecord,
   requestFingerprint,
 } from '@seatlog/booking';
+import { maxHoldMs, pollSchedule, type Queue } from '@seatlog/waiting-room';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { speedOfWorkers } from '@seatlog/booking';
+import { speedOfWorkers } from '@seatlog/waiting-room';
 import { SeatLock } from '@seatlog/seat-lock';
 
 const MAX_AGE_MS = 500;

@@ -1,4 +1,4 @@
-import { UNKNOWN_STRENGTH } from '@seatlog/booking';
+import { UNKNOWN_STRENGTH } from '@seatlog/waiting-room';
 
 /** The CPU time that the main thread needs for a warm-up on a fast core. The fixed part is for running code that is not compiled yet. */
 const FAST_CORE = { fixedMs: 1000, msPerOrder: 2 };

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { Injectable } from '@nestjs/common';
-import { applyQueueRecord, type Queue, reservationEvents, waitingRoom } from '@seatlog/booking';
+import { reservationEvents, waitingRoom } from '@seatlog/booking';
+import { applyQueueRecord, type Queue } from '@seatlog/waiting-room';
 import type { AcquireRequest, AcquireResult } from '@seatlog/seat-lock';
 import type { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { CheckedRequest, EventOnSale } from '../checkout/order.ts';

@@ -86,40 +86,18 @@ export type { Ending, Outcomes } from './outcomes.ts';
 export type { Decision } from './decision.ts';
 export { ReservationLedger, type EventSource, type LedgerChanges, type StoredState } from './reservation-ledger.ts';
 export type { ReservedSeat, SeatUpdate } from './seat-update.ts';
+export { MAX_SPEED_AGE_MS, type WorkerReport } from './worker-report.ts';
 export {
-  admissionCount,
-  causeOfPause,
-  CROWD_WINDOW_MS,
-  isCrowd,
-  isStrained,
-  limitOfRound,
-  LOBBY_MS,
-  isLarge,
-  maxHoldMs,
-  nextRound,
-  type SaleLoad,
-} from './waiting-room/admission.ts';
-export { SEATS_PER_BUYER, type SeatCounts } from './waiting-room/supply.ts';
-export { Pace, UNKNOWN_STRENGTH } from './waiting-room/pace.ts';
-export type { PacePoint } from './waiting-room/pace-history.ts';
-export { MAX_SPEED_AGE_MS, speedOfWorkers, type WorkerReport, WorkerSpeed } from './waiting-room/worker-speed.ts';
-export { SHOPPING_MS } from './waiting-room/shoppers.ts';
-export { pollDelayMs, pollSchedule } from './waiting-room/position.ts';
-export {
-  applyQueueRecord,
-  hasSetting,
-  MAX_PLACES,
-  type Queue,
-  ROUND_MS,
-} from './waiting-room/queue.ts';
-export {
+  type AdmissionControl,
   admissionControlSchema,
   type ApiLoad,
   MAX_PACE,
   PACE_LIMITS,
   type PaceLimit,
   type QueueRecord,
-} from './waiting-room/queue-record.ts';
+  type QueueRecordOf,
+  queueRecordSchema,
+} from './queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SoldSeats } from './sold-seats.ts';
 export {

@@ -8,7 +8,7 @@ import { paymentEventSchema } from './payment-events.ts';
 import { refundRequestedSchema, reservationEventSchema } from './reservation-events.ts';
 import { seatStateSchema } from './seat-state.ts';
 import { SHOP_CHANGE_VERSION, shopChangeSchema } from './shop-changes.ts';
-import { queueRecordSchema } from './waiting-room/queue-record.ts';
+import { queueRecordSchema } from './queue-record.ts';
 
 /** The schema and the version of each topic's records, from which the AsyncAPI document is generated. */
 export const recordFormats = new Map<string, { schema: z.ZodType; field: string; latest: number }>();

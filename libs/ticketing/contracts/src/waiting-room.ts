@@ -1,5 +1,5 @@
 /** The waiting room of the booking API. Times are in milliseconds since the epoch. */
-import { admissionControlSchema, type PaceLimit, type PacePoint } from '@seatlog/booking';
+import { admissionControlSchema, type PaceLimit } from '@seatlog/booking';
 import { z } from 'zod';
 import type { EventSummary } from './events.ts';
 
@@ -63,7 +63,16 @@ export type Place = z.infer<typeof placeSchema>;
 export const admissionChangeSchema = admissionControlSchema.partial().strict();
 export type AdmissionChange = z.infer<typeof admissionChangeSchema>;
 
-/** The response to that request, and to a GET. */
+export interface PacePoint {
+  readonly at: number;
+  readonly pace: number;
+  /** Buyers. */
+  readonly admitted: number;
+  /** Orders. */
+  readonly confirmed: number;
+}
+
+/** The response to that POST, and to a GET. */
 export interface Admission extends z.infer<typeof admissionControlSchema> {
   /** `WAITING_ROOM_MAX_PACE`, which applies while `maxPace` is null. */
   readonly defaultMaxPace: number | null;

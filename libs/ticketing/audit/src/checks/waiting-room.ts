@@ -2,7 +2,8 @@
  * Compares the places that buyers received with each other, with the log, and with their orders. Assumes that buyers do not
  * renew their places, have no baskets from before the queue, and have the same clock as the booking API.
  */
-import { applyQueueRecord, orderIdOf, type Queue, type QueueRecord, waitingRoom } from '@seatlog/booking';
+import { orderIdOf, type QueueRecord, waitingRoom } from '@seatlog/booking';
+import { applyQueueRecord, type Queue } from '@seatlog/waiting-room';
 import type { AuditFacts } from '../facts.ts';
 import type { PlaceEntry } from '../journal.ts';
 import { type Violation, violation } from '../violation.ts';

@@ -3,7 +3,7 @@ import { admissionCount, isCrowd, isStrained, nextRound, type RoundFacts } from 
 import { draw } from './draw.ts';
 import { applyQueueRecord, OLD_QUEUE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
-import { type QueueRecord, queueRecordSchema } from './queue-record.ts';
+import { type QueueRecord, queueRecordSchema } from '@seatlog/booking';
 
 const fields = { eventId: 'gala', queueId: 1, at: 0 };
 const opened = { type: 'Opened', ...fields, draw: null } as const;

@@ -1,4 +1,5 @@
 /** How many seats the workers can confirm per second, estimated from their batches before a backlog forms (L18). Pure. */
+import { MAX_SPEED_AGE_MS, type WorkerReport } from '@seatlog/booking';
 
 /** The estimate uses the latest batches: those of `workMs` of work, within these counts. */
 const RECENT = { min: 6, max: 40, workMs: 10_000 };
@@ -10,20 +11,10 @@ const FULL_BATCH = { ms: 1000, maxGrowth: 10 };
 const SEAT_TIME_QUANTILE = 0.4;
 /** In this time, a seat loses about two thirds of its weight in a worker's share of the work. */
 const SHARE_DECAY_MS = 8000;
-/** Older batches and reports say little, because the database or the workers may have changed since. */
-export const MAX_SPEED_AGE_MS = 120_000;
 
 export interface Batch {
   readonly seats: number;
   readonly ms: number;
-}
-
-export interface WorkerReport {
-  /** What this worker could confirm if its batches were full. */
-  readonly seatsPerSecond: number;
-  /** The seats that it had confirmed at the time `at`, in which recent ones count most. */
-  readonly recentSeats: number;
-  readonly at: number;
 }
 
 /**

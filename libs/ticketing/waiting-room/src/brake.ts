@@ -1,5 +1,5 @@
 /** Lowers the pace while requests really wait, and keeps it below the rate at which that happened (L18). Pure. */
-import type { PaceLimit } from './queue-record.ts';
+import type { PaceLimit } from '@seatlog/booking';
 import { RATE_WINDOW_MS } from './shoppers.ts';
 
 /** In its first slow second, the shop gets this share of what it serves. Each further one applies it again. */

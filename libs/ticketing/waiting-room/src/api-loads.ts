@@ -1,6 +1,6 @@
 /** Combines the reports of all API processes into the load of the whole shop. Pure. */
 import { type ShopLoad, UNKNOWN_STRENGTH } from './pace.ts';
-import type { ApiLoad } from './queue-record.ts';
+import type { ApiLoad } from '@seatlog/booking';
 
 /** A process reports every second. After this time without a report, it counts as gone. */
 const MAX_REPORT_AGE_MS = 5000;

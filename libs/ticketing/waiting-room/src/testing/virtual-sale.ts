@@ -1,10 +1,10 @@
 /** A seeded sale of pairs of seats in virtual time, with the real queue, pace and polls. */
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { maxHoldMs, nextRound } from '../waiting-room/admission.ts';
-import { pollSchedule } from '../waiting-room/position.ts';
-import type { ApiLoad, PaceLimit } from '../waiting-room/queue-record.ts';
-import { Queue } from '../waiting-room/queue.ts';
-import { speedOfWorkers } from '../waiting-room/worker-speed.ts';
+import { maxHoldMs, nextRound } from '../admission.ts';
+import { pollSchedule } from '../position.ts';
+import type { ApiLoad, PaceLimit } from '@seatlog/booking';
+import { Queue } from '../queue.ts';
+import { speedOfWorkers } from '../worker-speed.ts';
 import { type Step, TICK_MS, VirtualApi, VirtualWorker } from './virtual-shop.ts';
 
 const DEFAULTS = {

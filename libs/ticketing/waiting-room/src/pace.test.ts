@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type SaleOptions, VirtualSale } from '../testing/virtual-sale.ts';
+import { type SaleOptions, VirtualSale } from './testing/virtual-sale.ts';
 import { nextRound } from './admission.ts';
 import { Pace } from './pace.ts';
 import { pollDelayMs, pollSchedule } from './position.ts';

@@ -1,6 +1,6 @@
 /** When a queue opens and closes, and how many buyers it admits. */
 import { type LimitedPace, lowest } from './pace.ts';
-import type { PaceLimit, QueueRecordOf } from './queue-record.ts';
+import type { PaceLimit, QueueRecordOf } from '@seatlog/booking';
 import { type Queue, ROUND_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
 import { type SeatCounts, type Supply, supplyOf } from './supply.ts';

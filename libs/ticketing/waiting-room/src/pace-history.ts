@@ -1,16 +1,8 @@
 /** The pace of a queue over time, with the rates that followed from it, for the console's chart. Pure. */
+import type { PacePoint } from '@seatlog/contracts';
 import { RATE_WINDOW_MS } from './shoppers.ts';
 
 const MAX_AGE_MS = 10 * 60_000;
-
-export interface PacePoint {
-  readonly at: number;
-  readonly pace: number;
-  /** Buyers. */
-  readonly admitted: number;
-  /** Orders. */
-  readonly confirmed: number;
-}
 
 export class PaceHistory {
   /** Oldest first, and at most one per second. */

@@ -6,7 +6,7 @@
  * what the shop is serving. Either pace is lowered by the speed of the workers, by the brake, and by a rush of arrivals.
  */
 import { Brake } from './brake.ts';
-import type { PaceLimit } from './queue-record.ts';
+import type { PaceLimit } from '@seatlog/booking';
 import { RATE_WINDOW_MS } from './shoppers.ts';
 
 /** The automatic pace of APIs with a whole fast core, before they have shown that they can take more. */

@@ -3,7 +3,7 @@
  * so records may be repeated, late, or in conflict with those of other processes.
  */
 import { z } from 'zod';
-import { eventIdSchema } from '../seat-id.ts';
+import { eventIdSchema } from './seat-id.ts';
 
 const count = z.int().nonnegative();
 const queueFields = {

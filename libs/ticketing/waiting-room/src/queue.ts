@@ -17,7 +17,7 @@ import { draw } from './draw.ts';
 import { Pace } from './pace.ts';
 import { PaceHistory } from './pace-history.ts';
 import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
-import type { AdmissionControl, ApiLoad, QueueRecord, QueueRecordOf } from './queue-record.ts';
+import type { AdmissionControl, ApiLoad, QueueRecord, QueueRecordOf } from '@seatlog/booking';
 import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */

@@ -1,0 +1,25 @@
+export {
+  admissionCount,
+  causeOfPause,
+  CROWD_WINDOW_MS,
+  isCrowd,
+  isStrained,
+  limitOfRound,
+  LOBBY_MS,
+  isLarge,
+  maxHoldMs,
+  nextRound,
+  type SaleLoad,
+} from './admission.ts';
+export { SEATS_PER_BUYER, type SeatCounts } from './supply.ts';
+export { Pace, UNKNOWN_STRENGTH } from './pace.ts';
+export { speedOfWorkers, WorkerSpeed } from './worker-speed.ts';
+export { SHOPPING_MS } from './shoppers.ts';
+export { pollDelayMs, pollSchedule } from './position.ts';
+export {
+  applyQueueRecord,
+  hasSetting,
+  MAX_PLACES,
+  type Queue,
+  ROUND_MS,
+} from './queue.ts';
