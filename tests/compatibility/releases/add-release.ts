@@ -18,7 +18,8 @@ import { digestLogs } from './log-digest.ts';
 import { OWN_EVENT_FILE, sellOwnEvent, writeOwnEvent } from './own-event-sale.ts';
 import { dumpRedis } from './redis-dump.ts';
 import { send } from './shop-requests.ts';
-import { leaveUnfinishedSale, PAUSED_SERVICES, pidOf } from './unfinished-sale.ts';
+import { leaveUnfinishedSale, parkForeignRecord, PAUSED_SERVICES, pidOf } from './unfinished-sale.ts';
+import { prepareUpcomingSale, UPCOMING_EVENT_FILE, writeUpcomingEvent } from './upcoming-sale.ts';
 
 const USAGE = 'Usage: npm run add-release -- <commit or tag> [--checkout folder]';
 const BOOTSTRAP = 'scripts/bootstrap.mjs';
@@ -35,6 +36,13 @@ interface Folders {
   readonly kept: string;
 }
 
+/** What a release can do, according to the help of its demo. */
+interface Features {
+  readonly hasEventFiles: boolean;
+  /** A release with a pace that the operator sets also parks foreign records. */
+  readonly hasPace: boolean;
+}
+
 async function recordSale({ checkout, work, kept }: Folders, signal: AbortSignal): Promise<void> {
   const data = join(work, 'demo');
   const demo = [BOOTSTRAP, 'demo', '--brokers', '1', '--data', data];
@@ -48,13 +56,18 @@ async function recordSale({ checkout, work, kept }: Folders, signal: AbortSignal
     writeOwnEvent(kept);
     flags.push('--event', join(kept, OWN_EVENT_FILE));
   }
+  const hasPace = help.includes('--pace ');
+  if (hasPace) {
+    writeUpcomingEvent(kept);
+    flags.push('--event', join(kept, UPCOMING_EVENT_FILE));
+  }
   const child = spawn('node', [...demo, ...flags], { cwd: checkout, stdio: ['ignore', 'inherit', 'inherit'] });
   const exited = once(child, 'exit');
   let stack: RunningStack | undefined;
   try {
     const abortReason = () => (child.exitCode === null ? null : 'the demo has ended');
     stack = await until('the demo runs', () => readRunningStack(data), { signal, abortReason });
-    await recordServers(stack, kept, hasEventFiles);
+    await recordServers(stack, kept, { hasEventFiles, hasPace });
   } finally {
     child.kill('SIGTERM');
     if (stack !== undefined) {
@@ -69,12 +82,14 @@ async function recordSale({ checkout, work, kept }: Folders, signal: AbortSignal
   }
 }
 
-async function recordServers(stack: RunningStack, kept: string, hasEventFiles: boolean): Promise<void> {
+async function recordServers(stack: RunningStack, kept: string, { hasEventFiles, hasPace }: Features): Promise<void> {
   const { apps, bookingApiUrl, brokers, databaseUrl, redisUrl } = stack.endpoints;
   const write = (file: string, content: unknown) => writeFileSync(join(kept, file), JSON.stringify(content));
   await using client = createClient({ brokers });
   const events = (await (await fetch(`${bookingApiUrl}/events`)).json()) as Expected['events'];
   const placeLastOrder = hasEventFiles ? await sellOwnEvent(stack.endpoints) : undefined;
+  const ofPace = hasPace ? { upcomingSale: await prepareUpcomingSale(stack.endpoints) } : {};
+  if (hasPace) await parkForeignRecord(databaseUrl, client);
   const sale = await leaveUnfinishedSale(stack, client);
   const hallOf = async ({ eventId }: { readonly eventId: string }) =>
     [eventId, (await send(`${apps['seat-projector']}/halls/${eventId}`)).body] as const;
@@ -88,6 +103,7 @@ async function recordServers(stack: RunningStack, kept: string, hasEventFiles: b
   write('expected.json', {
     ...sale,
     ...ofEventFiles,
+    ...ofPace,
     postgresMajor: Number.parseInt(String(rows[0]?.['server_version']), 10),
     events,
     logs: await digestLogs(client),

@@ -6,7 +6,7 @@
  *     redis.json         all keys
  *     expected.json      what the release reported about this data, with its tokens
  *     journal.jsonl      the journal of the smoke test
- *     event/             an event file with its seat list, if the release reads such files
+ *     event/             event files with their seat list, if the release reads such files
  *     load-run/          a load test, if the release reads event files
  *     lab-run/           if the release has a lab
  *     calibration.json   if the release has a planner
@@ -34,6 +34,14 @@ export interface Expected {
   /** The seating plans by event, if the release has event files. */
   readonly halls?: Readonly<Record<string, SeatingPlan>>;
   readonly ownEvent?: OwnEventSale;
+  readonly upcomingSale?: UpcomingSale;
+}
+
+/** A sale that has not started, if the release's operator can set the pace. */
+export interface UpcomingSale {
+  readonly pace: number;
+  /** The headers of each session that has asked for a place, and the response. */
+  readonly visitors: readonly { readonly session: OrderRequest['headers']; readonly place: unknown }[];
 }
 
 /** Orders of the event in `event/`, as their status URLs. */

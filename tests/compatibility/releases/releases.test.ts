@@ -24,7 +24,8 @@ import { type DatabaseDump, findMissingRows, restoreDatabase } from './database-
 import { digestLogs } from './log-digest.ts';
 import { OWN_EVENT, OWN_EVENT_FILE, SCAN_ID, SEATS_PER_ORDER } from './own-event-sale.ts';
 import { type RedisDump, restoreRedis } from './redis-dump.ts';
-import { EVENT, orderOf, placeOrder, scan, send, ticketCodesOf, untilStatus } from './shop-requests.ts';
+import { admission, EVENT, orderOf, placeOrder, scan, send, ticketCodesOf, untilStatus } from './shop-requests.ts';
+import { UPCOMING_EVENT } from './upcoming-sale.ts';
 
 const DAY_MS = '86400000';
 const WITHOUT_RETENTION = {
@@ -34,7 +35,7 @@ const WITHOUT_RETENTION = {
 };
 const POSTPONE_EVENTS = `
   UPDATE events SET starts_at = '2999-01-01', sale_ends_at = '2999-01-01', refundable_until = '2999-01-01'
-  WHERE id <> '${OWN_EVENT}'`;
+  WHERE id NOT IN ('${OWN_EVENT}', '${UPCOMING_EVENT}')`;
 
 function renewAuthorizations(file: string): void {
   using provider = new DatabaseSync(file);
@@ -110,7 +111,7 @@ function testRelease(release: string): void {
         seatMap: true,
         ...(hasOwnEvent && {
           paymentSimulator: {},
-          appEnvironment: { SEND_MAIL: 'true' },
+          appEnvironment: { SEND_MAIL: 'true', WAITING_ROOM: expected.upcomingSale === undefined ? 'off' : 'auto' },
         }),
         ports: { eventStatistics: null },
       }),
@@ -138,7 +139,7 @@ function testRelease(release: string): void {
 
   it('has the same halls, and those of the demo are test events', async () => {
     const halls = expected.events.map(({ eventId, seats, priceFrom }) =>
-      expect.objectContaining({ eventId, seats, priceFrom, test: eventId !== OWN_EVENT }),
+      expect.objectContaining({ eventId, seats, priceFrom, test: ![OWN_EVENT, UPCOMING_EVENT].includes(eventId) }),
     );
     await expect.poll(async () => (await send(`${api}/events`)).body).toEqual(expect.arrayContaining(halls));
   });
@@ -167,8 +168,9 @@ function testRelease(release: string): void {
     }
   });
 
-  it('passes the audit with its journal, except for its dead letter', () => {
-    expect(audit(facts).violations).toMatchObject([{ rule: 'parked-record' }, { rule: 'dead-letter' }]);
+  it('passes the audit with its journal, except for its dead letters', () => {
+    const parked = (dump.tables['parked_records'] ?? []).map(() => ({ rule: 'parked-record' }));
+    expect(audit(facts).violations).toMatchObject([...parked, { rule: 'dead-letter' }]);
   });
 
   it('has the same audit one event at a time, which also finds a lost order of an unknown event', async () => {
@@ -298,5 +300,19 @@ function testRelease(release: string): void {
     expect(await scan(stack.endpoints, OWN_EVENT, ticketCodes[0], SCAN_ID)).toBe('ADMITTED');
     expect(await scan(stack.endpoints, OWN_EVENT, ticketCodes[0], 'after-the-upgrade')).toBe('ALREADY_ADMITTED');
     expect(await scan(stack.endpoints, OWN_EVENT, ticketCodes[1], 'another-ticket')).toBe('ADMITTED');
+  });
+
+  // Releases before 0.9.0 have no set pace, and park no foreign records.
+  const commits = table.map(([, , commit]) => commit);
+  if (commits.indexOf(release) > commits.indexOf('00779099')) return;
+
+  it('keeps the pace that was set for an upcoming sale', async () => {
+    const read = async () => (await admission(stack.endpoints, UPCOMING_EVENT)).body;
+    await expect.poll(read).toMatchObject({ pace: expected.upcomingSale?.pace, isPaused: false });
+  });
+
+  it('keeps its foreign record parked', async () => {
+    const { rows } = await query(stack.endpoints.databaseUrl, 'SELECT topic FROM parked_records ORDER BY topic');
+    expect(rows).toEqual([{ topic: 'refund-events' }, { topic: 'reservation-events' }]);
   });
 }

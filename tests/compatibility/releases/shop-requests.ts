@@ -1,4 +1,4 @@
-/** Requests that the booking API of every release understands. */
+/** Requests to the booking API, in a form that every release with their route understands. */
 import { until } from '@seatlog/local-stack';
 import type { StackEndpoints } from '@seatlog/ticketing-stack';
 import type { OrderRequest } from './archive.ts';
@@ -59,4 +59,16 @@ export async function scan(
   const headers = { authorization: `Bearer ${doorSecret}`, 'content-type': 'application/json' };
   const body = JSON.stringify({ code, scanId });
   return (await send(`${bookingApiUrl}/door/events/${eventId}/scans`, 'POST', { headers, body })).body['result'];
+}
+
+/** Reads the operator's settings of a queue, or changes them. */
+export function admission(
+  { bookingApiUrl, operatorSecret }: Pick<StackEndpoints, 'bookingApiUrl' | 'operatorSecret'>,
+  eventId: string,
+  change?: object,
+): Promise<ShopResponse> {
+  const url = `${bookingApiUrl}/events/${eventId}/admission`;
+  const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
+  if (change === undefined) return send(url, 'GET', { headers });
+  return send(url, 'POST', { headers, body: JSON.stringify(change) });
 }

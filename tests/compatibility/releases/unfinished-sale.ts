@@ -1,5 +1,5 @@
 /** Adds to a running demo what an upgrade can meet: a dead letter, a queue, and work that each service has left undone. */
-import { reservationEvents } from '@seatlog/booking';
+import { refundEvents, reservationEvents } from '@seatlog/booking';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
 import type { RunningStack } from '@seatlog/ticketing-stack';
@@ -35,8 +35,9 @@ export async function leaveUnfinishedSale(
   const toCancel = [];
   for (const service of PAUSED_SERVICES) toCancel.push({ service, ...(await buy(`before-${service}`)) });
   for (const url of Object.keys(statuses)) await untilStatus(api + url, 'CONFIRMED');
+  const parked = (await count('parked_records')) ?? 0;
   await client.producer().send({ topic: reservationEvents.name, key: free.pop() ?? '', value: 'not JSON' });
-  await until('a dead letter', async () => (await count('parked_records')) === 1);
+  await until('a dead letter', async () => (await count('parked_records')) === parked + 1);
   await openQueue(api);
   for (const { service, url } of toCancel) {
     process.kill(pidOf(processes, service), 'SIGSTOP');
@@ -47,6 +48,12 @@ export async function leaveUnfinishedSale(
   }
   await buy('unprocessed');
   return { accepted: { request, response }, statuses };
+}
+
+/** Releases before 0.9.0 park only the records of `reservation-events`. */
+export async function parkForeignRecord(databaseUrl: string, client: KafkaClient): Promise<void> {
+  await client.producer().send({ topic: refundEvents.name, key: 'foreign', value: '{"hello":"world"}' });
+  await until('a parked record', async () => (await query(databaseUrl, 'SELECT FROM parked_records')).rowCount === 1);
 }
 
 export function pidOf(processes: RunningStack['processes'], service: string): number {
