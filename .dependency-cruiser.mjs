@@ -215,7 +215,7 @@ export default {
     doNotFollow: { path: 'node_modules' },
     // The tests of restores run the consumers of two applications in one process.
     exclude: {
-      path: '(^|/)(dist|node_modules|\\.cache|\\.data)/|/restore\\.property\\.test\\.ts$|^apps/reservation-worker/src/testing/',
+      path: '(^|/)(dist|node_modules|\\.cache|\\.data)/|/vitest\\.config\\.mjs$|/restore\\.property\\.test\\.ts$|^apps/reservation-worker/src/testing/',
     },
     enhancedResolveOptions: {
       exportsFields: ['exports'],

@@ -6,6 +6,15 @@ import { SlowFirstSequencer } from './scripts/slow-first-sequencer.ts';
 import { sweepSizes, testPart } from './tests/long-run.ts';
 import { tagsOfNeeds } from './tests/needs.ts';
 
+const root = import.meta.dirname;
+/**
+ * The project in whose folder Vitest has started, or '' in the root. Vitest does not search the parent folders for a
+ * configuration, so each project has one that exports this one. The variable keeps the folder for a restart in watch mode.
+ */
+const projectFolder = (process.env['VITEST_FOLDER'] ??= path.relative(root, process.cwd()));
+// The paths in this file and in the tests are relative to the root.
+process.chdir(root);
+
 /** A system test can run a whole shop and a browser. */
 const BYTES_PER_WORKER = 2e9;
 /** The workers share the connections of one PostgreSQL. */
@@ -55,16 +64,17 @@ const shared = {
   expect: { poll: { timeout: 60_000 } },
   env: {
     // Tests start hundreds of processes. Without the cache, each would strip the types of its sources again.
-    NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? path.join(import.meta.dirname, '.cache', 'compiled'),
+    NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? path.join(root, '.cache', 'compiled'),
     // Each demo rehearses a few orders. A whole warm-up would take seconds.
     WARM_UP_ORDERS: '10',
     ...sweepSizes,
   },
 };
 
-/** `nx test` names the folder of its project. */
-const projectFolder = process.env['VITEST_FOLDER'];
-const unitFolders = projectFolder ? [projectFolder] : ['libs/*/*/src', 'apps/*/src', 'tests/repository', 'load-tests'];
+const hasSystemTests = ['', 'tests'].includes(projectFolder);
+const unitFolders = projectFolder
+  ? [hasSystemTests ? 'tests/repository' : projectFolder]
+  : ['libs/*/*/src', 'apps/*/src', 'tests/repository', 'load-tests'];
 const systemTimeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 /**
  * System tests that add network interfaces. Chromium aborts its requests whenever an address of the machine changes, so
@@ -73,7 +83,13 @@ const systemTimeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 const networkTests = ['tests/sale/scaling/machines.test.ts'];
 
 export default defineConfig({
+  root,
   test: {
+    coverage: {
+      ...(!hasSystemTests && { include: [`${projectFolder}/**/*.{ts,tsx}`] }),
+      exclude: ['**/{dist,testing}/**'],
+      reportsDirectory: path.join('coverage', projectFolder),
+    },
     // A run of all tests prints only what fails. A run of selected files also lists them, and shows what they log.
     silent: testPart ? 'passed-only' : false,
     reporters: [testPart ? './scripts/progress-reporter.ts' : 'default', './scripts/closing-line-reporter.ts'],
@@ -89,13 +105,13 @@ export default defineConfig({
           hookTimeout: 180_000,
         },
       },
-      { test: { ...shared, ...systemTimeouts, name: 'network', include: networkTests } },
+      { test: { ...shared, ...systemTimeouts, name: 'network', include: hasSystemTests ? networkTests : [] } },
       {
         // Tests of whole processes: other clients, injected faults, and the system from end to end.
         test: {
           ...shared,
           name: 'system',
-          include: ['tests/**/*.test.ts'],
+          include: hasSystemTests ? ['tests/**/*.test.ts'] : [],
           exclude: [...shared.exclude, 'tests/repository/**', ...networkTests],
           ...systemTimeouts,
           // A quick run has no network tests to wait for.

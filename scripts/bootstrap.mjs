@@ -52,8 +52,8 @@ function commandFile(name) {
 /** Runs the command as a child process, forwards signals, and exits with its exit code or signal. */
 function run(node, file, parameters) {
   const child = spawn(node, ['--disable-warning=ExperimentalWarning', file, ...parameters], {
-    // The seatlog command resolves paths against the directory of its caller.
-    cwd: name === 'seatlog' ? process.cwd() : root,
+    // `seatlog` resolves paths against the directory of its caller, and Vitest runs the tests of that directory.
+    cwd: name === 'seatlog' || name === 'vitest' ? process.cwd() : root,
     stdio: 'inherit',
     env: {
       ...forLocalServers(process.env),

@@ -1,6 +1,5 @@
 // Nx plugin that adds the targets `lint`, `typecheck` and `test` to each project, and `serve` to each app that keeps
 // running. nx.json defines their inputs.
-import { readdirSync } from 'node:fs';
 import path from 'node:path';
 
 export const name = 'project-targets';
@@ -10,18 +9,7 @@ const COMMANDS = ['apps/cli', 'apps/provision'];
 
 const bootstrap = (command) => ({ command: `node scripts/bootstrap.mjs ${command}` });
 
-function testTarget(root, workspaceRoot) {
-  const hasTests = readdirSync(path.join(workspaceRoot, root), { recursive: true }).some((file) =>
-    file.endsWith('.test.ts'),
-  );
-  return {
-    ...bootstrap(`vitest run --project unit${hasTests ? '' : ' --passWithNoTests'}`),
-    // As an argument, the folder would select all of its tests in addition to a file that the user names.
-    options: { env: { VITEST_FOLDER: root === 'tests' ? 'tests/repository' : root } },
-  };
-}
-
-function projectAt(root, workspaceRoot) {
+function projectAt(root) {
   const isApp = root.startsWith('apps/');
   const serve = bootstrap(root === 'apps/demo' ? 'serve' : `serve ${path.basename(root)}`);
   return {
@@ -29,7 +17,8 @@ function projectAt(root, workspaceRoot) {
     targets: {
       lint: bootstrap(`oxlint ${root}`),
       typecheck: bootstrap(`typecheck ${root}`),
-      test: testTarget(root, workspaceRoot),
+      // The script `test` of a project replaces this. The projects of a fork may have none.
+      test: { ...bootstrap('vitest run --passWithNoTests'), options: { env: { VITEST_FOLDER: root } } },
       ...(isApp && !COMMANDS.includes(root) && { serve: { ...serve, continuous: true } }),
     },
   };
@@ -37,9 +26,9 @@ function projectAt(root, workspaceRoot) {
 
 export const createNodes = [
   '{apps,benchmarks,libs,load-tests,tests}/**/package.json',
-  (manifests, _options, { workspaceRoot }) =>
+  (manifests) =>
     manifests.map((manifest) => {
       const root = path.posix.dirname(manifest);
-      return [manifest, { projects: { [root]: projectAt(root, workspaceRoot) } }];
+      return [manifest, { projects: { [root]: projectAt(root) } }];
     }),
 ];
