@@ -1,6 +1,6 @@
 import { decodeOrNull, type ReservationEvent, reservationEvents, totalsOf } from '@seatlog/booking';
 import { listPartitions } from '@seatlog/booking-database';
-import type { KafkaClient } from '@seatlog/kafka-client';
+import { batchesUntil, type KafkaClient } from '@seatlog/kafka-client';
 import type { StatisticsTable } from './statistics-table.ts';
 
 /**
@@ -16,13 +16,11 @@ export async function* countedInVersion1(
   const admin = kafka.admin();
   const partitions = await listPartitions(admin, [reservationEvents.name], { signal });
   for (const { topic, partition, offset: committed } of await admin.fetchOffsets(groupId, { partitions, signal })) {
-    const [first] = await admin.listOffsets([{ topic, partition }], 'earliest', { signal });
     const [last] = await admin.listOffsets([{ topic, partition }], 'latest', { signal });
     const end = Math.min(committed ?? Infinity, last?.offset ?? 0);
-    if (end <= (first?.offset ?? 0)) continue;
     await using consumer = kafka.consumer({ autoOffsetReset: 'earliest' });
     consumer.assign([{ topic, partition }]);
-    for await (const { records, nextOffset } of consumer.batches({ signal })) {
+    for await (const { records } of batchesUntil(consumer, [{ topic, partition, offset: end }], { signal })) {
       for (const { offset, valueBytes } of records) {
         // Invalid records were not counted.
         const event = offset < end ? decodeOrNull(reservationEvents, valueBytes) : null;
@@ -30,8 +28,6 @@ export async function* countedInVersion1(
         const latestMinute = table.version1MinutesOf(event.eventId)?.get(partition) ?? -1;
         if (committed !== null || totalsOf(event, 'ordered').minute <= latestMinute) yield event;
       }
-      if (nextOffset >= end) break;
     }
-    signal.throwIfAborted();
   }
 }

@@ -7,9 +7,9 @@ import {
   type KafkaClient,
   KafkaClientError,
   type Transaction,
+  whenCaughtUp,
 } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { systemSleep } from '@seatlog/runtime';
 import { decodeOrSkip, type Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import { EventSelection, RECENT_MS } from './event-selection.ts';
@@ -18,7 +18,6 @@ import { MinuteTally } from './tally.ts';
 
 /** A key must stay in its partition when partitions are added, or its old value would never be replaced. */
 const OUTPUT_PARTITION = 0;
-const END_CHECK_INTERVAL_MS = 10;
 
 interface Follower {
   readonly topicId: string | null;
@@ -83,15 +82,15 @@ export class StoredStatistics {
       if (follower.error !== undefined) throw follower.error;
       if (follower.topicId !== topicId) return this.read(eventIds, signal);
       if (partitions.length > follower.consumer.assignment.length) follower.consumer.assign(partitions);
-      // Not from the batches, because markers and aborted records at the end of a partition are in no batch.
-      const positions = new Map(follower.consumer.lag().map(({ partition, position }) => [partition, position]));
-      if (ends.every(({ partition, offset }) => (positions.get(partition) ?? 0) >= (offset ?? 0))) {
-        const [refusal] = follower.refused.values();
-        if (refusal !== undefined) throw refusal;
-        if (eventIds.every((eventId) => follower.selection.isComplete(eventId))) return follower.table;
-        this.#follower = this.#follow(topicId, follower.selection.widened(eventIds));
-      }
-      await systemSleep(END_CHECK_INTERVAL_MS, signal);
+      // A concurrent call may replace the follower, which closes its consumer.
+      await whenCaughtUp(follower.consumer, ends, { signal }).catch((error: unknown) => {
+        if (follower === this.#follower) throw follower.error ?? error;
+      });
+      if (follower !== this.#follower) continue;
+      const [refusal] = follower.refused.values();
+      if (refusal !== undefined) throw refusal;
+      if (eventIds.every((eventId) => follower.selection.isComplete(eventId))) return follower.table;
+      this.#follower = this.#follow(topicId, follower.selection.widened(eventIds));
     }
   }
 
@@ -109,7 +108,10 @@ export class StoredStatistics {
       }
       throw new Error('the client is closed');
     };
-    run().catch((error: unknown) => (follower.error = error as Error));
+    run().catch((error: unknown) => {
+      follower.error = error as Error;
+      consumer.close().catch(() => {});
+    });
     return follower;
   }
 

@@ -1,7 +1,6 @@
-import type { ConsumedBatch, KafkaClient } from '@seatlog/kafka-client';
+import { batchesUntil, type ConsumedBatch, type KafkaClient } from '@seatlog/kafka-client';
 
 const READ_TIMEOUT_MS = 300_000;
-const END_CHECK_INTERVAL_MS = 20;
 
 /** Returns the high watermarks by partition. Waits until every partition has a leader. */
 export async function readEndOffsets(client: KafkaClient, topic: string): Promise<readonly number[]> {
@@ -17,24 +16,15 @@ export async function readToEnd(
   endOffsets: readonly number[],
   onBatch: (batch: ConsumedBatch) => void,
 ): Promise<void> {
-  const unread = new Map(endOffsets.entries().filter(([, offset]) => offset > 0));
-  if (unread.size === 0) return;
+  const ends = endOffsets.map((offset, partition) => ({ topic, partition, offset })).filter(({ offset }) => offset > 0);
   await using consumer = client.consumer({
     isolationLevel: 'read_committed',
     autoOffsetReset: 'none',
     maxPollRecords: 5000,
     fetchMaxWaitMs: 10,
   });
-  consumer.assign([...unread.keys()].map((partition) => ({ topic, partition, offset: 0 })));
-  const complete = new AbortController();
-  // Markers and aborted records advance the position without a batch.
-  using _timer = setInterval(() => {
-    for (const { partition, position } of consumer.lag()) {
-      if ((position ?? 0) >= (unread.get(partition) ?? 0)) unread.delete(partition);
-    }
-    if (unread.size === 0) complete.abort();
-  }, END_CHECK_INTERVAL_MS);
-  using _deadline = setTimeout(() => complete.abort(), READ_TIMEOUT_MS);
-  for await (const batch of consumer.batches({ signal: complete.signal })) onBatch(batch);
-  if (unread.size > 0) throw new Error(`partitions ${[...unread.keys()].join(', ')} could not be read completely`);
+  consumer.assign(ends.map(({ partition }) => ({ topic, partition, offset: 0 })));
+  const late = new AbortController();
+  using _deadline = setTimeout(() => late.abort(new Error(`${topic} could not be read completely`)), READ_TIMEOUT_MS);
+  for await (const batch of batchesUntil(consumer, ends, { signal: late.signal })) onBatch(batch);
 }

@@ -1,6 +1,6 @@
 // @module-tag long
 /** Records that no service has written, in every topic that a service of `shopServices` reads. */
-import { waitUntilIdle } from '@seatlog/audit';
+import { collectWhenIdle, waitUntilIdle } from '@seatlog/audit';
 import type { MinuteTotals } from '@seatlog/booking';
 import { databaseConsumers, listPartitions } from '@seatlog/booking-database';
 import { backUp } from '@seatlog/booking-database/testing';
@@ -17,6 +17,8 @@ const POLL = { timeout: 120_000, interval: 250 };
 const PRICE = 9500;
 
 let stack: SaleStack;
+let shop: Shop;
+let round = 0;
 beforeAll(async () => {
   stack = await SaleStack.start({
     partitions: 2,
@@ -25,6 +27,7 @@ beforeAll(async () => {
     console: {},
     appEnvironment: { WAITING_ROOM: 'auto' },
   });
+  shop = await Shop.open(stack);
 });
 afterAll(() => stack?.[Symbol.asyncDispose]());
 beforeEach(() => reportLogTails(() => stack.processes.values()));
@@ -63,16 +66,19 @@ async function sendForeignRecords(samples: Awaited<ReturnType<typeof readSamples
 }
 
 /** Ends each partition with a marker, for which a consumer gets no batch. */
-async function sendTransaction(): Promise<void> {
+async function sendTransaction(isAborted = false): Promise<void> {
   await using producer = stack.client.producer({ transactionalId: 'learner' });
-  await producer.transaction(async (transaction) => {
+  const ended = producer.transaction(async (transaction) => {
     for (const partition of await listPartitions(stack.client.admin(), topics))
       await transaction.send({ ...partition, key: 'foreign', value: 'before a marker' });
+    if (isAborted) throw new Error('abort');
   });
+  expect(await Promise.allSettled([ended])).toMatchObject([{ status: isAborted ? 'rejected' : 'fulfilled' }]);
 }
 
-/** Sells the seat with the number of the round, and sells and refunds another one. */
-async function expectToSell(shop: Shop, round: number): Promise<void> {
+/** Sells the seat with the number of the next round, and sells and refunds another one. */
+async function expectToSell(): Promise<void> {
+  round += 1;
   expect(await shop.waitForOutcome(await shop.buy(`buyer-${round}`, [round]))).toBe('CONFIRMED');
   await shop.buyAndCancel(20 + round, 1);
   const returned = "SELECT count(*) FROM payments WHERE status = 'CANCELLED' OR refunded = amount";
@@ -96,18 +102,17 @@ it('T7, T15: foreign records harm no reader while it runs, starts or replays', {
   tags: 'long',
   timeout: 600_000,
 }, async () => {
-  const shop = await Shop.open(stack);
-  await expectToSell(shop, 1);
+  await expectToSell();
   const samples = await readSamples();
   const restore = await backUp(stack.endpoints.databaseUrl);
   const countReplays = () => stack.queryNumber('SELECT cardinality(replays) FROM recovery');
 
   await sendForeignRecords(samples, shop.seat(1));
-  await expectToSell(shop, 2);
+  await expectToSell();
 
   await sendForeignRecords(samples, shop.seat(1));
   for (const { name } of readers) await stack.processes.get(name)!.restart();
-  await expectToSell(shop, 3);
+  await expectToSell();
   expect(await countReplays()).toBe(0);
 
   await sendTransaction();
@@ -115,7 +120,7 @@ it('T7, T15: foreign records harm no reader while it runs, starts or replays', {
   expect(await waitUntilIdle(stack.endpoints)).toBe(true);
   await restore();
   await expect.poll(countReplays, POLL).toBeGreaterThan(0);
-  await expectToSell(shop, 4);
+  await expectToSell();
 
   const keys = (await get<ParkedKey[]>('console', '/api/parked')).map(({ key }) => key);
   expect(new Set(keys)).toEqual(new Set(['-', 'foreign', shop.seat(1)]));
@@ -124,3 +129,28 @@ it('T7, T15: foreign records harm no reader while it runs, starts or replays', {
   await stack.seatlog('dead-letters', 'discard', ...keys);
   expect((await stack.auditWhenIdle(shop.journal)).violations).toEqual([]);
 });
+
+// The services need the earlier records of the other topics.
+const DELETED_TOPICS = ['waiting-room', 'simulated-payments'];
+
+it.for([
+  { end: 'a marker', isAborted: false, keptOffsets: 1 },
+  { end: 'an aborted transaction', isAborted: true, keptOffsets: 2 },
+  { end: 'a deleted record', isAborted: false, keptOffsets: 0 },
+])(
+  'T7: all readers start if their topics end with $end',
+  { tags: 'long', timeout: 600_000 },
+  async ({ isAborted, keptOffsets }) => {
+    const admin = stack.client.admin();
+    await sendTransaction(isAborted);
+    expect(await waitUntilIdle(stack.endpoints)).toBe(true);
+    const ends = await admin.listOffsets(await listPartitions(admin, DELETED_TOPICS), 'latest');
+    await admin.deleteRecords(
+      ends.map(({ topic, partition, offset }) => ({ topic, partition, offset: offset! - keptOffsets })),
+    );
+    const { log } = (await collectWhenIdle(stack.endpoints, [])).facts;
+    expect([...log.waitingRoom, ...log.payments]).toEqual([]);
+    for (const { name } of readers) await stack.processes.get(name)!.restart();
+    await expectToSell();
+  },
+);

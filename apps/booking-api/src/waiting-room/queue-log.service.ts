@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { BookingProblem, type QueueRecord, waitingRoom } from '@seatlog/booking';
 import { applyQueueRecord, isLarge, type Queue } from '@seatlog/waiting-room';
-import type { KafkaClient, Producer } from '@seatlog/kafka-client';
+import { type KafkaClient, type Producer, whenCaughtUp } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { errorMessage, withTimeout } from '@seatlog/runtime';
 import { BackgroundLoop, decodeOrSkip, HealthRegistry, type Logger, type Round } from '@seatlog/service';
@@ -127,11 +127,15 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     const queues = new Map<string, Queue>();
     const advanceTo = (nextOffset: number): void => {
       this.#nextOffset = nextOffset;
-      if (nextOffset >= end) this.#queues = queues;
       this.#nextBatch.resolve();
       this.#nextBatch = Promise.withResolvers();
     };
     advanceTo(start);
+    // The loop reports a failure of the consumer.
+    whenCaughtUp(consumer, [{ ...PARTITION, offset: end }]).then(
+      () => (this.#queues = queues),
+      () => {},
+    );
     for await (const { records, nextOffset } of round.follow(consumer.batches())) {
       for (const record of records) {
         // Without a record of a newer release, the queue would differ from that of the upgraded processes.

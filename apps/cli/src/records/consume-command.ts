@@ -90,7 +90,7 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
       signal,
       maxRecords: options.maxMessages,
       idleMs: options.timeoutMs,
-      end: isBounded ? end : undefined,
+      ends: isBounded ? partitions.map((partition) => ({ ...partition, offset: end(partition) })) : undefined,
     };
     for await (const { records, offsets } of readRecords(consumer, limits)) {
       if (options.json || !context.isText) await context.documents(records.map(recordDocument));

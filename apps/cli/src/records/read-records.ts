@@ -1,5 +1,11 @@
-import type { ConsumedRecord, Consumer, TopicPartitionOffset } from '@seatlog/kafka-client';
-import type { OffsetLookup } from '../partitions.ts';
+import {
+  type ConsumedRecord,
+  type Consumer,
+  type EndOffset,
+  type TopicPartitionOffset,
+  whenCaughtUp,
+} from '@seatlog/kafka-client';
+import { offsetLookup } from '../partitions.ts';
 
 export interface ReadLimits {
   readonly signal: AbortSignal;
@@ -7,22 +13,28 @@ export interface ReadLimits {
   /** Stop after this time without a record. */
   readonly idleMs?: number | undefined;
   /** Stop when all assigned partitions have reached these offsets. */
-  readonly end?: OffsetLookup | undefined;
+  readonly ends?: readonly EndOffset[] | undefined;
 }
 
-/** Positions also advance without records, because of transaction markers and compaction. */
-const CHECK_INTERVAL_MS = 50;
+const IDLE_CHECK_INTERVAL_MS = 50;
 
 /** Yields the records of each poll within the limits, and the offsets to commit for exactly these records. */
 export async function* readRecords(
   consumer: Consumer,
-  { signal, maxRecords = Infinity, idleMs = Infinity, end }: ReadLimits,
+  { signal, maxRecords = Infinity, idleMs = Infinity, ends }: ReadLimits,
 ): AsyncGenerator<{ records: ConsumedRecord[]; offsets: TopicPartitionOffset[] }> {
   const finished = new AbortController();
   let idleSince = performance.now();
   using _timer = setInterval(() => {
-    if (performance.now() - idleSince > idleMs || (end !== undefined && hasReached(consumer, end))) finished.abort();
-  }, CHECK_INTERVAL_MS);
+    if (performance.now() - idleSince > idleMs) finished.abort();
+  }, IDLE_CHECK_INTERVAL_MS);
+  // The loop reports a failure of the consumer.
+  if (ends !== undefined)
+    whenCaughtUp(consumer, ends).then(
+      () => finished.abort(),
+      () => {},
+    );
+  const end = ends && offsetLookup(ends);
 
   let remaining = maxRecords;
   for await (const { batches } of consumer.polls({ signal: AbortSignal.any([signal, finished.signal]) })) {
@@ -43,9 +55,4 @@ export async function* readRecords(
     idleSince = performance.now();
     if (remaining === 0) return;
   }
-}
-
-function hasReached(consumer: Consumer, end: OffsetLookup): boolean {
-  if (consumer.health().state === 'joining') return false;
-  return consumer.lag().every((partition) => (partition.position ?? -1) >= (end(partition) ?? 0));
 }

@@ -1,6 +1,6 @@
 /** Reads the topic of the orders as the workers' group sees it. */
 import { decodeOrNull, reservationEvents } from '@seatlog/booking';
-import type { Admin, KafkaClient, PartitionDescription } from '@seatlog/kafka-client';
+import { type Admin, batchesUntil, type KafkaClient, type PartitionDescription } from '@seatlog/kafka-client';
 
 export const WORKER_GROUP = 'db-writer';
 export const REQUEST_OPTIONS = { timeoutMs: 3000 };
@@ -45,17 +45,12 @@ export async function readUnread(admin: Admin): Promise<UnreadLog> {
 
 /** Returns the orders that have a record in the ranges. */
 export async function readOrderIds(kafka: KafkaClient, ranges: readonly UnreadRange[]): Promise<readonly string[]> {
-  const remaining = new Map(ranges.filter(({ from, to }) => from < to).map((range) => [range.partition, range]));
-  const orderIds: string[] = [];
-  if (remaining.size === 0) return orderIds;
+  const unread = ranges.filter(({ from, to }) => from < to);
+  const ends = unread.map(({ partition, to }) => ({ topic, partition, offset: to }));
   await using consumer = kafka.consumer({ autoOffsetReset: 'earliest' });
-  consumer.assign(Array.from(remaining.values(), ({ partition, from }) => ({ topic, partition, offset: from })));
-  for await (const { partition, records, nextOffset } of consumer.batches({
-    signal: AbortSignal.timeout(READ_TIMEOUT_MS),
-  })) {
+  consumer.assign(unread.map(({ partition, from }) => ({ topic, partition, offset: from })));
+  const orderIds: string[] = [];
+  for await (const { records } of batchesUntil(consumer, ends, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) }))
     orderIds.push(...records.flatMap(({ valueBytes }) => decodeOrNull(reservationEvents, valueBytes)?.orderId ?? []));
-    if (nextOffset >= (remaining.get(partition)?.to ?? 0)) remaining.delete(partition);
-    if (remaining.size === 0) return orderIds;
-  }
-  throw new Error(`Timed out reading ${topic}`);
+  return orderIds;
 }

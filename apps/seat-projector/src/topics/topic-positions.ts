@@ -37,6 +37,15 @@ export class TopicPositions {
     if (position !== undefined) position.offset = offset;
   }
 
+  /** The ends of the partitions when reading began. */
+  get ends(): readonly TopicPartitionOffset[] {
+    return [...this.#positions.values()].map(({ range: { topic, partition, end } }) => ({
+      topic,
+      partition,
+      offset: end,
+    }));
+  }
+
   /** Counts only the records that existed when reading began. */
   get progress(): HallProgress {
     let read = 0;

@@ -1,7 +1,14 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { eventIdOf, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
 import { CatalogueRepository, RestoreWatch, listPartitions, OrderRepository } from '@seatlog/booking-database';
-import type { Admin, ConsumedRecord, Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
+import {
+  type Admin,
+  type ConsumedRecord,
+  type Consumer,
+  type KafkaClient,
+  type TopicPartition,
+  whenCaughtUp,
+} from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import {
   addGauge,
@@ -36,6 +43,8 @@ const STOP_TIMEOUT_MS = 2000;
 interface Reading {
   readonly consumer: Consumer;
   readonly positions: TopicPositions;
+  /** True until the records that existed at the start are applied. */
+  isBuilding: boolean;
   readonly soldSeats: SoldSeats;
   readonly unverified: UnverifiedReservations;
   /** Whether the topics had all their records when reading began. */
@@ -130,6 +139,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       isComplete,
       losses,
       workers,
+      isBuilding: true,
       checkedEvents: null,
       droppedEvents: new Set(),
     };
@@ -151,42 +161,35 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     repeat('check for lost data', PARTITION_CHECK_INTERVAL_MS, () => this.#checkLosses(reading, chores.signal));
     repeat('drop past events', PARTITION_CHECK_INTERVAL_MS, () => this.#dropPastEvents(reading));
     repeat('verify reservations', VERIFY_INTERVAL_MS, () => unverified.verify());
-    const report = this.#progressReporter(reading);
-    // The consumer delivers no batch for the marker that ends a foreign transaction.
-    repeat('pass markers', COMMIT_INTERVAL_MS, () => {
-      for (const each of consumer.lag()) if (each.position !== null) positions.advance(each, each.position);
-      return report();
-    });
+    // The loop reports a failure of the consumer.
+    this.#finishWhenCaughtUp(reading, chores.signal).catch(() => {});
     try {
-      await this.#consume(reading, report, signal, round);
+      await this.#consume(reading, signal, round);
     } finally {
       void chores.stop();
     }
   }
 
-  /** Returns a function that reports the progress to the halls, until the seat map is complete. */
-  #progressReporter({ positions, unverified }: Reading): () => Promise<void> {
-    let isBuilding = true;
-    let reportedAt = -Infinity;
-    return async (): Promise<void> => {
-      if (!isBuilding) return;
-      const { progress } = positions;
-      isBuilding = progress.read < progress.of;
-      if (!isBuilding) {
-        // Without the database, the seat map is shown anyway, and the timer verifies it later.
-        await unverified.verify().catch(() => {});
-        this.halls.finishBuilding();
-        this.logger.info({ records: progress.of }, 'seat map is complete');
-      } else if (performance.now() - reportedAt > PROGRESS_INTERVAL_MS) {
-        reportedAt = performance.now();
-        this.halls.reportProgress(progress);
-      }
-    };
+  async #finishWhenCaughtUp(reading: Reading, signal: AbortSignal): Promise<void> {
+    const { consumer, positions, unverified } = reading;
+    await whenCaughtUp(consumer, positions.ends, { signal });
+    // Without the database, the seat map is shown anyway, and the timer verifies it later.
+    await unverified.verify().catch(() => {});
+    signal.throwIfAborted();
+    reading.isBuilding = false;
+    this.halls.finishBuilding();
+    this.logger.info({ records: positions.progress.of }, 'seat map is complete');
   }
 
-  async #consume(reading: Reading, report: () => Promise<void>, signal: AbortSignal, round: Round): Promise<void> {
+  async #consume(reading: Reading, signal: AbortSignal, round: Round): Promise<void> {
     const { consumer, positions } = reading;
-    await report();
+    let reportedAt = -Infinity;
+    const report = (): void => {
+      if (!reading.isBuilding || performance.now() - reportedAt <= PROGRESS_INTERVAL_MS) return;
+      reportedAt = performance.now();
+      this.halls.reportProgress(positions.progress);
+    };
+    report();
     for await (const { batches } of round.follow(consumer.polls({ signal }))) {
       for (const batch of batches) {
         for (const record of batch.records) {
@@ -195,7 +198,7 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
         }
         positions.advance(batch, batch.nextOffset);
       }
-      await report();
+      report();
     }
   }
 
@@ -255,10 +258,10 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
 
   /** E13. Rebuilds if a dropped event has got a new date. */
   async #dropPastEvents(reading: Reading): Promise<void> {
-    const { soldSeats, positions, droppedEvents } = reading;
+    const { soldSeats, droppedEvents } = reading;
     const shown = [...this.halls.seatIds.keys()];
     if (shown.some((eventId) => droppedEvents.has(eventId))) return this.rebuild();
-    if (shown.join() === reading.checkedEvents || positions.progress.read < positions.progress.of) return;
+    if (shown.join() === reading.checkedEvents || reading.isBuilding) return;
     const unknown = soldSeats.eventIds.difference(new Set(shown));
     // The halls may not have a new event yet.
     const current = unknown.size === 0 ? [] : await this.catalogue.readEvents();
@@ -307,6 +310,8 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
 
 /** Makes the lag visible. The offsets are never read. */
 async function commit({ consumer, positions }: Reading): Promise<void> {
+  // The consumer delivers no batch for the marker that ends a foreign transaction.
+  for (const each of consumer.lag()) if (each.position !== null) positions.advance(each, each.position);
   const offsets = positions.uncommitted;
   if (offsets.length === 0) return;
   await consumer.commit(offsets);

@@ -26,10 +26,10 @@ export class UnverifiedReservations {
     this.#waiting.push({ reservationId, seatId });
   }
 
-  /** Keeps the reservations if the database fails. */
+  /** Verifies those that are waiting at the call, so it also ends during a sale. Keeps them if the database fails. */
   async verify(): Promise<void> {
-    while (this.#waiting.length > 0) {
-      const reservations = this.#waiting.splice(-RESERVATIONS_PER_QUERY);
+    for (let left = this.#waiting.length; left > 0 && this.#waiting.length > 0; left -= RESERVATIONS_PER_QUERY) {
+      const reservations = this.#waiting.splice(0, RESERVATIONS_PER_QUERY);
       const ended = await this.#findEnded(reservations).catch((error: unknown) => {
         this.#waiting.push(...reservations);
         throw error;

@@ -1,7 +1,4 @@
-import type { AnyTopic, KafkaClient } from '@seatlog/kafka-client';
-import { clearInterval, setInterval } from '@seatlog/runtime/real-time';
-
-const END_CHECK_INTERVAL_MS = 10;
+import { type AnyTopic, batchesUntil, type KafkaClient } from '@seatlog/kafka-client';
 
 type ValueOf<T extends AnyTopic> = NonNullable<ReturnType<T['value']['decode']>>;
 
@@ -31,25 +28,13 @@ export async function readCompacted<T extends AnyTopic>(
   const ends = await admin.listOffsets(assignment, 'latest', { signal });
   await using consumer = client.consumer({ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
   consumer.assign(assignment);
-  const complete = new AbortController();
-  // Not in the loop, because it gets no batch for the markers and aborted records at the end of a partition.
-  const timer = setInterval(() => {
-    const positions = new Map(consumer.lag().map(({ partition, position }) => [partition, position]));
-    if (ends.every(({ partition, offset }) => (positions.get(partition) ?? 0) >= (offset ?? 0))) complete.abort();
-  }, END_CHECK_INTERVAL_MS);
   const values = new Map<string, ValueOf<T>>();
-  try {
-    for await (const { records } of consumer.batches({ signal: AbortSignal.any([signal, complete.signal]) })) {
-      for (const { keyBytes, valueBytes } of records) {
-        const key = Buffer.from(keyBytes ?? []).toString();
-        if (valueBytes === null) values.delete(key);
-        else values.set(key, topic.value.decode(valueBytes) as ValueOf<T>);
-      }
+  for await (const { records } of batchesUntil(consumer, ends, { signal })) {
+    for (const { keyBytes, valueBytes } of records) {
+      const key = Buffer.from(keyBytes ?? []).toString();
+      if (valueBytes === null) values.delete(key);
+      else values.set(key, topic.value.decode(valueBytes) as ValueOf<T>);
     }
-  } finally {
-    clearInterval(timer);
   }
-  signal.throwIfAborted();
-  if (!complete.signal.aborted) throw new Error(`the client was closed before the end of ${topic.name}`);
   return values;
 }

@@ -5,6 +5,7 @@ import { ConsumerAliases } from '../deprecated.ts';
 import { KafkaClientError } from '../errors.ts';
 import type { AnyTopic } from '../topics/topic.ts';
 import { rejectUnknownOptions } from '../options.ts';
+import type { Timers } from '../ports.ts';
 import { within } from '../time-limit.ts';
 import { BatchLoop } from './batch-loop.ts';
 import { type CallerContext, isCalledBy, newCallerContext, ResultInContext, runAsCallback } from './caller-context.ts';
@@ -51,6 +52,7 @@ import type {
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000;
 
 export class KafkaConsumer extends ConsumerAliases implements Consumer {
+  readonly timers: Timers;
   readonly #cluster: Cluster;
   readonly #settings: ConsumerSettings;
   readonly #purpose: string;
@@ -86,6 +88,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
       settings.topics.map((topic) => (typeof topic === 'string' ? [topic, null] : [topic.name, topic])),
     );
     const { ports } = cluster.settings;
+    this.timers = ports.timers;
     this.#progress = new ProgressMonitor(ports.clock, settings.stallTimeoutMs ?? settings.maxPollIntervalMs);
     this.#commits = new OffsetCommits(cluster, settings, {
       send: (offsets, readers) => this.#sendCommit(offsets, readers),
@@ -248,6 +251,14 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
       const lag = position === null || highWatermark === null ? null : Math.max(highWatermark - position, 0);
       return { topic, partition, position, highWatermark, lag };
     });
+  }
+
+  /** Whether the loop has finished all records of the partition before `offset`, or the partition is not this consumer's. */
+  hasProcessed(partition: TopicPartition, offset: number): boolean {
+    const reader = this.#fetcher.reader(partition);
+    if (reader === undefined) return this.#session === null || this.#stateName() === 'stable';
+    const inProgress = this.#loop.inProgress.find((batch) => batch.reader === reader);
+    return (inProgress?.firstOffset ?? reader.position ?? 0) >= offset;
   }
 
   health(): ConsumerHealth {
@@ -573,6 +584,11 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     if (this.#session === null) return 'assigned';
     return this.#session.member.state === 'stable' ? 'stable' : 'joining';
   }
+}
+
+export function asKafkaConsumer(consumer: object): KafkaConsumer {
+  if (consumer instanceof KafkaConsumer) return consumer;
+  throw invalidArgument('this is not a consumer', 'pass the result of client.consumer()');
 }
 
 function offsetPosition(offset: number): StartPosition {

@@ -1,6 +1,6 @@
 import { invalidArgument } from '../consumer/consumer-errors.ts';
 import type { OffsetToCommit } from '../consumer/group-offsets.ts';
-import { KafkaConsumer } from '../consumer/kafka-consumer.ts';
+import { asKafkaConsumer, type KafkaConsumer } from '../consumer/kafka-consumer.ts';
 import type { TopicPartitionOffset } from '../consumer/types.ts';
 import { asClientError, BatchSendError, KafkaClientError } from '../errors.ts';
 import type { TransactionManager } from './transaction-manager.ts';
@@ -136,11 +136,6 @@ export class ProducerTransaction implements Transaction {
     this.#idle?.resolve();
     this.#idle = null;
   };
-}
-
-function asKafkaConsumer(consumer: AnyConsumer): KafkaConsumer {
-  if (consumer instanceof KafkaConsumer) return consumer;
-  throw invalidArgument('this is not a consumer', 'pass the result of client.consumer()');
 }
 
 function afterAbort(error: KafkaClientError): KafkaClientError {

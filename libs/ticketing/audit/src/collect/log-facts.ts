@@ -7,7 +7,7 @@ import {
   simulatedPayments,
   waitingRoom,
 } from '@seatlog/booking';
-import type { Admin, Codec, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
+import { type Admin, batchesUntil, type Codec, type ConsumedRecord, type KafkaClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/local-stack';
 import { attemptOf } from '@seatlog/payments';
 import type { Logged, LogFacts } from '../facts.ts';
@@ -136,35 +136,22 @@ async function readAll<V>(
   offsetRanges: readonly OffsetRange[],
   select: Select<V>,
 ): Promise<readonly Logged<V>[]> {
-  const remaining = new Map(
-    offsetRanges.filter(({ first, end }) => end > first).map(({ partition, end }) => [partition, end] as const),
-  );
-  const records: Logged<V>[] = [];
-  if (remaining.size === 0) return records;
-  const consumer = client.consumer({ autoOffsetReset: 'earliest' });
-  consumer.assign(
-    offsetRanges
-      .filter(({ partition }) => remaining.has(partition))
-      .map(({ partition, first }) => ({ topic, partition, offset: first })),
-  );
+  const ranges = offsetRanges.filter(({ first, end }) => end > first);
+  const ends = ranges.map(({ partition, end }) => ({ topic, partition, offset: end }));
+  await using consumer = client.consumer({ autoOffsetReset: 'earliest' });
+  consumer.assign(ranges.map(({ partition, first }) => ({ topic, partition, offset: first })));
   const stalled = new AbortController();
-  const timer = setTimeout(() => stalled.abort(), READ_TIMEOUT_MS);
-  try {
-    for await (const batch of consumer.batches({ signal: stalled.signal })) {
-      const end = remaining.get(batch.partition) ?? 0;
-      for (const record of batch.records) {
-        const { partition, offset, timestamp } = record;
-        const value = offset < end ? select(record) : undefined;
-        if (value !== undefined) records.push({ partition, offset, timestamp, value });
-      }
-      timer.refresh();
-      if (batch.nextOffset >= end) remaining.delete(batch.partition);
-      if (remaining.size === 0) return records;
+  const giveUp = (): void => stalled.abort(new Error(`Timed out after ${READ_TIMEOUT_MS} ms reading ${topic}`));
+  using timer = setTimeout(giveUp, READ_TIMEOUT_MS);
+  const records: Logged<V>[] = [];
+  for await (const batch of batchesUntil(consumer, ends, { signal: stalled.signal })) {
+    const end = ranges.find(({ partition }) => partition === batch.partition)?.end ?? 0;
+    for (const record of batch.records) {
+      const { partition, offset, timestamp } = record;
+      const value = offset < end ? select(record) : undefined;
+      if (value !== undefined) records.push({ partition, offset, timestamp, value });
     }
-  } finally {
-    clearTimeout(timer);
-    await consumer.close();
+    timer.refresh();
   }
-  const unfinished = [...remaining.keys()].join(', ');
-  throw new Error(`Timed out after ${READ_TIMEOUT_MS} ms reading ${topic}; unfinished partitions: ${unfinished}`);
+  return records;
 }

@@ -21,7 +21,7 @@ it('T15: reads gaps in the order of time, ends at a marker, and does not take an
   );
   expect(names).toEqual(['b0', 'a1', 'b1', 'a2']);
   expect(await Array.fromAsync(read(gap(0, 3, 4)))).toEqual([]);
-  await expect(Array.fromAsync(read(gap(0, 0, 9)), () => stopping.abort())).rejects.toThrow('interrupted');
+  await expect(Array.fromAsync(read(gap(0, 0, 9)), () => stopping.abort())).rejects.toThrow('aborted');
   await expect(
     Array.fromAsync(readGaps(client, reservationEvents, [gap(0, 8, 9), gap(1, 4, 9)], new AbortController().signal)),
   ).rejects.toThrow(topic);

@@ -2,12 +2,17 @@
  * Reads the records of gaps in the order of their timestamps. The order within each partition is not sufficient for a
  * replay: the seats of an order are in several partitions, and a buyer returned one of them only after all were confirmed.
  */
-import type { AnyTopic, ConsumedRecord, ConsumerOptions, KafkaClient } from '@seatlog/kafka-client';
+import {
+  type AnyTopic,
+  batchesUntil,
+  type ConsumedRecord,
+  type ConsumerOptions,
+  type KafkaClient,
+} from '@seatlog/kafka-client';
 import type { Gap } from './gaps.ts';
 
 /** Limits the memory of a replay, however long it is. */
 const BUFFERED_BYTES_PER_PARTITION = 1024 * 1024;
-const END_CHECK_INTERVAL_MS = 100;
 
 /** Leaves out the records that retention has deleted. */
 export async function* readGaps<T extends AnyTopic>(
@@ -55,15 +60,6 @@ async function* readGap<T extends AnyTopic>(
     maxBufferedBytes: BUFFERED_BYTES_PER_PARTITION,
   });
   consumer.assign([{ topic: topic.name, partition, offset: from }]);
-  const complete = new AbortController();
-  // Not in the loop, because it gets no batch for the markers of transactions.
-  using _timer = setInterval(() => {
-    if (consumer.lag().some(({ position }) => (position ?? 0) >= until)) complete.abort();
-  }, END_CHECK_INTERVAL_MS);
-  const ended = AbortSignal.any([signal, complete.signal]);
-  for await (const { records, nextOffset } of consumer.batches({ signal: ended })) {
+  for await (const { records } of batchesUntil(consumer, [{ topic: topic.name, partition, offset: until }], { signal }))
     yield* (records as readonly ConsumedRecord<T>[]).filter(({ offset }) => offset < until);
-    if (nextOffset >= until) return;
-  }
-  if (!complete.signal.aborted) throw new Error(`the replay of ${topic.name}-${partition} was interrupted`);
 }

@@ -1,5 +1,5 @@
 import { type PaymentEntry, simulatedPayments } from '@seatlog/booking';
-import type { KafkaClient } from '@seatlog/kafka-client';
+import { batchesUntil, type KafkaClient } from '@seatlog/kafka-client';
 import { decodeOrSkip, type Logger } from '@seatlog/service';
 import type { DatedEntry, Ledger } from './ledger.ts';
 
@@ -30,21 +30,22 @@ export class TopicLedger implements Ledger {
   }
 
   async *read(from: number): AsyncIterable<DatedEntry> {
+    const topic = simulatedPayments.name;
     for (const { partition, first, end } of await this.#ranges(from)) {
       await using consumer = this.#kafka.consumer({ autoOffsetReset: 'earliest' });
-      consumer.assign([{ topic: simulatedPayments.name, partition, offset: first }]);
+      consumer.assign([{ topic, partition, offset: first }]);
       const stalled = new AbortController();
-      const { signal } = stalled;
-      using timer = setTimeout(() => stalled.abort(), READ_TIMEOUT_MS);
-      for await (const batch of consumer.batches({ signal })) {
+      const giveUp = (): void => stalled.abort(new Error(`Timed out after ${READ_TIMEOUT_MS} ms reading ${topic}`));
+      using timer = setTimeout(giveUp, READ_TIMEOUT_MS);
+      for await (const batch of batchesUntil(consumer, [{ topic, partition, offset: end }], {
+        signal: stalled.signal,
+      })) {
         for (const record of batch.records) {
           const entry = decodeOrSkip(simulatedPayments, record, { logger: this.#logger, onNewer: 'throw' });
           if (entry !== null) yield { entry, at: record.timestamp };
         }
-        if (batch.nextOffset >= end) break;
         timer.refresh();
       }
-      if (signal.aborted) throw new Error(`Timed out after ${READ_TIMEOUT_MS} ms reading ${simulatedPayments.name}`);
     }
   }
 
