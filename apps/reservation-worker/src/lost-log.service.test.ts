@@ -117,7 +117,9 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   const repairing = repair();
   await expect.poll(() => hasReached.mock.calls.length).toBeGreaterThan(1);
   const events = created(waiting).map((event) => ({ event, source: null }));
-  await position.advance([{ ...record, valueBytes }], (each) => each.orders.applyReservationEvents(events, { now: 1 }));
+  await position.advance([{ ...record, valueBytes }] as never, (each) =>
+    each.orders.applyReservationEvents(events, { now: 1 }),
+  );
   await client.admin().commitOffsets('db-writer', [{ topic, partition: 0, offset: 1 }]);
   await expect(repairing).rejects.toThrow(`the rejection of order ${lost.orderId} fails`);
   expect(await positions.readLosses()).toMatchObject([{ repairedAt: null }]);

@@ -9,6 +9,7 @@ import {
 } from '@seatlog/booking';
 import {
   DeadLetterRepository,
+  findUndecodable,
   OrderRepository,
   parkedKeyOf,
   RestoreWatch,
@@ -48,6 +49,7 @@ class FakeRepository {
   decide: (event: ReservationEvent) => Decision = () => ({ type: 'confirm' });
 
   async applyReservationEvents(events: Applied, { rejectNew = false }: { readonly rejectNew?: boolean }) {
+    if (events.length === 0) return { decisions: [], seatUpdates: [] };
     if (rejectNew) {
       this.rejected.push(...events.map(({ source }) => source.offset));
       return { decisions: [], seatUpdates: ['freed'] };
@@ -57,8 +59,12 @@ class FakeRepository {
     return { decisions: events.map(({ event }) => this.decide(event)), seatUpdates: ['sold'] };
   }
 
-  async parkedKeys() {
-    return this.keys;
+  async hasParkedRecords() {
+    return this.keys.size > 0;
+  }
+
+  async isAnyKeyParked(_topic: string, keys: readonly Uint8Array[]) {
+    return keys.some((key) => this.keys.has(parkedKeyOf(key)));
   }
 
   async parkRecord({ record, code }: FailedRecord) {
@@ -117,7 +123,10 @@ describe('reservation events', () => {
         {
           provide: StoredPosition,
           useValue: {
-            advance: (_records: unknown, work: (repositories: object) => unknown) => work({ orders: repository }),
+            advance: async (records: never, work: (repositories: object) => unknown) => {
+              for (const failed of findUndecodable(records)) await repository.parkRecord(failed);
+              return work({ orders: repository });
+            },
             park: (failed: never) => repository.parkRecord(failed),
           },
         },
@@ -173,9 +182,11 @@ describe('reservation events', () => {
     ['after an outage', 'ECONNREFUSED', [1]],
     ['or left to the operator if the database refuses that', '22003', []],
   ])('F68: with a parked key have their orders rejected, %s', async (_, code, rejected) => {
-    vi.spyOn(repository, 'applyReservationEvents').mockRejectedValueOnce(Object.assign(new Error('no'), { code }));
-    await write('poison', 1);
+    await write('poison');
     await startWorker();
+    await committed(1);
+    vi.spyOn(repository, 'applyReservationEvents').mockRejectedValueOnce(Object.assign(new Error('no'), { code }));
+    await write(1);
     await committed(2);
     expect(repository.rejected).toEqual(rejected);
   });
@@ -225,6 +236,30 @@ describe('reservation events', () => {
     expect(deadLetters()).toEqual(['0 DECODE_FAILED', '1 KEY_PARKED', '3 KEY_PARKED']);
     expect(repository.parked.map(({ offset }) => offset)).toEqual([0, 1, 3]);
     expect(repository.applied).toEqual([[2]]);
+  });
+
+  it('T7: share their transactions with the foreign records between them', async () => {
+    const producer = client.producer();
+    const seats = Array.from({ length: 40 }, (_, index) => index + 1);
+    for (const seat of seats) {
+      await producer.send({ topic: reservationEvents.name, key: `key-${seat}`, value: 'hello' });
+      await write(seat);
+    }
+    await startWorker();
+    await committed(80);
+    expect(repository.applied.flat()).toEqual(seats.map((seat) => 2 * seat - 1));
+    expect(repository.applied.length).toBeLessThan(20);
+    expect(deadLetters()).toEqual(seats.map((seat) => `${2 * seat - 2} DECODE_FAILED`));
+  });
+
+  it('F68: are applied before a foreign record with their key, and parked after it', async () => {
+    await write(2, 3, 4, 1, 'poison', 1);
+    await startWorker();
+    await committed(6);
+    expect([repository.applied.flat(), deadLetters()]).toEqual([
+      [0, 1, 2, 3],
+      ['4 DECODE_FAILED', '5 KEY_PARKED'],
+    ]);
   });
 
   it('F68: respect keys that another process has parked', async () => {
@@ -308,6 +343,7 @@ describe('the worker', () => {
         new ReservationMetrics(new Registry(), {} as never),
         { add: () => {} } as never,
         { BATCH_INTERVAL_MS: 50, BATCH_MAX_RECORDS, PARTITION_KEY: 'seat' },
+        {} as never,
         {} as never,
       );
       const [records, begin] = [Array.from({ length }, () => ({ headers: [] })), Date.now()];

@@ -5,25 +5,31 @@ import {
   decodeOrNull,
   type EventSource,
   type ReservationEvent,
+  reservationDeadLetters,
   reservationEvents,
 } from '@seatlog/booking';
 import {
   DeadLetterRepository,
   OrderRepository,
   databaseHandlerOptions,
+  findUndecodable,
+  isDecodable,
   isTransientDatabaseError,
   parkedKeyOf,
   RestoreWatch,
   StoredPosition,
 } from '@seatlog/booking-database';
-import type { ConsumedRecord, TopicPartition } from '@seatlog/kafka-client';
+import type { ConsumedRecord, Producer, TopicPartition } from '@seatlog/kafka-client';
 import {
   type FailedRecord,
+  InjectKafkaProducer,
   KafkaBatch,
   type KafkaContext,
   OnKafkaEvent,
+  publishDeadLetter,
   UnprocessableRecordError,
 } from '@seatlog/kafka-nest';
+import { abortable } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { traceCall, traceContextOf } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
@@ -41,9 +47,9 @@ const LARGE_BATCH = 100;
 
 @Injectable()
 export class ReservationService {
-  /** Loaded before the first records of an assignment, then updated with the keys that this process parks. */
-  #parkedKeys: Set<string> | null = null;
-  /** When the keys were loaded. A restore and its replay change them. */
+  /** False once the database had no parked record. Batches then need no query for their keys. */
+  #mayHaveParkedKeys = true;
+  /** A restore and its replay change the parked keys. */
   #replayId: string | null = null;
 
   constructor(
@@ -58,6 +64,7 @@ export class ReservationService {
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'BATCH_INTERVAL_MS' | 'BATCH_MAX_RECORDS' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
+    @InjectKafkaProducer() private readonly producer: Producer,
   ) {}
 
   /**
@@ -71,19 +78,13 @@ export class ReservationService {
   async apply(records: readonly ReservationRecord[], { signal }: KafkaContext): Promise<void> {
     const startedAt = Date.now();
     const nextAt = performance.now() + this.configuration.BATCH_INTERVAL_MS;
-    if (this.#replayId !== this.watch.replayId) {
-      this.#parkedKeys = null;
-      this.#replayId = this.watch.replayId;
-    }
-    this.#parkedKeys ??= new Set(await this.deadLetters.parkedKeys(reservationEvents.name));
-    if (records.some((record) => this.#isParked(record))) {
-      // An operator may have replayed or discarded the dead letters.
-      this.#parkedKeys = new Set(await this.deadLetters.parkedKeys(reservationEvents.name));
-    }
-    if (records.some((record) => this.#isParked(record))) {
+    const decoded = records.filter(isDecodable);
+    const undecodable = findUndecodable(records);
+    if (await this.#hasParkedKey(decoded, undecodable)) {
       throw new UnprocessableRecordError('KEY_PARKED', 'an earlier record with this key is parked');
     }
-    const events = records.map((record) => ({
+    if (undecodable.length > 0) this.#mayHaveParkedKeys = true;
+    const events = decoded.map((record) => ({
       event: record.value,
       source: { partition: record.partition, offset: record.offset },
       traceContext: traceContextOf(record),
@@ -103,7 +104,9 @@ export class ReservationService {
       () => this.seatLockSync.updateSeats(seatUpdates),
     );
     for (const [index, { event, source }] of events.entries()) this.#report(event, source, decisions[index]);
-    this.speed.add(records, startedAt);
+    // Foreign records say nothing about the speed of orders.
+    if (undecodable.length === 0) this.speed.add(records, startedAt);
+    else await abortable(this.#publishDeadLetters(undecodable), signal);
     // A transaction and a commit of offsets cost as much as many events, so the next events are left to accumulate.
     const pauseMs = nextAt - performance.now();
     const hasBacklog = records.length >= Math.min(LARGE_BATCH, this.configuration.BATCH_MAX_RECORDS);
@@ -113,7 +116,7 @@ export class ReservationService {
   /** Other processes may have parked or replayed keys of the new partitions. */
   @OnKafkaEvent('assigned')
   forgetParkedKeys(): void {
-    this.#parkedKeys = null;
+    this.#mayHaveParkedKeys = true;
   }
 
   /** Runs before the first commit of an assignment, which hides the gap. */
@@ -132,8 +135,7 @@ export class ReservationService {
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
     await this.position.park(failed);
-    const { keyBytes } = failed.record;
-    if (keyBytes !== null) this.#parkedKeys?.add(parkedKeyOf(keyBytes));
+    this.#mayHaveParkedKeys = true;
     await this.#rejectOrder(failed);
     this.metrics.deadLetters.inc({ code: failed.code });
   }
@@ -160,9 +162,24 @@ export class ReservationService {
     }
   }
 
-  #isParked({ keyBytes }: ReservationRecord): boolean {
-    const parkedKeys = this.#parkedKeys;
-    return parkedKeys !== null && parkedKeys.size > 0 && keyBytes !== null && parkedKeys.has(parkedKeyOf(keyBytes));
+  async #publishDeadLetters(failures: readonly FailedRecord[]): Promise<void> {
+    await Promise.all(failures.map((failed) => publishDeadLetter(this.producer, reservationDeadLetters.name, failed)));
+    for (const { code } of failures) this.metrics.deadLetters.inc({ code });
+  }
+
+  /** A key that this batch would park counts too. The batch is then split, until the order of the two records decides. */
+  async #hasParkedKey(records: readonly ReservationRecord[], undecodable: readonly FailedRecord[]): Promise<boolean> {
+    if (this.#mayHaveParkedKeys || this.#replayId !== this.watch.replayId) {
+      const { replayId } = this.watch;
+      this.#mayHaveParkedKeys = await this.deadLetters.hasParkedRecords(reservationEvents.name);
+      this.#replayId = replayId;
+    }
+    if (records.length === 0 || (!this.#mayHaveParkedKeys && undecodable.length === 0)) return false;
+    const keys = keysOf(records);
+    const newKeys = new Set(keysOf(undecodable.map(({ record }) => record)).map(parkedKeyOf));
+    return (
+      keys.some((key) => newKeys.has(parkedKeyOf(key))) || this.deadLetters.isAnyKeyParked(reservationEvents.name, keys)
+    );
   }
 
   #report(event: ReservationEvent, source: EventSource, decision: Decision | undefined): void {
@@ -174,4 +191,8 @@ export class ReservationService {
     const fields = { reservationId, orderId, seatId, type, decision, ...source };
     this.logger[isRoutine ? 'debug' : 'info'](fields, 'event processed');
   }
+}
+
+function keysOf(records: readonly Pick<ReservationRecord, 'keyBytes'>[]): Uint8Array[] {
+  return records.map(({ keyBytes }) => keyBytes).filter((key) => key !== null);
 }

@@ -1,6 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { shopChanges } from '@seatlog/booking';
-import { databaseHandlerOptions, type Store, type StoredPosition, StoredPositions } from '@seatlog/booking-database';
+import {
+  databaseHandlerOptions,
+  isDecodable,
+  type Store,
+  type StoredPosition,
+  StoredPositions,
+} from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
 
@@ -28,7 +34,7 @@ export class ShopChangesService {
 
   @KafkaBatch({ topic: shopChanges, groupId: GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
   apply(records: readonly ChangeRecord[], { signal }: Pick<KafkaContext, 'signal'>): Promise<void> {
-    return replay(records, (work) => this.#position.advance(records, work, signal));
+    return replay(records.filter(isDecodable), (work) => this.#position.advance(records, work, signal));
   }
 
   @OnKafkaEvent('failed')

@@ -118,7 +118,7 @@ it('T19: frees a sold seat whose order is in neither the database nor the log on
   expect(await stateOfSeat()).toBe('FREE');
 
   const record = { topic, partition: 0, offset: 0, keyBytes: null, valueBytes: null, headers: [], timestamp: 0 };
-  await new DeadLetterRepository(database).parkRecord({ record, code: 'INVALID', message: '', attempts: 1 });
+  await new DeadLetterRepository(database).parkRecords([{ record, code: 'INVALID', message: '', attempts: 1 }]);
   const failed = await recover();
   expect([failed.code, failed.stdout]).toEqual([1, expect.not.stringContaining('up to date')]);
 });

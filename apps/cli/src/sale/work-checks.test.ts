@@ -10,7 +10,7 @@ it('T20: doctor warns of a dead letter and fails for a stall, each with its reco
   expect((await doctor()).stdout).toContain('✓ no service reports work that is stuck');
 
   const record = { topic: 'payment-events', partition: 2, offset: 5, keyBytes: null, valueBytes: null };
-  await new DeadLetterRepository(stored.database).parkRecord({ record, code: 'X', message: '', attempts: 1 });
+  await new DeadLetterRepository(stored.database).parkRecords([{ record, code: 'X', message: '', attempts: 1 }]);
   expect(await doctor()).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/! .*payment-events-2 at offset 5 is parked\n.*seatlog dead-letters/),

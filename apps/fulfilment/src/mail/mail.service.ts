@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import {
   databaseHandlerOptions,
+  isDecodable,
   isTransientDatabaseError,
   type NewMail,
   type Store,
@@ -50,7 +51,7 @@ export class MailService {
     onFailure: 'skip',
   })
   requestMails(records: readonly PaymentRecord[], { signal }: Pick<KafkaContext, 'signal'>): Promise<void> {
-    return this.#request(records, (work) => this.#position.advance(records, work, signal));
+    return this.#request(records.filter(isDecodable), (work) => this.#position.advance(records, work, signal));
   }
 
   /** If the payments group parks the record too, it is stored once. */

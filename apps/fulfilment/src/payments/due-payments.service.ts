@@ -1,6 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { paymentEvents } from '@seatlog/booking';
-import { databaseHandlerOptions, type Store, type StoredPosition, StoredPositions } from '@seatlog/booking-database';
+import {
+  databaseHandlerOptions,
+  isDecodable,
+  type Store,
+  type StoredPosition,
+  StoredPositions,
+} from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
 import { SettlementService } from './settlement.service.ts';
@@ -38,10 +44,10 @@ export class DuePaymentsService {
 
   @KafkaBatch({ topic: paymentEvents, groupId: PAYMENTS_GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
   record(records: readonly PaymentRecord[], { signal }: KafkaContext): Promise<void> {
-    return this.#record(records, (work) => this.#position.advance(records, work, signal));
+    return this.#record(records.filter(isDecodable), (work) => this.#position.advance(records, work, signal));
   }
 
-  /** The reconciliation finds the payment of a record that cannot be decoded. */
+  /** The reconciliation finds the payment of a parked record. */
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
     await this.#position.park(failed);

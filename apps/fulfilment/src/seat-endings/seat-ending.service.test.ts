@@ -1,7 +1,7 @@
 import { refundEvents, type RefundRequested } from '@seatlog/booking';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { OrderRepository, StoredPositions } from '@seatlog/booking-database';
+import { findUndecodable, OrderRepository, StoredPositions } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
@@ -34,7 +34,11 @@ function refundOf(number: number): RefundRequested {
 }
 
 async function startFulfilment(cluster: TestCluster, repository: object) {
-  const advance = (_records: unknown, work: (repositories: object) => unknown) => work({ orders: repository });
+  const advance = async (records: never, work: (repositories: object) => unknown) => {
+    const result = await work({ orders: repository });
+    for (const failed of findUndecodable(records)) await park(failed);
+    return result;
+  };
   const park = (failed: unknown) => (repository as { parkRecord(failed: unknown): unknown }).parkRecord(failed);
   const app = await Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],

@@ -1,6 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
-import { databaseHandlerOptions, type Store, type StoredPosition, StoredPositions } from '@seatlog/booking-database';
+import {
+  databaseHandlerOptions,
+  isDecodable,
+  type Store,
+  type StoredPosition,
+  StoredPositions,
+} from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
 import type { Logger } from '@seatlog/service';
@@ -42,12 +48,13 @@ export class SeatEndingService {
    */
   @KafkaBatch({ topic: refundEvents, ...databaseHandlerOptions, onFailure: 'skip' })
   async recordNotices(records: readonly RefundRecord[], { signal }: KafkaContext): Promise<void> {
-    const refunds = records.map(({ value }) => value);
+    const refunds = records.filter(isDecodable).map(({ value }) => value);
     const { recorded, duplicates } = await this.#position.advance(
       records,
       ({ orders }) => orders.recordRefunds(INBOX, refunds),
       signal,
     );
+    this.metrics.parked.inc(records.length - refunds.length);
     this.metrics.notices.inc(recorded.length);
     this.metrics.duplicates.inc(duplicates);
     const newRefundIds = new Set(recorded);
@@ -63,7 +70,7 @@ export class SeatEndingService {
     this.recovery.recover();
   }
 
-  /** Parks a request that cannot be decoded, or that the database rejects (T7). */
+  /** Parks a request that the database rejects (T7). */
   @OnKafkaEvent('failed')
   async park(failed: FailedRecord): Promise<void> {
     await this.#position.park(failed);

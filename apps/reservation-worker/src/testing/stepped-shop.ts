@@ -92,6 +92,7 @@ export function startServices(
     { add: () => {} } as never,
     configuration,
     logger,
+    client.producer(),
   );
   const fulfilment = startFulfilment(repository, client, logger);
   const context = () => ({ signal: AbortSignal.timeout(60_000) }) as never;

@@ -37,7 +37,7 @@ async function brokersCreateTopics(admin: Admin, signal: AbortSignal): Promise<b
   return description?.entries[0]?.value === 'true';
 }
 
-/** Resolves when all in-sync replicas have the record. */
+/** Sends a record as `onFailure: 'dead-letter'` does. Resolves when all in-sync replicas have it. */
 export async function publishDeadLetter(producer: Producer, topic: string, failed: FailedRecord): Promise<void> {
   const { keyBytes, valueBytes, headers } = failed.record;
   const causeHeaders = toCauseHeaders(failed);

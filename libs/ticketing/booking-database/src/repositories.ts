@@ -16,7 +16,7 @@ import {
   postponeOutbox,
   unexplainedBacklog,
 } from './statements/outbox.ts';
-import { parkedKeys, parkRecord } from './statements/parked-records.ts';
+import { hasParkedRecords, isAnyKeyParked, parkedKeys, parkRecords } from './statements/parked-records.ts';
 import {
   findSeats,
   readEvent,
@@ -147,7 +147,9 @@ export class PaymentRepository extends repositoryOf({
 
 /** Records that cannot be processed, and those with the same key behind them. */
 export class DeadLetterRepository extends repositoryOf({
-  parkRecord,
+  parkRecords,
+  hasParkedRecords,
+  isAnyKeyParked,
   parkedKeys,
   readDeadLetters,
   resolveDeadLetters,

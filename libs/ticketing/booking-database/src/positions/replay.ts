@@ -4,26 +4,23 @@
  */
 import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
-import { isolateFailures, placeOf, unprocessedRecords } from '@seatlog/service';
+import { isolateFailures, placeOf } from '@seatlog/service';
 import { DatabaseBatches } from '../database-batches.ts';
 import { isTransientDatabaseError } from '../database-error.ts';
-import type { RecordToPark } from '../statements/parked-records.ts';
 import { PositionMovedError } from './checked-position.ts';
 import type { Gap } from './gaps.ts';
-import type { Move, Repositories } from './position-repository.ts';
+import { findUndecodable, isDecodable, parking, type Store, toFailure } from './parking.ts';
+import type { Move } from './position-repository.ts';
 import { readGaps } from './read-gaps.ts';
 import { recordIdOf } from './record-ids.ts';
 
 const MAX_BATCH = 1000;
 
-/** Runs `work` in the transaction that moves the position. */
-export type Store = <T>(work: (repositories: Repositories) => Promise<T>) => Promise<T>;
-
 export type Applied = Pick<ConsumedRecord, 'partition' | 'offset' | 'timestamp' | 'valueBytes'>;
 
 export interface Replay<T extends AnyTopic> {
   readonly topic: T;
-  /** Applies records again that the database has lost. It must call `store` once. */
+  /** Applies records again that the database has lost. It must call `store` once, even without records. */
   readonly replay: (records: readonly ConsumedRecord<T>[], store: Store) => Promise<void>;
   readonly storeUntil: (moves: readonly Move[]) => Store;
   readonly onApplied: (count: number) => void;
@@ -43,12 +40,11 @@ export async function replayGaps<T extends AnyTopic>(
     if (part[0] !== waiting[0]) throw new Error('an earlier record could be neither applied nor parked');
     const store = storeUntil(movesPast(part));
     try {
-      await replay(part, store);
+      await replay(part.filter(isDecodable), parking(findUndecodable(part), store));
     } catch (error) {
       const [record] = part;
       if (record === undefined || part.length > 1 || isTransient(error)) throw error;
-      const { code = 'Error' } = error as { readonly code?: string };
-      await park(store, { record, code, message: errorMessage(error), attempts: 1 });
+      await parking([toFailure(record, error)], store)(async () => {});
     }
     waiting.splice(0, part.length);
     onApplied(part.length);
@@ -70,12 +66,6 @@ export async function replayGaps<T extends AnyTopic>(
     if (waiting.push(record) === MAX_BATCH) await applyBatch();
   }
   while (waiting.length > 0) await applyBatch();
-}
-
-/** Stores a record that can never be applied as a dead letter (T7), and counts it. */
-export async function park(store: Store, failed: RecordToPark): Promise<void> {
-  await store(({ deadLetters }) => deadLetters.parkRecord(failed));
-  unprocessedRecords.inc({ topic: failed.record.topic, action: 'parked' });
 }
 
 function isTransient(error: unknown): boolean {

@@ -9,7 +9,7 @@ import type { Move } from './position-repository.ts';
 import { PublishedRecords } from './published-records.ts';
 import { recordIdOf } from './record-ids.ts';
 import type { RecoveryState, StoredRecovery } from './recovery-machine.ts';
-import type { Store } from './replay.ts';
+import type { Store } from './parking.ts';
 import { RestoreWatch } from './restore-watch.ts';
 import { StoredPositions } from './stored-positions.ts';
 
@@ -64,7 +64,9 @@ function positionAt(offset: number, options = {}) {
     ): Promise<unknown> {
       check(stored());
       const result = await work({
-        deadLetters: { parkRecord: ({ code }: { code: string }) => applied.push(code) },
+        deadLetters: {
+          parkRecords: (failures: { code: string }[]) => applied.push(...failures.map(({ code }) => code)),
+        },
         positions: repository,
       });
       change(moves.filter(({ partition, offset }) => offset >= rows[partition]!.offset));
@@ -107,7 +109,7 @@ function positionAt(offset: number, options = {}) {
   const settings = { name: 'reservations', topic: { name: 't' }, group: 'g', onDeleted: 'stop', replay, ...options };
   const position = positions.create(client, settings as never);
   onTestFinished(() => positions.onModuleDestroy());
-  const advance = (...records: Records) => position.advance(records, async () => applied.push('new'));
+  const advance = (...records: Records) => position.advance(records as never, async () => applied.push('new'));
   const state = () => `${applied.join(' ')}: ${rows.map((row) => row.offset).join()}`;
   return {
     rows,
@@ -269,11 +271,13 @@ it('T15: replays a long gap once and in order, and reports every two seconds', a
 
 it('T15: passes on an error of the work, and stops waiting for a replay when its partition is revoked', async () => {
   const { position, rows, readLog, logger } = positionAt(3);
-  await expect(position.advance([recordAt(0, 3)], () => Promise.reject(OUTAGE))).rejects.toBe(OUTAGE);
+  await expect(position.advance([recordAt(0, 3)] as never, () => Promise.reject(OUTAGE))).rejects.toBe(OUTAGE);
   rows[0] = { partition: 0, topicId: 'id', offset: 1 };
   readLog.mockRejectedValue(OUTAGE);
   const revoked = new AbortController();
-  const outcome = position.advance([recordAt(0, 3)], async () => 'applied', revoked.signal).catch(() => 'ended');
+  const outcome = position
+    .advance([recordAt(0, 3)] as never, async () => 'applied', revoked.signal)
+    .catch(() => 'ended');
   await pass(2000);
   revoked.abort();
   expect([await outcome, logger.warn.mock.calls]).toEqual(['ended', []]);

@@ -2,9 +2,9 @@
  * The position of a consumer in the database (T15). The consumer moves it in the transaction that applies its records, and
  * commits the offsets to the broker afterwards. This class applies new records, and leaves replays to its `CatchUpLoop`.
  */
-import type { AnyTopic, KafkaClient } from '@seatlog/kafka-client';
+import type { AnyTopic, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { abortable, systemSleep } from '@seatlog/runtime';
-import type { Logger } from '@seatlog/service';
+import { type Logger, placeOf } from '@seatlog/service';
 import { TARGET_BATCH_MS } from '../database-batches.ts';
 import { Patience } from '../patience.ts';
 import { withStatementTimeout } from '../statement-timeout.ts';
@@ -12,9 +12,10 @@ import type { RecordToPark } from '../statements/parked-records.ts';
 import { CatchUpLoop, WAIT_MS } from './catch-up-loop.ts';
 import { CheckedPosition, type MoveCondition, PositionMovedError } from './checked-position.ts';
 import { ConsumerReplay, type ReplayOptions } from './consumer-replay.ts';
+import { findUndecodable, parking } from './parking.ts';
 import type { PositionRepository, Repositories } from './position-repository.ts';
 import { stepOf } from './recovery-machine.ts';
-import { type Applied, movesPast, park } from './replay.ts';
+import { type Applied, movesPast } from './replay.ts';
 import { MAX_EVIDENCE_AGE_MS, type RestoreWatch } from './restore-watch.ts';
 
 /** If the database slows down suddenly, the batch that is too large wastes this time before it is split. */
@@ -29,6 +30,7 @@ export interface StoredPositionOptions<T extends AnyTopic> extends ReplayOptions
 export class StoredPosition<T extends AnyTopic> {
   readonly #name: string;
   readonly #watch: RestoreWatch;
+  readonly #logger: Logger;
   readonly #position: CheckedPosition;
   readonly #loop: CatchUpLoop<T>;
   readonly #patience = new Patience();
@@ -45,6 +47,7 @@ export class StoredPosition<T extends AnyTopic> {
     const context = { identity, positions, watch, client, logger };
     this.#name = options.name;
     this.#watch = watch;
+    this.#logger = logger;
     this.#position = new CheckedPosition(context);
     this.#loop = new CatchUpLoop(context, this.#position, new ConsumerReplay(context, this.#position, options));
     watch.add(identity);
@@ -67,8 +70,26 @@ export class StoredPosition<T extends AnyTopic> {
     this.#loop.stop();
   }
 
-  /** Runs `work`, and moves the position past `records` in the same transaction. Waits until the database is current. */
+  /**
+   * Runs `work`, and moves the position past `records` in the same transaction. Waits until the database is current.
+   * The transaction also parks the records that cannot be decoded, so `work` must leave them out with `isDecodable`.
+   */
   async advance<Result>(
+    records: readonly ConsumedRecord<T>[],
+    work: (repositories: Repositories) => Promise<Result>,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    const failures = findUndecodable(records);
+    const result = await parking(failures, (all) => this.#movePast(records, all, signal))(work);
+    const [first] = failures;
+    if (first !== undefined) {
+      const fields = { records: failures.length, first: placeOf(first.record), cause: first.message };
+      this.#logger.error(fields, 'cannot process records, because they cannot be decoded');
+    }
+    return result;
+  }
+
+  async #movePast<Result>(
     records: readonly Applied[],
     work: (repositories: Repositories) => Promise<Result>,
     signal?: AbortSignal,
@@ -97,7 +118,7 @@ export class StoredPosition<T extends AnyTopic> {
 
   /** Moves the position past a record that can never be applied, and stores it as a dead letter (T7). */
   park(failed: RecordToPark & { readonly record: Applied }): Promise<void> {
-    return park((work) => this.advance([failed.record], work), failed);
+    return parking([failed], (work) => this.#movePast([failed.record], work))(async () => {});
   }
 
   /** See `CatchUpLoop.catchUp`. */

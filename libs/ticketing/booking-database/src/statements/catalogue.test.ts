@@ -3,7 +3,7 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
 import { describe, expect, it } from 'vitest';
 import { created, databaseFixture, EVENT, NOW, orderOf, seat } from '../testing/database-fixture.ts';
-import { parkedKeyOf, parkedKeys, parkRecord } from './parked-records.ts';
+import { parkedKeyOf, parkedKeys, parkRecords } from './parked-records.ts';
 import { readEvents, readLiveReservations, readSeats } from './read-catalogue.ts';
 import { seedEvent } from './seed-event.ts';
 
@@ -76,9 +76,9 @@ describe('catalogue', () => {
     const [keyBytes, valueBytes] = [Buffer.from('gala:A-1-1'), Buffer.from([0, 255, 1])];
     const poison = { topic: 't', partition: 3, offset: 9, keyBytes, valueBytes };
     const cause = { code: 'DECODE_FAILED', message: 'the bytes are not JSON', attempts: 1 };
-    expect(await parkRecord(database, { record: poison, ...cause })).toBe(true);
-    expect(await parkRecord(database, { record: poison, ...cause })).toBe(false);
-    await parkRecord(database, { record: { ...poison, offset: 8, keyBytes: null }, ...cause });
+    await parkRecords(database, [{ record: poison, ...cause }]);
+    await parkRecords(database, [{ record: poison, ...cause }]);
+    await parkRecords(database, [{ record: { ...poison, offset: 8, keyBytes: null }, ...cause }]);
     expect([...(await parkedKeys(database, 't'))]).toEqual([parkedKeyOf(keyBytes)]);
     const rows = await database.selectFrom('parked_records').selectAll().orderBy('record_offset').execute();
     expect(rows).toMatchObject([
