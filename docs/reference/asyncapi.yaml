@@ -1621,7 +1621,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             eventId:
               type: string
@@ -1674,7 +1674,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             eventId:
               type: string
@@ -1707,7 +1707,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             reservationId:
               type: string
@@ -1745,7 +1745,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             reservationId:
               type: string
@@ -1791,7 +1791,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             orderId:
               type: string
@@ -1822,7 +1822,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             orderId:
               type: string
@@ -1975,7 +1975,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             partition:
               type: integer
@@ -2011,7 +2011,7 @@ channels:
             version:
               type: integer
               minimum: 1
-              maximum: 3
+              maximum: 4
               description: Version of the format
             partition:
               type: integer
@@ -2034,6 +2034,48 @@ channels:
             - offset
             - resolvedAt
             - topic
+      DeadLettersResolved:
+        description: An operator has replayed or discarded these records together.
+        bindings:
+          kafka:
+            key:
+              type: string
+              description: The id of the event, the reservation or the order, or the position of a dead letter
+        payload:
+          type: object
+          properties:
+            type:
+              type: string
+              const: DeadLettersResolved
+            version:
+              type: integer
+              minimum: 1
+              maximum: 4
+              description: Version of the format
+            topic:
+              type: string
+            partition:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+            offsets:
+              maxItems: 1000
+              type: array
+              items:
+                type: integer
+                minimum: 0
+                maximum: 9007199254740991
+            resolvedAt:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
+          required:
+            - type
+            - version
+            - topic
+            - partition
+            - offsets
+            - resolvedAt
 operations:
   booking-api_receive_waiting-room:
     action: receive

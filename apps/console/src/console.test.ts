@@ -254,13 +254,17 @@ it('P19: lets only the operator close a payment, with a note, and only while the
   ]);
 });
 
-it.each(['lab/runs', 'parked/a/replay', 'parked/a/discard', 'seat-map/rebuild', 'stage/processes/redis'])(
-  'W25: has no POST /api/%s outside lab mode',
-  async (path) => {
-    const response = await fixture.app.inject({ method: 'POST', url: `/api/${path}` });
-    expect(response.json()).toMatchObject({ code: 'NOT_FOUND', detail: expect.stringContaining('SEATLOG_LAB=1') });
-  },
-);
+it.each([
+  'lab/runs',
+  'parked/a/replay',
+  'parked/a/discard',
+  'foreign-records/discard',
+  'seat-map/rebuild',
+  'stage/processes/redis',
+])('W25: has no POST /api/%s outside lab mode', async (path) => {
+  const response = await fixture.app.inject({ method: 'POST', url: `/api/${path}` });
+  expect(response.json()).toMatchObject({ code: 'NOT_FOUND', detail: expect.stringContaining('SEATLOG_LAB=1') });
+});
 
 it('finds seats that were sold twice', async () => {
   const { services, get } = fixture;

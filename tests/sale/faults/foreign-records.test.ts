@@ -126,7 +126,11 @@ it('T7, T15: foreign records harm no reader while it runs, starts or replays', {
   expect(new Set(keys)).toEqual(new Set(['-', 'foreign', shop.seat(1)]));
   const list = await stack.seatlog('dead-letters', 'list');
   for (const { topic } of databaseConsumers) expect(list).toContain(`(${topic})`);
-  await stack.seatlog('dead-letters', 'discard', ...keys);
+  await stack.seatlog('dead-letters', 'discard', '-');
+  const plan = await stack.seatlog('dead-letters', 'discard-foreign', '--dry-run');
+  for (const { topic } of databaseConsumers) expect(plan).toMatch(new RegExp(`^${topic}: \\d+ foreign records`, 'm'));
+  await expect(stack.seatlog('dead-letters', 'discard-foreign')).rejects.toThrow('add --yes');
+  expect(await stack.seatlog('dead-letters', 'discard-foreign', '--yes')).toMatch(/Discarded \d+ foreign records/);
   expect((await stack.auditWhenIdle(shop.journal)).violations).toEqual([]);
 });
 

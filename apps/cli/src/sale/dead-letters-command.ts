@@ -29,4 +29,15 @@ export function addDeadLettersCommand(program: CommandUnknownOpts, context: Cont
       .option('--topic <topic>', 'only the records of this topic')
       .action((keys, { topic }) => run(action, keys, topic));
   }
+  command
+    .command('discard-foreign')
+    .description('give up all records that do not belong in their topic; orders stay parked')
+    .option('--topic <topic>', 'only the records of this topic')
+    .option('--dry-run', 'only show the plan')
+    .option('--yes', 'do not ask for confirmation')
+    .action(async (options) => {
+      context.failureCode = 2;
+      const { discardForeign } = await import('./run-dead-letters.ts');
+      await abortable(discardForeign(context, options), context.terminal.signal);
+    });
 }

@@ -21,6 +21,8 @@ interface AuditOptions {
 
 /** Short, because a demo may never become idle while someone buys tickets. */
 const IDLE_TIMEOUT_MS = 30_000;
+/** A flood of foreign records must not bury the other violations. */
+const MAX_LINES_PER_RULE = 100;
 
 /** `doing` begins the line that tells the user which shop was chosen. */
 export async function findEndpoints(
@@ -50,10 +52,19 @@ function formatReport({ ok, figures, money, warnings, violations }: AuditReport)
       return `${eventId}: ${format(captured)} captured and ${format(returned)} refunded at the provider, ${format(sold)} sold`;
     }),
     ...warnings.map((warning) => `! ${warning}`),
-    ...violations.map(({ rule, message }) => `✗ ${rule}: ${message} (${rules[rule]})`),
+    ...[...Map.groupBy(violations, ({ rule }) => rule).values()].flatMap(formatViolations),
     ok ? '✓ no violations' : `✗ ${violations.length} violations`,
   ];
   return lines.join('\n');
+}
+
+/** The violations are of one rule. */
+function formatViolations(violations: AuditReport['violations']): string[] {
+  const lines = violations
+    .slice(0, MAX_LINES_PER_RULE)
+    .map(({ rule, message }) => `✗ ${rule}: ${message} (${rules[rule]})`);
+  const omitted = violations.length - lines.length;
+  return omitted === 0 ? lines : [...lines, `  and ${omitted} more, which \`seatlog audit --json\` lists`];
 }
 
 export async function runAudit(context: Context, values: AuditOptions): Promise<number> {

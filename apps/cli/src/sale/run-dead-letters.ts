@@ -1,7 +1,16 @@
-import { type DeadLetter, openDatabase, readDeadLetters, resolveDeadLetters } from '@seatlog/booking-database';
+import { type DeadLetter, DeadLetterRepository, openDatabase } from '@seatlog/booking-database';
 import { CommandError } from '@seatlog/local-stack';
 import { terminalText } from '@seatlog/runtime';
-import { findShop } from './shop-database.ts';
+import type { Context } from '../context.ts';
+import { UsageError } from '../failures.ts';
+import { confirm } from './confirm.ts';
+import { findShop, withDatabase } from './shop-database.ts';
+
+interface DiscardOptions {
+  readonly topic?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+}
 
 export async function runDeadLetters(
   write: (text: string) => void,
@@ -10,18 +19,20 @@ export async function runDeadLetters(
   topic?: string,
 ): Promise<void> {
   await using database = openDatabase({ url: findShop().databaseUrl, applicationName: 'seatlog-dead-letters' });
-  const letters = (await readDeadLetters(database)).filter((letter) => letter.topic === (topic ?? letter.topic));
+  const deadLetters = new DeadLetterRepository(database);
   if (action === 'list') {
-    write(letters.length === 0 ? 'No dead letters\n' : letters.map(describe).join(''));
+    let isEmpty = true;
+    for await (const page of deadLetters.readDeadLetterPages({ topic })) {
+      isEmpty = false;
+      write(page.map(describe).join(''));
+    }
+    if (isEmpty) write('No dead letters\n');
     return;
   }
   for (const name of new Set(keys)) {
-    // The list escapes control characters, so a key that is copied from it has that form.
-    const listed =
-      letters.find((letter) => letter.key === name) ?? letters.find((letter) => terminalText(letter.key) === name);
-    if (listed === undefined) throw new CommandError(`No dead letters with the key ${name}`);
+    const key = await findKey(deadLetters, name, topic);
     const options = { action, topic, now: Date.now() };
-    const { count, decisions, undecodable } = await resolveDeadLetters(database, listed.key, options);
+    const { count, decisions, undecodable } = await deadLetters.resolveDeadLetters(key, options);
     write(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
     const others = count - decisions.length - undecodable.length;
     const outcome = action === 'replay' ? 'published again' : 'discarded';
@@ -30,6 +41,38 @@ export async function runDeadLetters(
       write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
     }
   }
+}
+
+/** The list escapes control characters, so a key that is copied from it has that form. */
+async function findKey(deadLetters: DeadLetterRepository, name: string, topic?: string): Promise<string> {
+  for await (const page of deadLetters.readDeadLetterPages({ topic, key: name })) if (page.length > 0) return name;
+  for await (const page of deadLetters.readDeadLetterPages({ topic })) {
+    const listed = page.find(({ key }) => terminalText(key) === name);
+    if (listed !== undefined) return listed.key;
+  }
+  throw new CommandError(`No dead letters with the key ${name}`);
+}
+
+export function discardForeign(context: Context, options: DiscardOptions): Promise<void> {
+  return withDatabase(findShop(), async (database) => {
+    const deadLetters = new DeadLetterRepository(database);
+    const { topics, kept, lastId } = await deadLetters.planForeignRecords(options.topic);
+    for (const { topic, count, example } of topics)
+      await context.write(`${topic}: ${foreignRecords(count)}, such as "${terminalText(example)}"\n`);
+    if (kept > 0) await context.write(`${kept} other dead ${kept === 1 ? 'letter stays' : 'letters stay'} parked.\n`);
+    if (topics.length === 0) return context.write('No foreign records are parked.\n');
+    if (options.dryRun) return context.write('Dry run: nothing has changed.\n');
+    if (!options.yes) {
+      if (context.terminal.stdin.isTTY !== true) throw new UsageError('nothing was discarded', 'add --yes');
+      await confirm(context, 'The shop will never process the foreign records. Discard them?');
+    }
+    const count = await deadLetters.discardForeignRecords({ topic: options.topic, lastId, now: Date.now() });
+    await context.write(`Discarded ${foreignRecords(count)}.\n`);
+  });
+}
+
+function foreignRecords(count: number): string {
+  return `${count} foreign ${count === 1 ? 'record' : 'records'}`;
 }
 
 function describe({ key, topic, partition, offset, parkedAt, code, message, event }: DeadLetter): string {

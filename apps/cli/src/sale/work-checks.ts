@@ -1,9 +1,9 @@
 /** The part of `seatlog doctor` about work that is stuck (T20, T21). The services report it to the database. */
 import {
   type BookingDatabase,
+  DeadLetterRepository,
   FAILING_REMEDIES,
   PositionRepository,
-  readDeadLetters,
   remedyOf,
   type ServiceStall,
   servicesOf,
@@ -59,8 +59,15 @@ async function findReplay(database: BookingDatabase): Promise<Finding[]> {
 }
 
 async function findDeadLetters(database: BookingDatabase): Promise<Finding[]> {
-  const [first, ...others] = await readDeadLetters(database);
+  const { count, keys } = await new DeadLetterRepository(database).summarizeDeadLetters({ maxKeys: 1, maxPerKey: 1 });
+  const first = keys[0]?.letters[0];
   if (first === undefined) return [];
-  const message = `the record of ${placeOf(first)} ${others.length === 0 ? 'is' : `and ${others.length} more are`} parked`;
-  return [{ status: 'warning', message, hint: 'run `seatlog dead-letters list`, and then `replay` or `discard`' }];
+  const message = `the record of ${placeOf(first)} ${count === 1 ? 'is' : `and ${count - 1} more are`} parked`;
+  return [
+    {
+      status: 'warning',
+      message,
+      hint: 'run `seatlog dead-letters list`, and then `replay`, `discard` or `discard-foreign`',
+    },
+  ];
 }

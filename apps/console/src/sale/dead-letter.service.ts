@@ -3,7 +3,7 @@ import { DeadLetterRepository, type DeadLetter, isTransientDatabaseError } from 
 import { errorMessage } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import type { ParkedKey, ParkedRecord, ResolvedKey } from '@seatlog/contracts';
+import type { ForeignRecordsPlan, ParkedRecord, ResolvedKey, Sale } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
 
 const MAX_RECORDS_PER_KEY = 10;
@@ -17,13 +17,20 @@ export class DeadLetterService {
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
-  async parkedKeys(): Promise<readonly ParkedKey[]> {
-    const byKey = Map.groupBy(await this.deadLetters.readDeadLetters(), ({ key }) => key);
-    return Array.from(byKey, ([key, letters]) => ({
-      key,
-      count: letters.length,
-      records: letters.slice(0, MAX_RECORDS_PER_KEY).map(toParkedRecord),
-    }));
+  async firstKeys(maxKeys: number): Promise<Pick<Sale, 'parked' | 'parkedCount'>> {
+    const { keys, keyCount } = await this.deadLetters.summarizeDeadLetters({ maxKeys, maxPerKey: MAX_RECORDS_PER_KEY });
+    const parked = keys.map(({ key, count, letters }) => ({ key, count, records: letters.map(toParkedRecord) }));
+    return { parked, parkedCount: keyCount };
+  }
+
+  planForeign(): Promise<ForeignRecordsPlan> {
+    return this.deadLetters.planForeignRecords();
+  }
+
+  async discardForeign(lastId: number, reason: string): Promise<{ readonly count: number }> {
+    const count = await this.deadLetters.discardForeignRecords({ lastId, now: Date.now() });
+    this.logger.warn({ count, reason }, 'foreign records discarded');
+    return { count };
   }
 
   /** The reason is written to the log. */

@@ -1,5 +1,5 @@
 import { Body, Controller, Get, HttpCode, Param, Post, UseGuards } from '@nestjs/common';
-import type { ParkedKey, ResolvedKey, Sale } from '@seatlog/contracts';
+import type { ForeignRecordsPlan, ParkedKey, ResolvedKey, Sale } from '@seatlog/contracts';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { z } from 'zod';
 import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
@@ -10,9 +10,11 @@ import { DeadLetterService } from './dead-letter.service.ts';
 import { SaleService } from './sale.service.ts';
 
 const INTERVAL_MS = 1000;
+const MAX_PARKED_KEYS = 10_000;
 const keySchema = z.object({ key: z.string().optional() });
 const replaySchema = keySchema.catch({});
 const discardSchema = keySchema.extend({ reason: z.string().trim().min(1).max(500) });
+const discardForeignSchema = z.object({ lastId: z.int().nonnegative(), reason: discardSchema.shape.reason });
 
 @Controller('api')
 export class SaleController {
@@ -32,8 +34,22 @@ export class SaleController {
   }
 
   @Get('parked')
-  parkedKeys(): Promise<readonly ParkedKey[]> {
-    return this.deadLetters.parkedKeys();
+  async parkedKeys(): Promise<readonly ParkedKey[]> {
+    return (await this.deadLetters.firstKeys(MAX_PARKED_KEYS)).parked;
+  }
+
+  @Get('foreign-records')
+  planForeign(): Promise<ForeignRecordsPlan> {
+    return this.deadLetters.planForeign();
+  }
+
+  @Post('foreign-records/discard')
+  @HttpCode(200)
+  @UseGuards(LabModeGuard, CurrentDatabaseGuard)
+  discardForeign(
+    @Body({ schema: discardForeignSchema }) { lastId, reason }: z.infer<typeof discardForeignSchema>,
+  ): Promise<{ readonly count: number }> {
+    return this.deadLetters.discardForeign(lastId, reason);
   }
 
   @Post('parked/:key/replay')

@@ -95,7 +95,7 @@ export class SaleService {
         outbox: { messages, oldestMs },
         work: await this.#readStuckWork(messages > 0),
         waiting: await this.log.waitingAmount(eventId),
-        parked: await this.deadLetters.parkedKeys(),
+        ...(await this.deadLetters.firstKeys(MAX_PARKED_KEYS)),
         cancellation:
           cancelledAt === undefined ? null : { cancelledAt, ...(await this.orders.readCancellation(eventId)) },
       };
@@ -122,8 +122,8 @@ export class SaleService {
       ...(this.giveWay.isActive() && {
         crowd: { delayMs: Math.round(this.giveWay.delayMs), maxDelayMs: MAX_GIVE_WAY_MS },
       }),
-      parked: stored?.parked.slice(0, MAX_PARKED_KEYS) ?? [],
-      parkedCount: stored?.parked.length ?? 0,
+      parked: stored?.parked ?? [],
+      parkedCount: stored?.parkedCount ?? 0,
       building: this.seatMap.building,
       rebuilt: this.seatMap.rebuilt,
       unavailable: Object.fromEntries(this.#unavailable),

@@ -87,7 +87,7 @@ export {
 } from './statements/read-catalogue.ts';
 export type { OrderState } from './statements/read-order.ts';
 export { committedAt, type ReservationTimes } from './statements/read-order-times.ts';
-export { type DeadLetter, readDeadLetters, resolveDeadLetters } from './statements/dead-letters.ts';
+export type { DeadLetter } from './statements/read-dead-letters.ts';
 export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
 export { recordRefunds } from './statements/record-refunds.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './statements/seed-event.ts';

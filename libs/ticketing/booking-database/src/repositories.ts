@@ -4,7 +4,8 @@ import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './s
 import { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
 import { auditEvents, findRecorded } from './statements/audit-event.ts';
-import { readDeadLetters, resolveDeadLetters } from './statements/dead-letters.ts';
+import { discardForeignRecords, planForeignRecords, resolveDeadLetters } from './statements/dead-letters.ts';
+import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './statements/read-dead-letters.ts';
 import { isDiskFull } from './statements/is-disk-full.ts';
 import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './statements/token-secrets.ts';
 import {
@@ -152,7 +153,11 @@ export class DeadLetterRepository extends repositoryOf({
   isAnyKeyParked,
   parkedKeys,
   readDeadLetters,
+  readDeadLetterPages,
+  summarizeDeadLetters,
   resolveDeadLetters,
+  planForeignRecords,
+  discardForeignRecords,
 }) {}
 
 /** The token secrets that the services use. */

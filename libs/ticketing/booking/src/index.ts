@@ -81,7 +81,14 @@ export {
   type StoredOrder,
   type StoredReservation,
 } from './reservation-state.ts';
-export { type Edition, type EventEdited, type PaymentEdited, type ShopChange, supersedes } from './shop-changes.ts';
+export {
+  type Edition,
+  type EventEdited,
+  type PaymentEdited,
+  MAX_RESOLVED_OFFSETS,
+  type ShopChange,
+  supersedes,
+} from './shop-changes.ts';
 export type { Ending, Outcomes } from './outcomes.ts';
 export type { Decision } from './decision.ts';
 export { ReservationLedger, type EventSource, type LedgerChanges, type StoredState } from './reservation-ledger.ts';

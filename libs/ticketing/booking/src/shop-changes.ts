@@ -8,7 +8,8 @@ import { paymentReferenceSchema } from './reservation-events.ts';
 import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
 /** Each type has the version that has added it, so that an older release refuses only the types that it does not know. */
-export const SHOP_CHANGE_VERSION = 3;
+export const SHOP_CHANGE_VERSION = 4;
+export const MAX_RESOLVED_OFFSETS = 1000;
 
 const instant = z.int().nonnegative();
 const admissionFields = {
@@ -101,6 +102,17 @@ const parkedRecordResolvedSchema = deadLetterResolvedSchema
   .extend({ type: z.literal('ParkedRecordResolved'), version: z.literal(3), topic: z.string() })
   .describe('An operator has replayed or discarded this record of another topic than reservation-events.');
 
+const deadLettersResolvedSchema = z
+  .object({
+    type: z.literal('DeadLettersResolved'),
+    version: z.literal(4),
+    topic: z.string(),
+    partition: count,
+    offsets: z.array(count).max(MAX_RESOLVED_OFFSETS),
+    resolvedAt: instant,
+  })
+  .describe('An operator has replayed or discarded these records together.');
+
 export const shopChangeSchema = z.discriminatedUnion('type', [
   eventEditedSchema,
   eventCancelledSchema,
@@ -110,6 +122,7 @@ export const shopChangeSchema = z.discriminatedUnion('type', [
   paymentEditedSchema,
   deadLetterResolvedSchema,
   parkedRecordResolvedSchema,
+  deadLettersResolvedSchema,
 ]);
 
 export type ShopChange = z.infer<typeof shopChangeSchema>;

@@ -154,7 +154,7 @@ export interface ParkedRecord {
   readonly value: string;
 }
 
-/** `GET /api/parked` returns a list of these. */
+/** `GET /api/parked` returns a list of at most 10,000 of these. */
 export interface ParkedKey {
   /** `-` for records without a key. */
   readonly key: string;
@@ -174,6 +174,16 @@ export interface ResolvedKey {
   readonly decisions: readonly string[];
   /** Discarded records whose order is unknown. */
   readonly undecodable: number;
+}
+
+/** `GET /api/foreign-records`: what `POST /api/foreign-records/discard` with `{ lastId, reason }` would discard. */
+export interface ForeignRecordsPlan {
+  /** `example` is the beginning of the first value, as UTF-8. */
+  readonly topics: readonly { readonly topic: string; readonly count: number; readonly example: string }[];
+  /** The number of other dead letters, which stay parked. */
+  readonly kept: number;
+  /** Records that are parked after the plan have higher ids, and are not discarded with it. */
+  readonly lastId: number;
 }
 
 /** `GET /api/sale/:eventId`, and the subject `sale/<eventId>`. The subject `sale` is the earliest event. */

@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Scrolls } from '../page.tsx';
 import { countOf, formatDuration, formatNumber } from '../../page/formats.ts';
 import { DeadLetters } from './dead-letters.tsx';
+import { ForeignRecords } from './foreign-records.tsx';
 import { repairOf, SOURCE_NAMES, titleOf, unavailableSources } from './sale-texts.ts';
 import styles from './sale.module.css';
 import { Services } from './services.tsx';
@@ -18,6 +19,8 @@ export function Attention({ sale }: { readonly sale: Sale }) {
   const { attention, parked, parkedCount, stuck, crowd } = sale;
   const sources = unavailableSources(sale);
   const hasStuckMoney = (sale.money?.stuck ?? 0) > 0;
+  const mayHaveForeign =
+    parkedCount > parked.length || parked.some(({ records }) => records.some(({ type }) => type === null));
   const selected = parked.find(({ key }) => key === query['key']) ?? parked[0];
   return (
     <div class={styles['attention']}>
@@ -78,6 +81,7 @@ export function Attention({ sale }: { readonly sale: Sale }) {
           ))}
           {parkedCount > parked.length && <li>{countOf(parkedCount - parked.length, 'more key')}</li>}
         </ul>
+        {mayHaveForeign && <ForeignRecords onResolved={setResolution} />}
       </section>
       <div>
         {resolution !== null && (

@@ -4,7 +4,7 @@ import { capabilities } from '../capabilities.ts';
 import { Command, FailureMessage, Scrolls } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { countOf } from '../../page/formats.ts';
-import { Dialog } from '../../theme/dialog.tsx';
+import { DiscardDialog } from './discard-dialog.tsx';
 import { resolutionOf } from './sale-texts.ts';
 import styles from './sale.module.css';
 
@@ -21,8 +21,7 @@ interface DeadLettersProps {
 export function DeadLetters({ parked: { key, count, records }, onResolved }: DeadLettersProps) {
   const { post, failure } = useAction();
   const [isDiscarding, setDiscarding] = useState(false);
-  const [reason, setReason] = useState('');
-  const resolve = async (action: 'replay' | 'discard') => {
+  const resolve = async (action: 'replay' | 'discard', reason?: string) => {
     setDiscarding(false);
     const result = await post<ResolvedKey>(`/api/parked/-/${action}`, { key, reason });
     if (result !== null) onResolved(resolutionOf(key, action, result));
@@ -76,34 +75,17 @@ export function DeadLetters({ parked: { key, count, records }, onResolved }: Dea
       </div>
       <FailureMessage failure={failure} />
       {isDiscarding && (
-        <Dialog title={`Discard ${countOf(count, 'record')}?`} onClose={() => setDiscarding(false)}>
-          <form method="dialog" onSubmit={() => void resolve('discard')}>
-            <p>
-              {firstOrder === undefined
-                ? 'The shop will never process them. They stay in their topic.'
-                : 'Their orders are rejected and not charged, and the seat goes back on sale.'}
-            </p>
-            <label class={styles['reason']}>
-              Reason, for the log
-              <input
-                class="field"
-                data-focus
-                required
-                maxLength={500}
-                value={reason}
-                onInput={({ currentTarget }) => setReason(currentTarget.value)}
-              />
-            </label>
-            <div class="actions">
-              <button type="submit" class="button main">
-                Discard
-              </button>
-              <button type="button" class="button" onClick={() => setDiscarding(false)}>
-                Keep them
-              </button>
-            </div>
-          </form>
-        </Dialog>
+        <DiscardDialog
+          title={`Discard ${countOf(count, 'record')}?`}
+          onDiscard={(reason) => void resolve('discard', reason)}
+          onClose={() => setDiscarding(false)}
+        >
+          <p>
+            {firstOrder === undefined
+              ? 'The shop will never process them. They stay in their topic.'
+              : 'Their orders are rejected and not charged, and the seat goes back on sale.'}
+          </p>
+        </DiscardDialog>
       )}
     </section>
   );

@@ -1,42 +1,20 @@
-/** The parked records of all topics. They stay until they are replayed or discarded. */
+/** Replays and discards parked records. */
 import {
   type Decision,
-  decodeOrNull,
+  MAX_RESOLVED_OFFSETS,
   type PartitionKeyType,
-  paymentEvents,
-  refundEvents,
-  type ReservationEvent,
   reservationEvents,
-  shopChanges,
+  type ShopChange,
 } from '@seatlog/booking';
+import type { ForeignRecordsPlan } from '@seatlog/contracts';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
+import { type DeadLetter, NO_KEY, readDeadLetterPages, readDeadLetters } from './read-dead-letters.ts';
 import { makeChange } from './shop-changes.ts';
 
-/** The topics whose consumers park records. */
-const TOPICS = [reservationEvents, refundEvents, paymentEvents, shopChanges];
-/** Stands for a missing or an empty key. */
-const NO_KEY = '-';
-
-export interface DeadLetter {
-  readonly id: number;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  /** `-` if the record has none. */
-  readonly key: string;
-  readonly code: string;
-  readonly message: string;
-  readonly attempts: number;
-  readonly value: Buffer | null;
-  readonly parkedAt: Date;
-  /** null if the record cannot be decoded. */
-  readonly type: string | null;
-  /** null unless it is a valid record of `reservation-events`. */
-  readonly event: ReservationEvent | null;
-}
+const EXAMPLE_BYTES = 60;
 
 export interface ResolveOptions {
   /**
@@ -57,35 +35,39 @@ export interface ResolvedDeadLetters {
   readonly undecodable: readonly DeadLetter[];
 }
 
-/** Returns the unresolved dead letters in log order. */
-export async function readDeadLetters(database: BookingDatabase): Promise<DeadLetter[]> {
-  const rows = await database
-    .selectFrom('parked_records')
-    .selectAll()
-    .where('replayed_at', 'is', null)
-    .orderBy('topic')
-    .orderBy('partition')
-    .orderBy('record_offset')
-    .execute();
-  return rows.map((row) => ({
-    id: row.id,
-    topic: row.topic,
-    partition: row.partition,
-    offset: row.record_offset,
-    key: row.record_key?.toString() || NO_KEY,
-    code: row.code,
-    message: row.message,
-    attempts: row.attempts,
-    value: row.record_value,
-    parkedAt: row.parked_at,
-    type: typeOf(row.topic, row.record_value),
-    event: row.topic === reservationEvents.name ? decodeOrNull(reservationEvents, row.record_value) : null,
-  }));
+/** Says what `discardForeignRecords` would do, in one topic or in all. */
+export async function planForeignRecords(database: BookingDatabase, onlyTopic?: string): Promise<ForeignRecordsPlan> {
+  const topics = new Map<string, { topic: string; count: number; example: string }>();
+  let kept = 0;
+  let lastId = 0;
+  for await (const page of readDeadLetterPages(database, { topic: onlyTopic })) {
+    const foreign = page.filter(({ isForeign }) => isForeign);
+    kept += page.length - foreign.length;
+    for (const { id, topic, value } of foreign) {
+      const ofTopic = topics.get(topic) ?? {
+        topic,
+        count: 0,
+        example: value?.toString('utf8', 0, EXAMPLE_BYTES) ?? '',
+      };
+      topics.set(topic, { ...ofTopic, count: ofTopic.count + 1 });
+      lastId = Math.max(lastId, id);
+    }
+  }
+  return { topics: [...topics.values()], kept, lastId };
 }
 
-function typeOf(topicName: string, value: Buffer | null): string | null {
-  const topic = TOPICS.find(({ name }) => name === topicName);
-  return (topic && decodeOrNull<{ readonly type: string }>(topic, value)?.type) ?? null;
+/** Discards the foreign records of a plan, and returns their number. It can be interrupted and repeated. */
+export async function discardForeignRecords(
+  database: BookingDatabase,
+  { topic, lastId, now }: Pick<ResolveOptions, 'topic' | 'now'> & Pick<ForeignRecordsPlan, 'lastId'>,
+): Promise<number> {
+  let count = 0;
+  for await (const page of readDeadLetterPages(database, { topic })) {
+    const foreign = page.filter(({ id, isForeign }) => isForeign && id <= lastId);
+    await inTransaction(database, (transaction) => markResolved(transaction, foreign, now));
+    count += foreign.length;
+  }
+  return count;
 }
 
 /**
@@ -98,9 +80,7 @@ export async function resolveDeadLetters(
   options: ResolveOptions,
 ): Promise<ResolvedDeadLetters> {
   const { action, topic, ...applyOptions } = options;
-  const all = (await readDeadLetters(database)).filter(
-    (each) => each.key === key && each.topic === (topic ?? each.topic),
-  );
+  const all = await readDeadLetters(database, { key, topic });
   const invalid = all.find(({ type }) => type === null);
   if (invalid !== undefined && action === 'replay') {
     const place = `${invalid.partition}@${invalid.offset}`;
@@ -117,7 +97,11 @@ export async function resolveDeadLetters(
   // The seat map ignores records that are dead letters, so it needs the sales again. For the workers they are
   // duplicates, which only update the seat lock.
   await inTransaction(database, async (transaction) => {
-    for (const letter of all) await markResolved(transaction, letter, options);
+    const resolved = await markResolved(transaction, all, options.now);
+    if (action === 'replay') {
+      for (const letter of resolved)
+        if (letter.topic !== reservationEvents.name) await publishAgain(transaction, letter);
+    }
     if (sales.length === 0) return;
     await sql`
       INSERT INTO outbox (message_id, topic, record_key, payload)
@@ -127,18 +111,39 @@ export async function resolveDeadLetters(
   return { count: all.length, decisions, undecodable: letters.filter(({ event }) => event === null) };
 }
 
+/** Omits from its result what another operator has resolved meanwhile. */
 async function markResolved(
   transaction: BookingTransaction,
-  { topic, partition, offset, key, value }: DeadLetter,
-  { action, now: resolvedAt }: ResolveOptions,
-): Promise<void> {
-  const fields = { partition, offset, resolvedAt };
-  if (topic === reservationEvents.name) {
-    await makeChange(transaction, { type: 'DeadLetterResolved', version: 2, ...fields });
-    return;
+  letters: readonly DeadLetter[],
+  resolvedAt: number,
+): Promise<DeadLetter[]> {
+  const resolved: DeadLetter[] = [];
+  for (const [topic, ofTopic] of Map.groupBy(letters, (letter) => letter.topic)) {
+    for (const [partition, left] of Map.groupBy(ofTopic, (letter) => letter.partition)) {
+      while (left.length > 0) {
+        const part = left.splice(0, MAX_RESOLVED_OFFSETS);
+        const offsets = part.map(({ offset }) => offset);
+        const change = toResolution({ topic, partition, resolvedAt }, offsets);
+        if (await makeChange(transaction, change)) resolved.push(...part);
+      }
+    }
   }
-  const isNew = await makeChange(transaction, { type: 'ParkedRecordResolved', version: 3, topic, ...fields });
-  if (!isNew || action === 'discard') return;
+  return resolved;
+}
+
+/** A single record gets a type that earlier releases can read too. */
+function toResolution(
+  { topic, ...fields }: { readonly topic: string; readonly partition: number; readonly resolvedAt: number },
+  offsets: number[],
+): Extract<ShopChange, { resolvedAt: number }> {
+  const [offset] = offsets;
+  if (offset === undefined || offsets.length > 1)
+    return { type: 'DeadLettersResolved', version: 4, topic, offsets, ...fields };
+  if (topic === reservationEvents.name) return { type: 'DeadLetterResolved', version: 2, offset, ...fields };
+  return { type: 'ParkedRecordResolved', version: 3, topic, offset, ...fields };
+}
+
+async function publishAgain(transaction: BookingTransaction, { topic, key, value }: DeadLetter): Promise<void> {
   await sql`
     INSERT INTO outbox (message_id, topic, record_key, payload)
     VALUES (gen_random_uuid(), ${topic}, ${key}, ${String(value)}::jsonb)`.execute(transaction);

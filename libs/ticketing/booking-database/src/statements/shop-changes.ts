@@ -91,7 +91,11 @@ export async function announce(transaction: BookingTransaction, ...changes: read
 function keyOf(change: ShopChange): string {
   if ('orderId' in change) return change.orderId;
   if ('eventId' in change) return change.eventId;
-  return 'reservationId' in change ? change.reservationId : `${change.partition}@${change.offset}`;
+  return 'reservationId' in change ? change.reservationId : `${change.partition}@${offsetsOf(change)[0]}`;
+}
+
+function offsetsOf(change: { readonly offset: number } | { readonly offsets: readonly number[] }): readonly number[] {
+  return 'offsets' in change ? change.offsets : [change.offset];
 }
 
 async function apply(transaction: BookingTransaction, change: SimpleChange): Promise<boolean> {
@@ -107,12 +111,12 @@ function statementOf(change: SimpleChange): RawBuilder<unknown> {
       UPDATE events SET cancelled_at = ${at}, sale_ends_at = least(sale_ends_at, ${at}), revision = revision + 1
       WHERE id = ${change.eventId} AND coalesce(cancelled_at > ${at}, true) RETURNING id`;
   }
-  if (change.type === 'DeadLetterResolved' || change.type === 'ParkedRecordResolved') {
+  if ('resolvedAt' in change) {
     const topic = 'topic' in change ? change.topic : reservationEvents.name;
     // A record that was parked after the backup gets its row here, so that the replay does not park it again.
     return sql`
       INSERT INTO parked_records AS stored (topic, partition, record_offset, code, message, attempts, replayed_at)
-      VALUES (${topic}, ${change.partition}, ${change.offset}, 'RESOLVED', '', 1, ${new Date(change.resolvedAt)})
+      SELECT ${topic}, ${change.partition}, unnest(${offsetsOf(change)}::bigint[]), 'RESOLVED', '', 1, ${new Date(change.resolvedAt)}
       ON CONFLICT (topic, partition, record_offset) DO UPDATE SET replayed_at = excluded.replayed_at
       WHERE stored.replayed_at IS NULL RETURNING id`;
   }
