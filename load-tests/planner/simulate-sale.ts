@@ -8,7 +8,7 @@
  */
 import {
   admissionCount,
-  causeOfPause,
+  areOrdersFailing,
   CROWD_WINDOW_MS,
   isCrowd,
   isStrained,
@@ -223,7 +223,7 @@ class SaleSimulation {
   #admit(): number {
     if (this.#now < this.#queueOpenedAt) return 0;
     this.#adjustPace();
-    if (causeOfPause(this.#load()) !== null) return 0;
+    if (areOrdersFailing(this.#load()) || this.#pace.workers.isStalled) return 0;
     const { abandoned, declined } = this.#sale;
     // The turn of a buyer who does not order goes to the next one.
     const ordersPerSecond = Math.min(this.#pace.lasting(null), maxPaymentsPerSecond(this.#sale) * (1 - declined));
@@ -246,6 +246,7 @@ class SaleSimulation {
       ordersPerSecond,
       entriesPerSecond: this.#recentRate('admitted'),
       strength: 1,
+      setPace: null,
       slowPart: utilization > 1 || isStrained(this.#load()) ? 'api' : null,
       // The model has neither the reports of the workers, nor the cautious start before them.
       ...{ workersPerSecond: null, backlog: 0, places: 0, newcomers: 0 },
@@ -263,7 +264,7 @@ class SaleSimulation {
 
   #load(): SaleLoad {
     const { backlogSeconds = 0, accepted = 0, failedOrders = 0 } = this.#timeline.at(-1) ?? {};
-    return { drainMs: backlogSeconds * 1000, isDraining: this.#storedShare > 0, accepted, failed: failedOrders };
+    return { drainMs: backlogSeconds * 1000, accepted, failed: failedOrders };
   }
 
   /** The queue knows nothing about the time before it opened. */

@@ -16,9 +16,9 @@ export class CheckIns {
   }
 
   /** Returns null unless a record is due. It is also due without numbers, because records let time pass and carry the load. */
-  take(queue: Queue, now: number): number[] | null {
+  take(queue: Queue, now: number, needsLoad: boolean): number[] | null {
     const { numbers = new Set<number>(), takenAt = 0 } = this.#batches.get(queue) ?? {};
-    const hasNews = (numbers.size > 0 || queue.isSelling) && now - takenAt >= ROUND_MS;
+    const hasNews = (numbers.size > 0 || needsLoad) && now - takenAt >= ROUND_MS;
     if (!hasNews) return queue.needsPresenceRecord(now) ? [] : null;
     this.#batches.set(queue, { numbers: new Set(), takenAt: now });
     return [...numbers];

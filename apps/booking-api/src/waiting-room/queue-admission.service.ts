@@ -2,7 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { BookingProblem, type QueueRecord, saleProblem } from '@seatlog/booking';
 import {
-  causeOfPause,
+  areOrdersFailing,
+  loadReport,
+  SEATS_PER_BUYER,
   hasSetting,
   isStrained,
   limitOfRound,
@@ -119,12 +121,16 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   async #recordBuyers(queue: Queue, eventId: string): Promise<void> {
     await this.waitingRoom.placeEarlierVisitors(queue, eventId);
     const at = Date.now();
-    const numbers = this.checkIns.take(queue, at);
+    // A quiet queue must also learn that the workers have stopped, and that they are back.
+    const needsLoad = queue.isSelling || queue.pace.workers.isStalled || isStrained(this.load.sale);
+    const numbers = this.checkIns.take(queue, at, needsLoad);
     if (numbers === null) return;
-    const isPaceSet = (queue.control.pace ?? this.configuration.WAITING_ROOM_PACE) > 0;
-    const load = queue.isSelling
-      ? this.load.report(this.#busyQueues(queue), isPaceSet, this.seats.perBuyer(queue))
-      : undefined;
+    const share = {
+      setPace: queue.control.pace ?? (this.configuration.WAITING_ROOM_PACE || null),
+      busyQueues: this.#busyQueues(queue),
+      seatsPerBuyer: this.seats.perBuyer(queue) ?? SEATS_PER_BUYER,
+    };
+    const load = needsLoad ? loadReport(this.load.read(), share) : undefined;
     await this.log.append({ type: 'Present', eventId, queueId: queue.id, at, numbers, load });
     this.logger.debug({ load }, 'reported the load');
   }
@@ -160,7 +166,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     const facts = {
       now,
       seats,
-      pausedBy: causeOfPause(this.load.sale),
+      areOrdersFailing: areOrdersFailing(this.load.sale),
       pace: this.configuration.WAITING_ROOM_PACE || null,
       paymentsPerSecond: this.provider.authorizationsPerSecond / this.#busyQueues(queue),
       paymentDelayMs: this.provider.delayMs,

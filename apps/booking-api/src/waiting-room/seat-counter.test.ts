@@ -12,7 +12,7 @@ it('Q5: knows whose basket has expired, also if a count has failed in between', 
   ];
   const seatLock = { readSeats: () => readings.shift()?.() ?? [{ state: 'FREE' }], isLoaded: () => true };
   const counter = new SeatCounter(seatLock as unknown as SeatLock, createLogger({ service: 'test', level: 'silent' }));
-  const entry = { event: { eventId: 'gala' }, seats: [{ seatId: 'gala:A-1-1' }], parkedSeats: new Set() };
+  const entry = { event: { eventId: 'gala' }, prices: new Map([['gala:A-1-1', 50]]), parkedSeats: new Set() };
   const queue = { pace: { strength: 1 } } as Queue;
   const count = () => counter.count(queue, entry as unknown as CatalogueEntry);
 

@@ -53,7 +53,7 @@ export class SeatCounter {
     this.#counts.set(queue, { result, ...latest, expiresAt: Infinity });
     void result.then((counts) => {
       const plentyMs = Math.min(PLENTY.maxMs, (PLENTY.msPerFreeSeat * (counts?.free ?? 0)) / queue.pace.strength);
-      const expiresAt = now + Math.max(ROUND_MS, entry.seats.length / COUNTED_SEATS_PER_MS, plentyMs);
+      const expiresAt = now + Math.max(ROUND_MS, entry.prices.size / COUNTED_SEATS_PER_MS, plentyMs);
       this.#counts.set(queue, { result, expiresAt, known: counts ?? latest?.known });
     });
     return latest?.result ?? result;
@@ -65,9 +65,9 @@ export class SeatCounter {
   }
 
   /** Returns null after Redis has lost its data, because all seats then appear to be free. */
-  async #read({ event, seats, parkedSeats }: CatalogueEntry, before?: Counted): Promise<Counted | null> {
+  async #read({ event, prices, parkedSeats }: CatalogueEntry, before?: Counted): Promise<Counted | null> {
     const at = Date.now();
-    const seatIds = seats.map(({ seatId }) => seatId).filter((seatId) => !parkedSeats.has(seatId));
+    const seatIds = [...prices.keys()].filter((seatId) => !parkedSeats.has(seatId));
     const states = await this.seatLock.readSeats(seatIds);
     if (!(await this.seatLock.isLoaded(event.eventId, seatIds))) return null;
     const free = states.filter(({ state }) => state === 'FREE').length;

@@ -26,6 +26,8 @@ const apiLoadSchema = z.object({
   /** Deprecated. Nothing reads these two, but release 0.8.0 needs them during a rolling upgrade. */
   utilization: z.number(),
   machineUtilization: z.number(),
+  /** The pace from the console or the configuration. Missing for the automatic pace. */
+  setPace: z.number().positive().optional(),
   /** Whether requests wait for the process, or its orders are slow. */
   isSlow: z.boolean(),
   /** Whether orders wait for a rate limit that was not configured. */

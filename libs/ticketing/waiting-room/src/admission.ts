@@ -1,5 +1,6 @@
 /** When a queue opens and closes, and how many buyers it admits. */
-import { type LimitedPace, lowest } from './pace.ts';
+import { type LimitedPace, lowest } from './limited-pace.ts';
+import { NOTICEABLE_MS } from './load-report.ts';
 import type { PaceLimit, QueueRecordOf } from '@seatlog/booking';
 import { type Queue, ROUND_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
@@ -10,7 +11,6 @@ export const CROWD_WINDOW_MS = 10_000;
 export const LOBBY_MS = 30 * 60_000;
 const STRAINED_CROWD_SHARE = 0.2;
 const LARGE_QUEUE = 300;
-const MAX_DRAIN_MS = 2000;
 const MAX_FAILURES_PER_ORDER = 0.25;
 /** The expected pace is an average over about so many rounds, so that a stall does not change everyone's wait. */
 const OUTLOOK_ROUNDS = 10;
@@ -30,21 +30,17 @@ const SOLD_OUT_MS = 15 * 60_000;
 export interface SaleLoad {
   /** Estimated time until the workers have processed their backlog; null if unknown. */
   readonly drainMs: number | null;
-  /** Whether the workers make progress with that backlog. */
-  readonly isDraining?: boolean;
   /** Recent orders that were accepted, and that failed because of overload, Redis, payments or the brokers. */
   readonly accepted: number;
   readonly failed: number;
 }
 
-export function isStrained({ drainMs, accepted, failed }: SaleLoad): boolean {
-  return (drainMs ?? 0) > MAX_DRAIN_MS || failed > accepted * MAX_FAILURES_PER_ORDER;
+export function areOrdersFailing({ accepted, failed }: SaleLoad): boolean {
+  return failed > accepted * MAX_FAILURES_PER_ORDER;
 }
 
-/** Workers that are behind but make progress only lower the pace, because a pause would leave them idle afterwards. */
-export function causeOfPause(load: SaleLoad): PaceLimit | null {
-  if (isStrained({ ...load, drainMs: 0 })) return 'api';
-  return isStrained(load) && !load.isDraining ? 'workers' : null;
+export function isStrained(load: SaleLoad): boolean {
+  return (load.drainMs ?? 0) > NOTICEABLE_MS || areOrdersFailing(load);
 }
 
 /** A crowd is more visitors than the shop lets in without a queue. `visitors` are the different sessions of one window. */
@@ -81,7 +77,7 @@ export interface RoundFacts {
   readonly now: number;
   /** null if they cannot be counted. */
   readonly seats: SeatCounts | null;
-  readonly pausedBy: PaceLimit | null;
+  readonly areOrdersFailing: boolean;
   /** The configured pace. The operator's pace for this queue replaces it. */
   readonly pace: number | null;
   /** The configured limit of buyers per second. The operator's limit for this queue replaces it. */
@@ -135,7 +131,7 @@ interface Decision {
 }
 
 function classify(queue: Queue, facts: RoundFacts): Decision {
-  const { now, seats, maxShoppers, pausedBy } = facts;
+  const { now, seats, maxShoppers } = facts;
   const nobody = (phase: Round['phase'], limit: PaceLimit): Decision => ({
     phase,
     count: 0,
@@ -143,7 +139,9 @@ function classify(queue: Queue, facts: RoundFacts): Decision {
   });
   if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0) return nobody('sold-out', 'seats');
   if (queue.control.isPaused) return nobody('paused', 'operator');
-  if (seats === null || pausedBy !== null) return nobody('paused', pausedBy ?? 'seats');
+  if (facts.areOrdersFailing) return nobody('paused', 'api');
+  if (queue.pace.workers.isStalled) return nobody('paused', 'workers');
+  if (seats === null) return nobody('paused', 'seats');
   const supply = supplyOf(queue.shoppers, seats, now);
   const { shoppers, vacancies } = supply;
   if (vacancies <= 0) return { ...nobody('last-seats', 'seats'), supply };

@@ -30,6 +30,7 @@ export class ApiLoads {
         ...reports.map(({ coreSpeed, coreShare }) => coreSpeed * Math.min(1, reports.length * coreShare)),
       ),
       slowPart: isProviderSlow ? 'provider' : reports.some(({ isSlow }) => isSlow) ? 'api' : null,
+      setPace: reports.find((report) => report.setPace !== undefined)?.setPace ?? null,
       workersPerSecond: reports.find((report) => report.workersPerSecond !== undefined)?.workersPerSecond ?? null,
       confirmedPerSecond: reports.find((report) => report.confirmedPerSecond !== null)?.confirmedPerSecond ?? null,
       backlog: Math.max(...reports.map(({ backlog = 0 }) => backlog)),

@@ -1,6 +1,6 @@
 export {
   admissionCount,
-  causeOfPause,
+  areOrdersFailing,
   CROWD_WINDOW_MS,
   isCrowd,
   isStrained,
@@ -12,6 +12,7 @@ export {
   type SaleLoad,
 } from './admission.ts';
 export { SEATS_PER_BUYER, type SeatCounts } from './supply.ts';
+export { loadReport, type Readings } from './load-report.ts';
 export { Pace, UNKNOWN_STRENGTH } from './pace.ts';
 export { speedOfWorkers, WorkerSpeed } from './worker-speed.ts';
 export { SHOPPING_MS } from './shoppers.ts';

@@ -15,7 +15,7 @@ const changesAt = (at: number, before: number, after: number) => (second: number
 const longestWait = (sale: VirtualSale) =>
   Math.max(...(['entry', 'basket', 'ticket'] as const).map((step) => sale.wait(step, 1)));
 
-describe.each([2, 12, 60])('the pace, with a shopping time of %i s', (shoppingS) => {
+describe.each([2, 12, 60])('the pace, with a shopping time of %i s', { tags: 'long' }, (shoppingS) => {
   it.each([
     [10, 1500],
     [22, 3000],
@@ -99,6 +99,7 @@ describe.each([2, 12, 60])('the pace, with a shopping time of %i s', (shoppingS)
 
 it.each([2, 12])(
   'L18: a fast shop with a pace of 1,500 reaches 1,000 orders per second, with %i s of shopping',
+  { tags: 'long' },
   (shoppingS) => {
     const sale = sell({ shoppingS, fans: 45_000, api: () => 2000, apis: 3, pace: 1500 });
     expect(sale.rate()).toBeGreaterThan(1000);
@@ -107,7 +108,7 @@ it.each([2, 12])(
   },
 );
 
-it('L18: wakes the pages of a fast shop in time while its automatic pace rises', () => {
+it('L18: wakes the pages of a fast shop in time while its automatic pace rises', { tags: 'long' }, () => {
   const sale = sell({ fans: 30_000, api: () => 2000, apis: 3 });
   expect(sale.rate(sale.secondOf(0.7))).toBeGreaterThan(400);
   expect(sale.wait('asleep', 0.99)).toBeLessThan(5);
@@ -130,22 +131,33 @@ it('L18: gives places first in a rush of arrivals', () => {
   expect(sale.wait('place', 1)).toBeLessThan(2);
 });
 
-it('L18: makes room for new visitors whom a busy API keeps waiting', () => {
+it('L18: makes room for new visitors whom a busy API keeps waiting', { tags: 'long' }, () => {
   const sale = sell({ api: changesAt(40, 100, 85), rush: 2, pace: 95, fans: 20_000, maxSeconds: 200 });
   expect(sale.wait('place', 1)).toBeLessThan(PLACE_REFUSAL_S);
 });
 
-it.each([null, 130, 200])('L18: does not leave admitted buyers waiting for a busy API, with the pace %s', (pace) => {
-  expect(sell({ api: () => 110, pace }).wait('turn', 1)).toBeLessThan(PLACE_REFUSAL_S);
-});
+it.each([null, 130, 200])(
+  'L18: does not leave admitted buyers waiting for a busy API, with the pace %s',
+  { tags: 'long' },
+  (pace) => {
+    expect(sell({ api: () => 110, pace }).wait('turn', 1)).toBeLessThan(PLACE_REFUSAL_S);
+  },
+);
 
 it('L18: does not take a burst of places for the capacity of an overloaded API', () => {
   const pace = new Pace();
-  const load = { strength: 1, ordersPerSecond: 90, entriesPerSecond: 90, shoppingMs: 12_000, newcomers: 0 };
+  const load = {
+    strength: 1,
+    setPace: 150,
+    ordersPerSecond: 90,
+    entriesPerSecond: 90,
+    shoppingMs: 12_000,
+    newcomers: 0,
+  };
   const workers = { workersPerSecond: 1000, confirmedPerSecond: null, backlog: 0 };
   for (let second = 0; second < 10; second += 1)
     pace.adjust({ ...load, ...workers, now: 1000 * second, slowPart: 'api', places: second < 8 ? 0 : 1200 });
-  expect(pace.lasting(400)).toBeLessThan(100);
+  expect(pace.lasting(150)).toBeLessThan(100);
 });
 
 it('L18: remembers the pace with the admitted and the confirmed rate', () => {
@@ -166,7 +178,7 @@ it('Q5: offers the last single seat only when no shopper is filling a basket', (
   queue.apply({ type: 'Admitted', ...fields, round: 1, upTo: 1, numbers: [1], phase: 'admitting', seatsLeft: 2 });
   const seats = { free: 1, unsold: 2, holders: new Set(['ann']), at: 1000 };
   const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
-  const facts = { now: 1000, seats, pausedBy: null, pace: 80, ...limits };
+  const facts = { now: 1000, seats, areOrdersFailing: false, pace: 80, ...limits };
   expect(nextRound(queue, facts)).toMatchObject({ phase: 'last-seats', numbers: [] });
   queue.apply({ type: 'Ordered', ...fields, at: 1500, sessionId: 'ann', orderId: 'order' });
   // Only a count from after the order shows whether it has left that seat.
@@ -180,7 +192,9 @@ it('Q5: admits one buyer for the last pair if the baskets so far were a little s
   for (const sessionId of ['ann', 'bob']) queue.apply({ type: 'Joined', ...fields, sessionId });
   const seats = { free: 2, unsold: 2, perBuyer: 1.97, at: 1000 };
   const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
-  expect(nextRound(queue, { now: 1000, seats, pausedBy: null, pace: 80, ...limits })).toMatchObject({ numbers: [1] });
+  expect(nextRound(queue, { now: 1000, seats, areOrdersFailing: false, pace: 80, ...limits })).toMatchObject({
+    numbers: [1],
+  });
 });
 
 it('Q5: does not wait for one whole hold after another if a tenth of the baskets are abandoned', () => {
@@ -250,14 +264,10 @@ describe('the reports of the APIs', () => {
   });
 
   it('L18: keep the pace low after an overload, until the operator sets a new one', () => {
-    const queue = queueAfter([{ isSlow: true }], [{}]);
-    const limitAfter = (second: number) => {
-      queue.apply({ type: 'Present', ...fields, at: 1000 * second, numbers, load: { api: '0', ...calm } });
-      return queue.pace.current(800, 0).limit;
-    };
-    expect(limitAfter(20)).toBe('api');
-    queue.apply({ type: 'Controlled', ...fields, control: { pace: 800 } });
-    expect([21, 22, 23, 24].map(limitAfter)).toEqual(['api', 'api', 'api', 'setting']);
+    const { queue } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
+    expect(queue.pace.lasting(60)).toBeLessThan(0.75 * 60);
+    queue.apply({ type: 'Controlled', ...fields, control: { pace: 60 } });
+    expect(queue.pace.lasting(60)).toBe(60);
   });
 
   it('Q10: let buyers poll as often as the APIs can afford', () => {

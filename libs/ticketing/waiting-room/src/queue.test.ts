@@ -106,7 +106,7 @@ describe('a queue', () => {
 
 describe('admission', () => {
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts: RoundFacts = { now: 1000, seats, pausedBy: null, maxShoppers: 2, threshold: 10, ...unlimited };
+  const facts: RoundFacts = { now: 1000, seats, areOrdersFailing: false, maxShoppers: 2, threshold: 10, ...unlimited };
 
   it('Q1: needs a smaller crowd if the sale is strained', () => {
     expect([499, 500].map((visitors) => isCrowd(visitors, 500, false))).toEqual([false, true]);
@@ -130,7 +130,7 @@ describe('admission', () => {
 
   it.each([
     [{}, 'admitting', 2],
-    [{ pausedBy: 'api' as const }, 'paused', 1],
+    [{ areOrdersFailing: true }, 'paused', 1],
     [{ seats: null }, 'paused', 1],
     [{ seats: { ...seats, free: 0 } }, 'last-seats', 1],
     [{ seats: { ...seats, free: 0, unsold: 0 } }, 'sold-out', 1],
@@ -198,7 +198,7 @@ function simulate(
     const present = numbers.filter((number) => (number + second) % 20 === 0 && options.present(number, second));
     queue.apply({ type: 'Present', ...fields, at: now, numbers: present, load });
     const seats = { free: 100_000, unsold: 100_000, at: now };
-    const facts = { now, seats, pausedBy: null, maxShoppers: 5000, threshold: 0, ...unlimited };
+    const facts = { now, seats, areOrdersFailing: false, maxShoppers: 5000, threshold: 0, ...unlimited };
     const round = nextRound(queue, { ...facts, ...options.facts(second) });
     if (round?.type !== 'Admitted') continue;
     queue.apply({ ...round, ...fields, at: now });
@@ -233,7 +233,7 @@ describe('a queue that buyers leave without notice', () => {
   });
 
   it('L17: calls the numbers of clients that never check in, at the usual pace', () => {
-    const paused = (second: number) => ({ pausedBy: second < 50 ? ('api' as const) : null });
+    const paused = (second: number) => ({ areOrdersFailing: second < 50 });
     const { queue, turns } = simulate(1000, { seconds: 52, present: () => false, facts: paused });
     expect([turns, queue.admitted]).toEqual([[], 75 + 50]);
   });
@@ -252,7 +252,7 @@ describe('a queue that buyers leave without notice', () => {
       const round = nextRound(queue, {
         now: 1000,
         seats,
-        pausedBy: null,
+        areOrdersFailing: false,
         maxShoppers: 9,
         threshold: 9,
         ...unlimited,
@@ -303,7 +303,7 @@ describe('the operator’s limit', () => {
   const paced = { type: 'Controlled', ...fields, control: { pace: 2 } } as const;
   const limited = (maxPace: number | null) => ({ type: 'Controlled', ...fields, control: { maxPace } }) as const;
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts = { ...unlimited, now: 1000, seats, pausedBy: null, maxShoppers: 10, threshold: 10, maxPace: 1 };
+  const facts = { ...unlimited, now: 1000, seats, areOrdersFailing: false, maxShoppers: 10, threshold: 10, maxPace: 1 };
 
   it('Q12: replaces the configured one until it is removed', () => {
     expect(nextRound(replay(...three, limited(2)), facts)).toMatchObject({ numbers: [1, 2] });

@@ -1,6 +1,7 @@
 /** A seeded sale of pairs of seats in virtual time, with the real queue, pace and polls. */
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { maxHoldMs, nextRound } from '../admission.ts';
+import { loadReport } from '../load-report.ts';
 import { pollSchedule } from '../position.ts';
 import type { ApiLoad, PaceLimit } from '@seatlog/booking';
 import { Queue } from '../queue.ts';
@@ -17,11 +18,14 @@ const DEFAULTS = {
   fixedMs: 40,
   seatMs: (_second: number): number => 0.1,
   doWorkersReport: true,
+  isDatabaseDown: (_second: number): boolean => false,
   pace: null as number | null,
   /** The mean. Fans need from half to one and a half times as long, and take a basket after a quarter of their time. */
   shoppingS: 12,
   fans: 12_000,
-  /** The fans arrive at this multiple of `api`. */
+  /** So many of them are in the lobby when the sale starts. */
+  early: 0,
+  /** The others arrive at this multiple of `api`. */
   rush: 5,
   pairs: 1e6,
   /** Every so many fans abandon their basket. */
@@ -35,6 +39,11 @@ const FAST_CORE = 330;
 const STALL_EVERY_S = 40;
 
 export type SaleOptions = Partial<typeof DEFAULTS>;
+
+interface Fan {
+  readonly sessionId: string;
+  readonly number: number;
+}
 
 export class VirtualSale {
   readonly queue: Queue;
@@ -70,11 +79,12 @@ export class VirtualSale {
 
   constructor(options: SaleOptions) {
     this.#options = { ...DEFAULTS, ...options };
-    const { seed, api, fans, rush } = this.#options;
+    const { seed, api, fans, early, rush } = this.#options;
     this.#random = new SeededRandom(seed);
     this.#strength = Math.min(1, api(0) / FAST_CORE);
-    this.queue = new Queue({ type: 'Opened', ...this.#fields, draw: null });
-    for (let fan = 0; fan < fans; fan += 1) this.#after(fan / (rush * api(0)), () => this.#arrive());
+    this.queue = new Queue({ type: 'Opened', ...this.#fields, draw: early > 0 ? { maxPerAddress: 0 } : null });
+    if (early > 0) this.#draw();
+    for (let fan = 0; fan < fans - early; fan += 1) this.#after(fan / (rush * api(0)), () => this.#arrive());
   }
 
   run(): this {
@@ -87,6 +97,7 @@ export class VirtualSale {
         for (const action of this.#due.get(now) ?? []) action();
         this.#due.delete(now);
         this.#api.tick(now, speed);
+        if (this.#options.isDatabaseDown(second)) continue;
         for (const worker of this.#workers) worker.tick(now, fixedMs * this.#between(0.5, 1.5) ** 2, seatMs(second));
       }
       this.#round();
@@ -127,42 +138,55 @@ export class VirtualSale {
     });
   }
 
+  /** Each page of the lobby learns of the draw at its next poll, and then asks for its number. */
+  #draw(): void {
+    const { early, seed, pace } = this.#options;
+    const sessions = Array.from({ length: early }, (_, fan) => `early ${fan}`);
+    for (const sessionId of sessions)
+      this.queue.apply({ type: 'Joined', ...this.#fields, sessionId, earlyFrom: 'home' });
+    const { maxMs } = pollSchedule(this.queue, pace);
+    this.queue.apply({ type: 'Drawn', ...this.#fields, seed: `${seed}` });
+    for (const sessionId of sessions) {
+      const fan = { sessionId, number: this.queue.placeOf(sessionId, 0)?.number ?? 0 };
+      this.#after(this.#between(0, maxMs / 1000), () => this.#request('turn', () => this.#wake(fan)));
+    }
+  }
+
   #arrive(): void {
     this.#request('place', () => {
       const number = this.queue.places + 1;
       // The first visitors are in the shop before the queue opens.
-      const isAway = number <= Math.min(100, 200 * this.#strength) ? false : undefined;
+      const isAway = this.#options.early === 0 && number <= Math.min(100, 200 * this.#strength) ? false : undefined;
       this.queue.apply({ type: 'Joined', ...this.#fields, sessionId: `${number}`, isAway });
-      this.#sleep(number);
+      this.#sleep({ sessionId: `${number}`, number });
     });
   }
 
-  #sleep(number: number): void {
+  #sleep(fan: Fan): void {
     const { minMs, maxMs, msPerPlace } = pollSchedule(this.queue, this.#options.pace);
-    const ms = Math.min(maxMs, Math.max(minMs, this.queue.ahead(number) * msPerPlace));
-    this.#after((ms / 1000) * this.#between(0.8, 1), () => this.#request('poll', () => this.#wake(number)));
+    const ms = Math.min(maxMs, Math.max(minMs, this.queue.ahead(fan.number) * msPerPlace));
+    this.#after((ms / 1000) * this.#between(0.8, 1), () => this.#request('poll', () => this.#wake(fan)));
   }
 
-  #wake(number: number): void {
-    const admittedAt = this.#admittedAt.get(number);
+  #wake(fan: Fan): void {
+    const admittedAt = this.#admittedAt.get(fan.number);
     if (admittedAt === undefined) {
-      this.#checkIns.push(number);
-      return this.#sleep(number);
+      this.#checkIns.push(fan.number);
+      return this.#sleep(fan);
     }
     this.waits.asleep.push((this.#fields.at - admittedAt) / 1000);
-    this.#request('turn', () => this.#enter(number));
+    this.#request('turn', () => this.#enter(fan));
   }
 
-  #enter(number: number): void {
-    this.queue.apply({ type: 'Entered', ...this.#fields, sessionId: `${number}` });
+  #enter(fan: Fan): void {
+    this.queue.apply({ type: 'Entered', ...this.#fields, sessionId: fan.sessionId });
     const takesS = this.#options.shoppingS * this.#between(0.5, 1.5);
-    const choose = (): void => this.#request('basket', () => this.#hold(number, 0.75 * takesS));
+    const choose = (): void => this.#request('basket', () => this.#hold(fan, 0.75 * takesS));
     this.#request('entry', () => this.#after(0.25 * takesS, choose));
   }
 
-  #hold(number: number, untilPayS: number): void {
+  #hold({ number, sessionId }: Fan, untilPayS: number): void {
     const { pairs, leaving } = this.#options;
-    const sessionId = `${number}`;
     if (this.#sold + this.#holders.size >= pairs) return void (this.withoutSeats += 1);
     this.#holders.add(sessionId);
     const holdS = Math.min(240, maxHoldMs(this.queue.waiting, this.queue.lastRound?.outlook?.likelyTurns) / 1000);
@@ -184,42 +208,42 @@ export class VirtualSale {
       this.#holders.delete(sessionId);
       this.#sold += 1;
       for (let seat = 0; seat < 2; seat += 1)
-        this.#workers[this.#random.uint32() % this.#workers.length]?.unread.push(store);
+        this.#workers[this.#random.uint32() % this.#workers.length]?.unread.push({ since: this.#fields.at, store });
     });
   }
 
-  #load(): Omit<ApiLoad, 'api'> {
+  #load(api: number): ApiLoad {
+    const { apis, doWorkersReport, pace, perBuyer } = this.#options;
     const now = this.#fields.at;
-    const backlog = this.#sold - this.confirmedAt.length;
-    const confirmed = this.rate(now / 1000 - 5, now / 1000);
-    const isBehind = backlog > 1.5 * confirmed && (this.waits.ticket.at(-1) ?? 0) > 1.5;
-    const seatsPerSecond = speedOfWorkers(this.#workers.flatMap(({ report }) => report ?? []));
-    return {
-      ...{ coreShare: 1, coreSpeed: this.#strength, utilization: 1, machineUtilization: 0, isProviderSlow: false },
-      isSlow:
-        this.#api.delayMs(now, 'order', 'basket') > (this.#options.pace === null ? 300 : 600) ||
-        this.#api.delayMs(now, 'turn') > 2000,
-      confirmedPerSecond: isBehind ? confirmed : null,
-      workersPerSecond: seatsPerSecond && this.#options.doWorkersReport ? seatsPerSecond / 2 : undefined,
-      backlog,
-      newcomers: Math.round(this.#api.newcomers / this.#options.apis),
+    const reports = doWorkersReport ? this.#workers.flatMap(({ report }) => report ?? []) : [];
+    const backlog = 2 * (this.#sold - this.confirmedAt.length);
+    const confirmedPerSecond = 2 * this.rate(now / 1000 - 5, now / 1000);
+    const oldestMs = Math.max(...this.#workers.map((worker) => worker.delayMs(now)));
+    const drainMs = backlog === 0 ? 0 : Math.min(oldestMs, (1000 * backlog) / confirmedPerSecond);
+    const readings = {
+      api: `${api}`,
+      coreShare: 1,
+      coreSpeed: this.#strength,
+      lineMs: this.#api.delayMs(now, 'order', 'basket'),
+      orderMs: this.#api.delayMs(now, 'order'),
+      turnMs: this.#api.delayMs(now, 'turn'),
+      newcomers: Math.round(this.#api.newcomers / apis),
+      provider: { perSecond: Infinity, delayMs: 0 },
+      workers: { reportedPerSecond: speedOfWorkers(reports), confirmedPerSecond, backlog, drainMs },
     };
+    return loadReport(readings, { setPace: pace, busyQueues: 1, seatsPerBuyer: perBuyer });
   }
 
   #round(): void {
     const { apis, pairs, perBuyer, pace } = this.#options;
-    const [now, load, holders] = [this.#fields.at, this.#load(), this.#holders];
+    const now = this.#fields.at;
+    const holders = this.#holders;
     for (let api = 0; api < apis; api += 1)
-      this.queue.apply({
-        type: 'Present',
-        ...this.#fields,
-        numbers: this.#checkIns.splice(0),
-        load: { ...load, api: `${api}` },
-      });
+      this.queue.apply({ type: 'Present', ...this.#fields, numbers: this.#checkIns.splice(0), load: this.#load(api) });
     const unsold = 2 * (pairs - this.#sold);
     const seats = { free: unsold - 2 * holders.size, unsold, holders, expired: this.#expired, perBuyer, at: now };
     const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 15_000, threshold: 0 };
-    const round = nextRound(this.queue, { now, seats, pausedBy: null, pace, ...limits });
+    const round = nextRound(this.queue, { now, seats, areOrdersFailing: false, pace, ...limits });
     if (round?.type === 'Admitted') {
       this.queue.apply({ ...round, ...this.#fields });
       for (const number of round.numbers ?? []) this.#admittedAt.set(number, now);

@@ -35,7 +35,9 @@ export class VirtualApi {
     let budget = (purchasesPerSecond * TICK_MS) / 1000;
     for (const lane of Object.values(this.#lanes)) {
       const unfinished = lane.findIndex((request) => {
-        [budget, request.work] = [Math.max(0, budget - request.work), request.work - budget];
+        const done = Math.min(budget, request.work);
+        budget -= done;
+        request.work -= done;
         return request.work > 0;
       });
       for (const { since, respond } of lane.splice(0, unfinished < 0 ? lane.length : unfinished)) respond(now - since);
@@ -43,23 +45,32 @@ export class VirtualApi {
   }
 }
 
+interface Seat {
+  readonly since: number;
+  readonly store: () => void;
+}
+
 export class VirtualWorker {
-  /** Each is called when its seat is stored. */
-  readonly unread: (() => void)[] = [];
+  readonly unread: Seat[] = [];
   readonly #speed = new WorkerSpeed(MAX_BATCH_SEATS);
-  #batch: { readonly seats: (() => void)[]; readonly ms: number; readonly endsAt: number } | null = null;
+  #batch: { readonly seats: Seat[]; readonly ms: number; readonly endsAt: number } | null = null;
 
   get report(): WorkerReport | null {
     return this.#speed.report();
+  }
+
+  /** How long the oldest seat has been waiting. */
+  delayMs(now: number): number {
+    return now - ((this.#batch?.seats ?? this.unread)[0]?.since ?? now);
   }
 
   tick(now: number, fixedMs: number, seatMs: number): void {
     const done = this.#batch;
     if (done !== null && now < done.endsAt) return;
     if (done !== null) this.#speed.add({ seats: done.seats.length, ms: done.ms }, now);
-    for (const store of done?.seats ?? []) store();
+    for (const { store } of done?.seats ?? []) store();
     const seats = this.unread.splice(0, Math.min(MAX_BATCH_SEATS, Math.ceil(1000 / seatMs)));
     const ms = fixedMs + seats.length * seatMs;
-    this.#batch = seats.length === 0 ? null : { seats, ms, endsAt: (done?.endsAt ?? now) + ms };
+    this.#batch = seats.length === 0 ? null : { seats, ms, endsAt: Math.max(now - TICK_MS, done?.endsAt ?? now) + ms };
   }
 }
