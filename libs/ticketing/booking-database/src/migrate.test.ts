@@ -110,24 +110,6 @@ describe("a fork's migrations", () => {
     expect((await query(services.databaseUrl, 'TABLE one')).rows).toEqual([{ id: 1, wish: 2, next: 2, gift: 2 }]);
   });
 
-  it('run as in a restore, wherever they have BEGIN and COMMIT, and are refused if that is impossible', async () => {
-    await using services = await testServices();
-    const start = (texts: readonly string[]) =>
-      migrate(services.databaseUrl, {
-        migrations: read(Object.fromEntries(texts.map((text, index) => [`own/000${index}-note.sql`, text]))),
-      });
-    const texts = [
-      "/* It's new. */ BEGIN; CREATE TABLE notes (note text); COMMIT;\n-- To undo this, drop it.",
-      "start transaction; INSERT INTO notes VALUES ('; COMMIT;'); end; INSERT INTO notes VALUES (E'\\'; BEGIN;')",
-      'BEGIN; DO $do$ BEGIN NULL; BEGIN INSERT INTO notes VALUES ($$; END;$$); END; END; $do$; COMMIT WORK',
-      'BEGIN; CREATE FUNCTION one() RETURNS integer BEGIN ATOMIC SELECT 1; END; COMMIT; SELECT * INTO copied FROM notes',
-    ];
-    await start(texts);
-    await expect(start([...texts, 'DELETE FROM copied; COMMIT; ROLLBACK'])).rejects.toThrow('remove its ROLLBACK');
-    const { rows } = await query(services.databaseUrl, 'TABLE copied');
-    expect(rows).toEqual([{ note: '; COMMIT;' }, { note: "'; BEGIN;" }, { note: '; END;' }]);
-  });
-
   it.each([
     ['  create table if not exists\n Points(id int)', ['table points']],
     ['CREATE UNLOGGED TABLE "public"."Gift Cards" (); CREATE TABLE größen ()', ['table Gift Cards', 'table größen']],

@@ -9,6 +9,7 @@ import {
   OWN_FOLDER,
   readMigrations,
 } from './migration-files.ts';
+import { sqlAtStart } from './migration-sql.ts';
 import { orderColumns } from './statements/ledger-rows.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
@@ -148,28 +149,16 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
   );
 }
 
-/**
- * A start and a restore both run a migration in this way, so a start refuses a file that would block a restore. EXECUTE
- * refuses commands such as ROLLBACK, which would end the transaction of the restore.
- */
-export function sqlToExecute(sql: string): string {
-  // EXECUTE also refuses SELECT INTO, but only as the last statement.
-  return `DO ${pg.escapeLiteral(`BEGIN EXECUTE ${pg.escapeLiteral(`${sql}\n; SELECT`)}; END`)};`;
-}
-
 async function applyOne(client: pg.Client, { version, name, sql, checksum }: Migration): Promise<void> {
   try {
     await client.query('BEGIN');
-    await client.query(sqlToExecute(sql));
+    await client.query(sqlAtStart(sql));
     const values = [version, name, checksum];
     await client.query('INSERT INTO schema_migrations (version, name, checksum) VALUES ($1, $2, $3)', values);
     await client.query('COMMIT');
   } catch (cause) {
     await client.query('ROLLBACK').catch(() => {});
-    const reason = errorMessage(cause).replace(
-      'EXECUTE of transaction commands is not implemented',
-      'a file runs as one transaction, so remove its ROLLBACK and SAVEPOINT commands',
-    );
+    const reason = errorMessage(cause);
     throw new MigrationError('MIGRATION_FAILED', `The migration ${fileOf({ version, name })} failed: ${reason}`, cause);
   }
 }

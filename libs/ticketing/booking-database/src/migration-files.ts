@@ -69,23 +69,7 @@ function readMigration(folder: string, file: string): Migration {
     version: Number(number) + (own === undefined ? 0 : OWN_VERSIONS),
     name,
     // Some editors begin a file with a byte order mark, which PostgreSQL refuses.
-    sql: withoutTransaction(text.trim()),
+    sql: text.trim(),
     checksum: createHash('sha256').update(text).digest('hex'),
   };
-}
-
-/** A comment, which is the first group, or anything in quotes. */
-const NOT_CODE =
-  /(--.*|\/\*[^]*?\*\/)|\b[Ee]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(?<![\w$])(\$[\p{L}\d_]*\$)[^]*?\2/gu;
-
-/** Removes each BEGIN and COMMIT, because they would end the transaction in which the file runs. */
-function withoutTransaction(sql: string): string {
-  const code = sql.replace(NOT_CODE, (text, comment) => (comment === undefined ? '?' : ' ').repeat(text.length));
-  // END means COMMIT, except after the body of a function that is not in quotes.
-  const end = /\bBEGIN\s+ATOMIC\b/i.test(code) ? '' : '|END';
-  const command = new RegExp(String.raw`(?<=^|;)\s*(BEGIN|START\s+TRANSACTION|COMMIT${end})\b[\w\s,]*(;|$)`, 'gi');
-  return [...code.matchAll(command)].reduceRight(
-    (rest, { index, 0: text }) => rest.slice(0, index) + rest.slice(index + text.length),
-    sql,
-  );
 }

@@ -1,8 +1,9 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
-import { MIGRATION_LOCK, type MigrationPlan, sqlToExecute } from './migrate.ts';
+import { MIGRATION_LOCK, type MigrationPlan } from './migrate.ts';
 import { isOwnMigration, type Migration } from './migration-files.ts';
+import { sqlInRestore } from './migration-sql.ts';
 import { requiredConsumers } from './positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
 import { selectObjects } from './shop-objects.ts';
@@ -97,7 +98,7 @@ function sqlToMigrate({ to, objects }: AccessTransfer, { version, name, checksum
   const unqualified = sql.replace(new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi'), '');
   return `
     ${isOwnMigration({ version }) ? sqlToSearchFirst(to) : ''}
-    ${sqlToExecute(to === 'public' ? sql : unqualified)}
+    ${sqlInRestore(to === 'public' ? sql : unqualified)}
     INSERT INTO schema_migrations (version, name, checksum) VALUES (${version}, ${escapeLiteral(name)}, '${checksum}');
   `;
 }

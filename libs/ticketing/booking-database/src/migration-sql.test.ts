@@ -1,0 +1,102 @@
+import { query } from '@seatlog/local-stack';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { testServices } from '@seatlog/test-services';
+import pg from 'pg';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { migrate } from './migrate.ts';
+import { sqlInRestore } from './migration-sql.ts';
+
+const SCHEMA = "CREATE TABLE notes (note text); CREATE TYPE size AS ENUM ('small')";
+const READ_NOTES = 'SELECT note FROM notes ORDER BY note COLLATE "C"';
+const add = (value: string | number): string => `INSERT INTO notes VALUES (${value});`;
+
+const services = fixtureOfSuite(testServices);
+beforeEach(async () => void (await query(services.databaseUrl, 'DROP SCHEMA public CASCADE; CREATE SCHEMA public')));
+
+const readNotes = async () => (await query(services.databaseUrl, READ_NOTES)).rows.map(({ note }) => note);
+
+async function atStart(files: readonly string[], url = services.databaseUrl): Promise<unknown[]> {
+  const migrations = [SCHEMA, ...files].map((sql, version) => ({ version, name: 'note', sql, checksum: sql }));
+  await migrate(url, { migrations });
+  return readNotes();
+}
+
+/** Also verifies that the restore can still be rolled back as a whole. */
+async function inRestore(files: readonly string[]): Promise<unknown[]> {
+  const client = new pg.Client(services.databaseUrl);
+  await client.connect();
+  onTestFinished(() => client.end());
+  await client.query(`BEGIN; ${SCHEMA}; ${files.map(sqlInRestore).join('')}`);
+  const { rows } = await client.query<{ note: string }>(READ_NOTES);
+  await client.query('ROLLBACK');
+  await expect(readNotes()).rejects.toMatchObject({ code: '42P01' });
+  return rows.map(({ note }) => note);
+}
+
+describe.for<[string, string[], string[]]>([
+  ['comments around its transaction', [`/* It's new. */ BEGIN; ${add(1)} COMMIT\n-- To undo this, drop it.`], ['1']],
+  ['a nested comment', [`/* a /* b */ it's; ROLLBACK; */ BEGIN; ${add("'1'")} COMMIT`], ['1']],
+  ['no statement', ['-- Nothing.', ''], []],
+  [
+    'commands in strings',
+    [`start transaction; ${add("'; COMMIT;'")} end; ${add("E'\\'; BEGIN;'")}`],
+    ["'; BEGIN;", '; COMMIT;'],
+  ],
+  ['a DO block', [`BEGIN; DO $do$ BEGIN NULL; BEGIN ${add('$$; END;$$')} END; END; $do$; COMMIT WORK`], ['; END;']],
+  [
+    'a function without quotes',
+    [
+      `BEGIN; CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END; END; ${add('one()')}`,
+    ],
+    ['1'],
+  ],
+  [
+    'a rule with two actions',
+    [`CREATE TABLE t (); CREATE RULE r AS ON INSERT TO t DO (${add(1)} ${add(2)}); INSERT INTO t SELECT`],
+    ['1', '2'],
+  ],
+  ['SELECT INTO', ['SELECT 1 AS one INTO copied', 'INSERT INTO notes TABLE copied'], ['1']],
+  ['savepoints', [`${add(1)} SAVEPOINT a; ${add(2)} ROLLBACK TO a; ${add(3)} RELEASE a`], ['1', '3']],
+  ['a ROLLBACK', [`BEGIN; ${add(1)} COMMIT; BEGIN; ${add(2)} ROLLBACK; ${add(3)}`, `${add(4)} ABORT`], ['1', '3']],
+  ['a new enum value that it uses', [`ALTER TYPE size ADD VALUE 'large'; COMMIT; ${add("'large'::size")}`], ['large']],
+  ['an isolation level', [`BEGIN; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; ${add(1)} COMMIT`], ['1']],
+  ['a local setting', [`SET LOCAL bytea_output = escape; ${add("'a'::bytea")}`, add("'a'::bytea")], ['\\x61', 'a']],
+  [
+    'a local role',
+    ['GRANT ALL ON SCHEMA public TO PUBLIC; SET LOCAL ROLE pg_write_all_data', add('current_user = session_user')],
+    ['true'],
+  ],
+  ['a time limit', ["SET LOCAL statement_timeout = '1h'", add("current_setting('statement_timeout')")], ['0']],
+])('a migration with %s', ([, files, notes]) => {
+  it('runs at a start', async () => expect(await atStart(files)).toEqual(notes));
+  it('means the same in a restore', async () => expect(await inRestore(files)).toEqual(notes));
+});
+
+it.for(['nonsense', 'SELECT (', "SELECT 'a", '/* a', `COMMIT ${add(2)}`])(
+  'changes nothing if a file ends with %s',
+  async (end) => {
+    await expect(atStart([`${add(1)} COMMIT; ${end}`])).rejects.toMatchObject({ code: 'MIGRATION_FAILED' });
+    expect(await readNotes()).toEqual([]);
+  },
+);
+
+describe('statement_timeout', () => {
+  const limited = (seconds: number) => `SET LOCAL statement_timeout = 100; SELECT pg_sleep(${seconds}); ${add(1)}`;
+
+  it('of a file ends a slow statement at a start', async () => {
+    await expect(atStart([limited(600)])).rejects.toMatchObject({ cause: { code: '57014' } });
+  });
+
+  it('of a file does not block a restore', async () => {
+    expect(await inRestore([limited(0.3)])).toEqual(['1']);
+  });
+
+  it.for([
+    ['can be lifted by a file', 'SET LOCAL statement_timeout = 0; SELECT pg_sleep(6);'],
+    ['applies to each statement', 'SELECT pg_sleep(0.1);'.repeat(60)],
+  ])('of the session %s', { tags: 'long' }, async ([, sql]) => {
+    const url = new URL(services.databaseUrl);
+    url.searchParams.set('options', '-c statement_timeout=5000');
+    expect(await atStart([`${sql} ${add(1)}`], url.href)).toEqual(['1']);
+  });
+});

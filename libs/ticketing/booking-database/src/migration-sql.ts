@@ -1,0 +1,118 @@
+/**
+ * Turns the text of a migration into SQL that runs within a transaction of the caller. A start has one transaction for
+ * each file. A restore has one for everything, so no file may end it, or leave settings behind.
+ */
+import pg from 'pg';
+
+interface Statement {
+  /** `start-only` is a command that the transaction of a restore neither allows nor needs. */
+  readonly type: 'plain' | 'savepoint' | 'start-only';
+  readonly sql: string;
+}
+
+/** The start of a block comment, a line comment, or anything in quotes. */
+const NOT_CODE = /\/\*|--.*|\b[Ee]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(?<![\p{L}\d_$])(\$[\p{L}\d_]*\$)[^]*?\1/gu;
+
+const NOTE_SETTINGS = `
+  DO $$ BEGIN
+    PERFORM set_config('seatlog.role', current_setting('role'), true);
+    PERFORM set_config('seatlog.settings', json_object_agg(name, setting)::text, true)
+    FROM pg_settings WHERE context IN ('user', 'superuser');
+  END $$`;
+const RESET_SETTINGS = `
+  DO $$ BEGIN
+    PERFORM set_config('role', current_setting('seatlog.role'), true);
+    PERFORM set_config(name, value, true)
+    FROM pg_settings JOIN json_each_text(current_setting('seatlog.settings')::json) ON key = name AND value <> setting;
+  END $$`;
+
+/** The statements stay at the top level, because only there does each of them get its own `statement_timeout`. */
+export function sqlAtStart(text: string): string {
+  return toScript(translate(text).map(({ sql }) => sql));
+}
+
+/**
+ * EXECUTE hides a statement from psql, and its rows from the output. The file's `statement_timeout` does not apply: a
+ * restore has locked all tables anyway, and must not fail because it is slower than the start was.
+ */
+export function sqlInRestore(text: string): string {
+  const statements = translate(text).flatMap(({ type, sql }) => {
+    if (type === 'start-only') return [];
+    if (type === 'savepoint') return [sql];
+    // EXECUTE refuses SELECT INTO as its last statement, so the SET must stay within it.
+    const executed = pg.escapeLiteral(toScript([sql, 'SET LOCAL statement_timeout = 0']));
+    return [`DO ${pg.escapeLiteral(`BEGIN EXECUTE ${executed}; END`)}`];
+  });
+  return toScript([NOTE_SETTINGS, ...statements, RESET_SETTINGS]);
+}
+
+/** Each semicolon is on a new line, because a statement can end with a comment. */
+function toScript(statements: readonly string[]): string {
+  return statements.map((sql) => `${sql}\n;`).join('');
+}
+
+/** Removes BEGIN and COMMIT, and lets a ROLLBACK undo only the statements since the previous COMMIT or ROLLBACK. */
+function translate(text: string): Statement[] {
+  const parts = split(text).filter(({ code }) => !/^$|^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(code));
+  const statements: Statement[] = [];
+  let transactionStart = 0;
+  let hasNewEnumValue = false;
+  for (const [index, { sql, code }] of parts.entries()) {
+    if (/^(COMMIT|END)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(code)) {
+      // A new value of an enum is usable only after a commit, unless the transaction has created the type, as a restore has.
+      if (hasNewEnumValue && index < parts.length - 1) statements.push({ type: 'start-only', sql: 'COMMIT AND CHAIN' });
+      hasNewEnumValue = false;
+      transactionStart = statements.length;
+    } else if (/^(ROLLBACK|ABORT)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(code)) {
+      statements.splice(transactionStart, 0, { type: 'savepoint', sql: 'SAVEPOINT seatlog_undone' });
+      statements.push({ type: 'savepoint', sql: 'ROLLBACK TO seatlog_undone; RELEASE seatlog_undone' });
+      transactionStart = statements.length;
+    } else if (/^SET TRANSACTION\b/.test(code)) {
+      // PostgreSQL accepts it only before the first query.
+      if (index === 0) transactionStart = statements.push({ type: 'start-only', sql });
+    } else {
+      hasNewEnumValue ||= /^ALTER TYPE .* ADD VALUE\b/.test(code);
+      statements.push({ type: /^(SAVEPOINT|RELEASE|ROLLBACK)\b/.test(code) ? 'savepoint' : 'plain', sql });
+    }
+  }
+  return statements;
+}
+
+/** Returns the statements. `code` is in upper case with single spaces, and has no comments or quoted text. */
+function split(text: string): { readonly sql: string; readonly code: string }[] {
+  const masked = mask(text);
+  const statements = [];
+  let start = 0;
+  for (const { index } of masked.matchAll(/;|$/g)) {
+    const code = masked.slice(start, index).replace(/\s+/g, ' ').trim().toUpperCase();
+    // The actions of a rule, and the body of a function that is not in quotes, have semicolons of their own.
+    const isInRule = code.split('(').length > code.split(')').length;
+    const isInBody = /\bBEGIN ATOMIC\b/.test(code) && !/(;|\bATOMIC) ?END$/.test(code);
+    if ((isInRule || isInBody) && index < masked.length) continue;
+    statements.push({ sql: text.slice(start, index), code });
+    start = index + 1;
+  }
+  return statements;
+}
+
+/** Replaces comments with spaces, and quoted text with question marks, so that all positions stay the same. */
+function mask(text: string): string {
+  const notCode = new RegExp(NOT_CODE);
+  let masked = '';
+  for (let found = notCode.exec(text); found !== null; found = notCode.exec(text)) {
+    if (found[0] === '/*') notCode.lastIndex = endOfComment(text, found.index);
+    const filler = /^[/-]/.test(found[0]) ? ' ' : '?';
+    masked += text.slice(masked.length, found.index) + filler.repeat(notCode.lastIndex - found.index);
+  }
+  return masked + text.slice(masked.length);
+}
+
+/** Block comments nest in PostgreSQL. */
+function endOfComment(text: string, start: number): number {
+  let depth = 0;
+  for (const { 0: bracket, index } of text.slice(start).matchAll(/\/\*|\*\//g)) {
+    depth += bracket === '/*' ? 1 : -1;
+    if (depth === 0) return start + index + bracket.length;
+  }
+  throw new Error('a comment that begins with /* has no end');
+}
