@@ -192,7 +192,7 @@ it('T12: keeps no past sale in memory, and reads it again for a late record', as
 it('refuses totals of a newer version, until their key is deleted', async () => {
   const send = (value: string | null) =>
     client.producer().send({ topic: eventStatistics.name, partition: 0, key: 'gala', value });
-  await send('{"version":3,"eventId":"gala"}');
+  await send('{"version":3,"eventId":"gala","minute":0,"currency":"EUR"}');
   await expect(minutes()).rejects.toThrow(/event-statistics-0 at offset 0: .*format version 3/);
   await send(null);
   expect(await minutes()).toEqual([]);

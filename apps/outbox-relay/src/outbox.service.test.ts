@@ -23,7 +23,13 @@ const TOPIC = 'refund-events';
 /** Larger than the producer accepts. */
 const TOO_LARGE = { text: 'x'.repeat(2 * 1024 * 1024) };
 /** The shortest value that counts as a record of the topic. */
-const PAYLOAD = JSON.stringify({ type: 'RefundRequested', version: 99 });
+const PAYLOAD = JSON.stringify({
+  type: 'RefundRequested',
+  version: 99,
+  orderId: crypto.randomUUID(),
+  eventId: 'gala',
+  occurredAt: 0,
+});
 
 const watch = { check: async () => ({ stored: { replayId: null }, evidence: {} }) };
 

@@ -309,7 +309,11 @@ it('refuses to serve a queue with a record of a newer release, instead of skippi
   await using client = createClient({ brokers });
   await client
     .producer()
-    .send({ topic: waitingRoom.name, key: EVENT, value: JSON.stringify({ version: 99, eventId: EVENT }) });
+    .send({
+      topic: waitingRoom.name,
+      key: EVENT,
+      value: JSON.stringify({ version: 99, type: 'Future', eventId: EVENT, queueId: 1, at: 1 }),
+    });
   await expect
     .poll(async () => (await get(api.app, `/waiting-room/${EVENT}`)).body['code'])
     .toBe('WAITING_ROOM_UNAVAILABLE');

@@ -1,5 +1,5 @@
 import { bytes, defineTopic, nullable, string } from '@seatlog/kafka-client/topics';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { versionedJson } from './format-version.ts';
 import { ORDER_VERSION } from './limits.ts';
 import { STATISTICS_VERSION, statisticsRecordSchema } from './minute-totals.ts';
@@ -13,15 +13,23 @@ import { queueRecordSchema } from './queue-record.ts';
 /** The schema and the version of each topic's records, from which the AsyncAPI document is generated. */
 export const recordFormats = new Map<string, { schema: z.ZodType; field: string; latest: number }>();
 
-/** The field that the records of a topic must have in all future versions. In the other topics, it is `type`. */
-const LASTING_FIELDS: Readonly<Record<string, string>> = {
-  'event-statistics': 'eventId',
-  'seat-states': 'status',
-  'simulated-payments': 'attemptId',
-  'waiting-room': 'eventId',
+const OF_ORDER = z.object({ type: z.string(), orderId: z.uuid(), eventId: z.string(), occurredAt: z.int() });
+
+/** The fields that the records of a topic keep in all future versions. Without one of them, a record is foreign. */
+const LASTING_FIELDS = {
+  'event-statistics': z.object({ eventId: z.string(), minute: z.int(), currency: z.string() }),
+  'payment-events': OF_ORDER,
+  'refund-events': OF_ORDER,
+  'reservation-events': OF_ORDER,
+  'seat-states': z.object({ status: z.string(), epoch: z.int(), version: z.int() }),
+  'shop-changes': z.object({ type: z.string() }),
+  'simulated-payments': z.object({ type: z.string(), attemptId: z.string() }),
+  'waiting-room': z.object({ type: z.string(), eventId: z.string(), queueId: z.int(), at: z.int() }),
 };
 
-function jsonTopic<const Name extends string, Schema extends z.ZodType>(
+type JsonTopicName = keyof typeof LASTING_FIELDS;
+
+function jsonTopic<const Name extends JsonTopicName, Schema extends z.ZodType>(
   name: Name,
   schema: Schema,
   field = 'version',
@@ -36,14 +44,14 @@ function jsonTopic<const Name extends string, Schema extends z.ZodType>(
 }
 
 /**
- * Whether a value of an unknown version can be a record of this topic. It must have the topic's lasting field,
+ * Whether a value of an unknown version can be a record of this topic. It must have the topic's lasting fields,
  * and must not be a record of another topic, whose versions are counted separately.
  */
-function belongsIn(topic: string, value: object): boolean {
+function belongsIn(topic: JsonTopicName, value: object): boolean {
   const isOfAnother = [...recordFormats].some(
     ([name, { schema }]) => name !== topic && schema.safeParse(value).success,
   );
-  return !isOfAnother && (LASTING_FIELDS[topic] ?? 'type') in value;
+  return !isOfAnother && LASTING_FIELDS[topic].safeParse(value).success;
 }
 
 export const reservationEvents = jsonTopic('reservation-events', reservationEventSchema, 'version', ORDER_VERSION);

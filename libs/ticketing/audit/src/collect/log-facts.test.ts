@@ -103,7 +103,11 @@ describe('facts from the log of a broker', () => {
 
   it('refuse a record of a later release', async () => {
     await using producer = client.producer();
-    await producer.send({ topic: refundEvents.name, partition: 2, value: '{"version":2,"type":"RefundRequested"}' });
+    await producer.send({
+      topic: refundEvents.name,
+      partition: 2,
+      value: JSON.stringify({ ...sampleFacts.log.refundEvents[0]?.value, version: 2 }),
+    });
     await expect(collectLog(client)).rejects.toThrow(/refund-events-2 at offset 0: .*format version 2/);
     expect((await collectLog(client, undefined, new Set(['refund-events-2@0']))).refundEvents).toEqual([]);
   });
