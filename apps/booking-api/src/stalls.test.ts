@@ -15,11 +15,11 @@ it('T20: reports each loop while the brokers and the database fail', async () =>
   const kafka = { admin: () => down, producer: () => down } as never;
   const logger = createLogger({ service: 'test', level: 'silent' });
   const [health, shutdown] = [new HealthRegistry(), new Shutdown(logger)];
-  const settings = { CATALOGUE_REFRESH_MS: 1000, PARTITION_KEY: 'seat', RECONCILE_INTERVAL_MS: 1000 } as const;
+  const settings = { CATALOGUE_REFRESH_MS: 1000, PARTITION_KEY: 'seat' } as const;
   const secrets = { TOKEN_SECRET: 'secret', FORMER_TOKEN_SECRETS: [] };
   const recovery = new RecoveryService(down, kafka, health, { CONSUMER_GROUP: 'db-writer' }, logger);
   const services = [
-    new CatalogueService(down, down, down, down, recovery, down, shutdown, health, settings, logger),
+    new CatalogueService(down, down, down, recovery, down, shutdown, health, settings, logger),
     new BacklogService(kafka, health, recovery, shutdown, { SEAT_LOCK_TTL_MS: 600_000 }, logger),
     new QueueLogService(kafka, health, { WAITING_ROOM: 'auto' }, logger),
     new SecretWatch(down, 'booking-api', secrets, new Registry(), logger),

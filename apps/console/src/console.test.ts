@@ -55,7 +55,7 @@ async function startSeatMap() {
       response.write('event: snapshot\nid: a.1\ndata: {"at":0,"states":".."}\n\n');
       streams.push(response);
     } else {
-      const halls: Partial<HallSummary>[] = [{ eventId: 'gala' }];
+      const halls: Partial<HallSummary>[] = [{ eventId: 'gala', counts: { free: 1, held: 0, sold: 0 } }];
       response.end(JSON.stringify(request.url === '/halls' ? halls : plan));
     }
   });

@@ -17,7 +17,7 @@ it('T20, T21: follows a seat map beside one that always fails, and reports that 
   const snapshot = Buffer.from('event: snapshot\ndata: {"at":0,"states":"s"}\n\n');
   const sections = [{ name: 'A', rows: [{ name: '1', from: 1, count: 1 }] }];
   const bodies: Record<string, string | ReadableStream> = {
-    '/halls': JSON.stringify([{ eventId: 'bad' }, { eventId: 'gala' }]),
+    '/halls': JSON.stringify(['bad', 'gala'].map((eventId) => ({ eventId, counts: { free: 0, held: 0, sold: 1 } }))),
     '/halls/gala': JSON.stringify({ eventId: 'gala', sections }),
     '/halls/gala/stream': new ReadableStream({ start: (stream) => stream.enqueue(snapshot) }),
   };
@@ -29,7 +29,7 @@ it('T20, T21: follows a seat map beside one that always fails, and reports that 
   service.onApplicationBootstrap();
   using _ = { [Symbol.dispose]: () => service.beforeApplicationShutdown() };
   await pass(1000);
-  expect(service.seatsOf('gala')?.get('gala:A-1-1')).toMatchObject({ isSold: true });
+  expect((await service.seatsOf('gala'))?.get('gala:A-1-1')).toMatchObject({ isSold: true });
   await pass(60_000);
   expect(reasonOf('seat map')).toBe('it waits for the seat map of bad');
   delete bodies['/halls'];

@@ -19,15 +19,19 @@ import { isUnavailable } from './unavailable.ts';
 const SERVICE = 'provision';
 /** Time for the work after the last retry. A process that hangs must fail, because the services wait for it. */
 const WORK_MS = 120_000;
+/** Is added for the seats of the event files. It is several times what a slow machine needs to store one. */
+const WORK_MS_PER_SEAT = 0.5;
 
 const configuration = readConfigurationOrExit(SERVICE, withPublicChecks(SERVICE, configurationSchema));
 const { BROKERS, DATABASE_URL, REPLICATION_FACTOR, SEED_DEMO_EVENT, TOKEN_SECRET_FILE } = configuration;
 const logger = createLogger({ service: SERVICE, level: configuration.LOG_LEVEL });
-const deadlineMs = configuration.RETRY_FOR_MS + WORK_MS;
-setTimeout(() => {
-  logger.fatal({ deadlineMs }, 'provisioning timed out');
-  process.exit(1);
-}, deadlineMs).unref();
+
+function exitAfter(deadlineMs: number): void {
+  setTimeout(() => {
+    logger.fatal({ deadlineMs }, 'provisioning timed out');
+    process.exit(1);
+  }, deadlineMs).unref();
+}
 
 function withRetries<Result>(step: () => Promise<Result>): Promise<Result> {
   return retry(step, {
@@ -53,6 +57,8 @@ try {
   const own =
     configuration.EVENTS_FOLDER === undefined ? [] : readEventFiles(eventFilesIn(configuration.EVENTS_FOLDER));
   for (const warning of own.flatMap(({ warnings }) => warnings)) logger.warn(formatProblem(warning));
+  const ownSeats = own.reduce((sum, { hall }) => sum + hall.size, 0);
+  exitAfter(configuration.RETRY_FOR_MS + WORK_MS + WORK_MS_PER_SEAT * ownSeats);
   await Promise.all([
     withRetries(() => migrate(DATABASE_URL, { allowOtherTables: configuration.ALLOW_OTHER_TABLES })).then((versions) =>
       logger.info({ versions }, 'database schema is up to date'),

@@ -245,14 +245,19 @@ it('T30: serves snapshots that a shared cache can store, and that follow the sal
 
 it('T21: adds events that are put on sale while it runs, also after one that cannot be loaded', async () => {
   const catalogue = app.get(CatalogueRepository);
-  const [readEvents, readHall] = [catalogue.readEvents.bind(catalogue), catalogue.readHall.bind(catalogue)];
+  const [readEvents, readPackedHalls] = [
+    catalogue.readEvents.bind(catalogue),
+    catalogue.readPackedHalls.bind(catalogue),
+  ];
   using _events = vi.spyOn(catalogue, 'readEvents').mockImplementation(async (options) => {
     const events = await readEvents(options);
     return [{ ...events[0]!, eventId: 'bad' }, ...events];
   });
   using _halls = vi
-    .spyOn(catalogue, 'readHall')
-    .mockImplementation((id) => (id === 'bad' ? Promise.reject(new Error('no')) : readHall(id)));
+    .spyOn(catalogue, 'readPackedHalls')
+    .mockImplementation((events) =>
+      events.some(({ eventId }) => eventId === 'bad') ? Promise.reject(new Error('no')) : readPackedHalls(events),
+    );
   await putOnSale(services.databaseUrl, eventOf('recital'));
   const halls = () => fetch(`${url}/halls`).then((response) => response.json());
   await expect.poll(halls).toMatchObject([{ eventId: 'gala' }, { eventId: 'recital', counts: { free: 4 } }]);

@@ -1,21 +1,24 @@
 import { Injectable } from '@nestjs/common';
 import { BookingProblem } from '@seatlog/booking';
 import { SeatLock } from '@seatlog/seat-lock';
-import { createSeatingPlan, type Hall, HallLayout } from '@seatlog/seating-plans';
+import { createSeatingPlan, HallLayout } from '@seatlog/seating-plans';
 import { readCoreShare } from '@seatlog/service/give-way';
-import type { BestSeats, BestSeatsRequest } from '@seatlog/contracts';
+import type { Basket, BestSeats, BestSeatsRequest } from '@seatlog/contracts';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
+import { HallCache } from '../catalogue/hall-cache.ts';
 import { assertKnown } from '../checkout/1-check.ts';
 import { type BasketCommand, BasketService } from './basket.service.ts';
-import { SeatAllocator } from './seat-allocator.ts';
+import { type Allocation, SeatAllocator } from './seat-allocator.ts';
+
+/** Of a `SeatAllocator`. */
+const BYTES_PER_SEAT = 200;
 
 export type BestSeatsCommand = Omit<BasketCommand, 'seats'> & BestSeatsRequest;
 
 /** Best available and standing room (E6, E7): picks seats and puts them into the basket. Throws like `BasketService`. */
 @Injectable()
 export class BestSeatsService {
-  /** Created by the first request, and dropped with the hall when its event changes or ends. */
-  readonly #allocators = new WeakMap<Hall, SeatAllocator>();
+  readonly #allocators = new HallCache<SeatAllocator>(BYTES_PER_SEAT);
 
   constructor(
     private readonly catalogue: CatalogueService,
@@ -29,14 +32,14 @@ export class BestSeatsService {
     if (count + keep.length > maxSeatsPerOrder) {
       throw new BookingProblem('VALIDATION', `count: an order of this event can have up to ${maxSeatsPerOrder} seats`);
     }
-    if (section !== undefined && !entry.hall.sections.some(({ name }) => name === section)) {
+    if (section !== undefined && !entry.hall.hasSection(section)) {
       throw new BookingProblem('NOT_FOUND', `The event has no section ${section}`);
     }
     assertKnown(keep, entry);
     this.baskets.assertMayHold(entry, command);
     const { seatIds: held } = await this.seatLock.readBasket(command.eventId, command.sessionId);
     let kept = keep.filter((seatId) => held.includes(seatId));
-    return this.#allocatorOf(entry).allocate({
+    return this.#allocate(entry, {
       wish: { count, price, maxPrice, section },
       own: new Set(held.filter((seatId) => !kept.includes(seatId))),
       excluded: entry.parkedSeats.union(new Set(kept)),
@@ -48,11 +51,11 @@ export class BestSeatsService {
     });
   }
 
-  #allocatorOf({ event, hall }: CatalogueEntry): SeatAllocator {
-    const allocator =
-      this.#allocators.get(hall) ??
-      new SeatAllocator(new HallLayout(createSeatingPlan(event, hall)), this.seatLock, readCoreShare());
-    this.#allocators.set(hall, allocator);
-    return allocator;
+  #allocate({ event, hall }: CatalogueEntry, allocation: Allocation<Basket>): Promise<BestSeats> {
+    return this.#allocators.use(
+      hall,
+      () => new SeatAllocator(new HallLayout(createSeatingPlan(event, hall.unpack())), this.seatLock, readCoreShare()),
+      (allocator) => allocator.allocate(allocation),
+    );
   }
 }

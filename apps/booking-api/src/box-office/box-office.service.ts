@@ -39,12 +39,12 @@ export class BoxOfficeService {
     const { event, hall, parkedSeats } = this.catalogue.find(command.eventId);
     const seatIds = normalizeSeatIds(command.seats);
     if (seatIds === null) throw new BookingProblem('VALIDATION', 'seats: each seat may appear only once');
-    const seats = hall.seats.filter(({ seatId }) => seatIds.includes(seatId));
-    const entry = {
-      event,
-      parkedSeats,
-      prices: new Map(seats.map(({ seatId, price }) => [seatId, isFree ? 0 : price])),
-    };
+    const prices = new Map<string, number>();
+    for (const seatId of seatIds) {
+      const price = hall.prices.get(seatId) ?? hall.blocked.get(seatId);
+      if (price !== undefined) prices.set(seatId, isFree ? 0 : price);
+    }
+    const entry = { event, parkedSeats, prices };
     assertKnown(seatIds, entry);
     const refusal = event.cancelledAt ? new BookingProblem('SALE_ENDED', 'The event has been cancelled') : null;
     return { command, entry, orderId: orderIdOf(command), seatIds, needsPlace: false, mayStart: true, refusal };

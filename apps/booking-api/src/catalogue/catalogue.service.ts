@@ -4,57 +4,54 @@ import {
   DeadLetterRepository,
   CatalogueRepository,
   type CatalogueEvent,
-  type CatalogueSeat,
-  isOutage,
-  parkedKeyOf,
+  type EventWithHall,
+  CurrentEvents,
   PastEvents,
 } from '@seatlog/booking-database';
 import { errorMessage } from '@seatlog/runtime';
-import { SeatLock } from '@seatlog/seat-lock';
-import type { Hall } from '@seatlog/seating-plans';
-import { BackgroundLoop, FailingItems, HealthRegistry, type Logger } from '@seatlog/service';
+import type { PriceList } from '@seatlog/seating-plans/definitions';
+import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { EventOnSale } from '../checkout/order.ts';
 import type { Catalogue } from '../checkout/ports.ts';
 import type { Configuration } from '../configuration.ts';
-import { Gates } from '../overload/gates.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
+import { LockReconciler } from './lock-reconciler.ts';
 import { PublicEvents } from './public-events.ts';
 
 const STOP_TIMEOUT_MS = 500;
-/** Comparing a stadium costs as much as hundreds of orders, so it is this much rarer in a crowd. */
-const INTERVALS_WHILE_OVERLOADED = 4;
 
-type SaleTimes = Pick<CatalogueEvent, 'saleStartsAt' | 'saleEndsAt'>;
+type SaleTimes = Pick<CatalogueEvent, 'saleStartsAt' | 'saleEndsAt' | 'revision' | 'cancelledAt'>;
 
-export interface CatalogueEntry extends EventOnSale {
-  /** Includes blocked seats. */
-  readonly hall: Hall;
-  /** The seats for sale, in the order of the hall. */
-  readonly seats: readonly CatalogueSeat[];
+export interface CatalogueEntry extends EventOnSale, EventWithHall {
+  readonly prices: PriceList;
+  /** The seats for sale. Each access builds the list. */
+  readonly seats: readonly { readonly seatId: string }[];
 }
 
 /**
- * Events, seats and prices in memory, so that reservations never query the database. They are refreshed in the
- * background, and the seat states in Redis are kept consistent with the database: if Redis has no data about an event,
- * because the event is new or Redis lost its data, the sold seats are restored before any seat can be reserved. Every
- * event is also reconciled periodically.
+ * Events and their packed halls in memory, so that reservations never query the database. They are refreshed in the
+ * background, and each refresh ends with a round of the `LockReconciler`.
  *
  * A failed run is logged and repeated later; until then the previous catalogue stays in use.
  */
 @Injectable()
 export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnApplicationShutdown {
-  /** Sorted by start time. null until the database has been read for the first time. */
+  /** When the latest successful reading of the events began, by `Date.now()`. 0 before the first. */
+  readAt = 0;
+  readonly #current: CurrentEvents;
+  /** What the entries were built from. */
+  #stored: readonly EventWithHall[] | null = null;
+  #parkedKeys: ReadonlySet<string> = new Set();
+  /** null until the database has been read for the first time. */
   #entries: ReadonlyMap<string, CatalogueEntry> | null = null;
+  #events: readonly CatalogueEntry[] = [];
   /** All that is kept of events that are over: the times of their sale. */
   #ended: ReadonlyMap<string, SaleTimes> = new Map();
   readonly #past: PastEvents<CatalogueEntry>;
-  #endedReadAt = -Infinity;
   /** The revisions of the events that a public shop does not sell. */
   #withheld: ReadonlyMap<string, number> = new Map();
-  readonly #reconciledAt = new Map<string, number>();
   readonly #loop = new BackgroundLoop();
-  readonly #unloadable: FailingItems;
   #running: Promise<void> | null = null;
   /** What the latest refresh could not do. */
   #failures: readonly string[] = [];
@@ -64,27 +61,17 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
   constructor(
     private readonly deadLetters: DeadLetterRepository,
     private readonly catalogue: CatalogueRepository,
-    private readonly seatLock: SeatLock,
-    private readonly gates: Gates,
+    private readonly locks: LockReconciler,
     private readonly recovery: RecoveryService,
     private readonly publicEvents: PublicEvents,
     private readonly shutdown: Shutdown,
     health: HealthRegistry,
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<
-      Configuration,
-      'CATALOGUE_REFRESH_MS' | 'PARTITION_KEY' | 'RECONCILE_INTERVAL_MS'
-    >,
+    private readonly configuration: Pick<Configuration, 'CATALOGUE_REFRESH_MS' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
-    this.#unloadable = this.#loop.watch(
-      new FailingItems({
-        name: 'events',
-        isOutage,
-        roundMs: configuration.CATALOGUE_REFRESH_MS,
-        onError: (error, eventId) => logger.warn({ error, eventId }, 'cannot load the event'),
-      }),
-    );
+    this.#current = new CurrentEvents(catalogue, configuration.CATALOGUE_REFRESH_MS, logger);
+    this.#loop.watch(this.#current.unloadable);
     this.#past = new PastEvents(catalogue, toEntry);
     health.register('catalogue', () => {
       if (!this.#hasRefreshed) throw new Error('the catalogue has not been loaded yet');
@@ -94,7 +81,7 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
   onApplicationBootstrap(): void {
     this.recovery.onReplayed = () => {
       // The replay may have decided an order differently than Redis remembers.
-      this.#reconciledAt.clear();
+      this.locks.compareAll();
       this.#loop.wake();
     };
     this.#loop.start({
@@ -117,13 +104,21 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
     return this.#entries !== null;
   }
 
-  /** Throws `SEAT_MAP_WARMING` until the catalogue is loaded. */
+  /** Sorted by start time, and the same array until it changes. Throws `SEAT_MAP_WARMING` until the catalogue is loaded. */
   get events(): readonly CatalogueEntry[] {
-    return [...this.#requireEntries().values()];
+    this.#requireEntries();
+    return this.#events;
+  }
+
+  /** For a request that changes seats, after which the event is reconciled more often. Throws like `#require`. */
+  find(eventId: string): CatalogueEntry {
+    const entry = this.#require(eventId);
+    this.locks.markUsed(eventId);
+    return entry;
   }
 
   /** Throws `NOT_FOUND` for an unknown event, `SALE_ENDED` for one that is over, and `SEAT_MAP_WARMING` until the catalogue is loaded. */
-  find(eventId: string): CatalogueEntry {
+  #require(eventId: string): CatalogueEntry {
     const entry = this.#requireEntries().get(eventId);
     if (entry !== undefined) return entry;
     if (this.#withheld.has(eventId)) throw new BookingProblem('NOT_FOUND', `Event ${eventId} is not on sale`);
@@ -143,12 +138,12 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
 
   /** Like `find`, but reads an event that is over from the database. */
   async read(eventId: string): Promise<CatalogueEntry> {
-    return this.isOver(eventId) ? this.#past.find(eventId) : this.find(eventId);
+    return this.isOver(eventId) ? this.#past.find(eventId) : this.#require(eventId);
   }
 
   /** Throws like `find`, but not for an event that is over. */
   saleTimesOf(eventId: string): SaleTimes {
-    return (this.isOver(eventId) ? this.#ended.get(eventId) : undefined) ?? this.find(eventId).event;
+    return (this.isOver(eventId) ? this.#ended.get(eventId) : undefined) ?? this.#require(eventId).event;
   }
 
   /** Refreshes the catalogue now, unless a refresh is in progress. Resolves when it is finished. */
@@ -167,98 +162,72 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
     const failures: string[] = [];
     try {
       const startedAt = performance.now();
+      const now = Date.now();
       await this.#load();
+      this.readAt = now;
       this.recovery.eventsReadAt = startedAt;
     } catch (error) {
       this.logger.warn({ error }, 'cannot refresh the catalogue, using the previous one');
       failures.push(`the events (${errorMessage(error)})`);
     }
-    for (const entry of this.#entries?.values() ?? []) {
-      if (this.#loop.signal.aborted) break;
-      try {
-        await this.#reconcileIfDue(entry);
-      } catch (error) {
-        this.logger.warn({ error, eventId: entry.event.eventId }, 'cannot reconcile seats with the database');
-        failures.push(`the seat locks of ${entry.event.eventId} (${errorMessage(error)})`);
-      }
-    }
+    if (this.isLoaded) failures.push(...(await this.locks.runRound(this.#loop.signal)));
     this.#failures = failures;
     this.#hasRefreshed = this.#entries !== null;
   }
 
-  /** Reads the events, and the seats of those whose revision has changed. */
   async #load(): Promise<void> {
-    const entries = new Map<string, CatalogueEntry>();
-    const withheld = new Map<string, number>();
     const parkedKeys = await this.deadLetters.parkedKeys(reservationEvents.name);
-    for (const event of await this.catalogue.readEvents()) {
-      const { eventId, revision } = event;
-      let entry = this.#entries?.get(eventId);
-      const load = async (): Promise<void> => {
-        const hall = this.#withheld.get(eventId) === revision ? null : await this.catalogue.readHall(eventId);
-        entry = hall !== null && this.publicEvents.admits(event, hall) ? toEntry(event, hall) : undefined;
-        if (entry === undefined) withheld.set(eventId, revision);
-        else this.logger.info({ eventId, seats: entry.seats.length }, 'event loaded');
-      };
-      // An event that cannot be loaded keeps its previous revision.
-      if (entry?.event.revision !== revision) await this.#unloadable.run([eventId], load);
-      if (entry === undefined) continue;
-      entries.set(eventId, { ...entry, parkedSeats: this.#parkedSeats(entry.hall.seats, parkedKeys) });
-    }
-    const gone = [...(this.#entries?.keys() ?? [])].filter((eventId) => !entries.has(eventId));
-    if (gone.length > 0 || performance.now() - this.#endedReadAt >= this.configuration.RECONCILE_INTERVAL_MS) {
-      const all = await this.catalogue.readEvents({ includeOver: true });
-      // An event that was created since the first query is not over.
-      const ended = all.filter(
-        ({ eventId, saleEndsAt }) => !entries.has(eventId) && saleEndsAt.getTime() <= Date.now(),
-      );
-      this.#ended = new Map(
-        ended.map(({ eventId, saleStartsAt, saleEndsAt }) => [eventId, { saleStartsAt, saleEndsAt }]),
-      );
-      this.#endedReadAt = performance.now();
-    }
-    for (const eventId of gone) this.#reconciledAt.delete(eventId);
-    this.#entries = entries;
-    this.#withheld = withheld;
+    const stored = await this.#current.read();
+    if (stored !== this.#stored) this.#ended = await this.#readEnded();
+    else if (parkedKeys.symmetricDifference(this.#parkedKeys).size === 0) return;
+    const { onSale = [], withheld = [] } = Object.groupBy(stored, (each) =>
+      this.#admits(each) ? 'onSale' : 'withheld',
+    );
+    // Every key that names seats begins with the id of their event.
+    const texts = Array.from(parkedKeys, (key) => Buffer.from(key, 'base64').toString());
+    const keysByEvent = Map.groupBy(texts, (key) => key.split(':')[0]);
+    this.#events = onSale.map((each) =>
+      toEntry(each, this.#parkedSeats(each, new Set(keysByEvent.get(each.event.eventId)))),
+    );
+    this.#entries = new Map(this.#events.map((entry) => [entry.event.eventId, entry]));
+    this.#withheld = new Map(withheld.map(({ event }) => [event.eventId, event.revision]));
+    this.#stored = stored;
+    this.#parkedKeys = parkedKeys;
+    this.locks.setEvents(onSale);
   }
 
-  #parkedSeats(seats: readonly CatalogueSeat[], parkedKeys: ReadonlySet<string>): ReadonlySet<string> {
-    if (parkedKeys.size === 0) return new Set();
-    const keyOf = (seatId: string) => partitionKey(this.configuration.PARTITION_KEY, { seatId, userId: '' });
-    return new Set(
-      seats.map(({ seatId }) => seatId).filter((seatId) => parkedKeys.has(parkedKeyOf(Buffer.from(keyOf(seatId))))),
+  async #readEnded(): Promise<ReadonlyMap<string, SaleTimes>> {
+    const all = await this.catalogue.readEvents({ includeOver: true });
+    const ended = all.filter(({ saleEndsAt }) => saleEndsAt.getTime() <= Date.now());
+    return new Map(
+      ended.map(({ eventId, saleStartsAt, saleEndsAt, revision, cancelledAt = null }) => [
+        eventId,
+        { saleStartsAt, saleEndsAt, revision, cancelledAt },
+      ]),
     );
   }
 
-  /** Includes blocked seats, because an operator can issue them. */
-  async #reconcileIfDue({ event: { eventId }, hall: { seats } }: CatalogueEntry): Promise<void> {
-    const isLoaded = () =>
-      this.seatLock.isLoaded(
-        eventId,
-        seats.values().map(({ seatId }) => seatId),
-      );
-    const last = this.#reconciledAt.get(eventId) ?? -Infinity;
-    const intervals = this.gates.isUnderPressure ? INTERVALS_WHILE_OVERLOADED : 1;
-    const isDue = performance.now() - last >= intervals * this.configuration.RECONCILE_INTERVAL_MS;
-    if (!isDue && (await isLoaded())) return;
-    // A restored database does not know the seats that were sold or returned since its backup (T15).
-    const standing = await this.recovery.check();
-    if (standing === 'behind' || (standing === 'unknown' && (await isLoaded()))) return;
-    const seatIds = seats.map((seat) => seat.seatId);
-    const report = await this.seatLock.reconcile(eventId, seatIds, this.catalogue);
-    this.#reconciledAt.set(eventId, performance.now());
-    if (report.restored + report.cleared > 0) {
-      this.logger.warn({ eventId, ...report }, 'seat locks differed from the database and were corrected');
-    }
-    if (report.unknown > 0) {
-      const message = 'the database lacks the orders of sold seats, which are not for sale; run `seatlog recover`';
-      this.logger.error({ eventId, seats: report.unknown }, message);
-    }
+  /** Checks each revision only once, because the check logs its findings. */
+  #admits(current: EventWithHall): boolean {
+    const { eventId, revision } = current.event;
+    if (this.lookUp(eventId)?.event.revision === revision) return true;
+    return this.#withheld.get(eventId) !== revision && this.publicEvents.admits(current);
+  }
+
+  #parkedSeats({ hall }: EventWithHall, keys: ReadonlySet<string>): readonly string[] {
+    const keyOf = (seatId: string): string => partitionKey(this.configuration.PARTITION_KEY, { seatId, userId: '' });
+    return keys.size === 0 ? [] : hall.seatIds().filter((seatId) => keys.has(keyOf(seatId)));
   }
 }
 
-function toEntry(event: CatalogueEvent, hall: Hall): CatalogueEntry {
-  const seats = hall.seats.filter(({ blocked }) => !blocked);
-  const prices = new Map(seats.map(({ seatId, price }) => [seatId, price]));
-  return { event, hall, seats, prices, parkedSeats: new Set() };
+function toEntry({ event, hall }: EventWithHall, parkedSeats: readonly string[] = []): CatalogueEntry {
+  return {
+    event,
+    hall,
+    prices: hall.prices,
+    parkedSeats: new Set(parkedSeats),
+    get seats() {
+      return Array.from(hall.prices.keys(), (seatId) => ({ seatId }));
+    },
+  };
 }

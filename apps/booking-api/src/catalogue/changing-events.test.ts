@@ -2,6 +2,7 @@ import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
 import type { CatalogueEvent } from '@seatlog/booking-database';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { plainSeat } from '@seatlog/seating-plans';
+import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 import { apiFixture, EVENT, get, PRICE, reserve, seat } from '../testing/api-fixture.ts';
@@ -87,4 +88,37 @@ it('E13: drops an event that is over, whose seats and tickets can still be read,
   expect((await reserve(app, { userId: 'bob' })).body['code']).toBe('SALE_ENDED');
   expect((await get(app, statusUrl)).status).toBe(200);
   expect((await app.inject({ method: 'DELETE', url: statusUrl })).json()).toMatchObject({ code: 'NOT_REFUNDABLE' });
+});
+
+it('E24: works only for the events with buyers, but sells every event without the database, also after Redis was lost', async () => {
+  await using api = await apiFixture();
+  const { app, catalogue, redis, repository, seatLock } = api;
+  const shows = Array.from({ length: 300 }, (_, day) => ({ ...repository.events[0]!, eventId: `show-${day}` }));
+  repository.events = [...shows, ...repository.events];
+  repository.sold = [{ seatId: seat(1), orderId: 'o', reservationId: 'r', epoch: 1 }];
+  await catalogue.refresh();
+  await redis.flushdb();
+  await catalogue.refresh();
+  using unpack = vi.spyOn(PackedHall.prototype, 'unpack');
+  repository.failure = new Error('unavailable');
+  expect((await reserve(app, { seats: [seat(1)] })).status).toBe(409);
+  expect((await reserve(app, { seats: [seat(2)], key: 'key-2' })).status).toBe(202);
+  expect(unpack).not.toHaveBeenCalled();
+  repository.failure = null;
+
+  using probes = vi.spyOn(seatLock, 'isLoaded');
+  using reconcile = vi.spyOn(seatLock, 'reconcile');
+  using readEvents = vi.spyOn(repository, 'readEvents');
+  const compared = () => reconcile.mock.calls.map(([eventId]) => eventId);
+  let now = performance.now() + 61_000;
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  await catalogue.refresh();
+  expect(readEvents).not.toHaveBeenCalled();
+  expect(compared()[0]).toBe(EVENT);
+  expect(probes.mock.calls.length + compared().length).toBeLessThanOrEqual(20);
+  for (let interval = 0; interval < 30; interval += 1) {
+    now += 61_000;
+    await catalogue.refresh();
+  }
+  expect(new Set(compared()).size).toBe(301);
 });

@@ -2,7 +2,7 @@ import { showOrganiser } from '@seatlog/seating-plans';
 import type { EventSummary } from '@seatlog/contracts';
 import type { CatalogueEntry } from './catalogue.service.ts';
 
-export function describeEvent({ event, seats, prices }: CatalogueEntry): EventSummary {
+export function describeEvent({ event, prices }: CatalogueEntry): EventSummary {
   const organiser = showOrganiser(event);
   return {
     eventId: event.eventId,
@@ -15,18 +15,12 @@ export function describeEvent({ event, seats, prices }: CatalogueEntry): EventSu
     saleEndsAt: event.saleEndsAt.toISOString(),
     refundableUntil: event.refundableUntil.toISOString(),
     currency: event.currency,
-    seats: seats.length,
-    priceFrom: minPrice(prices.values()),
+    seats: prices.size,
+    priceFrom: prices.minPrice,
     maxSeatsPerOrder: event.maxSeatsPerOrder,
     test: event.test,
     ...(event.description ? { description: event.description } : {}),
     ...(organiser === null ? {} : { organiser }),
     ...(event.requireContact === true ? { requireContact: true } : {}),
   };
-}
-
-function minPrice(prices: Iterable<number>): number | null {
-  let min: number | null = null;
-  for (const price of prices) min = min === null ? price : Math.min(min, price);
-  return min;
 }

@@ -2,6 +2,8 @@ import { gunzipSync } from 'node:zlib';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { CatalogueRepository, parkedKeyOf } from '@seatlog/booking-database';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { plainSeat } from '@seatlog/seating-plans';
+import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { apiFixture, EVENT, get, PRICE, reserve, seat, seats, until } from '../testing/api-fixture.ts';
 import { SeatListService } from './seat-list.service.ts';
@@ -146,8 +148,11 @@ describe('events and seats', () => {
   ])('caches the list of %i seats for %i ms', async (length, cacheMs) => {
     const { catalogue, seatLock, app } = fixture;
     const lists = new SeatListService(app.get(CatalogueRepository), seatLock, { SEAT_LIST_CACHE_MS: 250 });
-    const hall = Array.from({ length }, (_, index) => seats[index % seats.length] ?? []).flat();
-    const entry = { ...catalogue.find(EVENT), seats: hall };
+    const many = Array.from({ length }, (_, index) =>
+      plainSeat(EVENT, { section: 'A', row: '1', number: index + 1, price: PRICE }),
+    );
+    const hall = PackedHall.of(EVENT, { ...catalogue.find(EVENT).hall.withoutSeats(), seats: many });
+    const entry = { ...catalogue.find(EVENT), hall, prices: hall.prices };
     const builtAt = Math.ceil(performance.now());
     using now = vi.spyOn(performance, 'now').mockReturnValue(builtAt);
     const list = await lists.read(entry, 'rows');

@@ -35,7 +35,8 @@ export class LogosController {
     @Query({ schema: querySchema }) { v }: z.infer<typeof querySchema>,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Buffer> {
-    this.#assertKnown(eventId);
+    // Throws for a made-up id, which must not reach the database. An event that is over keeps its logo, for its tickets.
+    this.catalogue.saleTimesOf(eventId);
     const logo = await this.#read(eventId).catch((cause: unknown) => {
       throw isTransientDatabaseError(cause) ? new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause }) : cause;
     });
@@ -45,15 +46,6 @@ export class LogosController {
       .header('x-content-type-options', 'nosniff')
       .header('cache-control', v === logo.digest ? 'public, max-age=31536000, immutable' : 'no-cache');
     return logo.bytes;
-  }
-
-  /** Made-up ids do not reach the database. An event that is over keeps its logo, for its tickets. */
-  #assertKnown(eventId: string): void {
-    try {
-      this.catalogue.find(eventId);
-    } catch (error) {
-      if (!(error instanceof BookingProblem) || error.code !== 'SALE_ENDED') throw error;
-    }
   }
 
   #read(eventId: string): Promise<StoredLogo | null> {

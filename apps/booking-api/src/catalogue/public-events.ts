@@ -1,7 +1,6 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { eventFaults, type PublicFault, type PublicSettings } from '@seatlog/booking/public-shop';
-import { type CatalogueEvent, CatalogueRepository, isTransientDatabaseError } from '@seatlog/booking-database';
-import type { Hall } from '@seatlog/seating-plans';
+import { CatalogueRepository, type EventWithHall, isTransientDatabaseError } from '@seatlog/booking-database';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 
@@ -24,11 +23,11 @@ export class PublicEvents implements OnModuleInit {
     if (this.settings.PUBLIC_SHOP !== true) return;
     const faults: PublicFault[] = [];
     try {
-      for (const event of await this.catalogue.readEvents()) {
-        // The hall is read only if its prices decide.
-        if (eventFaults({ ...event, isFree: false }, this.settings).length === 0) continue;
-        faults.push(...this.#faultsOf(event, await this.catalogue.readHall(event.eventId)));
-      }
+      // A hall is read only if its prices decide.
+      const suspects = (await this.catalogue.readEvents()).filter(
+        (event) => eventFaults({ ...event, isFree: false }, this.settings).length > 0,
+      );
+      for (const each of await this.catalogue.readPackedHalls(suspects)) faults.push(...this.#faultsOf(each));
     } catch (error) {
       // The service starts without its database, and `admits` sees each event when it is back.
       if (!isTransientDatabaseError(error)) throw error;
@@ -37,9 +36,9 @@ export class PublicEvents implements OnModuleInit {
   }
 
   /** Returns whether a new or changed event may go on sale. */
-  admits(event: CatalogueEvent, hall: Hall): boolean {
+  admits({ event, hall }: EventWithHall): boolean {
     const { eventId } = event;
-    const faults = this.#faultsOf(event, hall);
+    const faults = this.#faultsOf({ event, hall });
     if (this.settings.PUBLIC_SHOP === true) {
       if (faults.length > 0) this.logger.error({ eventId }, `not on sale: ${describe(faults)}`);
       return faults.length === 0;
@@ -53,11 +52,8 @@ export class PublicEvents implements OnModuleInit {
     return true;
   }
 
-  #faultsOf(event: CatalogueEvent, { seats }: Hall): PublicFault[] {
-    return eventFaults(
-      { ...event, isFree: seats.every(({ price, blocked }) => blocked || price === 0) },
-      this.settings,
-    );
+  #faultsOf({ event, hall }: EventWithHall): PublicFault[] {
+    return eventFaults({ ...event, isFree: hall.prices.isFree }, this.settings);
   }
 }
 

@@ -1,16 +1,30 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { BookingProblem } from '@seatlog/booking';
-import { CatalogueRepository, type CatalogueSeat, type LiveReservation } from '@seatlog/booking-database';
+import { BookingProblem, formatSeatId } from '@seatlog/booking';
+import { CatalogueRepository, type LiveReservation } from '@seatlog/booking-database';
 import type { SeatList, SeatListForm } from '@seatlog/contracts';
 import { SeatLock, type SeatState } from '@seatlog/seat-lock';
+import type { Hall } from '@seatlog/seating-plans';
 import { encodeJson, type JsonText } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import type { CatalogueEntry } from './catalogue.service.ts';
+import { HallCache } from './hall-cache.ts';
 
 const symbols = { FREE: '.', HELD: 'h', SOLD: 's' } as const;
+const statesBySymbol: Readonly<Record<string, SeatState['state']>> = { '.': 'FREE', h: 'HELD', s: 'SOLD' };
+/** Of a list while it is built. */
+const BYTES_PER_SEAT = 400;
 /** The list of a larger hall is cached proportionally longer, because each build reads all seats from both sources. */
 const SEATS_PER_CACHE_PERIOD = 5000;
+
+/** Adjacent seats of the same price. */
+type Run = Omit<SeatList['rows'][number], 'states'> & { count: number };
+
+interface ListedHall {
+  /** The seats for sale, in the order of the hall. */
+  readonly runs: readonly Run[];
+  list?: CachedSeatList;
+}
 
 interface CachedSeatList {
   /** Infinity while the list is built. */
@@ -20,11 +34,7 @@ interface CachedSeatList {
   readonly texts: Partial<Record<SeatListForm, Promise<JsonText>>>;
 }
 
-interface SeatStates {
-  readonly sources: SeatList['sources'];
-  /** In the order of the catalogue's seats. */
-  readonly states: readonly SeatState['state'][];
-}
+type SeatStates = Pick<SeatList, 'sources' | 'rows'>;
 
 /**
  * Builds the seat list of an event: sold seats from the database, held and sold seats from the seat lock. Many buyers
@@ -33,8 +43,7 @@ interface SeatStates {
  */
 @Injectable()
 export class SeatListService {
-  /** Keyed by the hall, so that a list is dropped when its event changes or is over. */
-  readonly #cache = new WeakMap<CatalogueEntry['seats'], CachedSeatList>();
+  readonly #halls = new HallCache<ListedHall>(BYTES_PER_SEAT);
 
   constructor(
     private readonly catalogue: CatalogueRepository,
@@ -43,26 +52,34 @@ export class SeatListService {
   ) {}
 
   read(entry: CatalogueEntry, form: SeatListForm): Promise<JsonText> {
-    const { states, texts } = this.#cached(entry);
-    return (texts[form] ??= states.then((read) => encodeJson(toSeatList(entry, read, form))));
+    return this.#halls.use(
+      entry.hall,
+      () => ({ runs: toRuns(entry.hall.unpack()) }),
+      (hall) => {
+        if (hall.list === undefined || performance.now() >= hall.list.expiresAt)
+          hall.list = this.#build(entry, hall.runs);
+        const { states, texts } = hall.list;
+        return (texts[form] ??= states.then((read) => encodeJson(toSeatList(entry, read, form))));
+      },
+    );
   }
 
-  #cached(entry: CatalogueEntry): CachedSeatList {
-    const cached = this.#cache.get(entry.seats);
-    if (cached !== undefined && performance.now() < cached.expiresAt) return cached;
-    const states = this.#readStates(entry);
-    const list: CachedSeatList = { expiresAt: Infinity, states, texts: {} };
-    this.#cache.set(entry.seats, list);
-    const cacheMs = this.configuration.SEAT_LIST_CACHE_MS * Math.max(1, entry.seats.length / SEATS_PER_CACHE_PERIOD);
-    states.then(
+  #build(entry: CatalogueEntry, runs: readonly Run[]): CachedSeatList {
+    const list: CachedSeatList = { expiresAt: Infinity, states: this.#readStates(entry, runs), texts: {} };
+    const cacheMs = this.configuration.SEAT_LIST_CACHE_MS * Math.max(1, entry.prices.size / SEATS_PER_CACHE_PERIOD);
+    list.states.then(
       () => (list.expiresAt = performance.now() + cacheMs),
-      () => this.#cache.delete(entry.seats),
+      () => (list.expiresAt = -Infinity),
     );
     return list;
   }
 
-  async #readStates({ seats, parkedSeats }: CatalogueEntry): Promise<SeatStates> {
-    const seatIds = seats.map((seat) => seat.seatId);
+  async #readStates({ event, parkedSeats }: CatalogueEntry, runs: readonly Run[]): Promise<SeatStates> {
+    const seatIds = runs.flatMap(({ section, row, from, count }) =>
+      Array.from({ length: count }, (_, place) =>
+        formatSeatId({ eventId: event.eventId, section, row, number: from + place }),
+      ),
+    );
     const [sold, locks] = await Promise.allSettled([
       this.catalogue.readLiveReservations(seatIds),
       this.seatLock.readSeats(seatIds),
@@ -71,44 +88,44 @@ export class SeatListService {
       throw new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause: sold.reason });
     }
     const soldSeats = sold.status === 'fulfilled' ? toSeatIds(sold.value) : new Set<string>();
-    const states = locks.status === 'fulfilled' ? locks.value : [];
+    const locked = locks.status === 'fulfilled' ? locks.value : [];
+    const states = seatIds
+      .map((seatId, index) => symbols[stateOf(soldSeats.has(seatId), parkedSeats.has(seatId), locked[index])])
+      .join('');
+    let end = 0;
     return {
       sources: { database: sold.status === 'fulfilled', seatLock: locks.status === 'fulfilled' },
-      states: seatIds.map((seatId, index) => stateOf(soldSeats.has(seatId), parkedSeats.has(seatId), states[index])),
+      rows: runs.map(({ count, ...run }) => ({ ...run, states: states.slice(end, (end += count)) })),
     };
   }
 }
 
-function toSeatList({ event, seats }: CatalogueEntry, { sources, states }: SeatStates, form: SeatListForm): SeatList {
-  const list = { eventId: event.eventId, currency: event.currency, sources };
-  const rows = toRows(seats, states);
-  if (form === 'rows') return { ...list, rows };
-  const each = seats.map(({ seatId, section, row, number, price }, index) => ({
-    seatId,
-    section,
-    row,
-    number,
-    price,
-    state: states[index] ?? 'FREE',
-  }));
-  return { ...list, seats: each, rows };
+function toSeatList(
+  { event: { eventId, currency } }: CatalogueEntry,
+  { sources, rows }: SeatStates,
+  form: SeatListForm,
+): SeatList {
+  if (form === 'rows') return { eventId, currency, sources, rows };
+  const seats = rows.flatMap(({ section, row, price, from, states }) =>
+    Array.from(states, (symbol, place) => {
+      const number = from + place;
+      const seatId = formatSeatId({ eventId, section, row, number });
+      return { seatId, section, row, number, price, state: statesBySymbol[symbol] ?? 'FREE' };
+    }),
+  );
+  return { eventId, currency, sources, seats, rows };
 }
 
-function toRows(seats: readonly CatalogueSeat[], states: SeatStates['states']): SeatList['rows'] {
-  const rows: SeatList['rows'] = [];
-  for (const [index, seat] of seats.entries()) {
-    const { section, row, price, number } = seat;
-    const last = rows.at(-1);
+function toRuns({ seats }: Hall): Run[] {
+  const runs: Run[] = [];
+  for (const { section, row, price, number } of seats.filter(({ blocked }) => !blocked)) {
+    const last = runs.at(-1);
     const isAdjacent =
-      last?.section === section &&
-      last.row === row &&
-      last.price === price &&
-      last.from + last.states.length === number;
-    const symbol = symbols[states[index] ?? 'FREE'];
-    if (isAdjacent) last.states += symbol;
-    else rows.push({ section, row, price, from: number, states: symbol });
+      last?.section === section && last.row === row && last.price === price && last.from + last.count === number;
+    if (isAdjacent) last.count += 1;
+    else runs.push({ section, row, price, from: number, count: 1 });
   }
-  return rows;
+  return runs;
 }
 
 function toSeatIds(reservations: readonly LiveReservation[]): ReadonlySet<string> {

@@ -28,7 +28,7 @@ export type Resumption = 'complete' | 'abandon';
 export interface EventOnSale {
   readonly event: CatalogueEvent;
   /** Of the seats for sale, by their id. */
-  readonly prices: ReadonlyMap<string, number>;
+  readonly prices: Pick<ReadonlyMap<string, number>, 'get' | 'has'>;
   /** Seats that cannot be sold, because the worker could not process one of their records. */
   readonly parkedSeats: ReadonlySet<string>;
 }

@@ -147,7 +147,7 @@ export class OrderService {
   /** The catalogue has no events that are over. If the event has been deleted, its tickets are still refunded. */
   async #deadlineProblem(order: PlacedOrder): Promise<BookingProblem | null> {
     const event =
-      this.catalogue.events.find((entry) => entry.event.eventId === order.eventId)?.event ??
+      this.catalogue.lookUp(order.eventId)?.event ??
       (await this.#read(order, () => this.catalogueRepository.readEvent(order.eventId)));
     return event === null ? null : refundProblem(event, Date.now());
   }

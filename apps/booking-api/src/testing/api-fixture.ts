@@ -13,11 +13,13 @@ import {
   PaymentRepository,
   type CatalogueEvent,
   type CatalogueSeat,
+  type EventWithHall,
   type LiveReservation,
   type OrderState,
   type StoredLogo,
 } from '@seatlog/booking-database';
 import { type Hall, plainSeat } from '@seatlog/seating-plans';
+import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, HealthRegistry } from '@seatlog/service';
@@ -138,6 +140,23 @@ class FakeRepository {
     return this.events;
   }
 
+  async readCatalogueDigest(): Promise<string> {
+    this.#throwFailure();
+    return JSON.stringify(this.events);
+  }
+
+  readPackedHalls(events: readonly CatalogueEvent[]): Promise<EventWithHall[]> {
+    return Array.fromAsync(events, async (event) => ({
+      event,
+      hall: PackedHall.of(event.eventId, await this.readHall(event.eventId)),
+    }));
+  }
+
+  async readReservedSeats(eventId: string): Promise<string[]> {
+    this.#throwFailure();
+    return this.sold.map(({ seatId }) => seatId).filter((seatId) => seatId.startsWith(`${eventId}:`));
+  }
+
   async readLogo(): Promise<StoredLogo | null> {
     return this.logo;
   }
@@ -152,7 +171,7 @@ class FakeRepository {
     return new Map(this.seats.filter(({ seatId }) => seatIds.includes(seatId)).map((each) => [each.seatId, each]));
   }
 
-  async readHall(): Promise<Hall> {
+  async readHall(_eventId?: string): Promise<Hall> {
     this.#throwFailure();
     this.seatReads += 1;
     const sections = [...new Set(this.seats.map(({ section }) => section))].map((name) => ({ name }));
@@ -160,7 +179,7 @@ class FakeRepository {
   }
 
   async parkedKeys(): Promise<ReadonlySet<string>> {
-    return this.parked;
+    return new Set(this.parked);
   }
 
   async readLiveReservations(seatIds: readonly string[]): Promise<readonly LiveReservation[]> {

@@ -94,7 +94,7 @@ export class GrantingLimits extends BuyerLimits {
       token: orderId,
       claim: orderId,
       seats: seatIds.map((seatId) => ({ seatId, epoch: 1 })),
-      prices: request.entry.prices,
+      prices: new Map(seatIds.map((seatId) => [seatId, PRICE])),
       lockedUntil: Date.now(),
       tag: eventId,
       requestKey: `{${eventId}}`,

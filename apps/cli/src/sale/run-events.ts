@@ -12,11 +12,11 @@ import {
   summarizeEvent,
 } from '@seatlog/booking-database';
 import {
+  type EventFile,
   eventJsonSchema,
   exportEvent,
   formatProblem,
   MAX_PLAN_BYTES,
-  type ParsedEvent,
   readEventFiles,
   SCHEMA_FILE,
   checkPlan,
@@ -86,7 +86,7 @@ export async function initEvent(
 }
 
 /** Reads event files and prints their warnings. */
-export function readFiles(context: Context, files: readonly string[]): ParsedEvent[] {
+export function readFiles(context: Context, files: readonly string[]): EventFile[] {
   const events = readEventFiles(files);
   for (const warning of events.flatMap(({ warnings }) => warnings)) context.note(`warning: ${formatProblem(warning)}`);
   return events;
@@ -131,13 +131,12 @@ function findShopIfAny(context: Context): Shop | null {
   }
 }
 
-function asNew(event: ParsedEvent): EventOutcome {
-  const seats = event.hall.seats.filter(({ blocked }) => !blocked).length;
+function asNew({ details, hall }: EventFile): EventOutcome {
   return {
-    eventId: event.details.eventId,
+    eventId: details.eventId,
     outcome: 'created',
-    seats,
-    changes: summarizeEvent(event),
+    seats: hall.prices.size,
+    changes: summarizeEvent({ details, hall: hall.unpack() }),
     refusals: [],
     notes: [],
   };

@@ -5,10 +5,9 @@ import {
   type OnApplicationBootstrap,
   ServiceUnavailableException,
 } from '@nestjs/common';
-import { eventIdOf } from '@seatlog/booking';
 import type { SeatSale } from '@seatlog/booking-database';
-import { peerTimeout } from '@seatlog/runtime';
-import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
+import { abortable, peerTimeout } from '@seatlog/runtime';
+import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import {
   type HallChange,
@@ -24,6 +23,11 @@ import type { Configuration } from '../configuration.ts';
 
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 5000;
+/** The console follows at most this many halls, and no further one after this many seats (E24). */
+const MAX_FOLLOWED = { halls: 10, seats: 200_000 };
+const CONNECT_MS = 2000;
+/** An event that an operator has looked at ranks above all others for this long. */
+const VIEWED_MS = 60_000;
 const MAX_CHANGES_PER_SEAT = 8;
 /** Changes are remembered for the seats that changed last. The journeys of older orders lack the seat map's time. */
 const MAX_CHANGED_SEATS = 20_000;
@@ -37,12 +41,26 @@ interface SeatChange {
   readonly isSold: boolean;
 }
 
-/** Follows the seat maps of all events, and remembers when each seat was shown as sold or as available again. */
+interface ListedHall extends HallSummary {
+  /** When its counts have last changed, by `performance.now()`. It is in the future while an operator looks at the hall. */
+  activeAt: number;
+}
+
+interface Following {
+  readonly ending: AbortController;
+  /** Resolves with the first snapshot, or when the stream fails. */
+  readonly responded: PromiseWithResolvers<void>;
+}
+
+/**
+ * Follows the seat maps of the events that were viewed or had buyers last, and remembers when each seat was shown as sold
+ * or as available again.
+ */
 @Injectable()
 export class SeatMapService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #loop = new BackgroundLoop();
-  /** Each ends the stream of its event. */
-  readonly #followed = new Map<string, AbortController>();
+  #listed: ReadonlyMap<string, ListedHall> = new Map();
+  readonly #followed = new Map<string, Following>();
   /** The latest changes by seat id, oldest first. */
   readonly #changes = new Map<string, SeatChange[]>();
   /** The current state by event id and seat id. Only contains halls whose stream is connected. */
@@ -60,8 +78,11 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
     if (this.configuration.MAP_URL === undefined) return;
     this.#loop.start({
       name: 'seat map',
-      run: async (signal, round) => {
-        await this.#followEvents(signal, round);
+      run: async (_signal, round) => {
+        await this.#listHalls();
+        this.#followActive();
+        for (const eventId of this.#followed.keys())
+          if (!this.#halls.has(eventId)) round.waitFor(`the seat map of ${eventId}`);
         return this.#halls.size > 0 && this.#halls.size === this.#followed.size ? 'idle' : undefined;
       },
       pauseMs: RETRY_MS,
@@ -95,7 +116,8 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   }
 
   /** Returns null while the seat map is being built. Throws if it is not available. */
-  seatsOf(eventId: string): KnownSeats | null {
+  async seatsOf(eventId: string): Promise<KnownSeats | null> {
+    await this.#view(eventId);
     if (this.#building !== null) return null;
     const hall = this.#halls.get(eventId);
     if (hall === undefined) {
@@ -122,36 +144,55 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
     });
   }
 
-  async #followEvents(signal: AbortSignal, round: Round): Promise<void> {
-    const halls = await this.#get<readonly HallSummary[]>('/halls');
-    this.#dropOthers(new Set(halls.map(({ eventId }) => eventId)));
-    for (const { eventId } of halls) {
-      if (!this.#halls.has(eventId)) round.waitFor(`the seat map of ${eventId}`);
-      if (this.#followed.has(eventId)) continue;
-      const following = new AbortController();
-      this.#followed.set(eventId, following);
-      const ended = AbortSignal.any([signal, following.signal]);
-      void this.#follow(eventId, ended).catch((error: unknown) => {
-        this.#followed.delete(eventId);
-        this.#halls.delete(eventId);
-        this.#building = null;
-        this.#loop.wake();
-        if (!ended.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
-      });
-    }
+  async #view(eventId: string): Promise<void> {
+    const listed = this.#listed.get(eventId);
+    if (listed === undefined) return;
+    listed.activeAt = performance.now() + VIEWED_MS;
+    if (this.#followed.has(eventId)) return;
+    this.#followActive();
+    const responded = this.#followed.get(eventId)?.responded.promise ?? Promise.resolve();
+    // The caller reports that the seat map is missing.
+    await abortable(responded, peerTimeout(CONNECT_MS)).catch(() => {});
   }
 
-  /** Forgets the events that are over. */
-  #dropOthers(eventIds: ReadonlySet<string>): void {
-    for (const [eventId, following] of this.#followed) {
-      if (eventIds.has(eventId)) continue;
-      following.abort();
-      for (const seatId of this.#changes.keys()) if (eventIdOf(seatId) === eventId) this.#changes.delete(seatId);
+  async #listHalls(): Promise<void> {
+    const now = performance.now();
+    const halls = (await this.#get<readonly HallSummary[]>('/halls')).map((hall): [string, ListedHall] => {
+      const known = this.#listed.get(hall.eventId);
+      const isSame = known?.counts.sold === hall.counts.sold && known.counts.held === hall.counts.held;
+      return [hall.eventId, { ...hall, activeAt: Math.max(known?.activeAt ?? 0, isSame ? 0 : now) }];
+    });
+    this.#listed = new Map(halls);
+  }
+
+  #followActive(): void {
+    const wanted = new Set<string>();
+    let seats = 0;
+    for (const { eventId, counts } of [...this.#listed.values()].sort((a, b) => b.activeAt - a.activeAt)) {
+      if (wanted.size >= MAX_FOLLOWED.halls || seats > MAX_FOLLOWED.seats) break;
+      wanted.add(eventId);
+      seats += counts.free + counts.held + counts.sold;
     }
+    for (const [eventId, { ending }] of this.#followed) if (!wanted.has(eventId)) ending.abort();
+    for (const eventId of wanted) if (!this.#followed.has(eventId)) this.#startFollowing(eventId);
+  }
+
+  #startFollowing(eventId: string): void {
+    const following: Following = { ending: new AbortController(), responded: Promise.withResolvers() };
+    this.#followed.set(eventId, following);
+    const ended = AbortSignal.any([this.#loop.signal, following.ending.signal]);
+    void this.#follow(eventId, ended, following.responded.resolve).catch((error: unknown) => {
+      following.responded.resolve();
+      this.#followed.delete(eventId);
+      this.#halls.delete(eventId);
+      this.#building = null;
+      this.#loop.wake();
+      if (!ended.aborted) this.logger.warn({ error, eventId }, 'lost the seat map, connecting again');
+    });
   }
 
   /** Reads until the connection is lost, and then rejects. */
-  async #follow(eventId: string, signal: AbortSignal): Promise<never> {
+  async #follow(eventId: string, signal: AbortSignal, onSnapshot: () => void): Promise<never> {
     const path = `/halls/${encodeURIComponent(eventId)}`;
     const { body } = await this.#fetch(`${path}/stream`, signal);
     if (body === null) throw new Error('the seat map has no content');
@@ -167,6 +208,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
       for (const [position, seatId] of seatIds.entries())
         this.#update(eventId, seatId, { at, isSold: states[position] === 's' });
       this.#finishBuilding();
+      onSnapshot();
     }
     throw new Error('the stream has ended');
   }

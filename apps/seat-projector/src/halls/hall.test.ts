@@ -1,5 +1,6 @@
 import type { CatalogueSeat } from '@seatlog/booking-database';
-import { plainSeat } from '@seatlog/seating-plans';
+import { type Hall, plainSeat } from '@seatlog/seating-plans';
+import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { type HallSnapshot, type SeatState, seatingPlanSchema } from '@seatlog/contracts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -15,9 +16,15 @@ const seatOf = (section: string, row: string, number: number): CatalogueSeat =>
 const seats = [seatOf('A', '1', 2), seatOf('A', '1', 4), seatOf('A', '2', 1), seatOf('B', '1', 1), seatOf('B', '1', 2)];
 const stored = { categories: [], areas: [], stage: null, sections: [{ ...stalls, hasGaps: true }], seats };
 
+function project(hall: Hall): ProjectedHall {
+  const projected = new ProjectedHall({ event, hall: PackedHall.of(event.eventId, hall) });
+  projected.createPlan();
+  return projected;
+}
+
 it('numbers the seats in the order of the plan, and includes missing ones as not for sale', () => {
-  const hall = new ProjectedHall(event, stored);
-  expect(seatingPlanSchema.parse(hall.plan)).toMatchObject({
+  const hall = project(stored);
+  expect(seatingPlanSchema.parse(hall.createPlan())).toMatchObject({
     revision: 3,
     seats: 6,
     sections: [
@@ -47,7 +54,7 @@ it('a snapshot and the changes after it equal the later snapshot', () => {
   const changes = fc.array(fc.record({ seat: fc.nat(6), state, isTaken: fc.boolean() }));
   fc.assert(
     fc.property(changes, changes, (before, after) => {
-      const hall = new ProjectedHall(event, stored);
+      const hall = project(stored);
       const set = (index: number, value: SeatState) => hall.set(seats[index]?.seatId ?? 'gala:X-1-1', value);
       for (const { seat, state: value } of before) set(seat, value);
       // The snapshot also contains changes that are sent again afterwards.
@@ -85,8 +92,8 @@ it.each([
   const stadium = Array.from({ length: sections }, (_, section) =>
     places.map(([row, number]) => seatOf(`S${section}`, row, number)),
   ).flat();
-  const hall = new ProjectedHall(event, { ...stored, seats: stadium });
+  const hall = project({ ...stored, seats: stadium });
   expect(hall.counts.free).toBe(1000 * sections);
   expect(JSON.stringify(hall.snapshot(0, true)).length).toBeLessThan(maxBytes);
-  expect(JSON.stringify(hall.plan).length).toBeLessThan(maxBytes);
+  expect(JSON.stringify(hall.createPlan()).length).toBeLessThan(maxBytes);
 });

@@ -1,3 +1,4 @@
+import type { EventWithHall } from '@seatlog/booking-database';
 import {
   type HallChange,
   type HallSnapshot,
@@ -6,60 +7,107 @@ import {
   type SeatState,
   seatIdsOf,
 } from '@seatlog/contracts';
-import { createSeatingPlan, type Hall, type StoredEvent } from '@seatlog/seating-plans';
+import { createSeatingPlan } from '@seatlog/seating-plans';
 
-/** The seat states of one event. Collects changes until `takeChange`. */
+/** Where the seats for sale are in the seating plan, by which pages number them. */
+interface Places {
+  /** Includes the seats that are not for sale. */
+  readonly count: number;
+  /** In the order of the price list. */
+  readonly positions: Uint32Array;
+}
+
+/** The seat states of one event, in one byte per seat. Collects changes until `takeChange`. */
 export class ProjectedHall {
-  readonly plan: SeatingPlan;
+  readonly stored: EventWithHall;
   /** Seats that are for sale. */
-  readonly seatIds: readonly string[];
-  readonly #states: SeatState[];
-  readonly #positions: ReadonlyMap<string, number>;
+  readonly seatIds: Iterable<string>;
+  /** In the order of the price list. */
+  readonly #states: Buffer;
   readonly #changed = new Set<number>();
-  readonly #counts = { '.': 0, h: 0, s: 0, '-': 0 };
+  #counts: Record<SeatState, number>;
+  /** Needs the unpacked hall, so it is only computed for a visitor. */
+  #places: Places | undefined;
 
-  constructor(event: StoredEvent, hall: Hall) {
-    this.plan = createSeatingPlan(event, hall);
-    const forSale = new Set(hall.seats.flatMap(({ seatId, blocked }) => (blocked ? [] : [seatId])));
-    const seatIds = seatIdsOf(this.plan);
-    this.#positions = new Map(
-      seatIds.flatMap((seatId, position) => (forSale.has(seatId) ? [[seatId, position] as const] : [])),
-    );
-    this.seatIds = [...this.#positions.keys()];
-    this.#states = seatIds.map((seatId) => (forSale.has(seatId) ? '.' : '-'));
-    for (const state of this.#states) this.#counts[state] += 1;
+  constructor(stored: EventWithHall) {
+    const { prices } = stored.hall;
+    this.stored = stored;
+    this.seatIds = { [Symbol.iterator]: () => prices.keys() };
+    this.#states = Buffer.alloc(prices.size, '.');
+    this.#counts = allFree(prices.size);
   }
 
   get counts(): SeatCounts {
     return { free: this.#counts['.'], held: this.#counts.h, sold: this.#counts.s };
   }
 
-  /** Ignores seats that are not for sale. */
-  set(seatId: string, state: SeatState): void {
-    const position = this.#positions.get(seatId);
-    const previous = this.#states[position ?? -1];
-    if (position === undefined || previous === undefined || previous === state) return;
-    this.#states[position] = state;
-    this.#counts[previous] -= 1;
-    this.#counts[state] += 1;
-    this.#changed.add(position);
+  /** Call this before `snapshot` and `takeChange`. */
+  createPlan(): SeatingPlan {
+    const plan = createSeatingPlan(this.stored.event, this.stored.hall.unpack());
+    this.#places ??= this.#placesIn(plan);
+    return plan;
   }
 
-  /** Sets the states of all seats. A snapshot must follow, because `takeChange` does not return these changes. */
-  replaceStates(stateOf: (seatId: string) => SeatState): void {
-    for (const seatId of this.seatIds) this.set(seatId, stateOf(seatId));
-    this.#changed.clear();
+  /** Ignores seats that are not for sale. */
+  set(seatId: string, state: SeatState): void {
+    const index = this.stored.hall.prices.indexOf(seatId);
+    if (index === undefined || this.#stateAt(index) === state) return;
+    this.#counts[this.#stateAt(index)] -= 1;
+    this.#counts[state] += 1;
+    this.#states[index] = state.charCodeAt(0);
+    this.#changed.add(index);
+  }
+
+  /** All other seats become free. A snapshot must follow, because `takeChange` does not return these changes. */
+  replaceStates(held: Iterable<string>, sold: Iterable<string>): void {
+    this.#states.fill('.');
+    this.#counts = allFree(this.#states.length);
+    for (const seatId of held) this.set(seatId, 'h');
+    for (const seatId of sold) this.set(seatId, 's');
+    this.discardChange();
   }
 
   snapshot(now: number, holds: boolean): HallSnapshot {
-    return { at: now, revision: this.plan.revision, holds, counts: this.counts, states: this.#states.join('') };
+    const { count, positions } = this.#requirePlaces();
+    const states = Buffer.alloc(count, '-');
+    positions.forEach((position, index) => (states[position] = this.#states[index] ?? 0));
+    return {
+      at: now,
+      revision: this.stored.event.revision,
+      holds,
+      counts: this.counts,
+      states: states.toString('latin1'),
+    };
   }
 
   /** Returns null if nothing has changed. */
   takeChange(now: number): HallChange | null {
     if (this.#changed.size === 0) return null;
-    const seats = [...this.#changed].map((position): [number, SeatState] => [position, this.#states[position] ?? '-']);
-    this.#changed.clear();
+    const { positions } = this.#requirePlaces();
+    const seats = [...this.#changed].map((index): [number, SeatState] => [positions[index] ?? 0, this.#stateAt(index)]);
+    this.discardChange();
     return { at: now, counts: this.counts, seats };
   }
+
+  discardChange(): void {
+    this.#changed.clear();
+  }
+
+  #stateAt(index: number): SeatState {
+    return String.fromCharCode(this.#states[index] ?? 0) as SeatState;
+  }
+
+  #requirePlaces(): Places {
+    if (this.#places === undefined) throw new Error('the seating plan has not been created');
+    return this.#places;
+  }
+
+  #placesIn(plan: SeatingPlan): Places {
+    const positions = new Map(seatIdsOf(plan).map((seatId, position) => [seatId, position]));
+    return { count: plan.seats, positions: Uint32Array.from(this.seatIds, (seatId) => positions.get(seatId) ?? 0) };
+  }
+}
+
+function allFree(seats: number): Record<SeatState, number> {
+  return { '.': seats, h: 0, s: 0, '-': 0 };
 }

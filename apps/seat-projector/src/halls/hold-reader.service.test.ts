@@ -17,6 +17,7 @@ it.each([
   using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
   const halls = {
     updateHolds() {},
+    isWatched: () => true,
     // Each attempt takes twelve seconds on this clock.
     get seatIds() {
       now += 12_000;

@@ -39,7 +39,14 @@ export class HoldReader implements OnApplicationBootstrap, BeforeApplicationShut
   async #run(signal: AbortSignal, round: Round): Promise<void> {
     const { clientName, halls } = this;
     const url = this.configuration.REDIS_URL;
-    const updates = followHolds({ url, clientName, events: () => halls.seatIds, unreadable: this.#unreadable, signal });
+    const updates = followHolds({
+      url,
+      clientName,
+      events: () => halls.seatIds,
+      isWatched: (eventId) => halls.isWatched(eventId),
+      unreadable: this.#unreadable,
+      signal,
+    });
     for await (const update of round.follow(updates)) {
       halls.updateHolds(update);
       // Snapshots follow every failure, also if the changes after them can never be read.

@@ -15,22 +15,27 @@ export class Holds {
     return this.#heldUntil.values().reduce((next, heldUntil) => Math.min(next, heldUntil), Infinity);
   }
 
+  get seatIds(): Iterable<string> {
+    return this.#heldUntil.keys();
+  }
+
   has(seatId: string): boolean {
     return this.#heldUntil.has(seatId);
   }
 
-  /** Returns the seats that have changed, or null if that can be any of them. */
-  apply(update: HoldUpdate): readonly string[] | null {
+  /** Returns the seats that may have changed. */
+  apply(update: HoldUpdate): readonly string[] {
+    const replaced = update.type === 'changes' ? [] : [...this.seatIds];
     if (update.type !== 'changes') {
       this.#areAvailable = update.type === 'snapshot';
       this.#heldUntil.clear();
     }
-    if (update.type === 'unavailable') return null;
+    if (update.type === 'unavailable') return replaced;
     for (const [seatId, heldUntil] of update.heldUntil) {
       if (heldUntil === null) this.#heldUntil.delete(seatId);
       else this.#heldUntil.set(seatId, heldUntil);
     }
-    return update.type === 'changes' ? [...update.heldUntil.keys()] : null;
+    return [...replaced, ...update.heldUntil.keys()];
   }
 
   /** Ends the holds whose deadline has passed, and returns their seats. */

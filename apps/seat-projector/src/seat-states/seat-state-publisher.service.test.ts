@@ -13,7 +13,7 @@ import { createLogger } from '@seatlog/service';
 import type { Shutdown } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { SEAT_STATES_GROUP, SeatStatePublisher } from './seat-state-publisher.service.ts';
-import { latestStates, readPublishedStates } from './read-states.ts';
+import { PublishedStates, readStates as readRecords } from './read-states.ts';
 
 const SEAT = 'gala:A-1-1';
 const POLL = { timeout: 60_000 };
@@ -35,7 +35,8 @@ afterEach(() => resources.disposeAsync());
 function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
   const catalogue = {
     readSeatStates: async () => new Map([[SEAT, await readState()]]),
-    readSeats: async (eventId: string) => (eventId === 'bad' ? Promise.reject(new Error('no')) : [{ seatId: SEAT }]),
+    findEventsWithSales: async (eventIds: readonly string[]) => eventIds,
+    readReservedSeats: async (eventId: string) => (eventId === 'bad' ? Promise.reject(new Error('no')) : [SEAT]),
     readEvents: async () => [
       { eventId: 'past', startsAt: new Date(0) },
       { eventId: 'bad', startsAt: new Date() },
@@ -57,7 +58,15 @@ function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
   return stop;
 }
 
-const read = async () => (await readPublishedStates(client, logger, AbortSignal.timeout(POLL.timeout))).partitions;
+/** Returns the states of each partition. */
+async function read(): Promise<Map<string, SeatState>[]> {
+  const partitions: Map<string, SeatState>[] = [];
+  await readRecords(client, logger, AbortSignal.timeout(POLL.timeout), ({ partition, seatId, state }) => {
+    if (state === null) partitions[partition]?.delete(seatId);
+    else (partitions[partition] ??= new Map()).set(seatId, state);
+  });
+  return partitions;
+}
 const readStates = async () => Object.fromEntries((await read()).flatMap((states) => [...states]));
 
 it('T11: a publisher that has lost its partitions cannot overwrite a newer state', async () => {
@@ -127,7 +136,8 @@ it('T11, T21: publishes changes whose records retention has deleted, despite an 
   const versions = [2];
   startPublisher(async () => stateAt(versions.pop() ?? 3));
   await expect.poll(async () => (await read())[0]?.get(SEAT), POLL).toEqual(stateAt(3));
-  expect(latestStates(await read()).get(SEAT)).toEqual(stateAt(3));
+  const published = await PublishedStates.read(client, logger, AbortSignal.timeout(POLL.timeout));
+  expect(published.latestOf('gala').get(SEAT)).toMatchObject({ version: 3 });
 });
 
 it('reads states without a format version, and refuses those of a newer one', async () => {

@@ -6,7 +6,7 @@ import {
   type OnApplicationBootstrap,
   Optional,
 } from '@nestjs/common';
-import { decodeOrNull, eventIdOf, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
+import { decodeOrNull, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
 import { CatalogueRepository, RestoreWatch, listPartitions, Sweep } from '@seatlog/booking-database';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
@@ -15,7 +15,7 @@ import { systemSleep } from '@seatlog/runtime';
 import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
-import { latestStates, readPublishedStates } from './read-states.ts';
+import { PublishedStates, readStates } from './read-states.ts';
 
 /** All instances share this group, so that each seat has one publisher. */
 export const SEAT_STATES_GROUP = 'seat-states';
@@ -31,7 +31,7 @@ const STATE_RETENTION_MS = 30 * 24 * HOUR_MS;
 const TRANSACTION_TIMEOUT_MS = 5000;
 const WORKER_CHECK_INTERVAL_MS = 250;
 const LOSS_CHECK_INTERVAL_MS = 2000;
-/** A repair reads all seats. */
+/** A repair reads all seats that have reservations. */
 const MAINTENANCE_STALL_MS = 5 * 60_000;
 const RETRY_MS = 1000;
 const STOP_TIMEOUT_MS = 2000;
@@ -84,7 +84,7 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
 
   async #publish(signal: AbortSignal, round: Round): Promise<void> {
     // Throws for states of a newer release, which must not be overwritten.
-    if (!this.#hasCheckedFormat) await readPublishedStates(this.kafka, this.logger, signal);
+    if (!this.#hasCheckedFormat) await readStates(this.kafka, this.logger, signal);
     this.#hasCheckedFormat = true;
     await using producer = this.kafka.producer({
       transactionalId: `${SEAT_STATES_GROUP}-${randomUUID()}`,
@@ -171,29 +171,30 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
     const admin = this.kafka.admin();
     const starts = await admin.listOffsets(await listPartitions(admin, INPUTS, { signal }), 'earliest', { signal });
     const isComplete = losses === 0 && starts.every(({ offset }) => offset === 0);
-    const { partitions, erased } = await readPublishedStates(this.kafka, this.logger, signal);
+    const published = await PublishedStates.read(this.kafka, this.logger, signal);
     await using producer = this.kafka.producer();
-    for (const [partition, states] of partitions.entries()) {
-      const seatIds = [...states.keys()].filter((seatId) => over.has(eventIdOf(seatId)));
-      await Promise.all(seatIds.map((key) => producer.send({ topic: seatStates, partition, key, value: null })));
+    for (const eventId of over) {
+      const states = published.of(eventId).filter(({ version }) => version > 0);
+      await Promise.all(
+        states.map(({ partition, seatId: key }) => producer.send({ topic: seatStates, partition, key, value: null })),
+      );
     }
-    const damaged = new Set(erased.map(eventIdOf));
     const incomplete = events
       .map(({ eventId }) => eventId)
-      .filter((eventId) => !over.has(eventId) && (!isComplete || damaged.has(eventId)));
+      .filter((eventId) => !over.has(eventId) && (!isComplete || published.isDamaged(eventId)));
     if (incomplete.length === 0) return;
     if (!(await this.database.isCurrent(signal))) throw new Error('the database is behind the log');
-    const published = latestStates(partitions);
     const repair = async (eventId: string): Promise<void> => {
-      const seatIds = (await this.catalogue.readSeats(eventId)).map(({ seatId }) => seatId);
+      const seatIds = await this.catalogue.readReservedSeats(eventId);
+      const known = published.latestOf(eventId);
       while (seatIds.length > 0 && !signal.aborted) {
         const states = await this.catalogue.readSeatStates(seatIds.splice(-SEATS_PER_REPAIR));
-        await this.#sendUntilCurrent(producer, changedStates(states, published));
+        await this.#sendUntilCurrent(producer, changedStates(states, known));
       }
     };
     const sweep = new Sweep(1);
     await sweep.forEach(
-      incomplete,
+      await this.catalogue.findEventsWithSales(incomplete),
       (eventId) => `the event ${eventId}`,
       (part) => Promise.all(part.map(repair)),
     );
@@ -214,7 +215,7 @@ async function send(sender: Sender, states: ReadonlyMap<string, SeatState>): Pro
   );
 }
 
-function changedStates(states: ReadonlyMap<string, SeatState>, known: ReadonlyMap<string, SeatState>) {
+function changedStates(states: ReadonlyMap<string, SeatState>, known: ReadonlyMap<string, Pick<SeatState, 'version'>>) {
   return new Map([...states].filter(([seatId, { version }]) => version !== known.get(seatId)?.version));
 }
 

@@ -1,5 +1,12 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { eventIdOf, refundEvents, reservationDeadLetters, reservationEvents, SoldSeats } from '@seatlog/booking';
+import {
+  decodeOrNull,
+  refundEvents,
+  reservationDeadLetters,
+  reservationEvents,
+  seatIdSchema,
+  SoldSeats,
+} from '@seatlog/booking';
 import { CatalogueRepository, RestoreWatch, listPartitions, OrderRepository } from '@seatlog/booking-database';
 import {
   type Admin,
@@ -23,7 +30,7 @@ import {
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { HallService } from '../halls/hall.service.ts';
-import { latestStates, readPublishedStates } from '../seat-states/read-states.ts';
+import { PublishedStates } from '../seat-states/read-states.ts';
 import { SEAT_STATES_GROUP } from '../seat-states/seat-state-publisher.service.ts';
 import { hasLostRecords, type WorkerPosition } from './lost-records.ts';
 import { type PartitionRange, TopicPositions } from './topic-positions.ts';
@@ -231,14 +238,17 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(SEAT_STATES_TIMEOUT_MS)]);
     const committed = await admin.fetchOffsets(SEAT_STATES_GROUP, { signal });
     if (committed.length === 0) return [];
-    const { partitions, erased } = await readPublishedStates(this.kafka, this.logger, signal);
-    const damaged = new Set(erased.map(eventIdOf));
+    const published = await PublishedStates.read(this.kafka, this.logger, signal, { withReservations: true });
+    const damaged = new Set([...published.eventIds].filter((eventId) => published.isDamaged(eventId)));
     if (damaged.size > 0 && (await this.catalogue.readEvents()).some(({ eventId }) => damaged.has(eventId))) return [];
-    const states = latestStates(partitions);
-    for (const [seatId, state] of states) {
-      if (state.status === 'SOLD') soldSeats.create({ ...state, seatId }, `state ${seatId}`);
+    let seats = 0;
+    for (const eventId of published.eventIds) {
+      const states = published.latestOf(eventId);
+      for (const state of states.values()) if (state.reservationId !== '') soldSeats.create(state);
+      seats += states.size;
+      published.deleteEvent(eventId);
     }
-    this.logger.info({ seats: states.size }, 'seat states loaded');
+    this.logger.info({ seats }, 'seat states loaded');
     return committed.filter(({ topic }) => topic === reservationEvents.name);
   }
 
@@ -247,11 +257,10 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
     this.logger.info('the topics lack their first records, loading the reservations from the database');
     const committed = await admin.fetchOffsets(this.configuration.WORKER_GROUP);
     if (!(await this.database.isCurrent())) throw new Error('the database is behind the log');
-    for (const { eventId } of await this.catalogue.readEvents()) {
-      const seatIds = (await this.catalogue.readSeats(eventId)).map(({ seatId }) => seatId);
-      for (const reservation of await this.catalogue.readLiveReservations(seatIds)) {
-        soldSeats.create(reservation, `database ${reservation.reservationId}`);
-      }
+    const eventIds = (await this.catalogue.readEvents()).map(({ eventId }) => eventId);
+    for (const eventId of await this.catalogue.findEventsWithSales(eventIds)) {
+      const seatIds = await this.catalogue.readReservedSeats(eventId);
+      for (const reservation of await this.catalogue.readLiveReservations(seatIds)) soldSeats.create(reservation);
     }
     return committed;
   }
@@ -323,7 +332,9 @@ function applyRecord(record: ConsumedRecord, reading: Reading, logger: Logger): 
   const { soldSeats, unverified, isComplete } = reading;
   if (record.topic === reservationDeadLetters.name) {
     const [partition, offset] = ['dlq.partition', 'dlq.offset'].map((name) => headerOf(record, name));
-    return soldSeats.addDeadLetter(`${partition}@${offset}`);
+    const seatId = seatOfDeadLetter(record);
+    if (seatId !== null) soldSeats.addDeadLetter(`${partition}@${offset}`, seatId);
+    return seatId;
   }
   if (record.topic === refundEvents.name) {
     const refund = decodeOrSkip(refundEvents, record, { logger, onNewer: 'skip' });
@@ -336,6 +347,12 @@ function applyRecord(record: ConsumedRecord, reading: Reading, logger: Logger): 
   soldSeats.create(event, `${record.partition}@${record.offset}`);
   if (!isComplete || soldSeats.hasForgotten) unverified.add(event);
   return event.seatId;
+}
+
+/** Returns null for the copy of a foreign record, which has sold no seat. The copy of a very large one has only its key. */
+function seatOfDeadLetter({ keyBytes, valueBytes }: ConsumedRecord): string | null {
+  if (valueBytes === null) return seatIdSchema.safeParse(Buffer.from(keyBytes ?? []).toString()).data ?? null;
+  return decodeOrNull(reservationEvents, valueBytes)?.seatId ?? null;
 }
 
 function headerOf({ headers }: ConsumedRecord, name: string): string {

@@ -35,7 +35,7 @@ export class UnverifiedReservations {
         throw error;
       });
       for (const { reservationId, seatId } of ended) {
-        this.soldSeats.end(reservationId);
+        this.soldSeats.end({ reservationId, seatId });
         this.onChange(seatId);
       }
     }

@@ -30,6 +30,8 @@ export { isOwnMigration, MigrationError, readMigrations } from './migration-file
 export { describeObject, objectsAfter, selectObjects, type ShopObject, shopObjects } from './shop-objects.ts';
 export { ACCESS_FAILURE } from './restore-access.ts';
 export { sqlAfterRestore, sqlBeforeRestore } from './restore-script.ts';
+export { CurrentEvents } from './current-events.ts';
+export { type EventWithHall, readPackedHalls } from './statements/packed-halls.ts';
 export { PastEvents } from './past-events.ts';
 export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
 export {

@@ -1,20 +1,19 @@
 import { BookingProblem } from '@seatlog/booking';
-import type { Hall } from '@seatlog/seating-plans';
+import type { EventWithHall } from './statements/packed-halls.ts';
 import type { CatalogueRepository } from './repositories.ts';
-import type { CatalogueEvent } from './statements/read-catalogue.ts';
 
 const MAX_EVENTS = 8;
 const KEEP_MS = 60_000;
 
-type Catalogue = Pick<CatalogueRepository, 'readEvent' | 'readHall'>;
+type Catalogue = Pick<CatalogueRepository, 'readEvent' | 'readPackedHalls'>;
 
 /** What a service serves of events that are over. It is built on demand, and kept only briefly (E13). */
 export class PastEvents<Value> {
   readonly #catalogue: Catalogue;
-  readonly #build: (event: CatalogueEvent, hall: Hall) => Value | Promise<Value>;
+  readonly #build: (stored: EventWithHall) => Value | Promise<Value>;
   readonly #values = new Map<string, Promise<Value>>();
 
-  constructor(catalogue: Catalogue, build: (event: CatalogueEvent, hall: Hall) => Value | Promise<Value>) {
+  constructor(catalogue: Catalogue, build: (stored: EventWithHall) => Value | Promise<Value>) {
     this.#catalogue = catalogue;
     this.#build = build;
   }
@@ -27,7 +26,7 @@ export class PastEvents<Value> {
     const key = `${eventId} ${event.revision}`;
     let value = this.#values.get(key);
     if (value === undefined) {
-      value = this.#catalogue.readHall(eventId).then((hall) => this.#build(event, hall));
+      value = this.#catalogue.readPackedHalls([event]).then(([stored]) => this.#build(stored ?? unavailable()));
       const [oldest = ''] = this.#values.keys();
       if (this.#values.size >= MAX_EVENTS) this.#values.delete(oldest);
       this.#values.set(key, value);

@@ -12,7 +12,7 @@ import {
 } from '@seatlog/booking';
 import type { EventOutcome } from '@seatlog/contracts';
 import { createClient, type NewTopic, securityFromEnvironment } from '@seatlog/kafka-client';
-import type { EventDefinition } from '@seatlog/seating-plans/definitions';
+import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
 import { createTopic } from './create-topic.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
 import { QUEUE_RETENTION_MS, upgradeQueueRetention } from './queue-retention.ts';
@@ -86,7 +86,7 @@ export class EventRefusedError extends Error {
 /** Like `applyEventDefinitions`, but throws an `EventRefusedError` for a change that would harm buyers. Requires the schema. */
 export async function putEventsOnSale(
   databaseUrl: string,
-  events: readonly EventDefinition[],
+  events: readonly (EventDefinition | PackedEvent)[],
   options: DefinitionOptions = {},
 ): Promise<EventOutcome[]> {
   if (events.length === 0) return [];

@@ -19,15 +19,19 @@ import {
 } from './statements/outbox.ts';
 import { hasParkedRecords, isAnyKeyParked, parkedKeys, parkRecords } from './statements/parked-records.ts';
 import {
+  findEventsWithSales,
   findSeats,
+  readCatalogueDigest,
   readEvent,
   readEvents,
   readHall,
   readLiveReservations,
   readLogo,
   readReservationStatuses,
+  readReservedSeats,
   readSeats,
 } from './statements/read-catalogue.ts';
+import { readPackedHalls } from './statements/packed-halls.ts';
 import { findRecordedOrders, readOrder, readOrderStates } from './statements/read-order.ts';
 import { readOrderTimes } from './statements/read-order-times.ts';
 import { readSale } from './statements/read-sale.ts';
@@ -100,12 +104,16 @@ export class OrderRepository extends repositoryOf({
 /** Events, their halls, and the state of their seats. */
 export class CatalogueRepository extends repositoryOf({
   applyEventDefinitions,
+  readCatalogueDigest,
   readEvents,
   readEvent,
   readHall,
+  readPackedHalls,
   readLogo,
   findSeats,
   readSeats,
+  findEventsWithSales,
+  readReservedSeats,
   readLiveReservations,
   readReservationStatuses,
   readSeatStates,

@@ -211,6 +211,16 @@ export interface EventMovesTable {
   refundable_until: Date | null;
 }
 
+export interface PackedHallsTable {
+  event_id: string;
+  revision: number;
+  seats: number;
+  prices: string;
+  blocked: string;
+  bytes: Buffer;
+  file_digest: string | null;
+}
+
 export interface EventPartsTable {
   event_id: string;
   edited_at: Date;
@@ -284,6 +294,7 @@ export interface BookingSchema {
   undone_admissions: UndoneAdmissionsTable;
   event_moves: EventMovesTable;
   event_parts: EventPartsTable;
+  packed_halls: PackedHallsTable;
   log_positions: LogPositionsTable;
   log_losses: LogLossesTable;
   recovery: RecoveryTable;

@@ -106,6 +106,7 @@ export {
   queueRecordSchema,
 } from './queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
+export { SeatTexts } from './seat-texts.ts';
 export { SoldSeats } from './sold-seats.ts';
 export {
   lockedAt,

@@ -26,7 +26,7 @@ function read(topics: Topics, choices: readonly number[]): SoldSeats {
     const record = topics[log]?.[offset];
     positions[log] = offset + 1;
     if (record === undefined) continue;
-    if ('deadLetter' in record) soldSeats.addDeadLetter(record.deadLetter);
+    if ('deadLetter' in record) soldSeats.addDeadLetter(record.deadLetter, 'gala:A-1-1');
     else if (record.type === 'RefundRequested') soldSeats.refund(record);
     else if (record.type === 'ReservationCreated') soldSeats.create(record, `${log}@${offset}`);
   }
@@ -50,11 +50,10 @@ describe('seats that are sold according to the topics', () => {
     const soldSeats = new SoldSeats();
     const reservation = { reservationId: 'r', seatId: 'gala:A-1-1' };
     for (const record of ['first', 'again']) soldSeats.create(reservation, record);
-    const seats = ['again', 'first'].map((record) => [soldSeats.addDeadLetter(record), soldSeats.has('gala:A-1-1')]);
-    expect(seats).toEqual([
-      ['gala:A-1-1', true],
-      ['gala:A-1-1', false],
-    ]);
+    soldSeats.addDeadLetter('again', reservation.seatId);
+    expect(soldSeats.seatsOf('gala')).toEqual([reservation.seatId]);
+    soldSeats.addDeadLetter('first', reservation.seatId);
+    expect(soldSeats.seatsOf('gala')).toEqual([]);
   });
 
   it('T5: equal those in the database, in whichever order the topics are read', () => {
@@ -85,10 +84,10 @@ describe('seats that are sold according to the topics', () => {
 
   it('remember only the latest refunds, and say when they have forgotten one', () => {
     const soldSeats = new SoldSeats();
-    for (let id = 0; id < 19_999; id += 1) soldSeats.end(`${id}`);
+    for (let id = 0; id < 19_999; id += 1) soldSeats.end({ reservationId: `${id}`, seatId: 'seat' });
     soldSeats.create({ reservationId: '0', seatId: 'seat' }, '0@0');
     expect([soldSeats.has('seat'), soldSeats.hasForgotten]).toEqual([false, false]);
-    soldSeats.end('one more');
+    soldSeats.end({ reservationId: 'one more', seatId: 'seat' });
     soldSeats.create({ reservationId: '0', seatId: 'seat' }, '0@1');
     expect([soldSeats.has('seat'), soldSeats.hasForgotten]).toEqual([true, true]);
   });

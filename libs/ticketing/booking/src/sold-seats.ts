@@ -13,25 +13,22 @@
  * so the caller must ask the database about new reservations, and `end` those that have ended.
  */
 import type { RefundRequested, ReservationCreated } from './reservation-events.ts';
-import { eventIdOf } from './seat-id.ts';
+import { SeatTexts } from './seat-texts.ts';
 
-interface Reservation {
-  readonly seatId: string;
-  /** Positions of the records that have created it. */
-  readonly records: Set<string>;
-}
+type Reservation = Pick<ReservationCreated, 'reservationId' | 'seatId'>;
 
 /** About 2 MB. */
 const MAX_ENDED_IDS = 20_000;
 
 export class SoldSeats {
-  readonly #reservations = new Map<string, Reservation>();
+  /**
+   * The *sales* of each seat, separated by commas. A sale is the id of a reservation, a space, and the position of a record
+   * that has created it. Duplicates and late rejections can cause more than one.
+   */
+  readonly #sales = new SeatTexts();
   #endedIds = new Set<string>();
   #olderEndedIds = new Set<string>();
-  readonly #idsByRecord = new Map<string, string>();
   readonly #deadRecords = new Set<string>();
-  /** Number of reservations of each sold seat. Late rejections can cause more than one. */
-  readonly #soldCounts = new Map<string, number>();
   #hasForgotten = false;
 
   get hasForgotten(): boolean {
@@ -39,62 +36,50 @@ export class SoldSeats {
   }
 
   has(seatId: string): boolean {
-    return this.#soldCounts.has(seatId);
+    return this.#sales.get(seatId) !== '';
+  }
+
+  seatsOf(eventId: string): string[] {
+    return Array.from(this.#sales.entriesOf(eventId), ([seatId]) => seatId);
   }
 
   /** The events that have sold seats. */
   get eventIds(): ReadonlySet<string> {
-    return new Set(this.#soldCounts.keys().map(eventIdOf));
+    return this.#sales.eventIds;
   }
 
   /** Drops the reservations of events that are over. */
   dropEvents(eventIds: ReadonlySet<string>): void {
-    for (const [id, { seatId }] of this.#reservations) if (eventIds.has(eventIdOf(seatId))) this.#remove(id);
+    for (const eventId of eventIds) this.#sales.deleteEvent(eventId);
   }
 
-  /** `record` is the position of the event, or another unique name of its source. */
-  create({ reservationId, seatId }: Pick<ReservationCreated, 'reservationId' | 'seatId'>, record: string): void {
+  /** `record` is the position of the event. A reservation from another source has none. */
+  create({ reservationId, seatId }: Reservation, record = ''): void {
     if (this.#endedIds.has(reservationId) || this.#olderEndedIds.has(reservationId) || this.#deadRecords.has(record))
       return;
-    const reservation = this.#reservations.get(reservationId);
-    this.#idsByRecord.set(record, reservationId);
-    if (reservation !== undefined) return void reservation.records.add(record);
-    this.#reservations.set(reservationId, { seatId, records: new Set([record]) });
-    this.#soldCounts.set(seatId, (this.#soldCounts.get(seatId) ?? 0) + 1);
+    this.#change(seatId, (sales) => [...new Set([...sales, `${reservationId} ${record}`])]);
   }
 
-  refund({ reservationId, reason }: Pick<RefundRequested, 'reservationId' | 'reason'>): void {
-    if (reason !== 'DUPLICATE_PAYMENT') this.end(reservationId);
+  refund(refund: Reservation & Pick<RefundRequested, 'reason'>): void {
+    if (refund.reason !== 'DUPLICATE_PAYMENT') this.end(refund);
   }
 
-  end(reservationId: string): void {
-    this.#remove(reservationId);
+  end({ reservationId, seatId }: Reservation): void {
+    this.#change(seatId, (sales) => sales.filter((sale) => !sale.startsWith(`${reservationId} `)));
     if (this.#endedIds.add(reservationId).size < MAX_ENDED_IDS / 2) return;
     this.#hasForgotten ||= this.#olderEndedIds.size > 0;
     this.#olderEndedIds = this.#endedIds;
     this.#endedIds = new Set();
   }
 
-  /** Returns the seat of the record, or null if the record is not known or has no effect. */
-  addDeadLetter(record: string): string | null {
+  /** The record at this position, which names this seat, has become a dead letter. */
+  addDeadLetter(record: string, seatId: string): void {
     this.#deadRecords.add(record);
-    const reservationId = this.#idsByRecord.get(record) ?? '';
-    const reservation = this.#reservations.get(reservationId);
-    if (reservation === undefined) return null;
-    this.#idsByRecord.delete(record);
-    reservation.records.delete(record);
-    if (reservation.records.size === 0) this.#remove(reservationId);
-    return reservation.seatId;
+    this.#change(seatId, (sales) => sales.filter((sale) => !sale.endsWith(` ${record}`)));
   }
 
-  #remove(reservationId: string): void {
-    const reservation = this.#reservations.get(reservationId);
-    if (reservation === undefined) return;
-    this.#reservations.delete(reservationId);
-    for (const record of reservation.records) this.#idsByRecord.delete(record);
-    const { seatId } = reservation;
-    const count = (this.#soldCounts.get(seatId) ?? 0) - 1;
-    if (count > 0) this.#soldCounts.set(seatId, count);
-    else this.#soldCounts.delete(seatId);
+  #change(seatId: string, change: (sales: readonly string[]) => readonly string[]): void {
+    const text = this.#sales.get(seatId);
+    this.#sales.set(seatId, change(text === '' ? [] : text.split(',')).join());
   }
 }

@@ -10,5 +10,12 @@ export { exportEvent } from './export-event.ts';
 export { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES, MAX_SEATS_PER_EVENT } from './limits.ts';
 export { type InputFile, type ParsedEvent, parseEvent } from './parse-event.ts';
 export { EventFileError, formatProblem } from './problems.ts';
-export { DEMO_EVENTS_FOLDER, eventFilesIn, readDemoEvents, readEventFile, readEventFiles } from './read-event-file.ts';
+export {
+  DEMO_EVENTS_FOLDER,
+  type EventFile,
+  eventFilesIn,
+  readDemoEvents,
+  readEventFile,
+  readEventFiles,
+} from './read-event-file.ts';
 export { SCHEMA_FILE, checkPlan, starterEvent } from './starter-event.ts';

@@ -157,7 +157,10 @@ describe('the examples', () => {
     const events = readDemoEvents(now);
     expect(events.filter(({ details }) => !details.test || details.saleEndsAt < now)).toEqual([]);
     const seats = Object.fromEntries(
-      events.map(({ details, hall }) => [details.eventId, [hall.seats.length, hall.seats.at(-1)?.seatId]]),
+      events.map(({ details, hall }) => [
+        details.eventId,
+        [hall.unpack().seats.length, hall.unpack().seats.at(-1)?.seatId],
+      ]),
     );
     expect(seats).toMatchObject({
       'spring-gala': [1000, 'spring-gala:D-5-40'],

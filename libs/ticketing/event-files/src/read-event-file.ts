@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { InputError, readInputFile } from '@seatlog/runtime';
-import type { EventDefinition } from '@seatlog/seating-plans/definitions';
+import { type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
 import { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
 import { type ParsedEvent, parseEvent } from './parse-event.ts';
 import { EventFileError, type FileProblem } from './problems.ts';
@@ -25,8 +25,10 @@ export function eventFilesIn(folder: string): string[] {
   return names.sort().map((name) => join(folder, name));
 }
 
-/** Reads files and folders, and throws the problems of all of them together. */
-export function readEventFiles(paths: readonly string[]): ParsedEvent[] {
+export type EventFile = PackedEvent & Pick<ParsedEvent, 'warnings'>;
+
+/** Reads files and folders, and throws the problems of all of them together. The halls are packed, because there may be thousands. */
+export function readEventFiles(paths: readonly string[]): EventFile[] {
   const files = paths.flatMap((path) => {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
     const found = eventFilesIn(path);
@@ -34,10 +36,11 @@ export function readEventFiles(paths: readonly string[]): ParsedEvent[] {
     throw new InputError('FILE_NOT_FOUND', `${path} has no event files`, 'their names end in .yaml');
   });
   const problems: FileProblem[] = [];
-  const events = new Map<string, { readonly file: string; readonly event: ParsedEvent }>();
+  const events = new Map<string, { readonly file: string; readonly event: EventFile }>();
   for (const file of new Set(files)) {
     try {
-      const event = readEventFile(file);
+      const parsed = readEventFile(file);
+      const event = { ...packEvent(parsed), warnings: parsed.warnings };
       const other = events.get(event.details.eventId);
       if (other === undefined) events.set(event.details.eventId, { file, event });
       else problems.push({ file, line: null, message: `${other.file} has the same id` });
@@ -51,7 +54,7 @@ export function readEventFiles(paths: readonly string[]): ParsedEvent[] {
 }
 
 /** The dates move by whole years, because a new demo must have its events in the future. */
-export function readDemoEvents(now = new Date()): EventDefinition[] {
+export function readDemoEvents(now = new Date()): PackedEvent[] {
   const years = Math.max(0, now.getUTCFullYear() + 2 - DEMO_YEAR);
   const later = (time: Date): Date => new Date(new Date(time).setUTCFullYear(time.getUTCFullYear() + years));
   return readEventFiles([DEMO_EVENTS_FOLDER]).map(({ details, hall }) => ({

@@ -12,9 +12,11 @@ import { parseSeatValue, readSeatValues } from './seat-value.ts';
 export interface FollowHoldsOptions extends Pick<RedisConnectionOptions, 'url' | 'clientName'> {
   /**
    * Returns the seat ids of each event to follow. Called before each read, so that events can be added. Another
-   * array of seat ids causes a snapshot.
+   * list of seat ids causes a snapshot.
    */
-  readonly events: () => ReadonlyMap<string, readonly string[]>;
+  readonly events: () => ReadonlyMap<string, Iterable<string>>;
+  /** If there are many events, only those that somebody watches are part of every read. Default: all. */
+  readonly isWatched?: (eventId: string) => boolean;
   /** Receives the events whose keys cannot be read, so that they hold up no other (T21). */
   readonly unreadable: FailingItems;
   readonly signal: AbortSignal;
@@ -33,20 +35,27 @@ export type HoldUpdate =
   | { readonly type: 'unavailable'; readonly eventId?: string; readonly error: SeatLockError };
 
 type Entry = readonly [id: string, fields: readonly string[]];
-/** Takes the last entry that has been read of each stream, and returns the later ones. */
-type StreamReader = (positions: ReadonlyMap<string, string>) => Promise<ReadonlyMap<string, readonly Entry[]>>;
+/** Takes the last entry that has been read of each stream, and returns the later ones. Waits for up to `waitMs`. */
+type StreamReader = (
+  positions: ReadonlyMap<string, string>,
+  waitMs: number,
+) => Promise<ReadonlyMap<string, readonly Entry[]>>;
 
 interface FollowedEvent {
-  readonly seatIds: readonly string[];
+  readonly seatIds: Iterable<string>;
   /** Last entry that has been read, by stream. On a cluster, an event has one stream per section. */
   readonly positions: Map<string, string>;
 }
 
 /** At least this many entries are kept in the stream; see lua/prelude.lua. */
 const KEPT_ENTRIES = 10_000;
+/** Each booking API can add an entry when it loads an event. */
+const MAX_LOADS = 8;
 const MAX_WAIT_MS = 1000;
 /** Pause between two reads, so that a busy sale does not cause one read per order. */
 const COLLECT_MS = 100;
+/** Each stream adds this much to the time between two reads of all events. A cluster needs a command for each. */
+const QUIET_MS_PER_STREAM = { server: 1, cluster: 10 };
 const COMMAND_TIMEOUT_MS = 5000;
 const RETRY_MS = 500;
 
@@ -82,10 +91,11 @@ export async function* followHolds(options: FollowHoldsOptions): AsyncGenerator<
 
 async function* follow(
   redis: RedisClient,
-  { events, unreadable, signal }: FollowHoldsOptions,
+  { events, isWatched = () => true, unreadable, signal }: FollowHoldsOptions,
 ): AsyncGenerator<HoldUpdate, void> {
   const followed = new Map<string, FollowedEvent>();
   const readStreams = streamReader(redis);
+  let allDueAt = 0;
   while (!signal.aborted) {
     const current = events();
     for (const [eventId, { seatIds }] of followed) if (current.get(eventId) !== seatIds) followed.delete(eventId);
@@ -94,8 +104,12 @@ async function* follow(
       const snapshots: HoldUpdate[] = [];
       await unreadable.run([eventId], async () => {
         // Changes during the snapshot are read afterwards, in one update that contains the last state of each seat.
-        const positions = await readEnds(redis, tagsOf(redis, eventId, seatIds).map(changesKey));
-        snapshots.push({ type: 'snapshot', eventId, heldUntil: await readHolds(redis, seatIds) });
+        const { positions, isUntouched } = await readEnds(redis, tagsOf(redis, eventId, seatIds).map(changesKey));
+        snapshots.push({
+          type: 'snapshot',
+          eventId,
+          heldUntil: await readHolds(redis, isUntouched ? [] : [...seatIds]),
+        });
         followed.set(eventId, { seatIds, positions });
       });
       yield* snapshots;
@@ -104,8 +118,14 @@ async function* follow(
       await pause(MAX_WAIT_MS, undefined, { signal });
       continue;
     }
-    const entriesOf = await readStreams(new Map(followed.values().flatMap(({ positions }) => positions)));
-    for (const [eventId, { positions }] of followed) {
+    const areAllDue = performance.now() >= allDueAt;
+    const due = [...followed].filter(([eventId]) => areAllDue || isWatched(eventId));
+    const streams = new Map(due.flatMap(([, { positions }]) => [...positions]));
+    if (areAllDue)
+      allDueAt = performance.now() + streams.size * QUIET_MS_PER_STREAM[redis.isCluster ? 'cluster' : 'server'];
+    // The first visitor of another event must not wait for the end of a long read.
+    const entriesOf = await readStreams(streams, due.length === followed.size ? MAX_WAIT_MS : COLLECT_MS);
+    for (const [eventId, { positions }] of entriesOf.size === 0 ? [] : due) {
       const entries = [...positions.keys()].flatMap((key) => entriesOf.get(key) ?? []);
       if (entries.length === 0) continue;
       const heldUntil = toChanges(eventId, entries);
@@ -121,9 +141,18 @@ async function* follow(
   }
 }
 
-async function readEnds(redis: RedisClient, keys: readonly string[]): Promise<Map<string, string>> {
-  const ends = await Promise.all(keys.map((key) => redis.xrevrange(key, '+', '-', 'COUNT', 1)));
-  return new Map(keys.map((key, index) => [key, ends[index]?.[0]?.[0] ?? '0-0']));
+/** `isUntouched`: the streams have only the entries that loading adds, so no seat has ever been held. */
+async function readEnds(
+  redis: RedisClient,
+  keys: readonly string[],
+): Promise<Pick<FollowedEvent, 'positions'> & { readonly isUntouched: boolean }> {
+  const ends = await Promise.all(keys.map((key) => redis.xrevrange(key, '+', '-', 'COUNT', MAX_LOADS)));
+  return {
+    positions: new Map(keys.map((key, index) => [key, ends[index]?.[0]?.[0] ?? '0-0'])),
+    isUntouched: ends.every(
+      (entries) => entries.length < MAX_LOADS && entries.every(([, [label]]) => label === LOADED_FIELD),
+    ),
+  };
 }
 
 /**
@@ -132,27 +161,18 @@ async function readEnds(redis: RedisClient, keys: readonly string[]): Promise<Ma
  */
 function streamReader(redis: RedisClient): StreamReader {
   let isSharded = redis.isCluster;
-  return async function read(positions) {
+  return async function read(positions, waitMs) {
+    if (positions.size === 0) return new Map();
     const reads = isSharded
       ? [...positions].map(([key, position]) => redis.xread('COUNT', KEPT_ENTRIES, 'STREAMS', key, position))
-      : [
-          redis.xread(
-            'COUNT',
-            KEPT_ENTRIES,
-            'BLOCK',
-            MAX_WAIT_MS,
-            'STREAMS',
-            ...positions.keys(),
-            ...positions.values(),
-          ),
-        ];
+      : [redis.xread('COUNT', KEPT_ENTRIES, 'BLOCK', waitMs, 'STREAMS', ...positions.keys(), ...positions.values())];
     try {
       return new Map((await Promise.all(reads)).flatMap((streams) => streams ?? []));
     } catch (error) {
       // Redis Enterprise puts ERR before the code.
       if (isSharded || !(error instanceof Error && error.message.includes('CROSSSLOT'))) throw error;
       isSharded = true;
-      return read(positions);
+      return read(positions, waitMs);
     }
   };
 }

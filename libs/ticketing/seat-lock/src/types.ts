@@ -26,7 +26,7 @@ export interface AcquireRequest {
   readonly basketToken?: string | undefined;
   readonly holders?: readonly LimitedHolder[];
   /** The current prices. Seats from the basket and resumed attempts keep theirs. */
-  readonly prices?: Prices;
+  readonly prices?: Pick<Prices, 'get'>;
   /** Token for a new attempt. Default: a random one. */
   readonly token?: string;
 }
@@ -102,7 +102,7 @@ export interface BasketRequest {
   /** Shortens the hold of a new basket. */
   readonly maxHoldMs?: number;
   /** The current prices, which the added seats keep as long as they are in the basket. */
-  readonly prices?: Prices;
+  readonly prices?: Pick<Prices, 'get'>;
 }
 
 /** Times are in milliseconds since the epoch, by the Redis clock. */

@@ -152,6 +152,11 @@ export function endOf({ startsAt, endsAt }: Pick<EventDetails, 'startsAt' | 'end
   return endsAt ?? new Date(startsAt.getTime() + DEFAULT_DURATION_MS);
 }
 
+/** An event is over when it has ended, and its tickets can neither be bought nor cancelled. */
+export function isOverAt(event: EventDetails, time: number): boolean {
+  return [endOf(event), event.saleEndsAt, event.refundableUntil].every((end) => end.getTime() <= time);
+}
+
 /** An event in the database. */
 export interface StoredEvent extends Omit<EventDetails, 'logoFile'> {
   /** Includes removed ones. */

@@ -18,7 +18,7 @@ import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { CommandError, print } from '@seatlog/local-stack';
 import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
-import type { EventDefinition } from '@seatlog/seating-plans/definitions';
+import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
 import { checkExternalServices } from './external-services.ts';
 import { favourApi } from './favour-api.ts';
 import type { Stack, StackOptions, StackProgress, StackSteps } from './stack-types.ts';
@@ -31,7 +31,7 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
   /** Generated events to create unless they exist. Default: the events of the demo. */
   readonly events?: readonly EventToSeed[];
   /** Events of files to create or change. */
-  readonly ownEvents?: readonly EventDefinition[] | undefined;
+  readonly ownEvents?: readonly (EventDefinition | PackedEvent)[] | undefined;
   /** Number of partitions of new topics. Existing topics are not changed. */
   readonly partitions?: number;
   /** The booking API warms up before it is ready, which takes seconds, and gets a larger share of the CPU. */

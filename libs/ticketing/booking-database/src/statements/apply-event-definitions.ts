@@ -4,25 +4,28 @@
  * A change of seats locks them as the worker does, before it reads which are sold. An order in flight is therefore
  * either recorded first, and protects its seats, or finds them withdrawn, and is rejected.
  */
+import { hash } from 'node:crypto';
 import type { EventOutcome } from '@seatlog/contracts';
 import {
   endOf,
   type EventDefinition,
+  isOverAt,
   labelOf,
   mergeHall,
+  type PackedEvent,
+  packEvent,
   sectionIdsOf,
   type StoredHall,
 } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
+import { findExcess } from '../catalogue-limits.ts';
 import type { BookingDatabase } from '../database.ts';
 import { compareEvents, type EventChanges, type Sales, summarizeEvent } from '../event-changes.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { describeMove, type MovePlan, planMove, recordMove } from './event-moves.ts';
-import { countCurrentEvents, readEvent, readStoredHall } from './read-catalogue.ts';
-import { announceEdition, EVENTS_LOCK, SEATS_PER_STATEMENT } from './shop-changes.ts';
-
-/** Events that are not over. Every service keeps their seats in memory. */
-export const MAX_CURRENT_EVENTS = 1000;
+import { readFileDigest, readHallSizes, repackHall } from './packed-halls.ts';
+import { type CatalogueEvent, readEvent, readStoredHall } from './read-catalogue.ts';
+import { announceEdition, EVENTS_LOCK, removeOtherSeats, SEATS_PER_STATEMENT } from './shop-changes.ts';
 
 export interface DefinitionOptions {
   /** Only reports what would change. */
@@ -39,52 +42,98 @@ interface Plan extends EventChanges {
   readonly moving?: MovePlan;
 }
 
+/** What remains of a plan until all events are planned. The halls of a whole season would not fit in memory unpacked. */
+interface Step {
+  readonly outcome: EventOutcome;
+  /** Missing if the event does not change. */
+  readonly edition?: Edition;
+  readonly moving?: MovePlan | undefined;
+  /** Of the file's hall, if the stored hall will match it and the database does not know that yet. */
+  readonly newDigest?: string | undefined;
+}
+
+/** The new state of an event. */
+interface Edition extends PackedEvent, Pick<EventChanges, 'affectsSeats'> {
+  readonly storedSections: StoredHall['sections'];
+}
+
 export function applyEventDefinitions(
   database: BookingDatabase,
-  events: readonly EventDefinition[],
+  events: readonly (EventDefinition | PackedEvent)[],
   options: DefinitionOptions = {},
 ): Promise<EventOutcome[]> {
   return inTransaction(database, async (transaction) => {
     if (options.dryRun !== true) await sql`SELECT pg_advisory_xact_lock(${EVENTS_LOCK})`.execute(transaction);
-    let room =
-      MAX_CURRENT_EVENTS -
-      (await countCurrentEvents(
-        transaction,
-        events.map(({ details }) => details.eventId),
-      ));
-    const plans: (readonly [EventDefinition, Plan])[] = [];
-    for (const event of events) {
-      const plan = await planEvent(transaction, event, options);
-      if (endOf(event.details).getTime() > Date.now()) room--;
-      const isTooMany = room < 0 && plan.changes.length > 0;
-      plans.push([
-        event,
-        isTooMany
-          ? {
-              ...plan,
-              refusals: [...plan.refusals, `cannot have more than ${MAX_CURRENT_EVENTS} events that are not over`],
-            }
-          : plan,
-      ]);
+    const steps = await Array.fromAsync(events, (event) => planStep(transaction, packEvent(event), options));
+    const outcomes = await withLimits(transaction, steps);
+    if (options.dryRun === true || outcomes.some(({ refusals }) => refusals.length > 0)) return outcomes;
+    for (const { outcome, edition, moving, newDigest } of steps) {
+      if (edition !== undefined) await writeEvent(transaction, edition);
+      if (newDigest !== undefined) await repackHall(transaction, outcome.eventId, newDigest);
+      if (edition !== undefined && !moving?.move) await announceEdition(transaction, outcome.eventId);
     }
-    if (options.dryRun !== true && plans.every(([, { refusals }]) => refusals.length === 0)) {
-      for (const [, plan] of plans) if (plan.changes.length > 0) await writeEvent(transaction, plan);
-      for (const [{ details }, { moving }] of plans) if (moving) await recordMove(transaction, details.eventId, moving);
-      for (const [{ details }, { changes }] of plans)
-        if (changes.length > 0) await announceEdition(transaction, details.eventId);
+    // Moves are last, because they hold up the mails of new orders until the commit.
+    for (const { outcome, moving } of steps) {
+      if (!moving?.move) continue;
+      await recordMove(transaction, outcome.eventId, moving);
+      await announceEdition(transaction, outcome.eventId);
     }
-    return plans.map(([wanted, plan]) => toResult(wanted, plan));
+    return outcomes;
   });
 }
 
+/** Returns the outcomes, in which the events that do not fit are refused. */
+async function withLimits(transaction: BookingTransaction, steps: readonly Step[]): Promise<EventOutcome[]> {
+  const editions = steps.flatMap(({ edition }) => edition ?? []);
+  const sizes = new Map(
+    editions.map(({ details, hall }) => [details.eventId, isOverAt(details, Date.now()) ? null : hall.size]),
+  );
+  const excess = findExcess(await readHallSizes(transaction), sizes);
+  return steps.map(({ outcome }) => {
+    const refusal = excess.get(outcome.eventId);
+    return refusal === undefined
+      ? outcome
+      : { ...outcome, outcome: 'refused', refusals: [...outcome.refusals, refusal] };
+  });
+}
+
+async function planStep(transaction: BookingTransaction, file: PackedEvent, options: DefinitionOptions): Promise<Step> {
+  const { eventId } = file.details;
+  if (options.dryRun !== true)
+    await sql`SELECT FROM events WHERE id = ${eventId} FOR NO KEY UPDATE`.execute(transaction);
+  const known = await readEvent(transaction, eventId);
+  const digest = hash('sha256', file.hall.parts.bytes);
+  const hasSameHall = known !== null && !known.cancelledAt && digest === (await readFileDigest(transaction, known));
+  const unchanged = hasSameHall ? outcomeIfUnchanged(file, known) : null;
+  if (unchanged !== null) return { outcome: unchanged };
+  const wanted = { details: file.details, hall: file.hall.unpack() };
+  const plan = await planEvent(transaction, wanted, known, options);
+  const { event, stored, changes, affectsSeats, moving } = plan;
+  const isSkipped = plan.isCancelled === true || (known !== null && options.onlyNew === true);
+  const step = { outcome: toResult(wanted, plan), moving, newDigest: isSkipped ? undefined : digest };
+  if (changes.length === 0) return step;
+  const storedSections = [...(stored?.sections ?? []), ...(stored?.removedSections ?? [])];
+  return { ...step, edition: { ...(stored === null ? file : packEvent(event)), storedSections, affectsSeats } };
+}
+
+/** For a file whose hall is stored already. It reads no seats, because every start applies all files again. */
+function outcomeIfUnchanged({ details, hall }: PackedEvent, known: CatalogueEvent): EventOutcome | null {
+  const wanted = { details, hall: hall.withoutSeats() };
+  const stored = { ...wanted.hall, sections: known.sections, removedSections: [], removedSeats: [] };
+  const event = { details, hall: mergeHall(details.eventId, wanted.hall, stored, new Set()) };
+  const comparison = compareEvents({ ...event, details: known }, event, { sold: new Set(), hasOrders: false });
+  if (comparison.changes.length > 0) return null;
+  return { ...toResult(wanted, { event, stored, ...comparison }), seats: hall.prices.size };
+}
+
+/** `details` are the stored ones. */
 async function planEvent(
   transaction: BookingTransaction,
   wanted: EventDefinition,
+  details: CatalogueEvent | null,
   { dryRun, onlyNew }: DefinitionOptions,
 ): Promise<Plan> {
   const { eventId } = wanted.details;
-  if (dryRun !== true) await sql`SELECT FROM events WHERE id = ${eventId} FOR NO KEY UPDATE`.execute(transaction);
-  const details = await readEvent(transaction, eventId);
   if (details === null)
     return { event: wanted, stored: null, changes: summarizeEvent(wanted), refusals: [], affectsSeats: true };
   const stored = await readStoredHall(transaction, details);
@@ -121,13 +170,12 @@ async function readSales(transaction: BookingTransaction, eventId: string): Prom
 
 async function writeEvent(
   transaction: BookingTransaction,
-  { event: { details, hall }, stored, affectsSeats }: Plan,
+  { details, hall: packed, storedSections, affectsSeats }: Edition,
 ): Promise<void> {
+  const hall = packed.unpack();
   const { eventId } = details;
   const current = new Set(hall.sections.map(({ name }) => name));
-  const former = [...(stored?.sections ?? []), ...(stored?.removedSections ?? [])].filter(
-    ({ name }) => !current.has(name),
-  );
+  const former = storedSections.filter(({ name }) => !current.has(name));
   const columns = {
     name: details.name,
     venue: details.venue && JSON.stringify(details.venue),
@@ -155,9 +203,7 @@ async function writeEvent(
     .onConflict((conflict) => conflict.column('id').doUpdateSet({ ...columns, revision: sql`events.revision + 1` }))
     .execute();
   if (!affectsSeats) return;
-  const kept = new Set(hall.seats.map(({ seatId }) => seatId));
-  const removed = (stored?.seats ?? []).map(({ seatId }) => seatId).filter((seatId) => !kept.has(seatId));
-  await sql`UPDATE seats SET status = 'REMOVED' WHERE id = ANY(${removed}::text[])`.execute(transaction);
+  if (storedSections.length > 0) await removeOtherSeats(transaction, eventId, packed.seatIds());
   await writeSeats(transaction, { details, hall });
 }
 

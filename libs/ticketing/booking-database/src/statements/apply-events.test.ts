@@ -4,9 +4,19 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { describeSeat } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { MAX_CURRENT_EVENTS, MAX_CURRENT_SEATS } from '../catalogue-limits.ts';
 import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
-import { applyEventDefinitions, type DefinitionOptions, MAX_CURRENT_EVENTS } from './apply-event-definitions.ts';
-import { findSeats, readEvent, readEvents, readHall, readLogo, readSeats } from './read-catalogue.ts';
+import { applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
+import { readPackedHalls } from './packed-halls.ts';
+import {
+  findSeats,
+  readCatalogueDigest,
+  readEvent,
+  readEvents,
+  readHall,
+  readLogo,
+  readSeats,
+} from './read-catalogue.ts';
 import { seedEvent } from './seed-event.ts';
 
 const SETTINGS = {
@@ -197,6 +207,46 @@ describe('applying an event file', () => {
     expect(await apply()).toMatchObject({ outcome: 'unchanged', notes: [expect.stringContaining('is cancelled')] });
   });
 
+  it('E24: refuses more seats than the limit with a remedy, but no other change of a catalogue above it', async () => {
+    const resizeOther = (seats: number) =>
+      fixture.database.updateTable('packed_halls').set({ seats }).where('event_id', '=', 'other').execute();
+    await apply({ id: 'other' });
+    await resizeOther(MAX_CURRENT_SEATS - 6);
+    expect(await apply()).toMatchObject({ outcome: 'created' });
+    const refusal = /2,200,002 seats together, and the limit is 2,200,000; apply it when/;
+    expect(await apply(withSeats('1-4'))).toMatchObject({
+      outcome: 'refused',
+      refusals: [expect.stringMatching(refusal)],
+    });
+    const swap = [fileOf({ id: 'new', ...withSeats('1') }), fileOf(withSeats('1-2'))];
+    expect(await applyEventDefinitions(fixture.database, swap, { dryRun: true })).toMatchObject([
+      { outcome: 'created' },
+      { outcome: 'changed' },
+    ]);
+    await resizeOther(2 * MAX_CURRENT_SEATS);
+    expect(await apply()).toMatchObject({ outcome: 'unchanged', seats: 6 });
+    expect(await apply({ name: 'Renamed' })).toMatchObject({ outcome: 'changed' });
+    expect(await apply(withSeats('1-2'))).toMatchObject({ outcome: 'changed' });
+    expect(await apply({ id: 'past', startsAt: '2020-03-01 20:00' })).toMatchObject({ outcome: 'created' });
+    expect(await apply({ id: 'past' })).toMatchObject({ outcome: 'refused' });
+  });
+
+  it('E24: packs a hall once for each revision, whoever has changed it', async () => {
+    const { database } = fixture;
+    const packed = async () => (await readPackedHalls(database, await readEvents(database)))[0]?.hall;
+    await apply();
+    expect((await packed())?.unpack()).toEqual(await readHall(database, 'jazz'));
+    const digest = await readCatalogueDigest(database);
+    await sql`UPDATE seats SET price = 1`.execute(database);
+    expect([(await packed())?.prices.minPrice, await readCatalogueDigest(database)]).toEqual([8000, digest]);
+    await sql`UPDATE events SET revision = revision + 1`.execute(database);
+    expect(await readCatalogueDigest(database)).not.toBe(digest);
+    expect((await packed())?.prices.minPrice).toBe(1);
+    expect(await database.selectFrom('packed_halls').select('revision').execute()).toEqual([{ revision: 2 }]);
+    expect(await apply()).toMatchObject({ outcome: 'changed' });
+    expect((await packed())?.prices.minPrice).toBe(8000);
+  });
+
   it('E13: an event that is over is not listed and does not count for the limit, but its seats are found', async () => {
     await apply({ startsAt: '2020-03-01 20:00' });
     expect(await readEvents(fixture.database)).toEqual([]);
@@ -208,7 +258,7 @@ describe('applying an event file', () => {
     );
     expect(await apply({ id: 'last' })).toMatchObject({ outcome: 'created' });
     expect(await apply({ id: 'more' })).toMatchObject({
-      refusals: ['cannot have more than 1000 events that are not over'],
+      refusals: [expect.stringContaining('cannot have more than 2,000 events that are not over')],
     });
     expect(await apply({ id: 'last', name: 'Renamed' })).toMatchObject({ outcome: 'changed' });
   });

@@ -40,10 +40,13 @@ export function readEvents(
     .execute();
 }
 
-export async function countCurrentEvents(database: BookingDatabase, exceptIds: readonly string[]): Promise<number> {
-  const { rows } = await sql<{ count: number }>`
-    SELECT count(*) FROM events WHERE ${isCurrent} AND id <> ALL(${exceptIds}::text[])`.execute(database);
-  return rows[0]?.count ?? 0;
+/** Returns a hash that changes when an event is added, changed or deleted, and when one is over. */
+export async function readCatalogueDigest(database: BookingDatabase): Promise<string> {
+  const { rows } = await sql<{ digest: string | null }>`
+    SELECT sum(hashtextextended(id, 2 * revision + (${isCurrent})::integer))::text AS digest FROM events`.execute(
+    database,
+  );
+  return rows[0]?.digest ?? '';
 }
 
 export interface SectionCounts {
@@ -194,6 +197,28 @@ function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>, sect
     blocked: row.status !== 'ON_SALE',
     standing: section.standing ?? false,
   };
+}
+
+/** Returns those of the events that have ever had a reservation. */
+export async function findEventsWithSales(database: BookingDatabase, eventIds: readonly string[]): Promise<string[]> {
+  // With ORDER BY, the planner uses the index even if one event has nearly all reservations.
+  const { rows } = await sql<{ id: string }>`
+    SELECT id FROM unnest(${eventIds}::text[]) AS requested (id)
+    WHERE id = (SELECT event_id FROM reservations WHERE event_id >= requested.id ORDER BY event_id LIMIT 1)`.execute(
+    database,
+  );
+  return rows.map(({ id }) => id);
+}
+
+/** Returns the ids of the event's seats that have ever had a reservation. All others are free. */
+export async function readReservedSeats(database: BookingDatabase, eventId: string): Promise<string[]> {
+  const rows = await database
+    .selectFrom('reservations')
+    .select('seat_id')
+    .distinct()
+    .where('event_id', '=', eventId)
+    .execute();
+  return rows.map((row) => row.seat_id);
 }
 
 /** Probes the index once per seat, because the planner has no statistics when a sale starts on an empty table. */

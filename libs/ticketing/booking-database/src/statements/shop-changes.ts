@@ -222,10 +222,11 @@ async function storeEvent(transaction: BookingTransaction, eventId: string, rows
     revision: sql`greatest(excluded.revision, events.revision + 1)`,
   };
   await upsert('events', [event], kept).execute(transaction);
-  await sql`
-    UPDATE seats SET status = 'REMOVED' WHERE id IN (
-      SELECT id FROM seats WHERE event_id = ${eventId} EXCEPT SELECT unnest(${seats.map(({ id }) => id)}::text[])
-    )`.execute(transaction);
+  await removeOtherSeats(
+    transaction,
+    eventId,
+    seats.map(({ id }) => String(id)),
+  );
   for (let start = 0; start < seats.length; start += SEATS_PER_STATEMENT)
     await upsert('seats', seats.slice(start, start + SEATS_PER_STATEMENT)).execute(transaction);
   if (moves.length === 0) return;
@@ -235,6 +236,17 @@ async function storeEvent(transaction: BookingTransaction, eventId: string, rows
     SELECT id AS "orderId", event_id AS "eventId" FROM orders
     WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(transaction);
   await addMissedNotices(transaction, orders.rows);
+}
+
+export async function removeOtherSeats(
+  transaction: BookingTransaction,
+  eventId: string,
+  keptIds: readonly string[],
+): Promise<void> {
+  await sql`
+    UPDATE seats SET status = 'REMOVED' WHERE id IN (
+      SELECT id FROM seats WHERE event_id = ${eventId} EXCEPT SELECT unnest(${keptIds}::text[])
+    )`.execute(transaction);
 }
 
 /** Names only the columns of the rows, so that those of a later migration get their defaults. */
