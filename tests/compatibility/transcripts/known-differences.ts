@@ -40,7 +40,6 @@ export const knownDifferences: Readonly<Record<string, ReasonsByStep>> = {
   fetching: {
     'as an unknown follower':
       'contains the leader from version 12, the first with a field for it; Kafka from version 16',
-    'the first epoch of a session': 'fetch sessions are not supported',
     'one partition twice': 'both occurrences get a response; Kafka responds only to the last one',
     'an unknown isolation level': 'treated as read_uncommitted; Kafka returns UNKNOWN_SERVER_ERROR',
   },

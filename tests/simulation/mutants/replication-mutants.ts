@@ -160,7 +160,7 @@ export const replicationMutants: readonly Mutant[] = [
     id: 'accept-any-response',
     rule: 'R28: a response only counts for its own request',
     file: FOLLOWER,
-    find: "return this.#state.type === 'fetching' && this.#state.requestId === requestId;",
+    find: "return this.#state.type === 'fetching' && this.#state.requestId <= requestId;",
     replace: "return this.#state.type === 'fetching' && requestId > 0;",
   },
   {

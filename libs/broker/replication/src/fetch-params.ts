@@ -23,6 +23,12 @@ export type FetchPartition = Pick<
   'partition' | 'currentLeaderEpoch' | 'fetchOffset' | 'lastFetchedEpoch' | 'logStartOffset' | 'partitionMaxBytes'
 >;
 
+/** A follower's fetch from the log end, which each request of its session repeats without listing the partition. */
+export interface RepeatedFetch {
+  /** Monotonic time of the last such request. It stops when the partition changes or leaves the session. */
+  readonly lastRepeatedMs: number;
+}
+
 export type FetchValidation =
   | { readonly type: 'rejected'; readonly errorCode: number }
   /**

@@ -6,6 +6,7 @@
  * - `ReplicaFetcherManager`: the broker's fetchers and the partitions assigned to them.
  * - `AlterPartitionManager`: sends ISR proposals to the controller.
  * - `AssignmentsManager`: reports offline replicas to the controller.
+ * - `FetchSessionCache`: decides which partitions a fetch reads, and which are in its response.
  * - `DelayedProduce`: one Produce request until it completes.
  *
  * The caller executes the effects in order and returns their results as events. It also connects the state machines:
@@ -20,6 +21,7 @@ export {
   type FetchParams,
   type FetchPartition,
   type FetchValidation,
+  type RepeatedFetch,
 } from './fetch-params.ts';
 export type { FetcherEffect, FetcherIdentity } from './follower/fetcher-effects.ts';
 export { fetcherIdOf, fetcherName } from './follower/fetcher-assignment.ts';
@@ -38,7 +40,7 @@ export {
 } from './isr/alter-partition-manager.ts';
 export type { IsrState } from './isr/in-sync-replicas.ts';
 export type { IsrProposal, IsrProposalResult } from './isr/isr-proposal.ts';
-export type { ReplicaState } from './leader/replica-state.ts';
+export { lastCaughtUpTime, type ReplicaState } from './leader/replica-state.ts';
 export {
   PartitionReplica,
   type ExternalLeaderEvent,
@@ -48,4 +50,7 @@ export {
 export { DelayedProduce, type ProducedPartition, type ProduceOutcome } from './produce/delayed-produce.ts';
 export type { EpochEndOffset, ReplicaLog } from './replica-log.ts';
 export { type ReplicaStatus, type AssignmentEffect, AssignmentsManager } from './assignments-manager.ts';
-export type { DelayedFetchScope } from './replica-effects.ts';
+export type { CachedPartition, FetchedReplica } from './sessions/cached-partition.ts';
+export { DelayedFetches, type PartitionWatcher } from './sessions/delayed-fetches.ts';
+export type { FetchSession, SessionRequest } from './sessions/fetch-session.ts';
+export { FetchSessionCache } from './sessions/fetch-session-cache.ts';

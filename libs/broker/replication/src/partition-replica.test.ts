@@ -75,30 +75,42 @@ class Harness {
 
 const it = test.extend('harness', () => new Harness());
 
+/** All metadata wakes the fetches of followers and of consumers. */
+const WAKE_SESSIONS = ['wake-fetches', 'wake-fetches'];
+
 describe('a replica', () => {
   it('becomes leader and follower according to the metadata', ({ harness }) => {
     harness.applyMetadata(1, 0);
     expect(harness.replica.role).toBe('leading');
-    expect(harness.applyMetadata(2, 1)).toEqual(['wake-fetches', 'role', 'follow', 'fetch-state-changed']);
+    expect(harness.applyMetadata(2, 1)).toEqual([
+      'wake-fetches',
+      'role',
+      'follow',
+      'fetch-state-changed',
+      ...WAKE_SESSIONS,
+    ]);
     expect(harness.replica.follower).toMatchObject({ leaderId: 2, leaderEpoch: 1 });
     harness.applyMetadata(-1, 2);
     expect(harness.replica.follower?.state.type).toBe('leaderless');
     const effects = harness.applyMetadata(1, 3);
     expect(effects).toContain('unfollow');
-    expect(effects.slice(-3)).toEqual(['role', 'assign-leader-epoch', 'wake-fetches']);
+    expect(effects.slice(-5)).toEqual(['role', 'assign-leader-epoch', 'wake-fetches', ...WAKE_SESSIONS]);
     expect(harness.replica.leader?.leaderEpoch).toBe(3);
   });
 
   it('ignores outdated metadata', ({ harness }) => {
     harness.applyMetadata(2, 5);
-    expect(harness.applyMetadata(1, 4)).toEqual([]);
+    expect(harness.applyMetadata(1, 4)).toEqual(WAKE_SESSIONS);
     expect([harness.replica.role, harness.replica.leaderId, harness.replica.leaderEpoch]).toEqual(['following', 2, 5]);
   });
 
   it('continues to fetch when only the ISR changes', ({ harness }) => {
     harness.applyMetadata(2, 1);
     harness.replica.follower?.startFetch(1);
-    expect(harness.applyMetadata(2, 1, { partitionEpoch: 2, isr: [2] })).toEqual([]);
+    expect(harness.applyMetadata(2, 1, { partitionEpoch: 2, isr: [2] })).toEqual([
+      ...WAKE_SESSIONS,
+      'fetch-state-changed',
+    ]);
     expect(harness.replica.follower?.state.type).toBe('fetching');
   });
 

@@ -26,6 +26,7 @@ import type { LeaderConfig, LeaderEvent } from './leader/leader-events.ts';
 import { PartitionLeader } from './leader/partition-leader.ts';
 import type { ClockReading } from '@seatlog/runtime';
 import type { TopicIdPartition } from './topic-id-partition.ts';
+import { wakeFetches } from './replica-effects.ts';
 import { type ReplicaLog, UNKNOWN_OFFSET } from './replica-log.ts';
 
 export type ExternalLeaderEvent = Exclude<
@@ -42,6 +43,7 @@ export type ReplicaEvent =
   | { readonly type: 'leader-event'; readonly event: ExternalLeaderEvent }
   | { readonly type: 'follower-event'; readonly event: Exclude<FollowerEvent, { type: 'follow' }> }
   | { readonly type: 'configured'; readonly config: LeaderConfig }
+  | { readonly type: 'log-failed' }
   | { readonly type: 'stopped' };
 
 /**
@@ -159,9 +161,22 @@ export class PartitionReplica {
         this.#endRole(now, effects);
         if (this.#state.role !== 'idle') this.#transitionTo({ role: 'idle' }, effects);
         break;
+      case 'log-failed':
     }
     if (this.#state.role === 'electing') this.#maybeCompleteElection(now, effects);
+    this.#notifySessions(event, effects);
     return effects;
+  }
+
+  /** R31: neither side of a fetch session looks at a quiet partition again unless it is told to. */
+  #notifySessions(event: ReplicaEvent, effects: ReplicaEffect[]): void {
+    const { type } = event.type === 'leader-event' ? event.event : event;
+    if (type === 'log-start-raised') effects.push(wakeFetches('all'));
+    if (type === 'metadata' || type === 'stopped' || type === 'log-failed') {
+      effects.push(wakeFetches('log-end'), wakeFetches('high-watermark'));
+    }
+    // The follower's log may have changed without a response, for example through retention.
+    if (this.follower?.state.type === 'fetching') effects.push({ type: 'fetch-state-changed' });
   }
 
   #applyMetadata(metadata: PartitionRegistration, now: ClockReading, effects: ReplicaEffect[]): void {

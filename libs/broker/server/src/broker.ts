@@ -11,6 +11,7 @@
  */
 import type { LogDirectory } from '@seatlog/commit-log';
 import { type BrokerCapacity, unfencedBrokers } from '@seatlog/metadata-quorum';
+import { FetchSessionCache } from '@seatlog/replication';
 import { abortable } from '@seatlog/runtime';
 import { ClassicListener } from './classic-listener/classic-listener.ts';
 import { advertisedListeners } from './config/advertised-listeners.ts';
@@ -155,6 +156,13 @@ class Broker implements RunningBroker {
       metrics,
       metadata: quorum,
       replicas,
+      fetchSessions: new FetchSessionCache(
+        {
+          maxSessions: config.values['max.incremental.fetch.session.cache.slots'],
+          maxPartitions: config.values['seatlog.fetch.session.cache.partitions'],
+        },
+        ports.random,
+      ),
       topicCreation,
       controllerChannel: forwarding,
       autoTopicCreationManager: new AutoTopicCreationManager({

@@ -104,3 +104,11 @@ export {
 } from './security/sasl-client.ts';
 export { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, ScramMechanism } from './security/scram.ts';
 export { partitionForGroup } from './group-partition.ts';
+export {
+  FetchSessionHandler,
+  FINAL_FETCH_EPOCH,
+  INITIAL_FETCH_EPOCH,
+  isIncrementalFetch,
+  nextFetchEpoch,
+  NO_FETCH_SESSION,
+} from './fetch-session-handler.ts';

@@ -1,5 +1,13 @@
 import type { InterceptedRequest, RequestInterceptor } from '@seatlog/broker-server/embedded';
-import { type AnyApi, apis, ErrorCode, type ErrorName, type RequestOf } from '@seatlog/kafka-protocol';
+import {
+  type AnyApi,
+  apis,
+  ErrorCode,
+  type ErrorName,
+  FINAL_FETCH_EPOCH,
+  isIncrementalFetch,
+  type RequestOf,
+} from '@seatlog/kafka-protocol';
 import type { Timers } from '@seatlog/runtime';
 import { errorResponse, withTopicErrors } from './error-response.ts';
 
@@ -81,6 +89,15 @@ export class RequestHooks {
 
   interceptor(nodeId: number, timers: Timers): RequestInterceptor {
     return (request) => {
+      // Hooks see and fail the partitions that a request lists. So there are no sessions while fetches have a hook.
+      if (isApi(request.api, apis.fetch) && this.#hooks.some(({ apiKey }) => apiKey === apis.fetch.key)) {
+        const body = request.body as HookedRequest<'fetch'>;
+        if (isIncrementalFetch(body)) {
+          request.respond({ errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, responses: [] });
+          return;
+        }
+        Object.assign(body, { sessionEpoch: FINAL_FETCH_EPOCH });
+      }
       const intervention = this.#intervene(request, nodeId);
       if (intervention === null) request.handle(request.respond);
       else applyIntervention(request, intervention, timers);

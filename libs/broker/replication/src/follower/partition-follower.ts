@@ -14,7 +14,7 @@
  *     fetching ──the leader lacks the latest metadata──▶ delayed, with a shorter backoff at first  R2
  *     appending, truncating ──failed──▶ failed, until `follow`
  *
- * Guarantees: a response only counts for the request that it belongs to (R28, F23). The high watermark of a response
+ * Guarantees: a response to a request from before `startFetch` is ignored (R28, F23). The high watermark of a response
  * that causes a truncation is ignored, because the logs must be compared again first.
  *
  * Requirements for the caller: `follow` is the first event. Execute effects before the next event. Report the result
@@ -105,11 +105,16 @@ export class PartitionFollower {
   get dueAtMs(): number {
     // A fetch implies that this replica can keep up, but a failed log cannot append the next record.
     if (this.#log.failure !== null) return Number.POSITIVE_INFINITY;
-    if (this.#state.type === 'ready') return Number.NEGATIVE_INFINITY;
+    if (this.#state.type === 'ready' || this.#state.type === 'fetching') return Number.NEGATIVE_INFINITY;
     return this.#state.type === 'delayed' ? this.#state.untilMs : Number.POSITIVE_INFINITY;
   }
 
-  /** Adds this partition to the fetch with this id. `dueAtMs` must have passed. */
+  /** Whether the response to this request would be applied. */
+  awaitsResponse(requestId: number): boolean {
+    return this.#isFetching(requestId) && this.#isLogEndUnchanged();
+  }
+
+  /** Adds this partition to the fetch with this id, and to the later ones of its session. `dueAtMs` must have passed. */
   startFetch(requestId: number): FetchPosition {
     const fetchOffset = this.#log.logEndOffset;
     this.#state = { type: 'fetching', requestId, fetchOffset };
@@ -153,7 +158,7 @@ export class PartitionFollower {
   }
 
   #isFetching(requestId: number): boolean {
-    return this.#state.type === 'fetching' && this.#state.requestId === requestId;
+    return this.#state.type === 'fetching' && this.#state.requestId <= requestId;
   }
 
   /**

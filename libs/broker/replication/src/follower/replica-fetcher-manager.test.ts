@@ -50,6 +50,9 @@ describe('R1, R2: a fetch', () => {
       maxWaitMs: 500,
       minBytes: 1,
       maxBytes: 10 * 1024 * 1024,
+      sessionId: 0,
+      sessionEpoch: 0,
+      forgottenTopicsData: [],
       topics: [
         { topicId: 'rep', partitions: [harness.partitionRequest(0), harness.partitionRequest(1)] },
         { topicId: 'other', partitions: [harness.partitionRequest(0)] },
@@ -91,7 +94,7 @@ describe('R1, R2: a fetch', () => {
     expect(harness.partitions()).toEqual(['rep-1']);
     harness.advance(1000);
     harness.respondToAll();
-    expect(harness.partitions()).toEqual(['rep-0', 'rep-1']);
+    expect(harness.partitions()).toEqual(['rep-1', 'rep-0']);
   });
 
   it('waits for the end of the backoff if no other partition is due', ({ harness }) => {
@@ -110,6 +113,51 @@ describe('R1, R2: a fetch', () => {
     expect(harness.partitions()).toEqual(['rep-1']);
     harness.respondToAll({}, 71);
     expect(harness.timers).toEqual([1000]);
+  });
+});
+
+describe('R31: a fetch in a session', () => {
+  /** The fetch in flight is incremental, and adds `rep-1`. */
+  function inSession() {
+    const harness = new FetchersHarness();
+    harness.sessionId = 7;
+    const first = harness.follow('rep', 0, 1);
+    harness.follow('rep', 1, 1);
+    harness.respondToAll();
+    return { harness, first, lastRequest: () => harness.sent.at(-1)?.request };
+  }
+
+  it('lists only the partitions whose position has changed', () => {
+    const { harness, lastRequest } = inSession();
+    harness.respondToAll({ 'rep-1': { records: sampleBatch(['word']) } });
+    harness.completeWrite('rep-1');
+    expect(harness.partitions()).toEqual(['rep-1']);
+    harness.respondToAll({ 'rep-1': { highWatermark: 1 } });
+    expect(lastRequest()).toMatchObject({ sessionId: 7, sessionEpoch: 3, topics: [], forgottenTopicsData: [] });
+  });
+
+  it('takes a partition out of the session during its backoff', () => {
+    const { harness, lastRequest } = inSession();
+    harness.respondToAll({ 'rep-1': { errorCode: 6 } });
+    expect(lastRequest()?.forgottenTopicsData).toEqual([{ topicId: 'rep', partitions: [1] }]);
+    harness.advance(1000);
+    harness.respondToAll();
+    expect(harness.partitions()).toEqual(['rep-1']);
+  });
+
+  it('is followed by a full one without a backoff if the leader has lost the session', () => {
+    const { harness, lastRequest } = inSession();
+    harness.respondToAll();
+    harness.respondToAll({}, 70);
+    expect(lastRequest()).toMatchObject({ sessionId: 0, sessionEpoch: 0 });
+    expect(harness.partitions()).toEqual(['rep-0', 'rep-1']);
+  });
+
+  it('is followed by a full one after a new leader epoch', () => {
+    const { harness, first, lastRequest } = inSession();
+    harness.changeLeader(first, 1, 1);
+    harness.respondToAll();
+    expect(lastRequest()).toMatchObject({ sessionId: 7, sessionEpoch: 0 });
   });
 });
 

@@ -1,40 +1,31 @@
 /**
  * Fetches all partitions that have the same leader and fetcher id, with at most one request in flight.
  *
- * Partitions that received records move to the end of the request, so that all are served (R2). After a failed
- * request, each partition waits for its own backoff.
+ * A partition stays in the fetch session, in the state `fetching`, until a response mentions it or its state changes.
+ * After a failed request, each partition waits for its own backoff.
  *
  * No request is sent while a partition's log is being written. The leader may delay the next fetch, and the new
  * records could not be acknowledged before it returns.
  */
-import { type apis, ErrorCode, errorByCode, type ResponseOf } from '@seatlog/kafka-protocol';
+import { type apis, errorByCode, FetchSessionHandler, type ResponseOf } from '@seatlog/kafka-protocol';
 import { logLine } from '../replica-effects.ts';
 import type { ClockReading } from '@seatlog/runtime';
-import {
-  type ReplicaFetchRequest,
-  fetchRequest,
-  type FetchSettings,
-  type FetchRequestPartition,
-} from './fetch-request.ts';
+import type { FetchSettings } from './fetch-request.ts';
 import type { FetcherEffect, FetcherIdentity } from './fetcher-effects.ts';
 import type { FollowerEvent } from './follower-events.ts';
 import type { PartitionFollower } from './partition-follower.ts';
 
 export type ReplicaFetchResponse = ResponseOf<typeof apis.fetch>;
 
-interface InFlightFetch {
-  readonly requestId: number;
-  /** In request order. */
-  readonly followers: readonly PartitionFollower[];
-}
-
 export class ReplicaFetcher {
   readonly identity: FetcherIdentity;
   readonly #settings: FetchSettings;
-  /** In request order, which is the order in which the leader fills the response. */
   readonly #followers = new Map<string, PartitionFollower>();
   readonly #writing = new Set<PartitionFollower>();
-  #inFlight: InFlightFetch | null = null;
+  readonly #session = new FetchSessionHandler<PartitionFollower>();
+  /** The followers that the next request may have to add, update or remove, including those in a backoff. */
+  readonly #changed = new Set<PartitionFollower>();
+  #inFlightRequestId: number | null = null;
   #timerDueAtMs = Number.POSITIVE_INFINITY;
 
   constructor(identity: FetcherIdentity, settings: FetchSettings) {
@@ -51,20 +42,24 @@ export class ReplicaFetcher {
   }
 
   get inFlightRequestId(): number | null {
-    return this.#inFlight?.requestId ?? null;
+    return this.#inFlightRequestId;
   }
 
   add(follower: PartitionFollower): void {
+    // With a new epoch, the follower discards offsets that the session would not send again.
+    if (this.#session.has(follower)) this.#session.restart();
     this.#followers.set(follower.key, follower);
     this.updateState(follower);
   }
 
   remove(follower: PartitionFollower): void {
+    this.#changed.add(follower);
     this.#writing.delete(follower);
-    if (this.#followers.get(follower.key) === follower) this.#followers.delete(follower.key);
+    if (this.#isOwn(follower)) this.#followers.delete(follower.key);
   }
 
   updateState(follower: PartitionFollower): void {
+    this.#changed.add(follower);
     if (follower.isWriting) this.#writing.add(follower);
     else this.#writing.delete(follower);
   }
@@ -79,91 +74,93 @@ export class ReplicaFetcher {
     now: ClockReading,
     effects: FetcherEffect[],
   ): void {
-    if (this.#inFlight !== null || this.#writing.size > 0) return;
-    let dueAtMs = Number.POSITIVE_INFINITY;
-    for (const follower of this.#followers.values()) dueAtMs = Math.min(dueAtMs, this.#dueAtMs(follower));
-    if (dueAtMs > now.monotonicMs) {
-      this.#armTimer(dueAtMs, now, effects);
+    if (this.#inFlightRequestId !== null || this.#writing.size > 0) return;
+    const { due, nextDueAtMs } = this.#takeDueFollowers(now);
+    if (due.length === 0 && this.#session.size === 0) {
+      this.#armTimer(nextDueAtMs, now, effects);
       return;
     }
     const requestId = nextRequestId();
-    const request = this.#buildFetch(requestId, replica, now);
+    const { waitMaxMs, minBytes, maxBytes, responseMaxBytes } = this.#settings;
+    for (const follower of due) {
+      const { topicId, partition } = follower.identity;
+      this.#session.set(follower, topicId, {
+        partition,
+        partitionMaxBytes: maxBytes,
+        ...follower.startFetch(requestId),
+      });
+    }
+    const request = {
+      replicaState: { replicaId: replica.brokerId, replicaEpoch: replica.brokerEpoch },
+      maxWaitMs: waitMaxMs,
+      minBytes,
+      maxBytes: responseMaxBytes,
+      ...this.#session.nextRequest('topicId'),
+    };
+    this.#inFlightRequestId = requestId;
     effects.push({ type: 'send-fetch', fetcher: this.identity, requestId, request });
   }
 
-  handleResponse(
-    requestId: number,
-    response: ReplicaFetchResponse,
-    now: ClockReading,
-    effects: FetcherEffect[],
-  ): boolean {
-    if (response.errorCode !== ErrorCode.NONE) {
-      return this.handleFailure(requestId, errorByCode(response.errorCode).name, now, effects);
+  /** `requestId` must be that of the request in flight, here and in `handleFailure`. */
+  handleResponse(requestId: number, response: ReplicaFetchResponse, now: ClockReading, effects: FetcherEffect[]): void {
+    if (!this.#session.handleResponse(response)) {
+      this.handleFailure(requestId, errorByCode(response.errorCode).name, now, effects);
+      return;
     }
-    const pendingFollowers = this.#endRequest(requestId)?.toReversed();
-    if (pendingFollowers === undefined) return false;
+    this.#inFlightRequestId = null;
     for (const { topicId, partitions } of response.responses) {
       for (const response of partitions) {
-        const follower = takeFollower(pendingFollowers, topicId, response.partitionIndex);
+        const follower = this.#session.readerOf(topicId, response.partitionIndex);
         if (follower === undefined) continue;
-        if ((response.records?.length ?? 0) > 0) this.#moveToEnd(follower);
+        if (this.#isOwn(follower) && !follower.awaitsResponse(requestId)) this.#session.restart();
         this.#notifyFollower(follower, { type: 'fetched', requestId, response }, now, effects);
       }
     }
-    for (const follower of pendingFollowers.toReversed()) {
-      this.#notifyFollower(follower, { type: 'fetch-failed', requestId }, now, effects);
-    }
-    return true;
+    // A full response must contain every partition.
+    if (this.#session.isFull) this.#failWaitingFollowers(requestId, now, effects);
   }
 
-  handleFailure(requestId: number, reason: string, now: ClockReading, effects: FetcherEffect[]): boolean {
-    const pendingFollowers = this.#endRequest(requestId);
-    if (pendingFollowers === null) return false;
+  handleFailure(requestId: number, reason: string, now: ClockReading, effects: FetcherEffect[]): void {
+    this.#inFlightRequestId = null;
+    this.#session.restart();
     effects.push({
       type: 'fetcher-log',
       fetcher: this.identity,
       line: logLine('warn', `Fetch from broker ${this.identity.leaderId} failed: ${reason}`),
     });
-    for (const follower of pendingFollowers) {
-      this.#notifyFollower(follower, { type: 'fetch-failed', requestId }, now, effects);
-    }
-    return true;
+    this.#failWaitingFollowers(requestId, now, effects);
   }
 
-  #buildFetch(
-    requestId: number,
-    replica: { readonly brokerId: number; readonly brokerEpoch: number },
-    now: ClockReading,
-  ): ReplicaFetchRequest {
-    const followers: PartitionFollower[] = [];
-    const fetchPartitions: FetchRequestPartition[] = [];
-    for (const follower of this.#followers.values()) {
-      if (this.#dueAtMs(follower) > now.monotonicMs) continue;
-      const position = follower.startFetch(requestId);
-      followers.push(follower);
-      fetchPartitions.push({ identity: follower.identity, position });
+  #failWaitingFollowers(requestId: number, now: ClockReading, effects: FetcherEffect[]): void {
+    for (const follower of this.#session.readers) {
+      if (follower.state.type === 'fetching')
+        this.#notifyFollower(follower, { type: 'fetch-failed', requestId }, now, effects);
     }
-    this.#inFlight = { requestId, followers };
-    return fetchRequest(replica, fetchPartitions, this.#settings);
+  }
+
+  /** Returns the changed followers that can be fetched now, and takes the others out of the session. */
+  #takeDueFollowers(now: ClockReading): { readonly due: readonly PartitionFollower[]; readonly nextDueAtMs: number } {
+    const due: PartitionFollower[] = [];
+    let nextDueAtMs = Number.POSITIVE_INFINITY;
+    for (const follower of this.#changed) {
+      const dueAtMs = this.#dueAtMs(follower);
+      const isDue = dueAtMs <= now.monotonicMs;
+      if (isDue) due.push(follower);
+      else this.#session.delete(follower);
+      if (isDue || dueAtMs === Number.POSITIVE_INFINITY) this.#changed.delete(follower);
+      else nextDueAtMs = Math.min(nextDueAtMs, dueAtMs);
+    }
+    return { due, nextDueAtMs };
   }
 
   /** A partition with a different leader is about to move to another fetcher. */
   #dueAtMs(follower: PartitionFollower): number {
-    return follower.leaderId === this.identity.leaderId ? follower.dueAtMs : Number.POSITIVE_INFINITY;
+    const isFetchedHere = this.#isOwn(follower) && follower.leaderId === this.identity.leaderId;
+    return isFetchedHere ? follower.dueAtMs : Number.POSITIVE_INFINITY;
   }
 
-  #endRequest(requestId: number): readonly PartitionFollower[] | null {
-    const inFlight = this.#inFlight;
-    if (inFlight?.requestId !== requestId) return null;
-    this.#inFlight = null;
-    return inFlight.followers;
-  }
-
-  #moveToEnd(follower: PartitionFollower): void {
-    const { key } = follower;
-    if (this.#followers.get(key) !== follower) return;
-    this.#followers.delete(key);
-    this.#followers.set(key, follower);
+  #isOwn(follower: PartitionFollower): boolean {
+    return this.#followers.get(follower.key) === follower;
   }
 
   #notifyFollower(
@@ -172,9 +169,9 @@ export class ReplicaFetcher {
     now: ClockReading,
     effects: FetcherEffect[],
   ): void {
-    const isOwn = this.#followers.get(follower.key) === follower;
+    const isOwn = this.#isOwn(follower);
     for (const effect of follower.step(event, now)) {
-      // This fetcher reads the new state itself, which saves an event for each idle partition.
+      // This fetcher reads the new state itself, which saves an event for each partition.
       if (!isOwn || effect.type !== 'fetch-state-changed') effects.push({ type: 'follower', follower, effect });
     }
     if (isOwn) this.updateState(follower);
@@ -185,17 +182,4 @@ export class ReplicaFetcher {
     this.#timerDueAtMs = dueAtMs;
     effects.push({ type: 'arm-timer', fetcher: this.identity, delayMs: dueAtMs - now.monotonicMs });
   }
-}
-
-/** Removes a follower from a list. The search starts at the end, where it is if the response has the request's order. */
-function takeFollower(
-  reversed: PartitionFollower[],
-  topicId: string,
-  partition: number,
-): PartitionFollower | undefined {
-  const index = reversed.findLastIndex(
-    ({ identity }) => identity.partition === partition && identity.topicId === topicId,
-  );
-  if (index < 0) return undefined;
-  return index === reversed.length - 1 ? reversed.pop() : reversed.splice(index, 1)[0];
 }

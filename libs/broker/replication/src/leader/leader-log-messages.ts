@@ -1,6 +1,6 @@
 /** R30: these messages have Kafka's wording, because operators search for it. */
 import { errorByCode } from '@seatlog/kafka-protocol';
-import { type ReplicaState, NEVER } from './replica-state.ts';
+import { type ReplicaState, lastCaughtUpTime, NEVER } from './replica-state.ts';
 import type { LeaderPosition } from './isr-membership.ts';
 import type { ClockReading } from '@seatlog/runtime';
 import { UNKNOWN_OFFSET } from '../replica-log.ts';
@@ -35,6 +35,7 @@ export function isrUpdateFailedMessage(errorCode: number, outcome: 'reverted' | 
 
 /** Converts the monotonic time to wall-clock time, so that it can be compared with other log lines. */
 function wallTime(follower: ReplicaState, now: ClockReading): number {
-  if (follower.lastCaughtUpTimeMs === NEVER) return 0;
-  return Math.round(now.wallClockMs - (now.monotonicMs - follower.lastCaughtUpTimeMs));
+  const caughtUpMs = lastCaughtUpTime(follower);
+  if (caughtUpMs === NEVER) return 0;
+  return Math.round(now.wallClockMs - (now.monotonicMs - caughtUpMs));
 }

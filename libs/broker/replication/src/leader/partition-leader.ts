@@ -23,7 +23,7 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { ClusterView, PartitionRegistration } from '../cluster-view.ts';
 import { offlineReplicas, UNKNOWN_BROKER_EPOCH } from '../cluster-view.ts';
-import type { FetchParams, FetchPartition, FetchValidation } from '../fetch-params.ts';
+import type { FetchParams, FetchPartition, FetchValidation, RepeatedFetch } from '../fetch-params.ts';
 import { InSyncReplicas, type IsrState } from '../isr/in-sync-replicas.ts';
 import type { IsrProposal, IsrProposalResult } from '../isr/isr-proposal.ts';
 import { logLine, wakeFetches } from '../replica-effects.ts';
@@ -153,6 +153,24 @@ export class PartitionLeader {
       cluster: this.#cluster,
       follower: (brokerId) => this.#remoteReplicas.get(brokerId),
     });
+  }
+
+  /**
+   * R32: returns whether repeating a follower's fetch could only advance the time at which it was last caught up. If
+   * so, this leader reads that time from `repeated`, and needs no `follower-fetched` until it wakes the fetches.
+   */
+  acceptRepeatedFetch(
+    { replicaId, brokerEpoch }: FetchParams,
+    partition: FetchPartition,
+    repeated: RepeatedFetch,
+  ): boolean {
+    const follower = this.#remoteReplicas.get(replicaId);
+    if (follower?.logEndOffset !== partition.fetchOffset || follower.brokerEpoch !== brokerEpoch) return false;
+    const { logEndOffset } = this.#log;
+    if (follower.logEndOffset < logEndOffset || this.#highWatermark < logEndOffset) return false;
+    if (!this.#isr.committed.includes(replicaId)) return false;
+    this.#remoteReplicas.setRepeatedFetch(follower, repeated);
+    return true;
   }
 
   step(event: LeaderEvent, now: ClockReading): readonly LeaderEffect[] {

@@ -3,10 +3,11 @@
  *
  *     initialReplicaState  the log end offset is unknown and holds back the high watermark until the first fetch (R21)
  *     updateFetchState     the fetch offset becomes the log end offset (R6); updates the last caught-up time (R10)
+ *     setRepeatedFetch     the requests of the follower's session count as fetches from the log end (R32)
  *     resetReplicaState    new epoch of the same leader: keeps the log end offset and resets the lag (R21)
  */
 import { type PartitionRegistration, UNKNOWN_BROKER_EPOCH } from '../cluster-view.ts';
-import type { FetchParams, FetchPartition } from '../fetch-params.ts';
+import type { FetchParams, FetchPartition, RepeatedFetch } from '../fetch-params.ts';
 import { UNKNOWN_OFFSET } from '../replica-log.ts';
 
 export interface ReplicaState {
@@ -16,7 +17,9 @@ export interface ReplicaState {
   /** Monotonic, like all times here. */
   readonly lastFetchTimeMs: number;
   readonly lastFetchLeaderEndOffset: number;
+  /** Leaves out `repeatedFetch`, which `lastCaughtUpTime` adds. */
   readonly lastCaughtUpTimeMs: number;
+  readonly repeatedFetch: RepeatedFetch | null;
   readonly brokerEpoch: number;
 }
 
@@ -30,6 +33,7 @@ function initialReplicaState(brokerId: number, isInSync: boolean, nowMs: number)
     lastFetchTimeMs: NEVER,
     lastFetchLeaderEndOffset: UNKNOWN_OFFSET,
     lastCaughtUpTimeMs: isInSync ? nowMs : NEVER,
+    repeatedFetch: null,
     brokerEpoch: UNKNOWN_BROKER_EPOCH,
   };
 }
@@ -48,6 +52,7 @@ function updateFetchState(
     lastFetchTimeMs: nowMs,
     lastFetchLeaderEndOffset: leaderEndOffset,
     lastCaughtUpTimeMs: caughtUpTime(state, fetchOffset, leaderEndOffset, nowMs),
+    repeatedFetch: null,
     brokerEpoch,
   };
 }
@@ -56,11 +61,13 @@ function updateFetchState(
  * Under constant load a follower never reaches the leader's log end, but it reaches the log end of its previous fetch.
  */
 function caughtUpTime(state: ReplicaState, fetchOffset: number, leaderEndOffset: number, nowMs: number): number {
-  if (fetchOffset >= leaderEndOffset) return Math.max(state.lastCaughtUpTimeMs, nowMs);
-  if (fetchOffset >= state.lastFetchLeaderEndOffset) {
-    return Math.max(state.lastCaughtUpTimeMs, state.lastFetchTimeMs);
-  }
-  return state.lastCaughtUpTimeMs;
+  const beforeMs = lastCaughtUpTime(state);
+  if (fetchOffset >= leaderEndOffset) return Math.max(beforeMs, nowMs);
+  return fetchOffset >= state.lastFetchLeaderEndOffset ? Math.max(beforeMs, state.lastFetchTimeMs) : beforeMs;
+}
+
+export function lastCaughtUpTime({ lastCaughtUpTimeMs, repeatedFetch }: ReplicaState): number {
+  return Math.max(lastCaughtUpTimeMs, repeatedFetch?.lastRepeatedMs ?? NEVER);
 }
 
 function resetReplicaState(
@@ -75,6 +82,7 @@ function resetReplicaState(
     lastFetchTimeMs: time,
     lastFetchLeaderEndOffset: leaderEndOffset,
     lastCaughtUpTimeMs: time,
+    repeatedFetch: null,
   };
 }
 
@@ -83,7 +91,7 @@ function resetReplicaState(
  * caught up.
  */
 export function isCaughtUp(state: ReplicaState, leaderEndOffset: number, nowMs: number, lagTimeMaxMs: number): boolean {
-  return state.logEndOffset === leaderEndOffset || nowMs - state.lastCaughtUpTimeMs <= lagTimeMaxMs;
+  return state.logEndOffset === leaderEndOffset || nowMs - lastCaughtUpTime(state) <= lagTimeMaxMs;
 }
 
 export class RemoteReplicas {
@@ -125,6 +133,10 @@ export class RemoteReplicas {
     const after = updateFetchState(before, params, partition, leaderEndOffset, nowMs);
     this.#states.set(params.replicaId, after);
     return after;
+  }
+
+  setRepeatedFetch(state: ReplicaState, repeatedFetch: RepeatedFetch): void {
+    this.#states.set(state.brokerId, { ...state, lastCaughtUpTimeMs: lastCaughtUpTime(state), repeatedFetch });
   }
 
   resetReplicaState(isr: readonly number[], leaderEndOffset: number, nowMs: number): void {

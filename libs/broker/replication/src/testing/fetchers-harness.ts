@@ -31,6 +31,8 @@ export class FetchersHarness {
   readonly sent: SentFetch[] = [];
   readonly timers: number[] = [];
   readonly closed: string[] = [];
+  /** The session that responses grant. */
+  sessionId = 0;
   readonly #followers = new Map<string, PartitionFollower>();
   readonly #logs = new Map<string, MemoryLog>();
   readonly #pendingWrites = new Map<string, Uint8Array>();
@@ -152,7 +154,7 @@ export class FetchersHarness {
         partitionIndex: partition,
       })),
     }));
-    const response = { throttleTimeMs: 0, errorCode, sessionId: 0, responses, nodeEndpoints: [] };
+    const response = { throttleTimeMs: 0, errorCode, sessionId: this.sessionId, responses, nodeEndpoints: [] };
     this.step({ type: 'fetch-response', requestId, response });
   }
 

@@ -39,7 +39,12 @@ export const networkDefinitions = {
   'max.incremental.fetch.session.cache.slots': int(
     1000,
     { min: 0 },
-    'Has no effect: fetch sessions are not supported, so each Fetch response is complete.',
+    'Maximum number of fetch sessions. A client that gets none lists all its partitions in each request.',
+  ),
+  'seatlog.fetch.session.cache.partitions': int(
+    200_000,
+    { min: 0 },
+    'Maximum number of partitions in all fetch sessions together.',
   ),
   'seatlog.frame.timeout.ms': int(
     30_000,

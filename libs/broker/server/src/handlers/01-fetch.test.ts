@@ -103,22 +103,6 @@ describe('Fetch', () => {
     expect(parts).toMatchObject({ errorCode: 0, divergingEpoch: { epoch, endOffset: 2 } });
     expect(parts.records).toEqual(new Uint8Array(0));
   });
-
-  it('rejects sessions: full responses with session id 0, and a top-level error for unknown ids', async () => {
-    await createTopic('sessions', ['a']);
-    const wanted = fetchRequest('sessions', {}, { sessionId: 0, sessionEpoch: 0 });
-    const first = await client.request(apis.fetch, 11, wanted);
-    expect(first.sessionId).toBe(0);
-    expect(valuesIn(first.responses[0]?.partitions[0]?.records)).toEqual(['a']);
-    const unknown = await client.request(apis.fetch, 11, { ...wanted, sessionId: 77, sessionEpoch: 1 });
-    expect(unknown).toMatchObject({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, responses: [] });
-    // A request that starts or closes a session is a full fetch.
-    for (const sessionEpoch of [0, -1]) {
-      const full = await client.request(apis.fetch, 11, { ...wanted, sessionId: 77, sessionEpoch });
-      expect(full).toMatchObject({ errorCode: 0, sessionId: 0 });
-      expect(valuesIn(full.responses[0]?.partitions[0]?.records)).toEqual(['a']);
-    }
-  });
 });
 
 describe('a delayed Fetch', () => {

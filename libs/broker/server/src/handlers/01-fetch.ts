@@ -4,23 +4,22 @@
  * to maxWaitMs for minBytes. A consumer that sends its rack may be redirected to a replica in that rack, where it
  * reads up to that replica's high watermark.
  *
- * Fetch sessions are not supported: every response is a full one with session id 0, and a request that continues a
- * session gets FETCH_SESSION_ID_NOT_FOUND. Topics are identified by id from version 13.
+ * In a fetch session, requests and responses list only the partitions that have changed. Topics are identified by id
+ * from version 13.
  */
-import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
-import type { MetadataImage } from '@seatlog/metadata-quorum';
-import { CONSUMER, UNKNOWN_BROKER_EPOCH } from '@seatlog/replication';
+import { apis, ErrorCode, type ResponseInput } from '@seatlog/kafka-protocol';
+import { CONSUMER, type FetchSession, UNKNOWN_BROKER_EPOCH } from '@seatlog/replication';
 import { RACK_AWARE_SELECTOR } from '../config/replication-definitions.ts';
 import type { SystemCalls } from '../network/system-calls.ts';
 import { regionAsChunk } from '../network/zero-copy-stream.ts';
-import { DelayedFetch, type FetchResult } from '../replicas/delayed-fetch.ts';
-import type { PartitionFetchResult, ReadParams, RequestedPartition } from '../replicas/partition-fetch.ts';
+import { DelayedFetch, type FetchResult, isTopicRefused } from '../replicas/delayed-fetch.ts';
+import type { PartitionFetchResult, ReadParams } from '../replicas/partition-fetch.ts';
 import { selectReplica } from '../replicas/replica-selector.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler, type RequestContext } from '../requests/handler.ts';
+import type { AuthorizedFetch } from '../security/rules/record-rules.ts';
 import { leaderEndpoints } from './leader-endpoints.ts';
 
-type FetchRequest = RequestOf<typeof apis.fetch>;
 type FetchResponse = ResponseInput<typeof apis.fetch>;
 type PartitionResponse = FetchResponse['responses'][number]['partitions'][number];
 
@@ -33,19 +32,25 @@ const READ_COMMITTED = 1;
 const EMPTY = new Uint8Array(0);
 
 export const fetch = defineHandler(apis.fetch, (services) => {
-  const { config, systemCalls } = services;
+  const { config, systemCalls, fetchSessions, metadata, clock } = services;
   const calls = config.values['seatlog.fetch.zero.copy'] && typeof systemCalls === 'object' ? systemCalls : null;
+  let { acls } = metadata.image;
   return (request, context, respond) => {
     services.metrics.fetchRequests += 1;
-    if (request.sessionId !== 0 && request.sessionEpoch > 0) {
-      respond({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0, responses: [] });
+    if (acls !== metadata.image.acls) {
+      acls = metadata.image.acls;
+      for (const session of fetchSessions.sessions.values()) session.markAllPending();
+    }
+    const params = readParams(request, context, services, calls);
+    const topicField = context.apiVersion >= TOPIC_IDS_FROM ? 'topicId' : 'topic';
+    const session = fetchSessions.beginFetch(request, topicField, params, clock.monotonic());
+    if (typeof session === 'number') {
+      respond({ errorCode: session, responses: [] });
       return;
     }
-    const names = topicNames(request, context.apiVersion, services.metadata.image);
-    const params = readParams(request, context, services, calls);
     const delayedFetch = new DelayedFetch(
       services,
-      requestedPartitions(request, names),
+      session,
       params,
       {
         minBytes: request.minBytes,
@@ -57,13 +62,18 @@ export const fetch = defineHandler(apis.fetch, (services) => {
           for (const { read } of outcome.fetches) read?.release();
         });
         services.metrics.bytesOut += outcome.sizeBytes;
-        respond(responseOf(request, names, outcome, context, services, params.isReadCommitted));
+        const response = responseOf(session, outcome, params, context, services);
+        session.endFetch();
+        respond(response);
       },
     );
     delayedFetch.start();
     if (delayedFetch.isWaiting) {
       context.onDisconnect(() => {
         delayedFetch.cancel();
+        session.endFetch();
+        // A client that misses a response starts a new session.
+        fetchSessions.close(session);
         respond(null);
       });
     }
@@ -71,7 +81,7 @@ export const fetch = defineHandler(apis.fetch, (services) => {
 });
 
 function readParams(
-  request: FetchRequest,
+  request: AuthorizedFetch,
   context: RequestContext,
   services: BrokerServices,
   calls: SystemCalls | null,
@@ -81,6 +91,7 @@ function readParams(
     apiVersion >= REPLICA_STATE_FROM
       ? request.replicaState
       : { replicaId: request.replicaId, replicaEpoch: UNKNOWN_BROKER_EPOCH };
+  const { mayRead } = request;
   const rack = apiVersion >= RACK_FROM ? request.rackId : '';
   const isRackAware = services.config.values['replica.selector.class'] === RACK_AWARE_SELECTOR;
   // Reads for followers always verify the checksums, so that a leader notices its own corruption (Z2).
@@ -92,6 +103,11 @@ function readParams(
     isReadCommitted: request.isolationLevel === READ_COMMITTED,
     regionAsChunk: isZeroCopy ? regionAsChunk : undefined,
     canReadFromFollower: rack !== '' || replicaId < CONSUMER,
+    resolveTopic: (topic) => {
+      const name = apiVersion >= TOPIC_IDS_FROM ? services.metadata.image.topicNamesById.get(topic) : topic;
+      if (name === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
+      return mayRead?.(name) === false ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : name;
+    },
     preferredReplica: (partition, fetchOffset) =>
       isRackAware && rack !== ''
         ? selectReplica({ rack, listenerName }, partition, fetchOffset, services.metadata.image)
@@ -103,72 +119,44 @@ function readParams(
  * Returns no records once the total unsent bytes of all sockets reach their limit, except for the one batch that a
  * response may always contain.
  */
-function maxResponseBytes(request: FetchRequest, { config, unsentBytes }: BrokerServices): number {
+function maxResponseBytes(request: AuthorizedFetch, { config, unsentBytes }: BrokerServices): number {
   const availableBytes = config.values['seatlog.send.buffer.total.bytes'] - unsentBytes();
   return Math.max(0, Math.min(request.maxBytes, config.values['fetch.max.bytes'], availableBytes));
 }
 
-/** Returns the name of each topic in the request; null for an unknown id. */
-function topicNames(request: FetchRequest, apiVersion: number, image: MetadataImage): readonly (string | null)[] {
-  if (apiVersion < TOPIC_IDS_FROM) return request.topics.map(({ topic }) => topic);
-  return request.topics.map(({ topicId }) => image.topicNamesById.get(topicId) ?? null);
-}
-
-function requestedPartitions(request: FetchRequest, names: readonly (string | null)[]): readonly RequestedPartition[] {
-  const all: RequestedPartition[] = [];
-  request.topics.forEach(({ partitions }, index) => {
-    const topic = names[index] ?? null;
-    if (topic !== null) for (const requested of partitions) all.push({ topic, requested });
-  });
-  return all;
-}
-
 function responseOf(
-  request: FetchRequest,
-  names: readonly (string | null)[],
-  outcome: FetchResult,
-  context: RequestContext,
-  services: BrokerServices,
-  isCommitted: boolean,
+  session: FetchSession,
+  { fetches }: FetchResult,
+  params: ReadParams,
+  { apiVersion, listenerName }: RequestContext,
+  { metrics, metadata: { image } }: BrokerServices,
 ): FetchResponse {
-  let index = 0;
   const leaders: number[] = [];
-  const responses = request.topics.map((topic, topicIndex) => ({
-    topic: topic.topic,
-    topicId: topic.topicId,
-    partitions: topic.partitions.map(({ partition }): PartitionResponse => {
-      const fetched = names[topicIndex] === null ? undefined : outcome.fetches[index++];
-      if (fetched === undefined) return failure(partition, unknownTopic(context.apiVersion));
-      if (fetched.errorCode !== ErrorCode.NONE) services.metrics.failedFetchRequests += 1;
-      services.metrics.zeroCopyBytesOut += fetched.read?.regionBytes ?? 0;
-      const response = partitionResponse(partition, fetched, isCommitted);
-      if (!isWrongLeader(fetched.errorCode) || context.apiVersion < LEADER_HINT_FROM) return response;
-      const partitionImage = services.metadata.image.topics.get(names[topicIndex] ?? '')?.partitions[partition];
-      leaders.push(partitionImage?.leader ?? -1);
-      return {
-        ...response,
-        currentLeader: {
-          leaderId: partitionImage?.leader ?? -1,
-          leaderEpoch: partitionImage?.leaderEpoch ?? -1,
-        },
-      };
-    }),
-  }));
-  return {
-    sessionId: 0,
-    responses,
-    ...(leaders.length === 0 || context.apiVersion < ENDPOINTS_FROM
-      ? {}
-      : { nodeEndpoints: leaderEndpoints(services.metadata.image, context.listenerName, leaders) }),
-  };
+  const responses: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = [];
+  for (const fetched of fetches) {
+    const { cached, partition = null, read, errorCode } = fetched;
+    if (!session.mustRespond(cached, read === null ? null : partition, (read?.sizeBytes ?? 0) > 0)) continue;
+    if (errorCode !== ErrorCode.NONE && !isTopicRefused(fetched)) metrics.failedFetchRequests += 1;
+    metrics.zeroCopyBytesOut += read?.regionBytes ?? 0;
+    const { topic, requested } = cached;
+    let response = partitionResponse(requested.partition, fetched, params.isReadCommitted);
+    if (isWrongLeader(errorCode) && apiVersion >= LEADER_HINT_FROM) {
+      const name = params.resolveTopic(topic);
+      const known = typeof name === 'string' ? image.topics.get(name)?.partitions[requested.partition] : undefined;
+      const currentLeader = { leaderId: known?.leader ?? -1, leaderEpoch: known?.leaderEpoch ?? -1 };
+      leaders.push(currentLeader.leaderId);
+      response = { ...response, currentLeader };
+    }
+    // Each version encodes only one of the two fields.
+    if (responses.at(-1)?.topic !== topic) responses.push({ topic, topicId: topic, partitions: [] });
+    responses.at(-1)?.partitions.push(response);
+  }
+  if (leaders.length === 0 || apiVersion < ENDPOINTS_FROM) return { sessionId: session.id, responses };
+  return { sessionId: session.id, responses, nodeEndpoints: leaderEndpoints(image, listenerName, leaders) };
 }
 
 function isWrongLeader(errorCode: number): boolean {
   return errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER || errorCode === ErrorCode.FENCED_LEADER_EPOCH;
-}
-
-function unknownTopic(apiVersion: number): number {
-  return apiVersion >= TOPIC_IDS_FROM ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 function partitionResponse(index: number, fetch: PartitionFetchResult, isCommitted: boolean): PartitionResponse {

@@ -4,8 +4,9 @@ import type { PrometheusText, Sample } from './prometheus-text.ts';
 
 const MANAGER = 'kafka_server_replicamanager';
 const FETCHERS = 'kafka_server_replicafetchermanager';
+const SESSIONS = 'kafka_server_fetchsessioncache';
 
-export function writeReplication(text: PrometheusText, { replicas, metrics }: BrokerServices): void {
+export function writeReplication(text: PrometheusText, { replicas, metrics, fetchSessions }: BrokerServices): void {
   const all = [...replicas.partitions()];
   const ledPartitions = all.filter((partition) => partition.isLeader);
   text.gauge(`${MANAGER}_partitioncount`, 'Number of replicas on this broker.', all.length);
@@ -49,6 +50,21 @@ export function writeReplication(text: PrometheusText, { replicas, metrics }: Br
     partitionSamples(ledPartitions, isAtMinIsr),
   );
   writeFetchers(text, replicas);
+  writeFetchSessions(text, fetchSessions);
+}
+
+function writeFetchSessions(text: PrometheusText, cache: BrokerServices['fetchSessions']): void {
+  text.gauge(`${SESSIONS}_numincrementalfetchsessions`, 'Number of fetch sessions.', cache.sessions.size);
+  text.gauge(
+    `${SESSIONS}_numincrementalfetchpartitionscached`,
+    'Number of partitions in all fetch sessions.',
+    cache.partitionCount,
+  );
+  text.counter(
+    `${SESSIONS}_incrementalfetchsessionevictions_total`,
+    'Number of fetch sessions that were evicted from the full cache.',
+    cache.evictionCount,
+  );
 }
 
 function writeFetchers(text: PrometheusText, { fetchers, maxLag }: BrokerServices['replicas']): void {

@@ -1,5 +1,5 @@
 /**
- * A fetch of several partitions that may wait for data.
+ * A fetch that may wait for data. It reads the pending partitions of its session.
  *
  * It completes immediately if it has `minBytes`, if a partition has an error or more data than the response may
  * contain, or if it must not wait. Otherwise it watches its partitions, and reads again when one of them changes or at
@@ -10,17 +10,11 @@
  */
 import type { LoadListener } from '@seatlog/commit-log';
 import { ErrorCode } from '@seatlog/kafka-protocol';
-import { CONSUMER } from '@seatlog/replication';
+import type { CachedPartition, FetchSession, PartitionWatcher } from '@seatlog/replication';
 import type { Cancel, Timers, Turns } from '@seatlog/runtime';
 import type { ReadablePartition, FetchIsolation } from './readable-partition.ts';
-import {
-  fetchPartition,
-  type PartitionFetchResult,
-  type ReadParams,
-  type RequestedPartition,
-} from './partition-fetch.ts';
+import { fetchPartition, type PartitionFetchResult, type ReadParams } from './partition-fetch.ts';
 import type { ReplicaService } from './replica-service.ts';
-import type { PartitionWatcher } from './delayed-fetches.ts';
 
 export interface FetchLimits {
   readonly minBytes: number;
@@ -30,7 +24,7 @@ export interface FetchLimits {
 }
 
 export interface FetchResult {
-  /** One entry per requested partition, in order. */
+  /** One entry per pending partition, in order. */
   readonly fetches: readonly PartitionFetchResult[];
   readonly sizeBytes: number;
 }
@@ -39,22 +33,20 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
   readonly #replicas: ReplicaService;
   readonly #timers: Timers;
   readonly #turns: Turns;
-  readonly #partitions: readonly RequestedPartition[];
+  readonly #session: FetchSession;
   readonly #params: ReadParams;
   readonly #limits: FetchLimits;
   readonly #done: (outcome: FetchResult) => void;
-  #watched: ReadablePartition[] = [];
   #cancelDeadline: Cancel | null = null;
-  /** While waiting: the bytes that were readable when the wait began, and the log sizes at that time. */
-  #readableBytes = 0;
-  #initialSizes: number[] = [];
+  /** While waiting for `minBytes`: functions that estimate the readable bytes of a partition from the size of its log. */
+  #estimates: Map<CachedPartition, () => number> | null = null;
   #isWaiting = false;
   #isReadScheduled = false;
   #isExpired: boolean;
 
   constructor(
     { replicas, timers, turns }: { readonly replicas: ReplicaService; readonly timers: Timers; readonly turns: Turns },
-    partitions: readonly RequestedPartition[],
+    session: FetchSession,
     params: ReadParams,
     limits: FetchLimits,
     done: (outcome: FetchResult) => void,
@@ -62,7 +54,7 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
     this.#replicas = replicas;
     this.#timers = timers;
     this.#turns = turns;
-    this.#partitions = partitions;
+    this.#session = session;
     this.#params = params;
     this.#limits = limits;
     this.#done = done;
@@ -102,14 +94,14 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
   }
 
   /**
-   * Reads the partitions in the order of the request. The first batch may exceed the limits, so that readers make
+   * Reads the partitions in the order of the session. The first batch may exceed the limits, so that readers make
    * progress.
    */
   #read(attempt: 'first' | 'again'): FetchResult {
     const fetches: PartitionFetchResult[] = [];
     let sizeBytes = 0;
     const maxBytes = this.#limits.maxBytes();
-    for (const partition of this.#partitions) {
+    for (const partition of this.#session.pending) {
       const remaining = Math.max(0, maxBytes - sizeBytes);
       const fetch = fetchPartition(
         this.#replicas,
@@ -129,7 +121,8 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
   }
 
   #isEnough({ fetches, sizeBytes }: FetchResult): boolean {
-    if (fetches.some((fetch) => this.#mustComplete(fetch))) return true;
+    if (fetches.some((fetch) => !isTopicRefused(fetch) && this.#mustComplete(fetch))) return true;
+    if (fetches.length > 0 && fetches.length === this.#session.size && fetches.every(isTopicRefused)) return true;
     if (sizeBytes === 0 && fetches.some(({ read }) => read?.isLoading)) return false;
     return this.#isExpired || sizeBytes >= this.#limits.minBytes;
   }
@@ -145,15 +138,9 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
 
   #wait(outcome: FetchResult): void {
     this.#isWaiting = true;
-    this.#readableBytes = outcome.sizeBytes;
-    for (const { partition, read } of outcome.fetches) {
-      read?.release();
-      if (partition === undefined) continue;
-      this.#watched.push(partition);
-      if (this.#waitsForMinBytes) this.#initialSizes.push(partition.log.sizeBytes);
-      if (this.#params.replicaId !== CONSUMER) partition.delayedFetches.watchLogEnd(this);
-      else partition.delayedFetches.watchHighWatermark(this);
-    }
+    this.#session.waitingFetch = this;
+    if (this.#limits.minBytes > 1) this.#estimates = new Map();
+    this.#watch(outcome);
     if (this.#isExpired) return;
     this.#cancelDeadline = this.#timers.schedule(this.#limits.maxWaitMs, () => {
       this.#isExpired = true;
@@ -161,17 +148,23 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
     });
   }
 
-  get #waitsForMinBytes(): boolean {
-    return this.#limits.minBytes > 1;
+  #watch({ fetches }: FetchResult): void {
+    for (const { cached, partition, read } of fetches) {
+      read?.release();
+      if (partition === undefined) continue;
+      cached.watch(partition);
+      // Records beyond the read can become readable without any growth of the log.
+      if (this.#estimates === null || read?.nextOffset !== partition.logEndOffset) continue;
+      const skippedBytes = partition.log.sizeBytes - read.sizeBytes;
+      this.#estimates.set(cached, () => Math.max(0, partition.log.sizeBytes - skippedBytes));
+    }
   }
 
   /** Estimates from the growth of the logs whether it is worth reading again. */
   #mayHaveMinBytes(): boolean {
-    if (!this.#waitsForMinBytes) return true;
-    let estimatedBytes = this.#readableBytes;
-    this.#watched.forEach((partition, index) => {
-      estimatedBytes += Math.max(0, partition.log.sizeBytes - (this.#initialSizes[index] ?? 0));
-    });
+    if (this.#estimates === null) return true;
+    let estimatedBytes = 0;
+    for (const cached of this.#session.pending) estimatedBytes += this.#estimates.get(cached)?.() ?? Infinity;
     return estimatedBytes >= this.#limits.minBytes;
   }
 
@@ -182,7 +175,7 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
       this.#done(outcome);
       return;
     }
-    for (const { read } of outcome.fetches) read?.release();
+    this.#watch(outcome);
   }
 
   #complete(): void {
@@ -194,10 +187,12 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
     if (!this.#isWaiting) return;
     this.#isWaiting = false;
     this.#cancelDeadline?.();
-    for (const partition of this.#watched) partition.delayedFetches.unwatch(this);
-    this.#watched = [];
-    this.#initialSizes = [];
   }
+}
+
+/** As in Kafka, such a topic does not end the wait for the others, because its client would then fetch without a pause. */
+export function isTopicRefused({ errorCode }: PartitionFetchResult): boolean {
+  return errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 }
 
 function endOf(partition: ReadablePartition, bound: FetchIsolation): number {

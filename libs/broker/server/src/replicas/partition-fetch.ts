@@ -9,22 +9,20 @@ import {
   LogError,
   type LogRead,
 } from '@seatlog/commit-log';
-import { CONSUMER, type FetchParams, type FetchPartition } from '@seatlog/replication';
+import { type CachedPartition, CONSUMER, type FetchParams } from '@seatlog/replication';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { ReadablePartition, FetchIsolation, PartitionReadOptions } from './readable-partition.ts';
 import type { ReplicaService } from './replica-service.ts';
 
 export interface ReadParams extends FetchParams, Pick<PartitionReadOptions, 'regionAsChunk'> {
+  /** Returns the name for a topic of the request, or an error code if its id is unknown or the client may not read it. */
+  readonly resolveTopic: (topic: string) => string | number;
   /** Returns the replica that a consumer should read from instead, or null for this one. */
   readonly preferredReplica: (partition: ReadablePartition, fetchOffset: number) => number | null;
 }
 
-export interface RequestedPartition {
-  readonly topic: string;
-  readonly requested: FetchPartition;
-}
-
 export interface PartitionFetchResult {
+  readonly cached: CachedPartition;
   readonly errorCode: number;
   /** The local replica, if there is one. */
   readonly partition: ReadablePartition | undefined;
@@ -41,22 +39,29 @@ export interface PartitionFetchResult {
 /** Reads up to `maxBytes`. With `minOneBatch`, returns at least one batch if there is one below the bound. */
 export function fetchPartition(
   replicas: ReplicaService,
-  { topic, requested }: RequestedPartition,
+  cached: CachedPartition,
   params: ReadParams,
   limits: { readonly maxBytes: number; readonly minOneBatch: boolean; readonly loadListener?: LoadListener },
   attempt: 'first' | 'again',
 ): PartitionFetchResult {
+  const { requested } = cached;
+  const topic = params.resolveTopic(cached.topic);
+  if (typeof topic === 'number') return withoutRecords(cached, undefined, topic);
   const partition = replicas.partition(topic, requested.partition);
   if (partition === undefined) {
-    return withoutRecords(partition, replicas.leaderPartition(topic, requested.partition).errorCode);
+    return withoutRecords(cached, partition, replicas.leaderPartition(topic, requested.partition).errorCode);
+  }
+  // The replica of a deleted topic can outlast the metadata in which a new topic has its name.
+  if (cached.topic !== topic && cached.topic !== partition.topicId) {
+    return withoutRecords(cached, undefined, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
   const validation = partition.validateFetch(params, requested, attempt);
-  if (validation.type === 'rejected') return withoutRecords(partition, validation.errorCode);
-  if (validation.type === 'diverging') return { ...withoutRecords(partition), diverging: validation };
+  if (validation.type === 'rejected') return withoutRecords(cached, partition, validation.errorCode);
+  if (validation.type === 'diverging') return { ...withoutRecords(cached, partition), diverging: validation };
   const { fetchOffset } = requested;
   const preferredReplica =
     params.replicaId === CONSUMER && partition.isLeader ? params.preferredReplica(partition, fetchOffset) : null;
-  if (preferredReplica !== null) return { ...withoutRecords(partition), preferredReplica };
+  if (preferredReplica !== null) return { ...withoutRecords(cached, partition), preferredReplica };
   let read: LogRead | undefined;
   try {
     const bound = validation.isolation;
@@ -70,20 +75,30 @@ export function fetchPartition(
     });
     const needsAborted = bound === 'last-stable' && read.sizeBytes > 0;
     const aborted = needsAborted ? partition.log.abortedTransactions(fetchOffset, read.nextOffset) : null;
-    return { errorCode: ErrorCode.NONE, partition, read, aborted, bound, diverging: null, preferredReplica };
+    return { cached, errorCode: ErrorCode.NONE, partition, read, aborted, bound, diverging: null, preferredReplica };
   } catch (error) {
     read?.release();
     if (!(error instanceof LogError)) throw error;
     // Consumers retry a storage error without end, which helps only if another replica can take over.
     const isFinal =
       error.code === 'LOG_CORRUPT' && params.replicaId === CONSUMER && partition.isLeader && partition.isr.length <= 1;
-    return withoutRecords(partition, isFinal ? ErrorCode.CORRUPT_MESSAGE : error.kafkaErrorCode);
+    return withoutRecords(cached, partition, isFinal ? ErrorCode.CORRUPT_MESSAGE : error.kafkaErrorCode);
   }
 }
 
 function withoutRecords(
+  cached: CachedPartition,
   partition: ReadablePartition | undefined,
   errorCode: number = ErrorCode.NONE,
 ): PartitionFetchResult {
-  return { errorCode, partition, read: null, aborted: null, bound: null, diverging: null, preferredReplica: null };
+  return {
+    cached,
+    errorCode,
+    partition,
+    read: null,
+    aborted: null,
+    bound: null,
+    diverging: null,
+    preferredReplica: null,
+  };
 }

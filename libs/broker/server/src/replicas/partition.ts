@@ -10,6 +10,7 @@ import { ErrorCode } from '@seatlog/kafka-protocol';
 import { hasOtherInSyncReplicas, isReplicaOffline, type PartitionImage } from '@seatlog/metadata-quorum';
 import {
   CONSUMER,
+  DelayedFetches,
   type FetchParams,
   type FetchPartition,
   type FetchValidation,
@@ -18,7 +19,7 @@ import {
   PartitionReplica,
   type ReplicaEffect,
   type ReplicaEvent,
-  type DelayedFetchScope,
+  type RepeatedFetch,
 } from '@seatlog/replication';
 import type { Truncation } from '@seatlog/view-contracts';
 import { logConfigOf } from '../config/log-config.ts';
@@ -35,7 +36,6 @@ import type { PartitionContext } from './partition-context.ts';
 import { describeReplica } from './replica-description.ts';
 import type { AssignedReplica } from './assignments-sender.ts';
 import { DelayedOperations, type CompletionCallback } from './delayed-operations.ts';
-import { DelayedFetches } from './delayed-fetches.ts';
 
 const NOT_LEADER = -1;
 /** Only the first validation of a follower's fetch updates the state of a replica, so no other needs the time. */
@@ -142,6 +142,10 @@ export class Partition implements ReadablePartition, AssignedReplica {
     const { validation, effects } = this.#replica.validateFetch(params, partition, attempt, now);
     if (effects.length > 0) this.#context.effectQueue.run(() => this.#executeAll(effects));
     return validation;
+  }
+
+  acceptRepeatedFetch(params: FetchParams, partition: FetchPartition, repeated: RepeatedFetch): boolean {
+    return this.#replica.leader?.acceptRepeatedFetch(params, partition, repeated) ?? false;
   }
 
   read(offset: number, options: PartitionReadOptions): LogRead {
@@ -261,6 +265,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
   logFailed(): void {
     this.#hasFailed = true;
     this.#context.assignmentsSender.onReplicaChanged(this);
+    this.#step({ type: 'log-failed' });
   }
 
   checkFreeSpace(done: () => void): void {
@@ -279,7 +284,6 @@ export class Partition implements ReadablePartition, AssignedReplica {
   }
 
   logStartRaised(): void {
-    this.delayedFetches.partitionChanged();
     this.notifyLeader({ type: 'log-start-raised' });
   }
 
@@ -349,7 +353,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
         return;
       }
       case 'wake-fetches':
-        if (this.delayedFetches.count > 0) effectQueue.defer(() => this.#wake(effect.scope));
+        if (this.delayedFetches.count > 0) effectQueue.defer(() => this.delayedFetches.wake(effect.scope));
         return;
       case 'count':
         if (effect.metric === 'IsrShrinksPerSec') metrics.isrShrinks += 1;
@@ -370,12 +374,6 @@ export class Partition implements ReadablePartition, AssignedReplica {
       if (this.logEndOffset < from) this.lastTruncation = { at: clock.now(), from, to: this.logEndOffset, epoch };
       effectQueue.defer(() => this.#step({ type: 'follower-event', event: { type: 'truncated', outcome } }));
     });
-  }
-
-  #wake(fetches: DelayedFetchScope): void {
-    if (fetches === 'log-end') this.delayedFetches.logEndAdvanced();
-    else if (fetches === 'high-watermark') this.delayedFetches.highWatermarkRaised();
-    else this.delayedFetches.partitionChanged();
   }
 
   #fetchLeaderOffsets(leaderId: number, askId: number): void {

@@ -1,8 +1,13 @@
 import type { LogRead, PartitionLog, ReadOptions } from '@seatlog/commit-log';
-import type { FetchIsolation, FetchParams, FetchPartition, FetchValidation } from '@seatlog/replication';
+import type {
+  FetchedReplica,
+  FetchIsolation,
+  FetchParams,
+  FetchPartition,
+  FetchValidation,
+} from '@seatlog/replication';
 import type { Truncation } from '@seatlog/view-contracts';
 import type { TopicConfig } from '../config/topic-config.ts';
-import type { DelayedFetches } from './delayed-fetches.ts';
 
 export type { FetchIsolation } from '@seatlog/replication';
 
@@ -35,15 +40,13 @@ export interface ReplicationDescription {
   readonly lag: number | null;
 }
 
-export interface ReadablePartition {
+export interface ReadablePartition extends FetchedReplica {
   readonly topic: string;
   readonly index: number;
   /** 22 characters of base64. */
   readonly topicId: string;
   readonly log: PartitionLog;
   readonly config: TopicConfig;
-  /** Fetches that wait for more data or for a leadership change. */
-  readonly delayedFetches: DelayedFetches;
 
   readonly isLeader: boolean;
   /** Node id of the leader; -1 if there is none. */
@@ -54,10 +57,7 @@ export interface ReadablePartition {
   readonly isr: readonly number[];
   readonly isUnderMinIsr: boolean;
 
-  readonly logStartOffset: number;
   readonly logEndOffset: number;
-  readonly highWatermark: number;
-  readonly lastStableOffset: number;
   readonly lastTruncation: Truncation | null;
 
   /**

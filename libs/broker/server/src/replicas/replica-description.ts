@@ -1,4 +1,4 @@
-import type { PartitionReplica, ReplicaState } from '@seatlog/replication';
+import { lastCaughtUpTime, type PartitionReplica, type ReplicaState } from '@seatlog/replication';
 import type { ClockReading } from '@seatlog/runtime';
 import type { FollowerDescription, ReplicationDescription } from './readable-partition.ts';
 
@@ -16,7 +16,8 @@ export function describeReplica(replica: PartitionReplica, clock: ClockReading):
 
 /** Converts the monotonic time to wall-clock time, so that people can compare it with other times. */
 function describeFollower(state: ReplicaState, clock: ClockReading): FollowerDescription {
-  const { brokerId, logEndOffset, logStartOffset, lastCaughtUpTimeMs, brokerEpoch } = state;
+  const { brokerId, logEndOffset, logStartOffset, brokerEpoch } = state;
+  const lastCaughtUpTimeMs = lastCaughtUpTime(state);
   return {
     brokerId,
     logEndOffset,

@@ -248,7 +248,7 @@ export class ReplicaManager implements ReplicaService {
 
   /** Completes all delayed fetches with the available data, because the broker is shutting down. */
   completeDelayedFetches(): void {
-    for (const partition of this.partitions()) partition.delayedFetches.partitionChanged();
+    for (const partition of this.partitions()) partition.delayedFetches.wake('all');
   }
 
   /** Stops all appends, fetches and ISR proposals, and completes all waiting requests. */

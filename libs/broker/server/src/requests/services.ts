@@ -8,6 +8,7 @@
  */
 import type { AnyApi } from '@seatlog/kafka-protocol';
 import type { CreateTopicsContext } from '@seatlog/metadata-quorum';
+import type { FetchSessionCache } from '@seatlog/replication';
 import type { Clock, Random, Timers, Turns } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { AutoTopicCreationManager } from '../controller/auto-topic-creation-manager.ts';
@@ -38,6 +39,7 @@ export interface BrokerServices {
   readonly metrics: BrokerMetrics;
   readonly metadata: MetadataService;
   readonly replicas: ReplicaService;
+  readonly fetchSessions: FetchSessionCache;
   readonly groups: GroupService;
   readonly transactions: TransactionCoordinator;
   readonly producerIds: ProducerIdManager;

@@ -11,6 +11,7 @@ import {
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { handlerTable } from '../handlers/index.ts';
+import { fetchRequest, produceRequest, valuesIn } from '../testing/requests.ts';
 import { batchOf } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 import { authorizationCases, NAME, type Permission } from './testing/authorization-cases.ts';
@@ -193,4 +194,21 @@ describe('a user with access to one topic', () => {
     await grant(['WRITE TOPIC', 'CREATE TOPIC'], [], 'automatic');
     expect((await request()).topics[0]?.partitions).toHaveLength(1);
   });
+});
+
+it('S4: a fetch session follows the ACLs of topics that its requests do not list', async () => {
+  await topicIdOf('watched');
+  await grant(['READ TOPIC'], [], 'watched');
+  const { sessionId } = await alice.request(apis.fetch, 12, fetchRequest('watched', {}, { sessionEpoch: 0 }));
+  const fetch = async (sessionEpoch: number) => {
+    const response = await alice.request(apis.fetch, 12, fetchRequest('', {}, { sessionId, sessionEpoch, topics: [] }));
+    const fetched = response.responses[0]?.partitions[0];
+    return [denialsIn(fetched), valuesIn(fetched?.records)];
+  };
+  await grant([]);
+  expect(await fetch(1)).toEqual([['TOPIC_AUTHORIZATION_FAILED'], []]);
+  await admin.request(apis.produce, 9, produceRequest('watched', batchOf({ values: ['secret'] })));
+  expect(await fetch(2)).toEqual([['TOPIC_AUTHORIZATION_FAILED'], []]);
+  await grant(['READ TOPIC'], [], 'watched');
+  expect(await fetch(3)).toEqual([[], ['secret']]);
 });

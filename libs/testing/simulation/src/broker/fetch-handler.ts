@@ -2,58 +2,39 @@
  * Handles the fetch requests at one broker. A fetch without data or errors is delayed until records arrive or its
  * maximum wait time ends.
  */
-import { ErrorCode } from '@seatlog/kafka-protocol';
+import { ErrorCode, FINAL_FETCH_EPOCH, NO_FETCH_SESSION } from '@seatlog/kafka-protocol';
 import {
+  type CachedPartition,
   CONSUMER,
   type FetchedPartition,
   type FetchParams,
   type FetchPartition,
+  type FetchSession,
+  FetchSessionCache,
   type ReplicaFetchRequest,
   type ReplicaFetchResponse,
-  type DelayedFetchScope,
+  type SessionRequest,
 } from '@seatlog/replication';
-import type { ScheduledEvent } from '../schedule/event-queue.ts';
 import type { BrokerRun } from './broker-run.ts';
 
-interface IncomingFetch {
-  readonly params: FetchParams;
-  readonly partitions: readonly FetchPartition[];
-  readonly maxWaitMs: number;
-  readonly respond: (responses: FetchedPartition[]) => void;
-}
+/** Small enough that lost responses fill the cache, so that some followers fetch without a session. */
+const SESSION_LIMITS = { maxSessions: 6, maxPartitions: 1000 };
 
-interface DelayedIncomingFetch extends IncomingFetch {
-  readonly deadline: ScheduledEvent;
-}
+type Respond = (response: ReplicaFetchResponse) => void;
+type Reads = readonly { readonly cached: CachedPartition; readonly fetched: FetchedPartition }[];
 
 export class FetchHandler {
   readonly #run: BrokerRun;
-  readonly #delayed = new Set<DelayedIncomingFetch>();
+  readonly #sessions: FetchSessionCache;
 
   constructor(run: BrokerRun) {
     this.#run = run;
+    this.#sessions = new FetchSessionCache(SESSION_LIMITS, run.context.random);
   }
 
-  handleFollowerFetch(request: ReplicaFetchRequest, respond: (response: ReplicaFetchResponse) => void): void {
-    const topicId = request.topics[0]?.topicId ?? '';
-    this.#completeOrDelay({
-      params: {
-        replicaId: request.replicaState?.replicaId ?? -1,
-        brokerEpoch: request.replicaState?.replicaEpoch ?? -1,
-        isReadCommitted: false,
-        canReadFromFollower: false,
-      },
-      partitions: request.topics.flatMap((topic) => topic.partitions.map(toFetchPartition)),
-      maxWaitMs: request.maxWaitMs,
-      respond: (partitions) =>
-        respond({
-          throttleTimeMs: 0,
-          errorCode: 0,
-          sessionId: 0,
-          responses: [{ topic: '', topicId, partitions }],
-          nodeEndpoints: [],
-        }),
-    });
+  handleFollowerFetch(request: ReplicaFetchRequest, respond: Respond): void {
+    const { replicaId = -1, replicaEpoch: brokerEpoch = -1 } = request.replicaState ?? {};
+    this.#handle(request, { replicaId, brokerEpoch, isReadCommitted: false, canReadFromFollower: false }, respond);
   }
 
   handleConsumerFetch(
@@ -63,45 +44,57 @@ export class FetchHandler {
     respond: (response: FetchedPartition) => void,
   ): void {
     const { fetchMaxBytes, fetchWaitMaxMs } = this.#run.context.settings;
-    this.#completeOrDelay({
-      params: { replicaId: CONSUMER, brokerEpoch: -1, isReadCommitted: false, canReadFromFollower },
-      partitions: [toFetchPartition({ partition, fetchOffset: offset, partitionMaxBytes: fetchMaxBytes })],
-      maxWaitMs: fetchWaitMaxMs,
-      respond: ([response = toFetchedPartition(partition, {})]) => respond(response),
-    });
+    const partitions = [{ partition, fetchOffset: offset, partitionMaxBytes: fetchMaxBytes }];
+    this.#handle(
+      { maxWaitMs: fetchWaitMaxMs, minBytes: 1, topics: [{ partitions }] },
+      { replicaId: CONSUMER, brokerEpoch: -1, isReadCommitted: false, canReadFromFollower },
+      ({ responses }) => respond(responses[0]?.partitions[0] ?? toFetchedPartition(partition, {})),
+    );
   }
 
-  hasDelayed(partition: number, scope: DelayedFetchScope): boolean {
-    for (const delayed of this.#delayed) if (isInScope(delayed, partition, scope)) return true;
-    return false;
-  }
-
-  completeDelayed(partition: number, scope: DelayedFetchScope): void {
-    for (const delayed of [...this.#delayed]) {
-      if (!isInScope(delayed, partition, scope)) continue;
-      const responses = this.#readAll(delayed, 'again');
-      if (!responses.some(shouldRespond)) continue;
-      this.#delayed.delete(delayed);
-      this.#run.context.queue.cancel(delayed.deadline);
-      delayed.respond(responses);
-    }
-  }
-
-  #completeOrDelay(fetch: IncomingFetch): void {
-    const responses = this.#readAll(fetch, 'first');
-    if (fetch.maxWaitMs <= 0 || responses.some(shouldRespond)) {
-      fetch.respond(responses);
+  #handle(request: ReplicaFetchRequest, params: FetchParams, respond: Respond): void {
+    const session = this.#sessions.beginFetch(toSessionRequest(request), 'topicId', params, this.#run.now.monotonicMs);
+    if (typeof session === 'number') {
+      respond({ ...EMPTY_RESPONSE, errorCode: session });
       return;
     }
-    const deadline = this.#run.process.schedule(fetch.maxWaitMs, 'delayed fetch expired', () => {
-      if (this.#delayed.delete(delayed)) fetch.respond(this.#readAll(fetch, 'again'));
-    });
-    const delayed: DelayedIncomingFetch = { ...fetch, deadline };
-    this.#delayed.add(delayed);
+    const reads = this.#read(session, 'first');
+    if (request.maxWaitMs <= 0 || reads.some(shouldRespond)) respond(this.#complete(session, reads));
+    else this.#delay(session, request.maxWaitMs, respond);
   }
 
-  #readAll(fetch: IncomingFetch, attempt: 'first' | 'again'): FetchedPartition[] {
-    return fetch.partitions.map((partition) => this.#tryRead(fetch.params, partition, attempt));
+  #delay(session: FetchSession, maxWaitMs: number, respond: Respond): void {
+    const { process, context, partitions } = this.#run;
+    const readAgain = (isExpired: boolean): void => {
+      if (session.waitingFetch !== watcher) return;
+      const reads = this.#read(session, 'again');
+      if (!isExpired && !reads.some(shouldRespond)) return;
+      if (!isExpired) context.queue.cancel(deadline);
+      respond(this.#complete(session, reads));
+    };
+    const deadline = process.schedule(maxWaitMs, 'delayed fetch expired', () => readAgain(true));
+    // A separate event, because a fetch has effects of its own, which must not mix with those being executed.
+    const wake = (): void => void process.schedule(0, 'complete delayed fetch', () => readAgain(false));
+    const watcher = { dataAvailable: wake, changed: wake };
+    session.waitingFetch = watcher;
+    for (const cached of session.pending) {
+      const hosted = partitions.get(cached.requested.partition);
+      if (hosted !== undefined) cached.watch(hosted);
+    }
+  }
+
+  #complete(session: FetchSession, reads: Reads): ReplicaFetchResponse {
+    const news = reads.filter(({ cached, fetched: { partitionIndex, records } }) => {
+      const replica = records === null ? undefined : this.#run.partitions.get(partitionIndex);
+      return session.mustRespond(cached, replica ?? null, (records?.length ?? 0) > 0);
+    });
+    session.endFetch();
+    const topic = { topic: '', topicId: news[0]?.cached.topic ?? '', partitions: news.map(({ fetched }) => fetched) };
+    return { ...EMPTY_RESPONSE, sessionId: session.id, responses: [topic] };
+  }
+
+  #read({ pending, params }: FetchSession, attempt: 'first' | 'again'): Reads {
+    return Array.from(pending, (cached) => ({ cached, fetched: this.#tryRead(params, cached.requested, attempt) }));
   }
 
   #tryRead(params: FetchParams, requested: FetchPartition, attempt: 'first' | 'again'): FetchedPartition {
@@ -111,7 +104,7 @@ export class FetchHandler {
     const { replica, log } = hosted;
     const { validation, effects } = replica.validateFetch(params, requested, attempt, this.#run.now);
     hosted.execute(effects);
-    const highWatermark = replica.leader?.highWatermark ?? log.highWatermark;
+    const { highWatermark } = hosted;
     switch (validation.type) {
       case 'rejected':
         return toFetchedPartition(partition, { errorCode: validation.errorCode });
@@ -138,17 +131,36 @@ function toFetchPartition(partition: ReplicaFetchRequest['topics'][number]['part
   return { ...partition, currentLeaderEpoch, lastFetchedEpoch, logStartOffset };
 }
 
-function isInScope(delayed: DelayedIncomingFetch, partition: number, scope: DelayedFetchScope): boolean {
-  const bound = delayed.params.replicaId === CONSUMER ? 'high-watermark' : 'log-end';
-  return (
-    (scope === 'all' || scope === bound) && delayed.partitions.some((requested) => requested.partition === partition)
-  );
+/** Adds the defaults that decoding would add. */
+function toSessionRequest(request: ReplicaFetchRequest): SessionRequest {
+  const { sessionId = NO_FETCH_SESSION, sessionEpoch = FINAL_FETCH_EPOCH, topics, forgottenTopicsData = [] } = request;
+  return {
+    sessionId,
+    sessionEpoch,
+    topics: topics.map(({ topicId = '', partitions }) => ({
+      topic: '',
+      topicId,
+      partitions: partitions.map(toFetchPartition),
+    })),
+    forgottenTopicsData: forgottenTopicsData.map(({ topicId = '', partitions = [] }) => ({
+      topic: '',
+      topicId,
+      partitions,
+    })),
+  };
 }
 
-function shouldRespond({ errorCode, divergingEpoch, records }: FetchedPartition): boolean {
+function shouldRespond({ fetched: { errorCode, divergingEpoch, records } }: Reads[number]): boolean {
   return errorCode !== ErrorCode.NONE || divergingEpoch.epoch !== -1 || (records?.length ?? 0) > 0;
 }
 
+const EMPTY_RESPONSE = {
+  throttleTimeMs: 0,
+  errorCode: 0,
+  sessionId: NO_FETCH_SESSION,
+  responses: [],
+  nodeEndpoints: [],
+};
 const NO_EPOCH = { epoch: -1, endOffset: -1 };
 const NO_LEADER_KNOWN = { leaderId: -1, leaderEpoch: -1 };
 

@@ -1,10 +1,15 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { hasOtherInSyncReplicas, isReplicaOffline } from '@seatlog/metadata-quorum';
 import {
+  DelayedFetches,
+  type FetchedReplica,
+  type FetchParams,
+  type FetchPartition,
   type FollowerEvent,
   type ExternalLeaderEvent,
   PartitionReplica,
   type ProducedPartition,
+  type RepeatedFetch,
   type ReplicaEffect,
   type ReplicaEvent,
   type ReplicaStatus,
@@ -15,12 +20,13 @@ import type { BrokerRun } from './broker-run.ts';
 
 type FollowerNotification = Exclude<FollowerEvent, { type: 'follow' }>;
 
-export class HostedPartition implements ReplicaStatus, ProducedPartition {
+export class HostedPartition implements ReplicaStatus, ProducedPartition, FetchedReplica {
   readonly index: number;
   readonly topicId: string;
   readonly run: BrokerRun;
   readonly log: BrokerLog;
   readonly replica: PartitionReplica;
+  readonly delayedFetches = new DelayedFetches();
   readonly #delayedProduces = new Map<number, (errorCode: number) => void>();
   #nextToken = 1;
   #hasFailed = false;
@@ -40,6 +46,19 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition {
       config: { minInsyncReplicas, replicaLagTimeMaxMs: settings.replicaLagTimeMaxMs },
       fetchBackoffMs: settings.fetchBackoffMs,
     });
+  }
+
+  get highWatermark(): number {
+    return this.replica.leader?.highWatermark ?? this.log.highWatermark;
+  }
+
+  /** This simulation has no transactions. */
+  get lastStableOffset(): number {
+    return this.highWatermark;
+  }
+
+  get logStartOffset(): number {
+    return this.log.logStartOffset;
   }
 
   get isFailing(): boolean {
@@ -64,6 +83,10 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition {
     return this.run.image?.topics.get(TOPIC)?.partitions[this.index];
   }
 
+  acceptRepeatedFetch(params: FetchParams, partition: FetchPartition, repeated: RepeatedFetch): boolean {
+    return this.replica.leader?.acceptRepeatedFetch(params, partition, repeated) ?? false;
+  }
+
   onMetadataChanged(): void {
     if (this.isOffline) this.log.markSuspect();
     if (this.isFailing || this.isOffline) this.run.assignmentsSender.onReplicaChanged(this);
@@ -85,6 +108,7 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition {
   #onLogFailure(): void {
     this.run.trace(() => `partition ${this.index} rejects appends`);
     this.#hasFailed = true;
+    this.run.process.schedule(0, 'log failed', () => this.step({ type: 'log-failed' }));
     this.run.assignmentsSender.onReplicaChanged(this);
   }
 
@@ -150,13 +174,7 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition {
         this.#onWaitEnded(effect.token, effect.errorCode);
         return;
       case 'wake-fetches':
-        // Run as a separate event, because a fetch has effects of its own, which must not mix with those being
-        // executed.
-        if (run.fetchHandler.hasDelayed(this.index, effect.scope)) {
-          run.process.schedule(0, 'complete delayed fetches', () =>
-            run.fetchHandler.completeDelayed(this.index, effect.scope),
-          );
-        }
+        this.delayedFetches.wake(effect.scope);
         return;
       case 'log':
         run.trace(() => `partition ${this.index}: ${effect.message}`);

@@ -5,7 +5,7 @@
 import type { LogRead } from '@seatlog/commit-log';
 import { batchLastOffset, ErrorCode, setBaseOffset } from '@seatlog/kafka-protocol';
 import type { MetadataImage } from '@seatlog/metadata-quorum';
-import type { ProduceOutcome } from '@seatlog/replication';
+import { DelayedFetches, type ProduceOutcome } from '@seatlog/replication';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { topicConfigOf } from '../../config/topic-config.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
@@ -15,7 +15,6 @@ import type {
   ProduceRequest,
   ReplicaService,
 } from '../../replicas/replica-service.ts';
-import { DelayedFetches } from '../../replicas/delayed-fetches.ts';
 
 const outcome = (errorCode: number, baseOffset = -1): ProduceOutcome => ({
   errorCode,
@@ -86,7 +85,7 @@ export class MemoryPartition implements PartitionParts {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const { end, done } of waiting) done(outcome(ErrorCode.NONE, end - 1));
-    this.delayedFetches.highWatermarkRaised();
+    this.delayedFetches.wake('high-watermark');
   }
 
   loseLeadership(): void {

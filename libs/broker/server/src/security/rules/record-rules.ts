@@ -1,8 +1,20 @@
-import { batchIsTransactional, ErrorCode, RECORD_BATCH_OVERHEAD, ZERO_UUID } from '@seatlog/kafka-protocol';
+import {
+  type apis,
+  batchIsTransactional,
+  ErrorCode,
+  RECORD_BATCH_OVERHEAD,
+  type RequestOf,
+} from '@seatlog/kafka-protocol';
 import { appending, partitionErrors, type Rules, split } from './rule.ts';
 
 const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 const NO_RECORDS = new Uint8Array(0);
+
+/**
+ * The handler of Fetch checks each topic when it reads it, because a request does not list all topics of its session.
+ * `mayRead` is missing if the client may read everything.
+ */
+export type AuthorizedFetch = RequestOf<typeof apis.fetch> & { readonly mayRead?: (topic: string) => boolean };
 
 export const recordRules = {
   produce(request, access) {
@@ -27,17 +39,21 @@ export const recordRules = {
     };
   },
 
-  fetch(request, access, { image }) {
+  fetch(request, access) {
+    if (request.replicaId < 0 && request.replicaState.replicaId < 0) {
+      // Each denial is counted and logged once per request.
+      const decisions = new Map<string, boolean>();
+      const mayRead = (topic: string): boolean => {
+        const isAllowed = decisions.get(topic) ?? access.topic('READ', topic);
+        decisions.set(topic, isAllowed);
+        return isAllowed;
+      };
+      const authorized: AuthorizedFetch = { ...request, mayRead };
+      return { request: authorized };
+    }
     // The fetches of a follower advance the high watermark.
-    const isFollower = request.replicaId >= 0 || request.replicaState.replicaId >= 0;
-    const [topics, denied] = split(request.topics, ({ topic, topicId }) => {
-      if (isFollower) return access.cluster('CLUSTER_ACTION');
-      const name = topicId === ZERO_UUID ? topic : image.topicNamesById.get(topicId);
-      // The handler uses the same image, so it rejects an unknown id.
-      return name === undefined || access.topic('READ', name);
-    });
-    if (denied.length === 0) return { request };
-    const errors = denied.map(({ topic, topicId, partitions }) => ({
+    if (access.cluster('CLUSTER_ACTION')) return { request };
+    const errors = request.topics.map(({ topic, topicId, partitions }) => ({
       topic,
       topicId,
       partitions: partitions.map(({ partition }) => ({
@@ -47,8 +63,7 @@ export const recordRules = {
         records: NO_RECORDS,
       })),
     }));
-    if (topics.length === 0) return { response: { responses: errors } };
-    return { request: { ...request, topics }, amend: appending('responses', errors) };
+    return { response: { responses: errors } };
   },
 
   listOffsets(request, access) {

@@ -1,11 +1,13 @@
 /**
  * The delayed fetches of one partition, like Kafka's fetch purgatory. A fetch is checked again only when its partition
  * changes: its upper bound has moved (the log end for followers, the high watermark for consumers), or the partition
- * can no longer be read as before. There is no polling; the only timer is the deadline of the fetch.
+ * can no longer be read as before. There is no polling; the only timer is the deadline of the fetch. The quiet
+ * partitions of fetch sessions also watch here between two fetches.
  */
+import type { DelayedFetchScope } from '../replica-effects.ts';
 
 export interface PartitionWatcher {
-  /** Called when the upper bound for this watcher has moved. */
+  /** Called when the upper bound for this watcher has moved, or a read may have another result. */
   dataAvailable(): void;
   /** Called when the leader, the epoch, the log start offset or the existence of the partition has changed. */
   changed(): void;
@@ -32,16 +34,10 @@ export class DelayedFetches {
     this.#highWatermarkWatchers.delete(watcher);
   }
 
-  logEndAdvanced(): void {
-    wake(this.#logEndWatchers);
-  }
-
-  highWatermarkRaised(): void {
-    wake(this.#highWatermarkWatchers);
-  }
-
-  partitionChanged(): void {
-    for (const watcher of [...this.#logEndWatchers, ...this.#highWatermarkWatchers]) watcher.changed();
+  wake(scope: DelayedFetchScope): void {
+    if (scope === 'log-end') wake(this.#logEndWatchers);
+    else if (scope === 'high-watermark') wake(this.#highWatermarkWatchers);
+    else for (const watcher of [...this.#logEndWatchers, ...this.#highWatermarkWatchers]) watcher.changed();
   }
 }
 
