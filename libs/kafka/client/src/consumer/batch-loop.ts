@@ -30,7 +30,8 @@ interface PendingPoll {
 
 export class BatchLoop {
   readonly #ports: Ports;
-  readonly #readers: () => readonly PartitionReader[];
+  /** The readers that may have records, in the order of their turns. The fetcher adds them. */
+  readonly #buffered: Set<PartitionReader>;
   readonly #listener: LoopListener;
   #isActive = false;
   #isEnded = false;
@@ -40,12 +41,11 @@ export class BatchLoop {
   #inProgress: readonly TakenBatch[] = [];
   #pendingPoll: PendingPoll | null = null;
   #releaseCallbacks: (() => void)[] = [];
-  #rotation = 0;
   #lastTurnAt = 0;
 
-  constructor(ports: Ports, readers: () => readonly PartitionReader[], listener: LoopListener) {
+  constructor(ports: Ports, buffered: Set<PartitionReader>, listener: LoopListener) {
     this.#ports = ports;
-    this.#readers = readers;
+    this.#buffered = buffered;
     this.#listener = listener;
   }
 
@@ -138,16 +138,14 @@ export class BatchLoop {
   }
 
   #take(): readonly TakenBatch[] | null {
-    const readers = this.#readers();
-    const begin = this.#rotation;
     const batches: TakenBatch[] = [];
     let remaining = this.#maxRecords();
-    for (let index = 0; index < readers.length && batches.length < this.#maxBatches && remaining > 0; index++) {
-      const reader = readers[(index + begin) % readers.length] as PartitionReader;
+    for (const reader of this.#buffered) {
+      if (batches.length >= this.#maxBatches || remaining <= 0) break;
+      if (!reader.hasRecords) this.#buffered.delete(reader);
       const taken = this.#takeFrom(reader, remaining);
       if (this.#failure !== null) break;
       if (taken === null) continue;
-      this.#rotation = begin + index + 1;
       remaining -= taken.records.length;
       reader.isInProgress = true;
       batches.push(new TakenBatch(reader, taken));
@@ -179,6 +177,7 @@ export class BatchLoop {
     for (const batch of batches) {
       batch.reader.isInProgress = false;
       batch.putBackRest();
+      if (this.#buffered.delete(batch.reader) && batch.reader.hasRecords) this.#buffered.add(batch.reader);
     }
     if (isProcessed) this.#listener.onProcessed(batches);
     for (const callback of this.#releaseCallbacks.splice(0)) callback();

@@ -11,7 +11,7 @@ it('plans the next fetch for the end of the shortest backoff', () => {
     reader.nextFetchAt = nextFetchAt;
     return reader;
   });
-  expect(planFetches(readers, new MetadataCache(), 100, 0)).toEqual({
+  expect(planFetches(readers, new MetadataCache(), 100)).toEqual({
     byBroker: new Map(),
     hasMissingLeader: false,
     backoffEndsAt: 200,

@@ -1,6 +1,4 @@
-import { ZERO_UUID, type apis, type RequestInput } from '@seatlog/kafka-protocol';
 import type { MetadataCache } from '../cluster/metadata-cache.ts';
-import type { ConsumerSettings } from './consumer-options.ts';
 import type { PartitionReader } from './partition-reader.ts';
 
 export interface FetchPlan {
@@ -11,22 +9,13 @@ export interface FetchPlan {
   readonly backoffEndsAt: number;
 }
 
-/**
- * Selects the partitions to fetch now from each broker. `rotation` increases with each plan, because otherwise the
- * first partition could always fill the response.
- */
-export function planFetches(
-  readers: readonly PartitionReader[],
-  metadata: MetadataCache,
-  now: number,
-  rotation: number,
-): FetchPlan {
+/** Selects the partitions to fetch now from each broker. */
+export function planFetches(readers: Iterable<PartitionReader>, metadata: MetadataCache, now: number): FetchPlan {
   const byBroker = new Map<number, PartitionReader[]>();
   let hasMissingLeader = false;
   let backoffEndsAt = Infinity;
-  for (let index = 0; index < readers.length; index++) {
-    const reader = readers[(index + rotation) % readers.length] as PartitionReader;
-    if (!isFetchable(reader)) continue;
+  for (const reader of readers) {
+    if (!isFetchable(reader) || needsValidation(reader, metadata)) continue;
     if (reader.nextFetchAt > now) {
       backoffEndsAt = Math.min(backoffEndsAt, reader.nextFetchAt);
       continue;
@@ -54,13 +43,7 @@ function brokerFor(reader: PartitionReader, metadata: MetadataCache, now: number
 
 /** Buffers about one response per partition ahead of the loop. */
 function isFetchable(reader: PartitionReader): boolean {
-  return (
-    reader.hasPosition &&
-    !reader.isPaused &&
-    !reader.isClosing &&
-    reader.fetchId === 0 &&
-    reader.bufferedBytes < reader.fetchBytes
-  );
+  return reader.hasPosition && !reader.isPaused && !reader.isClosing && reader.bufferedBytes < reader.fetchBytes;
 }
 
 /** Whether the reader has fetched everything that the partition's leader had at its last response. */
@@ -81,32 +64,4 @@ export function needsValidation(reader: PartitionReader, metadata: MetadataCache
 /** Returns whether the topic was deleted and created again since the reader's first fetch. */
 export function isTopicRecreated({ topic, topicId }: PartitionReader, metadata: MetadataCache): boolean {
   return topicId !== null && topicId !== (metadata.topic(topic)?.topicId ?? topicId);
-}
-
-export function fetchRequest(
-  readers: readonly PartitionReader[],
-  metadata: MetadataCache,
-  settings: ConsumerSettings,
-  { maxBytes, maxWaitMs }: { readonly maxBytes: number; readonly maxWaitMs: number },
-  byTopicId: boolean,
-): RequestInput<typeof apis.fetch> {
-  return {
-    maxWaitMs,
-    minBytes: settings.fetchMinBytes,
-    maxBytes,
-    isolationLevel: settings.readCommitted ? 1 : 0,
-    rackId: settings.rackId,
-    topics: Array.from(
-      Map.groupBy(readers, ({ topic }) => topic),
-      ([topic, list]) => ({
-        ...(byTopicId ? { topicId: metadata.topic(topic)?.topicId ?? ZERO_UUID } : { topic }),
-        partitions: list.map(({ partition, fetchOffset, nextFetchBytes }) => ({
-          partition,
-          fetchOffset,
-          currentLeaderEpoch: metadata.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1,
-          partitionMaxBytes: nextFetchBytes,
-        })),
-      }),
-    ),
-  };
 }

@@ -3,6 +3,8 @@
  * different partitions: while one waits for new records, the other fetches partitions that have some. A partition is
  * not fetched while enough of it is buffered, and none are fetched while the buffer is full.
  *
+ * Each connection is a `FetchChannel`, which keeps its quiet partitions. Only the others are planned for each fetch.
+ *
  * One of the two fetches may be a long poll, so that an idle consumer sleeps. The other connection keeps the short wait,
  * because a seek or a new partition must not wait for the long poll to end.
  *
@@ -20,15 +22,14 @@ import { asClientError, KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
-import { awaitsNewRecords, fetchRequest, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
+import { FetchChannel, TOPIC_ID_VERSION } from './fetch-channel.ts';
+import { isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
 import { CORRUPTION_HINT } from './fetched-block.ts';
 import { partitionKey } from './partition-sets.ts';
 import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from './types.ts';
 
 const LONG_POLL_MS = 10_000;
-/** First version of Fetch that identifies topics by id. */
-const TOPIC_ID_VERSION = 13;
 
 export interface FetcherListener {
   /** New records may be buffered. */
@@ -42,23 +43,18 @@ export interface FetcherListener {
 
 type FetchPartitionData = ResponseOf<typeof apis.fetch>['responses'][number]['partitions'][number];
 
-interface Fetch {
-  readonly id: number;
-  readonly readers: readonly PartitionReader[];
-  readonly isLongPoll: boolean;
-}
-
 export class Fetcher {
+  /** The readers that may have records. The loop removes those that have none. */
+  readonly buffered = new Set<PartitionReader>();
   readonly #cluster: Cluster;
   readonly #settings: ConsumerSettings;
   readonly #purpose: string;
   readonly #listener: FetcherListener;
   readonly #readers = new Map<string, PartitionReader>();
-  /** The fetch on each connection, or null while the connection opens. */
-  readonly #busySlots = new Map<ManagedConnection, Fetch | null>();
+  /** The readers that are in no channel. Paused ones are dropped until they are planned again. */
+  readonly #unplanned = new Set<PartitionReader>();
+  readonly #channelsByBroker = new Map<number, readonly [FetchChannel, FetchChannel]>();
   readonly #stopListening: () => void;
-  #rotation = 0;
-  #fetches = 0;
   #failures = 0;
   #isPumpScheduled = false;
   #cancelBackoff: Cancel | null = null;
@@ -73,6 +69,8 @@ export class Fetcher {
     this.#listener = listener;
     this.#stopListening = cluster.onMetadata(() => {
       this.isMetadataInDoubt = false;
+      this.#checkPositions(this.#readers.values());
+      for (const reader of this.#readers.values()) this.replan(reader);
       this.pump();
     });
   }
@@ -86,13 +84,32 @@ export class Fetcher {
   }
 
   add(reader: PartitionReader): void {
-    this.#readers.set(partitionKey(reader), reader);
+    this.remove(reader);
+    this.#readers.set(reader.key, reader);
+    this.#unplanned.add(reader);
     this.#cluster.trackTopic(reader.topic);
     this.wake();
   }
 
   remove(partition: TopicPartition): void {
-    this.#readers.delete(partitionKey(partition));
+    const reader = this.reader(partition);
+    if (reader === undefined) return;
+    reader.channel?.release(reader);
+    this.#readers.delete(reader.key);
+    this.#unplanned.delete(reader);
+    this.buffered.delete(reader);
+  }
+
+  setPaused(reader: PartitionReader, isPaused: boolean): void {
+    if (reader.isPaused === isPaused) return;
+    reader.isPaused = isPaused;
+    this.replan(reader);
+  }
+
+  /** Has `pump()` decide again whether and where the partition is fetched, after the fetch in flight. */
+  replan(reader: PartitionReader): void {
+    if (reader.channel === null) this.#unplanned.add(reader);
+    else reader.channel.releaseAfterFetch(reader);
   }
 
   /** Schedules `pump()` for the end of the current event loop turn. */
@@ -107,20 +124,17 @@ export class Fetcher {
 
   pump(): void {
     if (this.#isClosed || this.#readers.size === 0) return;
-    const { metadata } = this.#cluster;
-    for (const reader of this.#readers.values()) {
-      if (!reader.isClosing && isTopicRecreated(reader, metadata)) this.#listener.onTopicRecreated(reader);
-    }
-    const readers = this.readers;
-    if (readers.some((reader) => !reader.hasPosition || needsValidation(reader, metadata)))
-      this.#listener.onPositionsNeeded();
-    const freeBytes =
-      this.#settings.maxBufferedBytes - readers.reduce((sum, { bufferedBytes }) => sum + bufferedBytes, 0);
+    this.#checkPositions(this.#unplanned);
+    let freeBytes = this.#settings.maxBufferedBytes;
+    for (const { bufferedBytes } of this.buffered) freeBytes -= bufferedBytes;
     if (freeBytes <= 0) return;
-    const validReaders = readers.filter((reader) => !needsValidation(reader, metadata));
-    const plan = planFetches(validReaders, metadata, this.#now(), this.#rotation++);
+    const plan = planFetches(this.#unplanned, this.#cluster.metadata, this.#now());
     if (plan.hasMissingLeader) this.#cluster.requestRefresh();
-    for (const [broker, fetchable] of plan.byBroker) this.#fetchFrom(broker, fetchable, freeBytes);
+    for (const [broker, readers] of plan.byBroker) this.#place(broker, readers);
+    for (const [broker, [first, second]] of this.#channelsByBroker) {
+      this.#maybeFetch(broker, first, second, freeBytes);
+      this.#maybeFetch(broker, second, first, freeBytes);
+    }
     this.#wakeAfterBackoff(plan.backoffEndsAt);
   }
 
@@ -132,45 +146,69 @@ export class Fetcher {
     for (const slot of [0, 1]) this.#cluster.closeConnections(`${this.#purpose}-${slot}`, reason);
   }
 
-  #fetchFrom(broker: number, readers: readonly PartitionReader[], freeBytes: number): void {
-    const first = this.#cluster.managedConnection(`${this.#purpose}-0`, broker);
-    const second = this.#cluster.managedConnection(`${this.#purpose}-1`, broker);
-    const [slot, other] = this.#busySlots.has(first) ? [second, first] : [first, second];
-    if (this.#busySlots.has(slot)) return;
-    const { connection } = slot;
-    if (connection === null) this.#open(slot, readers);
-    else this.#fetch(slot, connection, this.#nextFetch(readers, this.#busySlots.get(other) ?? null), freeBytes);
+  #checkPositions(readers: Iterable<PartitionReader>): void {
+    const { metadata } = this.#cluster;
+    let needsPositions = false;
+    for (const reader of readers) {
+      if (!reader.isClosing && isTopicRecreated(reader, metadata)) this.#listener.onTopicRecreated(reader);
+      if (!reader.hasPosition || needsValidation(reader, metadata)) needsPositions = true;
+      else if (reader.isPaused) this.#unplanned.delete(reader);
+    }
+    if (needsPositions) this.#listener.onPositionsNeeded();
   }
 
-  /** A long poll takes over the idle partitions of the other connection, which would otherwise keep polling for them. */
-  #nextFetch(readers: readonly PartitionReader[], other: Fetch | null): Fetch {
-    const isLongPoll = this.#settings.allowsLongPolls && other?.isLongPoll !== true && readers.every(awaitsNewRecords);
-    const idle = isLongPoll && other !== null ? this.#readersOf(other).filter(awaitsNewRecords) : [];
-    return { id: ++this.#fetches, readers: [...readers, ...idle], isLongPoll };
+  /** Adds the readers to an idle channel. The larger one is preferred, so that the other one stays free. */
+  #place(broker: number, readers: readonly PartitionReader[]): void {
+    const channels = this.#channelsByBroker.get(broker) ?? [this.#newChannel(0), this.#newChannel(1)];
+    this.#channelsByBroker.set(broker, channels);
+    const [first, second] = channels;
+    const prefersSecond = second.state === 'idle' && second.readers.size > first.readers.size;
+    const channel = first.state !== 'idle' || prefersSecond ? second : first;
+    if (channel.state === 'idle') this.#move(readers, channel);
   }
 
-  /** Omits partitions that were revoked, had a seek or were taken over since the fetch was sent. */
-  #readersOf({ id, readers }: Fetch): PartitionReader[] {
-    return readers.filter((reader) => reader.fetchId === id && this.#readers.get(reader.key) === reader);
+  #newChannel(slot: number): FetchChannel {
+    return new FetchChannel(`${this.#purpose}-${slot}`, this.#cluster.metadata, (reader) =>
+      this.#unplanned.add(reader),
+    );
   }
 
-  /** Returns the readers that have waited for the fetch. */
-  #endFetch(slot: ManagedConnection, fetch: Fetch): PartitionReader[] {
-    this.#busySlots.delete(slot);
-    const readers = this.#readersOf(fetch);
-    for (const reader of readers) reader.fetchId = 0;
-    return readers;
+  #move(readers: readonly PartitionReader[], channel: FetchChannel): void {
+    for (const reader of readers) {
+      reader.channel?.release(reader);
+      this.#unplanned.delete(reader);
+      channel.add(reader);
+    }
   }
 
-  #open(slot: ManagedConnection, readers: readonly PartitionReader[]): void {
-    this.#busySlots.set(slot, null);
+  /**
+   * A long poll takes over the idle partitions of the other channel, which would otherwise keep polling for them. Only
+   * the larger channel polls long, so that many quiet partitions do not move back and forth.
+   */
+  #maybeFetch(broker: number, channel: FetchChannel, other: FetchChannel, freeBytes: number): void {
+    if (channel.state !== 'idle' || channel.readers.size === 0 || this.#isClosed) return;
+    const slot = this.#cluster.managedConnection(channel.purpose, broker);
+    if (slot.connection === null) {
+      this.#open(slot, channel);
+      return;
+    }
+    const mayPollLong = this.#settings.allowsLongPolls && other.state !== 'long-polling';
+    const isLongPoll = mayPollLong && channel.awaitsNewRecords && channel.readers.size >= other.readers.size;
+    if (isLongPoll) this.#move(other.waitingReaders(), channel);
+    channel.state = isLongPoll ? 'long-polling' : 'fetching';
+    this.#fetch(channel, slot.connection, freeBytes);
+  }
+
+  #open(slot: ManagedConnection, channel: FetchChannel): void {
+    const readers = channel.releaseAll();
+    channel.state = 'opening';
     slot.open().then(
       () => {
-        this.#busySlots.delete(slot);
+        channel.state = 'idle';
         this.pump();
       },
       (cause: unknown) => {
-        this.#busySlots.delete(slot);
+        channel.state = 'idle';
         for (const reader of readers) reader.preferredReplica = null;
         if (this.#isClosed) return;
         const error = asClientError(cause);
@@ -180,72 +218,67 @@ export class Fetcher {
     );
   }
 
-  #fetch(slot: ManagedConnection, connection: BrokerConnection, fetch: Fetch, freeBytes: number): void {
-    const { readers } = fetch;
-    const { metadata, settings } = this.#cluster;
-    const allHaveIds = readers.every(({ topic }) => (metadata.topic(topic)?.topicId ?? null) !== null);
+  #fetch(channel: FetchChannel, connection: BrokerConnection, freeBytes: number): void {
+    const { requestTimeoutMs } = this.#cluster.settings;
+    const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, readCommitted, rackId } = this.#settings;
     // A long poll does not extend the timeout, so a broker that hangs is noticed just as soon.
-    const longPollMs = fetch.isLongPoll ? Math.min(LONG_POLL_MS, Math.floor(settings.requestTimeoutMs / 3)) : 0;
-    const maxWaitMs = Math.max(longPollMs, this.#settings.fetchMaxWaitMs);
-    this.#busySlots.set(slot, fetch);
+    const longPollMs = channel.state === 'long-polling' ? Math.min(LONG_POLL_MS, Math.floor(requestTimeoutMs / 3)) : 0;
     try {
-      const version = connection.versions.require(apis.fetch, allHaveIds ? undefined : TOPIC_ID_VERSION - 1);
-      const maxBytes = Math.min(this.#settings.fetchMaxBytes, freeBytes);
-      const body = fetchRequest(
-        readers,
-        metadata,
-        this.#settings,
-        { maxBytes, maxWaitMs },
-        version >= TOPIC_ID_VERSION,
-      );
-      for (const reader of readers) {
-        reader.fetchId = fetch.id;
-        reader.topicId ??= metadata.topic(reader.topic)?.topicId ?? null;
-      }
+      const version = connection.versions.require(apis.fetch, channel.hasTopicIds ? undefined : TOPIC_ID_VERSION - 1);
+      const body = {
+        maxWaitMs: Math.max(longPollMs, fetchMaxWaitMs),
+        minBytes: fetchMinBytes,
+        maxBytes: Math.min(fetchMaxBytes, freeBytes),
+        isolationLevel: readCommitted ? 1 : 0,
+        rackId,
+        ...channel.nextRequest(version),
+      };
       connection.call(
         apis.fetch,
         version,
         body,
         (error, response) => {
-          const waiting = this.#endFetch(slot, fetch);
           if (this.#isClosed) return;
-          if (response === null) this.#fetchFailed(readers, error);
-          else this.#handleResponse(waiting, response);
+          if (response === null) this.#fetchFailed(channel, error);
+          else this.#handleResponse(channel, response);
         },
-        { timeoutMs: settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs },
+        { timeoutMs: requestTimeoutMs + fetchMaxWaitMs },
       );
     } catch (cause) {
-      this.#endFetch(slot, fetch);
       const error = asClientError(cause);
-      if (error.retriable) this.#fetchFailed(readers, error);
+      if (error.retriable) this.#fetchFailed(channel, error);
       else this.#listener.onError(error);
     }
   }
 
-  #fetchFailed(readers: readonly PartitionReader[], error: KafkaClientError | null): void {
+  #fetchFailed(channel: FetchChannel, error: KafkaClientError | null): void {
     this.#failures += 1;
-    for (const reader of readers) {
+    channel.session.restart();
+    for (const reader of channel.releaseAll()) {
       reader.preferredReplica = null;
       this.#backOff(reader, error?.code ?? '');
     }
+    channel.endFetch(this.#now());
     this.#cluster.requestRefresh();
-    this.pump();
+    this.wake();
   }
 
-  #handleResponse(readers: readonly PartitionReader[], response: ResponseOf<typeof apis.fetch>): void {
-    if (response.errorCode !== ErrorCode.NONE) {
-      this.#fetchFailed(readers, brokerError(response.errorCode, { summary: 'fetch failed' }));
+  #handleResponse(channel: FetchChannel, response: ResponseOf<typeof apis.fetch>): void {
+    if (!channel.session.handleResponse(response)) {
+      this.#fetchFailed(channel, brokerError(response.errorCode, { summary: 'fetch failed' }));
       return;
     }
     this.#failures = 0;
-    const byKey = new Map(readers.map((reader) => [reader.key, reader]));
     for (const { topic, topicId, partitions } of response.responses) {
-      const name = topic === '' ? this.#cluster.metadata.nameOf(topicId) : topic;
       for (const partitionData of partitions) {
-        const reader = byKey.get(`${name}-${partitionData.partitionIndex}`);
-        if (reader !== undefined) this.#handlePartition(reader, partitionData);
+        const reader = channel.session.readerOf(topic === '' ? topicId : topic, partitionData.partitionIndex);
+        if (reader?.channel === channel) {
+          channel.release(reader);
+          this.#handlePartition(reader, partitionData);
+        } else reader?.raiseHighWatermark(partitionData.highWatermark);
       }
     }
+    channel.endFetch(this.#now());
     // Send the next fetch before this response is decoded.
     this.pump();
     this.#listener.onRecords();
@@ -259,6 +292,7 @@ export class Fetcher {
     }
     if (errorCode === ErrorCode.NONE && divergingEpoch.epoch < 0) {
       const result = reader.addResponse(partitionData, this.#settings.fetchMaxBytes);
+      if (reader.hasRecords) this.buffered.add(reader);
       if (result === 'corrupt') this.#onCorruption(reader, 'the fetched data is corrupt, or older than Kafka 0.11');
       else if (result === 'too-large') this.#listener.onError(batchTooLarge(reader));
       return;

@@ -96,17 +96,17 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
         this.#lastError = error;
       },
     });
-    this.#loop = new BatchLoop(ports, () => this.#fetcher.readers, {
-      onProcessed: (batches) => this.#onProcessed(batches),
-      onSkipped: (reader) => this.#commits.skipGap(reader),
-      onPolled: (busy) => this.#session?.polled(busy),
-      onBufferSpace: () => this.#fetcher.wake(),
-    });
     this.#fetcher = new Fetcher(cluster, settings, `${purpose}-fetch`, {
       onRecords: () => this.#loop.wake(),
       onPositionsNeeded: () => this.#offsetFetcher.wake(),
       onTopicRecreated: (reader) => this.#restart(reader),
       onError: (error) => this.#fail(error),
+    });
+    this.#loop = new BatchLoop(ports, this.#fetcher.buffered, {
+      onProcessed: (batches) => this.#onProcessed(batches),
+      onSkipped: (reader) => this.#commits.skipGap(reader),
+      onPolled: (busy) => this.#session?.polled(busy),
+      onBufferSpace: () => this.#fetcher.wake(),
     });
     this.#releaseTopics = cluster.topics.hold({
       topics: () => [...this.#declarations.keys(), ...this.#fetcher.readers.map(({ topic }) => topic)],
@@ -231,11 +231,11 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   }
 
   pause(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#reader(partition).isPaused = true;
+    for (const partition of partitions) this.#fetcher.setPaused(this.#reader(partition), true);
   }
 
   resume(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#reader(partition).isPaused = false;
+    for (const partition of partitions) this.#fetcher.setPaused(this.#reader(partition), false);
     this.#fetcher.wake();
     this.#loop.wake();
   }
@@ -481,6 +481,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
 
   #seek(reader: PartitionReader, start: StartPosition): void {
     reader.seek(start);
+    this.#fetcher.replan(reader);
     reader.lastSeek = { offset: start.type === 'offset' ? start.offset : null };
     this.#commits.onSeek(
       reader,

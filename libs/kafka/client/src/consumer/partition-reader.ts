@@ -39,6 +39,13 @@ export interface PreferredReplica {
   readonly expiresAt: number;
 }
 
+export interface ReaderChannel {
+  /** Stops fetching for the reader. It gets no records from the fetch in flight. */
+  release(reader: PartitionReader): void;
+  /** Like `release`, but the fetch in flight still counts. */
+  releaseAfterFetch(reader: PartitionReader): void;
+}
+
 /** A corrupt batch is fetched again this many times before the error is reported. */
 const CORRUPTION_RETRIES = 3;
 
@@ -82,8 +89,8 @@ export class PartitionReader {
   isClosing = false;
   /** Whether the loop is processing a batch of this partition. */
   isInProgress = false;
-  /** Number of the fetch in flight, or 0. A seek resets it. */
-  fetchId = 0;
+  /** The channel that fetches the partition. A seek takes the partition out of it. */
+  channel: ReaderChannel | null = null;
   /** Leader epoch against which the position was last validated. */
   validatedEpoch = -1;
   /** Monotonic time before which the partition is not fetched, in milliseconds. */
@@ -166,7 +173,7 @@ export class PartitionReader {
     this.#putBack = null;
     this.#bufferedBytes = 0;
     this.#seekCount += 1;
-    this.fetchId = 0;
+    this.channel?.release(this);
     if (start.type !== 'offset') {
       this.#start = start;
       return;
@@ -214,6 +221,11 @@ export class PartitionReader {
     this.#fetchOffset = extent.nextOffset;
     this.#fetchedEpoch = extent.lastEpoch;
     return 'taken';
+  }
+
+  /** Takes the high watermark of a response whose records are discarded, because a fetch session sends it only once. */
+  raiseHighWatermark(highWatermark: number): void {
+    if (highWatermark > (this.#highWatermark ?? -1)) this.#highWatermark = highWatermark;
   }
 
   /** Counts a corrupt response, and returns whether to give up. The records before it are delivered first. */
