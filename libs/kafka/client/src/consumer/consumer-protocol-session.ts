@@ -10,7 +10,7 @@ import { asClientError, type KafkaClientError } from '../errors.ts';
 import type { Cancel } from '../ports.ts';
 import type { MemberState } from './group-events.ts';
 import { callbackFailed, MemberSession, type MemberView } from './member-session.ts';
-import { samePartition } from './partition-sets.ts';
+import { includesPartition } from './partition-sets.ts';
 import type { TopicPartition } from './types.ts';
 
 interface TopicIdPartition {
@@ -52,7 +52,7 @@ export class ConsumerProtocolSession extends MemberSession {
       state: this.#state,
       memberId: this.#memberId,
       generation: this.#isMember ? this.#epoch : -1,
-      owns: (partition) => this.#owned.some((owned) => samePartition(owned, partition)),
+      owns: (partition) => includesPartition(this.#owned, partition),
     };
   }
 

@@ -26,7 +26,7 @@ import type {
   MemberEvent,
   MemberState,
 } from './group-events.ts';
-import { difference, samePartition } from './partition-sets.ts';
+import { difference, includesPartition } from './partition-sets.ts';
 import type { TopicPartition } from './types.ts';
 
 /** Errors after which the member rejoins immediately. */
@@ -367,6 +367,6 @@ export class GroupMember {
   }
 
   owns(partition: TopicPartition): boolean {
-    return this.#owned.some((owned) => samePartition(owned, partition));
+    return includesPartition(this.#owned, partition);
   }
 }

@@ -14,6 +14,7 @@ import type { ConsumerSettings } from './consumer-options.ts';
 import { needsValidation } from './fetch-plan.ts';
 import type { GroupOffsets } from './group-offsets.ts';
 import type { PartitionReader } from './partition-reader.ts';
+import { partitionKey } from './partition-sets.ts';
 
 /** Time limit of an attempt in milliseconds. */
 const ATTEMPT_TIMEOUT_MS = 30_000;
@@ -107,11 +108,11 @@ export class OffsetFetcher {
     if (readers.length === 0) return;
     const seekCount = readers.map((reader) => reader.seekCount);
     const stored = (await this.#offsets?.fetch(readers, this.#limit(), true)) ?? [];
+    const storedByKey = new Map(stored.map((result) => [partitionKey(result), result]));
     readers.forEach((reader, index) => {
       // Ignore the result if there was a seek in the meantime.
       if (reader.seekCount !== seekCount[index]) return;
-      const { topic, partition } = reader;
-      const found = stored.find((result) => result.topic === topic && result.partition === partition);
+      const found = storedByKey.get(reader.key);
       if (found !== undefined && found.offset >= 0) {
         reader.committedOffset = found.offset;
         reader.seek({ type: 'offset', offset: found.offset, leaderEpoch: found.leaderEpoch });

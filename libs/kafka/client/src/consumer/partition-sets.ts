@@ -4,8 +4,13 @@ export function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 
-export function samePartition(a: TopicPartition, b: TopicPartition): boolean {
-  return a.partition === b.partition && a.topic === b.topic;
+const keysByList = new WeakMap<readonly TopicPartition[], ReadonlySet<string>>();
+
+/** Indexes the list at its first use, because every commit searches the assignment. The list must not change. */
+export function includesPartition(list: readonly TopicPartition[], partition: TopicPartition): boolean {
+  const keys = keysByList.get(list) ?? new Set(list.map(partitionKey));
+  keysByList.set(list, keys);
+  return keys.has(partitionKey(partition));
 }
 
 export function difference(
