@@ -56,9 +56,15 @@ export class FaultInjector implements Disposable {
 
   /**
    * Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. With a
-   * `cue`, the first fault waits for that instead of its time, and the others keep their distances.
+   * `cue`, the first fault waits for that instead of its time, and the others keep their distances. A fault that is
+   * due after the arrivals is left out if the sale has `ended` by then.
    */
-  async run(seed: number, beforeFault: () => Promise<void>, cue?: Promise<unknown>): Promise<FaultRecord | null> {
+  async run(
+    seed: number,
+    beforeFault: () => Promise<void>,
+    ended: Promise<unknown>,
+    cue?: Promise<unknown>,
+  ): Promise<FaultRecord | null> {
     const [first] = this.#faults;
     if (first === undefined) return null;
     const startedAt = performance.now();
@@ -68,16 +74,21 @@ export class FaultInjector implements Disposable {
     const durationMs = this.#settings.seconds * 1000;
     const brokers = this.#target && new NamedFaults(this.#target, seed);
     const killed: string[] = [];
+    const missed: SaleFault[] = [];
     const injectInOrder = async (faults: readonly SaleFault[]): Promise<void> => {
       for (const [index, fault] of faults.entries()) {
         const isRepetition = index > 0 && fault.type !== 'broker';
-        await this.#sleep(Math.max(fault.atMs - elapsedMs(), isRepetition ? MIN_UPTIME_MS : 0));
-        if (isRepetition && elapsedMs() > durationMs)
+        const due = this.#sleep(Math.max(fault.atMs - elapsedMs(), isRepetition ? MIN_UPTIME_MS : 0));
+        const isAfterArrivals = fault.atMs >= durationMs;
+        const hasEnded = await Promise.race([due.then(() => false), ended.then(() => true)]);
+        if (hasEnded && (isRepetition || isAfterArrivals)) {
+          if (isAfterArrivals) missed.push(fault);
           return this.onMessage('the load has ended before the remaining faults');
+        }
+        await due;
         if (fault.type === 'broker') {
           await brokers?.inject(fault.fault);
-          if (fault.fault.type === 'slow-followers' && fault === faults.at(-1))
-            await this.#sleep(durationMs - elapsedMs());
+          if (fault.fault.type === 'slow-followers' && fault === faults.at(-1)) await ended;
         } else if (fault.type === 'stall') {
           this.onMessage(`PostgreSQL stores no reservation for ${STALL_MS / 1000} s`);
           await stallDatabase(this.#stack.endpoints.databaseUrl);
@@ -94,8 +105,9 @@ export class FaultInjector implements Disposable {
     const byProcess = Map.groupBy(this.#faults, (fault) => (fault.type === 'broker' ? fault.type : fault.process));
     await Promise.all([...byProcess.values()].map(injectInOrder));
     const effects = (await brokers?.repair()) ?? { killed: [], leaderlessMs: null, wasController: false };
-    const times = { atMs: first.atMs + shiftMs, wholeMs: elapsedMs() - first.atMs };
-    return { name: this.#settings.fault, ...times, ...effects, killed: [...killed, ...effects.killed] };
+    const times = { atMs: first.atMs + shiftMs, wholeMs: Math.max(0, elapsedMs() - first.atMs) };
+    const noEffect = missed[0] && { noEffect: `it was due at ${missed[0].atMs / 1000} s, after the end of the sale` };
+    return { name: this.#settings.fault, ...times, ...effects, ...noEffect, killed: [...killed, ...effects.killed] };
   }
 
   /** null unless a fault affects the brokers. */

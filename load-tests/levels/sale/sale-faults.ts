@@ -5,7 +5,7 @@ import { brokerFaults } from '../broker/broker-faults.ts';
 import { type FaultStep, parseDuration, parseFault } from '../../engine/plan/fault-steps.ts';
 import { unknownName } from '../../engine/plan/matrix.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
-import { parseMix } from './profiles.ts';
+import { parseMix, profiles } from './profiles.ts';
 
 type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage' | 'stall';
 type Action =
@@ -17,6 +17,8 @@ export type SaleFault = Action & { readonly atMs: number };
 
 /** A sale writes too little to put a follower megabytes behind, so it holds followers for a time. */
 const DEFAULT_HOLD = '1s';
+/** No test lasts longer. */
+const MAX_FAULT_MS = 24 * 3_600_000;
 
 /** The faults of other processes than the brokers: what happens to which one, and a sentence for people. */
 export const processFaults: Readonly<Record<string, readonly [ProcessAction, process: string, sentence: string]>> = {
@@ -37,13 +39,15 @@ export const saleFaultNames: readonly string[] = Object.keys(processFaults);
 export function saleFaults(settings: Settings): readonly SaleFault[] {
   const durationMs = settings.seconds * 1000;
   let previousMs = 0;
-  const faults = parseFault(settings.fault, durationMs).flatMap((step) => {
+  // Buyers who queue and shop stay for longer than they take to arrive, so the end of their sale is not known yet.
+  const latestMs = profiles[settings.profile].queues ? MAX_FAULT_MS : durationMs;
+  const faults = parseFault(settings.fault, latestMs).flatMap((step) => {
     const actions = actionsOf(step, settings);
     const isOfBrokers = actions[0]?.type === 'broker';
     // Without a time of its own, a fault of the brokers follows the previous one.
     const firstMs = step.atMs ?? (isOfBrokers && previousMs > 0 ? previousMs : durationMs / (actions.length + 2));
     if (isOfBrokers) previousMs = firstMs;
-    const intervalMs = (durationMs - firstMs) / (actions.length + 1);
+    const intervalMs = (firstMs < durationMs ? durationMs - firstMs : durationMs) / (actions.length + 1);
     return actions.map((action, index) => ({ ...action, atMs: firstMs + index * intervalMs }));
   });
   return faults.sort((a, b) => a.atMs - b.atMs);

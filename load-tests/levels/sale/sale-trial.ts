@@ -130,9 +130,10 @@ export class SaleTrial implements Trial {
     const { stopSignal } = this.#context;
     const saleStartsAt = await this.#postponeSale();
     const cue = half === undefined ? undefined : abortable(middle.promise, stopSignal);
-    const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers(), cue);
+    const selling = this.#load.measure(rate, saleStartsAt, this.#stack.endpoints.operatorSecret);
+    const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers(), selling, cue);
     this.#measured = await Promise.all([
-      this.#load.measure(rate, saleStartsAt, this.#stack.endpoints.operatorSecret).finally(middle.resolve),
+      selling.finally(middle.resolve),
       abortable(injecting, stopSignal).catch((error: unknown) => {
         if (stopSignal?.aborted) return null;
         throw error;

@@ -190,7 +190,7 @@ export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): 
     UNNOTICED.test(one.type === 'broker' ? one.fault.type : one.process),
   );
   const wasNoticed = sale.failedRequests > 0 || hasSlowed || (needsNoDelay && after.length > 0);
-  if (sale.lost > 0) return fault;
+  if (sale.lost > 0 || fault.noEffect !== undefined) return fault;
   if (!wasNoticed) return { ...fault, noEffect: 'no order failed or became slower' };
   return expectedLoss(settings) === 'certain'
     ? { ...fault, noEffect: `it should lose orders with acks=${settings.acks}, and lost none` }
