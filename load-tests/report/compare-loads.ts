@@ -27,7 +27,7 @@ import {
   plural,
   simulationNotes,
 } from './labels.ts';
-import { failedChecks, thresholdText } from './load-headline.ts';
+import { damagesOf, thresholdText } from './load-headline.ts';
 import { alignedText, bullets, paragraphs } from './tables.ts';
 
 /** With other values of these, the shop had another task, so its speeds cannot be judged. */
@@ -181,7 +181,8 @@ function newFailure(before: readonly Attempt[], after: readonly Attempt[]): stri
   ];
   const known = new Set(before.flatMap(kindsOf));
   const worse = after.find((attempt) => kindsOf(attempt).some((kind) => !known.has(kind)));
-  return worse && failedChecks(worse)[0]?.replace(/^(\d[^:]*): .*/s, '$1.');
+  const damage = worse && damagesOf(worse)[0];
+  return damage ? `${damage.clause}.` : worse?.violations[0];
 }
 
 function judge(

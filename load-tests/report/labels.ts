@@ -151,9 +151,14 @@ export function unitOfWork({ level }: Plan): 'order' | 'record' {
 }
 
 /** Returns the settings that vary, as in `acks=1 partitions=6`. */
-export function cellLabel({ dimensions }: Plan, { settings }: PlannedCell, without: readonly string[] = []): string {
+export function cellLabel(
+  { dimensions }: Plan,
+  { settings }: PlannedCell,
+  without: readonly string[] = [],
+  ifNone = 'all attempts',
+): string {
   const names = dimensions.map(({ name }) => name).filter((name) => !without.includes(name));
-  return names.map((name) => `${name}=${settings[name] ?? 'default'}`).join(' ') || 'all attempts';
+  return names.map((name) => `${name}=${settings[name] ?? 'default'}`).join(' ') || ifNone;
 }
 
 const faultLabels: Readonly<Record<string, string>> = {

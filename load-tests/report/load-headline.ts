@@ -39,20 +39,25 @@ export function thresholdText({ name, operator, limit, value }: Threshold & { re
   return `${saleLabel(name)} ${name.startsWith('failed') ? 'are' : 'is'} ${found}, and should be ${side} ${formatValue(name, limit)}`;
 }
 
-/** Returns a sentence for each thing that must not happen. */
-export function failedChecks({ verdict, violations, shop }: Attempt): string[] {
-  const damage = (name: keyof typeof verdict, noun: string, what: string): string | false => {
-    const { found, examples = [] } = verdict[name] ?? {};
-    return Boolean(found) && `${were(found ?? 0, noun)} ${what}${examples[0] === undefined ? '' : `: ${examples[0]}`}.`;
+/** Returns the kinds of damage that the checks have found, the worst first. */
+export function damagesOf({ verdict, shop }: Attempt) {
+  const damage = (type: keyof typeof verdict, noun: string, what: string) => {
+    const { found, examples = [] } = verdict[type] ?? {};
+    return found ? [{ type, clause: `${were(found, noun)} ${what}`, example: examples[0] }] : [];
   };
   const acks = shop?.acksOfLost.map((value) => `acks=${value}`) ?? [];
   return [
-    damage('oversold', 'seat', 'sold twice'),
-    damage('lost', 'accepted order', acks.length === 0 ? 'lost' : `lost with ${listOf(acks, 'and')}`),
-    damage('duplicated', 'event', 'duplicated'),
-    damage('reordered', 'event', 'applied out of order'),
-    ...violations,
-  ].filter((text) => text !== false);
+    ...damage('oversold', 'seat', 'sold twice'),
+    ...damage('lost', 'accepted order', acks.length === 0 ? 'lost' : `lost with ${listOf(acks, 'and')}`),
+    ...damage('duplicated', 'event', 'duplicated'),
+    ...damage('reordered', 'event', 'applied out of order'),
+  ];
+}
+
+/** Returns a sentence for each thing that must not happen. */
+export function failedChecks(attempt: Attempt): string[] {
+  const damages = damagesOf(attempt).map(({ clause, example }) => (example ? `${clause}: ${example}.` : `${clause}.`));
+  return [...damages, ...attempt.violations];
 }
 
 /** Empty if nothing failed. Every headline has it, so that no other finding hides a refusal. */
@@ -223,14 +228,15 @@ function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: bo
 
 function failedHeadline(attempt: Attempt, check: string): Headline {
   const { verdict, shop, bottleneck: _, ...others } = attempt;
-  const [, damage, example = ''] = /^(\d[^:]* (?:was|were) [^:]*): (.*)$/s.exec(check) ?? [];
+  const [damage] = damagesOf(attempt);
   if (damage === undefined)
     return { type: 'unexpected', text: check, detail: join(causesOf(attempt), rateSentence(attempt)) };
-  const acks = damage.includes(' lost') ? (shop?.acksOfLost ?? []) : [];
+  const acks = damage.type === 'lost' ? (shop?.acksOfLost ?? []) : [];
   const isBroken = acks.includes('all') && verdict.lost?.expected === 'none';
-  const reason = join(isBroken ? BROKEN : '', ...acks.map((value) => lossCauses[value] ?? '')) || example;
+  const reason = join(isBroken ? BROKEN : '', ...acks.map((value) => lossCauses[value] ?? ''));
+  const example = damage.example ? `${damage.example}.` : '';
   // A bottleneck explains waiting, and never damage.
-  return { type: 'unexpected', text: `${damage}.`, detail: join(reason, causesOf(others)) };
+  return { type: 'unexpected', text: `${damage.clause}.`, detail: join(reason || example, causesOf(others)) };
 }
 
 /** For a sale whose checks have passed. Its text can be empty if requests failed. */

@@ -26,12 +26,14 @@ function demosIn(folders: readonly string[], readStack = readRunningStack): Runn
   });
 }
 
+export class NoDemoError extends CommandError {}
+
 /** Throws if none of the folders has a running demo, or if several have one. */
 export function findRunningDemo(folders = demoFolders(), readStack = readRunningStack): RunningDemo {
   const demos = demosIn(folders, readStack);
   const [demo, ...others] = demos;
   if (demo === undefined) {
-    throw new CommandError(`No demo is running in ${[...new Set(folders)].join(' or ')}. Start one with seatlog demo.`);
+    throw new NoDemoError(`No demo is running in ${[...new Set(folders)].join(' or ')}. Start one with seatlog demo.`);
   }
   if (others.length === 0) return demo;
   const choices = demos.map(({ dataDirectory }) => `--data ${dataDirectory}`);

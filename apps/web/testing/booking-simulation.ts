@@ -88,11 +88,14 @@ export class BookingSimulation {
   listOrders(session: string): ListedOrder[] {
     const { layout, plan } = this.#options.hall;
     const { eventId, name: eventName, startsAt, timeZone = 'UTC' } = plan;
-    const describe = (seat: number) =>
-      `${layout.rowOf(seat).section.label}, row ${layout.rowOf(seat).label}, seat ${layout.labelOf(seat)}`;
+    const describe = (seat: number) => {
+      const { section, label: rowLabel } = layout.rowOf(seat);
+      const labels = { sectionLabel: section.label, rowLabel, seatLabel: layout.labelOf(seat), standing: false };
+      return { labels, description: `${section.label}, row ${rowLabel}, seat ${labels.seatLabel}` };
+    };
     const own = [...this.#orders.values()].filter((order) => order.session === session).reverse();
     return own.map(({ reservation: { orderId, token, seats }, status }) => {
-      const described = seats.map((seat) => ({ ...seat, description: describe(layout.seatOf(seat.seatId) ?? 0) }));
+      const described = seats.map((seat) => ({ ...seat, ...describe(layout.seatOf(seat.seatId) ?? 0) }));
       return { orderId, token, status, eventId, eventName, startsAt, timeZone, seats: described };
     });
   }

@@ -21,7 +21,7 @@ export type LabEventBody =
   | ({ readonly type: 'second'; readonly number: number } & SeriesPoint)
   | { readonly type: 'fault'; readonly number: number; readonly message: string }
   /** Anything else that takes time: the start of processes, a capacity step, a step of a replay. */
-  | { readonly type: 'progress'; readonly message: string }
+  | { readonly type: 'progress'; readonly message: string; readonly phase?: SalePhase }
   | { readonly type: 'noise'; readonly number: number; readonly signs: readonly NoiseSign[]; readonly why: string }
   | ({
       readonly type: 'attempt-ended';
@@ -35,3 +35,6 @@ export type LabEventBody =
 
 /** `seq` counts from 1, and `at` is an ISO 8601 time. */
 export type LabEvent = { readonly seq: number; readonly at: string } & LabEventBody;
+
+/** The part of a sale that begins with a message, for programs that follow the test. */
+export type SalePhase = 'selling' | 'checking';

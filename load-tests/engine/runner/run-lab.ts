@@ -313,7 +313,7 @@ class Runner {
         external: externalServices(),
         signal,
         stopSignal: this.#options.signal,
-        onProgress: (message) => this.#emit({ type: 'progress', message }),
+        onProgress: (message, phase) => this.#emit({ type: 'progress', message, ...(phase && { phase }) }),
       });
     this.#subjects.set(dataDirectory, subject);
     if (subject[Symbol.asyncDispose] === undefined) wipeDataDirectory(dataDirectory);

@@ -4,6 +4,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
 import type { TurnPlan } from '../plan/turn-plan.ts';
 import type { CapacityStep, Measurement, SeriesPoint, Turn } from '../run-folder/attempt.ts';
+import type { SalePhase } from '../run-folder/events.ts';
 
 export interface Level {
   readonly defaults: Partial<Settings>;
@@ -46,7 +47,7 @@ export interface SubjectContext {
    * evaluate what it has measured within a few seconds.
    */
   readonly stopSignal?: AbortSignal;
-  readonly onProgress: (message: string) => void;
+  readonly onProgress: (message: string, phase?: SalePhase) => void;
 }
 
 /**

@@ -12,20 +12,19 @@ const ORDINARY = new Set([
 ]);
 const MAX_DETAIL_LENGTH = 200;
 
-const OVERLOADED = 'the shop turns requests away to protect itself';
-
 export const NOT_SENT = 'NOT_SENT';
 export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
 /** The machine of the generator could not open the connection, so the shop never saw it. */
 const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE', 'ENOBUFS']);
 
-const explanations: Readonly<Record<string, string>> = {
+/** `server` replaces the usual name of what the request was sent to. */
+const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
   [NOT_SENT]: 'the buyer could not start on time',
   [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
-  CONNECTION_REFUSED: 'nothing listens at the address of the target',
-  TIMEOUT: 'the shop did not respond in time',
-  HTTP_502: 'the proxy cannot reach the booking API',
-  HTTP_504: 'the booking API did not respond to the proxy in time',
+  CONNECTION_REFUSED: `nothing listens at the address of ${server ?? 'the target'}`,
+  TIMEOUT: `${server ?? 'the shop'} did not respond in time`,
+  HTTP_502: `the proxy cannot reach ${server ?? 'the booking API'}`,
+  HTTP_504: `${server ?? 'the booking API'} did not respond to the proxy in time`,
   SEAT_LOCK_UNAVAILABLE: 'the shop cannot reach Redis, which locks the seats',
   SEAT_MAP_WARMING: 'the shop is still loading its seats into Redis',
   STATUS_UNAVAILABLE: 'the shop cannot reach PostgreSQL',
@@ -36,7 +35,7 @@ const explanations: Readonly<Record<string, string>> = {
   PAYMENT_RATE_LIMITED: 'the payment provider is at its rate limit',
   HOLD_LIMIT_REACHED: 'a limit on unpaid seats applies; set OPERATOR_SECRET to lift the one per address',
   PLACE_REQUIRED: 'the waiting room is open, and these buyers do not queue; use --profile page',
-};
+});
 
 /** Returns null if the request did not fail. Only buyers who do not queue fail for lack of a place. */
 export function reasonOf(response: ApiResponse | NoResponse, queues = false): string | null {
@@ -52,13 +51,15 @@ export function reasonOf(response: ApiResponse | NoResponse, queues = false): st
 }
 
 /** Falls back on the shop's own words. */
-export function explain(reason: string, response?: ApiResponse | NoResponse): string {
+export function explain(reason: string, response?: ApiResponse | NoResponse, server?: string): string {
+  const explanations = explanationsFor(server);
+  const overloaded = `${server ?? 'the shop'} turns requests away to protect itself`;
   if (Object.hasOwn(explanations, reason)) return explanations[reason] ?? '';
   if (response?.status === null) return `the connection failed (${response.reason})`;
-  if (response === undefined) return reason === 'OVERLOADED' ? OVERLOADED : reason;
+  if (response === undefined) return reason === 'OVERLOADED' ? overloaded : reason;
   const detail = response.body['detail'];
   const text = typeof detail === 'string' ? `"${detail.slice(0, MAX_DETAIL_LENGTH)}"` : `status ${response.status}`;
-  return reason === 'OVERLOADED' ? `${OVERLOADED}: ${text}` : `the shop responded with ${text}`;
+  return reason === 'OVERLOADED' ? `${overloaded}: ${text}` : `${server ?? 'the shop'} responded with ${text}`;
 }
 
 /** Returns one entry per reason, the most frequent first. */

@@ -217,8 +217,7 @@ export function timeFigures(name: string, times: LatencyHistogram): Record<strin
 
 /** The usual explanations are about the booking API, which does not serve the seat map. */
 function explainStep(step: FanStep, response: ApiResponse | NoResponse): string {
-  const explanation = explain(reasonOf(response) ?? '', response);
-  return step === 'seatMap' ? explanation.replace(/the (shop|target|booking API)/, 'the seat projector') : explanation;
+  return explain(reasonOf(response) ?? '', response, step === 'seatMap' ? 'the seat projector' : undefined);
 }
 
 function saleTimes(ticketsMs: readonly number[], isSoldOut: boolean): Record<string, number> {

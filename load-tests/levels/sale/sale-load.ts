@@ -175,7 +175,7 @@ export class SaleLoad implements AsyncDisposable {
       await systemSleep(waitMs, signal);
     }
     await this.#observer.start();
-    onProgress('selling');
+    onProgress('selling', 'selling');
     using _stop = addAbortListener(this.#stopSignal, () => void this.generator.call('stop').catch(() => undefined));
     this.#addAdmissionToSeconds();
     if (control !== null && plan.load?.findsPace) return await this.#findPace(control, rate, saleStartsAt);

@@ -216,7 +216,7 @@ export class SaleTrial implements Trial {
   ): Promise<Measurement> {
     const { endpoints } = this.#stack;
     const isOverloaded = await this.#skipBacklog(load, theoryOf(this.#settings, load)?.theoryPerSecond, signal);
-    this.#context.onProgress('waiting until all work is done, then auditing');
+    this.#context.onProgress('waiting until all work is done, then auditing', 'checking');
     const loadAverage = loadavg()[0] ?? null;
     const isIdle = await this.#waitUntilIdle(signal);
     const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), peakCores };

@@ -147,7 +147,7 @@ export class TargetTrial implements Trial {
     const { settleMs, event = '' } = this.#plan;
     const { stores } = this.#access;
     const watcher = this.#watcher;
-    onProgress(`checking ${this.#orders.length} orders`);
+    onProgress(`checking ${this.#orders.length} orders`, 'checking');
     // A search has waited after each step.
     if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
     watcher[Symbol.dispose]();

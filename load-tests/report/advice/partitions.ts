@@ -69,9 +69,7 @@ export function partitionsAdvice({ plan, cells }: RunSummary): Advice | null {
     ),
     charts: (['workers', 'partitions'] as const)
       .filter((axis) => plan.dimensions.some(({ name }) => name === axis))
-      .map((axis) =>
-        chartOver(axis, rows, (cell) => cellLabel(plan, cell, [axis]).replace('all attempts', 'measured')),
-      ),
+      .map((axis) => chartOver(axis, rows, (cell) => cellLabel(plan, cell, [axis], 'measured'))),
   };
 }
 

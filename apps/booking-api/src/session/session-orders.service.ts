@@ -67,7 +67,11 @@ export class SessionOrdersService {
         timeZone: event.timeZone,
         seats: kept.map(({ seatId, amount }) => {
           const seat = seats.get(seatId);
-          return { seatId, price: { amount, currency }, description: seat === undefined ? '' : describeSeat(seat) };
+          const price = { amount, currency };
+          if (seat === undefined) return { seatId, price, description: '' };
+          const { sectionLabel, rowLabel, seatLabel, standing } = seat;
+          const labels = { sectionLabel, rowLabel, seatLabel, standing };
+          return { seatId, price, description: describeSeat(labels), labels };
         }),
       };
     });

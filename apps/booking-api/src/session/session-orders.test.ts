@@ -19,7 +19,10 @@ it('P16: a session lists its orders before the database has them, and after Redi
   await fixture.redis.flushdb();
   const order = verifyStatusToken(String(token), TOKEN_SECRET);
   readSessionOrders.mockResolvedValue([{ ...order, status: 'CONFIRMED', endedSeatIds: [seat(1)] }]);
-  expect(await list(sessionHeader('ann'))).toMatchObject([{ token, seats: [{ description: 'A, row 1, seat 2' }] }]);
+  const labels = { sectionLabel: 'A', rowLabel: '1', seatLabel: '2', standing: false };
+  expect(await list(sessionHeader('ann'))).toMatchObject([
+    { token, seats: [{ description: 'A, row 1, seat 2', labels }] },
+  ]);
   readSessionOrders.mockRejectedValue(new Error('unavailable'));
   expect(await list(sessionHeader('ann'))).toMatchObject({ code: 'STATUS_UNAVAILABLE' });
 });

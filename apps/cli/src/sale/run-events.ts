@@ -11,6 +11,7 @@ import {
   readLogo,
   summarizeEvent,
 } from '@seatlog/booking-database';
+import { NoDemoError } from '@seatlog/demo';
 import {
   type EventFile,
   eventJsonSchema,
@@ -22,7 +23,6 @@ import {
   checkPlan,
   starterEvent,
 } from '@seatlog/event-files';
-import { CommandError } from '@seatlog/local-stack';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
 import { formatVenueTime } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
@@ -125,7 +125,7 @@ function findShopIfAny(context: Context): Shop | null {
   try {
     return findShop();
   } catch (error) {
-    if (!(error instanceof CommandError) || !error.message.startsWith('No demo')) throw error;
+    if (!(error instanceof NoDemoError)) throw error;
     context.note('No demo is running and DATABASE_URL is not set, so only the files were checked.');
     return null;
   }

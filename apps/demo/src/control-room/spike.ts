@@ -114,8 +114,8 @@ export class Spike {
       this.#orders = new FileTail(join(labDirectory(), line.run, 'orders.jsonl'));
       this.#update({ run: line.run });
     } else if (line.type === 'progress') {
-      if (line.message === 'selling') this.#update({ state: 'selling' });
-      if (line.message.startsWith('checking') && this.status.state === 'selling') this.#update({ state: 'checking' });
+      if (line.phase === 'selling') this.#update({ state: 'selling' });
+      if (line.phase === 'checking' && this.status.state === 'selling') this.#update({ state: 'checking' });
     } else if (line.type === 'second') {
       const { at, offered, acked: accepted, p50Ms = null, p99Ms, failures = {}, verdict } = line;
       this.#update({ verdict });

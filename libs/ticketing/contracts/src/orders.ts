@@ -160,7 +160,15 @@ export const listedOrderSchema = z.object({
   startsAt: z.iso.datetime(),
   timeZone: z.string(),
   /** Without seats that were returned. `description` is such as `Stalls, row 4, seat 18`. */
-  seats: z.array(pricedSeatSchema.extend({ description: z.string() })),
+  seats: z.array(
+    pricedSeatSchema.extend({
+      description: z.string(),
+      /** The parts of the description. Missing if the hall no longer has the seat. */
+      labels: z
+        .object({ sectionLabel: z.string(), rowLabel: z.string(), seatLabel: z.string(), standing: z.boolean() })
+        .optional(),
+    }),
+  ),
 });
 
 export type Money = z.infer<typeof moneySchema>;

@@ -1,5 +1,5 @@
 import { DEFAULT_SEATS_PER_ORDER } from '@seatlog/booking';
-import { decodeText, formatSize, InputError } from '@seatlog/runtime';
+import { decodeText, FileContentError, formatSize } from '@seatlog/runtime';
 import { type EventDetails } from '@seatlog/seating-plans';
 import { endOf, type EventDefinition } from '@seatlog/seating-plans/definitions';
 import { buildHall } from './build-hall.ts';
@@ -44,16 +44,11 @@ export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
 function inFile<Value>({ name, bytes }: InputFile, maxBytes: number, read: (text: string) => Value): Value {
   try {
     if (bytes.length <= maxBytes) return read(decodeText(bytes, name));
-    throw new InputError(
-      'FILE_TOO_LARGE',
-      `${name} is larger than the limit of ${formatSize(maxBytes)}`,
-      'use a smaller file',
-    );
+    const predicate = `is larger than the limit of ${formatSize(maxBytes)}`;
+    throw new FileContentError('FILE_TOO_LARGE', { source: name }, { predicate }, 'use a smaller file');
   } catch (error) {
-    if (!(error instanceof InputError) || error instanceof EventFileError) throw error;
-    const [, line, colon, rest = ''] = /^(?:, line (\d+))?(:?) (.*)/s.exec(error.message.slice(name.length)) ?? [];
-    const subject = colon === ':' ? '' : `the ${line === undefined ? 'file' : 'line'} `;
-    throw new EventFileError([{ file: name, line: line === undefined ? null : Number(line), message: subject + rest }]);
+    if (!(error instanceof FileContentError)) throw error;
+    throw new EventFileError([{ file: name, line: error.line, message: `${error.reason}; ${error.hint}` }]);
   }
 }
 

@@ -40,15 +40,17 @@ function flagsOf(status: ListedOrder['status']): Pick<StoredTicket, 'isCancelled
 
 /** Joins the seats of a row: `A · row 4 · seats 18, 19`. */
 function placesOf({ seats }: ListedOrder): string {
-  const sorted = seats.map(({ description }) => description).sort(new Intl.Collator('en', { numeric: true }).compare);
-  const parts = sorted.map((description) => description.split(', seat '));
-  return Array.from(
-    Map.groupBy(parts, ([row = '']) => row),
-    ([row, ofRow]) => {
-      const place = row.replace(/, (?=row |standing$)/, ' · ');
-      const labels = ofRow.flatMap(([, label]) => label ?? []);
-      if (labels.length === 0) return ofRow.length === 1 ? place : `${place} × ${ofRow.length}`;
-      return `${place} · ${labels.length === 1 ? 'seat' : 'seats'} ${labels.join(', ')}`;
-    },
-  ).join('; ');
+  const collator = new Intl.Collator('en', { numeric: true });
+  const sorted = seats.toSorted((one, other) => collator.compare(one.description, other.description));
+  return Array.from(Map.groupBy(sorted, rowOf), ([place, ofRow]) => {
+    const labels = ofRow.flatMap((seat) => (seat.labels?.standing === false ? seat.labels.seatLabel : []));
+    if (labels.length === 0) return ofRow.length === 1 ? place : `${place} × ${ofRow.length}`;
+    return `${place} · ${labels.length === 1 ? 'seat' : 'seats'} ${labels.join(', ')}`;
+  }).join('; ');
+}
+
+function rowOf({ labels, description }: ListedOrder['seats'][number]): string {
+  if (labels === undefined) return description;
+  if (labels.standing) return `${labels.sectionLabel} · standing`;
+  return labels.rowLabel === '' ? labels.sectionLabel : `${labels.sectionLabel} · row ${labels.rowLabel}`;
 }

@@ -1,4 +1,4 @@
-import { InputError } from './input-error.ts';
+import { FileContentError } from './input-error.ts';
 
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32';
 
@@ -57,25 +57,25 @@ export function decodeText(bytes: Uint8Array, source: string): string {
 /** Like `decodeText`, but keeps the line endings. */
 export function decodeCharacters(bytes: Uint8Array, source: string): string {
   const [, format] = SIGNATURES.find(([start]) => startsWith(bytes, start)) ?? [];
-  if (format !== undefined) throw notText(`${source} is ${format}`);
+  if (format !== undefined) throw notText(source, `is ${format}`);
   const encoding = detectEncoding(bytes);
-  if (encoding === 'utf-32') throw notText(`${source} is in UTF-32`);
+  if (encoding === 'utf-32') throw notText(source, 'is in UTF-32');
   const text = encoding === 'utf-8' ? decodeSingleBytes(bytes) : decodeUtf16(bytes, encoding, source);
   const zero = text.indexOf('\0');
   if (zero === -1) return text.startsWith('\ufeff') ? text.slice(1) : text;
   const line = text.slice(0, zero).split('\n').length;
-  throw notText(`${source}, line ${line} has a zero byte: the file is binary, or only a part of it is in UTF-16`);
+  throw notText(source, 'has a zero byte: the file is binary, or only a part of it is in UTF-16', line);
 }
 
-function notText(problem: string): InputError {
-  return new InputError('FILE_NOT_TEXT', problem, SAVE_AS_TEXT);
+function notText(source: string, predicate: string, line: number | null = null): FileContentError {
+  return new FileContentError('FILE_NOT_TEXT', { source, line }, { predicate }, SAVE_AS_TEXT);
 }
 
 function decodeUtf16(bytes: Uint8Array, encoding: 'utf-16le' | 'utf-16be', source: string): string {
   try {
     return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
-    throw notText(`${source} begins as UTF-16, but is not valid UTF-16`);
+    throw notText(source, 'begins as UTF-16, but is not valid UTF-16');
   }
 }
 

@@ -25,6 +25,26 @@ export class InputError extends Error {
   }
 }
 
+/** A problem of a file's content. It keeps the line apart, for callers that list problems by their places. */
+export class FileContentError extends InputError {
+  readonly line: number | null;
+  /** The problem without the name of the file and the number of the line. */
+  readonly reason: string;
+
+  /** A `predicate` continues a sentence about the file or its line, as in "is empty". A `clause` stands alone. */
+  constructor(
+    code: InputErrorCode,
+    { source, line = null }: { readonly source: string; readonly line?: number | null },
+    problem: { readonly predicate: string } | { readonly clause: string },
+    hint: string,
+  ) {
+    const place = line === null ? source : `${source}, line ${line}`;
+    super(code, 'clause' in problem ? `${place}: ${problem.clause}` : `${place} ${problem.predicate}`, hint);
+    this.line = line;
+    this.reason = 'clause' in problem ? problem.clause : `the ${line === null ? 'file' : 'line'} ${problem.predicate}`;
+  }
+}
+
 /** Calls `read`, and prefixes the problem of an `InputError` with `place`, such as a setting or a line of a file. */
 export function inputAt<Value>(place: string, read: () => Value): Value {
   try {

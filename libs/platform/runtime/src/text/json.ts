@@ -1,21 +1,21 @@
 import { errorMessage } from '../node-errors.ts';
-import { InputError } from './input-error.ts';
+import { FileContentError } from './input-error.ts';
 import { isSpace } from './spaces.ts';
 import { terminalText } from './terminal-text.ts';
 
 /** Parses JSON, with any kind of space between tokens. Throws INVALID_LINE, with `source` as the name of the file. */
 export function parseJson(text: string, source: string): unknown {
   const json = withPlainSpaces(text);
-  if (json.trim() === '') throw new InputError('INVALID_LINE', `${source} is empty`, 'check the path');
+  if (json.trim() === '')
+    throw new FileContentError('INVALID_LINE', { source }, { predicate: 'is empty' }, 'check the path');
   try {
     return JSON.parse(json);
   } catch (error) {
     const [reason = '', position] = errorMessage(error).split(/ (?:in JSON )?at position (\d+)/);
     const end = position === undefined ? endOfValidStart(json.trimEnd()) : Number(position);
-    const line =
-      position === undefined && !json.includes('\n') ? '' : `, line ${json.slice(0, end).split('\n').length}`;
+    const line = position === undefined && !json.includes('\n') ? null : json.slice(0, end).split('\n').length;
     const hint = 'JSON needs straight double quotes and decimal points, and has no comments or trailing commas';
-    throw new InputError('INVALID_LINE', `${source}${line}: ${terminalText(reason)}`, hint);
+    throw new FileContentError('INVALID_LINE', { source, line }, { clause: terminalText(reason) }, hint);
   }
 }
 

@@ -73,7 +73,7 @@ export function withinBounds(text: string, value: number, { min, max }: Bounds, 
   return value;
 }
 
-function toNumber(text: string, kind: string, max: number): number {
+function toNumber(text: string, kind: 'a number' | 'a whole number', max: number): number {
   const value = text.replace(/^[−–]/, '-');
   const digits = value.replace(/[.,]/g, '');
   if (/^[+-]?[1-9]\d{0,2}[.,]\d{3}$/.test(value) && Number(digits) <= max) {
