@@ -7,6 +7,7 @@ import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { ExitCode } from '../engine/runner/exit-code.ts';
 import { distanceFromOne } from '../engine/statistics/difference.ts';
 import {
+  byFeltSize,
   type Change,
   changesBetween,
   COMPARED,
@@ -193,6 +194,7 @@ function judge(
 ): readonly [exitCode: number, sentence: string] {
   const worse = figures
     .filter(({ change }) => change === 'worse')
+    .sort(byFeltSize)
     .map(
       ({ name, before, after }) =>
         `${saleLabel(name)} from ${formatValue(name, before)} to ${formatValue(name, after)}`,

@@ -220,3 +220,30 @@ it.each<[number[][] | undefined, RegExp]>([
   expect(page.includes('ran without statistics')).toBe(Boolean(shops?.length));
   expect(page).not.toContain('acknowledged');
 });
+
+it.each([
+  ['a long wait before a slightly lower rate', 2, 78, 413, /^--partitions 6 is fastest: .* is 6 ms, against 413 ms/],
+  ['a long wait, while the answer is open', 1, 78, 413, /^It is undecided whether --partitions 6 is faster.*p50/s],
+  ['a lower rate before a wait that nobody feels', 2, 75, 24, /^--partitions 6 is fastest: .* 100\/s, against 75\/s/],
+  ['half of the rate before any wait', 2, 50, 413, /^--partitions 6 is fastest: .* 100\/s, against 50\/s/],
+  [
+    'the rate, if the quicker shop refuses buyers',
+    2,
+    130,
+    413,
+    /^--partitions 1000 is fastest: .* 130\/s, against 100/,
+  ],
+])('L20 a comparison leads with %s', (_, shops, ratePerSecond, p50Ms, sentence) => {
+  const run = syntheticList({ partitions: [6, 1000] }, () => steady({}));
+  const figures = [
+    { ratePerSecond: 100, p50Ms: 6 },
+    { ratePerSecond, p50Ms },
+  ];
+  const turns = Array.from({ length: 5 * shops }, (_, index) =>
+    run.plan.cells.map(({ cell }, place) => ({
+      ...{ cell, shop: 1 + Math.floor(index / 5), round: index + 1, startMs: 9000 * index, endMs: 9000 * (index + 1) },
+      figures: { offeredPerSecond: Math.max(100, ratePerSecond), ...figures[place] },
+    })),
+  );
+  expect(answerOf({ ...run, turns: turns.flat() })).toMatch(sentence);
+});

@@ -44,6 +44,28 @@ export interface Change extends Difference {
   readonly after: number;
 }
 
+/** Buyers hardly feel a change among times below this one, so it is added to both sides of a ratio. */
+const UNFELT_MS = 100;
+/** A rate that differs by this factor means refusals or a backlog. Times then mostly show how long the test lasted. */
+const DECISIVE_RATE_FACTOR = 1.5;
+
+/**
+ * Sorts changes by how much buyers feel them, the largest first. The figures outside `COMPARED.orders.main`
+ * keep their order, and come last.
+ */
+export function byFeltSize(a: ChangedFigure, b: ChangedFigure): number {
+  const sizeOf = ({ name, before, after }: ChangedFigure): number => {
+    if (!COMPARED.orders.main.includes(name) || before === after) return 0;
+    const low = Math.min(before, after);
+    const high = Math.max(before, after);
+    if (name.endsWith('Ms')) return (high + UNFELT_MS) / (low + UNFELT_MS);
+    return high >= DECISIVE_RATE_FACTOR * low ? Number.MAX_VALUE : high / low;
+  };
+  return sizeOf(b) - sizeOf(a);
+}
+
+type ChangedFigure = Pick<Change, 'name' | 'before' | 'after'>;
+
 export const isComplete = ({ status, isInterrupted }: Attempt): boolean => status !== 'failed' && !isInterrupted;
 
 export function kindOf({ attempts: [first] }: Side): 'orders' | 'fans' | 'search' {

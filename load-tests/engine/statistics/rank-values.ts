@@ -3,7 +3,16 @@ import { type Design, differs, excludesEquality, MIN_ROUNDS } from '@seatlog/vie
 import type { PlannedCell } from '../plan/plan.ts';
 import { waitingFiguresOf } from '../plan/simulated-waiting.ts';
 import type { Run, Turn } from '../run-folder/attempt.ts';
-import { type Change, changesBetween, COMPARED, isComplete, kindOf, measured, type Side } from './load-changes.ts';
+import {
+  byFeltSize,
+  type Change,
+  changesBetween,
+  COMPARED,
+  isComplete,
+  kindOf,
+  measured,
+  type Side,
+} from './load-changes.ts';
 import { median } from './median.ts';
 
 /** A shop that accepts a smaller share of the offered rate is overloaded. */
@@ -16,7 +25,7 @@ export interface Pair {
   readonly to: Value;
   /** Of the main figures. */
   readonly changes: readonly Change[];
-  /** The first figure that differs, or else the first main one that is undecided. Its answer is that of the pair. */
+  /** Among the figures that have the answer of the pair, the one whose difference buyers feel most. */
   readonly deciding: Change;
 }
 
@@ -88,14 +97,18 @@ function pairOf(from: Value, to: Value, design: Design): Pair | undefined {
   const { main, others } = COMPARED[kind];
   const all = changesBetween(from, to, [...main, ...others], design);
   const changes = all.filter(({ name }) => main.includes(name));
-  const deciding =
+  const first =
     all.find(differs) ??
     changes.find(({ isAhead }) => isAhead) ??
     changes.find(({ answer }) => answer === 'undecided') ??
     changes.find(({ interval }) => excludesEquality(interval)) ??
     changes.find(({ before }) => before > 0) ??
     changes[0];
-  return deciding && { from, to, changes, deciding };
+  if (first === undefined) return undefined;
+  // The most important figure gives the answer, so that no shop wins by refusing buyers and serving the others quickly.
+  const agreeing = changes.filter(({ answer, isAhead }) => answer === first.answer && !isAhead === !first.isAhead);
+  const [deciding = first] = kind === 'orders' && first.answer !== 'same' ? agreeing.sort(byFeltSize) : [];
+  return { from, to, changes, deciding };
 }
 
 function isOverloaded(value: Value): boolean {
@@ -103,9 +116,9 @@ function isOverloaded(value: Value): boolean {
   return median(measured(value, 'ratePerSecond')) < MIN_ACCEPTED_SHARE * median(measured(value, 'offeredPerSecond'));
 }
 
-/** The more important figure comes first, and then the larger difference. */
+/** What buyers feel most comes first, then the more important figure, and then the larger difference. */
 function byClearest(a: Pair, b: Pair): number {
   const rank = ({ changes, deciding }: Pair): number => [...changes, deciding].indexOf(deciding);
   const size = ({ deciding: { before, after } }: Pair): number => Math.abs(Math.log(after / before));
-  return rank(a) - rank(b) || size(b) - size(a);
+  return byFeltSize(a.deciding, b.deciding) || rank(a) - rank(b) || size(b) - size(a);
 }
