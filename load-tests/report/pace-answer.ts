@@ -46,11 +46,13 @@ export function foundPaceHeadline({ rehearsal }: Attempt, found: FoundPace): Hea
 }
 
 function limitSentence({ limit, steps, heldPerSecond }: FoundPace): string {
-  if (limit === 'fans' || limit === 'seats')
-    return `The ${limit} ran out before the search reached the limit of the shop.`;
-  if (limit !== 'shop') return `The queue admitted no more, because ${REASONS[limit]}.`;
   const [lowest] = steps.filter(({ pace }) => pace > heldPerSecond).sort((a, b) => a.pace - b.pace);
-  return lowest?.reason ? `At ${formatNumber(lowest.pace)} per second, ${REASONS[lowest.reason]}.` : '';
+  const failure = lowest?.reason && `At ${formatNumber(lowest.pace)} per second, ${REASONS[lowest.reason]}.`;
+  if (limit === 'shop') return failure ?? '';
+  if (limit !== 'fans' && limit !== 'seats') return `The queue admitted no more, because ${REASONS[limit]}.`;
+  return failure && heldPerSecond > 0
+    ? `${failure} The ${limit} ran out before the search could tell whether that was only a stall.`
+    : `The ${limit} ran out before the search reached the limit of the shop.`;
 }
 
 export function paceStepTable({ rehearsal }: Attempt): Table {

@@ -25,10 +25,13 @@ function search(sale: Sale): FoundPace & { readonly seconds: number } {
   let backlog = 0;
   let slowSeconds = 0;
   let overloadAt = -Infinity;
+  let setPace = finder.pace;
   while (!finder.isOver && sum(entered) < fans && entered.length < 3600) {
     const isRush = entered.length < (sale.rushSeconds ?? 10);
     const wait = backlog / capacity + (isRush || sale.isStalled?.(entered.length) ? 3 : 0);
     slowSeconds = wait > 0.3 ? slowSeconds + 1 : 0;
+    if (finder.pace !== setPace) overloadAt = -Infinity;
+    setPace = finder.pace;
     if (slowSeconds >= 5) overloadAt = entered.length;
     const ceiling = capacity * 0.85 ** (1 - ((entered.length - overloadAt) / 30) ** 2);
     const limits: NonNullable<Sale['limit']>[] = [
@@ -83,6 +86,12 @@ it('ignores short stalls, and repeats a step that a long one has spoiled', () =>
   expect(spoiled.pace).toBeGreaterThanOrEqual(105);
 });
 
+it('gives only a lower bound if one stall has spoiled the last step before the seats run out', () => {
+  const found = search({ capacity: 1000, hall: 9000, isStalled: (second) => second > 38 && second < 46 });
+  expect(found.steps.map(({ outcome }) => outcome)).toEqual(['held', 'too-high']);
+  expect(found).toMatchObject({ limit: 'seats', isLowerBound: true });
+});
+
 it('searches downwards from a first pace that is too high', () => {
   const { pace } = search({ capacity: 20, automatic: 75 });
   expect(pace).toBeGreaterThanOrEqual(15);
@@ -90,7 +99,10 @@ it('searches downwards from a first pace that is too high', () => {
 });
 
 it('gives a lower bound if the queue never reaches the first step', () => {
-  expect(search({ capacity: 140, hall: 6000, limit: ['api', 70] })).toMatchObject({ pace: 56, isLowerBound: true });
+  expect(search({ capacity: 140, hall: 6000, limit: ['arrivals', 70] })).toMatchObject({
+    pace: 56,
+    isLowerBound: true,
+  });
 });
 
 it('has no answer for a shop that is always slow', () => {

@@ -36,7 +36,6 @@ export class PaceSearch {
   /** The pace of the present step, or of the one after the rest. */
   #stepPace = 0;
   #hasOrders = false;
-  #paceOfQueue = 0;
   /** The highest rate that lasted as long as a step, even below the pace. It is the answer if no step has held. */
   #sustained = 0;
   #endedBy: FoundPace['limit'] | null = null;
@@ -60,7 +59,7 @@ export class PaceSearch {
   get result(): FoundPace {
     const endedBy = this.#endedBy ?? 'fans';
     const hasRunOut = endedBy === 'fans' || endedBy === 'seats';
-    const limit = hasRunOut && this.#held > 0 && this.#tooHigh.length > 0 ? 'shop' : endedBy;
+    const limit = hasRunOut && this.#held > 0 && this.#tooHigh.length >= MIN_FAILED_STEPS ? 'shop' : endedBy;
     const last = this.#steps.at(-1);
     const heldPerSecond = last?.outcome === 'limited' ? last.enteredPerSecond : this.#held || this.#sustained;
     const margin = last?.outcome === 'limited' ? MARGIN_OF_LIMIT : MARGIN;
@@ -73,12 +72,9 @@ export class PaceSearch {
     };
   }
 
-  observe(second: Omit<SaleSecond, 'isBraking'>): void {
+  observe(second: SaleSecond): void {
     if (this.isOver) return;
-    // The API stays the limit for a while after an overload, but the pace then rises, and no request waits.
-    const isBraking = second.queue?.limit === 'api' && second.queue.pace < this.#paceOfQueue;
-    this.#paceOfQueue = second.queue?.pace ?? this.#paceOfQueue;
-    this.#seconds.push({ ...second, isBraking });
+    this.#seconds.push(second);
     this.#sustained = Math.max(this.#sustained, sustainedRate(this.#seconds, stepSeconds(this.#thinkMs)));
     this.#hasOrders ||= second.orders > 0;
     if (this.#hasOrders && this.#lasts(({ queue }) => queue?.limit === 'seats')) this.#endedBy = 'seats';

@@ -25,8 +25,6 @@ export interface SaleSecond extends FanActivity {
   readonly failedRequests: number;
   /** What the queue may admit per second, and why. Null if the shop has not said. */
   readonly queue: { readonly pace: number; readonly limit: string | null } | null;
-  /** Whether the queue has just lowered its pace, because requests wait for the API. */
-  readonly isBraking: boolean;
 }
 
 type Trouble = keyof typeof TROUBLE_SECONDS;
@@ -34,7 +32,8 @@ type Trouble = keyof typeof TROUBLE_SECONDS;
 const TROUBLES: Readonly<Record<Trouble, (second: SaleSecond) => boolean>> = {
   errors: ({ failedRequests }) => failedRequests > 0,
   slow: ({ steps, slowSteps }) => slowSteps > FELT_SHARE * steps,
-  brake: ({ isBraking }) => isBraking,
+  // A shop forgets earlier overloads when its pace is set, so this limit always comes from the present step.
+  brake: ({ queue }) => queue?.limit === 'api',
 };
 
 export const isTroubled = (second: SaleSecond): boolean => Object.values(TROUBLES).some((has) => has(second));
