@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { compareBrokers, type Probe } from './broker-observer.ts';
 
 /** `change` says how the response of a broker differs from an immediate one with the complete log. */
-function compare(change: (broker: number, round: number) => { ms?: number; missing?: number }) {
+function compare(
+  change: (broker: number, round: number) => { ms?: number; missing?: number },
+  time: 'slowResponseMs' | 'busyMs' = 'slowResponseMs',
+) {
   const rounds = Array.from({ length: 20 }, (_, round) => {
     const at = 100 * round;
     const probes = [1, 2, 3].map((id): [number, Probe] => {
@@ -12,7 +15,7 @@ function compare(change: (broker: number, round: number) => { ms?: number; missi
     return { at, probes: new Map(probes) };
   });
   const { brokers = [], replicasBehind } = compareBrokers(rounds, 2000);
-  return [brokers.map((one) => one.slowResponseMs), brokers.map((one) => one.timesBehindAlone), replicasBehind];
+  return [brokers.map((one) => one[time]), brokers.map((one) => one.timesBehindAlone), replicasBehind];
 }
 
 it('tells a broker that pauses or lags from followers that lag together', () => {
@@ -26,4 +29,9 @@ it('tells a broker that pauses or lags from followers that lag together', () => 
 it('leaves out the rounds in which the whole machine has paused', () => {
   const pauseMs = (id: number, round: number) => (round < 4 ? 300 : id === 2 && round % 2 === 0 ? 600 : 1);
   expect(compare((id, round) => ({ ms: pauseMs(id, round) }))[0]).toEqual([1, 600, 1]);
+});
+
+it('tells a busy broker from one that is far away from the test', () => {
+  const responseMs = (id: number, round: number) => [1, 80, 1 + 20 * (round % 5)][id - 1]!;
+  expect(compare((id, round) => ({ ms: responseMs(id, round) }), 'busyMs')[0]).toEqual([0, 0, 40]);
 });

@@ -6,6 +6,7 @@ import { reservationEvents } from '@seatlog/booking';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
+import { median } from '../../engine/statistics/median.ts';
 import type { ShopSigns } from './causes/measured-sale.ts';
 import { slowMeanOf } from './causes/members.ts';
 import { MEMBER } from './causes/thresholds.ts';
@@ -129,9 +130,18 @@ export function compareBrokers(rounds: readonly Round[], now: number): Pick<Shop
   const brokers = [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
     id,
     slowResponseMs: slowMeanOf(calm.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
+    busyMs: busyMsOf(
+      rounds.flatMap(({ probes }) => probes.get(id) ?? []),
+      now,
+    ),
     timesBehindAlone: behind.filter((ids) => ids.length === 1 && ids[0] === id).length,
   }));
   return { brokers, replicasBehind: behind.length };
+}
+
+function busyMsOf(probes: readonly Probe[], now: number): number {
+  const times = probes.map(({ sentAt, endedAt = now }) => endedAt - sentAt);
+  return median(times) - Math.min(...times);
 }
 
 /** A pause of the whole machine delays all brokers, and would hide the one that pauses alone. */

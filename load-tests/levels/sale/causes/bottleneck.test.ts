@@ -80,7 +80,7 @@ const failing = (reason: string) => ({
 });
 const brokers = (second: object = {}) => ({
   replicasBehind: 30,
-  brokers: [1, 2, 3].map((id) => ({ id, slowResponseMs: 9, timesBehindAlone: 1, ...(id === 2 && second) })),
+  brokers: [1, 2, 3].map((id) => ({ id, slowResponseMs: 9, busyMs: 2, timesBehindAlone: 1, ...(id === 2 && second) })),
 });
 const onMac = (size: number) => ({ shortAcceptQueue: { setting: 'kern.ipc.somaxconn', size } });
 const slow = { seatMs: 100, batchMs: 0 };
@@ -137,6 +137,12 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ stallMs: 1700, maxBatch: 500, noiseMs: 90, payment: 900 }, {}, 'cpu provider', /this machine/],
   [{ batchMs: 350, maxBatch: 500, noiseMs: 200, payment: 900 }, {}, 'cpu provider', /this machine/],
   [{ publish: 100 }, {}, 'replication', /`--acks 1`: expect .* about 10\d ms faster.*loses .* about 4 orders/],
+  [{ publish: 400, partitions: 1000 }, brokers({ busyMs: 90 }), 'busy-brokers', /^(?!.*acks).*90 ms.*fewer partitions/],
+  [{ publish: 400, rate: 100, workers: 1, seatMs: 12 }, brokers({ busyMs: 90 }), 'busy-brokers', /^[^`]*$/],
+  [{ ...slow, publish: 400, workers: 1 }, brokers({ busyMs: 90 }), 'few-workers busy-brokers', /--workers 4/],
+  [{ publish: 100 }, brokers({ busyMs: 20 }), 'busy-brokers', /^(?!.*acks).*more CPU time/],
+  [{ publish: 100 }, { peakCores: new Map([['broker-2', 0.9]]) }, 'busy-brokers', /^(?!.*acks).*90 % of a core/],
+  [{ publish: 100, partitions: 1000 }, {}, 'replication', /`--acks 1`/],
   [{ publish: 100 }, { replicas: 1 }, 'brokers', /^[^-]*$/],
   [{ lock: 60, noiseMs: 10 }, {}, 'redis', /seat lock in Redis/],
   [{ payment: 800 }, { missed: 'p99Ms' }, 'provider', /took 800 ms of the 8\d\d ms/],

@@ -7,6 +7,7 @@ import type { StageId, Times } from './order-stages.ts';
 import {
   BACKLOG,
   type Band,
+  BUSY_BROKERS,
   BUSY_GENERATOR,
   FULL_CPU,
   MIN_COMPUTING_CORES,
@@ -61,6 +62,7 @@ export function factsOf(sale: MeasuredSale, times: Times, batches: readonly Batc
     hasTrouble: times.mean('total', 'slow') >= NOTABLE_MS || sale.failures.length > 0 || sale.missed !== undefined,
     /** The leader alone needs one round trip, which is half of the seat lock's two. */
     replicationMs: Math.max(0, services.publish.time.ms - times.mean('lock', 'typical', 'response') / 2),
+    brokerLoad: brokerLoadFacts(sale, services.publish),
     waitsForFollowers: sale.acks === 'all' && sale.replicas !== 1 && sale.isWithoutLog !== true,
     members: {
       silentBrokers: silentBrokers(sale.brokers),
@@ -119,6 +121,16 @@ function cpuFacts({ peakCores, machineShare = 0, generatorDelayP99Ms }: Measured
       generatorDelayP99Ms > BUSY_GENERATOR.lateMs &&
       generatorCores >= Math.max(BUSY_GENERATOR.cores, ...peakCores.values()),
   };
+}
+
+function brokerLoadFacts(
+  { brokers = [], peakCores, isWithoutLog }: MeasuredSale,
+  { isSlow, time }: ReturnType<typeof serviceFacts>,
+) {
+  const waitMs = Math.max(0, ...brokers.map(({ busyMs }) => busyMs));
+  const cores = Math.max(0, ...[...peakCores].flatMap(([name, used]) => (name.startsWith('broker-') ? used : [])));
+  const hasMuchWork = cores >= FULL_CPU || waitMs > BUSY_BROKERS.waitShare * time.ms;
+  return { waitMs, cores, isBusy: isSlow && hasMuchWork && isWithoutLog !== true };
 }
 
 /** The fastest of three different round trips, so that no single slow service raises it. */

@@ -7,6 +7,8 @@ export interface BrokerSigns {
   readonly id: number;
   /** The mean of its slowest responses to the test. */
   readonly slowResponseMs: number;
+  /** By how much its typical response to the test exceeds its fastest one. Distance delays both alike, and work does not. */
+  readonly busyMs: number;
   /** How often it was the only replica of a partition that lacked records. */
   readonly timesBehindAlone: number;
 }

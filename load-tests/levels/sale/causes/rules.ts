@@ -42,6 +42,8 @@ const QUESTIONS = {
       // The workers read from that broker, and only what it has replicated.
       ['silent-broker', ({ members, backlog }) => differs(members.silentBrokers) && !backlog.isGrowing],
       ['slow-worker', ({ members }) => differs(members.workers)],
+      // The workers wait for those brokers to fetch and to commit, and more workers would make them busier.
+      ['busy-brokers', ({ brokerLoad, workers }) => brokerLoad.isBusy && workers.pace > WORKER.minStarvedPace],
       ['cpu', ({ cpu, backlog }) => cpu.isMachineFull && backlog.isFewTrips],
       ['undelivered', ({ workers }) => workers.stallMs > 0 && workers.didOrdersStayAway],
       ['stall', ({ workers }) => workers.stallMs > 0],
@@ -74,7 +76,8 @@ const QUESTIONS = {
       ['silent-broker', ({ members }) => differs(members.silentBrokers)],
       ['distant-broker', ({ members, waitsForFollowers }) => waitsForFollowers && differs(members.distantBrokers)],
       ['slow-partitions', ({ members }) => differs(members.partitions)],
-      // Only this finding advises acks=1, because a broker that differs should be repaired instead.
+      ['busy-brokers', ({ brokerLoad }) => brokerLoad.isBusy],
+      // Only this finding advises acks=1. A broker that differs needs a repair instead, and a busy one less work.
       [
         'replication',
         ({ sale, services, waitsForFollowers, replicationMs }) =>

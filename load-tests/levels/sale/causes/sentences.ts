@@ -8,7 +8,7 @@ import type { Facts, StageTime } from './facts.ts';
 import type { ShopSigns } from './measured-sale.ts';
 import type { Outliers } from './members.ts';
 import type { Finding } from './rules.ts';
-import { FULL_CPU, RESERVE, WORKER } from './thresholds.ts';
+import { BUSY_BROKERS, FULL_CPU, RESERVE, WORKER } from './thresholds.ts';
 
 type Change = readonly [flag: string, value: string | number, words: string];
 
@@ -259,6 +259,22 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
   brokers: (facts) => stageCause(facts, facts.services.publish.time),
   api: (facts) => stageCause(facts, facts.services.arrival.time),
   'longest-stage': (facts) => stageCause(facts, facts.responses.longest),
+  'busy-brokers'({ brokerLoad: { cores, waitMs }, services, workers: { partitions, count } }) {
+    const sign =
+      cores >= FULL_CPU
+        ? `One used ${formatPercent(cores)} of a core`
+        : `Even a request that needs no follower waited ${formatMs(waitMs)}`;
+    const remedy =
+      partitions > BUSY_BROKERS.partitionsPerWorker * count
+        ? `Try fewer partitions, because ${formatNumber(partitions)} are far more than ${plural(count, 'worker')} can use.`
+        : 'Give them more CPU time, or less other work.';
+    return causeOf(
+      'slow',
+      'busy-brokers',
+      `the brokers, which were busy and took ${timeText(services.publish.time)}. ${sign}`,
+      remedy,
+    );
+  },
   replication(facts) {
     const { services, buyers, replicationMs: value } = facts;
     const atRisk = plural(Math.ceil((buyers.offeredRate * services.publish.time.ms) / 1000), 'order');

@@ -47,6 +47,14 @@ export const SERVICE = {
   evenShare: 0.5,
 };
 
+/** When brokers that are slow to acknowledge count as busy, instead of far away. */
+export const BUSY_BROKERS = {
+  /** An acknowledgement waits for a broker at least four times, so this share explains half of it. */
+  waitShare: 1 / 8,
+  /** Beyond this many partitions for each worker, further ones only make work. */
+  partitionsPerWorker: 100,
+};
+
 export const BACKLOG = {
   /** Of the slow orders. The shop's page shows a spinner for that long before buyers worry. */
   behindMs: 2000,
