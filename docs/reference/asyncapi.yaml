@@ -1054,6 +1054,27 @@ channels:
               type: integer
               minimum: 0
               maximum: 9007199254740991
+            sale:
+              type: object
+              properties:
+                revision:
+                  type: integer
+                  minimum: -9007199254740991
+                  maximum: 9007199254740991
+                startsAt:
+                  anyOf:
+                    - type: integer
+                      minimum: -9007199254740991
+                      maximum: 9007199254740991
+                    - type: "null"
+                endsAt:
+                  type: integer
+                  minimum: -9007199254740991
+                  maximum: 9007199254740991
+              required:
+                - revision
+                - startsAt
+                - endsAt
             draw:
               anyOf:
                 - type: object
@@ -1085,6 +1106,10 @@ channels:
               required:
                 - isPaused
                 - maxPace
+            replaces:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
             version:
               type: integer
               minimum: 1
@@ -1127,6 +1152,8 @@ channels:
               minLength: 1
               maxLength: 64
             earlyFrom:
+              type: string
+            lateFrom:
               type: string
             replaces:
               type: integer
@@ -1192,6 +1219,9 @@ channels:
                   type: number
                 machineUtilization:
                   type: number
+                setPace:
+                  type: number
+                  exclusiveMinimum: 0
                 isSlow:
                   type: boolean
                 isProviderSlow:
@@ -1256,6 +1286,27 @@ channels:
               type: integer
               minimum: 0
               maximum: 9007199254740991
+            sale:
+              type: object
+              properties:
+                revision:
+                  type: integer
+                  minimum: -9007199254740991
+                  maximum: 9007199254740991
+                startsAt:
+                  anyOf:
+                    - type: integer
+                      minimum: -9007199254740991
+                      maximum: 9007199254740991
+                    - type: "null"
+                endsAt:
+                  type: integer
+                  minimum: -9007199254740991
+                  maximum: 9007199254740991
+              required:
+                - revision
+                - startsAt
+                - endsAt
             seed:
               type: string
             version:
@@ -1548,6 +1599,8 @@ channels:
                       minimum: 1
                       maximum: 100000
                     - type: "null"
+            isRepeated:
+              type: boolean
             version:
               type: integer
               minimum: 1
@@ -1585,6 +1638,27 @@ channels:
               type: integer
               minimum: 0
               maximum: 9007199254740991
+            sale:
+              type: object
+              properties:
+                revision:
+                  type: integer
+                  minimum: -9007199254740991
+                  maximum: 9007199254740991
+                startsAt:
+                  anyOf:
+                    - type: integer
+                      minimum: -9007199254740991
+                      maximum: 9007199254740991
+                    - type: "null"
+                endsAt:
+                  type: integer
+                  minimum: -9007199254740991
+                  maximum: 9007199254740991
+              required:
+                - revision
+                - startsAt
+                - endsAt
             version:
               type: integer
               minimum: 1

@@ -306,9 +306,9 @@ function testRelease(release: string): void {
   const commits = table.map(([, , commit]) => commit);
   if (commits.indexOf(release) > commits.indexOf('00779099')) return;
 
-  it('keeps the pace that was set for an upcoming sale', async () => {
+  it('keeps the pace that was set for an upcoming sale, and closes the lobby that it had opened', async () => {
     const read = async () => (await admission(stack.endpoints, UPCOMING_EVENT)).body;
-    await expect.poll(read).toMatchObject({ pace: expected.upcomingSale?.pace, isPaused: false });
+    await expect.poll(read).toMatchObject({ pace: expected.upcomingSale?.pace, isPaused: false, queue: null });
   });
 
   it('keeps its foreign record parked', async () => {

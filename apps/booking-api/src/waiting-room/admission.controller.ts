@@ -31,8 +31,9 @@ export class AdmissionController {
     const queue = this.log.queueOf(eventId);
     const { WAITING_ROOM_PACE, WAITING_ROOM_MAX_PACE } = this.configuration;
     const defaults = { defaultPace: WAITING_ROOM_PACE || null, defaultMaxPace: WAITING_ROOM_MAX_PACE || null };
-    if (queue === undefined) return { isPaused: false, maxPace: null, pace: null, ...defaults, queue: null };
-    const { control, waiting, lastRound, history } = queue;
+    const { control } = this.log.rooms.of(eventId).setting;
+    if (queue === undefined) return { ...control, ...defaults, queue: null };
+    const { waiting, lastRound, history } = queue;
     const admittedPerSecond = queue.admittedPerSecond(Date.now(), RATE_WINDOW_MS);
     const { perSecond: pace = 0, limit = null } = lastRound?.pace ?? {};
     return { ...control, ...defaults, queue: { waiting, admittedPerSecond, pace, limit, history: history.points } };

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { saleProblem } from '@seatlog/booking';
+import type { SaleTimes } from '@seatlog/booking';
+import { mayOpenQueue } from '@seatlog/waiting-room';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
@@ -18,7 +19,7 @@ export interface Visitor {
   readonly isPage?: boolean;
 }
 
-/** Counts visitors from their first request, and tells who gets the waiting page instead of the shop. It never throws. */
+/** Counts visitors from their first request, and tells who gets the waiting page instead of the shop. */
 @Injectable()
 export class EntranceService {
   constructor(
@@ -35,27 +36,39 @@ export class EntranceService {
     if (this.log.isEnabled) this.visitors.add(START_PAGE, { sessionId, isOrder: false, isPage: true, at: Date.now() });
   }
 
-  /** Counts a visitor who is let into the shop because the event has no queue. */
+  /** The times that the waiting room follows. This is the only method that throws for an unknown event. */
+  saleOf(eventId: string): SaleTimes {
+    const { revision, saleStartsAt, saleEndsAt, cancelledAt } = this.catalogue.saleTimesOf(eventId);
+    const own = { revision, startsAt: saleStartsAt?.getTime() ?? null, endsAt: cancelledAt ? 0 : saleEndsAt.getTime() };
+    return this.log.roomOf(eventId)?.saleTimes(own, this.catalogue.readAt) ?? own;
+  }
+
+  /** Counts a visitor of an event that has no queue. With a setting, one visitor is enough to open it. */
   arrive({ eventId, sessionId, address, isSessionDerived, isPage }: Visitor, isOrder = false): void {
-    const event = this.catalogue.lookUp(eventId)?.event;
-    if (event === undefined || isSessionDerived || !this.log.mayQueue(eventId)) return;
-    if (this.log.knownQueueOf(eventId) !== undefined) return;
-    this.visitors.add(event, { sessionId, address, isOrder, isPage, at: Date.now() });
+    if (isSessionDerived || !this.#mayOpenQueue(eventId)) return;
+    const sale = { eventId, saleStartsAt: this.saleOf(eventId).startsAt };
+    if (this.needsQueue(eventId)) this.visitors.callForQueue(sale, Date.now());
+    else this.visitors.add(sale, { sessionId, address, isOrder, isPage, at: Date.now() });
   }
 
   /** Returns whether the visitor has a place, or was let into the shop without one. */
   knows({ eventId, sessionId }: Visitor): boolean {
     return (
-      this.log.knownQueueOf(eventId)?.placeOf(sessionId, 0) !== undefined || this.visitors.knows(eventId, sessionId)
+      this.log.roomOf(eventId)?.queue?.placeOf(sessionId, 0) !== undefined || this.visitors.knows(eventId, sessionId)
     );
   }
 
   /** Returns whether the event has a queue, or is going to get one in a moment. */
   hasCrowd(eventId: string): boolean {
-    const event = this.catalogue.lookUp(eventId)?.event;
-    if (event === undefined || !this.log.mayQueue(eventId)) return false;
-    if (this.log.knownQueueOf(eventId) !== undefined) return true;
-    return this.visitors.isCrowd(eventId, Date.now()) && saleProblem(event, Date.now())?.code !== 'SALE_ENDED';
+    if (this.catalogue.lookUp(eventId) === undefined || !this.log.mayQueue(eventId)) return false;
+    return (
+      this.log.rooms.queues.has(eventId) || (this.visitors.isCrowd(eventId, Date.now()) && this.#mayOpenQueue(eventId))
+    );
+  }
+
+  /** Returns whether the event has no queue, but a setting that no visitor may pass (Q12). */
+  needsQueue(eventId: string): boolean {
+    return this.log.roomOf(eventId)?.setting.isSet === true && this.#mayOpenQueue(eventId);
   }
 
   /**
@@ -63,7 +76,12 @@ export class EntranceService {
    * nothing to finish, the shop's page leads to the waiting page.
    */
   mustWait({ eventId, sessionId }: Visitor): boolean {
-    if (!this.hasCrowd(eventId)) return false;
-    return !(this.log.knownQueueOf(eventId)?.wasInShop(sessionId) || this.visitors.knows(eventId, sessionId));
+    if (this.log.roomOf(eventId)?.wasInShop(sessionId)) return false;
+    return (this.hasCrowd(eventId) || this.needsQueue(eventId)) && !this.visitors.knows(eventId, sessionId);
+  }
+
+  #mayOpenQueue(eventId: string): boolean {
+    if (this.catalogue.lookUp(eventId) === undefined || !this.log.mayQueue(eventId)) return false;
+    return !this.log.rooms.queues.has(eventId) && mayOpenQueue(this.saleOf(eventId), Date.now());
   }
 }

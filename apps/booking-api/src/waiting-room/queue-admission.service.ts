@@ -1,11 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
-import { BookingProblem, type QueueRecord, saleProblem } from '@seatlog/booking';
+import { BookingProblem, type QueueRecord } from '@seatlog/booking';
 import {
   areOrdersFailing,
   loadReport,
   SEATS_PER_BUYER,
-  hasSetting,
+  isSet,
+  nextTransition,
+  periodOf,
+  type Room,
   isStrained,
   limitOfRound,
   nextRound,
@@ -19,6 +22,7 @@ import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { type CatalogueEntry, CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { Configuration } from '../configuration.ts';
 import { CheckIns } from './check-ins.ts';
+import { EntranceService } from './entrance.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { QueueMetrics } from './queue-metrics.ts';
 import { VisitorCounter } from './visitor-counter.ts';
@@ -40,12 +44,11 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   readonly #loop = new BackgroundLoop();
   /** When this process last considered a round. A round that changes nothing is not in the log. */
   readonly #consideredAt = new WeakMap<Queue, number>();
-  /** Whether the latest round has found no queue and no visitor. */
-  #isIdle = false;
 
   constructor(
     private readonly catalogue: CatalogueService,
     private readonly log: QueueLogService,
+    private readonly entrance: EntranceService,
     private readonly visitors: VisitorCounter,
     private readonly checkIns: CheckIns,
     private readonly waitingRoom: WaitingRoomService,
@@ -63,12 +66,13 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     this.#loop.start({
       name: 'queue admission',
       run: async (_signal, round) => {
-        const entries = this.log.isLoaded && this.catalogue.isLoaded ? this.catalogue.events : [];
-        this.load.sample(entries.flatMap(({ event }) => this.log.knownQueueOf(event.eventId) ?? []));
-        this.#isIdle = entries.length > 0;
-        const failed = await Promise.all(entries.map((entry) => this.#advance(entry)));
+        if (!this.log.isLoaded || !this.catalogue.isLoaded) return undefined;
+        const eventIds = new Set([...this.log.rooms.queues.keys(), ...this.visitors.visitedEvents(Date.now())]);
+        const rooms = [...eventIds].flatMap((eventId) => this.log.roomOf(eventId) ?? []);
+        this.load.sample(rooms.flatMap(({ queue }) => queue ?? []));
+        const failed = await Promise.all(rooms.map((room) => this.#advance(room)));
         for (const failure of failed) if (failure !== null) round.waitFor(failure);
-        return this.#isIdle ? alignedPause(IDLE_INTERVAL_MS) : undefined;
+        return rooms.length === 0 ? alignedPause(IDLE_INTERVAL_MS) : undefined;
       },
       pauseMs: CHECK_INTERVAL_MS,
       onError: (error) => this.logger.warn({ error }, 'cannot advance the queues'),
@@ -79,35 +83,23 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     void this.#loop.stop();
   }
 
-  /** Applies the operator's change (Q12). A pace, a limit or a pause opens a queue if the event has none. */
+  /** Applies the operator's change (Q12). From the lobby's time on, a setting also opens a queue if the event has none. */
   async control(eventId: string, control: AdmissionChange): Promise<void> {
-    const entry = this.catalogue.find(eventId);
+    const sale = this.entrance.saleOf(eventId);
     if (!this.log.mayQueue(eventId)) throw new BookingProblem('VALIDATION', 'Admission needs WAITING_ROOM=auto');
-    if (this.log.queueOf(eventId) === undefined) {
-      if (!hasSetting(control)) return;
-      const { isPaused = false, maxPace = null, pace = null } = control;
-      const opened = this.#opened(entry, { isPaused, maxPace, pace });
-      if (opened === null) throw new BookingProblem('SALE_ENDED');
-      await this.log.append(opened);
-    }
-    // Another process may have opened the queue first, or may close it in this moment.
+    if (isSet(control) && periodOf(sale, Date.now()) === 'ended') throw new BookingProblem('SALE_ENDED');
     const queueId = this.log.queueOf(eventId)?.id ?? 0;
     await this.log.append({ type: 'Controlled', eventId, queueId, at: Date.now(), control });
-    if (this.log.queueOf(eventId)?.id !== queueId) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
+    const opened = this.entrance.needsQueue(eventId) ? this.#transition(this.log.rooms.of(eventId), true) : null;
+    if (opened !== null) await this.log.append(opened);
     this.logger.info({ eventId, control }, 'the operator has changed the admission');
   }
 
   /** Returns what has failed, or null. */
-  async #advance(entry: CatalogueEntry): Promise<string | null> {
-    const { eventId } = entry.event;
-    if (!this.log.mayQueue(eventId)) return null;
+  async #advance(room: Room): Promise<string | null> {
+    const { eventId } = room;
     try {
-      const queue = this.log.queueOf(eventId);
-      if (queue !== undefined || this.visitors.count(eventId, Date.now()) > 0) this.#isIdle = false;
-      // The first visitors wait for the first round, so its count begins at once.
-      if (queue?.awaitsFirstRound) void this.seats.count(queue, entry);
-      if (queue !== undefined) await this.#recordBuyers(queue, eventId);
-      const record = queue === undefined ? this.#opening(entry) : await this.#nextStep(queue, entry);
+      const record = await this.#nextStep(room);
       if (record === null) return null;
       await this.log.append(record);
       this.logger[record.type === 'Admitted' ? 'debug' : 'info']({ record }, 'advanced the queue');
@@ -127,7 +119,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     if (numbers === null) return;
     const share = {
       setPace: queue.control.pace ?? (this.configuration.WAITING_ROOM_PACE || null),
-      busyQueues: this.#busyQueues(queue),
+      busyQueues: this.log.rooms.busyQueues(queue),
       seatsPerBuyer: this.seats.perBuyer(queue) ?? SEATS_PER_BUYER,
     };
     const load = needsLoad ? loadReport(this.load.read(), share) : undefined;
@@ -135,29 +127,34 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     this.logger.debug({ load }, 'reported the load');
   }
 
-  #opening(entry: CatalogueEntry): QueueRecord | null {
-    const isAtLimit = isStrained(this.load.sale) || this.provider.delayMs > ROUND_MS;
-    return this.visitors.isCrowd(entry.event.eventId, Date.now(), isAtLimit) ? this.#opened(entry) : null;
+  async #nextStep(room: Room): Promise<QueueRecord | null> {
+    const { eventId, queue } = room;
+    const entry = this.catalogue.lookUp(eventId);
+    if (entry === undefined) {
+      // Another process may be selling an event that this one could not load.
+      const isGone = this.catalogue.isOver(eventId) || room.isDeserted(Date.now());
+      return queue !== undefined && isGone ? { type: 'Closed', eventId, queueId: queue.id, at: Date.now() } : null;
+    }
+    if (queue === undefined) {
+      const isAtLimit = isStrained(this.load.sale) || this.provider.delayMs > ROUND_MS;
+      return this.#transition(room, this.visitors.isCrowd(eventId, Date.now(), isAtLimit));
+    }
+    // The first visitors wait for the first round, so its count begins at once.
+    if (queue.awaitsFirstRound) void this.seats.count(queue, entry);
+    await this.#recordBuyers(queue, eventId);
+    return this.#transition(room, false) ?? (queue.state === 'lobby' ? null : this.#nextRound(queue, entry));
   }
 
-  #opened({ event }: CatalogueEntry, control?: Queue['control']): QueueRecord | null {
-    const { MAX_DRAWN_PLACES_PER_ADDRESS: maxPerAddress } = this.configuration;
-    const { eventId } = event;
-    const at = Date.now();
-    const notOnSale = saleProblem(event, at);
-    if (notOnSale?.code === 'SALE_ENDED') return null;
-    return { type: 'Opened', eventId, queueId: at, at, draw: notOnSale === null ? null : { maxPerAddress }, control };
+  #transition(room: Room, isQueueWanted: boolean): QueueRecord | null {
+    const sale = this.entrance.saleOf(room.eventId);
+    const maxPerAddress = this.configuration.MAX_DRAWN_PLACES_PER_ADDRESS;
+    return nextTransition(room, { now: Date.now(), sale, isQueueWanted, maxPerAddress, newSeed: randomUUID });
   }
 
-  async #nextStep(queue: Queue, entry: CatalogueEntry): Promise<QueueRecord | null> {
+  async #nextRound(queue: Queue, entry: CatalogueEntry): Promise<QueueRecord | null> {
     const { WAITING_ROOM_MAX_SHOPPERS: maxShoppers, WAITING_ROOM_MAX_PACE: maxPace } = this.configuration;
     const now = Date.now();
     const fields = { eventId: entry.event.eventId, queueId: queue.id, at: now };
-    const notOnSale = saleProblem(entry.event, now);
-    if (notOnSale?.code === 'SALE_ENDED' || queue.isAbandoned(now)) return { type: 'Closed', ...fields };
-    if (notOnSale !== null) return null;
-    // The seed does not exist before the start, so nobody can choose a lucky time or session.
-    if (queue.phase === 'before-draw') return { type: 'Drawn', ...fields, seed: randomUUID() };
     const { lastRound } = queue;
     if (now - Math.max(lastRound?.at ?? 0, this.#consideredAt.get(queue) ?? 0) < ROUND_MS) return null;
     this.#consideredAt.set(queue, now);
@@ -168,7 +165,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
       seats,
       areOrdersFailing: areOrdersFailing(this.load.sale),
       pace: this.configuration.WAITING_ROOM_PACE || null,
-      paymentsPerSecond: this.provider.authorizationsPerSecond / this.#busyQueues(queue),
+      paymentsPerSecond: this.provider.authorizationsPerSecond / this.log.rooms.busyQueues(queue),
       paymentDelayMs: this.provider.delayMs,
       maxPace: maxPace > 0 ? maxPace : undefined,
       maxShoppers,
@@ -178,11 +175,5 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     if (limit !== null) this.metrics.rounds.inc({ limit });
     const round = nextRound(queue, facts);
     return round && { ...round, ...fields };
-  }
-
-  /** Counts this queue and those with which it shares the workers and the provider's limit. */
-  #busyQueues(own: Queue): number {
-    const queues = this.catalogue.events.map(({ event }) => this.log.queueOf(event.eventId));
-    return 1 + queues.filter((queue) => queue !== own && queue?.phase === 'admitting' && queue.waiting > 0).length;
   }
 }

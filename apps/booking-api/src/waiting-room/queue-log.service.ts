@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { BookingProblem, type QueueRecord, waitingRoom } from '@seatlog/booking';
-import { applyQueueRecord, isLarge, type Queue } from '@seatlog/waiting-room';
+import { isLarge, type Queue, type Room, Rooms } from '@seatlog/waiting-room';
 import { type KafkaClient, type Producer, whenCaughtUp } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { errorMessage, withTimeout } from '@seatlog/runtime';
@@ -19,7 +19,7 @@ const MAX_APPENDS_IN_FLIGHT = 10_000;
 const RETRY_DELAY_MS = 1000;
 
 /**
- * This process's replica of all queues. It is rebuilt from the topic at every start, and then follows the topic. Memory
+ * This process's replica of all waiting rooms. It is rebuilt from the topic at every start, and then follows the topic. Memory
  * and start time therefore grow with the queues that the topic retains, which `QueueRetentionService` limits.
  */
 @Injectable()
@@ -29,7 +29,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   eventWithoutQueue: string | null = null;
   readonly #producer: Producer;
   /** null until the topic has been read to its end. */
-  #queues: Map<string, Queue> | null;
+  #rooms: Rooms | null;
   #nextOffset = 0;
   #nextBatch = Promise.withResolvers<void>();
   #appendsInFlight = 0;
@@ -43,7 +43,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
     this.isEnabled = configuration.WAITING_ROOM === 'auto';
-    this.#queues = this.isEnabled ? null : new Map();
+    this.#rooms = this.isEnabled ? null : new Rooms();
     this.#producer = client.producer({
       acks: 'all',
       lingerMs: LINGER_MS,
@@ -58,7 +58,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   get isLoaded(): boolean {
-    return this.#queues !== null;
+    return this.#rooms !== null;
   }
 
   onApplicationBootstrap(): void {
@@ -67,7 +67,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
       name: 'waiting room',
       run: (_signal, round) =>
         this.#follow(round).catch((error: unknown) => {
-          this.#queues = null;
+          this.#rooms = null;
           throw error;
         }),
       pauseMs: RETRY_DELAY_MS,
@@ -80,6 +80,11 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     void this.#loop.stop();
   }
 
+  /** Empty until the topic has been read. */
+  get rooms(): Rooms {
+    return this.#rooms ?? new Rooms();
+  }
+
   mayQueue(eventId: string): boolean {
     return this.isEnabled && eventId !== this.eventWithoutQueue;
   }
@@ -87,12 +92,12 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   /** Returns the open queue of the event, if there is one. Throws `WAITING_ROOM_UNAVAILABLE` until that is known. */
   queueOf(eventId: string): Queue | undefined {
     if (this.mayQueue(eventId) && !this.isLoaded) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
-    return this.knownQueueOf(eventId);
+    return this.roomOf(eventId)?.queue;
   }
 
-  /** Like `queueOf`, but returns undefined instead of throwing. */
-  knownQueueOf(eventId: string): Queue | undefined {
-    return this.mayQueue(eventId) ? this.#queues?.get(eventId) : undefined;
+  /** Never throws. Returns undefined if the event is sold without a waiting room, or if the topic has not been read. */
+  roomOf(eventId: string): Room | undefined {
+    return this.mayQueue(eventId) ? this.#rooms?.of(eventId) : undefined;
   }
 
   /**
@@ -111,7 +116,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   async #append(value: QueueRecord): Promise<void> {
-    const queue = this.#queues?.get(value.eventId);
+    const queue = this.#rooms?.queues.get(value.eventId);
     if (queue !== undefined && isLarge(queue) && !queue.awaitsFirstRound) {
       const pauseMs = LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS);
       await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
@@ -124,7 +129,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     const [start, end] = await Promise.all([this.#offset('earliest'), this.#offset('latest')]);
     await using consumer = this.client.consumer({ autoOffsetReset: 'none' });
     consumer.assign([{ ...PARTITION, offset: start }]);
-    const queues = new Map<string, Queue>();
+    const rooms = new Rooms();
     const advanceTo = (nextOffset: number): void => {
       this.#nextOffset = nextOffset;
       this.#nextBatch.resolve();
@@ -133,14 +138,14 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     advanceTo(start);
     // The loop reports a failure of the consumer.
     whenCaughtUp(consumer, [{ ...PARTITION, offset: end }]).then(
-      () => (this.#queues = queues),
+      () => (this.#rooms = rooms),
       () => {},
     );
     for await (const { records, nextOffset } of round.follow(consumer.batches())) {
       for (const record of records) {
         // Without a record of a newer release, the queue would differ from that of the upgraded processes.
         const value = decodeOrSkip(waitingRoom, record, { logger: this.logger, onNewer: 'throw' });
-        if (value !== null) applyQueueRecord(queues, value);
+        if (value !== null) rooms.apply(value);
       }
       advanceTo(nextOffset);
     }

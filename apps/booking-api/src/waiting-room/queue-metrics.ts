@@ -27,7 +27,7 @@ export class QueueMetrics {
         collect() {
           gauge.reset();
           for (const { event } of log.isEnabled && catalogue.isLoaded ? catalogue.events : [])
-            collect(gauge, event.eventId, log.knownQueueOf(event.eventId));
+            collect(gauge, event.eventId, log.roomOf(event.eventId)?.queue);
         },
       });
     };
@@ -41,7 +41,7 @@ export class QueueMetrics {
     );
     addGauge(
       'booking_admission_pace',
-      'Buyers per second that the open queue may admit, after everything that lowers its pace',
+      'Orders per second for which the open queue admits buyers, after everything that lowers its pace. A buyer who leaves without an order is replaced in addition',
       (gauge, event, queue) => queue?.lastRound?.pace && gauge.set({ event }, queue.lastRound.pace.perSecond),
     );
     addGauge(

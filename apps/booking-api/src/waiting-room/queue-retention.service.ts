@@ -8,13 +8,11 @@ import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
 
 const PARTITION = { topic: waitingRoom.name, partition: 0 };
-/** Records stay for this long after they are written, so that an audit can check the places of a sale. */
-const MIN_RETENTION_MS = 24 * 3_600_000;
 const INTERVAL_MS = 10 * 60_000;
 
 /**
  * Deletes the old records of `waiting-room` that no open queue needs, because every API reads the whole topic when it
- * starts. The brokers cannot do that by age alone: an operator's setting can keep a queue open for weeks (Q12).
+ * starts. The brokers cannot do that by age alone, because an operator's setting must last for weeks (Q12).
  */
 @Injectable()
 export class QueueRetentionService implements OnApplicationBootstrap, OnModuleDestroy {
@@ -46,12 +44,17 @@ export class QueueRetentionService implements OnApplicationBootstrap, OnModuleDe
   }
 
   async deleteOldRecords(now: number, signal: AbortSignal): Promise<void> {
-    // The lab's switch hides a queue, which may still be open.
-    if (!this.log.isLoaded || !this.catalogue.isLoaded || this.log.eventWithoutQueue !== null) return;
-    const openedAt = this.catalogue.events.flatMap(({ event }) => this.log.queueOf(event.eventId)?.id ?? []);
+    if (!this.log.isLoaded || !this.catalogue.isLoaded) return;
     const admin = this.client.admin();
     const [end] = await admin.listOffsets([PARTITION], 'latest', { signal });
-    const [needed] = await admin.listOffsets([PARTITION], Math.min(now, ...openedAt) - MIN_RETENTION_MS, { signal });
-    await admin.deleteRecords([{ ...PARTITION, offset: needed?.offset ?? end?.offset ?? 0 }], { signal });
+    // The replica is dropped if its consumer fails, and an empty one would protect nothing.
+    if (!this.log.isLoaded) return;
+    const { deleteBefore, repeated, needsRecords } = this.log.rooms.planRetention(now);
+    const lasting = repeated.filter(({ eventId }) => !this.catalogue.isOver(eventId));
+    await Promise.all(lasting.map((record) => this.log.append(record)));
+    const [needed] = await admin.listOffsets([PARTITION], deleteBefore, { signal });
+    // A search by time can also find nothing because of a wrong clock, or in Kafka just after a deletion.
+    const offset = needed?.offset ?? (needsRecords ? null : end?.offset) ?? null;
+    if (offset !== null) await admin.deleteRecords([{ ...PARTITION, offset }], { signal });
   }
 }

@@ -1,6 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CROWD_WINDOW_MS, isCrowd, LOBBY_MS, SEATS_PER_BUYER, SHOPPING_MS } from '@seatlog/waiting-room';
-import type { CatalogueEvent } from '@seatlog/booking-database';
+import { CROWD_WINDOW_MS, isCrowd, SEATS_PER_BUYER, SHOPPING_MS } from '@seatlog/waiting-room';
 import { SeatLock } from '@seatlog/seat-lock';
 import { readCoreShare } from '@seatlog/service/give-way';
 import { CONFIGURATION } from '@seatlog/service/nest';
@@ -16,9 +15,17 @@ const RUSH = { shareOfThreshold: 0.2, minVisitors: 100, withinMs: 600 };
 const MIN_SHARE_OF_RUSH = 0.2;
 
 interface Window {
+  /** The start of the sale for which these visitors have come. */
+  readonly saleStartsAt: number | null;
   readonly endsAt: number;
   readonly sessions: Set<string>;
+  /** Whether they need a queue, however few they are. */
   isRush: boolean;
+}
+
+interface Sale {
+  readonly eventId: string;
+  readonly saleStartsAt: number | null;
 }
 
 export interface Visit {
@@ -42,6 +49,8 @@ export class VisitorCounter {
   readonly #windows = new Map<string, Window>();
   /** The latest visit of each session, in the order of their first visits. */
   readonly #visits = new Map<string, Map<string, Visit>>();
+  /** The latest visit of each event. */
+  readonly #visitedAt = new Map<string, number>();
   #coreShare = readCoreShare();
 
   constructor(
@@ -61,32 +70,33 @@ export class VisitorCounter {
     return Math.min((pace * CROWD_WINDOW_MS) / 1000, Math.ceil(WAITING_ROOM_THRESHOLD * this.#coreShare));
   }
 
-  add({ eventId, saleStartsAt }: Pick<CatalogueEvent, 'eventId' | 'saleStartsAt'>, visit: Visit): void {
+  /** Returns the events whose visitors are being counted. It forgets the visitors of events that have become quiet. */
+  visitedEvents(now: number): readonly string[] {
+    for (const [eventId, { endsAt }] of this.#windows) if (now >= endsAt) this.#windows.delete(eventId);
+    for (const [eventId, at] of this.#visitedAt)
+      if (now - at > REMEMBERED_MS && !this.#windows.has(eventId)) this.forget(eventId);
+    return [...this.#windows.keys()];
+  }
+
+  add(sale: Sale, visit: Visit): void {
+    const { eventId } = sale;
     const { sessionId, at: now } = visit;
-    const startsAt = saleStartsAt?.getTime() ?? now;
-    if (now < startsAt - LOBBY_MS) return;
     this.#remember(eventId, visit);
-    let window = this.#windows.get(eventId);
-    if (window === undefined || now >= window.endsAt) {
-      window = { endsAt: Math.max(now, startsAt) + CROWD_WINDOW_MS, sessions: new Set(), isRush: false };
-      this.#windows.set(eventId, window);
-      this.#coreShare = this.readCoreShare();
-      this.onFirstVisit();
-    }
+    const window = this.#windowOf(sale, now);
     if (window.sessions.size >= this.threshold || window.sessions.has(sessionId)) return;
     window.sessions.add(sessionId);
     if (visit.isPage) void this.#watchPages(eventId, window, now);
   }
 
-  count(eventId: string, now: number): number {
-    const window = this.#windows.get(eventId);
-    return window === undefined || now >= window.endsAt ? 0 : window.sessions.size;
+  /** Makes a crowd of a single visitor, who has not been let into the shop. */
+  callForQueue(sale: Sale, now: number): void {
+    this.#windowOf(sale, now).isRush = true;
   }
 
   isCrowd(eventId: string, now: number, isSaleStrained = false): boolean {
-    const count = this.count(eventId, now);
-    if (count > 0 && this.#windows.get(eventId)?.isRush) return true;
-    return isCrowd(count, this.threshold, isSaleStrained);
+    const window = this.#windows.get(eventId);
+    if (window === undefined || now >= window.endsAt) return false;
+    return window.isRush || isCrowd(window.sessions.size, this.threshold, isSaleStrained);
   }
 
   knows(eventId: string, sessionId: string): boolean {
@@ -102,6 +112,19 @@ export class VisitorCounter {
 
   forget(eventId: string): void {
     this.#visits.delete(eventId);
+    this.#visitedAt.delete(eventId);
+    this.#windows.delete(eventId);
+  }
+
+  #windowOf({ eventId, saleStartsAt }: Sale, now: number): Window {
+    const current = this.#windows.get(eventId);
+    if (current?.saleStartsAt === saleStartsAt && now < current.endsAt) return current;
+    const endsAt = Math.max(now, saleStartsAt ?? now) + CROWD_WINDOW_MS;
+    const window = { saleStartsAt, endsAt, sessions: new Set<string>(), isRush: false };
+    this.#windows.set(eventId, window);
+    this.#coreShare = this.readCoreShare();
+    this.onFirstVisit();
+    return window;
   }
 
   /**
@@ -121,6 +144,7 @@ export class VisitorCounter {
   }
 
   #remember(eventId: string, visit: Visit): void {
+    this.#visitedAt.set(eventId, visit.at);
     const visits = this.#visits.get(eventId) ?? new Map<string, Visit>();
     const address = visit.address ?? visits.get(visit.sessionId)?.address;
     visits.set(visit.sessionId, { ...visit, address });

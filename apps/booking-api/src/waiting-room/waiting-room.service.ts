@@ -5,6 +5,7 @@ import {
   type TokenSecrets,
   BookingProblem,
   type QueueRecord,
+  type QueueRecordOf,
   requestFingerprint,
 } from '@seatlog/booking';
 import { maxHoldMs, pollSchedule, type Queue } from '@seatlog/waiting-room';
@@ -50,7 +51,7 @@ export class WaitingRoomService implements BuyerQueue {
   ) {}
 
   status(eventId: string): QueueStatus {
-    const { saleStartsAt } = this.catalogue.saleTimesOf(eventId);
+    const saleStartsAt = this.entrance.saleOf(eventId).startsAt;
     const queue = this.log.queueOf(eventId);
     const now = Date.now();
     const admittedPerSecond = queue?.admittedPerSecond(now) ?? 0;
@@ -66,7 +67,7 @@ export class WaitingRoomService implements BuyerQueue {
       seatsLeft,
       outlook: outlook && pace?.limit === 'first-orders' ? { ...outlook, isPaceUnknown: true } : outlook,
       poll: pollSchedule(queue, this.configuration.WAITING_ROOM_PACE || null),
-      saleStartsAt: saleStartsAt?.getTime() ?? null,
+      saleStartsAt,
       now,
     };
   }
@@ -74,8 +75,11 @@ export class WaitingRoomService implements BuyerQueue {
   /** Returns the buyer's place, after taking one if necessary. */
   async join(command: JoinCommand): Promise<Place> {
     const { eventId } = command;
+    if (this.#keepsTurn(command)) return this.#withoutPlace(eventId);
+    if (this.entrance.needsQueue(eventId)) this.entrance.arrive(command);
     // A newcomer who entered the shop now would be sent back in a moment.
-    const isTooEarly = (): boolean => this.log.queueOf(eventId) === undefined && this.entrance.mustWait(command);
+    const isTooEarly = (): boolean =>
+      this.log.queueOf(eventId) === undefined && (this.entrance.needsQueue(eventId) || this.entrance.mustWait(command));
     if (isTooEarly() && !(await ends(isTooEarly, OPENING.maxMs))) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
     const queue = this.#visit(command);
     if (queue === undefined) return this.#withoutPlace(eventId);
@@ -87,10 +91,10 @@ export class WaitingRoomService implements BuyerQueue {
     const hasEnded = place?.state === 'used' || place?.state === 'expired';
     if (place === undefined || (hasEnded && command.renews)) {
       if (queue.isFull) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE', 'The queue is full');
-      const headStartMs = queue.phase === 'before-draw' ? 0 : queue.id + HEAD_START_MS - fields.at;
+      const headStartMs = queue.state === 'lobby' ? 0 : queue.id + HEAD_START_MS - fields.at;
       if (headStartMs > 0) await sleep(Math.min(headStartMs, HEAD_START_MS));
-      const earlyFrom = this.#earlyFrom(command, fields.at);
-      await this.log.append({ type: 'Joined', ...fields, earlyFrom, replaces: place?.number ?? undefined });
+      const from = this.#from(command, fields.at);
+      await this.log.append({ type: 'Joined', ...fields, ...from, replaces: place?.number ?? undefined });
     } else if (place.state === 'admitted' && !place.hasEntered) {
       await this.log.append({ type: 'Entered', ...fields });
     } else if (place.state === 'waiting' && place.number !== null) {
@@ -126,18 +130,22 @@ export class WaitingRoomService implements BuyerQueue {
   /** Tells whether a basket or an order may hold further seats. Outside of a turn, a buyer may only go on with a basket. */
   turnOf(request: TurnRequest, orderId?: string): ReturnType<BuyerQueue['turnOf']> {
     const queue = this.#visit(request, orderId !== undefined);
-    if (queue === undefined) return { needsPlace: false, mayStart: true };
-    const { sessionId, basketToken } = request;
+    const { eventId, sessionId, basketToken } = request;
+    const hasBegun = basketToken !== undefined || this.#keepsTurn(request);
+    if (queue === undefined) {
+      const mayStart = hasBegun || !this.entrance.needsQueue(eventId) || this.visitors.knows(eventId, sessionId);
+      return { needsPlace: false, mayStart };
+    }
     // The order that has used the place can start again if Redis has lost its seats.
     const isRepeated = orderId !== undefined && queue.hasOrder(orderId);
     const isAdmitted = queue.placeOf(sessionId, Date.now())?.state === 'admitted';
-    const mayGoOn = queue.mayFinish(sessionId) && (basketToken !== undefined || this.#staysForNow(queue, request));
+    const mayGoOn = queue.mayFinish(sessionId) && (hasBegun || this.#staysForNow(queue, request));
     return { needsPlace: true, mayStart: isRepeated || isAdmitted || mayGoOn };
   }
 
   /** Returns Infinity unless the queue needs the seats of abandoned baskets. */
   maxHoldMs(eventId: string): number {
-    const queue = this.log.knownQueueOf(eventId);
+    const queue = this.log.roomOf(eventId)?.queue;
     return maxHoldMs(queue?.waiting ?? 0, queue?.lastRound?.outlook?.likelyTurns);
   }
 
@@ -153,9 +161,9 @@ export class WaitingRoomService implements BuyerQueue {
   #earlierRecords(queue: Queue, eventId: string): readonly QueueRecord[] {
     return this.visitors.recent(eventId, Date.now()).flatMap(({ sessionId, address, at, isAway }) => {
       const joined = { type: 'Joined', ...recordFields(queue, { eventId, sessionId }), isAway } as const;
-      if (queue.phase !== 'before-draw') return joined;
+      if (address !== undefined) return { ...joined, ...this.#from({ eventId, address }, at) };
       // A place without an address would be behind the draw, which the visitor can still join.
-      return address === undefined ? [] : { ...joined, earlyFrom: this.#earlyFrom({ eventId, address }, at) };
+      return queue.state === 'lobby' ? [] : joined;
     });
   }
 
@@ -169,16 +177,22 @@ export class WaitingRoomService implements BuyerQueue {
 
   /** Visitors who are in the shop when the queue opens go on shopping, until its first round has decided about them. */
   #staysForNow(queue: Queue, visitor: Visitor): boolean {
-    return queue.awaitsFirstRound && !this.entrance.mustWait(visitor);
+    const { eventId, sessionId } = visitor;
+    return queue.awaitsFirstRound && (queue.wasInShop(sessionId) || this.visitors.knows(eventId, sessionId));
   }
 
-  #earlyFrom({ eventId, address }: Pick<JoinCommand, 'eventId' | 'address'>, now: number): string | undefined {
-    const { saleStartsAt } = this.catalogue.saleTimesOf(eventId);
-    const isEarly = saleStartsAt !== null && now < saleStartsAt.getTime();
-    if (!isEarly) return undefined;
+  #keepsTurn({ eventId, sessionId }: Visitor): boolean {
+    return this.log.roomOf(eventId)?.keepsTurn(sessionId, Date.now()) ?? false;
+  }
+
+  #from(
+    { eventId, address }: Pick<JoinCommand, 'eventId' | 'address'>,
+    now: number,
+  ): Pick<QueueRecordOf<'Joined'>, 'earlyFrom' | 'lateFrom'> {
     // An address keeps its count if the secret is rotated before the draw.
     const hashes = acceptedSecrets(this.configuration).map((secret) => requestFingerprint([secret, address]));
-    return hashes.find((hash) => this.log.queueOf(eventId)?.hasEarlyFrom(hash)) ?? hashes[0];
+    const hash = hashes.find((each) => this.log.queueOf(eventId)?.hasEarlyFrom(each)) ?? hashes[0];
+    return now < (this.entrance.saleOf(eventId).startsAt ?? now) ? { earlyFrom: hash } : { lateFrom: hash };
   }
 
   #withoutPlace(eventId: string): Place {
@@ -187,11 +201,11 @@ export class WaitingRoomService implements BuyerQueue {
 
   #placeOf({ eventId, sessionId }: Visitor): Place {
     const current = this.log.queueOf(eventId);
-    if (current === undefined) return this.#withoutPlace(eventId);
+    if (current === undefined && !this.entrance.needsQueue(eventId)) return this.#withoutPlace(eventId);
     const queue = this.status(eventId);
-    const place = current.placeOf(sessionId, queue.now);
-    // The queue became full or was replaced while the record was in flight.
-    if (place === undefined) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
+    const place = current?.placeOf(sessionId, queue.now);
+    // The queue became full, was replaced or closed while the record was in flight.
+    if (current === undefined || place === undefined) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
     const { state, number, turnEndsAt } = place;
     const ahead = state === 'waiting' && number !== null ? current.ahead(number) : undefined;
     return { state, number, turnEndsAt, ahead, queue };

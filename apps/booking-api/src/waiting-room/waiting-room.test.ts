@@ -17,6 +17,7 @@ import {
   seat,
   sessionHeader,
 } from '../testing/api-fixture.ts';
+import { QueueLogService } from './queue-log.service.ts';
 import { SeatCounter } from './seat-counter.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WorkerSpeeds } from './worker-speeds.ts';
@@ -150,14 +151,9 @@ it('T20, T21: opens and admits although the queue of another event always fails,
   await client.producer().send({ topic: waitingRoom.name, key: EVENT, value: 'invalid' });
   const [visitors, [entry]] = [api.app.get(VisitorCounter), api.catalogue.events];
   using failed = vi.spyOn(Progress.prototype, 'fail');
-  const count = visitors.count.bind(visitors);
-  vi.spyOn(api.catalogue, 'events', 'get').mockReturnValue([
-    { ...entry!, event: { ...entry!.event, eventId: 'bad' } },
-    entry!,
-  ]);
-  vi.spyOn(visitors, 'count').mockImplementation((id, at) =>
-    id === 'bad' ? expect.unreachable('fails') : count(id, at),
-  );
+  const visited = visitors.visitedEvents.bind(visitors);
+  vi.spyOn(visitors, 'visitedEvents').mockImplementation((now) => ['bad', ...visited(now)]);
+  vi.spyOn(api.catalogue, 'lookUp').mockImplementation((id) => (id === 'bad' ? expect.unreachable('fails') : entry));
   await openQueue(api);
   await turnOf(api, 'ann');
   expect(failed).toHaveBeenCalledWith(expect.stringContaining('the queue of bad'), expect.any(Number));
@@ -288,18 +284,56 @@ it('L18: admits at the configured pace, at that of the console, or at that of sl
   await expect.poll(metrics).toMatch(/^booking_admission_pace.* 0\.1$[^]*^booking_admission_limit.*"workers".* 1$/m);
 });
 
+function startSaleIn(api: ApiFixture, ms: number) {
+  const [event] = api.repository.events;
+  api.repository.events = [{ ...event!, saleStartsAt: new Date(Date.now() + ms), revision: event!.revision + 1 }];
+  return api.catalogue.refresh();
+}
+
+it('Q12, Q13: keeps a pause from weeks ahead through three starts, each of which has a queue of its own', async () => {
+  const OPERATOR_SECRET = 'operator'.repeat(4);
+  const api = await startApi({ configuration: { OPERATOR_SECRET, WAITING_ROOM_THRESHOLD: 500 } });
+  const admission = { url: `/events/${EVENT}/admission`, headers: { authorization: `Bearer ${OPERATOR_SECRET}` } };
+  const weeksMs = 21 * 86_400_000;
+  await startSaleIn(api, weeksMs);
+  const paused = await api.app.inject({ ...admission, method: 'POST', payload: { isPaused: true } });
+  expect(paused.json()).toMatchObject({ isPaused: true, queue: null });
+  expect(await join(api, 'looker')).toMatchObject({ state: 'not-needed' });
+
+  await startSaleIn(api, 600_000);
+  await expect.poll(() => join(api, 'ann')).toMatchObject({ state: 'in-draw', queue: { places: 1 } });
+  await startSaleIn(api, 0);
+  await expect.poll(() => join(api, 'ann')).toMatchObject({ number: 1, queue: { phase: 'paused' } });
+  await startSaleIn(api, 3_600_000);
+  await expect.poll(() => phaseOf(api)).toBe('before-draw');
+  expect(await join(api, 'bob')).toMatchObject({ state: 'in-draw', queue: { places: 2 } });
+
+  await startSaleIn(api, weeksMs);
+  await expect.poll(() => join(api, 'ann')).toMatchObject({ state: 'not-needed' });
+  await startSaleIn(api, 0);
+  expect(await putBasket(api, 'cy', { seats: [seat(1)] })).toMatchObject({ code: 'PLACE_REQUIRED' });
+  await expect.poll(() => join(api, 'cy')).toMatchObject({ number: 1, queue: { phase: 'paused' } });
+});
+
+it('L18: gives each of two busy queues half of the workers', async () => {
+  const api = await startApi();
+  const log = api.app.get(QueueLogService);
+  const other = { eventId: 'other', queueId: Date.now(), at: Date.now() };
+  await log.append({ type: 'Opened', ...other, draw: null });
+  await log.append({ type: 'Joined', ...other, sessionId: 'fan' });
+  await api.app.get(SeatLock).workerReports.save('one', { seatsPerSecond: 40, recentSeats: 1, at: Date.now() });
+  await openQueue(api);
+  await Promise.all(['ann', 'bob'].map((buyer) => join(api, buyer)));
+  await expect.poll(() => log.queueOf(EVENT)?.pace.workers.perSecond).toBe(9);
+});
+
 it('Q2: draws the numbers of early buyers when the sale starts', async () => {
   const api = await startApi();
-  const startSaleIn = (ms: number) => {
-    const [event] = api.repository.events;
-    api.repository.events = [{ ...event!, saleStartsAt: new Date(Date.now() + ms), revision: event!.revision + 1 }];
-    return api.catalogue.refresh();
-  };
-  await startSaleIn(600_000);
+  await startSaleIn(api, 600_000);
   const early = () => Promise.all(['ann', 'bob'].map((buyer) => join(api, buyer)));
   await expect.poll(early).toMatchObject([{ state: 'in-draw' }, { state: 'in-draw' }]);
   expect(await join(api, 'cy')).toMatchObject({ state: 'after-draw', number: null });
-  await startSaleIn(0);
+  await startSaleIn(api, 0);
   await expect.poll(() => join(api, 'cy')).toMatchObject({ number: 3 });
   expect(new Set((await early()).map(({ number }) => number))).toEqual(new Set([1, 2]));
 });
@@ -307,13 +341,11 @@ it('Q2: draws the numbers of early buyers when the sale starts', async () => {
 it('refuses to serve a queue with a record of a newer release, instead of skipping the record', async () => {
   const api = await startApi();
   await using client = createClient({ brokers });
-  await client
-    .producer()
-    .send({
-      topic: waitingRoom.name,
-      key: EVENT,
-      value: JSON.stringify({ version: 99, type: 'Future', eventId: EVENT, queueId: 1, at: 1 }),
-    });
+  await client.producer().send({
+    topic: waitingRoom.name,
+    key: EVENT,
+    value: JSON.stringify({ version: 99, type: 'Future', eventId: EVENT, queueId: 1, at: 1 }),
+  });
   await expect
     .poll(async () => (await get(api.app, `/waiting-room/${EVENT}`)).body['code'])
     .toBe('WAITING_ROOM_UNAVAILABLE');

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { Injectable } from '@nestjs/common';
 import { reservationEvents, waitingRoom } from '@seatlog/booking';
-import { applyQueueRecord, type Queue } from '@seatlog/waiting-room';
+import { Rooms } from '@seatlog/waiting-room';
 import type { AcquireRequest, AcquireResult } from '@seatlog/seat-lock';
 import type { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { CheckedRequest, EventOnSale } from '../checkout/order.ts';
@@ -66,16 +66,19 @@ export function catalogueOf(
 }
 
 /** Has an open queue, in memory. It encodes and decodes each record, as the way through the topic does. */
-export function queueLogOf(eventId: string): Pick<QueueLogService, 'mayQueue' | 'queueOf' | 'knownQueueOf' | 'append'> {
-  const queues = new Map<string, Queue>();
-  applyQueueRecord(queues, { type: 'Opened', eventId, queueId: 1, at: Date.now(), draw: null });
+export function queueLogOf(
+  eventId: string,
+): Pick<QueueLogService, 'rooms' | 'mayQueue' | 'queueOf' | 'roomOf' | 'append'> {
+  const rooms = new Rooms();
+  rooms.apply({ type: 'Opened', eventId, queueId: 1, at: Date.now(), draw: null });
   return {
+    rooms,
     mayQueue: () => true,
-    queueOf: () => queues.get(eventId),
-    knownQueueOf: () => queues.get(eventId),
+    queueOf: () => rooms.queues.get(eventId),
+    roomOf: () => rooms.of(eventId),
     async append(record) {
       const { encode, decode } = waitingRoom.value;
-      applyQueueRecord(queues, decode(Buffer.from(encode(record) ?? '')));
+      rooms.apply(decode(Buffer.from(encode(record) ?? '')));
     },
   };
 }

@@ -44,11 +44,11 @@ export function HallPage({ params }: { readonly params?: Readonly<Record<string,
   const [revision, setRevision] = useState<number | null>(null);
   const query = revision === null ? '' : `?revision=${revision}`;
   const plan = useLoaded<SeatingPlan>(shop === null ? null : `${shop.mapUrl}/halls/${eventId}${query}`);
-  const turn = useTurn(eventId, shop?.waitingRoom ?? false);
   // A revision is missing if the event has changed again. The previous plan stays until its map reports that one.
   const shown = useRef<SeatingPlan | null>(null);
   if (plan.type === 'loaded') shown.current = plan.value;
   if (shown.current?.eventId !== eventId) shown.current = null;
+  const turn = useTurn(eventId, shop?.waitingRoom ?? false, revision === null ? null : shown.current);
   const mayBeOver = Date.parse(shown.current?.saleEndsAt ?? '') < Date.now();
   const states = useLoaded<HallSnapshot>(mayBeOver ? `${shop?.mapUrl}/halls/${eventId}/snapshot` : null);
   const isOver = states.type === 'loaded' && states.value.isOver === true;

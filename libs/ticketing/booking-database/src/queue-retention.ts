@@ -1,4 +1,4 @@
-/** The retention of `waiting-room`. It limits how long a queue, with the operator's settings, can stay open. */
+/** The retention of `waiting-room`. It limits how long the operator's settings last while no booking API runs. */
 import { waitingRoom } from '@seatlog/booking';
 import type { Admin } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
@@ -16,7 +16,7 @@ export async function upgradeQueueRetention(admin: Admin, warn: (message: string
     await admin.alterConfigs([{ resource, set: { 'retention.ms': QUEUE_RETENTION_MS } }]);
   } catch (error) {
     warn(
-      `The retention of ${waitingRoom.name} could not be checked or raised (${errorMessage(error)}). Set retention.ms=${QUEUE_RETENTION_MS}, because a queue that is older than the retention is lost when an API restarts.`,
+      `The retention of ${waitingRoom.name} could not be checked or raised (${errorMessage(error)}). Set retention.ms=${QUEUE_RETENTION_MS}, because a setting that is older than the retention is lost when an API restarts.`,
     );
   }
 }

@@ -104,6 +104,7 @@ export {
   type QueueRecord,
   type QueueRecordOf,
   queueRecordSchema,
+  type SaleTimes,
 } from './queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SeatTexts } from './seat-texts.ts';

@@ -1,5 +1,5 @@
 /**
- * Records of the topic `waiting-room`. Each one is a proposal of a booking API. `Queue` decides whether it has an effect,
+ * Records of the topic `waiting-room`. Each one is a proposal of a booking API. The waiting room decides whether it has an effect,
  * so records may be repeated, late, or in conflict with those of other processes.
  */
 import { z } from 'zod';
@@ -14,6 +14,11 @@ const queueFields = {
   at: count,
 };
 const placeFields = { ...queueFields, sessionId: z.string().min(1).max(64) };
+
+/** The times of a sale in one revision of its event. The sale of a cancelled event has ended at 0. */
+const saleTimesSchema = z.object({ revision: z.int(), startsAt: z.int().nullable(), endsAt: z.int() });
+/** `sale` has the times that have caused the step. Releases up to 0.9.0 omit it, and so does a queue that closes for lack of a crowd. */
+const transitionFields = { ...queueFields, sale: saleTimesSchema.optional() };
 
 /** How busy the shop is, as one API process sees it. */
 const apiLoadSchema = z.object({
@@ -72,16 +77,21 @@ export const admissionControlSchema = z.object({
 export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('Opened'),
-    ...queueFields,
+    ...transitionFields,
     /** null if the sale has started. With `maxPerAddress` 0, there is no limit. */
     draw: z.object({ maxPerAddress: count }).nullable(),
+    /** Repeats the event's setting, for releases that store it with the queue. */
     control: admissionControlSchema.optional(),
+    /** The queue that this lobby closes. Its buyers who are present take part in the new draw. */
+    replaces: count.optional(),
   }),
   z.object({
     type: z.literal('Joined'),
     ...placeFields,
     /** Keyed hash of the buyer's address. Only buyers who arrive before the start of the sale have it. */
     earlyFrom: z.string().optional(),
+    /** The same hash for all other buyers. It counts if the sale gets a new start. */
+    lateFrom: z.string().optional(),
     /** Number of the buyer's previous place, which has ended. */
     replaces: count.optional(),
     /** Only for a visitor from before the queue: whether that visitor has probably gone. */
@@ -89,7 +99,7 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
   }),
   /** Waiting buyers who have checked in. */
   z.object({ type: z.literal('Present'), ...queueFields, numbers: z.array(count), load: apiLoadSchema.optional() }),
-  z.object({ type: z.literal('Drawn'), ...queueFields, seed: z.string() }),
+  z.object({ type: z.literal('Drawn'), ...transitionFields, seed: z.string() }),
   z.object({
     type: z.literal('Admitted'),
     ...queueFields,
@@ -110,12 +120,20 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('Entered'), ...placeFields }),
   z.object({ type: z.literal('Left'), ...placeFields, number: count }),
   z.object({ type: z.literal('Ordered'), ...placeFields, orderId: z.string() }),
-  z.object({ type: z.literal('Controlled'), ...queueFields, control: admissionControlSchema.partial() }),
-  z.object({ type: z.literal('Closed'), ...queueFields }),
+  /** Changes the setting of the event. `queueId` is 0 without a queue, and only releases up to 0.9.0 read it. */
+  z.object({
+    type: z.literal('Controlled'),
+    ...queueFields,
+    control: admissionControlSchema.partial(),
+    /** Marks a copy of the whole setting, which is written so that older records can be deleted. */
+    isRepeated: z.boolean().optional(),
+  }),
+  z.object({ type: z.literal('Closed'), ...transitionFields }),
 ]);
 
 export type AdmissionControl = z.infer<typeof admissionControlSchema>;
 export type ApiLoad = z.infer<typeof apiLoadSchema>;
+export type SaleTimes = z.infer<typeof saleTimesSchema>;
 export type PaceLimit = (typeof PACE_LIMITS)[number];
 export type QueueRecord = z.infer<typeof queueRecordSchema>;
 export type QueueRecordOf<Type extends QueueRecord['type']> = Extract<QueueRecord, { readonly type: Type }>;

@@ -1,14 +1,13 @@
-/** When a queue opens and closes, and how many buyers it admits. */
+/** What a crowd is, how many buyers a queue admits, and when it closes for lack of a crowd. Pure. */
 import { type LimitedPace, lowest } from './limited-pace.ts';
 import { NOTICEABLE_MS } from './load-report.ts';
 import type { PaceLimit, QueueRecordOf } from '@seatlog/booking';
-import { type Queue, ROUND_MS } from './queue.ts';
+import { OLD_QUEUE_MS, type Queue, ROUND_MS, TURN_MS } from './queue.ts';
 import { SHOPPING_MS } from './shoppers.ts';
 import { type SeatCounts, type Supply, supplyOf } from './supply.ts';
 
 /** Visitors are counted in windows of this length, but in a single window during `LOBBY_MS` before a sale. */
 export const CROWD_WINDOW_MS = 10_000;
-export const LOBBY_MS = 30 * 60_000;
 const STRAINED_CROWD_SHARE = 0.2;
 const LARGE_QUEUE = 300;
 const MAX_FAILURES_PER_ORDER = 0.25;
@@ -78,9 +77,9 @@ export interface RoundFacts {
   /** null if they cannot be counted. */
   readonly seats: SeatCounts | null;
   readonly areOrdersFailing: boolean;
-  /** The configured pace. The operator's pace for this queue replaces it. */
+  /** The configured pace. The operator's pace for this event replaces it. */
   readonly pace: number | null;
-  /** The configured limit of buyers per second. The operator's limit for this queue replaces it. */
+  /** The configured limit of buyers per second. The operator's limit for this event replaces it. */
   readonly maxPace?: number | undefined;
   /** This queue's share of the provider's rate limit; Infinity if the limit is unknown. */
   readonly paymentsPerSecond: number;
@@ -94,25 +93,39 @@ type Round = Omit<QueueRecordOf<'Admitted'>, 'eventId' | 'queueId' | 'at'>;
 
 /** Returns the next step of a queue after its draw, or null if nothing has changed. */
 export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly type: 'Closed' } | null {
-  const { now, seats, threshold } = facts;
+  const { seats } = facts;
   const { lastRound, admitted, places } = queue;
   const { phase, count, pace, supply } = classify(queue, facts);
   const numbers = queue.line.slice(0, count);
   // Clients that do not check in count as gone, and return when their numbers are called.
   const upTo = Math.min(places, Math.max(admitted + count, numbers.at(-1) ?? 0));
-  const isCalm = queue.admittingMs(now) >= CALM_MS && queue.admittedSince(now - CALM_MS) < threshold;
   const hasEmptied = phase === 'admitting' && upTo === places && count >= queue.waiting;
-  if (isCalm && hasEmptied && !queue.isControlled) return { type: 'Closed' };
+  if (isUnneeded(queue, facts, hasEmptied)) return { type: 'Closed' };
   const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
-  const state = { upTo, phase, seatsLeft, pace: { ...pace, perSecond: Math.round(10 * pace.perSecond) / 10 } };
-  if (lastRound === undefined || numbers.length > 0 || differs(state, lastRound)) {
-    const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
-    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, numbers, outlook, ...state };
-  }
-  return phase === 'sold-out' && !queue.isControlled && now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
+  const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
+  const state = { upTo, phase, seatsLeft, outlook, pace: { ...pace, perSecond: Math.round(10 * pace.perSecond) / 10 } };
+  if (lastRound === undefined || numbers.length > 0 || differs(state, lastRound))
+    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, numbers, ...state };
+  // With a setting, those who are waiting would open the next queue at once, and get their numbers in another order.
+  const isKept = queue.setting.isSet && queue.waiting > 0 && !isOld(queue, facts.now);
+  return phase === 'sold-out' && !isKept && facts.now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
+}
+
+/** `hasEmptied` says that the round would admit all who wait. */
+function isUnneeded(queue: Queue, { now, threshold }: RoundFacts, hasEmptied: boolean): boolean {
+  const isCalm = queue.admittedSince(now - CALM_MS) < threshold;
+  if (isCalm && hasEmptied && queue.admittingMs(now) >= CALM_MS && !queue.setting.isSet) return true;
+  // With a setting, the next visitor opens another queue. So this one stays for longer, in any phase.
+  const isIdle = queue.uncalled === 0 && queue.admittingMs(now) >= TURN_MS && queue.admittedSince(now - TURN_MS) === 0;
+  return isCalm && queue.waiting === 0 && (isIdle || isOld(queue, now));
+}
+
+function isOld(queue: Queue, now: number): boolean {
+  return now - queue.id > OLD_QUEUE_MS;
 }
 
 function differs(next: Omit<Round, 'type' | 'round'>, last: Round): boolean {
+  if (last.outlook !== undefined && next.outlook?.possibleTurns !== last.outlook.possibleTurns) return true;
   const isNewPace = next.pace?.limit !== last.pace?.limit || next.pace?.perSecond !== last.pace?.perSecond;
   return isNewPace || next.upTo > last.upTo || next.phase !== last.phase || next.seatsLeft !== last.seatsLeft;
 }
@@ -127,24 +140,26 @@ interface Decision {
   readonly phase: Round['phase'];
   readonly count: number;
   readonly pace: LimitedPace;
-  readonly supply?: Supply;
+  readonly supply: Supply | null;
 }
 
 function classify(queue: Queue, facts: RoundFacts): Decision {
   const { now, seats, maxShoppers } = facts;
+  // A paused queue needs it too, because its pages say who can expect a seat.
+  const supply = seats && supplyOf(queue.shoppers, seats, now);
   const nobody = (phase: Round['phase'], limit: PaceLimit): Decision => ({
     phase,
     count: 0,
+    supply,
     pace: { perSecond: 0, limit },
   });
   if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0) return nobody('sold-out', 'seats');
   if (queue.control.isPaused) return nobody('paused', 'operator');
   if (facts.areOrdersFailing) return nobody('paused', 'api');
   if (queue.pace.workers.isStalled) return nobody('paused', 'workers');
-  if (seats === null) return nobody('paused', 'seats');
-  const supply = supplyOf(queue.shoppers, seats, now);
+  if (supply === null) return nobody('paused', 'seats');
   const { shoppers, vacancies } = supply;
-  if (vacancies <= 0) return { ...nobody('last-seats', 'seats'), supply };
+  if (vacancies <= 0) return nobody('last-seats', 'seats');
   const waiting = Math.max(queue.waiting, queue.uncalled);
   const ofShop = paceOfShop(queue, facts, shoppers);
   // Those who are in the shop when the queue opens stay there.
@@ -176,7 +191,8 @@ function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: nu
   const previous = Math.min(queue.lastRound?.outlook?.turnsPerSecond ?? planned, MAX_OUTLOOK_EXCESS * planned);
   return {
     likelyTurns: Math.max(0, supply.likelyTurns - admitted),
-    possibleTurns: Math.max(0, supply.possibleTurns - admitted),
+    // Nobody is told that a ticket is unlikely because of visitors who may have left the lobby.
+    possibleTurns: Math.max(0, supply.possibleTurns + queue.unheard - admitted),
     turnsPerSecond: Math.min(maxPaceOf(queue, facts), previous + (planned - previous) / OUTLOOK_ROUNDS),
   };
 }

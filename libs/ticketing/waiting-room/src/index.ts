@@ -5,7 +5,6 @@ export {
   isCrowd,
   isStrained,
   limitOfRound,
-  LOBBY_MS,
   isLarge,
   maxHoldMs,
   nextRound,
@@ -17,10 +16,9 @@ export { Pace, UNKNOWN_STRENGTH } from './pace.ts';
 export { speedOfWorkers, WorkerSpeed } from './worker-speed.ts';
 export { SHOPPING_MS } from './shoppers.ts';
 export { pollDelayMs, pollSchedule } from './position.ts';
-export {
-  applyQueueRecord,
-  hasSetting,
-  MAX_PLACES,
-  type Queue,
-  ROUND_MS,
-} from './queue.ts';
+export { nextTransition } from './calendar.ts';
+export { MAX_PLACES, type Queue, ROUND_MS } from './queue.ts';
+export type { Room } from './room.ts';
+export { Rooms } from './rooms.ts';
+export { mayOpenQueue, periodOf } from './sale-period.ts';
+export { isSet } from './setting.ts';

@@ -264,9 +264,9 @@ describe('the reports of the APIs', () => {
   });
 
   it('L18: keep the pace low after an overload, until the operator sets a new one', () => {
-    const { queue } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
+    const { room, queue } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
     expect(queue.pace.lasting(60)).toBeLessThan(0.75 * 60);
-    queue.apply({ type: 'Controlled', ...fields, control: { pace: 60 } });
+    room.apply({ type: 'Controlled', ...fields, control: { pace: 60 } });
     expect(queue.pace.lasting(60)).toBe(60);
   });
 

@@ -23,7 +23,8 @@ export interface PollSchedule {
 export function pollSchedule(queue: Queue | undefined, defaultPace: number | null): PollSchedule {
   if (queue === undefined) return scheduleAt(PACE_OF_LAST_SEATS, maxPollMs(0));
   const { pace, phase, control, uncalled, cores } = queue;
-  const [possible, maxMs] = [pace.possible(control.pace ?? defaultPace), maxPollMs(uncalled, cores)];
+  const possible = pace.possible(control.pace ?? defaultPace);
+  const maxMs = maxPollMs(uncalled, cores);
   if (phase === 'last-seats' || phase === 'sold-out')
     return scheduleAt(Math.min(possible, PACE_OF_LAST_SEATS * pace.strength), maxMs);
   return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * uncalled);

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { admissionCount, isCrowd, isStrained, nextRound, type RoundFacts } from './admission.ts';
 import { draw } from './draw.ts';
-import { applyQueueRecord, OLD_QUEUE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
+import { OLD_QUEUE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
+import { Rooms } from './rooms.ts';
 import { SHOPPING_MS } from './shoppers.ts';
 import { type QueueRecord, queueRecordSchema } from '@seatlog/booking';
 
@@ -28,9 +29,9 @@ const load = {
 };
 
 function replay(...records: readonly QueueRecord[]): Queue {
-  const queues = new Map<string, Queue>();
-  for (const record of records) applyQueueRecord(queues, record);
-  return queues.get('gala')!;
+  const rooms = new Rooms();
+  for (const record of records) rooms.apply(record);
+  return rooms.queues.get('gala')!;
 }
 
 describe('a queue', () => {
@@ -325,8 +326,9 @@ describe('the operator’s limit', () => {
     expect([control, pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
   });
 
-  it('Q12: keeps an empty queue open', () => {
-    const later = { ...facts, now: 600_000 };
+  it('Q12: keeps an empty queue open until its last turn has ended', () => {
+    expect(nextRound(replay(...three, admitted(1, 3), paced), { ...facts, now: TURN_MS })).toEqual({ type: 'Closed' });
+    const later = { ...facts, now: TURN_MS - 1 };
     expect(nextRound(replay(...three, admitted(1, 3)), later)).toEqual({ type: 'Closed' });
     expect(nextRound(replay(...three, admitted(1, 3), limited(2)), later)).toMatchObject({ numbers: [] });
     expect(nextRound(replay(...three, admitted(1, 3), paced), later)).toMatchObject({ numbers: [] });

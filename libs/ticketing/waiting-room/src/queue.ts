@@ -1,6 +1,6 @@
 /**
- * The queue of one event, as a state machine over the records of `waiting-room`. All processes that have applied the same
- * records have the same queue.
+ * The queue of one start of a sale, as a state machine over the records of `waiting-room`. calendar.ts decides the state of
+ * the queue itself. Each of its places has these states:
  *
  * ```
  * in-draw, after-draw ── Drawn ──> waiting ── Admitted ──> admitted ── Ordered ──> used
@@ -13,24 +13,28 @@
  * uses its place even if it loses its seats afterwards.
  */
 import { ApiLoads } from './api-loads.ts';
-import { draw } from './draw.ts';
+import { Lobby } from './lobby.ts';
 import { Pace } from './pace.ts';
 import { PaceHistory } from './pace-history.ts';
 import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
 import type { AdmissionControl, ApiLoad, QueueRecord, QueueRecordOf } from '@seatlog/booking';
+import { Setting } from './setting.ts';
 import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */
 export const TURN_MS = 600_000;
 /** How long an admitted buyer counts as a shopper without entering the shop. */
 export const NO_SHOW_MS = 30_000;
-/** A queue of this age closes as soon as nobody needs it, whatever its phase. */
+/** A queue of this age closes in its next calm moment, even with a setting, so that its records can be deleted. */
 export const OLD_QUEUE_MS = 12 * 3_600_000;
 export const MAX_PLACES = 2_000_000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
 export const ROUND_MS = 1000;
 /** Fewer shoppers cause no reports of the load, which would fill the log while a setting keeps a quiet queue open. */
 const FEW_SHOPPERS = 10;
+
+/** `selling` includes pauses, and the time in which the last seats are in baskets. */
+export type QueueState = 'lobby' | 'selling' | 'sold-out';
 
 export type PlaceState = 'in-draw' | 'after-draw' | 'waiting' | 'admitted' | 'used' | 'expired';
 
@@ -44,6 +48,9 @@ export interface Place {
 
 interface Entry {
   readonly sessionId: string;
+  /** A keyed hash. */
+  readonly address: string | undefined;
+  readonly joinedAt: number;
   /** Whether the buyer was in the shop before the queue opened. */
   readonly isEarlier: boolean;
   state: PlaceState;
@@ -59,15 +66,12 @@ interface Round extends Omit<QueueRecordOf<'Admitted'>, 'numbers'> {
   readonly turns: number;
 }
 
-/** Buyers who wait for the draw. */
-interface Lobby {
-  readonly maxPerAddress: number;
-  readonly entries: Entry[];
-  readonly countByAddress: Map<string, number>;
-}
-
 export class Queue {
   readonly id: number;
+  /** False for a queue that a release up to 0.9.0 has opened. */
+  readonly followsCalendar: boolean;
+  /** It belongs to the event. */
+  readonly setting: Setting;
   readonly shoppers = new Shoppers();
   /** Follows the loads that the processes report, so it is the same in all of them, and after a restart. */
   readonly pace = new Pace();
@@ -75,8 +79,10 @@ export class Queue {
   readonly #loads = new ApiLoads();
   /** Until then, some buyers have not heard of the draw yet. */
   #drawKnownAt = -Infinity;
-  #lobby: Lobby | null;
-  #control: AdmissionControl;
+  #lobby: Lobby<Entry> | null;
+  #startedAt: number | null;
+  /** The drawn buyers who count as present although they have not checked in yet. */
+  readonly #unheard = new Set<Entry>();
   readonly #bySession = new Map<string, Entry>();
   readonly #byNumber: Entry[] = [];
   #lastRound: Round | undefined;
@@ -87,32 +93,36 @@ export class Queue {
   readonly #orderIds = new Set<string>();
   readonly #sessionsWithOrder = new Set<string>();
 
-  constructor(opened: QueueRecordOf<'Opened'>) {
+  constructor(opened: QueueRecordOf<'Opened'>, setting = new Setting()) {
     this.id = opened.queueId;
-    this.#control = { isPaused: false, maxPace: null, pace: null, ...opened.control };
-    this.#lobby = opened.draw && { ...opened.draw, entries: [], countByAddress: new Map() };
+    this.followsCalendar = opened.sale !== undefined;
+    this.setting = setting;
+    this.#lobby = opened.draw && new Lobby(opened.draw.maxPerAddress);
+    this.#startedAt = opened.draw === null ? opened.at : null;
   }
 
+  get state(): QueueState {
+    if (this.#lobby !== null) return 'lobby';
+    return this.lastRound?.phase === 'sold-out' ? 'sold-out' : 'selling';
+  }
+
+  /** When the queue began to sell; null in the lobby. */
+  get startedAt(): number | null {
+    return this.#startedAt;
+  }
+
+  /** The state as buyers see it, with what the latest round has found. */
   get phase(): 'before-draw' | QueueRecordOf<'Admitted'>['phase'] {
     return this.#lobby === null ? (this.lastRound?.phase ?? 'admitting') : 'before-draw';
   }
 
   get control(): AdmissionControl {
-    return this.#control;
-  }
-
-  /** Such a queue stays open without a crowd, because buyers would otherwise pass the operator's setting. */
-  get isControlled(): boolean {
-    return hasSetting(this.#control);
+    return this.setting.control;
   }
 
   /** How many fast cores the APIs have together. */
   get cores(): number {
     return this.#loads.cores;
-  }
-
-  isAbandoned(now: number): boolean {
-    return now - this.id > OLD_QUEUE_MS && !this.isControlled && this.waiting + this.shoppers.count(now) === 0;
   }
 
   get lastRound(): Round | undefined {
@@ -124,7 +134,7 @@ export class Queue {
   }
 
   get places(): number {
-    return (this.#lobby?.entries ?? this.#byNumber).length;
+    return this.#lobby?.size ?? this.#byNumber.length;
   }
 
   get isFull(): boolean {
@@ -154,10 +164,34 @@ export class Queue {
     return this.#lobby === null ? this.line.length : this.places;
   }
 
+  /** So many of the waiting and admitted buyers may have gone before the draw, because nobody checks in while in the lobby. */
+  get unheard(): number {
+    return this.#unheard.size;
+  }
+
+  /** The buyers who are still waiting or shopping. In a lobby, those count who have joined it since the given time. */
+  presentSince(time: number, now: number): readonly { readonly sessionId: string; readonly earlyFrom: string }[] {
+    const isPresent = ({ sessionId, state, joinedAt, goneAt }: Entry): boolean => {
+      if (this.#lobby !== null) return joinedAt >= time;
+      return state === 'waiting'
+        ? goneAt > this.#presence.elapsedMs
+        : this.placeOf(sessionId, now)?.state === 'admitted';
+    };
+    const present = [...this.#bySession.values()].filter(isPresent);
+    return present.map(({ sessionId, address = sessionId }) => ({ sessionId, earlyFrom: address }));
+  }
+
+  /** The sessions of the admitted buyers who have not ordered, with the ends of their turns. */
+  get unusedTurns(): readonly (readonly [string, number])[] {
+    const admitted = [...this.#bySession.values()].filter(({ state }) => state === 'admitted');
+    return admitted.map(({ sessionId, admittedAt }) => [sessionId, (admittedAt ?? 0) + TURN_MS]);
+  }
+
   /** How many buyers in the line have lower numbers. */
   ahead(number: number): number {
     const { line } = this;
-    let [low, high] = [0, line.length];
+    let low = 0;
+    let high = line.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((line[middle] ?? 0) < number) low = middle + 1;
@@ -230,7 +264,7 @@ export class Queue {
     return (1000 * this.admittedSince(now - windowMs)) / windowMs;
   }
 
-  apply(record: Exclude<QueueRecord, { readonly type: 'Opened' | 'Closed' }>): void {
+  apply(record: Exclude<QueueRecord, { readonly type: 'Opened' | 'Controlled' | 'Closed' }>): void {
     switch (record.type) {
       case 'Joined':
         return this.#join(record);
@@ -246,27 +280,23 @@ export class Queue {
         return this.#leave(record);
       case 'Ordered':
         return this.#order(record);
-      case 'Controlled': {
-        const old = this.#control;
-        const { isPaused = old.isPaused, maxPace = old.maxPace, pace = old.pace } = record.control;
-        this.#control = { isPaused, maxPace, pace };
-        if (record.control.pace !== undefined) this.pace.forgetOverload();
-      }
     }
   }
 
   /** Whether a visitor from this address counts against the limit of the draw. */
   hasEarlyFrom(earlyFrom: string): boolean {
-    return this.#lobby?.countByAddress.has(earlyFrom) ?? false;
+    return this.#lobby?.hasAddress(earlyFrom) ?? false;
   }
 
-  #join({ sessionId, earlyFrom, replaces, isAway }: QueueRecordOf<'Joined'>): void {
+  #join({ sessionId, earlyFrom, lateFrom, replaces, isAway, at }: QueueRecordOf<'Joined'>): void {
     const previous = this.#bySession.get(sessionId);
     if (this.isFull || (previous !== undefined && previous.number !== replaces)) return;
     const goneAt = isAway === true ? 0 : this.#nextGoneAt;
     const isEarlier = isAway !== undefined && this.#lobby === null;
     const entry: Entry = {
       sessionId,
+      address: earlyFrom ?? lateFrom,
+      joinedAt: at,
       isEarlier,
       state: 'after-draw',
       number: null,
@@ -275,18 +305,19 @@ export class Queue {
       goneAt,
     };
     this.#bySession.set(sessionId, entry);
-    if (this.#lobby === null) return this.#append(entry);
-    const { entries, countByAddress, maxPerAddress } = this.#lobby;
-    entries.push(entry);
-    if (earlyFrom === undefined) return;
-    const count = countByAddress.get(earlyFrom) ?? 0;
-    if (maxPerAddress > 0) countByAddress.set(earlyFrom, count + 1);
-    if (maxPerAddress === 0 || count < maxPerAddress) entry.state = 'in-draw';
+    if (this.#lobby === null) this.#append(entry);
+    else entry.state = this.#lobby.add(entry, earlyFrom);
   }
 
   #checkIn({ numbers, load, at }: QueueRecordOf<'Present'>): void {
     this.#presence.advanceTo(at);
-    for (const entry of this.#entriesOf(numbers)) entry.goneAt = this.#nextGoneAt;
+    for (const entry of this.#entriesOf(numbers)) {
+      entry.goneAt = this.#nextGoneAt;
+      this.#unheard.delete(entry);
+    }
+    // All who are unheard have the same deadline.
+    const [unheard] = this.#unheard;
+    if (unheard !== undefined && unheard.goneAt <= this.#presence.elapsedMs) this.#unheard.clear();
     this.#line = null;
     if (load !== undefined) this.#adjustPace(load, at);
   }
@@ -294,13 +325,13 @@ export class Queue {
   #adjustPace(load: ApiLoad, now: number): void {
     const { shoppers, places, turns } = this;
     this.#loads.add(load, now);
-    const [shop, orders] = [this.#loads.combined, this.#orderIds.size];
+    const shop = this.#loads.combined;
     const rates = { ordersPerSecond: shoppers.ordersPerSecond(now), entriesPerSecond: shoppers.entriesPerSecond(now) };
     this.pace.adjust({ ...shop, ...rates, now, places, shoppingMs: shoppers.shoppingMs });
     // The first round admits all who are already in the shop. As a rate, that would dwarf the rest of the chart.
     if (this.lastRound === undefined) return;
     const pace = this.lastRound.pace?.perSecond ?? 0;
-    this.history.add({ at: now, pace, admitted: turns, confirmed: orders - shop.backlog });
+    this.history.add({ at: now, pace, admitted: turns, confirmed: this.#orderIds.size - shop.backlog });
   }
 
   get #nextGoneAt(): number {
@@ -313,12 +344,16 @@ export class Queue {
 
   #draw({ seed, at }: QueueRecordOf<'Drawn'>): void {
     if (this.#lobby === null) return;
-    const { entries } = this.#lobby;
-    this.#drawKnownAt = at + maxPollMs(entries.length);
-    // The crowd has grown since the first buyers joined, and with it the pause until their next request.
-    for (const entry of entries) if (entry.goneAt > 0) entry.goneAt = this.#nextGoneAt;
-    const having = (state: PlaceState): Entry[] => entries.filter((entry) => entry.state === state);
-    for (const entry of [...draw(having('in-draw'), seed), ...having('after-draw')]) this.#append(entry);
+    this.#startedAt = at;
+    this.#drawKnownAt = at + maxPollMs(this.places);
+    for (const entry of this.#lobby.draw(seed)) {
+      if (entry.goneAt > 0) {
+        // The crowd has grown since the first buyers joined, and with it the pause until their next request.
+        entry.goneAt = this.#nextGoneAt;
+        this.#unheard.add(entry);
+      }
+      this.#append(entry);
+    }
     this.#lobby = null;
   }
 
@@ -352,6 +387,7 @@ export class Queue {
     const entry = this.#bySession.get(sessionId);
     if (entry?.state !== 'admitted' || entry.enteredAt !== null) return;
     entry.enteredAt = at;
+    this.#unheard.delete(entry);
     this.shoppers.enter(sessionId, at);
   }
 
@@ -370,23 +406,5 @@ export class Queue {
     const entry = this.#bySession.get(sessionId);
     this.shoppers.order(sessionId, at, entry?.enteredAt ?? null);
     if (entry?.state === 'admitted') entry.state = 'used';
-  }
-}
-
-export function hasSetting({ isPaused = false, maxPace, pace }: QueueRecordOf<'Controlled'>['control']): boolean {
-  return isPaused || (maxPace ?? pace ?? null) !== null;
-}
-
-/** Applies a record to the open queues, which are keyed by event id. */
-export function applyQueueRecord(queues: Map<string, Queue>, record: QueueRecord): void {
-  const { eventId, queueId } = record;
-  const queue = queues.get(eventId);
-  if (record.type === 'Opened') {
-    // Retention can delete the first of two competing records. Nobody closes the queue that the second one then opens.
-    // Release 0.8.0 also replaces an old queue in this way.
-    if (queue === undefined || queueId - queue.id > OLD_QUEUE_MS) queues.set(eventId, new Queue(record));
-  } else if (queue?.id === queueId) {
-    if (record.type === 'Closed') queues.delete(eventId);
-    else queue.apply(record);
   }
 }

@@ -34,7 +34,8 @@ export interface Supply {
 
 export function supplyOf(admitted: Shoppers, seats: SeatCounts, now: number): Supply {
   const { free, unsold, holders = new Set(), expired = new Set(), perBuyer = SEATS_PER_BUYER } = seats;
-  const [shoppers, withoutBasket] = [admitted.count(now, expired), admitted.count(now, holders.union(expired))];
+  const shoppers = admitted.count(now, expired);
+  const withoutBasket = admitted.count(now, holders.union(expired));
   // The seats of those who had a basket at the count are not among the free ones.
   const choosing = withoutBasket + admitted.ordersSince(seats.at, holders);
   const kept = Math.floor((1 + CHOOSING_MARGIN) * choosing);

@@ -137,6 +137,6 @@ function headingOf(admission: Admission): string {
 }
 
 function describeQueue({ queue }: Admission): string {
-  if (queue === null) return 'There is no queue. A pace, a limit or a pause opens one.';
+  if (queue === null) return 'There is no queue. A pace, a limit or a pause applies from 30 minutes before the sale.';
   return `${formatNumber(queue.waiting)} waiting, ${formatNumber(Math.round(queue.admittedPerSecond))} admitted per second`;
 }

@@ -1,7 +1,7 @@
 /** Shows the visitor's place in the queue. */
 import type { Place, WaitingEvent } from '@seatlog/contracts';
 import { formatNumber, formatStart } from '../../page/formats.ts';
-import { formatCountdown, secondsUntil } from '../basket/countdown.ts';
+import { secondsUntil } from '../basket/countdown.ts';
 import { element, setTexts, setVisible } from './elements.ts';
 import type { PlaceWatcher } from './place-watcher.ts';
 import { peopleAhead } from './progress.ts';
@@ -53,7 +53,7 @@ export function showCountdown({ place, clock }: PlaceWatcher): void {
   const seconds = secondsUntil(place.queue.saleStartsAt ?? 0, clock.now());
   setTexts({
     caption: seconds === 0 ? texts.drawing : texts.startsIn,
-    figure: formatCountdown(seconds),
+    figure: texts.countdown(seconds),
     people: formatNumber(place.queue.places),
   });
 }
@@ -79,8 +79,9 @@ function viewOf({ place, failure, isWatching }: PlaceWatcher): View {
   return place.queue.phase === 'sold-out' ? 'sold-out' : place.state;
 }
 
-function noticeOf(view: View, { place, failure, isWatching }: PlaceWatcher): string {
+function noticeOf(view: View, { place, failure, isWatching, hasStartMoved }: PlaceWatcher): string {
   if (!isWatching) return '';
   if (failure !== null) return texts.interrupted(failure.problem?.code === 'OVERLOADED', place !== null);
+  if (hasStartMoved && place?.queue.phase === 'before-draw') return texts.moved;
   return view === 'waiting' && place?.queue.phase === 'paused' ? texts.paused : '';
 }

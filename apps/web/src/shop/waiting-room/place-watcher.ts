@@ -21,6 +21,8 @@ export class PlaceWatcher {
   failure: Failure | null = null;
   /** False before `join`, and after a failure that no retry can mend. */
   isWatching = false;
+  /** Whether the start of the sale has changed while this page was open. */
+  hasStartMoved = false;
   readonly clock = new ServerClock();
   readonly #url: string;
   readonly #closed: AbortSignal;
@@ -65,6 +67,7 @@ export class PlaceWatcher {
     this.failure = reply.ok ? null : reply;
     if (reply.ok) {
       if (reply.value.queue !== this.place?.queue) this.clock.update(reply.value.queue.now);
+      this.hasStartMoved ||= this.place !== null && this.place.queue.saleStartsAt !== reply.value.queue.saleStartsAt;
       this.place = reply.value;
       this.prospect = prospectOf(reply.value, this.prospect);
     } else if (reply.status === 401 || isUnknownEvent(reply)) this.isWatching = false;

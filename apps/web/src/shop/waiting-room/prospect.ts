@@ -23,7 +23,8 @@ export function prospectOf(place: Place, shown: Prospect): Prospect {
     return { type: outlook.likelyTurns === 0 ? 'in-baskets' : 'uncertain' };
   if (phase === 'paused' || outlook.isPaceUnknown) return { type: 'unknown' };
   const ms = (1000 * (ahead + 1)) / outlook.turnsPerSecond;
-  const [from, to] = [now + RANGE.low * ms, now + RANGE.high * ms + RANGE.pollMs];
+  const from = now + RANGE.low * ms;
+  const to = now + RANGE.high * ms + RANGE.pollMs;
   if (shown.type !== 'turn' || now + ms < shown.from || now + ms > shown.to) return { type: 'turn', from, to };
   return { ...shown, to: Math.min(shown.to, to) };
 }

@@ -1,9 +1,9 @@
-import type { CurrentBasket, Place } from '@seatlog/contracts';
+import type { CurrentBasket, Place, SeatingPlan } from '@seatlog/contracts';
 import { useEffect, useState } from 'preact/hooks';
 import { isRefusal, pause, pauseAfter, sendRequest } from '../../page/http.ts';
 import { tabStorage } from '../../page/storage.ts';
 import { isKnownBuyer } from '../buyer.ts';
-import { openWaitingPage, takeHandedPlace } from './hand-over.ts';
+import { openWaitingPage, takeHandedPlace, SeatingPlan } from './hand-over.ts';
 import { isUnknownEvent, mayShop } from './progress.ts';
 
 /** A queue can open while the visitor waits for the sale. Checks become more frequent as its start comes closer. */
@@ -15,20 +15,29 @@ export type Turn =
   /** `endsAt` is null without a queue. */
   | { readonly type: 'shopping'; readonly endsAt: number | null };
 
-/** Opens the waiting page unless the visitor may choose seats. */
-export function useTurn(eventId: string, hasWaitingRoom: boolean): Turn {
+/**
+ * Opens the waiting page unless the visitor may choose seats. `changed` is the event if it has changed while the page was
+ * open. The seat map can learn of a new start before the waiting room does.
+ */
+export function useTurn(eventId: string, hasWaitingRoom: boolean, changed: SeatingPlan | null): Turn {
+  const newStart = Date.parse(changed?.saleStartsAt ?? '') || 0;
   const [turn, setTurn] = useState<Turn>({ type: 'asking', hasFailed: false });
   const [isFinishing] = useState(() => hasBegunToBuy(eventId));
   const needsPlace = hasWaitingRoom && !isFinishing;
   useEffect(() => {
     const unmounted = new AbortController();
-    if (needsPlace) void followTurn(eventId, setTurn, unmounted.signal);
+    if (needsPlace) void followTurn(eventId, newStart, setTurn, unmounted.signal);
     return () => unmounted.abort();
-  }, [eventId, needsPlace]);
+  }, [eventId, newStart, needsPlace]);
   return needsPlace ? turn : { type: 'shopping', endsAt: null };
 }
 
-async function followTurn(eventId: string, setTurn: (turn: Turn) => void, unmounted: AbortSignal): Promise<void> {
+async function followTurn(
+  eventId: string,
+  newStart: number,
+  setTurn: (turn: Turn) => void,
+  unmounted: AbortSignal,
+): Promise<void> {
   let isShopping = false;
   while (!unmounted.aborted) {
     const handed = takeHandedPlace();
@@ -53,8 +62,9 @@ async function followTurn(eventId: string, setTurn: (turn: Turn) => void, unmoun
     isShopping = true;
     setTurn({ type: 'shopping', endsAt: turnEndsAt });
     const untilStartMs = (queue.saleStartsAt ?? 0) - queue.now;
-    if (untilStartMs <= 0) return;
-    await pause(Math.min(MAX_CHECK_MS, Math.max(MIN_CHECK_MS, untilStartMs / 4)));
+    const isBehind = newStart > queue.now && (newStart !== queue.saleStartsAt || turnEndsAt !== null);
+    if (untilStartMs <= 0 && !isBehind) return;
+    await pause(isBehind ? MIN_CHECK_MS : Math.min(MAX_CHECK_MS, Math.max(MIN_CHECK_MS, untilStartMs / 4)));
   }
 }
 

@@ -1,4 +1,5 @@
 import { formatNumber, formatTime } from '../../page/formats.ts';
+import { formatCountdown } from '../basket/countdown.ts';
 import type { Prospect } from './prospect.ts';
 
 const join = 'Join the queue';
@@ -69,16 +70,21 @@ export const waitingTexts = {
   ahead: 'People ahead of you',
   tabTitle: (ahead: number) => `${formatNumber(ahead)} ahead of you`,
   wait: (minMs: number, maxMs: number): string => {
-    const [low, high] = [Math.floor(minMs / 60_000), Math.ceil(maxMs / 60_000)];
+    const low = Math.floor(minMs / 60_000);
+    const high = Math.ceil(maxMs / 60_000);
     if (high <= 1) return 'Under a minute';
     if (low >= 60) return 'More than an hour';
+    if (high > 120) return `Up to ${Math.ceil(high / 60)} hours`;
     return low <= 0 ? `Up to ${high} minutes` : `${low} to ${high} minutes`;
   },
   unknown: 'Not known right now',
   startsIn: 'The sale starts in',
+  countdown: (seconds: number): string =>
+    seconds < 3600 ? formatCountdown(seconds) : `${Math.floor(seconds / 3600)} h ${Math.floor(seconds / 60) % 60} min`,
   drawing: 'Your place appears in a few seconds',
   updated: (at: number) => `Updated at ${formatTime(at)}`,
 
+  moved: 'The start of the sale has changed. You take part in the new start, and need not do anything.',
   paused: 'The queue has paused. You keep your place.',
   interrupted: (isBusy: boolean, hasPlace: boolean) =>
     `${isBusy ? 'The shop is very busy' : "We can't reach the shop"} right now. ${hasPlace ? 'Your place is safe' : 'If you have a place, it is safe'}, and we keep trying.`,

@@ -3,7 +3,7 @@
  * renew their places, have no baskets from before the queue, and have the same clock as the booking API.
  */
 import { orderIdOf, type QueueRecord, waitingRoom } from '@seatlog/booking';
-import { applyQueueRecord, type Queue } from '@seatlog/waiting-room';
+import { type Queue, Rooms } from '@seatlog/waiting-room';
 import type { AuditFacts } from '../facts.ts';
 import type { PlaceEntry } from '../journal.ts';
 import { type Violation, violation } from '../violation.ts';
@@ -20,24 +20,47 @@ interface Order {
 }
 
 export function checkWaitingRoom(facts: AuditFacts): readonly Violation[] {
-  const keyOf = ({ eventId, queueId }: PlaceEntry | QueueRecord): string => `${eventId} ${queueId}`;
   const entries = (facts.journal ?? []).filter((entry) => entry.request === 'place');
-  const recordsByQueue = Map.groupBy(
-    facts.log.waitingRoom.map(({ value }) => value),
-    keyOf,
+  const log = facts.log.waitingRoom.map(({ value }) => value);
+  // The record that replaces a queue is also its last one.
+  const ends = log.flatMap((record) =>
+    record.type === 'Opened' && record.replaces !== undefined
+      ? { ...record, type: 'Closed' as const, queueId: record.replaces }
+      : [],
   );
+  const recordsByQueue = Map.groupBy([...log, ...ends], keyOf);
+  const queues = restoreQueues(log);
   return [...Map.groupBy(entries, keyOf)].flatMap(([key, seen]) => {
     const records = recordsByQueue.get(key) ?? [];
     const places = numberedPlaces(seen);
-    const isDeleted = facts.log.truncatedTopics.has(waitingRoom.name) && records[0]?.type !== 'Opened';
+    const isDeleted = facts.log.truncatedTopics.has(waitingRoom.name) && !queues.has(key);
     return [
-      ...(isDeleted ? [] : lostPlaces(seen, records)),
+      ...(isDeleted ? [] : lostPlaces(seen, queues.get(key))),
       ...sharedNumbers(places),
       ...overtakenBuyers(places),
       ...overtakenVisitors(places),
       ...(isDeleted ? [] : misusedPlaces(places, records, ordersByBuyer(facts))),
     ];
   });
+}
+
+function keyOf({ eventId, queueId }: Pick<QueueRecord, 'eventId' | 'queueId'>): string {
+  return `${eventId} ${queueId}`;
+}
+
+/** Returns each queue whose records are all in the log. Those include the records of a queue that it has replaced. */
+function restoreQueues(records: readonly QueueRecord[]): ReadonlyMap<string, Queue> {
+  const rooms = new Rooms();
+  const queues = new Map<string, Queue>();
+  for (const record of records) {
+    rooms.apply(record);
+    if (record.type !== 'Opened') continue;
+    const { eventId, queueId, replaces } = record;
+    const queue = rooms.queues.get(eventId);
+    const isWhole = replaces === undefined || queues.has(keyOf({ eventId, queueId: replaces }));
+    if (queue?.id === queueId && isWhole) queues.set(keyOf(record), queue);
+  }
+  return queues;
 }
 
 /** Sorted by number. */
@@ -52,11 +75,9 @@ function numberedPlaces(seen: readonly PlaceEntry[]): readonly Numbered[] {
     .toSorted((a, b) => a.number - b.number);
 }
 
-function lostPlaces(seen: readonly PlaceEntry[], records: readonly QueueRecord[]): readonly Violation[] {
-  const queues = new Map<string, Queue>();
-  for (const record of records) if (record.type !== 'Closed') applyQueueRecord(queues, record);
-  return seen.flatMap(({ eventId, sessionId, userId, number, at }) => {
-    const restored = queues.get(eventId)?.placeOf(sessionId, at);
+function lostPlaces(seen: readonly PlaceEntry[], queue: Queue | undefined): readonly Violation[] {
+  return seen.flatMap(({ sessionId, userId, number, at }) => {
+    const restored = queue?.placeOf(sessionId, at);
     if (restored !== undefined && (number === null || number === restored.number)) return [];
     const message = `${userId} had place ${number ?? 'in the draw'}, but the log restores ${restored?.number ?? 'none'}`;
     return violation('place-lost', message, [userId]);

@@ -4,7 +4,8 @@ import { maxHoldMs, nextRound } from '../admission.ts';
 import { loadReport } from '../load-report.ts';
 import { pollSchedule } from '../position.ts';
 import type { ApiLoad, PaceLimit } from '@seatlog/booking';
-import { Queue } from '../queue.ts';
+import type { Queue } from '../queue.ts';
+import { Room } from '../room.ts';
 import { speedOfWorkers } from '../worker-speed.ts';
 import { type Step, TICK_MS, VirtualApi, VirtualWorker } from './virtual-shop.ts';
 
@@ -46,6 +47,7 @@ interface Fan {
 }
 
 export class VirtualSale {
+  readonly room = new Room('gala');
   readonly queue: Queue;
   /** In seconds. `ticket` counts from Pay, and `asleep` from the admission until the page notices it. */
   readonly waits: Record<Step | 'ticket' | 'asleep', number[]> = {
@@ -82,7 +84,8 @@ export class VirtualSale {
     const { seed, api, fans, early, rush } = this.#options;
     this.#random = new SeededRandom(seed);
     this.#strength = Math.min(1, api(0) / FAST_CORE);
-    this.queue = new Queue({ type: 'Opened', ...this.#fields, draw: early > 0 ? { maxPerAddress: 0 } : null });
+    this.room.apply({ type: 'Opened', ...this.#fields, draw: early > 0 ? { maxPerAddress: 0 } : null });
+    this.queue = this.room.queue as Queue;
     if (early > 0) this.#draw();
     for (let fan = 0; fan < fans - early; fan += 1) this.#after(fan / (rush * api(0)), () => this.#arrive());
   }
