@@ -42,7 +42,6 @@ export class SeatAllocator {
   readonly #layout: HallLayout;
   readonly #picker: SeatPicker;
   readonly #locks: Pick<SeatLock, 'readSeats'>;
-  readonly #seatIds: readonly string[];
   readonly #agesPerRoutineRead: number;
   readonly #taken: Uint8Array;
   /** When a hold last showed the state of each seat. A read that began before that time knows less about the seat. */
@@ -63,7 +62,6 @@ export class SeatAllocator {
     this.#layout = layout;
     this.#picker = new SeatPicker(layout);
     this.#locks = locks;
-    this.#seatIds = Array.from({ length: layout.plan.seats }, (_, seat) => layout.seatIdOf(seat));
     this.#taken = new Uint8Array(layout.plan.seats);
     this.#learnedAt = new Float64Array(layout.plan.seats);
   }
@@ -100,7 +98,7 @@ export class SeatAllocator {
     const { promise, resolve } = Promise.withResolvers<void>();
     for (const seat of seats) this.#pending.set(seat, promise);
     try {
-      const held = await allocation.hold(seats.map((seat) => this.#seatIds[seat] ?? ''));
+      const held = await allocation.hold(seats.map((seat) => this.#layout.seatIdOf(seat)));
       const refused = this.#toSeats(held.refused.map(({ seatId }) => seatId));
       if (refused.size === 0) for (const seat of own) this.#learn(seat, false);
       for (const seat of refused.size === 0 ? seats : refused) {
@@ -165,7 +163,7 @@ export class SeatAllocator {
 
   async #read(seats: readonly number[]): Promise<void> {
     const at = performance.now();
-    const states = await this.#locks.readSeats(seats.map((seat) => this.#seatIds[seat] ?? ''));
+    const states = await this.#locks.readSeats(seats.map((seat) => this.#layout.seatIdOf(seat)));
     seats.forEach((seat, index) => {
       if ((this.#learnedAt[seat] ?? 0) <= at) this.#mark(seat, states[index]?.state !== 'FREE');
     });
