@@ -1,8 +1,7 @@
 import { Controller, Get, Headers, HttpCode, Inject, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { BookingProblem } from '@seatlog/booking';
-import { hasBearerSecret, respondWithJson } from '@seatlog/service';
+import { encodeJson, hasBearerSecret, type JsonText, respondWithJson } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import type { HallSummary } from '@seatlog/contracts';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Configuration } from './configuration.ts';
 import { TopicReader } from './topics/topic-reader.service.ts';
@@ -10,9 +9,13 @@ import { HallService } from './halls/hall.service.ts';
 
 /** Only in shared caches, because a browser would add its own two seconds to theirs. */
 const BRIEFLY = 'max-age=0, s-maxage=2';
+/** Every open front page polls the summaries, so they share one encoded list for this long per event. */
+const SUMMARY_MS_PER_EVENT = 1;
 
 @Controller('halls')
 export class HallsController {
+  #summaries: { readonly text: Promise<JsonText>; readonly expiresAt: number } | undefined;
+
   constructor(
     private readonly halls: HallService,
     private readonly topics: TopicReader,
@@ -20,10 +23,19 @@ export class HallsController {
   ) {}
 
   @Get()
-  summaries(@Res({ passthrough: true }) reply: FastifyReply): readonly HallSummary[] {
-    const { summaries } = this.halls;
+  async summaries(
+    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<string | Buffer> {
+    if (this.#summaries === undefined || performance.now() >= this.#summaries.expiresAt) {
+      const { summaries } = this.halls;
+      this.#summaries = {
+        text: encodeJson(summaries),
+        expiresAt: performance.now() + SUMMARY_MS_PER_EVENT * summaries.length,
+      };
+    }
     allowCaching(reply, BRIEFLY);
-    return summaries;
+    return respondWithJson(await this.#summaries.text, request, reply);
   }
 
   /** A revision never changes, so browsers and proxies can store it forever. */

@@ -2,19 +2,22 @@ import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common'
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema, featuredFirst } from '@seatlog/booking';
 import { eventSchema, eventsSchema, seatListQuerySchema, seatListSchema } from '@seatlog/contracts';
-import { respondWithJson } from '@seatlog/service';
+import { encodeJson, type JsonText, respondWithJson } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import type { Configuration } from '../configuration.ts';
 import { ApiProblems } from '../http/api-problems.ts';
-import { CatalogueService } from './catalogue.service.ts';
+import { type CatalogueEntry, CatalogueService } from './catalogue.service.ts';
 import { SeatListService } from './seat-list.service.ts';
 import { describeEvent } from './describe-event.ts';
 
 @ApiTags('events')
 @Controller('events')
 export class EventsController {
+  /** The list is encoded once for each state of the catalogue, because that of a season has hundreds of kilobytes. */
+  readonly #lists = new WeakMap<readonly CatalogueEntry[], Promise<JsonText>>();
+
   constructor(
     private readonly catalogue: CatalogueService,
     private readonly seatLists: SeatListService,
@@ -27,9 +30,18 @@ export class EventsController {
     description: 'Those of FEATURED_EVENTS are before the others.',
   })
   @ApiResponse({ status: 200, description: 'Events', standardSchema: eventsSchema })
+  @ApiResponse({ status: 304, description: 'Not modified' })
   @ApiProblems('SEAT_MAP_WARMING', 'OVERLOADED')
-  events(): z.infer<typeof eventsSchema> {
-    return featuredFirst(this.catalogue.events.map(describeEvent), this.configuration.FEATURED_EVENTS);
+  async events(
+    @Req() request: FastifyRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<string | Buffer> {
+    const { events } = this.catalogue;
+    const list =
+      this.#lists.get(events) ??
+      encodeJson(featuredFirst(events.map(describeEvent), this.configuration.FEATURED_EVENTS));
+    this.#lists.set(events, list);
+    return respondWithJson(await list, request, reply);
   }
 
   @Get(':id')

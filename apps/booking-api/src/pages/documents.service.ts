@@ -1,5 +1,6 @@
+import { hash } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import { declaredDetails } from '@seatlog/booking';
+import { declaredDetails, featuredFirst } from '@seatlog/booking';
 import type { ShopSettings, WaitingDocument, WaitingEvent } from '@seatlog/contracts';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Pages } from '@seatlog/service/pages';
@@ -26,9 +27,10 @@ const STRIPE = {
   },
 };
 
-export interface ListedEvent {
-  readonly entry: CatalogueEntry;
-  readonly hasQueue: boolean;
+export interface ListedEvents {
+  readonly entries: readonly CatalogueEntry[];
+  /** Ids of events. */
+  readonly withQueue: readonly string[];
 }
 
 /** The three documents of the shop. None depends on the visitor, so each is compressed once. */
@@ -36,8 +38,10 @@ export interface ListedEvent {
 export class DocumentsService {
   readonly settings: ShopSettings;
   readonly pages: Pages;
+  /** Hashes of the ids and revisions, so that a visitor of the start page does not cost a long key for all events. */
+  readonly #versions = new WeakMap<ListedEvents['entries'], string>();
 
-  constructor(@Inject(CONFIGURATION) configuration: Configuration) {
+  constructor(@Inject(CONFIGURATION) private readonly configuration: Configuration) {
     const { MAP_URL: mapUrl, CONSOLE_URL: consoleUrl = null, STRIPE_PUBLISHABLE_KEY: publishableKey } = configuration;
     const hasStripe = configuration.STRIPE_SECRET_KEY !== undefined && publishableKey !== undefined;
     const orderFields = declaredDetails.flatMap(({ name, label, input }) =>
@@ -63,13 +67,17 @@ export class DocumentsService {
     this.pages.send(reply, { file: 'index.html', fillIn: (html) => withData(html, this.settings) });
   }
 
-  sendWaitingPage(reply: FastifyReply, listed: readonly ListedEvent[], takesPlace: boolean): void {
-    const versions = listed.map(({ entry: { event }, hasQueue }) => `${event.eventId} ${event.revision} ${hasQueue}`);
+  sendWaitingPage(reply: FastifyReply, { entries, withQueue }: ListedEvents, takesPlace: boolean): void {
+    const version =
+      this.#versions.get(entries) ??
+      hash('sha256', entries.map(({ event }) => `${event.eventId} ${event.revision}`).join());
+    this.#versions.set(entries, version);
     this.pages.send(reply.header('x-seatlog-page', 'waiting'), {
       file: 'waiting.html',
-      variant: `${takesPlace} ${versions.join()}`,
+      variant: `${takesPlace} ${version} ${withQueue.join()}`,
       fillIn: (html) => {
-        const events = listed.map(toWaitingEvent);
+        const listed = entries.map((entry) => toWaitingEvent(entry, withQueue.includes(entry.event.eventId)));
+        const events = featuredFirst(listed, this.configuration.FEATURED_EVENTS);
         return withData(withTitle(html, events), { events, takesPlace });
       },
     });
@@ -91,7 +99,7 @@ export class DocumentsService {
   }
 }
 
-function toWaitingEvent({ entry, hasQueue }: ListedEvent): WaitingEvent {
+function toWaitingEvent(entry: CatalogueEntry, hasQueue: boolean): WaitingEvent {
   const { eventId, name, venue, startsAt, timeZone, currency, priceFrom } = describeEvent(entry);
   return { eventId, name, venue, startsAt, timeZone, currency, priceFrom, hasQueue };
 }

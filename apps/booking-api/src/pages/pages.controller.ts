@@ -1,17 +1,14 @@
-import { Controller, Get, Header, Inject, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Header, Param, Req, Res } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
-import { featuredFirst } from '@seatlog/booking';
 import type { ShopSettings } from '@seatlog/contracts';
-import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
-import type { Configuration } from '../configuration.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { InLane } from '../http/lanes.ts';
 import { SessionService } from '../session/session.service.ts';
 import { EntranceService } from '../waiting-room/entrance.service.ts';
 import { isCrawler } from './crawlers.ts';
-import { DocumentsService, type ListedEvent } from './documents.service.ts';
+import { DocumentsService, type ListedEvents } from './documents.service.ts';
 
 /** Gives each visitor a session, and either the shop or the waiting page (Q9). No route here waits for a store. */
 @ApiExcludeController()
@@ -22,7 +19,6 @@ export class PagesController {
     private readonly sessions: SessionService,
     private readonly catalogue: CatalogueService,
     private readonly entrance: EntranceService,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'FEATURED_EVENTS'>,
   ) {}
 
   @Get()
@@ -31,7 +27,7 @@ export class PagesController {
     const sessionId = this.#renewSession(reply);
     if (isVisitor(request)) this.entrance.arriveAtStart(sessionId);
     const listed = this.#listed();
-    const isCrowd = listed.some(({ hasQueue }) => hasQueue) || (listed.length > 0 && this.entrance.hasCrowdAtStart);
+    const isCrowd = listed.withQueue.length > 0 || (listed.entries.length > 0 && this.entrance.hasCrowdAtStart);
     if (isCrowd) this.documents.sendWaitingPage(reply, listed, !isCrawler(request));
     else this.documents.sendShop(reply);
   }
@@ -81,12 +77,14 @@ export class PagesController {
     return id;
   }
 
-  /** Returns all events in the order of the start page, or only the one with this id. */
-  #listed(only?: string): readonly ListedEvent[] {
-    const listed = (this.catalogue.isLoaded ? this.catalogue.events : [])
-      .filter(({ event }) => event.eventId === (only ?? event.eventId))
-      .map((entry) => ({ entry, eventId: entry.event.eventId, hasQueue: this.entrance.hasCrowd(entry.event.eventId) }));
-    return featuredFirst(listed, this.configuration.FEATURED_EVENTS);
+  /** Returns all events, or only the one with this id. */
+  #listed(only?: string): ListedEvents {
+    const all = this.catalogue.isLoaded ? this.catalogue.events : [];
+    const entries = only === undefined ? all : [this.catalogue.lookUp(only) ?? []].flat();
+    return {
+      entries,
+      withQueue: entries.map(({ event }) => event.eventId).filter((eventId) => this.entrance.hasCrowd(eventId)),
+    };
   }
 }
 
