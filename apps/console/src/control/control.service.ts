@@ -63,7 +63,7 @@ export class ControlService {
     const events = await this.catalogue.readEvents();
     this.#events = events
       .filter(({ test, cancelledAt = null }) => test && cancelledAt === null)
-      .map(({ eventId, name }) => ({ eventId, name }));
+      .map(({ eventId, name, startsAt, timeZone }) => ({ eventId, name, startsAt: startsAt.toISOString(), timeZone }));
     const { messages, oldestAgeMs: oldestMs } = await this.outboxRepository.outboxBacklog();
     this.#outbox = { messages, oldestMs };
   }

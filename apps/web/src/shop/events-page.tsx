@@ -6,6 +6,7 @@ import { DemoIntro } from './demo-intro.tsx';
 import styles from './events-page.module.css';
 import { formatMoney, formatStart } from '../page/formats.ts';
 import { usePolled } from '../page/use-polled.ts';
+import { SearchedEvents } from './searched-events.tsx';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 import { lengthOf } from './text-length.ts';
@@ -35,7 +36,12 @@ export function EventsPage() {
         {isDemo && consoleUrl !== null && <DemoIntro event={first} consoleUrl={consoleUrl} />}
         <h1>{texts.events}</h1>
         {events.type === 'loading' && events.hasFailed && <p role="status">{texts.eventsUnavailable}</p>}
-        {events.type === 'loaded' && <EventList events={events.value} />}
+        {events.type === 'loaded' && first === undefined && <p>{texts.noEvents}</p>}
+        {events.type === 'loaded' && (
+          <SearchedEvents events={events.value} textOf={(event) => `${event.name} ${detailsOf(event)}`}>
+            {(shown) => <EventList events={shown} />}
+          </SearchedEvents>
+        )}
       </main>
     </>
   );
@@ -43,18 +49,14 @@ export function EventsPage() {
 
 function EventList({ events }: { readonly events: readonly EventSummary[] }) {
   const free = useFreeSeats();
-  if (events.length === 0) return <p>{texts.noEvents}</p>;
+  if (events.length === 0) return null;
   return (
     <ul>
-      {events.map(({ eventId, name, venue, organiser, startsAt, timeZone, priceFrom, currency }) => (
+      {events.map(({ eventId, name, priceFrom, currency, ...event }) => (
         <li key={eventId}>
           <a href={`/hall/${eventId}`}>
             <h2 data-length={lengthOf(name)}>{name}</h2>
-            <p>
-              {formatStart(startsAt, timeZone)}
-              {venue && ` · ${venue.name}`}
-              {organiser && ` · ${organiser.name}`}
-            </p>
+            <p>{detailsOf(event)}</p>
             <small>{free.has(eventId) && texts.available(free.get(eventId) ?? 0)}</small>
             {priceFrom !== null && (
               <p class={styles['price']}>
@@ -67,6 +69,15 @@ function EventList({ events }: { readonly events: readonly EventSummary[] }) {
       ))}
     </ul>
   );
+}
+
+function detailsOf({
+  startsAt,
+  timeZone,
+  venue,
+  organiser,
+}: Pick<EventSummary, 'startsAt' | 'timeZone' | 'venue' | 'organiser'>): string {
+  return [formatStart(startsAt, timeZone), venue?.name, organiser?.name].filter(Boolean).join(' · ');
 }
 
 /** Returns the number of free seats by event, or nothing while the numbers cannot be kept up to date. */

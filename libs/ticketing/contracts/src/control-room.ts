@@ -1,5 +1,6 @@
 /** The control room of the demo. Times are in milliseconds since the epoch. */
 import { z } from 'zod';
+import type { EventChoice } from './sale.ts';
 import { type Acks, type Simulated, simulatedSchema, type StageProcess } from '@seatlog/view-contracts';
 import type { Money } from './orders.ts';
 import type { ServiceLag, StuckItem } from './sale.ts';
@@ -268,7 +269,7 @@ export interface LagSample {
 export interface ControlRoom extends StagedSale {
   readonly at: number;
   readonly mapUrl: string | null;
-  readonly events: readonly { readonly eventId: string; readonly name: string }[];
+  readonly events: readonly EventChoice[];
   readonly lagSamples: readonly LagSample[];
   /** Null while the brokers do not respond, or a partition has no leader. */
   readonly lag: readonly ServiceLag[] | null;

@@ -198,7 +198,7 @@ export interface Sale extends SeatComparison {
     /** From the highest. */
     readonly prices: readonly number[];
   };
-  readonly events: readonly { readonly eventId: string; readonly name: string }[];
+  readonly events: readonly EventChoice[];
   readonly statistics: SaleStatistics | null;
   readonly money: SaleMoney | null;
   /** The orders of the box office and of guests, if there are any. */
@@ -225,4 +225,12 @@ export interface Sale extends SeatComparison {
   /** The latest rebuild of the seat map that this console has requested. */
   readonly rebuilt: { readonly at: number; readonly records: number; readonly tookMs: number } | null;
   readonly unavailable: Readonly<Partial<Record<SaleSource, { readonly since: number; readonly reason: string }>>>;
+}
+
+/** An event in the lists from which an operator chooses. */
+export interface EventChoice {
+  readonly eventId: string;
+  readonly name: string;
+  readonly startsAt?: string;
+  readonly timeZone?: string;
 }

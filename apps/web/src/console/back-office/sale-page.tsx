@@ -2,6 +2,7 @@ import type { Sale } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
 import { useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
+import { EventFinder, EventOptions } from '../event-finder.tsx';
 import { FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { countOf, formatDuration, formatStart, formatTime } from '../../page/formats.ts';
@@ -41,21 +42,19 @@ export function SalePage() {
     setPaused(null);
     route(`/sale?event=${eventId}`);
   };
+  const isDateInOption = events.filter(({ name }) => name === event.name).length > 1;
   const where = (
     <>
+      <EventFinder events={events} onChoose={showEvent} />
       <select
         class="field small"
         aria-label="Event"
         value={event.eventId}
         onChange={({ currentTarget }) => showEvent(currentTarget.value)}
       >
-        {events.map(({ eventId, name }) => (
-          <option key={eventId} value={eventId}>
-            {name}
-          </option>
-        ))}
+        <EventOptions events={events} />
       </select>
-      <span>{formatStart(event.startsAt, event.timeZone)}</span>
+      {!isDateInOption && <span>{formatStart(event.startsAt, event.timeZone)}</span>}
       {paused !== null && <b>Paused at {formatTime(paused.at)}</b>}
       <span role="status">
         {rebuilt !== null &&

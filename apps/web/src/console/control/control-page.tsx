@@ -4,6 +4,7 @@ import { useEffect } from 'preact/hooks';
 import { StaleNotice, Waiting } from '../cluster/live.tsx';
 import { capabilities } from '../capabilities.ts';
 import { Command, Page } from '../page.tsx';
+import { EventFinder, EventOptions } from '../event-finder.tsx';
 import { SimulatedTag } from '../simulated.tsx';
 import { lostOrders } from '../back-office/audit.ts';
 import { Services } from '../back-office/services.tsx';
@@ -90,6 +91,7 @@ function OwnSale({ room, error }: SaleProps) {
   const where = (
     <>
       <span>{TITLE}</span>
+      {!isRunning(room) && <EventFinder events={events} onChoose={(eventId) => route(`/control?event=${eventId}`)} />}
       <select
         class="field small"
         aria-label="Event"
@@ -97,11 +99,7 @@ function OwnSale({ room, error }: SaleProps) {
         disabled={isRunning(room)}
         onChange={({ currentTarget }) => route(`/control?event=${currentTarget.value}`)}
       >
-        {events.map(({ eventId, name }) => (
-          <option key={eventId} value={eventId}>
-            {name}
-          </option>
-        ))}
+        <EventOptions events={events} />
       </select>
       <SimulatedTag simulated={settings} />
     </>

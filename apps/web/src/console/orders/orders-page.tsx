@@ -1,5 +1,6 @@
 import type { Found, OperatorOrder, OrderEvent } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
+import { EventFinder } from '../event-finder.tsx';
 import { Command, FailureMessage, Loading, Page, Scrolls } from '../page.tsx';
 import { countOf, formatDateTime, formatStart } from '../../page/formats.ts';
 import { QrCode } from '../../page/qr-code.tsx';
@@ -20,17 +21,19 @@ function Orders({ events }: { readonly events: readonly OrderEvent[] }) {
   const eventId = query['event'] ?? (featured.length === 1 ? featured[0]?.eventId : undefined) ?? '';
   const url = `/api/orders?${new URLSearchParams({ search, ...(eventId !== '' && { event: eventId }) }).toString()}`;
   const { value: found, failure, refresh } = usePolled<Found<OperatorOrder>>(url, null);
+  const show = (text: string, chosen: string) => route(`/orders?search=${encodeURIComponent(text)}&event=${chosen}`);
   const submit = (event: Event) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
     const text = (form.get('search') as string).trim();
     const chosen = form.get('event') as string;
     if (text === search && chosen === eventId) refresh();
-    else route(`/orders?search=${encodeURIComponent(text)}&event=${chosen}`);
+    else show(text, chosen);
   };
   // The form stays while the orders load, so that the choice of the event keeps the focus.
   return (
     <Page title="Orders" heading={found === null ? 'Orders' : headingOf(found, search, eventId !== '')}>
+      <EventFinder events={events} onChoose={(chosen) => show(search, chosen)} />
       <form class={`${styles['form']} ${styles['filter']}`} onSubmit={submit}>
         <label>
           Event

@@ -9,6 +9,7 @@ import { rememberSecret } from '../../page/secret-link.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { useTitle } from '../../page/use-title.ts';
 import { ThemeSwitch } from '../../theme/theme-switch.tsx';
+import { SearchedEvents } from '../searched-events.tsx';
 import { Camera } from './camera.tsx';
 import styles from './door.module.css';
 import { GuestList } from './guest-list.tsx';
@@ -69,17 +70,21 @@ function EventChoice({
   return (
     <>
       <p>{events.length === 0 ? 'There is no event to come.' : 'Which event is this door for?'}</p>
-      {events.map(({ eventId, name, when }) => (
-        <button
-          key={eventId}
-          type="button"
-          class={`button ${styles['event']}`}
-          onClick={() => (chosenEventId.value = eventId)}
-        >
-          <b>{name}</b>
-          <small>{when}</small>
-        </button>
-      ))}
+      <SearchedEvents events={events} textOf={({ name, when }) => `${name} ${when}`}>
+        {(shown) =>
+          shown.map(({ eventId, name, when }) => (
+            <button
+              key={eventId}
+              type="button"
+              class={`button ${styles['event']}`}
+              onClick={() => (chosenEventId.value = eventId)}
+            >
+              <b>{name}</b>
+              <small>{when}</small>
+            </button>
+          ))
+        }
+      </SearchedEvents>
     </>
   );
 }

@@ -1,23 +1,41 @@
 /** The start page while a queue is open. It has the style of the shop's start page. */
 import type { WaitingEvent } from '@seatlog/contracts';
+import { EVENTS_PER_PAGE, MIN_SEARCHED_EVENTS, searchEvents, searchTexts } from '../../page/event-search.ts';
 import { formatMoney, formatStart } from '../../page/formats.ts';
 import { lengthOf } from '../text-length.ts';
-import { element, setVisible } from './elements.ts';
+import { element, setTexts, setVisible } from './elements.ts';
 import { waitingTexts as texts } from './waiting-texts.ts';
 
 export function showEvents(events: readonly WaitingEvent[]): void {
   document.title = 'Seatlog';
-  element('list').replaceChildren(...events.map((event) => create('li', {}, linkTo(event))));
-  setVisible({ events: true, room: false });
+  const isLong = events.length >= MIN_SEARCHED_EVENTS;
+  // Most visitors have come for an event with a queue, which must not be on a later page.
+  const sorted = isLong ? events.toSorted((a, b) => Number(b.hasQueue) - Number(a.hasQueue)) : events;
+  const search = element('search') as HTMLInputElement;
+  const show = (count: number): void => {
+    const found = searchEvents(sorted, search.value, (event) => `${event.name} ${detailsOf(event)}`);
+    element('list').replaceChildren(...found.slice(0, count).map((event) => create('li', {}, linkTo(event))));
+    setTexts({ 'search-label': searchTexts.label, found: searchTexts.found(found.length), more: searchTexts.more });
+    setVisible({ more: found.length > count });
+  };
+  search.oninput = () => show(EVENTS_PER_PAGE);
+  element('more').onclick = () => show(element('list').childElementCount + EVENTS_PER_PAGE);
+  show(EVENTS_PER_PAGE);
+  setVisible({ events: true, finder: isLong, room: false });
 }
 
-function linkTo({ eventId, name, venue, startsAt, timeZone, priceFrom, currency, hasQueue }: WaitingEvent): Node {
+function detailsOf({ startsAt, timeZone, venue }: WaitingEvent): string {
+  return formatStart(startsAt, timeZone) + (venue === null ? '' : ` · ${venue.name}`);
+}
+
+function linkTo(event: WaitingEvent): Node {
+  const { eventId, name, priceFrom, currency, hasQueue } = event;
   const price = priceFrom === null ? [] : [texts.from, create('b', {}, formatMoney({ amount: priceFrom, currency }))];
   return create(
     'a',
     { href: `/hall/${eventId}` },
     create('h2', { 'data-length': lengthOf(name) }, name),
-    create('p', {}, formatStart(startsAt, timeZone), venue === null ? '' : ` · ${venue.name}`),
+    create('p', {}, detailsOf(event)),
     create('small', {}, hasQueue ? texts.hasQueue : ''),
     create('p', { class: 'price' }, ...price),
     create('span', { class: 'button choose' }, hasQueue ? texts.join : texts.chooseSeats),

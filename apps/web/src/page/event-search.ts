@@ -1,0 +1,40 @@
+/** Finds an event in a long list, by the words that the list shows of it. */
+import { formatNumber } from './formats.ts';
+
+/** A shorter list has no search field. */
+export const MIN_SEARCHED_EVENTS = 11;
+export const EVENTS_PER_PAGE = 50;
+
+export const searchTexts = {
+  label: 'Find an event by name or date',
+  more: 'Show more events',
+  found: (count: number): string =>
+    count === 0 ? 'No event matches these words.' : `${formatNumber(count)} ${count === 1 ? 'event' : 'events'}`,
+};
+
+/**
+ * Returns the events whose text has all words of the search, in any order and without regard to case and accents. A
+ * number of one or two digits must match as a whole, so that `1 May` finds neither `18 May` nor `19:30`.
+ */
+export function searchEvents<Event>(
+  events: readonly Event[],
+  search: string,
+  textOf: (event: Event) => string,
+): readonly Event[] {
+  const wanted = wordsOf(search).map((word) => (/^\d\d?$/.test(word) ? ` ${word} ` : word));
+  if (wanted.length === 0) return events;
+  return events.filter((event) => {
+    const text = ` ${wordsOf(textOf(event)).join(' ')} `;
+    return wanted.every((word) => text.includes(word));
+  });
+}
+
+/** A time is one word, and so is a zone such as `GMT+2`. `01` and `1st` become `1`. */
+function wordsOf(text: string): readonly string[] {
+  const plain = text
+    .normalize('NFKD')
+    .toLowerCase()
+    .replaceAll(/[\p{M}'’]/gu, '');
+  const words = plain.match(/gmt[+-]\d+|\d+:\d*|[\p{L}\p{N}]+/gu) ?? [];
+  return words.map((word) => word.replace(/^0?(\d\d?)(st|nd|rd|th)?$/, '$1'));
+}
