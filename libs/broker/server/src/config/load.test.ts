@@ -102,8 +102,15 @@ describe('loadConfig', () => {
     expect(rejection({ [name]: text }).key).toBe(name);
   });
 
+  it.each([
+    ['message.max.bytes', '104857600'],
+    ['message.max.bytes', '2147483647'],
+    ['socket.request.max.bytes', '1000000'],
+  ])('accepts %s=%s as Kafka does, and names the limit that applies', (name, text) => {
+    expect(load({ [name]: text }).warnings).toEqual([expect.stringContaining('socket.request.max.bytes')]);
+  });
+
   it('rejects limits that contradict each other', () => {
-    expect(rejection({ 'message.max.bytes': '200000000' }).key).toBe('message.max.bytes');
     expect(rejection({ 'group.min.session.timeout.ms': '2000000' }).key).toBe('group.min.session.timeout.ms');
     expect(rejection({ 'broker.session.timeout.ms': '3000' }).key).toBe('broker.heartbeat.interval.ms');
   });

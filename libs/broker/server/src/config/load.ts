@@ -11,7 +11,7 @@ import { type BrokerConfigName, type BrokerConfigValues, brokerDefinitions } fro
 import { nearestName } from './nearest-name.ts';
 import { hasNoEffect } from './no-effect.ts';
 import { nodeRoles } from './node-roles.ts';
-import { checkRelations } from './relations.ts';
+import { checkRelations, relationWarnings } from './relations.ts';
 import { isListenerConfig } from './security-definitions.ts';
 
 export interface LoadedConfig {
@@ -37,6 +37,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     ...(sources.file?.size === 0 ? ['The configuration file sets no config.'] : []),
     ...commentWarnings(sources.file),
     ...unknownConfigWarnings(configured, values),
+    ...relationWarnings(values),
   ];
   return { config: freezeConfig(values, configured), warnings };
 }

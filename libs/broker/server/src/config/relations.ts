@@ -14,6 +14,15 @@ export function checkRelations(values: BrokerConfigValues): void {
   checkConsumerGroups(values);
 }
 
+/** Describes the combinations that Kafka accepts, but that do not have the effect that they suggest. */
+export function relationWarnings(values: BrokerConfigValues): string[] {
+  const maxRequestBytes = values['socket.request.max.bytes'];
+  if (values['message.max.bytes'] < maxRequestBytes) return [];
+  return [
+    `No batch can reach message.max.bytes, because socket.request.max.bytes limits a request to ${maxRequestBytes} bytes.`,
+  ];
+}
+
 function checkListeners(values: BrokerConfigValues): void {
   const { isBroker, clientListeners, controllerListeners } = nodeRoles(values);
   const brokerNames = clientListeners.map(({ name }) => name);
@@ -63,9 +72,6 @@ function checkClassicListener(values: BrokerConfigValues): void {
 }
 
 function checkLimits(values: BrokerConfigValues): void {
-  if (values['message.max.bytes'] >= values['socket.request.max.bytes']) {
-    throw new ConfigError('message.max.bytes', 'must be less than socket.request.max.bytes');
-  }
   if (values['group.min.session.timeout.ms'] > values['group.max.session.timeout.ms']) {
     throw new ConfigError('group.min.session.timeout.ms', 'must not exceed group.max.session.timeout.ms');
   }
