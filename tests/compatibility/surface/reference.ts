@@ -44,9 +44,10 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   OTEL_EXPORTER_OTLP_PROTOCOL: '`http/protobuf` (default), `http/json` or `grpc`.',
   OTEL_EXPORTER_OTLP_HEADERS: 'Headers for the collector, such as `api-key=secret`.',
   OTEL_TRACES_EXPORTER: 'Default: `otlp` if an endpoint is set, else `none`.',
-  OTEL_TRACES_SAMPLER: 'Default: `parentbased_always_off`.',
+  OTEL_TRACES_SAMPLER: 'Default, also if the sampler or its argument is invalid: `parentbased_always_off`.',
   OTEL_TRACES_SAMPLER_ARG: 'Share of the requests that a ratio sampler traces, such as 0.01.',
   OTEL_SERVICE_NAME: 'Default: the name of the service.',
+  OTEL_RESOURCE_ATTRIBUTES: 'Attributes of all spans, such as `deployment.environment.name=staging`.',
   OTEL_SDK_DISABLED: '`true` turns tracing off.',
 };
 

@@ -1,6 +1,7 @@
 import { diag, DiagLogLevel } from '@opentelemetry/api';
 import { bareValue, withTimeout } from '@seatlog/runtime';
 import type { Logger } from '../logger.ts';
+import { chooseSampler, hasServiceName } from './tracing-settings.ts';
 
 const STOP_TIMEOUT_MS = 1000;
 
@@ -22,9 +23,9 @@ export async function startTracing(service: string, logger: Logger): Promise<Tra
   const exporter = env['OTEL_TRACES_EXPORTER'] || (endpoint ? 'otlp' : 'none');
   if (exporter === 'none' || env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true') return null;
 
-  env['OTEL_SERVICE_NAME'] ||= service;
-  // The SDK's default would record every order of a rush.
-  const sampler = (env['OTEL_TRACES_SAMPLER'] ||= 'parentbased_always_off');
+  if (!hasServiceName(env)) env['OTEL_SERVICE_NAME'] = service;
+  const sampler = chooseSampler(env, logger);
+  env['OTEL_TRACES_SAMPLER'] = sampler;
   const warn = (...details: unknown[]): void => logger.warn({ cause: details.map(String).join(' ') }, 'tracing failed');
   diag.setLogger({ error: warn, warn, info: warn, debug: warn, verbose: warn }, DiagLogLevel.WARN);
   const { NodeSDK } = await import('@opentelemetry/sdk-node');
