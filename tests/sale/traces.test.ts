@@ -87,7 +87,7 @@ async function buy(api: BookingApi) {
   return result.order;
 }
 
-it('traces a sampled order from the request to the offset commit, and no other order', async () => {
+it('traces a sampled order from the request to the capture, and no other order', async () => {
   const [unsampled, api] = [Object.assign(connect(), { flags: '00' }), connect()];
   await buy(unsampled);
   await buy(api);
@@ -104,6 +104,7 @@ it('traces a sampled order from the request to the offset commit, and no other o
         'reservation-worker: process reservation-events > COMMIT',
         'reservation-worker: process reservation-events > update seat locks',
         'reservation-worker: send reservation-events > commit reservation-events',
+        'refund-notifier: process payment-events > capture payment',
       ]),
     );
   for (const attributes of [
@@ -121,7 +122,9 @@ it('traces a sampled order from the request to the offset commit, and no other o
 });
 
 it('traces a cancellation through the outbox, without tokens or names', async () => {
-  const { token } = await buy(connect());
+  const buying = connect();
+  const { token } = await buy(buying);
+  await expect.poll(() => buying.tree().join()).toContain('capture payment');
   const api = connect();
   await expect.poll(async () => (await api.cancel(token)).status).toBe(202);
   await expect
@@ -133,6 +136,7 @@ it('traces a cancellation through the outbox, without tokens or names', async ()
         'outbox-relay: process reservation-events > send refund-events',
         'refund-notifier: send refund-events > process refund-events',
         'refund-notifier: send refund-events > commit refund-events',
+        'refund-notifier: process payment-events > refund payment',
       ]),
     );
   for (const secret of [token, 'tok_ok', 'alice']) expect(JSON.stringify(spans)).not.toContain(secret);

@@ -9,6 +9,7 @@ import {
 } from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
+import { traceContextOf } from '@seatlog/service/tracing';
 import { SettlementService } from './settlement.service.ts';
 
 type PaymentRecord = ConsumedRecord<typeof paymentEvents>;
@@ -54,10 +55,13 @@ export class DuePaymentsService {
   }
 
   async #record(records: readonly PaymentRecord[], store: Store): Promise<void> {
-    const due = records.flatMap(
-      ({ value: { type, orderId, eventId, paymentReference: reference, total, occurredAt } }) =>
-        type === 'PaymentReturned' ? [] : [{ orderId, eventId, reference, ...total, since: occurredAt }],
-    );
+    const due = records.flatMap((record) => {
+      const { type, orderId, eventId, paymentReference: reference, total, occurredAt } = record.value;
+      if (type === 'PaymentReturned') return [];
+      const trace = traceContextOf(record);
+      if (trace !== undefined) this.settlement.traces.note(orderId, trace);
+      return [{ orderId, eventId, reference, ...total, since: occurredAt }];
+    });
     await store(({ payments }) => payments.wakePaymentsOfOrders(due));
     if (due.length > 0) this.settlement.wake();
   }

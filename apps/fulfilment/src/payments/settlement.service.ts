@@ -15,6 +15,7 @@ import { BackgroundLoop, isolateFailures, type Logger, Progress, toReason } from
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { PaymentMetrics } from './payment-metrics.ts';
+import { PaymentTraces, tracedProvider } from './payment-traces.ts';
 import { RateBudget } from './rate-budget.ts';
 import { type Provider, settlePayment } from './settle-payment.ts';
 
@@ -43,6 +44,7 @@ type Settings = Pick<
 export class SettlementService implements OnApplicationBootstrap, OnModuleDestroy {
   /** When a step at a real provider last succeeded, or else the start, by `performance.now()`. */
   settledAt = performance.now();
+  readonly traces = new PaymentTraces();
   readonly #loop = new BackgroundLoop();
   readonly #progress = this.#loop.watch(new Progress('payment steps', STEP_STALL_MS));
   readonly #budget: RateBudget;
@@ -190,10 +192,14 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
   async #step(planned: ClaimedPayment, before: Payment): Promise<void> {
     const provider = providerOf(before.reference) === 'in-process' ? this.gateway : this.#limitedProvider;
     this.#progress.begin();
-    const settled = await settlePayment(planned, provider).catch((error: unknown) => {
-      this.#progress.fail(errorMessage(error), 0);
-      throw error;
-    });
+    const trace = this.traces.of(before.orderId);
+    const settled = await settlePayment(planned, tracedProvider(provider, before.orderId, trace)).catch(
+      (error: unknown) => {
+        this.#progress.fail(errorMessage(error), 0);
+        throw error;
+      },
+    );
+    if (settled.dueInMs === null) this.traces.end(before.orderId, trace);
     const failure = settled.isRateLimited ? 'the provider limits the rate of requests' : settled.error;
     if (failure === null) this.#progress.finish();
     else this.#progress.fail(failure, settled.dueInMs ?? 0);

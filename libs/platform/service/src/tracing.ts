@@ -5,4 +5,4 @@
  */
 export { traceRedisScript, traceStatement } from './tracing/database-spans.ts';
 export { traceConsumer, traceContextOf, traceSend } from './tracing/messaging-spans.ts';
-export { traceCall, type TraceContext } from './tracing/spans.ts';
+export { traceCall, type TraceContext, traceStored } from './tracing/spans.ts';

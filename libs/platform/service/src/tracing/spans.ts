@@ -70,3 +70,8 @@ export function traceCall<T>(describe: () => SpanDescription, work: () => Promis
   const spans = parents.map((parent) => startSpan(description, contextOf(parent)));
   return endAfter(spans, () => withSpans([], work));
 }
+
+/** Records `work` as a span in a trace whose context was stored for later. */
+export function traceStored<T>(stored: TraceContext, description: SpanDescription, work: () => Promise<T>): Promise<T> {
+  return endAfter([startSpan(description, propagation.extract(ROOT_CONTEXT, stored))], work);
+}
