@@ -17,8 +17,6 @@ const POLL = { timeout: 120_000, interval: 250 };
 const PRICE = 9500;
 
 let stack: SaleStack;
-let shop: Shop;
-let round = 0;
 beforeAll(async () => {
   stack = await SaleStack.start({
     partitions: 2,
@@ -27,7 +25,6 @@ beforeAll(async () => {
     console: {},
     appEnvironment: { WAITING_ROOM: 'auto' },
   });
-  shop = await Shop.open(stack);
 });
 afterAll(() => stack?.[Symbol.asyncDispose]());
 beforeEach(() => reportLogTails(() => stack.processes.values()));
@@ -76,12 +73,11 @@ async function sendTransaction(isAborted = false): Promise<void> {
   expect(await Promise.allSettled([ended])).toMatchObject([{ status: isAborted ? 'rejected' : 'fulfilled' }]);
 }
 
-/** Sells the seat with the number of the next round, and sells and refunds another one. */
-async function expectToSell(): Promise<void> {
-  round += 1;
+/** Sells the seat with the number of the round, and sells and refunds another one. */
+async function expectToSell(shop: Shop, round: number): Promise<void> {
   expect(await shop.waitForOutcome(await shop.buy(`buyer-${round}`, [round]))).toBe('CONFIRMED');
   await shop.buyAndCancel(20 + round, 1);
-  const returned = "SELECT count(*) FROM payments WHERE status = 'CANCELLED' OR refunded = amount";
+  const returned = `SELECT count(*) FROM payments WHERE event_id = '${shop.eventId}' AND (status = 'CANCELLED' OR refunded = amount)`;
   await expect.poll(() => stack.queryNumber(returned), POLL).toBe(round);
   await expect
     .poll(() => get('seat-projector', `/halls/${shop.eventId}/snapshot`), POLL)
@@ -102,17 +98,18 @@ it('T7, T15: foreign records harm no reader while it runs, starts or replays', {
   tags: 'long',
   timeout: 600_000,
 }, async () => {
-  await expectToSell();
+  const shop = await Shop.open(stack);
+  await expectToSell(shop, 1);
   const samples = await readSamples();
   const restore = await backUp(stack.endpoints.databaseUrl);
   const countReplays = () => stack.queryNumber('SELECT cardinality(replays) FROM recovery');
 
   await sendForeignRecords(samples, shop.seat(1));
-  await expectToSell();
+  await expectToSell(shop, 2);
 
   await sendForeignRecords(samples, shop.seat(1));
   for (const { name } of readers) await stack.processes.get(name)!.restart();
-  await expectToSell();
+  await expectToSell(shop, 3);
   expect(await countReplays()).toBe(0);
 
   await sendTransaction();
@@ -120,7 +117,7 @@ it('T7, T15: foreign records harm no reader while it runs, starts or replays', {
   expect(await waitUntilIdle(stack.endpoints)).toBe(true);
   await restore();
   await expect.poll(countReplays, POLL).toBeGreaterThan(0);
-  await expectToSell();
+  await expectToSell(shop, 4);
 
   const keys = (await get<ParkedKey[]>('console', '/api/parked')).map(({ key }) => key);
   expect(new Set(keys)).toEqual(new Set(['-', 'foreign', shop.seat(1)]));
@@ -155,6 +152,6 @@ it.for([
     const { log } = (await collectWhenIdle(stack.endpoints, [])).facts;
     expect([...log.waitingRoom, ...log.payments]).toEqual([]);
     for (const { name } of readers) await stack.processes.get(name)!.restart();
-    await expectToSell();
+    await expectToSell(await Shop.open(stack), 1);
   },
 );
