@@ -3,12 +3,13 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { freePort, repositoryRoot } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { launchChromium } from '@seatlog/test-services/chromium';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 const PATIENTLY = { timeout: 60_000 };
 
@@ -214,3 +215,141 @@ it('caddy avoids a stuck instance, and retries past a stopped one that looks idl
   }
   expect(served).toBeGreaterThan(90);
 });
+
+const echo: RequestListener = (request, response) => void readText(request).then((body) => response.end(body), String);
+const refusing =
+  (code: string, headers = {}): RequestListener =>
+  (_, response) =>
+    response.writeHead(503, headers).end(code);
+
+/** An instance without a listener has stopped. `alone` is what a buyer gets if there is no other instance. */
+const INSTANCES = [
+  { state: 'starting', listener: refusing('WAITING_ROOM_UNAVAILABLE'), alone: /^503 WAITING_ROOM_UNAVAILABLE/ },
+  { state: 'stopping', listener: refusing('SHUTTING_DOWN', { connection: 'close' }), alone: /^503 SHUTTING_DOWN/ },
+  { state: 'refusing', listener: refusing('SEAT_LOCK_UNAVAILABLE'), alone: /^503 SEAT_LOCK_UNAVAILABLE/ },
+  { state: 'stopped', listener: null, alone: /^50[23] ($|.*One moment)/s },
+  { state: 'stuck', listener: () => {}, alone: /^50[34] ($|.*One moment)/s },
+] as const;
+/** Caddy must not take any part of it for a placeholder. */
+const ORDER = String.raw`{"name":"Zoë {http.request.host} \{a\} {}"}`;
+
+/** Starts a proxy in front of one instance or three, and returns a function that sends a request through it. */
+async function startPool(
+  proxy: 'caddy' | 'nginx',
+  listeners: readonly (RequestListener | null)[],
+  edit: Edit = String,
+) {
+  const ports: number[] = [];
+  for (const listener of listeners) {
+    ports.push(await freePort());
+    if (listener === null) continue;
+    const api = createServer(listener);
+    onTestFinished(() => api.close().closeAllConnections());
+    await once(api.listen(ports.at(-1), '127.0.0.1'), 'listening');
+  }
+  const [first = 0, ...others] = ports;
+  const addresses = others.map((other) => `127.0.0.1:${other}`);
+  const withInstances: Edit = (text) =>
+    edit(text)
+      .replace(/dynamic a [^]*?\n\t\t}/, addresses.map((address) => `to ${address}\n`).join(''))
+      .replaceAll(/api-([23])\.internal:\d+/g, (unused, number) => addresses[number - 2] ?? unused);
+  const port = await freePort();
+  if (proxy === 'caddy') await startCaddy(port, first, withInstances);
+  else startNginx(folderOfTest(), port, first, withInstances);
+  const send = async (method: string, path: string, body: string | null = null): Promise<string> => {
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, body, headers: { accept: 'text/html' } });
+    return `${response.status} ${await response.text()}`;
+  };
+  await expect.poll(() => send('GET', '/metrics'), PATIENTLY).toMatch(/^404/);
+  return send;
+}
+
+/** Divides the time limits of a response and of its retries by ten. */
+const impatient: Edit = (text) =>
+  text.replaceAll(
+    /(?<=(?:import proxy .*|lb_try_duration|proxy_read_timeout|next_upstream_timeout) )(\d+)s/g,
+    (_, seconds) => `${seconds * 100}ms`,
+  );
+/** With these limits, neither chance nor a slow machine decides where a retry ends. */
+const persistent: Edit = (text) =>
+  text.replace(/lb_retries \d+/, 'lb_retries 50').replace(/fail_duration \w+/, 'fail_duration 1m');
+
+for (const proxy of ['caddy', 'nginx'] as const) {
+  describe(`behind ${proxy}`, { tags: [proxy] }, () => {
+    it.for(INSTANCES)(
+      'the only API is $state, and each request ends after at most two attempts',
+      async ({ state, listener, alone }) => {
+        let attempts = 0;
+        const counting: RequestListener = (request, response) => {
+          attempts += 1;
+          (request.url === '/door' ? echo : listener)?.(request, response);
+        };
+        const send = await startPool(proxy, [listener && counting], state === 'stuck' ? impatient : persistent);
+        expect(await send('GET', '/hall/gala')).toMatch(alone);
+        expect(attempts).toBeLessThanOrEqual(2);
+        attempts = 0;
+        expect(await send('POST', '/events/gala/reservations', ORDER)).toMatch(alone);
+        expect(attempts).toBeLessThanOrEqual(state === 'stuck' ? 1 : 2);
+        // The failures have not closed the instance.
+        expect(await send('GET', '/door')).toMatch(listener === null ? alone : /^200/);
+      },
+    );
+
+    it.for(INSTANCES)(
+      'one of three APIs is $state, and costs at most its share of the orders',
+      async ({ state, listener }) => {
+        const orders = 60;
+        const allSent = Promise.withResolvers<void>();
+        let kept = Promise.withResolvers<void>();
+        // Orders stay in flight until all are sent, so an instance that refuses at once looks idle.
+        const keeping =
+          (finish: RequestListener): RequestListener =>
+          (request, response) => {
+            kept.resolve();
+            void allSent.promise.then(() => finish(request, response));
+          };
+        const faulty = state === 'stuck' ? keeping(({ socket }) => socket.destroy()) : listener;
+        const send = await startPool(proxy, [faulty, keeping(echo), keeping(echo)], persistent);
+        const responses = [];
+        while (responses.length < orders) {
+          kept = Promise.withResolvers();
+          responses.push(send('POST', '/events/gala/reservations', ORDER));
+          await Promise.race([responses.at(-1), kept.promise]);
+        }
+        allSent.resolve();
+        const failures = (await Promise.all(responses)).filter((response) => response !== `200 ${ORDER}`);
+        const isPassedOn = state === 'stopped' || (proxy === 'caddy' && state !== 'stuck');
+        expect(failures.length).toBeLessThanOrEqual(isPassedOn ? 0 : orders / 3);
+      },
+    );
+  });
+}
+
+it.for([
+  { what: 'a page', method: 'GET', body: null, headers: {}, attempts: 2 },
+  { what: 'a request without a body', method: 'PUT', body: null, headers: {}, attempts: 2 },
+  { what: 'a cancellation', method: 'DELETE', body: null, headers: {}, attempts: 2 },
+  { what: 'an order', method: 'POST', body: ORDER, headers: {}, attempts: 2 },
+  {
+    what: 'an order that may be sold',
+    method: 'POST',
+    body: ORDER,
+    headers: { 'x-seatlog-failover': 'no' },
+    attempts: 1,
+  },
+  { what: 'a large body', method: 'POST', body: 'x'.repeat(10_000), headers: {}, attempts: 1 },
+])(
+  'caddy sends $what $attempts times, unchanged, if it is refused',
+  { tags: ['caddy'] },
+  async ({ method, body, headers, attempts }) => {
+    const received: string[] = [];
+    const listener: RequestListener = (request, response) =>
+      void readText(request).then((text) => {
+        received.push(`${request.method} ${request.url} ${text}`);
+        return response.writeHead(503, headers).end('the reason');
+      });
+    const send = await startPool('caddy', [listener], persistent);
+    expect(await send(method, '/reservations?a=1', body)).toBe('503 the reason');
+    expect(received).toEqual(Array(attempts).fill(`${method} /reservations?a=1 ${body ?? ''}`));
+  },
+);

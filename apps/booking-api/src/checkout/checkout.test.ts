@@ -148,6 +148,7 @@ describe('POST /events/:id/reservations', () => {
     fixture.publisher.outcomes.push('unknown-but-written', 'unknown');
     const unknown = await reserve(fixture.app);
     expect(unknown).toMatchObject({ status: 503, body: { code: 'RESERVATION_UNKNOWN' } });
+    expect(unknown.headers['x-seatlog-failover']).toBe('no');
     expect(unknown.headers['retry-after']).toBeDefined();
     expect((await reserve(fixture.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
     expect((await reserve(fixture.app)).body['code']).toBe('RESERVATION_UNKNOWN');

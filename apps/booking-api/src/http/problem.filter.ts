@@ -5,6 +5,7 @@ import type { Logger } from '@seatlog/service';
 import { SeatLockError } from '@seatlog/seat-lock';
 import { LOGGER } from '@seatlog/service/nest';
 import type { FastifyReply } from 'fastify';
+import { failoverHeaders } from './failover.ts';
 
 declare module 'fastify' {
   interface FastifyReply {
@@ -47,6 +48,7 @@ export class ProblemFilter implements ExceptionFilter {
 }
 
 export function sendProblem(reply: FastifyReply, problem: BookingProblem): FastifyReply {
+  void reply.headers(failoverHeaders(problem));
   if (reply.sendErrorPage?.(problem.status)) return reply;
   void reply.status(problem.status).header('content-type', 'application/problem+json; charset=utf-8');
   if (problem.retryAfterSeconds !== undefined) {

@@ -120,7 +120,7 @@ describe('admission over HTTP', () => {
     expect(rejected).toMatchObject({
       status: 503,
       body: { code: 'OVERLOADED' },
-      headers: { 'retry-after': '1' },
+      headers: { 'retry-after': '1', 'x-seatlog-failover': 'no' },
     });
     expect((await fixture.seatLock.readSeats([seat(3)]))[0]?.state).toBe('FREE');
     // Reads have their own limit.

@@ -1,6 +1,7 @@
 /** Responses for rejections that are sent without Fastify. The gates share their problems, so each is encoded once. */
 import { STATUS_CODES } from 'node:http';
 import type { BookingProblem } from '@seatlog/booking';
+import { failoverHeaders } from '../http/failover.ts';
 
 export interface RawResponse {
   readonly headers: Readonly<Record<string, string>>;
@@ -24,6 +25,7 @@ function encode(problem: BookingProblem): RawResponse {
     'content-type': 'application/problem+json; charset=utf-8',
     'content-length': String(body.length),
     'retry-after': String(problem.retryAfterSeconds ?? 1),
+    ...failoverHeaders(problem),
   };
   const lines = Object.entries({ ...headers, connection: 'close' }).map(([name, value]) => `${name}: ${value}\r\n`);
   const text = `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}\r\n${lines.join('')}\r\n${body}`;

@@ -203,6 +203,7 @@ describe('admission of requests over sockets', () => {
           'content-type: application/problem+json; charset=utf-8',
           `content-length: ${document.length}`,
           'retry-after: 1',
+          'x-seatlog-failover: no',
           'connection: close',
         ]);
         expect([JSON.parse(document).code, requests]).toEqual(['OVERLOADED', []]);

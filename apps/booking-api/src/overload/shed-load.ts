@@ -11,6 +11,7 @@ import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { BareConnection } from '../http/bare-connection.ts';
+import { failoverHeaders } from '../http/failover.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import type { Lane } from '../http/lanes.ts';
 import { sendProblem } from '../http/problem.filter.ts';
@@ -58,7 +59,7 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
   const { connections } = adapter;
   const reject = (reply: FastifyReply, track: TrackName, problem: BookingProblem): void => {
     if (!isOfQueue(track)) onRejected(problem.code);
-    if (reply.sendErrorPage?.(problem.status)) return;
+    if (reply.headers(failoverHeaders(problem)).sendErrorPage?.(problem.status)) return;
     const { headers, body } = rawResponse(problem);
     const response = reply.hijack().raw;
     if (health.isDraining) response.setHeader('connection', 'close');
