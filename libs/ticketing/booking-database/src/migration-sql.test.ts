@@ -59,6 +59,12 @@ describe.for<[string, string[], string[]]>([
   ['savepoints', [`${add(1)} SAVEPOINT a; ${add(2)} ROLLBACK TO a; ${add(3)} RELEASE a`], ['1', '3']],
   ['a ROLLBACK', [`BEGIN; ${add(1)} COMMIT; BEGIN; ${add(2)} ROLLBACK; ${add(3)}`, `${add(4)} ABORT`], ['1', '3']],
   ['a new enum value that it uses', [`ALTER TYPE size ADD VALUE 'large'; COMMIT; ${add("'large'::size")}`], ['large']],
+  [
+    'a savepoint that stays open',
+    ['SAVEPOINT a', "ALTER TYPE size ADD VALUE 'large'", add("'large'::size")],
+    ['large'],
+  ],
+  ['a savepoint before a ROLLBACK', [`${add(1)} SAVEPOINT a; ${add(2)} ROLLBACK; ${add(3)}`], ['3']],
   ['an isolation level', [`BEGIN; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; ${add(1)} COMMIT`], ['1']],
   ['a local setting', [`SET LOCAL bytea_output = escape; ${add("'a'::bytea")}`, add("'a'::bytea")], ['\\x61', 'a']],
   [

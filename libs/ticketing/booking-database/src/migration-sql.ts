@@ -4,6 +4,14 @@
  */
 import pg from 'pg';
 
+/** A statement of the file. */
+interface Part {
+  readonly sql: string;
+  /** The same in upper case with single spaces, and without comments or quoted text. */
+  readonly code: string;
+}
+
+/** A statement to run. */
 interface Statement {
   /** `start-only` is a command that the transaction of a restore neither allows nor needs. */
   readonly type: 'plain' | 'savepoint' | 'start-only';
@@ -54,34 +62,48 @@ function toScript(statements: readonly string[]): string {
 /** Removes BEGIN and COMMIT, and lets a ROLLBACK undo only the statements since the previous COMMIT or ROLLBACK. */
 function translate(text: string): Statement[] {
   const parts = split(text).filter(({ code }) => !/^$|^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(code));
-  const statements: Statement[] = [];
-  let transactionStart = 0;
-  let hasNewEnumValue = false;
-  for (const [index, { sql, code }] of parts.entries()) {
-    if (/^(COMMIT|END)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(code)) {
+  const statements: Statement[][] = [];
+  let transaction: Part[] = [];
+  for (const [index, part] of parts.entries()) {
+    if (/^(COMMIT|END)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
+      statements.push(toStatements(transaction));
       // A new value of an enum is usable only after a commit, unless the transaction has created the type, as a restore has.
-      if (hasNewEnumValue && index < parts.length - 1) statements.push({ type: 'start-only', sql: 'COMMIT AND CHAIN' });
-      hasNewEnumValue = false;
-      transactionStart = statements.length;
-    } else if (/^(ROLLBACK|ABORT)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(code)) {
-      statements.splice(transactionStart, 0, { type: 'savepoint', sql: 'SAVEPOINT seatlog_undone' });
-      statements.push({ type: 'savepoint', sql: 'ROLLBACK TO seatlog_undone; RELEASE seatlog_undone' });
-      transactionStart = statements.length;
-    } else if (/^SET TRANSACTION\b/.test(code)) {
+      const addsValue = transaction.some(({ code }) => /^ALTER TYPE .* ADD VALUE\b/.test(code));
+      if (addsValue && index < parts.length - 1) statements.push([{ type: 'start-only', sql: 'COMMIT AND CHAIN' }]);
+      transaction = [];
+    } else if (/^(ROLLBACK|ABORT)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
+      statements.push(inSavepoint([...toStatements(transaction), { type: 'savepoint', sql: 'ROLLBACK TO seatlog' }]));
+      transaction = [];
+    } else if (/^SET TRANSACTION\b/.test(part.code)) {
       // PostgreSQL accepts it only before the first query.
-      if (index === 0) transactionStart = statements.push({ type: 'start-only', sql });
+      if (index === 0) statements.push([{ type: 'start-only', sql: part.sql }]);
     } else {
-      hasNewEnumValue ||= /^ALTER TYPE .* ADD VALUE\b/.test(code);
-      statements.push({ type: /^(SAVEPOINT|RELEASE|ROLLBACK)\b/.test(code) ? 'savepoint' : 'plain', sql });
+      transaction.push(part);
     }
   }
-  return statements;
+  return [...statements.flat(), ...toStatements(transaction)];
 }
 
-/** Returns the statements. `code` is in upper case with single spaces, and has no comments or quoted text. */
-function split(text: string): { readonly sql: string; readonly code: string }[] {
+/** Ends the savepoints that the transaction leaves open, as its commit would. */
+function toStatements(transaction: readonly Part[]): Statement[] {
+  const statements = transaction.map(
+    ({ sql, code }): Statement => ({ type: /^(SAVEPOINT|RELEASE|ROLLBACK)\b/.test(code) ? 'savepoint' : 'plain', sql }),
+  );
+  const first = statements.findIndex(({ type }) => type === 'savepoint');
+  return first < 0 ? statements : [...statements.slice(0, first), ...inSavepoint(statements.slice(first))];
+}
+
+function inSavepoint(statements: readonly Statement[]): Statement[] {
+  return [
+    { type: 'savepoint', sql: 'SAVEPOINT seatlog' },
+    ...statements,
+    { type: 'savepoint', sql: 'RELEASE seatlog' },
+  ];
+}
+
+function split(text: string): Part[] {
   const masked = mask(text);
-  const statements = [];
+  const parts: Part[] = [];
   let start = 0;
   for (const { index } of masked.matchAll(/;|$/g)) {
     const code = masked.slice(start, index).replace(/\s+/g, ' ').trim().toUpperCase();
@@ -89,10 +111,10 @@ function split(text: string): { readonly sql: string; readonly code: string }[] 
     const isInRule = code.split('(').length > code.split(')').length;
     const isInBody = /\bBEGIN ATOMIC\b/.test(code) && !/(;|\bATOMIC) ?END$/.test(code);
     if ((isInRule || isInBody) && index < masked.length) continue;
-    statements.push({ sql: text.slice(start, index), code });
+    parts.push({ sql: text.slice(start, index), code });
     start = index + 1;
   }
-  return statements;
+  return parts;
 }
 
 /** Replaces comments with spaces, and quoted text with question marks, so that all positions stay the same. */
