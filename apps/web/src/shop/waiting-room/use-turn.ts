@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { isRefusal, pause, pauseAfter, sendRequest } from '../../page/http.ts';
 import { tabStorage } from '../../page/storage.ts';
 import { isKnownBuyer } from '../buyer.ts';
-import { openWaitingPage, takeHandedPlace, SeatingPlan } from './hand-over.ts';
+import { openWaitingPage, takeHandedPlace } from './hand-over.ts';
 import { isUnknownEvent, mayShop } from './progress.ts';
 
 /** A queue can open while the visitor waits for the sale. Checks become more frequent as its start comes closer. */
