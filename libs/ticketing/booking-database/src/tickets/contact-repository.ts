@@ -6,6 +6,7 @@ import { anyOf } from '../expressions.ts';
 import { isCurrent } from '../statements/read-catalogue.ts';
 import { erasureOf, makeChange } from '../statements/shop-changes.ts';
 import { executeAlone, inTransaction } from '../transaction.ts';
+import { idBeginsWith } from './find-orders.ts';
 
 /** Names and addresses of buyers, by order id. */
 export class ContactRepository {
@@ -62,7 +63,7 @@ export class ContactRepository {
     // `lower` depends on the locale of the database, so the addresses are compared here.
     const { rows } = await sql<{ id: string; email: string | null }>`
       SELECT order_id AS id, email FROM contacts WHERE strpos(search_text, ${searchForm(wanted)}) > 0
-      UNION ALL SELECT id, NULL FROM orders WHERE starts_with(id::text, ${wanted})`.execute(this.#database);
+      UNION ALL SELECT id, NULL FROM orders AS o WHERE ${idBeginsWith(wanted)}`.execute(this.#database);
     return rows.filter(({ id, email }) => email?.toLowerCase() === wanted || id.startsWith(wanted)).map(({ id }) => id);
   }
 

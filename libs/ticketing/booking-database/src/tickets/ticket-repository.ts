@@ -1,13 +1,14 @@
 import { describeSeat, type SeatFlag, type Venue } from '@seatlog/seating-plans';
-import { type Contact, searchForm, searchPattern, sortForm, type StoredOrder, surnameOf } from '@seatlog/booking';
+import { type Contact, sortForm, type StoredOrder, surnameOf } from '@seatlog/booking';
 import type { ChannelTotals, DoorListOrder, OrderFigures, UndoneAdmission } from '@seatlog/contracts';
-import { type RawBuilder, sql } from 'kysely';
+import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 import { anyOf } from '../expressions.ts';
 import { orderFields } from '../statements/ledger-rows.ts';
 import { hasOpenDispute } from '../statements/payments.ts';
 import { type CatalogueEvent, findSeats, readEvent } from '../statements/read-catalogue.ts';
 import { type Admission, admit, type Scan, undoAdmission, type Undoing } from './admit.ts';
+import { findOrderIds, type OrderSearch } from './find-orders.ts';
 import { readOrderFigures, readTotals } from './order-figures.ts';
 
 export interface StoredTicket {
@@ -32,14 +33,6 @@ export interface TicketOrder extends OrderRow {
   readonly venue: string | null;
   /** The recorded seats. */
   readonly tickets: readonly StoredTicket[];
-}
-
-export interface OrderSearch {
-  /** Every word must occur in the name, the address or the user id, or begin the order id or a payment's reference. */
-  readonly text: string;
-  /** Default: all events. */
-  readonly eventId?: string | undefined;
-  readonly limit: number;
 }
 
 interface OrderRow extends StoredOrder, Contact {
@@ -118,15 +111,8 @@ export class TicketRepository {
 
   /** Returns the latest matching orders. */
   async search({ text, eventId, limit }: OrderSearch): Promise<{ orders: TicketOrder[]; hasMore: boolean }> {
-    const conditions = text
-      .split(/[\s,#\0]+/)
-      .filter((word) => searchForm(word) !== '')
-      .map(hasWord);
-    const { rows } = await sql<{ id: string }>`
-      SELECT o.id FROM orders AS o LEFT JOIN contacts AS c ON c.order_id = o.id
-      WHERE ${sql.join([eventId === undefined ? sql`true` : sql`o.event_id = ${eventId}`, ...conditions], sql` AND `)}
-      ORDER BY o.created_at DESC, o.id LIMIT ${limit + 1}`.execute(this.#database);
-    return { orders: await this.readOrders(rows.slice(0, limit).map(({ id }) => id)), hasMore: rows.length > limit };
+    const ids = await findOrderIds(this.#database, { text, eventId, limit: limit + 1 });
+    return { orders: await this.readOrders(ids.slice(0, limit)), hasMore: ids.length > limit };
   }
 
   /** Returns the confirmed orders of an event by name, in parts. Orders without a name are last. */
@@ -196,19 +182,6 @@ async function* inParts<Part>(
   for (let start = 0; start < orders.length; start += ORDERS_PER_READ) {
     yield await read(orders.slice(start, start + ORDERS_PER_READ).map(({ id }) => id));
   }
-}
-
-function hasWord(typed: string): RawBuilder<unknown> {
-  const word = searchForm(typed);
-  return sql`(concat(c.name, ' ', c.search_text) ~* ${searchPattern(typed)} OR strpos(lower(o.user_id), ${word}) > 0
-              OR starts_with(o.id::text, ${word}) OR ${hasReference(word)})`;
-}
-
-/** Every reference has an underscore, so a name needs no look at the payments. Those also have an order's duplicates. */
-function hasReference(word: string): RawBuilder<unknown> {
-  if (!word.includes('_')) return sql`false`;
-  return sql`starts_with(lower(o.payment_reference), ${word})
-             OR o.id IN (SELECT order_id FROM payments WHERE starts_with(lower(reference), ${word}))`;
 }
 
 /** A seat of a pending order is not valid yet, because another seat can still fail the order. */
