@@ -5,8 +5,8 @@ import {
   ReservationLedger,
   type ShopCancellationReason,
 } from '@seatlog/booking';
+import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import { anyOf } from '../expressions.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { lockOrders, readReservations } from './lock-ledger.ts';
 import { refuseDuringReplay } from './replaying.ts';
@@ -74,13 +74,11 @@ export async function findOrdersOfCancelledEvents(
 ): Promise<string[]> {
   const events = await database.selectFrom('events').select('id').where('cancelled_at', '>=', since).execute();
   if (events.length === 0) return [];
-  const rows = await database
-    .selectFrom('orders')
-    .select('id')
-    .where('event_id', '=', anyOf(events.map(({ id }) => id)))
-    .where('status', 'in', ['PENDING', 'CONFIRMED'])
-    .limit(limit)
-    .execute();
+  // One index probe per event. Otherwise the planner expects to reach the limit soon, and reads all orders for none.
+  const { rows } = await sql<{ id: string }>`
+    SELECT live.id FROM unnest(${events.map(({ id }) => id)}::text[]) AS cancelled (id) CROSS JOIN LATERAL (
+      SELECT id FROM orders WHERE event_id = cancelled.id AND status IN ('PENDING', 'CONFIRMED') OFFSET 0
+    ) AS live LIMIT ${limit}`.execute(database);
   return rows.map(({ id }) => id);
 }
 

@@ -44,8 +44,11 @@ export async function readPayment(database: BookingDatabase, orderId: string): P
     .select(({ fn }) => fn.coalesce('payment_reference', sql.lit('')).as('reference'))
     .where('id', '=', orderId);
   const ofOrder = selectPayments(database, orderId);
-  // The second part scans the table, but runs only for an order whose cancellation is all that reached the log.
-  const statement = ofOrder.where('reference', '=', reference).unionAll(ofOrder.where(reference, '=', sql.lit('')));
+  const eventId = database.selectFrom('orders').select('event_id').where('id', '=', orderId);
+  // The second part reads the payments of the event, but only for an order whose cancellation is all that reached the log.
+  const statement = ofOrder
+    .where('reference', '=', reference)
+    .unionAll(ofOrder.where(reference, '=', sql.lit('')).where('event_id', '=', eventId));
   return (await statement.executeTakeFirst()) ?? null;
 }
 
@@ -60,7 +63,7 @@ export function readPaymentsOfOrder(database: BookingDatabase, orderId: string):
 
 export async function readEventMoney(database: BookingDatabase, eventId: string): Promise<SaleMoney> {
   const { rows } = await sql<SaleMoney>`
-    WITH of_event AS (SELECT * FROM payments WHERE event_id = ${eventId}), stuck AS (${problemsOf(eventId)})
+    WITH of_event AS NOT MATERIALIZED (SELECT * FROM payments WHERE event_id = ${eventId}), stuck AS (${problemsOf(eventId)})
     SELECT
       (coalesce(sum(amount) FILTER (WHERE status = 'AUTHORIZED'), 0) + (
         SELECT coalesce(sum(${orderTotal}), 0) FROM (

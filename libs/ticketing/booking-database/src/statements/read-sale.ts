@@ -48,6 +48,7 @@ export async function readSale(database: BookingDatabase, eventId: string): Prom
            count(*) FILTER (WHERE user_id ~ ${SIMULATED_BUYER}) AS ghosts
     FROM generate_series(0, ${MINUTES - 1}) AS ago
     LEFT JOIN reservations ON event_id = ${eventId} AND status <> 'REJECTED'
+      AND occurred_at > now() - ${MINUTES} * interval '1 minute'
       AND date_trunc('minute', occurred_at) = date_trunc('minute', now()) - ago * interval '1 minute'
     GROUP BY ago ORDER BY ago DESC`.execute(database);
   const seats = await sql<SeatSale>`

@@ -1,8 +1,9 @@
 import { type PartitionKeyType, type RefundRequested, refundIdOf } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { Patience } from '../patience.ts';
 import { Sweep } from '../sweep.ts';
-import { inTransaction } from '../transaction.ts';
+import { executeAlone, inTransaction } from '../transaction.ts';
 import { reservationColumns, type StoredReservationRow, toStoredReservation } from './ledger-rows.ts';
 import { writeLedger } from './write-ledger.ts';
 
@@ -20,12 +21,14 @@ type Row = StoredReservationRow & {
  * cannot be restored, because no row has their payment.
  */
 export async function requestMissingRefunds(database: BookingDatabase, keyType: PartitionKeyType): Promise<number> {
-  const { rows } = await sql<Row>`
+  const statement = sql<Row>`
     SELECT ${sql.join(reservationColumns.map((column) => sql.ref(`r.${column}`)))}, r.ended_at, o.payment_reference
     FROM reservations AS r JOIN orders AS o ON o.id = r.order_id
-    WHERE r.status <> 'CONFIRMED' AND r.reason <> 'NOT_IN_ORDER'
+    WHERE r.ended_at IS NOT NULL AND r.reason <> 'NOT_IN_ORDER'
       AND NOT EXISTS (SELECT FROM refunds WHERE reservation_id = r.id AND refunds.reason = r.reason)
-    ORDER BY r.ended_at`.execute(database);
+    ORDER BY r.ended_at`;
+  // It reads every reservation that has ever ended, so no fixed timeout is enough.
+  const { rows } = await new Patience().run(() => executeAlone(database, statement));
   const noRows = { insertedOrders: [], updatedOrders: [], insertedReservations: [], updatedReservations: [] };
   const request = (part: readonly Row[]): Promise<unknown> =>
     inTransaction(database, (transaction) =>
