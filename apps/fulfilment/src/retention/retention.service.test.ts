@@ -17,6 +17,7 @@ it('E15: erases each hour, after the latest of the end, the sale and the refunds
   const service = new RetentionService(
     { readEvents: async () => events } as never,
     contacts as never,
+    { pruneInbox: async () => 0 } as never,
     new Shutdown(logger),
     { ERASE_CONTACTS_AFTER_MS: 1000 },
     logger,
@@ -29,4 +30,22 @@ it('E15: erases each hour, after the latest of the end, the sale and the refunds
   await service.onApplicationShutdown();
   await pass(3_600_000);
   expect(contacts.findOrdersOfEvents).toHaveBeenCalledTimes(2);
+});
+
+it('prunes the inbox of the refunds until no message is older than a week', async () => {
+  const pruneInbox = vi.fn(async () => 0).mockResolvedValueOnce(1);
+  const logger = createLogger({ service: 'test', level: 'silent' });
+  const service = new RetentionService(
+    { readEvents: async () => [] } as never,
+    {} as never,
+    { pruneInbox } as never,
+    new Shutdown(logger),
+    {},
+    logger,
+  );
+  const call = ['refund-notifier', new Date(Date.now() - 7 * 86_400_000), expect.any(Number)];
+  service.onApplicationBootstrap();
+  await pass(1000);
+  await service.onApplicationShutdown();
+  expect(pruneInbox.mock.calls).toEqual([call, call]);
 });

@@ -1,21 +1,31 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { CatalogueRepository, ContactRepository, DatabaseBatches, isOutage } from '@seatlog/booking-database';
+import {
+  CatalogueRepository,
+  ContactRepository,
+  DatabaseBatches,
+  isOutage,
+  OrderRepository,
+} from '@seatlog/booking-database';
 import { errorMessage } from '@seatlog/runtime';
 import { connectRedis, forgetEvents, PendingContacts, type RedisClient } from '@seatlog/seat-lock';
 import { endOf } from '@seatlog/seating-plans/definitions';
 import { BackgroundLoop, FailingItems, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import { INBOX } from '../seat-endings/seat-ending.service.ts';
 
 const HOUR_MS = 60 * 60 * 1000;
 /** Until then, a retry of an order can still get its stored response. */
 const KEEP_IN_REDIS_MS = 24 * HOUR_MS;
 const MAX_CONTACTS_PER_BATCH = 1000;
+/** The default retention of the log, from which a message can be delivered again. */
+const KEEP_IN_INBOX_MS = 7 * 24 * HOUR_MS;
+const MAX_MESSAGES_PER_BATCH = 20_000;
 /** A run after a large event takes minutes, and nobody waits for it. */
 const STALL_MS = 15 * 60_000;
 const REDIS_TIMEOUT_MS = 30_000;
 
-/** Removes what is no longer needed after an event, at the start and once per hour. Instances can do so at the same time. */
+/** Removes what is no longer needed, at the start and once per hour. Instances can do so at the same time. */
 @Injectable()
 export class RetentionService implements OnApplicationBootstrap, OnApplicationShutdown {
   readonly #loop = new BackgroundLoop();
@@ -32,6 +42,7 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
   constructor(
     private readonly catalogue: CatalogueRepository,
     private readonly contacts: ContactRepository,
+    private readonly orders: OrderRepository,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'ERASE_CONTACTS_AFTER_MS' | 'REDIS_URL'>,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -40,6 +51,7 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
   onApplicationBootstrap(): void {
     this.#repeat('erase contacts', (signal) => this.eraseContacts(Date.now(), signal));
     this.#repeat('clean Redis', (signal) => this.cleanRedis(Date.now(), signal));
+    this.#repeat('prune inbox', (signal) => this.#pruneInbox(signal));
   }
 
   onApplicationShutdown(): Promise<void> {
@@ -71,6 +83,12 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
       const keys = await forgetEvents(redis, new Set(eventIds), signal);
       if (keys > 0) this.logger.info({ keys }, 'finished events removed from Redis');
     });
+  }
+
+  async #pruneInbox(signal: AbortSignal): Promise<void> {
+    const batches = new DatabaseBatches(MAX_MESSAGES_PER_BATCH);
+    const before = new Date(Date.now() - KEEP_IN_INBOX_MS);
+    while ((await batches.run((limit) => this.orders.pruneInbox(INBOX, before, limit))) > 0) signal.throwIfAborted();
   }
 
   async #withRedis(work: (redis: RedisClient) => Promise<void>): Promise<void> {

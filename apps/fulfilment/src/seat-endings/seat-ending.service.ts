@@ -18,7 +18,7 @@ import { MissingEndingsService } from './missing-endings.service.ts';
 type RefundRecord = ConsumedRecord<typeof refundEvents>;
 
 /** Name of the inbox, shared by all instances of this service. */
-const INBOX = 'refund-notifier';
+export const INBOX = 'refund-notifier';
 
 @Injectable()
 export class SeatEndingService {

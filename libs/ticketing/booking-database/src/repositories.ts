@@ -37,7 +37,7 @@ import { readOrderTimes } from './statements/read-order-times.ts';
 import { readSale } from './statements/read-sale.ts';
 import { readSessionOrders } from './statements/read-session-orders.ts';
 import { readSeatStates } from './statements/read-seat-states.ts';
-import { recordRefunds } from './statements/record-refunds.ts';
+import { pruneInbox, recordRefunds } from './statements/record-refunds.ts';
 import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
 import { recordOutcomes, replayReservationEvents } from './statements/replay-reservation-events.ts';
 import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
@@ -89,6 +89,7 @@ export class OrderRepository extends repositoryOf({
   findLiveOrders,
   readOrderTimes,
   recordRefunds,
+  pruneInbox,
   recordOutcomes,
   requestMissingRefunds,
   cancelOrders,

@@ -3,7 +3,7 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { cancelled, created, databaseFixture, orderOf } from '../testing/database-fixture.ts';
 import { cancelEventOfRefund } from './cancel-orders.ts';
-import { recordRefunds } from './record-refunds.ts';
+import { pruneInbox, recordRefunds } from './record-refunds.ts';
 import { requestMissingRefunds } from './request-missing-refunds.ts';
 
 describe('recording refunds', () => {
@@ -22,6 +22,16 @@ describe('recording refunds', () => {
     return rows.map((row) => refundRequestedSchema.parse(row.payload));
   }
   const stored = () => fixture.database.selectFrom('refunds').selectAll().execute();
+
+  it('T6: records no refund twice after the inbox was pruned, and prunes no other inbox', async () => {
+    const { database } = fixture;
+    const refunds = await requested(1, 2);
+    await recordRefunds(database, 'notifier', refunds);
+    expect(await pruneInbox(database, 'notifier', new Date(0), 10)).toBe(0);
+    expect(await pruneInbox(database, 'another', new Date('2999'), 10)).toBe(0);
+    expect(await pruneInbox(database, 'notifier', new Date('2999'), 10)).toBe(2);
+    expect(await recordRefunds(database, 'notifier', refunds)).toEqual({ recorded: [], duplicates: 2 });
+  });
 
   it('T19: cancels the event of a refund, but not a later event with the same id', async () => {
     const { eventId } = (await requested(1))[0]!;

@@ -1,7 +1,7 @@
 import type { RefundRequested } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
-import { type BookingTransaction, inTransaction } from '../transaction.ts';
+import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
 import { repeatEndings } from './replay-reservation-events.ts';
 
 export interface RecordedRefunds {
@@ -29,6 +29,23 @@ export async function recordRefunds(
     if (orderIds.length > 0) await repeatEndings(transaction, orderIds);
     return { recorded: rows.map(({ id }) => id), duplicates: refunds.length - rows.length };
   });
+}
+
+/**
+ * Deletes up to `limit` messages that the consumer has received before that time, and returns their number. If one is
+ * delivered again, for example in a replay, the primary key of `refunds` still refuses it.
+ */
+export async function pruneInbox(
+  database: BookingDatabase,
+  consumer: string,
+  before: Date,
+  limit: number,
+): Promise<number> {
+  const statement = sql`
+    DELETE FROM inbox WHERE ctid = ANY(ARRAY(
+      SELECT ctid FROM inbox WHERE consumer = ${consumer} AND received_at < ${before} LIMIT ${limit} FOR UPDATE SKIP LOCKED
+    ))`;
+  return Number((await executeAlone(database, statement)).numAffectedRows);
 }
 
 async function insertRefunds(
