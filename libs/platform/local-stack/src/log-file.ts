@@ -1,17 +1,33 @@
 /**
  * Log files of child processes. A child writes directly to its file, so the log is complete even if this process ends,
- * and a slow reader cannot block the child. When a file above the size limit is opened, it is renamed to
- * `<name>.log.1` and a new one is started.
+ * and a slow reader cannot block the child. A file above the size limit moves to `<name>.log.1`.
  */
-import { closeSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
+import { closeSync, copyFileSync, fstatSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 
 const MAX_LOG_FILE_BYTES = 16 * 1024 * 1024;
 const MAX_LOG_TAIL_BYTES = 4096;
+const ROTATION_INTERVAL_MS = 60_000;
 
 /** Returns a file descriptor for appending. The caller closes it after passing it to the child. */
 export function openLogFile(path: string): number {
-  if (logSize(path) > MAX_LOG_FILE_BYTES) renameSync(path, `${path}.1`);
+  rotateIfLarge(path);
   return openSync(path, 'a', 0o644);
+}
+
+/** Limits the size of the file until the returned timer is cleared. */
+export function keepRotating(path: string): NodeJS.Timeout {
+  return setInterval(() => rotateIfLarge(path), ROTATION_INTERVAL_MS).unref();
+}
+
+/** The file is copied and emptied, because a running child keeps it open. A line between the two steps is lost. */
+function rotateIfLarge(path: string): void {
+  try {
+    if (logSize(path) <= MAX_LOG_FILE_BYTES) return;
+    copyFileSync(path, `${path}.1`);
+    truncateSync(path);
+  } catch {
+    // A full disk must not stop the stack. The next check tries again.
+  }
 }
 
 /** Returns 0 if the file does not exist. */

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { StackProcess } from './managed-process.ts';
 import { processStartTime } from './process-identity.ts';
 import { startSleeper } from './testing/sleeper.ts';
@@ -39,6 +39,21 @@ describe('ManagedProcess', () => {
     expect(child.isRunning).toBe(false);
     expect(processStartTime(child.pid)).toBeUndefined();
     expect(await child.stop()).toEqual({ code: null, signal: 'SIGTERM' });
+  });
+
+  it('rotates a large log while the child keeps writing to it', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const script = `
+      process.on('SIGTERM', () => { console.log('after'); process.exit(); });
+      console.log('x'.repeat(17e6) + '\\nbefore');
+      setInterval(() => undefined, 1000)`;
+    const child = await program(folderOfTest(), script, () => Promise.resolve()).start();
+    await expect.poll(() => child.logTail()).toContain('before');
+    vi.advanceTimersByTime(60_000);
+    await child.stop();
+    expect(statSync(`${child.logFile}.1`).size).toBeGreaterThan(17e6);
+    expect(readFileSync(child.logFile, 'utf8')).toBe('after\n');
   });
 
   it('kills a child that does not stop in time', async () => {

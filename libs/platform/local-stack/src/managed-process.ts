@@ -15,7 +15,7 @@ import { closeSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { abortable } from '@seatlog/runtime';
 import { guard } from './exit-guard.ts';
-import { logSize, openLogFile, readLogTail } from './log-file.ts';
+import { keepRotating, logSize, openLogFile, readLogTail } from './log-file.ts';
 import { LocalStackError } from './local-stack-error.ts';
 import { removeProcessRecord, writeProcessRecord } from './process-file.ts';
 
@@ -204,7 +204,9 @@ export class StackProcess implements ManagedProcess {
     const { dataDirectory, stopSignal } = this.#specification;
     const release = guard(this.#pid, stopSignal ?? 'SIGTERM');
     writeProcessRecord(dataDirectory, this.name, this.#pid, stopSignal ?? 'SIGTERM');
+    const rotation = keepRotating(this.logFile);
     void exited.then((exit) => {
+      clearInterval(rotation);
       this.#exit = exit;
       release();
       removeProcessRecord(dataDirectory, this.name, child.pid ?? -1);
