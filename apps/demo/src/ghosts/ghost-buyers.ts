@@ -25,6 +25,8 @@ const CROWD_SIZE = 1000;
 const CROWD_ARRIVAL_MS = 2000;
 /** After this time, the fans of a crowd who still wait go home. */
 const MAX_CROWD_MS = 300_000;
+/** Orders are never deleted, and a demo that is left running would add 150,000 a day. So the buyers stop after this time. */
+const SHOPPING_MS = 60 * 60_000;
 const ARRIVAL_INTERVAL_MS = 100;
 const MAX_ARRIVAL_INTERVAL_MS = 500;
 const CONNECTIONS = 64;
@@ -62,6 +64,7 @@ export class GhostBuyers {
   #hall: Hall;
   #visitors = 0;
   #arrivals = 0;
+  #configuredAt = performance.now();
   #crowd: 'absent' | 'arriving' | 'arrived' = 'absent';
 
   constructor(options: GhostBuyersOptions) {
@@ -91,10 +94,11 @@ export class GhostBuyers {
     return true;
   }
 
-  /** Omitted shares keep their values. */
+  /** The rate applies for an hour. Omitted shares keep their values. */
   configure({ perMinute, ...shares }: Settings): void {
     const { pairs = this.#settings.pairs, abandon = this.#settings.abandon, cancel = this.#settings.cancel } = shares;
     this.#settings = { perMinute, pairs, abandon, cancel };
+    this.#configuredAt = performance.now();
   }
 
   /** Sends enough buyers at once to open the waiting room, unless the previous crowd is still there. */
@@ -135,6 +139,7 @@ export class GhostBuyers {
     const gapMs = (): number => Math.min(60_000 / this.#settings.perMinute, MAX_ARRIVAL_INTERVAL_MS);
     while (await this.#pause(Math.max(gapMs(), ARRIVAL_INTERVAL_MS))) {
       const now = performance.now();
+      if (now - this.#configuredAt >= SHOPPING_MS) this.configure({ perMinute: 0 });
       due = Math.min(due + (this.#settings.perMinute * (now - last)) / 60_000, MAX_VISITORS - this.#visitors);
       last = now;
       for (; due >= 1; due -= 1) void this.#visit();

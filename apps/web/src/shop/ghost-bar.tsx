@@ -11,6 +11,8 @@ import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 
 const AUDIT_INTERVAL_MS = 5000;
+/** The ghost buyers stop by themselves after an hour. */
+const RATE_INTERVAL_MS = 60_000;
 const CROWD_INTERVAL_MS = 500;
 /** Orders a minute at each position of the slider. */
 const RATES = [0, 10, 30, 60, 120, 200, 300, 450, 600, 1200, 3000, 6000, 12_000];
@@ -30,9 +32,10 @@ export function GhostBar({ plan: { eventId, test: isTest = false } }: { readonly
 /** Hidden if the console cannot control ghost buyers. */
 function GhostRate({ url, crowdUrl }: { readonly url: string; readonly crowdUrl: string }) {
   const rate = useSignal<number | null>(null);
+  const { value: ghosts } = usePolled<GhostBuyers>(url, RATE_INTERVAL_MS);
   useEffect(() => {
-    void sendRequest<GhostBuyers>(url).then((reply) => (rate.value = reply.ok ? reply.value.perMinute : null));
-  }, [url, rate]);
+    rate.value = ghosts?.perMinute ?? null;
+  }, [ghosts, rate]);
   if (rate.value === null) return <span />;
   const perMinute = rate.value;
   return (
