@@ -3,7 +3,7 @@ import { repositoryOf } from './repository-of.ts';
 import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './statements/after-log-loss.ts';
 import { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
-import { auditEvents, findRecorded } from './statements/audit-event.ts';
+import { auditEvent, findRecorded, findReservedEvents } from './statements/audit-event.ts';
 import { discardForeignRecords, planForeignRecords, resolveDeadLetters } from './statements/dead-letters.ts';
 import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './statements/read-dead-letters.ts';
 import { isDiskFull } from './statements/is-disk-full.ts';
@@ -98,7 +98,8 @@ export class OrderRepository extends repositoryOf({
   findOrdersOfCancelledEvents,
   readCancellation,
   readSale,
-  auditEvents,
+  auditEvent,
+  findReservedEvents,
   findRecorded,
 }) {}
 

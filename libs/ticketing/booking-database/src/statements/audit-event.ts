@@ -2,6 +2,13 @@
 import { reservationEvents } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { fromNow } from '../expressions.ts';
+import { withStatementTimeout } from '../statement-timeout.ts';
+import { executeAlone } from '../transaction.ts';
+import { isCurrent } from './read-catalogue.ts';
+
+/** An event of load tests can have a million reservations, and no buyer waits for its audit. */
+const AUDIT_TIMEOUT_MS = 60_000;
 
 /** The lists contain one seat id for each violation. */
 export interface EventAudit {
@@ -14,12 +21,11 @@ export interface EventAudit {
   readonly lateRejections: number;
 }
 
-/** Audits all events if `eventIds` is null. */
-export async function auditEvents(database: BookingDatabase, eventIds: readonly string[] | null): Promise<EventAudit> {
-  const { rows } = await sql<EventAudit>`
-    WITH of_event AS (SELECT * FROM reservations WHERE ${eventIds === null ? sql`true` : sql`event_id = ANY(${eventIds}::text[])`}),
+export async function auditEvent(database: BookingDatabase, eventId: string): Promise<EventAudit> {
+  const statement = sql<EventAudit>`
+    WITH of_event AS (SELECT id, order_id, seat_id, status, ended_at FROM reservations WHERE event_id = ${eventId}),
          refunded AS (SELECT reservation_id, seat_id FROM refunds
-                      WHERE reason <> 'DUPLICATE_PAYMENT' AND reservation_id IN (SELECT id FROM of_event)),
+                      WHERE reason <> 'DUPLICATE_PAYMENT' AND split_part(seat_id, ':', 1) = ${eventId}),
          unrefunded AS (SELECT id, seat_id FROM of_event WHERE ended_at < now() - interval '1 minute'
                         EXCEPT SELECT * FROM refunded
                         EXCEPT SELECT (payload ->> 'reservationId')::uuid, payload ->> 'seatId' FROM outbox)
@@ -28,10 +34,33 @@ export async function auditEvents(database: BookingDatabase, eventIds: readonly 
       ARRAY(SELECT seat_id FROM of_event GROUP BY order_id, seat_id HAVING count(*) > 1) ||
       ARRAY(SELECT seat_id FROM refunded GROUP BY reservation_id, seat_id HAVING count(*) > 1) AS "duplicated",
       ARRAY(SELECT seat_id FROM unrefunded) AS "missingRefunds",
-      (SELECT count(*) FROM of_event WHERE status = 'REJECTED') AS "lateRejections"`.execute(database);
+      (SELECT count(*) FROM of_event WHERE status = 'REJECTED') AS "lateRejections"`;
+  const { rows } = await withStatementTimeout(AUDIT_TIMEOUT_MS, () => executeAlone(database, statement));
   const [audit] = rows;
   if (audit === undefined) throw new Error('the audit query returned no row');
   return audit;
+}
+
+export interface ReservedEvent {
+  readonly eventId: string;
+  readonly isCurrent: boolean;
+  /** It has got an order or lost a reservation within the given time. */
+  readonly hasChanged: boolean;
+}
+
+/** Returns the events that have reservations, also deleted ones. It jumps through the index from one event to the next. */
+export async function findReservedEvents(database: BookingDatabase, changedWithinMs: number): Promise<ReservedEvent[]> {
+  const since = fromNow(-changedWithinMs);
+  const { rows } = await sql<ReservedEvent>`
+    WITH RECURSIVE reserved (id) AS (
+      SELECT min(event_id) FROM reservations
+      UNION ALL SELECT (SELECT min(event_id) FROM reservations WHERE event_id > reserved.id) FROM reserved WHERE id IS NOT NULL
+    )
+    SELECT id AS "eventId", id IN (SELECT id FROM events WHERE ${isCurrent}) AS "isCurrent", id = ANY(ARRAY(
+      SELECT event_id FROM orders WHERE created_at > ${since} UNION SELECT event_id FROM reservations WHERE ended_at > ${since}
+    )) AS "hasChanged"
+    FROM reserved WHERE id IS NOT NULL`.execute(database);
+  return rows;
 }
 
 /** Position of a `ReservationCreated` record. */
