@@ -305,3 +305,24 @@ it('audits partitions that are added, and counts a reservation as lost when rete
   await client.admin().deleteRecords([{ topic: reservationEvents.name, partition: 1, offset: 1 }]);
   expect(await audit()).toEqual({ inFlight: 0, lost: [...lost, seatIds[0]] });
 });
+
+it('says that a query is slow, and does not call its database unavailable', { tags: 'long' }, async () => {
+  const { services, app, get } = fixture;
+  await using database = openDatabase({
+    url: services.databaseUrl,
+    applicationName: 'test',
+    statementTimeoutMs: 120_000,
+  });
+  const headers = { authorization: `Bearer ${OPERATOR_SECRET}` };
+  const [sale, search] = await database.transaction().execute(async (transaction) => {
+    // This changes nothing, but it locks the table.
+    await transaction.schema
+      .alterTable('orders')
+      .alterColumn('id', (id) => id.setNotNull())
+      .execute();
+    return Promise.all([get('/api/sale/gala'), app.inject({ url: '/api/orders', headers })]);
+  });
+  expect(sale).toMatchObject({ statistics: null, slow: { tookMs: expect.any(Number) } });
+  expect(sale).not.toHaveProperty('unavailable.database');
+  expect(search.json()).toMatchObject({ detail: 'PostgreSQL responds, but a query took too long.' });
+});

@@ -1,5 +1,11 @@
 import { BookingProblem, signTicketCode } from '@seatlog/booking';
-import { isTransientDatabaseError, type StoredTicket, type TicketOrder } from '@seatlog/booking-database';
+import {
+  isSlowStatement,
+  isTransientDatabaseError,
+  SLOW_STATEMENT,
+  type StoredTicket,
+  type TicketOrder,
+} from '@seatlog/booking-database';
 import { formatVenueTime } from '@seatlog/seating-plans';
 import type { Ticket } from '@seatlog/contracts';
 
@@ -28,5 +34,6 @@ export function describeEvent({ event, eventId }: Pick<TicketOrder, 'event' | 'e
 
 /** Turns an outage of the database into a problem that clients retry. */
 export function unavailable(cause: unknown): never {
-  throw isTransientDatabaseError(cause) ? new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause }) : cause;
+  const detail = isSlowStatement(cause) ? SLOW_STATEMENT : undefined;
+  throw isTransientDatabaseError(cause) ? new BookingProblem('STATUS_UNAVAILABLE', detail, { cause }) : cause;
 }

@@ -2,9 +2,11 @@ import { resolve } from 'node:path';
 import {
   type BookingDatabase,
   type CatalogueEvent,
+  isSlowStatement,
   isTransientDatabaseError,
   openDatabase,
   readEvent,
+  SLOW_STATEMENT,
 } from '@seatlog/booking-database';
 import { findRunningDemo } from '@seatlog/demo';
 import { CommandError } from '@seatlog/local-stack';
@@ -48,6 +50,7 @@ export async function withDatabase<Result>(
         'The database does not have the tables of this release. Run provision or seatlog demo with it first.',
       );
     }
+    if (isSlowStatement(error)) throw new CommandError(`${SLOW_STATEMENT}. Try again when it is less busy.`);
     if (isTransientDatabaseError(error)) throw new CommandError(`Cannot use the database: ${errorMessage(error)}`);
     throw error;
   }

@@ -1,4 +1,5 @@
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException, HttpStatus, Inject } from '@nestjs/common';
+import { isSlowStatement, SLOW_STATEMENT } from '@seatlog/booking-database';
 import { errorMessage } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
@@ -27,6 +28,12 @@ export class ProblemFilter implements ExceptionFilter {
       return;
     }
     this.logger.warn({ error, url: reply.request.url }, 'request failed');
+    if (isSlowStatement(error)) {
+      const hint =
+        'Try again when it is less busy. In a search, choose an event, or type a complete address or order number.';
+      void reply.code(500).send({ code: 'INTERNAL', detail: `${SLOW_STATEMENT}.`, hint } satisfies Problem);
+      return;
+    }
     const hint = 'Check that the brokers, PostgreSQL and Redis are running.';
     void reply.code(500).send({ code: 'INTERNAL', detail: `${errorMessage(error)}.`, hint } satisfies Problem);
   }

@@ -7,6 +7,7 @@ import {
   PaymentRepository,
   CatalogueRepository,
   type CatalogueEvent,
+  isSlowStatement,
   type PendingOrder,
   type SaleRows,
   StuckWorkRepository,
@@ -25,6 +26,7 @@ import { compareSeats, type ListedSeat } from './compare-seats.ts';
 import { DeadLetterService } from './dead-letter.service.ts';
 import { findStuck, type StuckWork } from './find-stuck.ts';
 import { LagService } from './lag.service.ts';
+import { pauseAfter, SharedReadings, SLOW_MS } from './shared-readings.ts';
 
 const TIMEOUT_MS = 3000;
 const MAX_PARKED_KEYS = 10;
@@ -37,7 +39,15 @@ const MIN_SEATS_TO_REUSE = 10_000;
 const SEATS_PER_LOCK_READ = 5000;
 const LOCKS = { SOLD: { state: 'SOLD' }, HELD: { state: 'HELD' }, FREE: { state: 'FREE' } } as const;
 
-/** The part of a sale whose cost grows with the hall. */
+/** The part of a sale whose cost grows with its orders. */
+interface Figures {
+  readonly rows: SaleRows;
+  readonly money: SaleMoney;
+  readonly issued: readonly ChannelTotals[];
+  readonly cancellation: Sale['cancellation'];
+}
+
+/** The part of a sale whose cost grows with the hall or its orders. */
 interface HallReading {
   readonly comparison: SeatComparison;
   readonly statistics: Omit<SaleStatistics, 'outbox'> | null;
@@ -45,6 +55,8 @@ interface HallReading {
   readonly issued: readonly ChannelTotals[];
   readonly pendingOrders: readonly PendingOrder[];
   readonly prices: readonly number[];
+  readonly cancellation: Sale['cancellation'];
+  readonly slow: Sale['slow'];
 }
 
 interface Catalogue {
@@ -60,7 +72,8 @@ export class SaleService {
   /** Keyed by the requested event id. */
   readonly #catalogues = new Map<string, Catalogue>();
   /** Keyed by event id. */
-  readonly #halls = new Map<string, { readonly reading: Promise<HallReading>; readonly expiresAt: number }>();
+  readonly #halls = new SharedReadings<HallReading>();
+  readonly #parked = new SharedReadings<Pick<Sale, 'parked' | 'parkedCount'>>();
   readonly #unavailable = new Map<SaleSource, { readonly since: number; readonly reason: string }>();
 
   constructor(
@@ -87,24 +100,21 @@ export class SaleService {
       this.#catalogues.get(requestedId) ?? (await this.#loadCatalogue(requestedId));
     const { eventId, name, currency, timeZone } = event;
     const lag = await this.#from('brokers', (signal) => this.lags.read(signal));
-    const stored = await this.#from('database', async () => {
+    const stored = await this.#fromDatabase(async () => {
       await this.#loadCatalogue(requestedId);
       const { messages, oldestAgeMs: oldestMs } = await this.outbox.outboxBacklog();
-      const cancelledAt = event.cancelledAt?.toISOString();
       return {
         outbox: { messages, oldestMs },
         work: await this.#readStuckWork(messages > 0),
         waiting: await this.log.waitingAmount(eventId),
-        ...(await this.deadLetters.firstKeys(MAX_PARKED_KEYS)),
-        cancellation:
-          cancelledAt === undefined ? null : { cancelledAt, ...(await this.orders.readCancellation(eventId)) },
+        ...(await this.#parked.get('', () => this.deadLetters.firstKeys(MAX_PARKED_KEYS), pauseAfter)),
       };
     });
-    const { comparison, statistics, money, issued, pendingOrders, prices } = await this.#recentHall(
-      eventId,
-      seats,
-      stored !== null,
-      isOver,
+    const minPauseMs = seats.length < MIN_SEATS_TO_REUSE ? 0 : seats.length / COMPARED_SEATS_PER_MS;
+    const { comparison, statistics, money, issued, pendingOrders, prices, cancellation, slow } = await this.#halls.get(
+      `${eventId} ${event.revision}`,
+      () => this.#readHall(event, seats, stored !== null, isOver),
+      (_, hall) => Math.max(minPauseMs, pauseAfter(hall?.slow?.tookMs ?? 0)),
     );
     const { lostOrders, lostAmount } = await this.stage.facts(eventId);
     return {
@@ -116,7 +126,7 @@ export class SaleService {
       money,
       issued,
       unrecorded: { waiting: stored?.waiting ?? 0, lost: lostAmount, lostOrders },
-      cancellation: stored?.cancellation ?? null,
+      cancellation,
       lag,
       attention: findStuck(lag ?? [], stored?.work, pendingOrders, this.giveWay.delayMs),
       ...(this.giveWay.isActive() && {
@@ -127,6 +137,7 @@ export class SaleService {
       building: this.seatMap.building,
       rebuilt: this.seatMap.rebuilt,
       unavailable: Object.fromEntries(this.#unavailable),
+      ...(slow !== undefined && { slow }),
     };
   }
 
@@ -142,42 +153,43 @@ export class SaleService {
     };
   }
 
-  #recentHall(
-    eventId: string,
-    seats: readonly ListedSeat[],
-    hasDatabase: boolean,
-    isOver: boolean,
-  ): Promise<HallReading> {
-    for (const [id, { expiresAt }] of this.#halls) if (expiresAt <= performance.now()) this.#halls.delete(id);
-    const recent = this.#halls.get(eventId);
-    if (recent !== undefined) return recent.reading;
-    const reading = this.#readHall(eventId, seats, hasDatabase, isOver);
-    const expiresAt = performance.now() + seats.length / COMPARED_SEATS_PER_MS;
-    if (seats.length >= MIN_SEATS_TO_REUSE) this.#halls.set(eventId, { reading, expiresAt });
-    return reading;
-  }
-
   async #readHall(
-    eventId: string,
+    event: CatalogueEvent,
     seats: readonly ListedSeat[],
     hasDatabase: boolean,
     isOver: boolean,
   ): Promise<HallReading> {
+    const { eventId } = event;
     // The lock comes first, because it has no times. If a seat changes meanwhile, a later copy shows that it is in flight.
     // An event that is over leaves Redis, which is no difference.
     const lock = isOver ? null : await this.#from('lock', () => this.#readLock(seats));
-    const rows = hasDatabase ? await this.#from('database', () => this.orders.readSale(eventId)) : null;
+    const at = Date.now();
+    const figures = hasDatabase ? await this.#fromDatabase(() => this.#readFigures(event)) : null;
+    const tookMs = Date.now() - at;
+    const isSlow = !this.#unavailable.has('database') && (figures === null || tookMs >= SLOW_MS);
+    const rows = figures?.rows ?? null;
     const log = await this.#from('log', async () => this.seatMap.seatsOf(eventId));
     const database = rows === null ? null : new Map(rows.seats.map((seat) => [seat.seatId, seat]));
-    const readIssued = () => this.tickets.readTotals(eventId, { onlyIssued: true });
     return {
       comparison: compareSeats(seats, { log, database, lock }),
       statistics: rows === null ? null : statisticsOf(rows, seats),
-      money: rows === null ? null : await this.#from('database', () => this.payments.readEventMoney(eventId)),
-      issued: (rows === null ? null : await this.#from('database', readIssued)) ?? [],
+      money: figures?.money ?? null,
+      issued: figures?.issued ?? [],
+      cancellation: figures?.cancellation ?? null,
+      slow: isSlow ? { at, tookMs } : undefined,
       pendingOrders: rows?.pendingOrders ?? [],
       prices: [...new Set(seats.map(({ price }) => price))].sort((one, other) => other - one),
     };
+  }
+
+  async #readFigures({ eventId, cancelledAt }: CatalogueEvent): Promise<Figures> {
+    const money = await this.payments.readEventMoney(eventId);
+    const issued = await this.tickets.readTotals(eventId, { onlyIssued: true });
+    const cancellation = cancelledAt
+      ? { cancelledAt: cancelledAt.toISOString(), ...(await this.orders.readCancellation(eventId)) }
+      : null;
+    // The seats come last, because they are compared with the log.
+    return { money, issued, cancellation, rows: await this.orders.readSale(eventId) };
   }
 
   /** Reads in parts and keeps only the states, so that a large hall needs little memory. */
@@ -214,6 +226,16 @@ export class SaleService {
       .map(({ seatId, section, sectionLabel, rowLabel, seatLabel, price }) => {
         return { seatId, section, sectionLabel, rowLabel, seatLabel, price };
       });
+  }
+
+  /** Waits for as long as the database answers other queries. Returns null if it does not, or if it cancels a slow one. */
+  async #fromDatabase<T>(read: () => Promise<T>): Promise<T | null> {
+    const reading = read().catch((error: unknown) => (isSlowStatement(error) ? null : Promise.reject(error)));
+    const ended = Promise.allSettled([reading]);
+    while ((await abortable(ended, peerTimeout(SLOW_MS)).catch(() => null)) === null) {
+      if ((await this.#from('database', () => this.orders.ping())) === null) return null;
+    }
+    return this.#from('database', () => reading);
   }
 
   /** Returns null if the source fails, and records since when it has been failing. */

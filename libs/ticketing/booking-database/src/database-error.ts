@@ -48,8 +48,15 @@ export function isConflict(error: unknown): boolean {
 
 /** Returns whether a statement took too long. With fewer rows or more time, it may succeed. */
 export function isDatabaseTimeout(error: unknown): boolean {
-  return error instanceof Error && (error.message === READ_TIMEOUT || ('code' in error && error.code === '57014'));
+  return isSlowStatement(error) || (error instanceof Error && error.message === READ_TIMEOUT);
 }
+
+/** Returns whether the server has cancelled a statement after its timeout. The server itself is available then. */
+export function isSlowStatement(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === '57014';
+}
+
+export const SLOW_STATEMENT = 'PostgreSQL responds, but a query took too long';
 
 export function isUniqueViolation(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === '23505';

@@ -21,7 +21,7 @@ export { type BookingDatabase, openDatabase } from './database.ts';
 export { DatabaseBatches } from './database-batches.ts';
 export { SharedBatches } from './shared-batches.ts';
 export { Sweep } from './sweep.ts';
-export { isConflict, isOutage, isTransientDatabaseError } from './database-error.ts';
+export { isConflict, isOutage, isSlowStatement, isTransientDatabaseError, SLOW_STATEMENT } from './database-error.ts';
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
@@ -67,7 +67,7 @@ export { type AcceptedOrder, readReservationHistory, type ReservationHistory } f
 export type { EventOutcome } from '@seatlog/contracts';
 export { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
-export type { ReservationRecord } from './statements/audit-event.ts';
+export type { EventAudit, ReservationRecord } from './statements/audit-event.ts';
 export { compareSchedules, type Schedule, scheduleOf } from './statements/event-moves.ts';
 export { lockLedger } from './statements/lock-ledger.ts';
 export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/outbox.ts';

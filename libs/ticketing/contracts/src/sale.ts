@@ -225,6 +225,8 @@ export interface Sale extends SeatComparison {
   /** The latest rebuild of the seat map that this console has requested. */
   readonly rebuilt: { readonly at: number; readonly records: number; readonly tookMs: number } | null;
   readonly unavailable: Readonly<Partial<Record<SaleSource, { readonly since: number; readonly reason: string }>>>;
+  /** Set if the database responds, but its queries are slow. The figures are those of the time `at`, or are missing. */
+  readonly slow?: { readonly at: number; readonly tookMs: number };
 }
 
 /** An event in the lists from which an operator chooses. */

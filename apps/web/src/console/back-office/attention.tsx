@@ -6,7 +6,7 @@ import { Scrolls } from '../page.tsx';
 import { countOf, formatDuration, formatNumber } from '../../page/formats.ts';
 import { DeadLetters } from './dead-letters.tsx';
 import { ForeignRecords } from './foreign-records.tsx';
-import { repairOf, SOURCE_NAMES, titleOf, unavailableSources } from './sale-texts.ts';
+import { isTooSlow, repairOf, SOURCE_NAMES, titleOf, unavailableSources } from './sale-texts.ts';
 import styles from './sale.module.css';
 import { Services } from './services.tsx';
 
@@ -26,7 +26,7 @@ export function Attention({ sale }: { readonly sale: Sale }) {
     <div class={styles['attention']}>
       <section aria-labelledby="attention">
         <h2 id="attention">Needs attention</h2>
-        {sources.length + attention.length + parkedCount + stuck === 0 && !hasStuckMoney && (
+        {sources.length + attention.length + parkedCount + stuck === 0 && !hasStuckMoney && !isTooSlow(sale) && (
           <p class="quiet">Nothing is stuck, and there are no dead letters.</p>
         )}
         {crowd !== undefined && (
@@ -43,6 +43,12 @@ export function Attention({ sale }: { readonly sale: Sale }) {
               <p>{sale.unavailable[source]?.reason}</p>
             </li>
           ))}
+          {isTooSlow(sale) && (
+            <li>
+              <b>A query took too long</b>
+              <p>PostgreSQL responds, but this list may be incomplete.</p>
+            </li>
+          )}
           {attention.map((item) => (
             <li key={`${item.type} ${item.id}`}>
               {item.type === 'payment-failing' || item.type === 'mail-failing' ? (

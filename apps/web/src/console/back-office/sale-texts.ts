@@ -14,8 +14,13 @@ export const SOURCE_NAMES = {
 
 export const unavailableSources = ({ unavailable }: Sale) => Object.keys(unavailable) as readonly SaleSource[];
 
+export const isTooSlow = ({ statistics, unavailable }: Sale): boolean =>
+  statistics === null && !('database' in unavailable);
+
 export const unavailableSince = (sale: Sale, source: SaleSource): string =>
-  `Unavailable since ${formatTime(sale.unavailable[source]?.since ?? sale.at)}`;
+  source === 'database' && isTooSlow(sale)
+    ? 'The query took too long'
+    : `Unavailable since ${formatTime(sale.unavailable[source]?.since ?? sale.at)}`;
 
 export function headingOf({ sold, stuck, inFlight, differences, latest, event, cancellation }: Sale): string {
   if (cancellation) return `${event.name} is cancelled`;
@@ -38,6 +43,8 @@ export function leadOf(sale: Sale): string {
   if (sale.building !== null) return 'The seat map is reading the topics from offset 0. The sale continues.';
   if (source !== undefined)
     return `${SOURCE_NAMES[source]} does not respond. The figures that depend on it will return when it does.`;
+  if (isTooSlow(sale))
+    return 'PostgreSQL responds, but a query took too long, so some figures are missing. The console will try again.';
   if (item === undefined && sale.unrecorded.lostOrders > 0)
     return `The brokers have lost ${countOf(sale.unrecorded.lostOrders, 'accepted order')}, which these counts cannot show. The control room lists them.`;
   if (item !== undefined) return `${titleOf(item)}. ${item.remedy}`;
@@ -46,6 +53,8 @@ export function leadOf(sale: Sale): string {
     return `${countOf(sale.parkedCount, 'key has', 'keys have')} records that the workers could not process.`;
   if (sale.cancellation !== null)
     return 'The sale has stopped, and every order is refunded once. This continues without this page.';
+  if (sale.slow !== undefined)
+    return `These figures are from ${formatTime(sale.slow.at)}. Their queries took ${formatDuration(sale.slow.tookMs)}, so they are renewed less often.`;
   return 'Every sale is written to the log first. A worker then inserts its row, and marks the seat as sold in the lock.';
 }
 

@@ -3,7 +3,7 @@ import type { ComparedSeat, Sale, SeatCopy } from '@seatlog/contracts';
 import { formatDuration, formatNumber } from '../../page/formats.ts';
 import { priceColourNumber } from '../../seat-map/map-theme.ts';
 import { isNarrow } from '../../theme/theme.ts';
-import { unavailableSince } from './sale-texts.ts';
+import { isTooSlow, unavailableSince } from './sale-texts.ts';
 import styles from './sale.module.css';
 
 const COPIES = [
@@ -78,7 +78,7 @@ export function ThreeCounts({ sale }: { readonly sale: Sale }) {
 
 function noteOf(sale: Sale, copy: SeatCopy): string {
   const { building, stuck, inFlight } = sale;
-  if (copy in sale.unavailable) return unavailableSince(sale, copy);
+  if (copy in sale.unavailable || (copy === 'database' && isTooSlow(sale))) return unavailableSince(sale, copy);
   if (copy === 'lock') return sale.sold.lock === null ? 'not kept after the event' : 'in Redis, once the row exists';
   if (copy === 'database')
     return stuck + inFlight === 0
