@@ -1,5 +1,5 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { RestoreWatch } from '@seatlog/booking-database';
+import { RestoreWatch, waitForReplay } from '@seatlog/booking-database';
 import { BackgroundLoop, type Logger, type RoundResult } from '@seatlog/service';
 import { LOGGER, Shutdown } from '@seatlog/service/nest';
 import { IncompleteOrdersService } from './incomplete-orders.service.ts';
@@ -42,8 +42,7 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
     this.#loop.start({
       name: task,
       // All tasks free seats according to the database, so they wait while it is behind the log (T15).
-      run: async (signal, round) =>
-        (await this.watch.isCurrent(signal)) ? run(signal) : round.waitFor('the replay of the log'),
+      run: async (signal, round) => ((await this.watch.isCurrent(signal)) ? run(signal) : waitForReplay(round)),
       pauseMs: RUN_INTERVAL_MS,
       maxRetryMs,
       onError: (error) => this.logger.warn({ error, task }, 'maintenance run failed'),

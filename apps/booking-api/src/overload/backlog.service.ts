@@ -4,7 +4,7 @@
  */
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { reservationEvents } from '@seatlog/booking';
-import type { TopicLog } from '@seatlog/booking-database';
+import { type TopicLog, waitForReplay } from '@seatlog/booking-database';
 import type { Admin, KafkaClient, TopicPartitionOffset } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { abortable, errorMessage, peerTimeout } from '@seatlog/runtime';
@@ -58,7 +58,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
         });
         const [standing] = await Promise.all([abortable(this.recovery.check(), signal), log && this.#sample(log)]);
         if (standing === 'unknown') round.waitFor('a comparison of the database with the log');
-        if (standing === 'behind') round.waitFor('the replay of the log');
+        if (standing === 'behind') waitForReplay(round);
         this.#reportChange();
         return standing === 'behind' ? REOPEN_CHECK_MS : undefined;
       },

@@ -16,8 +16,18 @@ it('T20: doctor warns of a dead letter and fails for a stall, each with its reco
     stdout: expect.stringMatching(/! .*payment-events-2 at offset 5 is parked\n.*seatlog dead-letters/),
   });
 
-  const stall = { name: 'replay of refunds', sinceMs: 60_000, reason: 'cannot replay refund-events-0 at offset 1' };
-  const waiting = { name: 'mails', sinceMs: 70_000, reason: 'it waits for the replay of the log' };
+  const stall = {
+    name: 'replay of refunds',
+    code: 'REPLAY',
+    sinceMs: 60_000,
+    reason: 'cannot replay refund-events-0 at offset 1',
+  };
+  const waiting = {
+    name: 'mails',
+    code: 'AWAITS_REPLAY',
+    sinceMs: 70_000,
+    reason: 'it waits for the replay of the log',
+  };
   await new StuckWorkRepository(stored.database).announceStalls('refund-notifier', [waiting, stall], 3_600_000);
   const stuck = await doctor();
   expect(stuck.stdout).not.toContain(waiting.reason);

@@ -18,6 +18,7 @@ import {
   type SettledMail,
   SharedBatches,
   TicketRepository,
+  waitForReplay,
 } from '@seatlog/booking-database';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { SecretWatch } from '@seatlog/booking-database/nest';
@@ -134,12 +135,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
 
   async #startDeliveries(round: Round): Promise<number> {
     const free = (this.#server === null ? MAX_IN_FLIGHT : IN_FLIGHT_WITH_SERVER) - this.#deliveries.size;
-    if (free === 0) return 0;
-    const obstacle = await this.#findObstacle();
-    if (obstacle !== null) {
-      round.waitFor(obstacle);
-      return 0;
-    }
+    if (free === 0 || !(await this.#maySend(round))) return 0;
     return this.#claims.run(async (limit) => {
       const { due, postponed } = await this.mails.claim(Math.min(limit, free), LEASE_MS, [...this.#deliveries.keys()]);
       if (postponed > 0) this.#quickPolls = QUICK_POLLS.count;
@@ -154,10 +150,15 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     });
   }
 
-  async #findObstacle(): Promise<string | null> {
-    if (!(await this.watch.isCurrent(this.#loop.signal))) return 'the replay of the log';
+  async #maySend(round: Round): Promise<boolean> {
+    if (!(await this.watch.isCurrent(this.#loop.signal))) {
+      waitForReplay(round);
+      return false;
+    }
     // The shop would refuse the codes and the link of a mail, and a sent mail cannot be corrected.
-    return (await this.secret.isShared()) ? null : 'the same TOKEN_SECRET in all services';
+    const isShared = await this.secret.isShared();
+    if (!isShared) round.waitFor('the same TOKEN_SECRET in all services');
+    return isShared;
   }
 
   async #whileLeased(mail: DueMail, send: () => Promise<MailOutcome>): Promise<MailOutcome> {

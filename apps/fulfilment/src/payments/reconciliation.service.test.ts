@@ -41,6 +41,7 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   await pass(5 * MINUTE + 1);
   const stall = BackgroundLoop.sources.find(({ name }) => name === 'orphans')?.stall();
   expect([counts(), stall?.reason]).toEqual([[0, 0, 0, 0], 'it waits for the replay of the log']);
+  expect(stall?.code).toBe('AWAITS_REPLAY');
   isCurrent.mockResolvedValue(true);
   changes.mockRejectedValueOnce(new Error('down'));
   await pass(9999);

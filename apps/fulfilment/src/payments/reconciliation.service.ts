@@ -1,6 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
-import { OrderRepository, PaymentRepository, DatabaseBatches, RestoreWatch, isOutage } from '@seatlog/booking-database';
+import {
+  OrderRepository,
+  PaymentRepository,
+  DatabaseBatches,
+  RestoreWatch,
+  isOutage,
+  waitForReplay,
+} from '@seatlog/booking-database';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { BackgroundLoop, FailingItems, type Logger, type Round, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
@@ -134,7 +141,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
     this.#loop.start({
       name: task,
       run: async (signal, round) => {
-        if (!(await this.watch.isCurrent(signal))) return round.waitFor('the replay of the log');
+        if (!(await this.watch.isCurrent(signal))) return waitForReplay(round);
         this.#startOverAfterReplay();
         // An operator waits for the cancellation of an event.
         if (task !== 'cancelled events' && this.giveWay?.isActive() === true) return GIVE_WAY_CHECK_INTERVAL_MS;

@@ -7,6 +7,7 @@ import {
   RestoreWatch,
   isOutage,
   type SettledPayment,
+  waitForReplay,
 } from '@seatlog/booking-database';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { PaymentGateway, providerOf } from '@seatlog/payments';
@@ -88,7 +89,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
         await this.#renew();
         if (this.giveWay?.isActive() === true) return MAX_ROUND_MS;
         if (await this.watch.isCurrent(signal)) await this.#startSteps();
-        else round.waitFor('the replay of the log');
+        else waitForReplay(round);
         return this.#progress.hasWork ? undefined : 'idle';
       },
       pauseMs: MAX_ROUND_MS,

@@ -23,8 +23,8 @@ const MAX_RETRY_MS = 5 * 60_000;
 
 /** What a round can report besides its end. A round that ends without an error counts as progress. */
 export interface Round extends Pick<Progress, 'advance'> {
-  /** Reports that this round cannot do its work yet. */
-  waitFor(what: string): void;
+  /** Reports that this round cannot do its work yet. `code` becomes that of its stall. */
+  waitFor(what: string, code?: string): void;
   /** For a round that reads an endless stream. Only the handling of an item is work, and the wait for one is not. */
   follow<T>(stream: AsyncIterable<T>): AsyncGenerator<T>;
 }
@@ -35,6 +35,8 @@ export type RoundResult = 'idle' | number | void;
 export interface BackgroundTask {
   /** Names the task if it stalls. */
   readonly name: string;
+  /** The code of its stall, unless `waitFor` gives another one. */
+  readonly stallCode?: string;
   readonly run: (signal: AbortSignal, round: Round) => Promise<RoundResult>;
   readonly pauseMs: number;
   /** The part of a pause that `wake` cannot skip. Work accumulates meanwhile, so that one round does more. Default 0. */
@@ -82,7 +84,7 @@ export class BackgroundLoop {
   /** Starts the first round at once. */
   start(task: BackgroundTask): void {
     if (!this.signal.aborted) running.add(this);
-    this.#tasks.push(this.#repeat(task, this.watch(new Progress(task.name, task.stallMs))));
+    this.#tasks.push(this.#repeat(task, this.watch(new Progress(task.name, task.stallMs, task.stallCode))));
   }
 
   /** Has work reported that rounds do not show, such as calls that outlast their round, for as long as the loop runs. */
@@ -131,12 +133,12 @@ export class BackgroundLoop {
 
   /** Returns the next pause. If it throws, the caller must end the attempt in `progress`. */
   async #runRound(task: BackgroundTask, progress: Progress): Promise<number> {
-    const awaited: string[] = [];
+    const awaited: { what: string; code: string | undefined }[] = [];
     progress.begin();
     const result = await task.run(this.signal, {
       advance: () => progress.advance(),
       follow: (stream) => follow(stream, progress),
-      waitFor: (what) => void awaited.push(what),
+      waitFor: (what, code) => void awaited.push({ what, code }),
     });
     const idleRounds = result === 'idle' && awaited.length === 0 ? (this.#idleRounds.get(task) ?? 0) + 1 : 0;
     this.#idleRounds.set(task, idleRounds);
@@ -145,7 +147,7 @@ export class BackgroundLoop {
     if (idleRounds >= QUIET_AFTER_ROUNDS) pauseMs = task.quietPauseMs ?? Math.max(pauseMs, QUIET_PAUSE_MS);
     pauseMs = typeof result === 'number' ? result : alignedPause(pauseMs);
     if (awaited.length === 0) progress.finish();
-    else progress.fail(`it waits for ${awaited.join(' and ')}`, pauseMs);
+    else progress.fail(`it waits for ${awaited.map(({ what }) => what).join(' and ')}`, pauseMs, awaited[0]?.code);
     return pauseMs;
   }
 }

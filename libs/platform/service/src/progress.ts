@@ -10,6 +10,8 @@ export interface Stall {
   /** Time since the work arrived, or since the last work was finished. */
   readonly sinceMs: number;
   readonly reason: string;
+  /** The kind of the work or of its obstacle, for code that must tell them apart. */
+  readonly code?: string;
 }
 
 export interface ProgressSource {
@@ -33,11 +35,13 @@ export class Progress implements ProgressSource {
   readonly #stallMs: number;
   #attempts = 0;
   #since = 0;
-  #failure: string | null = null;
+  readonly #code: string | undefined;
+  #failure: { readonly reason: string; readonly code: string | undefined } | null = null;
   /** Failed work still counts as waiting until then. */
   #retryUntil = -Infinity;
 
-  constructor(name: string, stallMs = STALL_MS) {
+  constructor(name: string, stallMs = STALL_MS, code?: string) {
+    this.#code = code;
     this.name = name;
     this.#stallMs = stallMs;
   }
@@ -52,9 +56,9 @@ export class Progress implements ProgressSource {
     this.advance();
   }
 
-  fail(reason: string, retryMs: number): void {
+  fail(reason: string, retryMs: number, code?: string): void {
     this.#attempts -= 1;
-    this.#failure = toReason(reason);
+    this.#failure = { reason: toReason(reason), code };
     this.#retryUntil = Math.max(this.#retryUntil, performance.now() + retryMs + RETRY_GRACE_MS);
   }
 
@@ -78,6 +82,7 @@ export class Progress implements ProgressSource {
   stall(): Stall | null {
     const sinceMs = Math.round(performance.now() - this.#since);
     if (!this.hasWork || sinceMs < this.#stallMs) return null;
-    return { name: this.name, sinceMs, reason: this.#failure ?? 'its current work does not end' };
+    const { reason = 'its current work does not end', code = this.#code } = this.#failure ?? {};
+    return { name: this.name, sinceMs, reason, ...(code !== undefined && { code }) };
   }
 }

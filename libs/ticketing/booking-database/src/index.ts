@@ -93,7 +93,13 @@ export type { DeadLetter } from './statements/read-dead-letters.ts';
 export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
 export { recordRefunds } from './statements/record-refunds.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './statements/seed-event.ts';
-export { FAILING_REMEDIES, type FailingGroup, remedyOf, type ServiceStall } from './statements/stuck-work.ts';
+export {
+  FAILING_REMEDIES,
+  type FailingGroup,
+  remedyOf,
+  type ServiceStall,
+  waitForReplay,
+} from './statements/stuck-work.ts';
 export { ContactRepository } from './tickets/contact-repository.ts';
 export {
   type DueMail,

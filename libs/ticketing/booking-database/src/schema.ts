@@ -275,6 +275,7 @@ export interface StallsTable {
   name: string;
   since: Date;
   reason: string;
+  code: Generated<string>;
   valid_until: Date;
 }
 

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AnyTopic } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
 import { BackgroundLoop, type Round, type RoundResult, STALL_MS, toReason } from '@seatlog/service';
+import { REPLAY, waitForReplay } from '../statements/stuck-work.ts';
 import { ReplayBlockedError } from '../database-error.ts';
 import { type CheckedPosition, type PositionContext, PositionMovedError } from './checked-position.ts';
 import type { ConsumerReplay } from './consumer-replay.ts';
@@ -64,11 +65,12 @@ export class CatchUpLoop<T extends AnyTopic> {
       seen = (await this.catchUp()) ? state : undefined;
       if (seen !== undefined || standing === 'current') return hasChanged ? undefined : 'idle';
       if (this.#failure !== null) throw this.#failure.error;
-      round.waitFor(`the replay of the log by ${servicesOf(stored.pending).join(' and ') || 'all services'}`);
+      waitForReplay(round, servicesOf(stored.pending).join(' and ') || 'all services');
       return WAIT_MS;
     };
     this.#loop.start({
       name: `replay of ${name}`,
+      stallCode: REPLAY,
       run,
       pauseMs: CHECK_INTERVAL_MS,
       onError: (error) => this.#complain(error),

@@ -1,5 +1,5 @@
 /** What an operator must know about background work: the loops that have stalled (T20), and the items that keep failing (T21). */
-import type { Stall } from '@seatlog/service';
+import type { Round, Stall } from '@seatlog/service';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 
@@ -31,7 +31,16 @@ export const FAILING_REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = 
   mail: 'Other mails continue. Correct the cause, or the address of the order, and the next attempt sends it.',
 };
 
-const isReplay = ({ name }: Stall): boolean => name.startsWith('replay of ');
+/** The codes of the stalls of a replay, and of the work that waits for one. */
+export const REPLAY = 'REPLAY';
+const AWAITS_REPLAY = 'AWAITS_REPLAY';
+
+const isReplay = ({ code }: Stall): boolean => code === REPLAY;
+
+/** `services` names those that have not finished it. */
+export function waitForReplay(round: Pick<Round, 'waitFor'>, services?: string): void {
+  round.waitFor(`the replay of the log${services === undefined ? '' : ` by ${services}`}`, AWAITS_REPLAY);
+}
 
 export function remedyOf(stall: ServiceStall): string {
   const remedy = `It continues by itself once the cause is gone. The log of ${stall.service} has the details.`;
@@ -46,21 +55,23 @@ export async function announceStalls(
   forMs: number,
 ): Promise<void> {
   await sql`
-    INSERT INTO stalls (service, name, since, reason, valid_until)
-    SELECT DISTINCT ON (name) ${service}, name, now() - "sinceMs" * interval '1 millisecond', reason,
+    INSERT INTO stalls (service, name, since, reason, code, valid_until)
+    SELECT DISTINCT ON (name) ${service}, name, now() - "sinceMs" * interval '1 millisecond', reason, coalesce(code, ''),
            now() + ${forMs} * interval '1 millisecond'
-    FROM jsonb_to_recordset(${JSON.stringify(stalls)}::jsonb) AS stall (name text, "sinceMs" float8, reason text)
+    FROM jsonb_to_recordset(${JSON.stringify(stalls)}::jsonb) AS stall (name text, "sinceMs" float8, reason text, code text)
     ORDER BY name
     ON CONFLICT (service, name) DO UPDATE
-    SET since = excluded.since, reason = excluded.reason, valid_until = excluded.valid_until`.execute(database);
+    SET since = excluded.since, reason = excluded.reason, code = excluded.code, valid_until = excluded.valid_until`.execute(
+    database,
+  );
 }
 
 /** A replay that fails comes first. The loops that only wait for it are left out, because they would hide the cause. */
 export async function readStalls(database: BookingDatabase): Promise<ServiceStall[]> {
   const { rows } = await sql<ServiceStall>`
-    SELECT service, name, reason, (extract(epoch FROM now() - since) * 1000)::float8 AS "sinceMs"
+    SELECT service, name, reason, code, (extract(epoch FROM now() - since) * 1000)::float8 AS "sinceMs"
     FROM stalls WHERE valid_until > now() ORDER BY since`.execute(database);
-  const causes = rows.filter(({ reason }) => !reason.startsWith('it waits for the replay of the log'));
+  const causes = rows.filter(({ code }) => code !== AWAITS_REPLAY);
   return causes.some(isReplay) ? [...causes.filter(isReplay), ...causes.filter((stall) => !isReplay(stall))] : rows;
 }
 
