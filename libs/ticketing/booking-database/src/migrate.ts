@@ -1,6 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@seatlog/runtime';
 import pg from 'pg';
 import { checkDatabase } from './check-database.ts';
+import { buildIndexesConcurrently } from './concurrent-indexes.ts';
 import {
   fileOf,
   isOwnMigration,
@@ -15,6 +17,7 @@ import { orderColumns } from './statements/ledger-rows.ts';
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 export const MIGRATION_LOCK = 7_283_565;
 
+const LOCK_RETRY_MS = 100;
 const MAX_LISTED_TABLES = 5;
 
 /** A row of `schema_migrations`. */
@@ -48,7 +51,7 @@ export async function migrate(databaseUrl: string, options: MigrateOptions = {})
   client.on('error', () => {});
   await client.connect();
   try {
-    await client.query('SELECT pg_advisory_lock($1)', [MIGRATION_LOCK]);
+    await takeLock(client);
     if (!allowOtherTables) await rejectOtherTables(client);
     const versions = await applyPending(client, migrations);
     if (options.migrations === undefined) await requireOrderColumns(client);
@@ -56,6 +59,12 @@ export async function migrate(databaseUrl: string, options: MigrateOptions = {})
   } finally {
     await client.end();
   }
+}
+
+/** It polls, because a concurrent build of an index waits for all running statements, also for one that waits for this lock. */
+async function takeLock(client: pg.Client): Promise<void> {
+  const attempt = 'SELECT WHERE pg_try_advisory_lock($1)';
+  while ((await client.query(attempt, [MIGRATION_LOCK])).rowCount === 0) await sleep(LOCK_RETRY_MS);
 }
 
 /**
@@ -149,10 +158,12 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
   );
 }
 
-async function applyOne(client: pg.Client, { version, name, sql, checksum }: Migration): Promise<void> {
+async function applyOne(client: pg.Client, migration: Migration): Promise<void> {
+  const { version, name, sql, checksum } = migration;
   try {
+    const isBuilt = await buildIndexesConcurrently(client, migration);
     await client.query('BEGIN');
-    await client.query(sqlAtStart(sql));
+    if (!isBuilt) await client.query(sqlAtStart(sql));
     const values = [version, name, checksum];
     await client.query('INSERT INTO schema_migrations (version, name, checksum) VALUES ($1, $2, $3)', values);
     await client.query('COMMIT');

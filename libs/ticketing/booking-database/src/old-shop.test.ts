@@ -4,8 +4,12 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { beforeAll, expect, it } from 'vitest';
 import type { BookingDatabase } from './database.ts';
+import { auditEvent, findReservedEvents } from './statements/audit-event.ts';
+import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
 import { databaseFixture } from './testing/database-fixture.ts';
+import { ContactRepository } from './tickets/contact-repository.ts';
 import { LATEST_ORDERS } from './tickets/find-orders.ts';
+import { MailRepository } from './tickets/mail-repository.ts';
 import { TicketRepository } from './tickets/ticket-repository.ts';
 
 const ORDERS = 4 * LATEST_ORDERS;
@@ -22,6 +26,9 @@ beforeAll(async () => {
       SELECT md5(n::text)::uuid, 'past-' || n / 100, 'user' || n || 'x', '[]', 'EUR', 'CONFIRMED', 'pay_' || n || 'xy', to_timestamp(n) ${each};
       INSERT INTO contacts SELECT md5(n::text)::uuid, 'Søren Berg' || n || 'x', 's_' || n || '@example.org', 's_' || n || '@example.org' ${each};
       INSERT INTO payments (order_id, reference, event_id, amount, currency) SELECT id, payment_reference, event_id, 1, 'EUR' FROM orders;
+      INSERT INTO mails (message_id, order_id, request, status) SELECT id, id, '{}', 'SENT' FROM orders;
+      INSERT INTO reservations (id, order_id, event_id, seat_id, user_id, epoch, status, price, currency, occurred_at)
+      SELECT id, id, event_id, id, user_id, 1, status, 1, currency, created_at FROM orders;
       ANALYZE`)
     .execute(fixture.database);
 });
@@ -65,5 +72,26 @@ it.each(['soren berg1x', 's_1@example.or', 'berg user1x', 'c4ca42', 'PAY_1x'])(
 it.each(['', 'soren'])('E12: reads only the latest orders if enough of them match "%s"', async (text) => {
   const { result, rows } = await search(text);
   expect([result.orders[0]?.userId, result.hasMore]).toEqual([`user${ORDERS}x`, true]);
+  expect(rows).toBeLessThan(FEW_ROWS);
+});
+
+it.each<[string, (database: BookingDatabase) => Promise<unknown>]>([
+  ['the metric of failed mails', (database) => new MailRepository(database).countRecentFailures()],
+  ['the list of failed mails', (database) => new MailRepository(database).readFailed()],
+  ['the search for missing refunds', (database) => requestMissingRefunds(database, 'seat')],
+  ['the audit of one event', (database) => auditEvent(database, 'past-1')],
+  ['the list of events to audit', (database) => findReservedEvents(database, 60_000)],
+])('%s reads few rows', async (_, work) => {
+  expect((await countRows(work)).rows).toBeLessThan(FEW_ROWS);
+});
+
+it('E15: the erasure does not read the orders whose contacts are erased', async () => {
+  await sql`UPDATE contacts SET name = NULL, email = NULL WHERE order_id <> ${OLDEST}`.execute(fixture.database);
+  await sql`ANALYZE contacts`.execute(fixture.database);
+  const eventIds = Array.from({ length: ORDERS / 100 }, (_, index) => `past-${index}`);
+  const { result, rows } = await countRows((database) =>
+    new ContactRepository(database).findOrdersOfEvents(eventIds, 1000),
+  );
+  expect(result).toEqual([OLDEST]);
   expect(rows).toBeLessThan(FEW_ROWS);
 });

@@ -81,7 +81,7 @@ export class ContactRepository {
   async findOrdersOfEvents(eventIds: readonly string[], limit: number): Promise<string[]> {
     const { rows } = await sql<{ id: string }>`
       SELECT id FROM orders JOIN contacts ON order_id = id
-      WHERE event_id = ANY(${eventIds}::text[]) AND coalesce(name, email) IS NOT NULL LIMIT ${limit}`.execute(
+      WHERE event_id = ANY(${eventIds}::text[]) AND (name IS NOT NULL OR email IS NOT NULL) LIMIT ${limit}`.execute(
       this.#database,
     );
     return rows.map(({ id }) => id);
