@@ -1,32 +1,53 @@
 /**
- * What the orders of past events cost a shop, beside a shop without any:
+ * What a season of events and the orders of past ones cost a shop, beside a new shop with one event:
  *
- *     npm run bench -- old-sales [--orders 1000000] [--rounds 3]
+ *     npm run bench -- old-sales [--orders 1000000] [--events 1000] [--sold 100] [--rounds 3] [--keep FOLDER]
+ *
+ * Each event of the season has 2,000 seats, of which `--sold` are sold. Building the database takes minutes, so `--keep`
+ * leaves it in a folder for the next run.
  *
  * Both shops run side by side, with the seat projector and the console, and take turns. CPU time is that of all their
  * processes, including PostgreSQL. Requires Linux.
  */
+import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { auditShop } from '@seatlog/audit';
+import { orderNumberOf } from '@seatlog/booking';
 import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { until } from '@seatlog/local-stack';
 import { parseInteger } from '@seatlog/runtime';
 import { residentBytes } from './footprint/resident-memory.ts';
 import { median, printReport, table, thousands, times } from './report.ts';
 import { measureTurn } from './sale/cost-per-order.ts';
-import { storeOldOrders } from './sale/old-orders.ts';
-import { type Sale, startSale } from './sale/sale.ts';
+import { SEATS_PER_EVENT, startShopWith } from './sale/old-shop.ts';
+import type { Sale } from './sale/sale.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const RATE = 300;
 const SECONDS = 4;
-/** Services go on working in the background when they are ready. */
-const AFTER_START_MS = 2000;
+/** Services go on working in the background when they are ready. A start ends with a second of less CPU time than this. */
+const QUIET_CPU_MS = 200;
 const VIEWS = 5;
+const SEARCHES = 21;
+/** Loops slow down after some seconds without work. */
+const UNTIL_QUIET_MS = 15_000;
+const IDLE_SECONDS = 10;
+
+type Figures = Readonly<Record<string, number>>;
 
 const { values } = parseArgs({
-  options: { orders: { type: 'string', default: '1000000' }, rounds: { type: 'string', default: '3' } },
+  options: {
+    orders: { type: 'string', default: '1000000' },
+    events: { type: 'string', default: '1000' },
+    sold: { type: 'string', default: '100' },
+    rounds: { type: 'string', default: '3' },
+    keep: { type: 'string' },
+  },
 });
 const orders = parseInteger(values.orders, { min: 1, max: 10_000_000 });
+const events = parseInteger(values.events, { min: 1, max: 1000 });
+const sold = parseInteger(values.sold, { min: 0, max: SEATS_PER_EVENT });
 const rounds = parseInteger(values.rounds, { min: 1, max: 20 });
 
 /** Includes this process, which runs the audit. */
@@ -41,22 +62,63 @@ async function cpuMsOf(sale: Sale, work: () => Promise<unknown>): Promise<number
     .reduce((sum, ms) => sum + ms, (user + system) / 1000);
 }
 
-/** The sale of the event, its audit, the latest orders of all events, and one order. */
-async function viewBackOffice({ endpoints, eventId }: Sale): Promise<void> {
-  const read = async (route: string): Promise<unknown> => {
-    const headers = { authorization: `Bearer ${endpoints.operatorSecret}` };
-    const response = await fetch(`${endpoints.apps['console']}/api/${route}`, { headers });
-    if (!response.ok) throw new Error(`${route}: ${await response.text()}`);
-    return response.json();
+function untilQuiet(sale: Sale): Promise<unknown> {
+  const isQuiet = async (): Promise<boolean> => (await cpuMsOf(sale, () => pause(1000))) < QUIET_CPU_MS;
+  return until('the shop is quiet', isQuiet, { timeoutMs: 600_000 });
+}
+
+async function msOf(work: () => Promise<unknown>): Promise<number> {
+  const startedAt = performance.now();
+  await work();
+  return performance.now() - startedAt;
+}
+
+async function askConsole({ endpoints }: Sale, route: string, body?: object): Promise<unknown> {
+  const headers = { authorization: `Bearer ${endpoints.operatorSecret}`, 'content-type': 'application/json' };
+  const request = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };
+  const response = await fetch(`${endpoints.apps['console']}/api/${route}`, { headers, ...request });
+  if (!response.ok) throw new Error(`${route}: ${await response.text()}`);
+  return response.json();
+}
+
+/** Returns the id of the latest matching order of all events. */
+async function findOrder(sale: Sale, text = ''): Promise<string> {
+  const found = (await askConsole(sale, `orders?search=${text}`)) as {
+    readonly orders: readonly { readonly orderId: string }[];
   };
+  if (found.orders[0] === undefined) throw new Error(`No order matches "${text}"`);
+  return found.orders[0].orderId;
+}
+
+/** The sale of the event, its audit, the latest orders of all events, and one order. */
+async function viewBackOffice(sale: Sale): Promise<void> {
   for (let view = 0; view < VIEWS; view += 1) {
-    const latest = (await read('orders')) as { readonly orders: readonly { readonly orderId: string }[] };
-    for (const route of [`sale/${eventId}`, `audit/${eventId}`, `orders/${latest.orders[0]?.orderId}`])
-      await read(route);
+    for (const route of [`sale/${sale.eventId}`, `audit/${sale.eventId}`, `orders/${await findOrder(sale)}`])
+      await askConsole(sale, route);
   }
 }
 
-async function measureSelling(sale: Sale): Promise<Readonly<Record<string, number>>> {
+async function measureSearches(sale: Sale): Promise<Figures> {
+  const orderId = await findOrder(sale);
+  const name = `mira${orderNumberOf(orderId)}`;
+  await askConsole(sale, `orders/${orderId}/mails`, { email: `${name}@example.org` });
+  const microsOf = async (text: string): Promise<number> =>
+    1000 * median(await Array.fromAsync({ length: SEARCHES }, () => msOf(() => findOrder(sale, text))));
+  return {
+    'a search by address, µs': await microsOf(`${name}@example.org`),
+    'a search by order number, µs': await microsOf(orderNumberOf(orderId)),
+    'a search by a rare word, ms': await msOf(() => findOrder(sale, name)),
+  };
+}
+
+/** The shops are measured at the same time and for all rounds at once, because some loops run only twice a minute. */
+async function measureIdle(sale: Sale): Promise<Figures> {
+  await pause(UNTIL_QUIET_MS);
+  const minutes = (rounds * IDLE_SECONDS) / 60;
+  return { 'idle, CPU ms per minute': (await cpuMsOf(sale, () => pause(60_000 * minutes))) / minutes };
+}
+
+async function measureSelling(sale: Sale): Promise<Figures> {
   return {
     'an order, CPU µs': (await measureTurn(sale, RATE, SECONDS)).totalMicros,
     'the back office, CPU ms': await cpuMsOf(sale, () => viewBackOffice(sale)),
@@ -64,40 +126,57 @@ async function measureSelling(sale: Sale): Promise<Readonly<Record<string, numbe
   };
 }
 
-async function measureStart(sale: Sale): Promise<Readonly<Record<string, number>>> {
+async function measureStart(sale: Sale): Promise<Figures> {
   const services = Object.keys(sale.endpoints.apps);
-  const cpuMs = await cpuMsOf(sale, () => sale.restart(services).then(() => pause(AFTER_START_MS)));
+  let readyMs = 0;
+  const cpuMs = await cpuMsOf(sale, async () => {
+    readyMs = await msOf(() => sale.restart(services));
+    await untilQuiet(sale);
+  });
   const mebibytes = services.map(
     (name) => [`memory of ${name}, MiB`, residentBytes(sale.pids.get(name) ?? 0) / 2 ** 20] as const,
   );
-  return { 'the start of all services, CPU ms': cpuMs, ...Object.fromEntries(mebibytes) };
+  return {
+    'until all services are ready, ms': readyMs,
+    'the start of all services, CPU ms': cpuMs,
+    ...Object.fromEntries(mebibytes),
+  };
 }
 
 const options = { seats: (rounds + 1) * RATE * SECONDS, seatMap: true, console: {} };
-await using empty = await startSale(options);
-await using old = await startSale(options);
-await storeOldOrders(old.endpoints.databaseUrl, orders);
-const rows = [];
-for (const measure of [measureSelling, measureStart]) {
-  const pairs: Readonly<Record<string, number>>[][] = [];
-  for (let round = measure === measureSelling ? -1 : 0; round < rounds; round += 1) {
-    const pair =
-      round % 2 === 0
-        ? [await measure(empty), await measure(old)]
-        : [await measure(old), await measure(empty)].reverse();
-    if (round >= 0) pairs.push(pair);
-  }
-  for (const name of Object.keys(pairs[0]?.[0] ?? {})) {
-    const figures = pairs.map(([none, many]) => [none?.[name] ?? 0, many?.[name] ?? 0] as const);
-    const none = median(figures.map(([first]) => first));
-    const many = median(figures.map(([, second]) => second));
-    rows.push({ name, without: none, with: many, ratio: many / none });
-  }
+using temporary = temporaryFolder('old-sales');
+const folder = path.resolve(process.env['INIT_CWD'] ?? '.', values.keep ?? temporary.path);
+// The event of the benchmark is one of the season.
+await using old = await startShopWith({ events: events - 1, sold, orders }, folder, options);
+await using empty = await startShopWith({ events: 0, sold: 0, orders: 0 }, folder, options);
+
+function inTurns(measure: (sale: Sale) => Promise<Figures>): Promise<Figures[][]> {
+  return Array.fromAsync({ length: rounds }, async (_, round) =>
+    round % 2 === 0 ? [await measure(empty), await measure(old)] : [await measure(old), await measure(empty)].reverse(),
+  );
 }
+
+await untilQuiet(old);
+// The first sale only warms the shops up.
+for (const sale of [old, empty]) await measureSelling(sale);
+const measurements = [
+  await inTurns(measureSelling),
+  await inTurns(measureSearches),
+  [await Promise.all([empty, old].map(measureIdle))],
+  await inTurns(measureStart),
+];
+const rows = measurements.flatMap((pairs) =>
+  Object.keys(pairs[0]?.[0] ?? {}).map((name) => {
+    const none = median(pairs.map(([figures]) => figures?.[name] ?? 0));
+    const many = median(pairs.map(([, figures]) => figures?.[name] ?? 0));
+    return { name, without: none, with: many, ratio: many / none };
+  }),
+);
 printReport(
   table([
     ['orders of past events', '0', thousands(orders), 'ratio'],
+    ['events on sale', '1', thousands(events), ''],
     ...rows.map((row) => [row.name, thousands(row.without), thousands(row.with), times(row.ratio)]),
   ]),
-  { benchmark: 'old-sales', orders, rounds, rows },
+  { benchmark: 'old-sales', orders, events, sold, rounds, rows },
 );

@@ -22,7 +22,7 @@ const MAX_SEATS_PER_EVENT = 100_000;
 export interface SaleOptions
   extends Pick<
     TicketingOptions,
-    'apis' | 'appEnvironment' | 'paymentSimulator' | 'seatMap' | 'console' | 'ports' | 'expectsCrowd'
+    'apis' | 'appEnvironment' | 'paymentSimulator' | 'seatMap' | 'console' | 'ports' | 'expectsCrowd' | 'external'
   > {
   /** Default: this one. It must be installed and built. */
   readonly checkout?: string | undefined;
