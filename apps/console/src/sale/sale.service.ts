@@ -75,6 +75,7 @@ export class SaleService {
   readonly #halls = new SharedReadings<HallReading>();
   readonly #parked = new SharedReadings<Pick<Sale, 'parked' | 'parkedCount'>>();
   readonly #unavailable = new Map<SaleSource, { readonly since: number; readonly reason: string }>();
+  #current: { readonly digest: string; readonly events: readonly CatalogueEvent[] } | null = null;
 
   constructor(
     private readonly outbox: OutboxRepository,
@@ -120,7 +121,12 @@ export class SaleService {
     return {
       at: Date.now(),
       event: { eventId, name, currency, prices, startsAt: event.startsAt.toISOString(), timeZone },
-      events: events.map((other) => ({ eventId: other.eventId, name: other.name })),
+      events: events.map((other) => ({
+        eventId: other.eventId,
+        name: other.name,
+        startsAt: other.startsAt.toISOString(),
+        timeZone: other.timeZone,
+      })),
       ...comparison,
       statistics: stored === null || statistics === null ? null : { ...statistics, outbox: stored.outbox },
       money,
@@ -203,7 +209,7 @@ export class SaleService {
   }
 
   async #loadCatalogue(requestedId: string): Promise<Catalogue> {
-    const current = featuredFirst(await this.catalogue.readEvents(), this.configuration.FEATURED_EVENTS);
+    const current = await this.#currentEvents();
     const event =
       current.find(({ eventId }) => requestedId === '' || eventId === requestedId) ??
       (await this.catalogue.readEvent(requestedId));
@@ -218,6 +224,17 @@ export class SaleService {
     this.#catalogues.set(requestedId, catalogue);
     for (const id of [...this.#catalogues.keys()].slice(0, -MAX_CACHED_EVENTS)) this.#catalogues.delete(id);
     return catalogue;
+  }
+
+  async #currentEvents(): Promise<readonly CatalogueEvent[]> {
+    const digest = await this.catalogue.readCatalogueDigest();
+    if (this.#current?.digest !== digest) {
+      this.#current = {
+        digest,
+        events: featuredFirst(await this.catalogue.readEvents(), this.configuration.FEATURED_EVENTS),
+      };
+    }
+    return this.#current.events;
   }
 
   async #readSeatsForSale(eventId: string): Promise<readonly ListedSeat[]> {
