@@ -51,9 +51,8 @@ export async function readFindings({ database, client, seatLock, consumers }: St
   const lost = [...standings.filter(({ isLost }) => isLost), ...losses.filter(({ repairedAt }) => repairedAt === null)];
   const catalogue = new CatalogueRepository(database);
   const unloadedEvents: string[] = [];
-  for (const { eventId } of await catalogue.readEvents()) {
-    const seatIds = (await catalogue.readSeats(eventId)).map(({ seatId }) => seatId);
-    if (!(await seatLock.isLoaded(eventId, seatIds))) unloadedEvents.push(eventId);
+  for (const { event, hall } of await catalogue.readPackedHalls(await catalogue.readEvents())) {
+    if (!(await seatLock.isLoaded(event.eventId, hall.seatIds()))) unloadedEvents.push(event.eventId);
   }
   return {
     pending: standing === 'restored' ? consumers.map(({ name }) => name) : stored.pending,
@@ -82,9 +81,8 @@ export type UnknownSale = Awaited<ReturnType<SeatLock['findUnknownSales']>>[numb
 export async function findUnknownSales({ database, seatLock }: Stores): Promise<UnknownSale[]> {
   const catalogue = new CatalogueRepository(database);
   const sales: UnknownSale[][] = [];
-  for (const { eventId } of await catalogue.readEvents()) {
-    const seatIds = (await catalogue.readSeats(eventId)).map(({ seatId }) => seatId);
-    sales.push(await seatLock.findUnknownSales(seatIds, catalogue));
+  for (const { hall } of await catalogue.readPackedHalls(await catalogue.readEvents())) {
+    sales.push(await seatLock.findUnknownSales(hall.seatIds(), catalogue));
   }
   return sales.flat();
 }

@@ -8,7 +8,7 @@ import {
   SETTING_CHECKS,
   withPublicDefaults,
 } from '@seatlog/booking/public-shop';
-import { readEvents, readHall } from '@seatlog/booking-database';
+import { readEvents, readPackedHalls } from '@seatlog/booking-database';
 import { paymentFields, tryProvider } from '@seatlog/payments';
 import { errorMessage } from '@seatlog/runtime';
 import { connectRedis } from '@seatlog/seat-lock';
@@ -114,9 +114,8 @@ async function checkDatabase(settings: Settings): Promise<Finding[]> {
   const events: PublicEvent[] = [];
   const finding = await attempt('PostgreSQL', 'check DATABASE_URL, and run provision', () =>
     withDatabase({ databaseUrl, shopUrl: null }, async (database) => {
-      for (const event of await readEvents(database)) {
-        const { seats } = await readHall(database, event.eventId);
-        events.push({ ...event, isFree: seats.every(({ price, blocked }) => blocked || price === 0) });
+      for (const { event, hall } of await readPackedHalls(database, await readEvents(database))) {
+        events.push({ ...event, isFree: hall.prices.isFree });
       }
     }),
   );
