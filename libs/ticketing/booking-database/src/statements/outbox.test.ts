@@ -1,3 +1,4 @@
+import { randomBytes, randomUUID } from 'node:crypto';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -29,6 +30,19 @@ describe('outbox', () => {
   const ids = (messages: readonly OutboxMessage[]) => messages.map((message) => message.id);
   const remove = (claimant: string, messages: readonly OutboxMessage[]) =>
     deleteFromOutbox(fixture.database, claimant, ids(messages));
+
+  it('claims only a few large messages at a time', async () => {
+    const payload = JSON.stringify({ data: randomBytes(1_200_000).toString('base64') });
+    const rows = ['a', 'b', 'c', 'd'].map((key) => ({
+      message_id: randomUUID(),
+      topic: 'shop-changes',
+      record_key: key,
+      payload,
+    }));
+    await fixture.database.insertInto('outbox').values(rows).execute();
+    const claimed = await claimOutbox(fixture.database, { claimant: 'relay', limit: 500, leaseMs: 60_000 });
+    expect(claimed.map(({ recordKey }) => recordKey)).toEqual(['a', 'b', 'c']);
+  });
 
   it('P3: claims from a large backlog, although the outbox was empty when it was analyzed', async () => {
     const { database } = fixture;

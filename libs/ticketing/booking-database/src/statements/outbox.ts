@@ -22,6 +22,8 @@ import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
 const CLAIM_LOCK = 7_345_002;
 /** By default, brokers refuse a record whose timestamp is more than an hour ahead. */
 const MAX_AHEAD_MS = 55 * 60_000;
+/** A claim ends with the message that exceeds this, because the halls of a season would not fit into the relay's memory. */
+const MAX_CLAIM_BYTES = 4 * 1024 * 1024;
 
 export interface OutboxMessage {
   readonly id: number;
@@ -117,16 +119,19 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
         )
         ORDER BY head.id LIMIT ${limit}
       ), runs AS (
-        SELECT message.id FROM heads CROSS JOIN LATERAL (
-          SELECT id FROM outbox WHERE topic = heads.topic AND record_key = heads.record_key OFFSET 0
+        SELECT message.* FROM heads CROSS JOIN LATERAL (
+          SELECT id, pg_column_size(payload) AS bytes FROM outbox
+          WHERE topic = heads.topic AND record_key = heads.record_key OFFSET 0
         ) AS message
         ORDER BY message.id LIMIT ${limit}
+      ), sized AS (
+        SELECT id, sum(bytes) OVER (ORDER BY id) - bytes AS bytes_before FROM runs
       )
       UPDATE outbox SET
         claimed_by = ${claimant},
         claimed_until = now() + ${leaseMs} * interval '1 millisecond',
         attempts = attempts + 1
-      WHERE id = ANY(ARRAY(SELECT id FROM runs))
+      WHERE id = ANY(ARRAY(SELECT id FROM sized WHERE bytes_before < ${MAX_CLAIM_BYTES}))
       RETURNING id, message_id AS "messageId", topic, record_key AS "recordKey", payload, attempts - 1 AS attempts,
                 created_at AS "createdAt", trace_context AS "traceContext"`.execute(transaction);
   });
