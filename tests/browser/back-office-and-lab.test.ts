@@ -208,6 +208,15 @@ describe('the console', { tags: 'chromium' }, () => {
       .filter({ hasText: /price\.amount.*DECODE_FAILED/ })
       .waitFor();
     await page.getByRole('row', { name: /reserved.*waits behind/ }).waitFor();
+    for (const key of ['one', 'two']) await publish(key, { hello: '<u>world</u>' });
+    for (const key of ['one', 'two']) await page.getByText(`1 parked record of ${key}`).waitFor();
+    await click(page, 'Discard all foreign records…');
+    await page.getByText('2 records in reservation-events, such as {"hello":"<u>world</u>"}').waitFor();
+    await page.getByText('2 other dead letters stay parked').waitFor();
+    await expectAccessible(page);
+    await page.getByLabel('Reason').fill('A test');
+    await page.keyboard.press('Enter');
+    await page.getByText('Discarded 2 foreign records').waitFor();
     await click(page, 'Replay all 2');
     await page.getByText('The records are still parked').waitFor();
     await expectAccessible(page);
