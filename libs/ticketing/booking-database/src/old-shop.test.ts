@@ -24,7 +24,8 @@ beforeAll(async () => {
     .raw(`
       INSERT INTO orders (id, event_id, user_id, seats, currency, status, payment_reference, created_at)
       SELECT md5(n::text)::uuid, 'past-' || n / 100, 'user' || n || 'x', '[]', 'EUR', 'CONFIRMED', 'pay_' || n || 'xy', to_timestamp(n) ${each};
-      INSERT INTO contacts SELECT md5(n::text)::uuid, 'Søren Berg' || n || 'x', 's_' || n || '@example.org', 's_' || n || '@example.org' ${each};
+      INSERT INTO contacts SELECT md5(n::text)::uuid, 'Søren Berg' || n || 'x', 's_' || n || '@example.org',
+        'søren berg' || n || 'x s_' || n || '@example.org' ${each};
       INSERT INTO payments (order_id, reference, event_id, amount, currency) SELECT id, payment_reference, event_id, 1, 'EUR' FROM orders;
       INSERT INTO mails (message_id, order_id, request, status) SELECT id, id, '{}', 'SENT' FROM orders;
       INSERT INTO reservations (id, order_id, event_id, seat_id, user_id, epoch, status, price, currency, occurred_at)

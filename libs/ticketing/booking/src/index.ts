@@ -119,7 +119,7 @@ export {
 } from './order-request.ts';
 export { type Contact, contactFields, contactOf, emailSchema, searchForm } from './contact.ts';
 export { authorizedAmount, type IssueKind, issueKindOf, issueKinds } from './issued-orders.ts';
-export { searchPattern, sortForm, surnameOf } from './name-search.ts';
+export { roughPattern, searchPattern, sortForm, surnameOf } from './name-search.ts';
 export {
   declaredDetails,
   describeDetails,

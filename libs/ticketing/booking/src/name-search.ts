@@ -23,6 +23,16 @@ export function searchPattern(word: string): string {
   return parts.map((part) => (IS_JOINER.test(part) ? ' ?' : patternOf(part))).join(`${JOINER}?`);
 }
 
+/**
+ * Returns a pattern for LIKE with those characters of a word that have only one spelling. It matches the `searchForm` of
+ * every name that `searchPattern` finds, and rules most others out much faster.
+ */
+export function roughPattern(word: string): string {
+  const variable = [...SPELLINGS.keys()].join('');
+  const fixed = (searchForm(word).match(/[a-z\d@.]/g) ?? []).filter((letter) => !variable.includes(letter));
+  return ['', ...fixed, ''].join('%');
+}
+
 function patternOf(part: string): string {
   const letterByLetter = Array.from(searchForm(part), (letter) => anyOf([escape(letter), ...lettersOf(letter)]));
   const whole = part.length > 1 ? lettersOf(part) : [];

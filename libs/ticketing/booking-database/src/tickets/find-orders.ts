@@ -1,5 +1,5 @@
 /** The search for orders. Each step runs only if the cheaper ones before it have not given the answer. */
-import { searchForm, searchPattern } from '@seatlog/booking';
+import { roughPattern, searchForm, searchPattern } from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
 
@@ -79,7 +79,7 @@ function selectByIndex(word: string): Sql[] {
 }
 
 function isInContact(word: string): Sql {
-  return sql`concat(c.name, ' ', c.search_text) ~* ${searchPattern(word)}`;
+  return sql`(c.search_text LIKE ${roughPattern(word)} AND concat(c.name, ' ', c.search_text) ~* ${searchPattern(word)})`;
 }
 
 /** The payments also have the duplicates of an order. */
