@@ -20,6 +20,8 @@ import type { Terminal } from '../context.ts';
 import { withDatabase } from './shop-database.ts';
 
 const TIMEOUT_MS = 20_000;
+/** One missing key is a fault of every event of a season. */
+const MAX_FAULTS_PER_CHECK = 20;
 
 const schema = z
   .object({
@@ -96,7 +98,17 @@ const warning = (message: string, hint: string): Finding => ({ status: 'warning'
 
 function toFindings(title: string, faults: readonly PublicFault[]): Finding[] {
   if (faults.length === 0) return [{ status: 'ok', message: title }];
-  return faults.map(({ subject, problem, remedy }) => failed(`${subject} ${problem}`, remedy));
+  const listed = faults
+    .slice(0, MAX_FAULTS_PER_CHECK)
+    .map(({ subject, problem, remedy }) => failed(`${subject} ${problem}`, remedy));
+  if (listed.length === faults.length) return listed;
+  return [
+    ...listed,
+    failed(
+      `the same check fails ${faults.length - listed.length} more times`,
+      'correct those above, and run doctor again',
+    ),
+  ];
 }
 
 async function attempt(subject: string, hint: string, work: () => Promise<unknown>): Promise<Finding> {
