@@ -1,6 +1,6 @@
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
-import type { TopicLog } from './positions/gaps.ts';
+import { byPartition, type TopicLog } from './positions/gaps.ts';
 
 const REQUEST_TIMEOUT_MS = 3000;
 
@@ -58,8 +58,9 @@ export class GroupOffsets {
     // Without a list of partitions, so that the offset of a new one is noticed.
     const all = await this.#admin.fetchOffsets(this.#group, limitOf());
     const current = all.filter(({ topic, offset }) => topic === this.#topic && offset !== null);
+    const currentOf = byPartition(current);
     const partitions = log.partitions.map((known) => {
-      const committed = current.find(({ partition }) => partition === known.partition)?.offset ?? null;
+      const committed = currentOf.get(known.partition)?.offset ?? null;
       // An offset that has not changed can be beyond the end, if the log has lost records.
       return committed === known.committed ? known : { ...known, committed, end: Math.max(known.end, committed ?? 0) };
     });

@@ -39,9 +39,10 @@ export interface Gap {
 
 /** `log` must have been read before `positions`. Otherwise the progress in between looks like a gap. */
 export function gapsBetween(positions: readonly Position[], log: TopicLog): Gap[] {
+  const offsetIn = offsetLookup(positions, log);
   return log.partitions.flatMap((partitionLog) => {
     const { partition, start, end, committed } = partitionLog;
-    const from = offsetIn(positions, log, partitionLog);
+    const from = offsetIn(partitionLog);
     const until = Math.min(committed ?? (from > 0 ? start : 0), end);
     return from < until ? [{ partition, from, until, deleted: Math.max(0, Math.min(start, until) - from) }] : [];
   });
@@ -66,10 +67,12 @@ export function canContinue(
   firsts: ReadonlyMap<number, number>,
   known: readonly Pick<Position, 'recordId'>[],
 ): boolean {
+  const storedOf = byPartition(positions);
+  const knownIds = new Set(known.map(({ recordId }) => recordId));
   const follows = ([partition, first]: readonly [number, number]): boolean => {
-    const stored = positions.find((position) => position.partition === partition);
+    const stored = storedOf.get(partition);
     if (stored?.topicId !== log.topicId || stored.offset < first || namesLostRecord(stored, log)) return false;
-    return !stored.recordId || known.some(({ recordId }) => recordId === stored.recordId);
+    return !stored.recordId || knownIds.has(stored.recordId);
   };
   return [...firsts].every(follows) && gapsBetween(positions, log).length === 0;
 }
@@ -80,13 +83,15 @@ export function canContinue(
  */
 export function correctedPositions(positions: readonly Position[], log: TopicLog): Position[] {
   const { topicId } = log;
+  const storedOf = byPartition(positions);
+  const offsetIn = offsetLookup(positions, log);
   return log.partitions.flatMap((partitionLog) => {
     const { partition, start, end, committed } = partitionLog;
-    let offset = offsetIn(positions, log, partitionLog);
+    let offset = offsetIn(partitionLog);
     if (offset > end) offset = start;
     // Retention has deleted records that the group never read, so no database ever had them (T14).
     else if (offset >= (committed ?? (offset > 0 ? start : 0))) offset = Math.max(offset, start);
-    const stored = positions.find((position) => position.partition === partition);
+    const stored = storedOf.get(partition);
     const isCorrect = stored?.topicId === topicId && stored.offset === offset && !namesLostRecord(stored, log);
     return isCorrect ? [] : [{ partition, topicId, offset }];
   });
@@ -97,8 +102,8 @@ export function correctedPositions(positions: readonly Position[], log: TopicLog
  * `positions` must have been read before `log`.
  */
 export function hasLostRecords(positions: readonly Position[], log: TopicLog): boolean {
-  const endOf = ({ partition }: Position): number =>
-    log.partitions.find((each) => each.partition === partition)?.end ?? Infinity;
+  const logOf = byPartition(log.partitions);
+  const endOf = ({ partition }: Position): number => logOf.get(partition)?.end ?? Infinity;
   return isOfAnotherLog(positions, log) || positions.some((position) => position.offset > endOf(position));
 }
 
@@ -120,18 +125,23 @@ export function countDeleted(gaps: readonly Gap[]): number {
   return gaps.reduce((sum, { deleted }) => sum + deleted, 0);
 }
 
-function offsetIn(
-  positions: readonly Position[],
-  log: TopicLog,
-  { partition, start, committed }: PartitionLog,
-): number {
+export function byPartition<Item extends { readonly partition: number }>(items: readonly Item[]): Map<number, Item> {
+  return new Map(items.map((item) => [item.partition, item]));
+}
+
+/** Returns a function that gives the first offset of a partition that the database has not applied. */
+function offsetLookup(positions: readonly Position[], log: TopicLog): (partitionLog: PartitionLog) => number {
   const { topicId } = log;
-  const stored = positions.find((position) => position.partition === partition);
-  // Nobody knows from which offset on the log has other records, so all of them are read again.
-  if (stored?.topicId === topicId) return namesLostRecord(stored, log) ? start : stored.offset;
-  // The database is new, or the partition was added after its last change.
-  if (stored === undefined && positions.every((position) => position.topicId === topicId)) return 0;
-  // Without an exact position, records that retention has deleted must count as applied.
-  const lowerLimit = stored?.topicId === null ? stored.offset : 0;
-  return Math.max(start, Math.min(lowerLimit, committed ?? 0));
+  const storedOf = byPartition(positions);
+  const areAllExact = positions.every((position) => position.topicId === topicId);
+  return ({ partition, start, committed }) => {
+    const stored = storedOf.get(partition);
+    // Nobody knows from which offset on the log has other records, so all of them are read again.
+    if (stored?.topicId === topicId) return namesLostRecord(stored, log) ? start : stored.offset;
+    // The database is new, or the partition was added after its last change.
+    if (stored === undefined && areAllExact) return 0;
+    // Without an exact position, records that retention has deleted must count as applied.
+    const lowerLimit = stored?.topicId === null ? stored.offset : 0;
+    return Math.max(start, Math.min(lowerLimit, committed ?? 0));
+  };
 }

@@ -7,7 +7,7 @@ import { type Admin, type ConsumedRecord, type KafkaClient, KafkaClientError } f
 import { decodeRecords } from '@seatlog/kafka-protocol';
 import { GroupOffsets } from '../group-offsets.ts';
 import type { ConsumerIdentity } from './consumers.ts';
-import type { Position, TopicLog } from './gaps.ts';
+import { byPartition, type Position, type TopicLog } from './gaps.ts';
 import type { PositionRepository } from './position-repository.ts';
 
 const REQUEST_TIMEOUT_MS = 3000;
@@ -41,9 +41,10 @@ export async function findLostRecords(
   log: TopicLog,
   readRecordId: ReadRecordId,
 ): Promise<string[]> {
+  const storedOf = byPartition(positions);
   const lost = await Promise.all(
     log.partitions.map(async ({ partition, start, end }) => {
-      const { recordId, topicId } = positions.find((position) => position.partition === partition) ?? {};
+      const { recordId, topicId } = storedOf.get(partition) ?? {};
       if (!recordId || topicId !== log.topicId) return [];
       const offset = Number.parseInt(recordId, 10);
       if (offset < start) return [];
