@@ -33,6 +33,16 @@ it('T15: moves only its own position, only forward, and only together with the w
   expect([await read(), await read('other')]).toEqual(['8a,5', '5,5']);
 });
 
+it('T15: a spot check reads the first partitions of its consumers, and those that it moves', async () => {
+  await positions.replace('own', [], [at(15, 5), at(16, 5), at(900, 5)]);
+  const scope = { consumers: ['own'], isSpotCheck: true };
+  const check = vi.fn();
+  await positions.move('own', [at(900, 6)], check, async () => {}, scope);
+  expect([...check.mock.lastCall![0].positions]).toMatchObject([['own', [...START, at(15, 5), at(900, 5)]]]);
+  expect((await positions.readRecovery(scope)).positions.get('own')).toHaveLength(3);
+  expect((await positions.readRecovery({ ...scope, isSpotCheck: false })).positions.get('own')).toHaveLength(5);
+});
+
 it('T17: replaces no position that has changed meanwhile, and records a loss once', async () => {
   await move([at(0, 6), { ...at(1, 5), recordId: 'a' }]);
   expect([await positions.replace('own', START, [at(0, 1), at(1, 1)]), await read()]).toEqual([true, '6,1']);

@@ -10,6 +10,7 @@ import { MailRepository } from '../tickets/mail-repository.ts';
 import { inTransaction } from '../transaction.ts';
 import type { Position } from './gaps.ts';
 import type { RecoveryState, StoredRecovery } from './recovery-machine.ts';
+import { type Scope, SPOT_PARTITIONS } from './spot-check.ts';
 
 const OUTCOMES_PER_STATEMENT = 5000;
 
@@ -53,6 +54,13 @@ function selectRecovery(rows: RawBuilder<unknown>): RawBuilder<RecoveryRow> {
     FROM recovery`;
 }
 
+/** Selects all positions if there is no scope. */
+function positionsIn(scope: Scope | undefined): RawBuilder<unknown> {
+  if (scope === undefined) return sql`log_positions`;
+  const ofPartitions = scope.isSpotCheck ? sql`AND partition < ${sql.lit(SPOT_PARTITIONS)}` : sql``;
+  return sql`(SELECT * FROM log_positions WHERE consumer = ANY(${scope.consumers}::text[]) ${ofPartitions}) AS scoped`;
+}
+
 type RecoveryRow = RecoveryState & { readonly positions: readonly (Position & { readonly consumer: string })[] };
 
 function toRecovery([row]: readonly RecoveryRow[]): StoredRecovery {
@@ -77,8 +85,8 @@ export class PositionRepository {
       .execute();
   }
 
-  async readRecovery(): Promise<StoredRecovery> {
-    return toRecovery((await selectRecovery(sql`log_positions`).execute(this.#database)).rows);
+  async readRecovery(scope?: Scope): Promise<StoredRecovery> {
+    return toRecovery((await selectRecovery(positionsIn(scope)).execute(this.#database)).rows);
   }
 
   /** Stores the state that `next` returns. `now` is the time of the database. Transitions wait for each other. */
@@ -164,12 +172,16 @@ export class PositionRepository {
       WHERE id = ANY(${ids}::integer[])`.execute(this.#database);
   }
 
-  /** Moves positions forward and runs `work`, in one transaction. `check` gets the state before, and throws to prevent both. */
+  /**
+   * Moves positions forward and runs `work`, in one transaction. `check` gets the state before, with the positions that are
+   * moved or in the `scope`, and throws to prevent both.
+   */
   move<T>(
     consumer: string,
     moves: readonly Move[],
     check: (before: StoredRecovery) => void,
     work: (repositories: Repositories) => Promise<T>,
+    scope?: Scope,
   ): Promise<T> {
     return inTransaction(this.#database, async (transaction) => {
       // The outer query does not see the update. For the rows that it moves, it sees the locked, latest version.
@@ -187,7 +199,7 @@ export class PositionRepository {
         )
         ${selectRecovery(sql`(
           TABLE locked UNION ALL
-          SELECT * FROM log_positions WHERE consumer <> ${consumer} OR partition NOT IN (SELECT partition FROM wanted)
+          SELECT * FROM ${positionsIn(scope)} WHERE consumer <> ${consumer} OR partition NOT IN (SELECT partition FROM wanted)
         ) AS before`)}`.execute(transaction);
       check(toRecovery(rows));
       return work({

@@ -22,12 +22,16 @@ export async function compareWithLog(
   repository: Pick<PositionRepository, 'read'>,
   client: KafkaClient,
   { name, topic, group }: ConsumerIdentity,
+  isKnown?: IsKnown,
 ): Promise<{ readonly positions: readonly Position[]; readonly log: TopicLog }> {
   const positions = await repository.read(name);
   const log = await new GroupOffsets(client, group, topic).readLog();
-  const lostRecordIds = await findLostRecords(positions, log, recordIdReader(client.admin(), topic));
+  const lostRecordIds = await findLostRecords(positions, log, recordIdReader(client.admin(), topic), isKnown);
   return { positions, log: { ...log, lostRecordIds } };
 }
+
+/** Whether the caller has recently seen this record in the log. */
+type IsKnown = (partition: number, recordId: string) => boolean;
 
 /** Returns the id of the record at this offset, or null if that cannot be found out. */
 export type ReadRecordId = (partition: number, offset: number) => Promise<string | null>;
@@ -40,6 +44,7 @@ export async function findLostRecords(
   positions: readonly Position[],
   log: TopicLog,
   readRecordId: ReadRecordId,
+  isKnown?: IsKnown,
 ): Promise<string[]> {
   const storedOf = byPartition(positions);
   const lost = await Promise.all(
@@ -47,7 +52,7 @@ export async function findLostRecords(
       const { recordId, topicId } = storedOf.get(partition) ?? {};
       if (!recordId || topicId !== log.topicId) return [];
       const offset = Number.parseInt(recordId, 10);
-      if (offset < start) return [];
+      if (offset < start || (offset === end - 1 && isKnown?.(partition, recordId))) return [];
       return offset < end && ((await readRecordId(partition, offset)) ?? recordId) === recordId ? [] : [recordId];
     }),
   );

@@ -15,6 +15,7 @@ import {
   standingOf,
   WORKERS,
 } from './recovery-machine.ts';
+import { planCheck } from './spot-check.ts';
 
 /** Restoring a database takes longer than this, so evidence of this age shows every restore. */
 export const MAX_EVIDENCE_AGE_MS = 1000;
@@ -40,6 +41,8 @@ export class RestoreWatch {
   #replayId: string | null = null;
   #readAt = -Infinity;
   #fullyReadAt = -Infinity;
+  /** The start of the latest check, if that has found the database current. */
+  #currentAt = -Infinity;
   #reading: Promise<void> | null = null;
   #areBrokersUnavailable = false;
 
@@ -72,7 +75,19 @@ export class RestoreWatch {
     return this.#replayId;
   }
 
+  /** Whether the database was current so recently that a spot check is enough. Ask again after reading the database. */
+  get wasJustCurrent(): boolean {
+    return performance.now() - this.#currentAt < MAX_EVIDENCE_AGE_MS;
+  }
+
+  /** Takes the result of a check that began at `startedAt`, by `performance.now()`. */
+  noteStanding(standing: Standing, startedAt: number): void {
+    this.#currentAt = standing === 'current' ? Math.max(this.#currentAt, startedAt) : -Infinity;
+  }
+
+  /** Cheap enough to be called for each order. */
   async isCurrent(signal?: AbortSignal): Promise<boolean> {
+    if (this.wasJustCurrent && (await abortable(this.#passesSpotCheck(), signal))) return true;
     return (await abortable(this.check(), signal)).standing === 'current';
   }
 
@@ -113,7 +128,7 @@ export class RestoreWatch {
   async refresh(maxAgeMs = MAX_EVIDENCE_AGE_MS): Promise<void> {
     const startedAt = performance.now();
     if (startedAt - this.#readAt < maxAgeMs) return;
-    const stored = await this.#positions.readRecovery();
+    const stored = await this.#positions.readRecovery({ consumers: [], isSpotCheck: false });
     this.observe(stored);
     const reading = (this.#reading ??= this.#read(stored, startedAt).finally(() => (this.#reading = null)));
     if (this.#readAt === -Infinity) return reading;
@@ -138,11 +153,20 @@ export class RestoreWatch {
     return (await this.#positions.readLosses()).length + Number(isUnnoticed);
   }
 
-  async #judge(ownLogs: Evidence['logs'] = new Map()): Promise<Verdict> {
-    const evidence = { ...this.#evidence, logs: new Map([...this.#evidence.logs, ...ownLogs]) };
-    const stored = await this.#positions.readRecovery();
+  async #passesSpotCheck(): Promise<boolean> {
+    await this.refresh();
+    return (await this.#judge(new Map(), true)).standing === 'current' && this.wasJustCurrent;
+  }
+
+  async #judge(ownLogs: Evidence['logs'] = new Map(), isSpotCheck = false): Promise<Verdict> {
+    const startedAt = performance.now();
+    const logs = new Map([...this.#evidence.logs, ...ownLogs]);
+    const { evidence, scope } = planCheck({ ...this.#evidence, logs }, isSpotCheck);
+    const stored = await this.#positions.readRecovery(scope);
     this.observe(stored);
-    return { standing: standingOf(stored, evidence), stored, evidence };
+    const standing = standingOf(stored, evidence);
+    if (!isSpotCheck || this.wasJustCurrent) this.noteStanding(standing, startedAt);
+    return { standing, stored, evidence };
   }
 
   async #read({ publishedUntil }: StoredRecovery, startedAt: number): Promise<void> {

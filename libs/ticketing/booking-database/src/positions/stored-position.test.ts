@@ -11,6 +11,7 @@ import { recordIdOf } from './record-ids.ts';
 import type { RecoveryState, StoredRecovery } from './recovery-machine.ts';
 import type { Store } from './parking.ts';
 import { RestoreWatch } from './restore-watch.ts';
+import { type Scope, SPOT_PARTITIONS } from './spot-check.ts';
 import { StoredPositions } from './stored-positions.ts';
 
 const { pass, after } = useVirtualTime();
@@ -27,9 +28,13 @@ type Records = ReturnType<typeof recordAt>[];
 const namesOf = (records: Records) => records.map(({ partition, offset }) => `${'ab'[partition]}${offset}`);
 
 /** The group has committed offset 3 of 5. The database is at `offset`. The other consumers finish a replay at once. */
-function positionAt(offset: number, options = {}) {
-  const rows: Position[] = [0, 1].map((partition) => ({ partition, topicId: 'id', offset }));
-  const log = { topicId: 'id', partitions: [0, 1].map((partition) => ({ partition, start: 0, committed: 3, end: 5 })) };
+function positionAt(offset: number, options = {}, length = 2) {
+  const numbers = Array.from({ length }, (_, partition) => partition);
+  const rows: Position[] = numbers.map((partition) => ({ partition, topicId: 'id', offset }));
+  const log = {
+    topicId: 'id',
+    partitions: numbers.map((partition) => ({ partition, start: 0, committed: 3, end: 5 })),
+  };
   const applied: string[] = [];
   const change = (changes: readonly object[]) =>
     (changes as Move[]).forEach((each) => Object.assign(rows[each.partition]!, each));
@@ -37,12 +42,16 @@ function positionAt(offset: number, options = {}) {
     state: { publishedUntil: 0, replayId: null, pending: [] } as RecoveryState,
     waitsFor: ['reservations'],
   };
-  const stored = (): StoredRecovery => ({
-    ...recovery.state,
-    positions: new Map([['reservations', structuredClone(rows)]]),
-  });
+  const rowsRead: number[] = [];
+  const stored = (scope?: Scope, moves: Move[] = []): StoredRecovery => {
+    const isRead = ({ partition }: Position) =>
+      !scope?.isSpotCheck || partition < SPOT_PARTITIONS || moves.some((move) => move.partition === partition);
+    const read = structuredClone(rows.filter(isRead));
+    rowsRead.push(read.length);
+    return { ...recovery.state, positions: new Map([['reservations', read]]) };
+  };
   const repository = {
-    readRecovery: vi.fn(async () => stored()),
+    readRecovery: vi.fn(async (scope?: Scope) => stored(scope)),
     async transition(next: (before: StoredRecovery) => RecoveryState) {
       const { pending, ...rest } = next(stored());
       recovery.state = { ...rest, pending: pending.filter((name) => recovery.waitsFor.includes(name)) };
@@ -61,8 +70,9 @@ function positionAt(offset: number, options = {}) {
       moves: Move[],
       check: (...lists: unknown[]) => void,
       work: (stores: object) => unknown,
+      scope?: Scope,
     ): Promise<unknown> {
-      check(stored());
+      check(stored(scope, moves));
       const result = await work({
         deadLetters: {
           parkRecords: (failures: { code: string }[]) => applied.push(...failures.map(({ code }) => code)),
@@ -113,6 +123,7 @@ function positionAt(offset: number, options = {}) {
   const state = () => `${applied.join(' ')}: ${rows.map((row) => row.offset).join()}`;
   return {
     rows,
+    rowsRead,
     recovery,
     watch,
     findAfter,
@@ -356,4 +367,48 @@ it('T15: judges the database by evidence of the last second, or by the last one 
   recovery.state = { publishedUntil: 0, replayId: null, pending: [] };
   expect(await watch.isCurrent()).toBe(false);
   expect([findAfter.mock.calls.length, [null, replayId].includes(watch.replayId)]).toEqual([1, false]);
+});
+
+it('T15: a busy consumer of 1,000 partitions reads only a few positions for each record', async () => {
+  const { advance, watch, rowsRead } = positionAt(3, {}, 1000);
+  await advance(recordAt(500, 3));
+  rowsRead.length = 0;
+  expect(await watch.isCurrent()).toBe(true);
+  for (const partition of [600, 700, 800]) {
+    await pass(600);
+    await advance(recordAt(partition, 3));
+  }
+  expect(rowsRead).toEqual([16, 17, 17, 17]);
+});
+
+it.each([
+  ['in the partition of the record, at once', 30, 0, 0],
+  ['in any partition, after a second without a check', 39, 1000, 0],
+  ['in any partition, if its transaction has waited for a second', 39, 0, 1000],
+])('T15: with many partitions, notices a restore %s', async (_, partition, pauseMs, waitMs) => {
+  const { advance, rows, applied, repository } = positionAt(3, {}, 40);
+  await advance(recordAt(20, 3));
+  Object.assign(rows[partition]!, { offset: 2 });
+  await pass(pauseMs);
+  const { move } = repository;
+  vi.spyOn(repository, 'move').mockImplementationOnce((...all) => pass(waitMs).then(() => move(...all)));
+  await advance(recordAt(30, 3));
+  expect([rows[partition]!.offset, applied.at(-1)]).toEqual([5, 'new']);
+});
+
+it('T17: reads the last record of each of many partitions only twice a minute, or if one is lost', async () => {
+  const { position, rows, log, fetchBatches } = positionAt(5, {}, 100);
+  for (const row of rows) Object.assign(row, { recordId: recordIdOf(recordAt(row.partition, 4)) });
+  const countReads = async () => {
+    fetchBatches.mockClear();
+    await position.catchUp();
+    return fetchBatches.mock.calls.length;
+  };
+  expect([await countReads(), await countReads()]).toEqual([100, 16]);
+  log.partitions[50]!.end = 6;
+  expect(await countReads()).toBe(17);
+  await pass(30_000);
+  expect(await countReads()).toBe(100);
+  log.partitions[50]!.end = 4;
+  expect(await countReads()).toBe(16 + 99);
 });

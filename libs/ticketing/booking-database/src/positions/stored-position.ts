@@ -95,8 +95,8 @@ export class StoredPosition<T extends AnyTopic> {
     signal?: AbortSignal,
   ): Promise<Result> {
     const firsts = new Map(records.toReversed().map(({ partition, offset }) => [partition, offset]));
-    const allows: MoveCondition = (before, evidence) =>
-      stepOf(this.#name, before, evidence) === 'apply' && this.#position.isContinuedBy(firsts, before);
+    const allows: MoveCondition = (before, evidence, isSpotCheck) =>
+      stepOf(this.#name, before, evidence) === 'apply' && this.#position.isContinuedBy(firsts, before, isSpotCheck);
     const move = (): Promise<Result> => this.#position.move(movesPast(records), allows, work);
     const aborted = AbortSignal.any([this.#loop.signal, ...(signal === undefined ? [] : [signal])]);
     for (let attempt = 1; ; attempt += 1) {
