@@ -5,7 +5,8 @@
  *
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is
- * until it is measured again. A rehearsal finds the pace of the sale, unless `--pace` gives the answer of one.
+ * until it is measured again. The sale has the shop's default settings, unless `--pace` sets a pace. `compose` is a smaller
+ * sale in Compose, which gets only a row in the README.
  *
  * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. The README gets the
  * ratios to Kafka only if it has finished warming up, which can take 200 rounds.

@@ -19,8 +19,7 @@ const ratio: Format = (value) => value.toFixed(2);
 const PAGES: Readonly<Record<string, Readonly<Record<string, (results: Results) => string | undefined>>>> = {
   'README.md': { headline: (results) => results.sale && headline(results) },
   'docs/performance.md': {
-    sale: ({ sale }) => sale && saleBlock('one broker', sale),
-    compose: ({ compose }) => compose && saleBlock('Compose, three brokers', compose),
+    sale: ({ sale }) => sale && saleBlock(sale),
     crowd: ({ crowd }) => crowd && crowdBlock(crowd),
     kafka: ({ kafka }) => kafka && kafkaBlock(kafka),
   },
@@ -66,10 +65,10 @@ export function headline({ sale, crowd, kafka, compose }: Results): string {
   ]);
 }
 
-function saleBlock(title: string, sale: Result): string {
+function saleBlock(sale: Result): string {
   const row = (label: string, name: string, format?: Format): Row => [label, figure(sale, name, format)];
   return withMethod(sale, [
-    ['', title],
+    ['', 'one broker'],
     row('fans', 'fans'),
     row('seats', 'seats'),
     row('sold out after, s', 'soldOutMs', wholeSeconds),

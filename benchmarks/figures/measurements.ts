@@ -21,7 +21,7 @@ export type Results = Partial<Record<FigureName, Result>>;
 interface Options {
   readonly runs: number;
   readonly mix: string;
-  /** The pace of the sale. Without one, a rehearsal finds it first. */
+  /** The pace of the sale. The published sale has none, and uses the automatic one. */
   readonly pace: number | undefined;
   readonly maxWarmUp: number;
   readonly isSmall: boolean;
@@ -57,14 +57,8 @@ export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Mea
 function sale(options: Options): Measurement {
   const { fans, seats } = options.isSmall ? SMALL_SALE : { fans: 12_000, seats: 20_000 };
   const load = `seatlog load ${fanOptions(fans, options)} --seats ${seats}`;
-  const command = options.isSmall ? load : `${load} --pace ${options.pace ?? findPace(load)}`;
+  const command = options.pace === undefined ? load : `${load} --pace ${options.pace}`;
   return { command, run: (count) => repeat(count, () => rehearse(command, seats)) };
-}
-
-function findPace(load: string): number {
-  const pace = (reportOf(`${load} --pace find`) as LoadReport).figures['foundPace'];
-  if (pace === undefined) throw new Error('The rehearsal found no pace');
-  return pace;
 }
 
 function compose(options: Options): Measurement {
