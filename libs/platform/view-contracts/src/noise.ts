@@ -30,6 +30,9 @@ const RISK = (1 - CONFIDENCE) / 2;
  * The standard deviation of the speed of equal shops at their CPU limit. A comparison has too few shops to measure it,
  * so it assumes at least this much. A figure that hardly varies between turns is set by the load or by waiting instead.
  * Its shops are assumed to differ by `turnFactor` times the deviation of its turns.
+ *
+ * The figure is cautious: it comes from three equal shops on two busy cores. On quiet ones, 20 pairs of shops differed by
+ * 5 %, nearly all of it from the noise of their turns.
  */
 const SHOP_NOISE = { deviation: 0.06, turnFactor: 2 };
 /** Successive looks share most of their samples, so all looks of a comparison risk about as much as this many separate ones. */
