@@ -18,6 +18,8 @@ const MAX_ROUNDS = 10_000;
 const NAMES_INTERVAL_MS = 5000;
 const TIMEOUT_MS = 2000;
 const WORKER_GROUP = 'db-writer';
+/** Enough to compare the brokers. Asking for thousands of partitions would itself keep them busy. */
+const PROBED_PARTITIONS = Array.from({ length: 100 }, (_, partition) => ({ topic: reservationEvents.name, partition }));
 
 /** One request. A broker gets no other until this one has ended. */
 export interface Probe {
@@ -110,11 +112,9 @@ function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
   const result: Probe = { sentAt };
   void client
     .admin()
-    .describeLogDirs([brokerId], { timeoutMs: TIMEOUT_MS })
+    .describeLogDirs([brokerId], { partitions: PROBED_PARTITIONS, timeoutMs: TIMEOUT_MS })
     .then((directories) => {
-      const logs = directories
-        .flatMap(({ replicas }) => replicas)
-        .filter(({ topic }) => topic === reservationEvents.name);
+      const logs = directories.flatMap(({ replicas }) => replicas);
       result.sizes = new Map(logs.map(({ partition, sizeBytes }) => [partition, sizeBytes]));
     })
     .catch(() => undefined)

@@ -13,12 +13,8 @@ export const describeLogDirs = defineHandler(
   apis.describeLogDirs,
   ({ config, replicas }) =>
     (request, _context, respond) => {
-      const topics = new Map<string, ReadablePartition[]>();
-      const isRequested = topicFilter(request.topics);
-      for (const partition of replicas.partitions()) {
-        if (!isRequested(partition)) continue;
-        topics.set(partition.topic, [...(topics.get(partition.topic) ?? []), partition]);
-      }
+      const requested = [...replicas.partitions()].filter(topicFilter(request.topics));
+      const topics = Map.groupBy(requested, ({ topic }) => topic);
       const result = {
         errorCode: ErrorCode.NONE,
         logDir: resolve(config.values['log.dirs'] ?? config.values['log.dir']),
@@ -33,8 +29,10 @@ export const describeLogDirs = defineHandler(
 
 function topicFilter(topics: RequestedTopics): (partition: ReadablePartition) => boolean {
   if (topics === null) return () => true;
-  const requested = new Set(topics.flatMap(({ topic, partitions }) => partitions.map((id) => `${topic}-${id}`)));
-  return ({ topic, index }) => requested.has(`${topic}-${index}`);
+  const requested = new Map<string, Set<number>>();
+  for (const [topic, entries] of Map.groupBy(topics, (entry) => entry.topic))
+    requested.set(topic, new Set(entries.flatMap(({ partitions }) => partitions)));
+  return ({ topic, index }) => requested.get(topic)?.has(index) === true;
 }
 
 function describePartition({ index, log, highWatermark, logEndOffset }: ReadablePartition) {

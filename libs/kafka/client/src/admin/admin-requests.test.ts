@@ -143,6 +143,13 @@ const cases: Readonly<Record<string, Case>> = {
     },
     response: (errorCode) => ({ errorCode }),
   },
+  'describeLogDirs of some partitions': {
+    api: apis.describeLogDirs,
+    call: (admin, options) => admin.describeLogDirs([1], { ...options, partitions: [T0, { ...T0, partition: 7 }] }),
+    request: { topics: [{ topic: 't', partitions: [0, 7] }] },
+    response: (errorCode) => ({ errorCode, results: [] }),
+    result: [],
+  },
   describeLogDirs: {
     api: apis.describeLogDirs,
     call: (admin, options) => admin.describeLogDirs([1], options),

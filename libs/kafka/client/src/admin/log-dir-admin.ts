@@ -2,16 +2,22 @@ import { apis, errorByCode, ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { failure, retryEach } from '../cluster/item-retries.ts';
 import { timeLimitOf } from '../options.ts';
-import type { LogDirDescription, RequestOptions } from './types.ts';
+import type { DescribeLogDirsOptions, LogDirDescription } from './types.ts';
 
 export async function describeLogDirs(
   cluster: Cluster,
   brokerIds: readonly number[],
-  options: RequestOptions,
+  options: DescribeLogDirsOptions,
 ): Promise<LogDirDescription[]> {
-  const limit = timeLimitOf(cluster.settings, options);
+  const limit = timeLimitOf(cluster.settings, options, ['partitions']);
   await cluster.refresh(limit);
   const nameOf = (brokerId: number): string => `broker ${brokerId}`;
+  const byTopic = options.partitions && Map.groupBy(options.partitions, ({ topic }) => topic);
+  const request = {
+    topics: byTopic
+      ? Array.from(byTopic, ([topic, own]) => ({ topic, partitions: own.map(({ partition }) => partition) }))
+      : null,
+  };
   const lists = await retryEach<number, LogDirDescription[]>(
     cluster,
     brokerIds,
@@ -19,7 +25,7 @@ export async function describeLogDirs(
     nameOf,
     async (brokerId, timeoutMs) => {
       const connection = await cluster.controlConnection(brokerId);
-      const { errorCode, results } = await connection.request(apis.describeLogDirs, { topics: null }, { timeoutMs });
+      const { errorCode, results } = await connection.request(apis.describeLogDirs, request, { timeoutMs });
       if (errorCode !== ErrorCode.NONE)
         return failure(errorCode, `the log directories of broker ${brokerId} cannot be described`);
       return {

@@ -178,6 +178,11 @@ export interface CommittedOffset extends TopicPartition {
  */
 export type OffsetSpec = 'earliest' | 'latest' | number;
 
+export interface DescribeLogDirsOptions extends RequestOptions {
+  /** Lists only the replicas of these partitions. The default is all. */
+  readonly partitions?: readonly TopicPartition[];
+}
+
 export interface ListOffsetsOptions extends RequestOptions {
   /**
    * With `read_committed`, `latest` is the last stable offset instead of the high watermark. Default
@@ -287,7 +292,10 @@ export interface Admin extends AsyncDisposable {
   /** Deletes committed offsets. Fails with `GROUP_SUBSCRIBED_TO_TOPIC` if the group is consuming the topic. */
   deleteOffsets(groupId: string, partitions: readonly TopicPartition[], options?: RequestOptions): Promise<void>;
   /** Returns the log directories of brokers, with the size of each replica. */
-  describeLogDirs(brokerIds: readonly number[], options?: RequestOptions): Promise<readonly LogDirDescription[]>;
+  describeLogDirs(
+    brokerIds: readonly number[],
+    options?: DescribeLogDirsOptions,
+  ): Promise<readonly LogDirDescription[]>;
   /** Returns one offset per partition, in the order of `partitions`. */
   listOffsets(
     partitions: readonly TopicPartition[],
