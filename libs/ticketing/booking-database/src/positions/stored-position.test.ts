@@ -1,5 +1,5 @@
 /** A position in virtual time. The log has two partitions, whose records alternate in time, and the database is an array. */
-import { KafkaClientError } from '@seatlog/kafka-client';
+import { createClient, KafkaClientError } from '@seatlog/kafka-client';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, Registry } from '@seatlog/service';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -13,6 +13,11 @@ import type { Store } from './parking.ts';
 import { RestoreWatch } from './restore-watch.ts';
 import { type Scope, SPOT_PARTITIONS } from './spot-check.ts';
 import { StoredPositions } from './stored-positions.ts';
+
+const unconnected = createClient({ brokers: '127.0.0.1:1' });
+/** `batchesUntil` accepts only instances of the client's own consumer. */
+const CONSUMER: object = Object.getPrototypeOf(unconnected.consumer({}));
+await unconnected.close();
 
 const { pass, after } = useVirtualTime();
 const OUTAGE = Object.assign(new Error('down'), { code: 'ECONNREFUSED' });
@@ -86,6 +91,7 @@ function positionAt(offset: number, options = {}, length = 2) {
   const consumer = () => {
     let first = recordAt(0, 0);
     return {
+      __proto__: CONSUMER,
       assign: ([assigned]: Records) => (first = assigned!),
       async *batches() {
         const { partition, offset: from } = first;
@@ -96,12 +102,12 @@ function positionAt(offset: number, options = {}, length = 2) {
           nextOffset: end,
         };
       },
-      lag: () => [],
+      health: () => ({}),
+      hasProcessed: () => true,
+      close: async () => {},
       [Symbol.asyncDispose]: async () => {},
     };
   };
-  // The timers of Node.js can be disposed, and the fake ones cannot.
-  vi.spyOn(globalThis, 'setInterval').mockReturnValue({ [Symbol.dispose]() {} } as never);
   const readLog = vi
     .spyOn(GroupOffsets.prototype, 'readLog')
     .mockClear()
