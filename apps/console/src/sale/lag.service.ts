@@ -97,10 +97,11 @@ export class LagService {
   ): Promise<Pick<ServiceLag, 'records' | 'oldestMs'>> {
     const partitions = ranges.map((_, partition) => ({ topic, partition }));
     const committed = await this.kafka.admin().fetchOffsets(group, { partitions, signal });
+    const committedOf = new Map(committed.map(({ partition, offset }) => [partition, offset]));
     const records: number[] = [];
     let oldest = Infinity;
     for (const [partition, { start, end }] of ranges.entries()) {
-      const offset = Math.max(start, committed.find((one) => one.partition === partition)?.offset ?? 0);
+      const offset = Math.max(start, committedOf.get(partition) ?? 0);
       records.push(Math.max(0, end - offset));
       if (end <= offset) continue;
       oldest = Math.min(oldest, (await this.#waitingSince(group, { topic, partition, offset }, end)) ?? Infinity);

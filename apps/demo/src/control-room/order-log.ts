@@ -36,9 +36,10 @@ export async function readUnread(admin: Admin): Promise<UnreadLog> {
     admin.listOffsets(partitions, 'latest', REQUEST_OPTIONS),
     admin.fetchOffsets(WORKER_GROUP, { partitions, ...REQUEST_OPTIONS }),
   ]);
+  const committedOf = new Map(committed.map(({ partition, offset }) => [partition, offset]));
   const ranges = ends.map(({ partition, offset: end }) => {
     const to = end ?? 0;
-    return { partition, from: Math.min(to, committed.find((one) => one.partition === partition)?.offset ?? 0), to };
+    return { partition, from: Math.min(to, committedOf.get(partition) ?? 0), to };
   });
   return { ranges, inSync: described.flatMap(({ isr }) => isr) };
 }

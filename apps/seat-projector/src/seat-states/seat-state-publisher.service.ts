@@ -142,7 +142,8 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
    * the database, but a reservation event before it.
    */
   async #appliedParts(batches: readonly ConsumedBatch[], signal: AbortSignal): Promise<AppliedPart[]> {
-    const committed = await this.kafka.admin().fetchOffsets(this.configuration.WORKER_GROUP, { signal });
+    const partitions = batches.map(({ topic, partition }) => ({ topic, partition }));
+    const committed = await this.kafka.admin().fetchOffsets(this.configuration.WORKER_GROUP, { partitions, signal });
     const isCurrent = await this.database.isCurrent(signal);
     return batches.map((batch) => {
       const { topic, partition, records } = batch;

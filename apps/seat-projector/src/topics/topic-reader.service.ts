@@ -310,9 +310,10 @@ export class TopicReader implements OnApplicationBootstrap, BeforeApplicationShu
       .sort((a, b) => a.partition - b.partition);
     const starts = await admin.listOffsets(partitions, 'earliest');
     const committed = await admin.fetchOffsets(this.configuration.WORKER_GROUP, { partitions });
+    const committedOf = new Map(committed.map(({ partition, offset }) => [partition, offset]));
     return starts.map(({ partition, offset }) => ({
       start: offset ?? 0,
-      committed: committed.find((other) => other.partition === partition)?.offset ?? null,
+      committed: committedOf.get(partition) ?? null,
     }));
   }
 }
