@@ -75,7 +75,8 @@ async function sendOrders({ checkout, apis }: Shop): Promise<Figures> {
   const warm = await offer(WARM_UP_RATE, seconds);
   for (const pid of pids) resources.use(setCpuQuota(pid, cores));
   let peak = 0;
-  for (let [rate, misses] = [warm.accepted / warm.quotaShare, 0]; misses < STEP.misses; rate *= STEP.growth) {
+  let misses = 0;
+  for (let rate = warm.accepted / warm.quotaShare; misses < STEP.misses; rate *= STEP.growth) {
     const { accepted } = await offer(rate, STEP.seconds);
     peak = Math.max(peak, accepted);
     if (accepted <= rate * STEP.minServedShare) misses += 1;

@@ -69,7 +69,7 @@ async function measure(name: string, rate: number, duration: number) {
 }
 
 let warmUp = await measure('warm-up', WARM_UP.rate, WARM_UP.seconds);
-for (let [step, orders] = [1, warmUp.counts.acked]; step < WARM_UP.maxSteps && orders < WARM_UP.orders; step += 1) {
+for (let step = 1, orders = warmUp.counts.acked; step < WARM_UP.maxSteps && orders < WARM_UP.orders; step += 1) {
   warmUp = await measure('warm-up', WARM_UP.rate, WARM_UP.seconds);
   orders += warmUp.counts.acked;
 }

@@ -62,7 +62,9 @@ export async function settle(
   signal: AbortSignal,
   intervalMs = SETTLE_INTERVAL_MS,
 ) {
-  for (let [decided, progressAt] = [-1, performance.now()]; performance.now() - progressAt < quietMs; ) {
+  let decided = -1;
+  let progressAt = performance.now();
+  while (performance.now() - progressAt < quietMs) {
     const current = await source.count();
     if (current >= accepted) return;
     if (current > decided) {

@@ -39,7 +39,8 @@ export class ProviderPacer {
     const { clock, timers, random, perSecond, maxDelayMs } = this.#options;
     const entry = { since: clock.monotonic() };
     try {
-      for (let [now, pauseMs] = [entry.since, 0]; ; now = clock.monotonic()) {
+      let pauseMs = 0;
+      for (let now = entry.since; ; now = clock.monotonic()) {
         const turnAt = Math.max(this.#nextAt, now - BURST_MS);
         const waitMs = Math.max(turnAt - now, pauseMs);
         if (waitMs > 0) this.#options.onLimit?.();

@@ -27,7 +27,10 @@ export class DiskWatch {
     if (performance.now() - this.#checkedAt < MAX_RESULT_AGE_MS) return this.#isFull;
     this.#checking ??= this.#disk
       .isDiskFull()
-      .then((isFull) => ([this.#isFull, this.#checkedAt] = [isFull, performance.now()]))
+      .then((isFull) => {
+        this.#isFull = isFull;
+        this.#checkedAt = performance.now();
+      })
       .finally(() => (this.#checking = null));
     await withTimeout(TIMEOUT_MS, () => this.#checking).catch(() => {});
     return this.#isFull;

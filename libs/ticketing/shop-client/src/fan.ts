@@ -247,7 +247,8 @@ export class Fan extends Visit {
   /** Clicks on one seat after the other. Returns null if none is free, or if others keep being faster. */
   async #chooseSeats(): Promise<ApiResponse | NoResponse | null> {
     const { eventId, wish, seatMap } = this.#options;
-    let [held, token]: [string[], string | undefined] = [[], undefined];
+    let held: string[] = [];
+    let token: string | undefined;
     let result: ApiResponse | null = null;
     for (let choice = 0; choice < MAX_CHOICES && held.length < wish.count; choice += 1) {
       await seatMap.refresh();

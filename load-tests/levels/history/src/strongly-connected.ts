@@ -6,7 +6,8 @@ export function stronglyConnectedComponents<Node>(all: readonly Edge<Node>[]): r
   const edges = Map.groupBy(all, ([from]) => from);
   const components: Node[][] = [];
   /** The visited nodes without a component, and the positions among them at which a component may begin. */
-  const [open, starts]: [Node[], number[]] = [[], []];
+  const open: Node[] = [];
+  const starts: number[] = [];
   /** In `open`. Infinity once the node has its component. */
   const positions = new Map<Node, number>();
   const path = [{ position: -1, remaining: edges.keys() as Iterator<Node> }];
