@@ -247,7 +247,7 @@ export class SaleService {
 
   /** Waits for as long as the database answers other queries. Returns null if it does not, or if it cancels a slow one. */
   async #fromDatabase<T>(read: () => Promise<T>): Promise<T | null> {
-    const reading = read().catch((error: unknown) => (isSlowStatement(error) ? null : Promise.reject(error)));
+    const reading = read().catch((error: Error) => (isSlowStatement(error) ? null : Promise.reject(error)));
     const ended = Promise.allSettled([reading]);
     while ((await abortable(ended, peerTimeout(SLOW_MS)).catch(() => null)) === null) {
       if ((await this.#from('database', () => this.orders.ping())) === null) return null;
