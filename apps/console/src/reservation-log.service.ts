@@ -113,10 +113,12 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     await assignAll();
     using _timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
     for await (const { partition, records } of round.follow(consumer.batches({ signal }))) {
-      // Otherwise the consumer would go on fetching, and the brokers would respond to each group of orders.
-      consumer.pause(consumer.assignment);
-      await this.giveWay.wait(signal);
-      consumer.resume(consumer.assignment);
+      if (this.giveWay.isActive()) {
+        // Otherwise the consumer would go on fetching, and the brokers would respond to each group of orders.
+        consumer.pause(consumer.assignment);
+        await this.giveWay.wait(signal);
+        consumer.resume(consumer.assignment);
+      }
       for (const record of records) {
         const event = decodeOrSkip(reservationEvents, record, { logger: this.logger, onNewer: 'skip' });
         if (event !== null) this.#add(event, partition, record.offset);
