@@ -1,5 +1,6 @@
 import type { Clock, FileSystem, Timers, Turns } from '@seatlog/runtime';
 import { BackgroundWrites } from './background-writes.ts';
+import { PacedWrites } from './paced-writes.ts';
 import type { LogLimits, LogListener } from './directory/log-directory.ts';
 import { OpenSegmentCache } from './segments/open-segment-cache.ts';
 import { BufferPool } from './read/buffer-pool.ts';
@@ -24,6 +25,7 @@ export interface LogEnvironment {
   readonly removal: SegmentDeleter;
   readonly schedule: WriteSchedule;
   readonly backgroundWrites: BackgroundWrites;
+  readonly pacedWrites: PacedWrites;
 }
 
 export interface LogPorts {
@@ -52,5 +54,6 @@ export function createLogEnvironment(ports: LogPorts, limits: LogLimits, listene
     removal: new SegmentDeleter(ports.fileSystem, ports.timers, listener),
     schedule: new WriteSchedule(ports.turns),
     backgroundWrites: new BackgroundWrites(MAX_BACKGROUND_WRITES),
+    pacedWrites: new PacedWrites(ports.clock, ports.timers),
   };
 }

@@ -299,7 +299,7 @@ export class LogAppender {
     producers.updateMapEndOffset(local.endOffset);
     this.#nextOffset = Math.max(this.#nextOffset, local.endOffset);
     this.#syncer.markDirty(segment);
-    if (hasNewEpoch) epochs.saveInBackground();
+    if (hasNewEpoch) epochs.saveEventually();
     if (segment.indexes.isSaveDue) local.trySaveDerived('index', () => segment.indexes.save());
   }
 

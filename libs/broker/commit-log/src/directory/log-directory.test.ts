@@ -288,3 +288,33 @@ describe('the directory of another topic', () => {
     expect(test.crash('process').log()).toMatchObject({ topicId: OTHER_ID, logEndOffset: 0 });
   });
 });
+
+describe('the leader epochs that appends add to many partitions', () => {
+  const partitions = [0, 1, 2, 3];
+  const saved = (test: TestDirectory): number[] =>
+    partitions.filter((index) => test.files.stat(`/logs/seats-${index}/leader-epoch-checkpoint`) !== null);
+
+  function afterFirstAppends(): TestDirectory {
+    const test = openTestDirectory();
+    for (const index of partitions) test.append(test.log('seats', index), testBatch({ count: 1 }), 7);
+    return test;
+  }
+
+  it('are written one after another, and the rest at the shutdown', () => {
+    const test = afterFirstAppends();
+    expect(saved(test)).toEqual([0]);
+    test.clock.advance(200);
+    expect(saved(test)).toEqual([0, 1, 2]);
+    test.close();
+    expect(saved(test)).toEqual(partitions);
+    const { changes } = test.files;
+    test.clock.advance(1000);
+    expect(test.files.changes).toBe(changes);
+  });
+
+  it('are read from the batches after a crash, without a warning', () => {
+    const test = afterFirstAppends().crash('process');
+    expect(test.log('seats', 3).leaderEpochs).toEqual([{ epoch: 7, startOffset: 0 }]);
+    expect(test.events.filter(({ level }) => level !== 'info')).toEqual([]);
+  });
+});

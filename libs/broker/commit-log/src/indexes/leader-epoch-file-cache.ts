@@ -8,6 +8,7 @@ import {
 } from '../directory/checkpoint-format.ts';
 import { LeaderEpochCache } from './leader-epoch-cache.ts';
 import type { LogEnvironment } from '../log-environment.ts';
+import type { PacedWrites } from '../paced-writes.ts';
 import type { LeaderEpochEntry } from '../partition-log.ts';
 
 const FILE_NAME = 'leader-epoch-checkpoint';
@@ -21,6 +22,8 @@ export class LeaderEpochFileCache {
   readonly cache: LeaderEpochCache;
   readonly #files: FileSystem;
   readonly #writes: BackgroundWrites;
+  readonly #pacedWrites: PacedWrites;
+  readonly #pacedSave = (): void => this.saveInBackground();
   readonly #path: string;
   readonly #onSaved: (error: FileSystemError | null) => void;
   #isDirty = false;
@@ -29,7 +32,7 @@ export class LeaderEpochFileCache {
   #idleCallbacks: (() => void)[] = [];
 
   constructor(
-    { files, backgroundWrites }: Pick<LogEnvironment, 'files' | 'backgroundWrites'>,
+    { files, backgroundWrites, pacedWrites }: Pick<LogEnvironment, 'files' | 'backgroundWrites' | 'pacedWrites'>,
     directory: string,
     entries: readonly LeaderEpochEntry[],
     onSaved: (error: FileSystemError | null) => void,
@@ -37,6 +40,7 @@ export class LeaderEpochFileCache {
     this.cache = new LeaderEpochCache(entries);
     this.#files = files;
     this.#writes = backgroundWrites;
+    this.#pacedWrites = pacedWrites;
     this.#path = leaderEpochPath(directory);
     this.#onSaved = onSaved;
   }
@@ -50,8 +54,18 @@ export class LeaderEpochFileCache {
     this.#isDirty = true;
   }
 
-  /** Must be called after each change of `cache`. */
+  /**
+   * For an epoch that an append has added, which recovery can read from the batch. At the start of a sale, this happens
+   * in all partitions of a follower at once.
+   */
+  saveEventually(): void {
+    this.markUnsaved();
+    this.#pacedWrites.add(this.#pacedSave);
+  }
+
+  /** Must be called after each other change of `cache`. */
   saveInBackground(): void {
+    this.#pacedWrites.delete(this.#pacedSave);
     this.#isDirty = true;
     if (!this.#isWriting) this.#write();
   }
@@ -62,7 +76,9 @@ export class LeaderEpochFileCache {
     this.#isDirty = false;
   }
 
+  /** Also cancels a write of `saveEventually` that has not started. */
   whenIdle(action: () => void): void {
+    this.#pacedWrites.delete(this.#pacedSave);
     if (this.#isWriting) this.#idleCallbacks.push(action);
     else action();
   }
@@ -70,6 +86,7 @@ export class LeaderEpochFileCache {
   /** Skips writes that have not started, because the directory was renamed and its old name may be in use again. */
   abandon(): void {
     this.#isAbandoned = true;
+    this.#pacedWrites.delete(this.#pacedSave);
   }
 
   #write(): void {

@@ -431,7 +431,8 @@ class LogLoader {
 
   *#rebuildEpochs(segments: readonly LogSegment[], reason: 'missing' | 'malformed' | 'behind'): CooperativeTask<void> {
     if (segments.every((segment) => segment.sizeBytes === 0)) return;
-    const level = reason === 'behind' ? 'info' : 'warn';
+    // A log that was never synced may not have written the file yet.
+    const level = reason === 'behind' || (reason === 'missing' && this.#trustedEnd === 0) ? 'info' : 'warn';
     this.#report(level, `leader-epoch-checkpoint is ${reason}; rebuilding it from the log`);
     this.#epochs.clear();
     for (const segment of segments) {
