@@ -62,10 +62,13 @@ async function queryLeader(
       }),
     ),
   }));
+  const results = new Map(
+    response.topics.flatMap(({ name, partitions }) =>
+      partitions.map((result) => [`${name}-${result.partitionIndex}`, result] as const),
+    ),
+  );
   return queries.map(({ topic, partition }) => {
-    const result = response.topics
-      .find(({ name }) => name === topic)
-      ?.partitions.find(({ partitionIndex }) => partitionIndex === partition);
+    const result = results.get(`${topic}-${partition}`);
     if (result === undefined || result.errorCode === ErrorCode.NONE) return result && { result };
     return failure(result.errorCode, `${summary} in ${topic}-${partition}`);
   });
