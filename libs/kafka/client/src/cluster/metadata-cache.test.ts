@@ -67,6 +67,16 @@ describe('metadata cache', () => {
     expect(cache.leaderOf('t', 0)).toBe(1);
   });
 
+  it('gives up a leader from an error response if the metadata keeps contradicting it', ({ cache }) => {
+    cache.apply(response([[1, 0]]));
+    cache.updateLeader('t', 0, 2, 7);
+    const leaders = [1, 2, 3].map(() => {
+      cache.apply(response([[1, 0]]));
+      return cache.leaderOf('t', 0);
+    });
+    expect(leaders).toEqual([2, 2, 1]);
+  });
+
   it('accepts every leader from a broker that reports no leader epochs', ({ cache }) => {
     for (const epoch of [-1, 5]) {
       cache.apply(response([[2, epoch]]));

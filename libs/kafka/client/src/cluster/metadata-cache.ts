@@ -43,6 +43,12 @@ const MISSING_TOPIC_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_ID,
 ]);
 
+/**
+ * A leader from an error response is given up when this many metadata responses have an older epoch. It may belong to a
+ * deleted topic of the same name, whose epoch the new topic would never reach.
+ */
+const MAX_CONTRADICTIONS = 3;
+
 const NO_PARTITION: PartitionMetadata = {
   leader: -1,
   leaderEpoch: -1,
@@ -54,6 +60,8 @@ const NO_PARTITION: PartitionMetadata = {
 export class MetadataCache {
   #brokers: ReadonlyMap<number, BrokerNode> = new Map();
   readonly #topics = new Map<string, TopicMetadata>();
+  /** For each leader that only an error response has reported: the metadata responses that have contradicted it. */
+  readonly #contradictions = new WeakMap<PartitionMetadata, number>();
   #clusterId: string | null = null;
   #controllerId = -1;
 
@@ -108,7 +116,9 @@ export class MetadataCache {
     const old = known?.partitions[partition];
     if (known === undefined || old === undefined || leader < 0 || leaderEpoch <= old.leaderEpoch) return false;
     if (!this.#brokers.has(leader)) return false;
-    const partitions = known.partitions.with(partition, { ...old, leader, leaderEpoch });
+    const reported = { ...old, leader, leaderEpoch };
+    this.#contradictions.set(reported, 0);
+    const partitions = known.partitions.with(partition, reported);
     this.#topics.set(topic, { ...known, partitions, available: partitionsWithLeader(partitions) });
     return true;
   }
@@ -116,6 +126,15 @@ export class MetadataCache {
   /** Applies a broker address from a response other than Metadata. */
   updateBroker(node: BrokerNode): void {
     this.#brokers = new Map([...this.#brokers, [node.id, node]]);
+  }
+
+  /** Returns whether the known leader stays, given the epoch in a metadata response. Counts a contradiction. */
+  #outranks(known: PartitionMetadata, leaderEpoch: number): boolean {
+    if (leaderEpoch < 0 || leaderEpoch >= known.leaderEpoch) return false;
+    const before = this.#contradictions.get(known);
+    if (before === undefined) return true;
+    this.#contradictions.set(known, before + 1);
+    return before + 1 < MAX_CONTRADICTIONS;
   }
 
   #applyTopic(name: string, topic: MetadataResponse['topics'][number]): void {
@@ -131,7 +150,7 @@ export class MetadataCache {
       while (partitions.length <= partition.partitionIndex) partitions.push(NO_PARTITION);
       const old = sameTopic?.partitions[partition.partitionIndex];
       partitions[partition.partitionIndex] =
-        old !== undefined && partition.leaderEpoch >= 0 && partition.leaderEpoch < old.leaderEpoch
+        old !== undefined && this.#outranks(old, partition.leaderEpoch)
           ? old
           : {
               leader: partition.leaderId,
