@@ -6,6 +6,7 @@ const ENTRY_POINTS = {
   replication: 'libs/testing/simulation/src/index.ts',
   transactions: 'libs/broker/server/src/transactions/testing/simulation.ts',
   groups: 'libs/broker/server/src/groups/testing/simulation.ts',
+  operations: 'libs/broker/server/src/replicas/testing/simulation.ts',
 };
 
 export type SimulationName = keyof typeof ENTRY_POINTS;

@@ -10,8 +10,9 @@ import type { FailedSeed } from './seed-worker.ts';
 
 const USAGE = `npm run simulate -- --seed N [--events N] [--trace]        runs one seed and prints its trace hash
 npm run simulate -- --seeds N [--from N] [--jobs N] [--events N]  runs many seeds
-npm run simulate -- --mutant ID | --mutants all|transactions|groups [--seeds N] [--jobs N]
+npm run simulate -- --mutant ID | --mutants all|transactions|groups|operations [--seeds N] [--jobs N]
 With --transactions or --groups, seeds run the simulation of transactions or consumer groups on whole brokers.
+With --operations, an operator moves, trims and recreates the partitions of whole brokers.
 `;
 
 const { values } = parseArgs({
@@ -24,6 +25,7 @@ const { values } = parseArgs({
     trace: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
     groups: { type: 'boolean', default: false },
+    operations: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     mutants: { type: 'string' },
     // Deprecated. The simulation always uses the real log.
@@ -44,7 +46,7 @@ function parseWholeNumber(name: string, text: string): number {
 
 const events = parseWholeNumber('events', values.events);
 const jobs = Math.max(1, parseWholeNumber('jobs', values.jobs));
-const simulation = (['transactions', 'groups'] as const).find((name) => values[name]);
+const simulation = (['transactions', 'groups', 'operations'] as const).find((name) => values[name]);
 const library = libraryPath(simulation ?? 'replication');
 
 async function runOne(seed: number): Promise<boolean> {

@@ -6,7 +6,7 @@ import { type Mutant, mutants } from './mutants.ts';
 import { runSeeds } from '../seed-pool.ts';
 
 export interface MutantRunOptions {
-  /** The id of a mutant, `all`, `transactions` or `groups`. */
+  /** The id of a mutant, `all`, or the name of a simulation of whole brokers. */
   readonly selection: string;
   readonly seeds: number;
   readonly events: number;

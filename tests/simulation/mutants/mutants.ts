@@ -5,6 +5,7 @@ import { diskMutants } from './disk-mutants.ts';
 import { groupMutants } from './group-mutants.ts';
 import { quorumMutants } from './quorum-mutants.ts';
 import { replicationMutants } from './replication-mutants.ts';
+import { sessionMutants } from './session-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
 
 export interface Mutant {
@@ -30,4 +31,5 @@ export const mutants: readonly Mutant[] = [
   ...diskMutants,
   ...transactionMutants,
   ...groupMutants,
+  ...sessionMutants,
 ];

@@ -7,7 +7,11 @@ import type { Mutant } from './mutants.ts';
 
 const repository = path.resolve(import.meta.dirname, '..', '..', '..');
 /** Projects that import one another. Their other imports resolve to the originals. */
-const COPIED_PROJECTS = [...fs.globSync('libs/broker/*', { cwd: repository }), 'libs/testing/simulation'];
+const COPIED_PROJECTS = [
+  ...fs.globSync('libs/broker/*', { cwd: repository }),
+  'libs/kafka/client',
+  'libs/testing/simulation',
+];
 
 export class MutatedCopy implements Disposable {
   readonly folder: string;
@@ -23,7 +27,8 @@ export class MutatedCopy implements Disposable {
       const target = path.join(this.folder, name);
       const isSource = (file: string): boolean => !file.endsWith('.test.ts') && !file.includes('node_modules');
       fs.cpSync(path.join(repository, name), target, { recursive: true, filter: isSource });
-      fs.symlinkSync(target, path.join(scope, path.basename(name)), 'dir');
+      const manifest = JSON.parse(fs.readFileSync(path.join(target, 'package.json'), 'utf8')) as { name: string };
+      fs.symlinkSync(target, path.join(scope, path.basename(manifest.name)), 'dir');
     }
     const edited = path.join(this.folder, mutant.file);
     fs.writeFileSync(edited, applyMutant(mutant, fs.readFileSync(edited, 'utf8')));

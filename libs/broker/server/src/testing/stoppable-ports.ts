@@ -33,6 +33,10 @@ export class StoppablePorts {
     };
   }
 
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
   stop(): void {
     this.#isStopped = true;
   }

@@ -3,54 +3,33 @@
  * time, under faults from a seed. No partition may ever have two owners. After the faults, the group must be stable,
  * and each subscribed partition must have an owner. See CONTRIBUTING.md#search-for-rare-faults.
  */
-import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { spawnClient } from '../../transactions/testing/client-process.ts';
-import { CoordinatorNemesis } from '../../transactions/testing/nemesis.ts';
+import { COMPACTED, type SeedOptions, type SeedResult, SeedRun } from '../../transactions/testing/seed-run.ts';
 import { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
 import { SimulatedMember } from './simulated-member.ts';
 
 /** Longer than any fault, because a live member whose session expires does not know that it has lost its partitions. */
 const SESSION = { 'group.consumer.session.timeout.ms': '10000' };
-const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '700', 'min.cleanable.dirty.ratio': '0.01' };
 const BROKER_FAULTS = 3;
 const MAX_MEMBERS = 4;
 const PARTITIONS_PER_TOPIC = 2;
 
-export async function simulate({ seed, trace }: { readonly seed: number; readonly trace?: (line: string) => void }) {
-  const random = new SeededRandom(seed);
-  await using cluster = await TransactionCluster.create(seed, random.oneIn(2) ? COMPACTED : {}, SESSION);
-  const hash = createHash('sha256');
-  const record = (text: string): void => {
-    const line = `${cluster.clock.monotonic().toFixed(0).padStart(6)} ${text}`;
-    hash.update(line);
-    trace?.(line);
-  };
-  const group = new ChangingGroup(cluster, random, record);
-  const nemesis = new CoordinatorNemesis(cluster, random, record);
-  let failure: { readonly invariant: string; readonly message: string } | null = null;
-  try {
+export async function simulate(options: SeedOptions): Promise<SeedResult> {
+  const random = new SeededRandom(options.seed);
+  await using cluster = await TransactionCluster.create(options.seed, random.oneIn(2) ? COMPACTED : {}, SESSION);
+  const run = new SeedRun(options, cluster, random);
+  const group = new ChangingGroup(cluster, random, run.trace);
+  const result = await run.underFaults(group, async (nemesis) => {
     for (let round = 0; round < BROKER_FAULTS; round += 1) {
       await group.change();
       await nemesis.disturbBroker(() => group.change());
     }
     nemesis.isActive = false;
     await cluster.until(() => group.isSettled, 'all partitions are assigned');
-    assert.ifError([...group.errors, ...cluster.nodes.flatMap(({ fatal }) => fatal)][0]);
-  } catch (error) {
-    const { message, stack = message } = group.violation ?? (error as Error);
-    failure = { invariant: message.split(/[:\n]/)[0] ?? '', message: stack };
-  }
-  return {
-    seed,
-    failure,
-    elections: cluster.replicas.reduce((sum, { isLeader, leaderEpoch }) => sum + (isLeader ? leaderEpoch : 0), 0),
-    events: nemesis.requests,
-    acknowledged: group.callbacks,
-    traceHash: hash.copy().digest('hex').slice(0, 16),
-  };
+  });
+  return { ...result, acknowledged: group.callbacks };
 }
 
 class ChangingGroup {

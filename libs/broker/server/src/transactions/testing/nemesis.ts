@@ -19,7 +19,9 @@ const DISTURBED_APIS = new Set<AnyApi>([
 
 export const MAX_DELAY_MS = 2 * REQUEST_TIMEOUT_MS;
 
-/** Delays single requests, loses responses, and disables one broker at a time. */
+const BROKER_FAULTS = ['process', 'power', 'stop', 'pause', 'isolate', 'cut'] as const;
+
+/** Delays single requests, loses responses, evicts fetch sessions, and disables one broker at a time. */
 export class CoordinatorNemesis {
   /** Number of requests that the brokers have received. */
   requests = 0;
@@ -39,10 +41,13 @@ export class CoordinatorNemesis {
   }
 
   /** Disables a broker while `meanwhile` runs. */
-  async disturbBroker(meanwhile: () => Promise<void>): Promise<void> {
+  async disturbBroker(
+    meanwhile: () => Promise<void>,
+    faults: readonly (typeof BROKER_FAULTS)[number][] = BROKER_FAULTS,
+  ): Promise<void> {
     const cluster = this.#cluster;
     const [id = 1, ...others] = this.#random.shuffled(BROKERS);
-    const [fault = 'pause'] = this.#random.shuffled(['process', 'power', 'stop', 'pause', 'isolate', 'cut'] as const);
+    const [fault = 'pause'] = this.#random.shuffled(faults);
     // A power failure of the last in-sync replica may lose acknowledged records (R20).
     if (fault === 'power') await cluster.until(() => cluster.smallestIsrSize > 1, 'every ISR has two members');
     this.#trace(`FAULT ${fault} ${id}`);
@@ -70,13 +75,30 @@ export class CoordinatorNemesis {
     if (api === apis.apiVersions && context.clientId === VERSION_1_CLIENT) {
       request.handle((response) => request.respond({ ...response, finalizedFeatures: [] }));
     } else if (this.isActive && api === apis.fetch) {
-      // Replication takes time, so that faults meet writes that are not replicated yet.
-      this.#after(id, this.#random.below(15), postpone(request));
+      this.#disturbFetch(id, request);
     } else if (this.isActive && DISTURBED_APIS.has(api) && this.#random.oneIn(this.#rarity)) {
       this.#disturbRequest(id, request);
     } else {
       request.handle(request.respond);
     }
+  }
+
+  #disturbFetch(id: number, request: InterceptedRequest): void {
+    const cache = this.#cluster.services(id)?.fetchSessions;
+    if (cache !== undefined && this.#random.oneIn(4 * this.#rarity)) {
+      this.#trace(`FAULT ${id} evicts a fetch session`);
+      for (const session of this.#random.shuffled([...cache.sessions.values()]).slice(0, 1)) cache.close(session);
+    }
+    if (this.#random.oneIn(2 * this.#rarity)) {
+      request.handle(() => {
+        this.#trace(`FAULT Fetch response of ${id} to ${request.context.clientId} is lost`);
+        request.respond(null);
+        request.context.closeConnection('closed by the nemesis');
+      });
+      return;
+    }
+    // Replication takes time, so that faults meet writes that are not replicated yet.
+    this.#after(id, this.#random.below(15), postpone(request));
   }
 
   #disturbRequest(id: number, request: InterceptedRequest): void {

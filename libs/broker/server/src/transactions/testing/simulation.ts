@@ -11,11 +11,11 @@
  * those cases.
  */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { checkHistory } from '@seatlog/history';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-import { MAX_DELAY_MS, CoordinatorNemesis } from './nemesis.ts';
+import { MAX_DELAY_MS, type CoordinatorNemesis } from './nemesis.ts';
+import { COMPACTED, type SeedOptions, type SeedResult, SeedRun } from './seed-run.ts';
 import { TransactionCluster } from './transaction-cluster.ts';
 import { stableOffset } from './wire-producer.ts';
 import { PARTITIONS, Workload } from './workload.ts';
@@ -24,41 +24,23 @@ export { scenarioNamed } from './scenarios.ts';
 
 const INPUTS_PER_PARTITION = 10;
 const BROKER_FAULTS = 3;
-/** All keys of `in` and `out` differ, so the cleaner may only remove aborted records there. */
-const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '700', 'min.cleanable.dirty.ratio': '0.01' };
 
-export async function simulate({ seed, trace }: { readonly seed: number; readonly trace?: (line: string) => void }) {
+export async function simulate(options: SeedOptions): Promise<SeedResult> {
+  const { seed } = options;
   const random = new SeededRandom(seed);
+  // All keys of `in` and `out` differ, so the cleaner may only remove aborted records there.
   await using cluster = await TransactionCluster.create(seed, random.oneIn(2) ? COMPACTED : {});
-  const hash = createHash('sha256');
-  const record = (text: string): void => {
-    const line = `${cluster.clock.monotonic().toFixed(0).padStart(6)} ${text}`;
-    hash.update(line);
-    trace?.(line);
-  };
-  const workload = new Workload(cluster, random, record);
+  const run = new SeedRun(options, cluster, random);
+  const workload = new Workload(cluster, random, run.trace);
   if (seed % 4 === 0) workload.groupProtocol = 'consumer';
   await cluster.wait(workload.writeInputs(INPUTS_PER_PARTITION));
-  const nemesis = new CoordinatorNemesis(cluster, random, record);
-  let failure: { readonly invariant: string; readonly message: string } | null = null;
-  try {
+  const result = await run.underFaults(workload, async (nemesis) => {
     watchStableOffsets(cluster);
     const hasReadAll = workload.startReader();
     await runFaults(cluster, workload, nemesis, random);
     await verify(cluster, workload, hasReadAll);
-  } catch (error) {
-    const { message, stack = message } = error as Error;
-    failure = { invariant: message.split(/[:\n]/)[0] ?? '', message: stack };
-  }
-  const elections = cluster.replicas.reduce((sum, { isLeader, leaderEpoch }) => sum + (isLeader ? leaderEpoch : 0), 0);
-  return {
-    seed,
-    failure,
-    elections,
-    events: nemesis.requests,
-    acknowledged: workload.committed,
-    traceHash: hash.copy().digest('hex').slice(0, 16),
-  };
+  });
+  return { ...result, acknowledged: workload.committed };
 }
 
 async function runFaults(
@@ -92,8 +74,6 @@ async function verify(cluster: TransactionCluster, workload: Workload, hasReadAl
   // Records get their offsets when they arrive, so the writes of two transactions may interleave (G0).
   const anomaly = checkHistory(workload.recorder.history, committedOffsets).find(({ type }) => type !== 'G0');
   assert(anomaly === undefined, `${anomaly?.type}: ${anomaly?.message}`);
-  const [error] = [...workload.errors, ...cluster.nodes.flatMap(({ fatal }) => fatal)];
-  assert.ifError(error);
 }
 
 /** X2: the last stable offset of a leader never decreases. */

@@ -9,6 +9,7 @@ import { newTopic } from '../../testing/requests.ts';
 
 export const BROKERS = [1, 2, 3];
 export const CONTROLLER = 10;
+export const LAG_TIME_MS = 1500;
 
 /** The first leader of each partition. Broker 1 coordinates all transactions, and broker 3 all groups. */
 const LEADERS = { [TRANSACTION_STATE_TOPIC]: [1], [GROUP_OFFSETS_TOPIC]: [3], in: [1, 2], out: [2, 3] };
@@ -16,7 +17,7 @@ const LEADERS = { [TRANSACTION_STATE_TOPIC]: [1], [GROUP_OFFSETS_TOPIC]: [3], in
 const SETTINGS = {
   'broker.session.timeout.ms': '1000',
   'broker.heartbeat.interval.ms': '300',
-  'replica.lag.time.max.ms': '1500',
+  'replica.lag.time.max.ms': String(LAG_TIME_MS),
   'replica.fetch.backoff.ms': '200',
   'group.initial.rebalance.delay.ms': '0',
   'group.min.session.timeout.ms': '1',

@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { simulate } from './testing/simulation.ts';
+
+const SEEDS = Array.from({ length: Number(process.env['HISTORY_SEEDS'] ?? 2) }, (_, index) => 1 + index);
+
+it.each(SEEDS)('R31, R32, R33: an operated cluster delivers all records under the faults of seed %i', async (seed) => {
+  const { failure, acknowledged } = await simulate({ seed });
+  expect(failure).toBeNull();
+  expect(acknowledged).toBeGreaterThan(0);
+});
