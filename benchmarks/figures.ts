@@ -1,7 +1,8 @@
 /**
  * Measures all published figures, and writes them into the README and docs/performance.md:
  *
- *     npm run bench -- figures [sale] [crowd] [kafka] [compose] [--runs 3] [--pace N] [--mix leaving=0] [--max-warm-up 20]
+ *     npm run bench -- figures [sale] [crowd] [kafka] [followers] [compose]
+ *                              [--runs 3] [--pace N] [--mix leaving=0] [--max-warm-up 20]
  *
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is

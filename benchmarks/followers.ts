@@ -1,58 +1,122 @@
 /**
- * Measures what idle followers cost without fetch sessions (KIP-227), when each fetch lists all partitions.
+ * Measures what quiet partitions cost: the CPU time of idle brokers, and that of a record.
  *
  *     node benchmarks/followers.ts [seconds] [partitions]
  *
- * Three brokers with default settings replicate one topic without any writes, so each follows two thirds of the
- * partitions and serves two followers for the rest. A second cluster with three partitions runs at the same time. The
- * difference of their CPU times is an upper bound of what sessions could save. Requires Linux.
- * The cost grows with the rate of fetches, so it is higher if a few of many partitions are busy.
+ * Two clusters of three brokers each replicate one topic, which a group reads. One topic has six partitions, and the
+ * other has many. The clusters take turns to get the same keyed records with acks=all, and are then idle together.
+ * Each of the two stages lasts `seconds`. Requires Linux.
  */
 import { mkdtempDisposableSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createClient } from '@seatlog/kafka-client';
-import { combinedNodes, type LocalCluster, startCluster } from '@seatlog/local-stack';
+import { createClient, type Producer } from '@seatlog/kafka-client';
+import { combinedNodes, startCluster } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { printReport, table } from './report.ts';
+import { median, printReport, table, times } from './report.ts';
 
 const BROKERS = 3;
-const WARM_UP_MS = 20_000;
+const FEW_PARTITIONS = 6;
+const RECORDS_PER_SECOND = 100;
+const WARM_UP_TURNS = 10;
+const TOPIC = 'seats';
 const [seconds = 30, partitions = 1000] = process.argv.slice(2).map(Number);
 
-/** Writes one record to each partition with acks=all, which proves that its followers are fetching. */
-async function prepare(cluster: LocalCluster, count: number): Promise<void> {
-  await using client = createClient({ brokers: cluster.bootstrap });
-  const configs = { 'min.insync.replicas': String(BROKERS) };
-  await client.admin().createTopics([{ name: 'idle', partitions: count, replicationFactor: BROKERS, configs }]);
-  await client.producer().sendAll(
-    'idle',
-    Array.from({ length: count }, (_, partition) => ({ partition, value: 'x' })),
-  );
+interface Contender {
+  readonly producer: Producer;
+  /** Of all brokers together. */
+  readonly cpuMs: () => number;
+  /** Resolves when the group has read so many further records. */
+  readonly whenRead: (records: number) => Promise<void>;
 }
 
-async function percentPerBroker({ nodes }: LocalCluster): Promise<number> {
-  const cpuMs = (): number => nodes.reduce((sum, node) => sum + cpuNanoseconds(node.process.pid), 0) / 1e6;
+/** CPU time per record. The client is the producer and the consumer. */
+interface RecordCost {
+  readonly brokersMs: number;
+  readonly clientMs: number;
+}
+
+/** Writes one record to each partition with acks=all, which proves that its followers are fetching. */
+async function start(dataDirectory: string, count: number, resources: AsyncDisposableStack): Promise<Contender> {
+  const { bootstrap, nodes } = resources.use(await startCluster({ dataDirectory, nodes: combinedNodes(BROKERS) }));
+  const client = resources.use(createClient({ brokers: bootstrap }));
+  const configs = { 'min.insync.replicas': String(BROKERS) };
+  await client.admin().createTopics([{ name: TOPIC, partitions: count, replicationFactor: BROKERS, configs }]);
+  const group = { unread: 0 };
+  const consumer = client.consumer({ groupId: 'readers', topics: [TOPIC], autoOffsetReset: 'earliest' });
+  void consumer.run({ handler: () => void (group.unread -= 1) });
+  const whenRead = async (records: number): Promise<void> => {
+    const signal = AbortSignal.timeout(60_000);
+    group.unread += records;
+    while (group.unread > 0) await sleep(5, undefined, { signal });
+  };
+  const producer = client.producer();
+  await producer.sendAll(
+    TOPIC,
+    Array.from({ length: count }, (_, partition) => ({ partition, value: 'x' })),
+  );
+  await whenRead(count);
+  return {
+    producer,
+    whenRead,
+    cpuMs: () => nodes.reduce((sum, node) => sum + cpuNanoseconds(node.process.pid), 0) / 1e6,
+  };
+}
+
+/** A turn lasts about a second. Each record waits for the one before it, so that no cluster gains from batches. */
+async function sendRecords({ producer, cpuMs, whenRead }: Contender, turn: number): Promise<RecordCost> {
+  const brokersBefore = cpuMs();
+  const clientBefore = process.cpuUsage();
+  for (let seat = 0; seat < RECORDS_PER_SECOND; seat += 1) {
+    await Promise.all([
+      producer.send({ topic: TOPIC, key: `${turn}-${seat}`, value: 'taken' }),
+      sleep(1000 / RECORDS_PER_SECOND),
+    ]);
+  }
+  await whenRead(RECORDS_PER_SECOND);
+  const { user, system } = process.cpuUsage(clientBefore);
+  return {
+    brokersMs: (cpuMs() - brokersBefore) / RECORDS_PER_SECOND,
+    clientMs: (user + system) / 1000 / RECORDS_PER_SECOND,
+  };
+}
+
+function medianCost(turns: readonly RecordCost[]): RecordCost {
+  const of = (key: keyof RecordCost): number => median(turns.slice(WARM_UP_TURNS).map((cost) => cost[key]));
+  return { brokersMs: of('brokersMs'), clientMs: of('clientMs') };
+}
+
+async function percentPerBroker({ cpuMs }: Contender): Promise<number> {
   const cpuBefore = cpuMs();
   const startedAt = performance.now();
   await sleep(seconds * 1000);
   return (100 * (cpuMs() - cpuBefore)) / (performance.now() - startedAt) / BROKERS;
 }
 
+function row(label: string, few: number, many: number): string[] {
+  return [label, few.toFixed(2), many.toFixed(2), times(many / few)];
+}
+
 using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-followers-'));
-await using small = await startCluster({ dataDirectory: `${folder.path}/small`, nodes: combinedNodes(BROKERS) });
-await using large = await startCluster({ dataDirectory: `${folder.path}/large`, nodes: combinedNodes(BROKERS) });
-await prepare(small, BROKERS);
-await prepare(large, partitions);
-await sleep(WARM_UP_MS);
+await using resources = new AsyncDisposableStack();
+const small = await start(`${folder.path}/small`, FEW_PARTITIONS, resources);
+const large = await start(`${folder.path}/large`, partitions, resources);
+const smallTurns: RecordCost[] = [];
+const largeTurns: RecordCost[] = [];
+for (let turn = 0; turn < WARM_UP_TURNS + seconds / 2; turn += 1) {
+  smallTurns.push(await sendRecords(small, turn));
+  largeTurns.push(await sendRecords(large, turn));
+}
+const baselineRecord = medianCost(smallTurns);
+const record = medianCost(largeTurns);
 const [baselinePercent, percent] = await Promise.all([percentPerBroker(small), percentPerBroker(large)]);
 printReport(
   table([
-    ['partitions', '% of a core per broker'],
-    [String(BROKERS), baselinePercent.toFixed(2)],
-    [String(partitions), percent.toFixed(2)],
-    ['difference', (percent - baselinePercent).toFixed(2)],
+    ['partitions', String(FEW_PARTITIONS), String(partitions), ''],
+    row('ms per record, brokers', baselineRecord.brokersMs, record.brokersMs),
+    row('ms per record, client', baselineRecord.clientMs, record.clientMs),
+    row('idle, % of a core per broker', baselinePercent, percent),
   ]),
-  { benchmark: 'followers', seconds, partitions, baselinePercent, percent },
+  { benchmark: 'followers', seconds, partitions, baselinePercent, percent, baselineRecord, record },
 );

@@ -22,6 +22,7 @@ const PAGES: Readonly<Record<string, Readonly<Record<string, (results: Results) 
     sale: ({ sale }) => sale && saleBlock(sale),
     crowd: ({ crowd }) => crowd && crowdBlock(crowd),
     kafka: ({ kafka }) => kafka && kafkaBlock(kafka),
+    followers: ({ followers }) => followers && followersBlock(followers),
   },
 };
 
@@ -104,6 +105,20 @@ function kafkaBlock(kafka: Result): string {
     row("Seatlog's rate, relative to that round", 'Ratio', ratio),
     row("Seatlog's CPU time, relative to Kafka's lowest", 'CpuRatio', ratio),
     row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
+  ]);
+}
+
+function followersBlock(followers: Result): string {
+  const row = (label: string, name: string): Row => [
+    label,
+    figure(followers, `few${name}`, ratio),
+    figure(followers, `many${name}`, ratio),
+  ];
+  return withMethod(followers, [
+    ['CPU time', '6 partitions', '1,000 partitions'],
+    row('a record in the three brokers, ms', 'Brokers'),
+    row('a record in the producer and the consumer, ms', 'Client'),
+    row('an idle broker, % of a core', 'Idle'),
   ]);
 }
 

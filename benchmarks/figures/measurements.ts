@@ -4,7 +4,7 @@ import type { Round } from '../kafka/contender.ts';
 import { reportOf } from './commands.ts';
 import { applyEvent, SEATLOG_IN_COMPOSE, startComposeShop } from './compose-shop.ts';
 
-export const FIGURE_NAMES = ['sale', 'crowd', 'kafka', 'compose'] as const;
+export const FIGURE_NAMES = ['sale', 'crowd', 'kafka', 'followers', 'compose'] as const;
 export type FigureName = (typeof FIGURE_NAMES)[number];
 
 /** The numbers of one run. */
@@ -42,6 +42,11 @@ interface KafkaRow {
   readonly bestCpuMicros: { readonly peer: number };
 }
 
+type FollowersReport = Readonly<
+  Record<'baselinePercent' | 'percent', number> &
+    Record<'baselineRecord' | 'record', Record<'brokersMs' | 'clientMs', number>>
+>;
+
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
 /** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
@@ -51,6 +56,7 @@ export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Mea
   sale,
   crowd,
   kafka,
+  followers,
   compose,
 };
 
@@ -114,6 +120,22 @@ function compare(name: string, row: KafkaRow | undefined, round: number): Run {
     [`${name}CpuRatio`]: own.cpuMicros / row.bestCpuMicros.peer,
     [`${name}CompilerPercent`]: (100 * peer.compilerMicros) / peer.cpuMicros,
   };
+}
+
+function followers({ isSmall }: Options): Measurement {
+  const command = `npm run bench -- followers${isSmall ? ' 2 20' : ''}`;
+  const measure = (): Run => {
+    const { baselinePercent, percent, baselineRecord, record } = reportOf(command) as FollowersReport;
+    return {
+      fewBrokers: baselineRecord.brokersMs,
+      fewClient: baselineRecord.clientMs,
+      fewIdle: baselinePercent,
+      manyBrokers: record.brokersMs,
+      manyClient: record.clientMs,
+      manyIdle: percent,
+    };
+  };
+  return { command, run: (count) => repeat(count, measure) };
 }
 
 function fanOptions(fans: number, { isSmall, mix }: Options): string {
