@@ -9,7 +9,7 @@ const DIFFERENCES = [
     'CRC-32C per batch, without offset and epoch',
     'CRC-32C per batch, without offset and epoch',
   ],
-  ['Protocol', 'its own', 'Kafka’s, without fetch sessions', 'Kafka’s'],
+  ['Protocol', 'its own', 'Kafka’s', 'Kafka’s'],
   [
     'Offset index',
     'sparse, memory-mapped',
