@@ -30,6 +30,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   const box = { ...club.event, eventId: 'box', sections: [{ name: 'A', rows: 1, seatsPerRow: 2, price: 9500 }] };
   const loge = { ...box, eventId: 'loge', name: 'Loge </script> & <b>$&' };
   const stall = { ...box, eventId: 'stall' };
+  const moved = { ...box, eventId: 'moved' };
   let stack: SaleStack;
   let api: BookingApi;
   useBrowser();
@@ -38,7 +39,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     stack = await SaleStack.start({
       seatMap: true,
       durable: false,
-      events: [box, loge, stall, club.event],
+      events: [box, loge, stall, moved, club.event],
       appEnvironment,
     });
     api = new BookingApi(stack.endpoints.bookingApiUrl, 1);
@@ -114,6 +115,24 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await pay(page);
     await confirmation(page).waitFor();
     await next.getByRole('heading', { name: 'Sold out' }).waitFor();
+  });
+
+  it('Q13: leads a shopper to the draw of a postponed sale, and to the event if that is days away', async () => {
+    const startIn = (interval: string) =>
+      stack.rows(
+        `UPDATE events SET sale_starts_at = now() + $1::interval, revision = revision + 1 WHERE id = 'moved'`,
+        [interval],
+      );
+    await api.place('DELETE', await openQueue('moved'), 'moved');
+    const page = await openPage(`${stack.endpoints.bookingApiUrl}/hall/moved`);
+    await page.getByText('Please choose your seats by').waitFor();
+    await startIn('20 minutes');
+    await page.getByRole('heading', { name: "You're in the draw" }).waitFor();
+    await startIn('90 minutes');
+    await page.getByText(/The sale starts in\s+1 h \d+ min/).waitFor();
+    await page.getByText('The start of the sale has changed').waitFor();
+    await startIn('60 hours');
+    await page.getByText('The sale starts in 2 days').waitFor();
   });
 
   describe('behind a buyer who takes their time', () => {
