@@ -28,6 +28,8 @@ const MAX_FOLLOWED = { halls: 10, seats: 200_000 };
 const CONNECT_MS = 2000;
 /** An event that an operator has looked at ranks above all others for this long. */
 const VIEWED_MS = 60_000;
+/** A followed hall keeps its place for this long after a change. Otherwise each sale of a season would open a stream. */
+const KEPT_MS = 30_000;
 const MAX_CHANGES_PER_SEAT = 8;
 /** Changes are remembered for the seats that changed last. The journeys of older orders lack the seat map's time. */
 const MAX_CHANGED_SEATS = 20_000;
@@ -41,9 +43,11 @@ interface SeatChange {
   readonly isSold: boolean;
 }
 
+/** Times are by `performance.now()`, and 0 means never. */
 interface ListedHall extends HallSummary {
-  /** When its counts have last changed, by `performance.now()`. It is in the future while an operator looks at the hall. */
-  activeAt: number;
+  /** When its counts have last changed. */
+  readonly changedAt: number;
+  viewedAt: number;
 }
 
 interface Following {
@@ -147,7 +151,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   async #view(eventId: string): Promise<void> {
     const listed = this.#listed.get(eventId);
     if (listed === undefined) return;
-    listed.activeAt = performance.now() + VIEWED_MS;
+    listed.viewedAt = performance.now();
     if (this.#followed.has(eventId)) return;
     this.#followActive();
     const responded = this.#followed.get(eventId)?.responded.promise ?? Promise.resolve();
@@ -156,19 +160,24 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   }
 
   async #listHalls(): Promise<void> {
-    const now = performance.now();
+    const now = this.#listed.size === 0 ? 0 : performance.now();
     const halls = (await this.#get<readonly HallSummary[]>('/halls')).map((hall): [string, ListedHall] => {
       const known = this.#listed.get(hall.eventId);
       const isSame = known?.counts.sold === hall.counts.sold && known.counts.held === hall.counts.held;
-      return [hall.eventId, { ...hall, activeAt: Math.max(known?.activeAt ?? 0, isSame ? 0 : now) }];
+      return [hall.eventId, { ...hall, changedAt: isSame ? known.changedAt : now, viewedAt: known?.viewedAt ?? 0 }];
     });
     this.#listed = new Map(halls);
   }
 
   #followActive(): void {
+    const viewedSince = performance.now() - VIEWED_MS;
+    const viewOf = ({ viewedAt }: ListedHall): number => Math.max(viewedAt, viewedSince);
+    const changeOf = ({ eventId, changedAt }: ListedHall): number =>
+      changedAt + (changedAt > 0 && this.#followed.has(eventId) ? KEPT_MS : 0);
+    const ranked = [...this.#listed.values()].sort((a, b) => viewOf(b) - viewOf(a) || changeOf(b) - changeOf(a));
     const wanted = new Set<string>();
     let seats = 0;
-    for (const { eventId, counts } of [...this.#listed.values()].sort((a, b) => b.activeAt - a.activeAt)) {
+    for (const { eventId, counts } of ranked) {
       if (wanted.size >= MAX_FOLLOWED.halls || seats > MAX_FOLLOWED.seats) break;
       wanted.add(eventId);
       seats += counts.free + counts.held + counts.sold;
