@@ -25,8 +25,6 @@ type SaleTimes = Pick<CatalogueEvent, 'saleStartsAt' | 'saleEndsAt' | 'revision'
 
 export interface CatalogueEntry extends EventOnSale, EventWithHall {
   readonly prices: PriceList;
-  /** The seats for sale. Each access builds the list. */
-  readonly seats: readonly { readonly seatId: string }[];
 }
 
 /**
@@ -221,13 +219,5 @@ export class CatalogueService implements Catalogue, OnApplicationBootstrap, OnAp
 }
 
 function toEntry({ event, hall }: EventWithHall, parkedSeats: readonly string[] = []): CatalogueEntry {
-  return {
-    event,
-    hall,
-    prices: hall.prices,
-    parkedSeats: new Set(parkedSeats),
-    get seats() {
-      return Array.from(hall.prices.keys(), (seatId) => ({ seatId }));
-    },
-  };
+  return { event, hall, prices: hall.prices, parkedSeats: new Set(parkedSeats) };
 }
