@@ -98,7 +98,7 @@ export class Traffic {
     const cluster = this.#cluster;
     for (const replica of cluster.replicas) if (TOPICS.includes(replica.topic)) this.#verifyLog(replica);
     const valuesOf = (partitions: readonly TopicPartition[]): string[] =>
-      partitions.flatMap(({ topic, partition }) => [...valuesByOffset(cluster.replica(topic, partition)).values()]);
+      partitions.flatMap(({ topic, partition }) => [...this.#keptValues(cluster.replica(topic, partition)).values()]);
     const all = valuesOf(READ_PARTITIONS);
     const plain = valuesOf(READ_PARTITIONS.filter(({ topic }) => topic === PLAIN_TOPIC));
     this.#reader.resume(READ_PARTITIONS);
@@ -110,18 +110,28 @@ export class Traffic {
 
   #verifyLog(replica: ReadablePartition): void {
     const { topic, index } = replica;
-    const values = valuesByOffset(replica);
-    const start = topic === TRIMMED_TOPIC ? (this.#trimmedTo[index] ?? 0) : 0;
-    for (const [offset, value] of valuesByOffset(this.#cluster.replica(topic, index))) {
-      if (offset >= start) assert.equal(values.get(offset), value, `the replicas are equal: ${topic}-${index}`);
-    }
+    const values = this.#keptValues(replica);
+    assert.deepEqual(
+      values,
+      this.#keptValues(this.#cluster.replica(topic, index)),
+      `the replicas are equal: ${topic}-${index}`,
+    );
     // A deletion removes the records, and the sequence numbers by which a broker recognizes a retry.
     if (topic === RECREATED_TOPIC) return;
     assert.equal(new Set(values.values()).size, values.size, `no record is written twice: ${topic}-${index}`);
     for (const [value, written] of this.#acknowledged) {
-      if (written.topic !== topic || written.partition !== index || written.offset < start) continue;
+      if (written.topic !== topic || written.partition !== index || written.offset < this.#keptFrom(replica)) continue;
       assert.equal(values.get(written.offset), value, `no acknowledged record is lost: ${value}`);
     }
+  }
+
+  /** A trim that has failed may still have removed records from some replicas. */
+  #keptFrom({ topic, index }: ReadablePartition): number {
+    return topic === TRIMMED_TOPIC ? (this.#trimmedTo[index] ?? 0) : 0;
+  }
+
+  #keptValues(replica: ReadablePartition): ReadonlyMap<number, string> {
+    return new Map([...valuesByOffset(replica)].filter(([offset]) => offset >= this.#keptFrom(replica)));
   }
 
   async #read(): Promise<void> {
