@@ -63,18 +63,29 @@ export async function* readDeadLetterPages(
   { topic, key }: DeadLetterFilter = {},
 ): AsyncGenerator<readonly DeadLetter[]> {
   const hasTopic = topic === undefined ? sql`true` : sql`topic = ${topic}`;
-  let isNext = sql`true`;
-  for (;;) {
+  // The ids are sorted once. The planner knows nothing of a recent flood, so it would sort all rows again for each page.
+  const { rows: found } = await sql<{ ids: number[] | null; sizes: number[] | null }>`
+    SELECT json_agg(id ORDER BY ${logOrder}) AS ids, json_agg(coalesce(length(record_value), 0) ORDER BY ${logOrder}) AS sizes
+    FROM parked_records WHERE replayed_at IS NULL AND ${hasTopic} AND ${mayHaveKey(key)}`.execute(database);
+  for (const ids of inPages(found[0]?.ids ?? [], found[0]?.sizes ?? [])) {
     const { rows } = await sql<Row>`
-      SELECT * FROM (
-        SELECT *, sum(length(record_value)) OVER (ORDER BY ${logOrder} ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS bytes_before
-        FROM parked_records WHERE replayed_at IS NULL AND ${hasTopic} AND ${mayHaveKey(key)} AND ${isNext}
-        ORDER BY ${logOrder} LIMIT ${MAX_PAGE_LENGTH}
-      ) AS page WHERE coalesce(bytes_before, 0) < ${MAX_PAGE_BYTES} ORDER BY ${logOrder}`.execute(database);
-    const last = rows.at(-1);
-    if (last === undefined) return;
+      SELECT parked.* FROM unnest(${ids}::bigint[]) AS requested (id)
+      CROSS JOIN LATERAL (SELECT * FROM parked_records WHERE id = requested.id OFFSET 0) AS parked
+      WHERE replayed_at IS NULL ORDER BY ${logOrder}`.execute(database);
     yield rows.filter((row) => key === undefined || keyOf(row) === key).map(toDeadLetter);
-    isNext = sql`(${logOrder}) > (${last.topic}, ${last.partition}, ${last.record_offset})`;
+  }
+}
+
+function* inPages(ids: readonly number[], sizes: readonly number[]): Generator<readonly number[]> {
+  let start = 0;
+  let bytes = 0;
+  for (const [index, size] of sizes.entries()) {
+    const end = index + 1;
+    bytes += size;
+    if (end < ids.length && end - start < MAX_PAGE_LENGTH && bytes < MAX_PAGE_BYTES) continue;
+    yield ids.slice(start, end);
+    start = end;
+    bytes = 0;
   }
 }
 
@@ -140,13 +151,14 @@ function toDeadLetter(row: Row): DeadLetter {
 }
 
 function classify(topic: string, value: Buffer | null): Pick<DeadLetter, 'type' | 'isForeign'> {
+  const has = (text: string): boolean => value?.includes(`"${text}"`) === true;
+  // Somebody may have paid for a damaged order, so an operator must look at it.
+  const mayBeOrder = topic === reservationEvents.name && has('ReservationCreated') && has('paymentReference');
+  // The records of all versions have this field. Looking for it is much faster than a decoder that throws.
+  if (!has('type')) return { type: null, isForeign: !mayBeOrder };
   try {
     return { type: TOPICS.find(({ name }) => name === topic)?.value.decode(value).type ?? null, isForeign: false };
   } catch (error) {
-    // Somebody may have paid for such a record, so an operator must look at it.
-    const isDamagedOrder =
-      topic === reservationEvents.name &&
-      ['"ReservationCreated"', '"paymentReference"'].every((part) => value?.includes(part));
-    return { type: null, isForeign: !isDamagedOrder && !(error instanceof NewerRecordError) };
+    return { type: null, isForeign: !mayBeOrder && !(error instanceof NewerRecordError) };
   }
 }
