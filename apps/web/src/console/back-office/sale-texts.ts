@@ -14,8 +14,7 @@ export const SOURCE_NAMES = {
 
 export const unavailableSources = ({ unavailable }: Sale) => Object.keys(unavailable) as readonly SaleSource[];
 
-export const isTooSlow = ({ statistics, unavailable }: Sale): boolean =>
-  statistics === null && !('database' in unavailable);
+export const isTooSlow = ({ statistics, slow }: Sale): boolean => statistics === null && slow !== undefined;
 
 export const unavailableSince = (sale: Sale, source: SaleSource): string =>
   source === 'database' && isTooSlow(sale)
