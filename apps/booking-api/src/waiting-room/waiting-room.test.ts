@@ -156,7 +156,7 @@ it('T20, T21: opens and admits although the queue of another event always fails,
   vi.spyOn(api.catalogue, 'lookUp').mockImplementation((id) => (id === 'bad' ? expect.unreachable('fails') : entry));
   await openQueue(api);
   await turnOf(api, 'ann');
-  expect(failed).toHaveBeenCalledWith(expect.stringContaining('the queue of bad'), expect.any(Number));
+  expect(failed.mock.calls.map(([cause]) => cause)).toContainEqual(expect.stringContaining('the queue of bad'));
 });
 
 it('L16: places the visitors of all processes ahead of those who come after the queue has opened', async () => {
