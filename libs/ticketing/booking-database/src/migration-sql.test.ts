@@ -9,6 +9,10 @@ import { sqlInRestore } from './migration-sql.ts';
 const SCHEMA = "CREATE TABLE notes (note text); CREATE TYPE size AS ENUM ('small')";
 const READ_NOTES = 'SELECT note FROM notes ORDER BY note COLLATE "C"';
 const add = (value: string | number): string => `INSERT INTO notes VALUES (${value});`;
+const DEFERRED_KEY = `CREATE TABLE t (id int PRIMARY KEY, parent int REFERENCES t DEFERRABLE INITIALLY DEFERRED);
+  INSERT INTO t VALUES (1, 2); INSERT INTO t VALUES (2, 1);`;
+const ALTER_AND_DEFER = `ALTER TABLE t ADD other int;
+  INSERT INTO t VALUES (3, 4); INSERT INTO t VALUES (4, 3); INSERT INTO notes SELECT count(*) FROM t`;
 
 const services = fixtureOfSuite(testServices);
 beforeEach(async () => void (await query(services.databaseUrl, 'DROP SCHEMA public CASCADE; CREATE SCHEMA public')));
@@ -73,6 +77,18 @@ describe.for<[string, string[], string[]]>([
     ['true'],
   ],
   ['a time limit', ["SET LOCAL statement_timeout = '1h'", add("current_setting('statement_timeout')")], ['0']],
+  [
+    'a time limit until its COMMIT',
+    [`BEGIN; SET LOCAL statement_timeout = '1h'; COMMIT; ${add("current_setting('statement_timeout')")}`],
+    ['0'],
+  ],
+  [
+    'a local setting over a lasting one',
+    [`SET work_mem = '7MB'; SET LOCAL work_mem = '9MB'; COMMIT; ${add("current_setting('work_mem')")}`],
+    ['7MB'],
+  ],
+  ['deferred checks before its COMMIT', [`${DEFERRED_KEY} COMMIT; ${ALTER_AND_DEFER}`], ['4']],
+  ['deferred checks at its end', [DEFERRED_KEY, ALTER_AND_DEFER], ['4']],
 ])('a migration with %s', ([, files, notes]) => {
   it('runs at a start', async () => expect(await atStart(files)).toEqual(notes));
   it('means the same in a restore', async () => expect(await inRestore(files)).toEqual(notes));

@@ -18,20 +18,24 @@ interface Statement {
   readonly sql: string;
 }
 
+type SettingsScope = 'file' | 'transaction';
+
 /** The start of a block comment, a line comment, or anything in quotes. */
 const NOT_CODE = /\/\*|--.*|\b[Ee]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(?<![\p{L}\d_$])(\$[\p{L}\d_]*\$)[^]*?\1/gu;
 
-const NOTE_SETTINGS = `
-  DO $$ BEGIN
-    PERFORM set_config('seatlog.role', current_setting('role'), true);
-    PERFORM set_config('seatlog.settings', json_object_agg(name, setting)::text, true)
-    FROM pg_settings WHERE context IN ('user', 'superuser');
-  END $$`;
-const RESET_SETTINGS = `
-  DO $$ BEGIN
-    PERFORM set_config('role', current_setting('seatlog.role'), true);
-    PERFORM set_config(name, value, true)
-    FROM pg_settings JOIN json_each_text(current_setting('seatlog.settings')::json) ON key = name AND value <> setting;
+/**
+ * Runs the checks that wait for the commit, because a table cannot be altered while it has any. It names each constraint,
+ * because ALL would also apply to those that are created later.
+ */
+const CHECK_DEFERRED = `
+  DO $$ DECLARE one record; BEGIN
+    FOR one IN
+      SELECT format('%s.%I', connamespace::regnamespace, conname) AS name, bool_or(condeferred) AS is_deferred
+      FROM pg_constraint WHERE has_schema_privilege(connamespace, 'USAGE') GROUP BY 1 HAVING bool_and(condeferrable)
+    LOOP
+      EXECUTE format('SET CONSTRAINTS %s IMMEDIATE', one.name);
+      IF one.is_deferred THEN EXECUTE format('SET CONSTRAINTS %s DEFERRED', one.name); END IF;
+    END LOOP;
   END $$`;
 
 /** The statements stay at the top level, because only there does each of them get its own `statement_timeout`. */
@@ -51,7 +55,25 @@ export function sqlInRestore(text: string): string {
     const executed = pg.escapeLiteral(toScript([sql, 'SET LOCAL statement_timeout = 0']));
     return [`DO ${pg.escapeLiteral(`BEGIN EXECUTE ${executed}; END`)}`];
   });
-  return toScript([NOTE_SETTINGS, ...statements, RESET_SETTINGS]);
+  return toScript([noteSettings('file'), ...statements, CHECK_DEFERRED, resetSettings('file')]);
+}
+
+function noteSettings(scope: SettingsScope): string {
+  return `
+    DO $$ BEGIN
+      PERFORM set_config('seatlog.${scope}_role', current_setting('role'), true);
+      PERFORM set_config('seatlog.${scope}_settings', json_object_agg(name, setting)::text, true)
+      FROM pg_settings WHERE context IN ('user', 'superuser');
+    END $$`;
+}
+
+function resetSettings(scope: SettingsScope): string {
+  return `
+    DO $$ BEGIN
+      PERFORM set_config('role', current_setting('seatlog.${scope}_role'), true);
+      PERFORM set_config(name, value, true)
+      FROM pg_settings JOIN json_each_text(current_setting('seatlog.${scope}_settings')::json) ON key = name AND value <> setting;
+    END $$`;
 }
 
 /** Each semicolon is on a new line, because a statement can end with a comment. */
@@ -66,10 +88,7 @@ function translate(text: string): Statement[] {
   let transaction: Part[] = [];
   for (const [index, part] of parts.entries()) {
     if (/^(COMMIT|END)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
-      statements.push(toStatements(transaction));
-      // A new value of an enum is usable only after a commit, unless the transaction has created the type, as a restore has.
-      const addsValue = transaction.some(({ code }) => /^ALTER TYPE .* ADD VALUE\b/.test(code));
-      if (addsValue && index < parts.length - 1) statements.push([{ type: 'start-only', sql: 'COMMIT AND CHAIN' }]);
+      statements.push(index < parts.length - 1 ? withEffectsOfCommit(transaction) : toStatements(transaction));
       transaction = [];
     } else if (/^(ROLLBACK|ABORT)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
       statements.push(inSavepoint([...toStatements(transaction), { type: 'savepoint', sql: 'ROLLBACK TO seatlog' }]));
@@ -82,6 +101,22 @@ function translate(text: string): Statement[] {
     }
   }
   return [...statements.flat(), ...toStatements(transaction)];
+}
+
+/** Lets the rest of the file run as it would after a commit of these statements. */
+function withEffectsOfCommit(transaction: readonly Part[]): Statement[] {
+  const has = (pattern: RegExp): boolean => transaction.some(({ code }) => pattern.test(code));
+  const plain = (sql: string): Statement => ({ type: 'plain', sql });
+  const statements = toStatements(transaction);
+  statements.push(plain(CHECK_DEFERRED));
+  if (has(/^SET LOCAL\b/)) {
+    const lasting = transaction.filter(({ code }) => /^(RESET|SET) (?!LOCAL\b|CONSTRAINTS\b)/.test(code));
+    statements.unshift(plain(noteSettings('transaction')));
+    statements.push(plain(resetSettings('transaction')), ...toStatements(lasting));
+  }
+  // A new value of an enum is usable only after a commit, unless the transaction has created the type, as a restore has.
+  if (has(/^ALTER TYPE .* ADD VALUE\b/)) statements.push({ type: 'start-only', sql: 'COMMIT AND CHAIN' });
+  return statements;
 }
 
 /** Ends the savepoints that the transaction leaves open, as its commit would. */
