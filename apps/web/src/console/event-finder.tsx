@@ -62,6 +62,7 @@ export function EventOptions({ events }: Pick<Props, 'events'>) {
   );
 }
 
+/** The date comes first, because a narrow `select` cuts off the end, and only the date tells performances apart. */
 function labelOf({ name, startsAt, timeZone }: EventChoice): string {
-  return startsAt === undefined ? name : `${name}, ${formatStart(startsAt, timeZone)}`;
+  return startsAt === undefined ? name : `${formatStart(startsAt, timeZone)}, ${name}`;
 }
