@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BatchSizer } from './batch-sizer.ts';
+import { SeededRandom } from './testing/seeded-random.ts';
 
 /** Runs calls on an endless backlog. A call that would exceed `timeoutMs` fails then. */
 function drain(sizer: BatchSizer, calls: number, cost: (count: number) => number, timeoutMs = Infinity) {
@@ -73,6 +74,18 @@ describe('BatchSizer', () => {
     drain(sizer, 5, (count) => count * 2000);
     expect(drain(sizer, 20, () => 2000).sizes.at(-1)).toBeGreaterThanOrEqual(250);
     expect(drain(sizer, 15, (count) => count * 20).sizes.at(-1)).toBeLessThanOrEqual(100);
+  });
+
+  it.each([600, 1000, 1400, 2500])('keeps its calls large when a busy machine adds about %i ms to each', (fixedMs) => {
+    for (let seed = 1; seed <= 100; seed++) {
+      const random = new SeededRandom(seed);
+      const sizer = new BatchSizer(1000, 500);
+      const noise = () => 0.5 + random.uint32() / 2 ** 32;
+      for (const count of [1, 4, 1, 3, 1]) sizer.onFinished(count, 100);
+      for (const count of [2, 3, 4]) sizer.onFinished(Math.min(count, sizer.size), (noise() * fixedMs * count) / 4);
+      const drained = drain(sizer, 15, (count) => noise() * (fixedMs + 5 * count));
+      expect(drained.records, `seed ${seed}`).toBeGreaterThan(100);
+    }
   });
 
   it('stays near the target if durations vary', () => {

@@ -12,8 +12,10 @@ const SLOW_GROWTH = 4;
 const FIXED_TIME_FACTOR = 7;
 /** Two calls show the fixed time if their sizes differ by this factor. */
 const MIN_SIZE_RATIO = 1.8;
-/** After this many calls of similar size, one has twice or half the size, because the fixed time may have changed. */
-const PROBE_INTERVAL = 10;
+/** So many calls are remembered. If all have a similar size, the next has twice or half that size, to show the fixed time. */
+const RECENT_CALLS = 10;
+/** A call is forgotten if the latest one was this many times faster or slower than their sizes can explain. */
+const CHANGE_FACTOR = 3;
 const TIMEOUT_DIVISOR = 8;
 /** After a timeout, calls grow quickly up to half its duration, and then by this factor per call. */
 const CAUTIOUS_GROWTH = 1.05;
@@ -27,10 +29,8 @@ export class BatchSizer {
   readonly #targetMs: number;
   readonly #maxSize: number;
   #size = 1;
-  #previous: Call | null = null;
-  /** The last three estimates. The lowest counts, so that outliers do not enlarge the calls. */
-  #fixedMs: readonly number[] = [];
-  #callsUntilProbe = 0;
+  /** The latest is first. */
+  #recent: readonly Call[] = [];
   #limit = Infinity;
   #timeoutMs = 0;
 
@@ -47,25 +47,29 @@ export class BatchSizer {
 
   reset(): void {
     this.#size = this.#targetMs === Infinity ? this.#maxSize : 1;
-    this.#previous = null;
-    this.#fixedMs = [];
-    this.#callsUntilProbe = 0;
+    this.#recent = [];
     this.#limit = Infinity;
   }
 
   onFinished(count: number, durationMs: number): void {
     const targetMs = this.#targetMs;
-    const fixedMs = this.#estimateFixedMs({ count, durationMs });
+    const call = { count, durationMs };
+    const comparable = this.#recent.filter((other) => !isMuchSlower(call, other) && !isMuchSlower(other, call));
+    this.#recent = [call, ...comparable].slice(0, RECENT_CALLS);
+    const estimate = estimateFixedMs(this.#recent);
+    const fixedMs = Math.min(estimate ?? 0, durationMs);
     const budgetMs = Math.max(targetMs - fixedMs, FIXED_TIME_FACTOR * fixedMs);
     const fitting = durationMs > fixedMs ? (count * budgetMs) / (durationMs - fixedMs) : Infinity;
-    const growth = durationMs < targetMs ? FAST_GROWTH : SLOW_GROWTH;
+    // One lucky call can look like a large fixed time, so a slow call grows only as far as the recent sizes differ.
+    const { min, max } = sizesOf(this.#recent);
+    const growth = durationMs < targetMs ? FAST_GROWTH : Math.min(SLOW_GROWTH, max / min);
     const isFull = count >= this.#size;
     if (isFull && this.#limit !== Infinity) {
       const safeCount = Math.min((count * this.#timeoutMs) / 2 / Math.max(durationMs, 1), this.#maxSize);
       this.#limit = Math.max(safeCount, Math.min(this.#limit, count + 1) * CAUTIOUS_GROWTH);
     }
     let size = Math.min(fitting, Math.max(this.#size, count * growth));
-    if (isFull && this.#callsUntilProbe <= 0 && !differInSize(count, this.#clamp(size))) {
+    if (isFull && estimate === null && !differInSize(count, this.#clamp(size))) {
       if (this.#clamp(count * 2) === count * 2) size = count * 2;
       else if (durationMs > targetMs) size = count / 2;
     }
@@ -76,29 +80,39 @@ export class BatchSizer {
     this.#limit = Math.max(count / 2, 1);
     this.#timeoutMs = durationMs;
     this.#size = this.#clamp(count / TIMEOUT_DIVISOR);
-    this.#previous = null;
-    this.#fixedMs = [];
-  }
-
-  #estimateFixedMs(call: Call): number {
-    const previous = this.#previous;
-    this.#previous = call;
-    this.#callsUntilProbe -= 1;
-    if (previous !== null && differInSize(previous.count, call.count)) {
-      const msPerRecord = (call.durationMs - previous.durationMs) / (call.count - previous.count);
-      // If fewer records took much longer, the handler has become slower, and the calls cannot be compared.
-      const isSlower = msPerRecord < 0 && call.durationMs > Math.max(1.5 * previous.durationMs, this.#targetMs);
-      const fixedMs = isSlower ? 0 : Math.min(call.durationMs - msPerRecord * call.count, previous.durationMs);
-      this.#fixedMs = [...this.#fixedMs.slice(-2), Math.max(fixedMs, 0)];
-      const isUnconfirmed = fixedMs > Math.max(2 * Math.min(...this.#fixedMs), this.#targetMs / FIXED_TIME_FACTOR);
-      this.#callsUntilProbe = isUnconfirmed ? 0 : PROBE_INTERVAL;
-    }
-    return this.#fixedMs.length === 0 ? 0 : Math.min(...this.#fixedMs, call.durationMs);
+    this.#recent = [];
   }
 
   #clamp(size: number): number {
     return Math.max(Math.floor(Math.min(size, this.#limit, this.#maxSize)), 1);
   }
+}
+
+/**
+ * Compares the smaller calls with the larger ones, or returns null if all are similar. Consecutive calls would not do:
+ * on a busy machine, they shrink in small steps down to one record, although none of those steps saves any time.
+ */
+function estimateFixedMs(calls: readonly Call[]): number | null {
+  const { min, max } = sizesOf(calls);
+  if (!differInSize(min, max)) return null;
+  const small = meanOf(calls.filter(({ count }) => !differInSize(count, min)));
+  const large = meanOf(calls.filter(({ count }) => differInSize(count, min)));
+  const msPerRecord = Math.max(0, large.durationMs - small.durationMs) / (large.count - small.count);
+  return Math.max(0, small.durationMs - msPerRecord * small.count);
+}
+
+function sizesOf(calls: readonly Call[]): { readonly min: number; readonly max: number } {
+  const counts = calls.map(({ count }) => count);
+  return { min: Math.min(...counts), max: Math.max(...counts) };
+}
+
+function meanOf(calls: readonly Call[]): Call {
+  const mean = (key: keyof Call): number => calls.reduce((sum, call) => sum + call[key], 0) / calls.length;
+  return { count: mean('count'), durationMs: mean('durationMs') };
+}
+
+function isMuchSlower(call: Call, other: Call): boolean {
+  return call.durationMs > CHANGE_FACTOR * other.durationMs * Math.max(1, call.count / other.count);
 }
 
 function differInSize(one: number, other: number): boolean {
