@@ -61,7 +61,7 @@ describe('reservation by token', () => {
       return (await get(fixture.app, `/reservations/${aged}`)).body['nextPollMs'];
     };
     expect(await delayAt(-60_000)).toBe(40);
-    expect(await delayAt(60_000)).toBe(250);
+    expect(await delayAt(60_000)).toBe(2000);
   });
 
   it('Q10: under pressure, holds a request for the tickets back until the workers have decided, but not for ever', async () => {

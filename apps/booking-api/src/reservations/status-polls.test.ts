@@ -18,6 +18,11 @@ it('Q10: lets a single buyer poll promptly', () => {
   expect(pollsOf(1).slice(0, 6)).toEqual([0, 40, 120, 280, 530, 780]);
 });
 
+it('Q10: polls a slow order less often, but at least every two seconds', () => {
+  const pauses = [1000, 4000, 8000, 60_000].map((ageMs) => new StatusPolls().nextPollMs(0, ageMs));
+  expect(pauses).toEqual([250, 1000, 2000, 2000]);
+});
+
 it.each([500, 5000])('Q10: keeps the polls for %i pending orders within the budget', (orders) => {
   expect(pollsOf(orders).filter((at) => at >= 60_000).length / 60).toBeCloseTo(250, -1);
 });
