@@ -30,6 +30,8 @@ export class Connections {
   limit = Infinity;
   /** How many connections are accepted, but have no socket yet. */
   bareCount = 0;
+  /** When the latest request arrived on any connection. */
+  usedAt = -Infinity;
   /** In the order of `usedAt`. */
   readonly #open = new Map<Socket, Connection>();
 
@@ -63,6 +65,7 @@ export class Connections {
     const now = performance.now();
     const connection = this.#open.get(socket);
     if (connection === undefined) return now;
+    this.usedAt = now;
     this.#open.delete(socket);
     const used: Connection = { delayMs: 0, usedAt: now, response };
     this.#open.set(socket, used);

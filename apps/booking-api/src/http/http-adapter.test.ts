@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { text } from 'node:stream/consumers';
 import { LISTENING_SOCKET_COUNT } from '@seatlog/service';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   apiFixture,
   EVENT,
@@ -52,6 +53,24 @@ describe('HTTP server with several sockets', { tags: 'linux' }, () => {
       const closed = new Promise((resolve) => socket.once('close', resolve));
       await app.getHttpAdapter().close();
       await expect(closed).resolves.toBeDefined();
+    });
+  });
+
+  it('F71: responds to an order that a proxy sends on an idle connection just as the server closes', async () => {
+    await withServer(async (port, { app, health }) => {
+      // Time stands still, so that a slow machine does not end the grace.
+      using _now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+      const socket = connectClient(port);
+      await statusOn(socket);
+      health.startDraining();
+      vi.useFakeTimers({ toFake: ['setTimeout'] });
+      const closing = app.getHttpAdapter().close();
+      vi.useRealTimers();
+      const response = text(socket);
+      await until(() => !app.getHttpServer().listening);
+      socket.write(reservation(0));
+      expect(await response).toMatch(/^HTTP\/1\.1 503[^]*\nconnection: close[^]*SHUTTING_DOWN/i);
+      await closing;
     });
   });
 

@@ -1,4 +1,5 @@
 /** The HTTP server of the booking API, with its limits and its shutdown. */
+import { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { callbackify } from 'node:util';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -22,7 +23,9 @@ const KEEP_ALIVE_MS = 65_000;
 const CLOSE_TIMEOUT_MS = 6000;
 /** At shutdown, a client has this long to finish sending its request. */
 const SEND_GRACE_MS = 1000;
-const BARE_POLL_MS = 20;
+/** At shutdown, idle connections stay open until no request has arrived for this long, or until the grace has ended. */
+const QUIET_MS = 500;
+const CLOSE_POLL_MS = 20;
 
 export class HttpAdapter extends FastifyAdapter {
   readonly connections = new Connections();
@@ -97,15 +100,25 @@ export class HttpAdapter extends FastifyAdapter {
 
   /** Stops accepting connections, and resolves when all requests in flight have been served. */
   override close(): Promise<void> {
-    const closeAll = async (): Promise<void> => {
-      // The HTTP server does not wait for these, because it does not know them.
-      while (this.connections.bareCount > 0) await sleep(BARE_POLL_MS);
-      await Promise.all([this.#sockets.close(), super.close()]);
-    };
     clearInterval(this.#ticker);
     // A closing server does not check its request timeout, so it would wait for every client that stops sending.
     const timer = setTimeout(() => this.connections.closeIdle(), SEND_GRACE_MS);
-    return this.#shutdown.step('HTTP', CLOSE_TIMEOUT_MS, closeAll).finally(() => clearTimeout(timer));
+    return this.#shutdown.step('HTTP', CLOSE_TIMEOUT_MS, () => this.#drain()).finally(() => clearTimeout(timer));
+  }
+
+  /**
+   * A proxy may be sending an order on a connection that looks idle. If that connection were closed, the proxy could not
+   * know whether the order has arrived, and would not repeat it. So each connection can end with a response instead.
+   */
+  async #drain(): Promise<void> {
+    const { connections } = this;
+    // The HTTP server does not wait for these, because it does not know them.
+    while (connections.bareCount > 0) await sleep(CLOSE_POLL_MS);
+    const closed = this.#sockets.close();
+    // The method of the HTTP server would also close its idle connections.
+    Server.prototype.close.call(this.getInstance().server);
+    while (connections.count > 0 && performance.now() - connections.usedAt < QUIET_MS) await sleep(CLOSE_POLL_MS);
+    await Promise.all([closed, super.close()]);
   }
 
   async #listen(address: ListenAddress): Promise<void> {
