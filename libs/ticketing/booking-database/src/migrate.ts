@@ -159,17 +159,28 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
 }
 
 async function applyOne(client: pg.Client, migration: Migration): Promise<void> {
-  const { version, name, sql, checksum } = migration;
+  const { version, name, sql } = migration;
   try {
     const isBuilt = await buildIndexesConcurrently(client, migration);
     await client.query('BEGIN');
     if (!isBuilt) await client.query(sqlAtStart(sql));
-    const values = [version, name, checksum];
-    await client.query('INSERT INTO schema_migrations (version, name, checksum) VALUES ($1, $2, $3)', values);
+    await client.query(sqlToFinish(migration));
     await client.query('COMMIT');
   } catch (cause) {
     await client.query('ROLLBACK').catch(() => {});
     const reason = errorMessage(cause);
     throw new MigrationError('MIGRATION_FAILED', `The migration ${fileOf({ version, name })} failed: ${reason}`, cause);
   }
+}
+
+/**
+ * Records that a migration has run. After a fork's migration, the halls are also packed again, because it may have changed
+ * them without raising the revisions of their events.
+ */
+export function sqlToFinish({ version, name, checksum }: AppliedMigration): string {
+  const values = [version, pg.escapeLiteral(name), pg.escapeLiteral(checksum)];
+  return `
+    ${isOwnMigration({ version }) ? 'DELETE FROM packed_halls;' : ''}
+    INSERT INTO schema_migrations (version, name, checksum) VALUES (${values.join(', ')});
+  `;
 }

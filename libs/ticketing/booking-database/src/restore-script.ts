@@ -1,7 +1,7 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
-import { MIGRATION_LOCK, type MigrationPlan } from './migrate.ts';
+import { MIGRATION_LOCK, type MigrationPlan, sqlToFinish } from './migrate.ts';
 import { isOwnMigration, type Migration } from './migration-files.ts';
 import { sqlInRestore } from './migration-sql.ts';
 import { requiredConsumers } from './positions/consumers.ts';
@@ -93,12 +93,13 @@ export function sqlAfterRestore(transfer: AccessTransfer, { pending, renumbering
  * A fork's migration may use extensions on the search path. It may also say `public.orders`, which in a trial must mean
  * the copy.
  */
-function sqlToMigrate({ to, objects }: AccessTransfer, { version, name, checksum, sql }: Migration): string {
+function sqlToMigrate({ to, objects }: AccessTransfer, migration: Migration): string {
+  const { sql } = migration;
   const names = objects.map((object) => RegExp.escape(object.name)).join('|');
   const unqualified = sql.replace(new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi'), '');
   return `
-    ${isOwnMigration({ version }) ? sqlToSearchFirst(to) : ''}
+    ${isOwnMigration(migration) ? sqlToSearchFirst(to) : ''}
     ${sqlInRestore(to === 'public' ? sql : unqualified)}
-    INSERT INTO schema_migrations (version, name, checksum) VALUES (${version}, ${escapeLiteral(name)}, '${checksum}');
+    ${sqlToFinish(migration)}
   `;
 }

@@ -5,6 +5,8 @@ import { describeSeat } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MAX_CURRENT_EVENTS, MAX_CURRENT_SEATS } from '../catalogue-limits.ts';
+import { migrate } from '../migrate.ts';
+import { readMigrations } from '../migration-files.ts';
 import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
 import { applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
 import { readPackedHalls } from './packed-halls.ts';
@@ -245,6 +247,15 @@ describe('applying an event file', () => {
     expect(await database.selectFrom('packed_halls').select('revision').execute()).toEqual([{ revision: 2 }]);
     expect(await apply()).toMatchObject({ outcome: 'changed' });
     expect((await packed())?.prices.minPrice).toBe(8000);
+  });
+
+  it("E24: packs a hall again after a fork's migration, which need not raise the revision", async () => {
+    await apply();
+    const own = { version: 19_999, name: 'discount', sql: 'UPDATE seats SET price = 1', checksum: 'discount' };
+    await migrate(fixture.url, { migrations: [...readMigrations(), own] });
+    await sql`DELETE FROM schema_migrations WHERE version = ${own.version}`.execute(fixture.database);
+    const [packed] = await readPackedHalls(fixture.database, await readEvents(fixture.database));
+    expect(packed?.hall.prices.minPrice).toBe(1);
   });
 
   it('E13: an event that is over is not listed and does not count for the limit, but its seats are found', async () => {
