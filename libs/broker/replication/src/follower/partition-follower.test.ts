@@ -66,6 +66,22 @@ describe('R3: a follower', () => {
     expect([harness.type, harness.isDue]).toEqual(['ready', false]);
   });
 
+  it.each([
+    ['records', { records: batch(3) }],
+    ['no records', {}],
+    ['an error', { errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH }],
+  ])('R2: backs off after a response with %s, while a slow disk writes its last batch as leader', (_, response) => {
+    const harness = new FollowerHarness(MemoryLog.of('0@0', 3), 1);
+    const unwritten = harness.log.queue(['own'], 0);
+    harness.exchange({ ...response, highWatermark: 3, logStartOffset: 0 });
+    expect([harness.type, harness.isDue, harness.log.logEndOffset]).toEqual(['delayed', false, 3]);
+    harness.advance(BACKOFF_MS);
+    harness.fetch();
+    harness.log.write(unwritten);
+    harness.respond({ ...response, highWatermark: 3, logStartOffset: 0 });
+    expect([harness.type, harness.fetch().fetchOffset]).toEqual(['ready', 4]);
+  });
+
   it('retries or stops when the log cannot be written', ({ harness }) => {
     harness.fetch();
     harness.respond({ records: batch(0), highWatermark: 1, logStartOffset: 0 });

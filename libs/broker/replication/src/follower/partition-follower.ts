@@ -12,6 +12,7 @@
  *     fetching ──fenced──▶ fenced, until `follow`                                                  R25
  *     fetching, listing-offsets ──any other error──▶ delayed ──backoff──▶ ready                     R2
  *     fetching ──the leader lacks the latest metadata──▶ delayed, with a shorter backoff at first  R2
+ *     fetching ──the log still writes a batch of its time as leader──▶ delayed, in the same way    R2
  *     appending, truncating ──failed──▶ failed, until `follow`
  *
  * Guarantees: a response to a request from before `startFetch` is ignored (R28, F23). The high watermark of a response
@@ -135,7 +136,9 @@ export class PartitionFollower {
       case 'fetched':
         if (!this.#isFetching(event.requestId)) break;
         if (this.#isLogEndUnchanged()) this.#handleFetchResponse(event.response, now, effects);
-        else this.#transitionTo({ type: 'ready' }, effects);
+        else if (this.#isLogIdle) this.#transitionTo({ type: 'ready' }, effects);
+        // The next response would be discarded too, for as long as the disk takes.
+        else this.#delay(now, effects, this.#nextBackoff());
         break;
       case 'fetch-failed':
         if (this.#isFetching(event.requestId)) this.#delay(now, effects);
@@ -166,9 +169,11 @@ export class PartitionFollower {
    * a batch. The response does not apply to the current log end then.
    */
   #isLogEndUnchanged(): boolean {
-    const { logEndOffset, nextAppendOffset } = this.#log;
-    const isLogIdle = nextAppendOffset === logEndOffset;
-    return isLogIdle && this.#state.type === 'fetching' && this.#state.fetchOffset === logEndOffset;
+    return this.#isLogIdle && this.#state.type === 'fetching' && this.#state.fetchOffset === this.#log.logEndOffset;
+  }
+
+  get #isLogIdle(): boolean {
+    return this.#log.nextAppendOffset === this.#log.logEndOffset;
   }
 
   #isAwaitingOffsets(listOffsetsId: number): boolean {
