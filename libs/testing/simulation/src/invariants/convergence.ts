@@ -27,10 +27,14 @@ export function convergenceProblem({ controlPlane, brokers }: SimulationContext)
 }
 
 /** R3: checks that all replicas are identical, and that their producer states match their records. */
-export function checkConverged({ controlPlane, brokers, checker }: SimulationContext, clients: ClientChecker): void {
+export function checkConverged(context: SimulationContext, clients: ClientChecker): void {
+  const { controlPlane, brokers, checker, settings } = context;
   for (const { index, leader, replicas } of controlPlane.committedImage.topics.get(TOPIC)?.partitions ?? []) {
     const leaderLog = brokers[leader - 1]?.disk.logs.get(index);
     if (leaderLog === undefined) continue;
+    const partition = checker.partitions[index];
+    // Compaction keeps only the last batch of a producer. If that is then lost, the earlier ones cannot be replayed.
+    const mayLackLastBatch = settings.cleanerBackoffMs !== null && partition?.hasPermittedLoss === true;
     for (const id of replicas) {
       const log = brokers[id - 1]?.disk.logs.get(index);
       if (log === undefined) continue;
@@ -46,8 +50,8 @@ export function checkConverged({ controlPlane, brokers, checker }: SimulationCon
           );
         }
       }
-      checker.partitions[index]?.checkCompaction(log, id);
-      const producerId = log.findProducerMismatch();
+      partition?.checkCompaction(log, id);
+      const producerId = mayLackLastBatch ? null : log.findProducerMismatch();
       if (producerId !== null)
         throwViolation('producer state matches the log', `broker ${id}, partition ${index}, producer ${producerId}`);
     }
@@ -59,7 +63,6 @@ export function checkConverged({ controlPlane, brokers, checker }: SimulationCon
     );
     if (corrupted !== undefined)
       throwViolation('every batch has a valid copy', `partition ${index}: offset ${corrupted.baseOffset} has none`);
-    const partition = checker.partitions[index];
     if (partition?.hasPermittedLoss === false && partition.history.end !== leaderLog.logEndOffset) {
       throwViolation(
         'everything is committed after convergence',
