@@ -473,12 +473,13 @@ class LogLoader {
   }
 
   /**
-   * Only needed if appends are acknowledged after a sync, because the last sync may have failed before the process
-   * ended.
+   * The last sync may have failed before the process ended. That matters if appends are acknowledged after a sync. It
+   * also matters in a compacted log, where a later recovery would take the lost batches for removed ones.
    */
   *#rewriteTail(segment: LogSegment): CooperativeTask<void> {
-    const { hadCleanShutdown, config, recoveryPoint } = this.#options;
-    if (hadCleanShutdown || config.flushMessages === Number.POSITIVE_INFINITY) return;
+    const { hadCleanShutdown, config, recoveryPoint, mayHaveGaps = false } = this.#options;
+    const isCompacted = mayHaveGaps || config.cleanupPolicy !== 'delete';
+    if (hadCleanShutdown || (config.flushMessages === Number.POSITIVE_INFINITY && !isCompacted)) return;
     yield* rewriteTail(segment, segment.indexes.positionFor(recoveryPoint));
   }
 

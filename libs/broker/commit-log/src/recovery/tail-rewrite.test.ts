@@ -26,6 +26,25 @@ describe('a log after a failed sync', () => {
     const again = openTestDirectory({ files: test.files, config: { flushMessages: 1 } });
     expect([again.log().logEndOffset, again.directory.failures.size]).toEqual([4, 0]);
   });
+
+  it('F8: gets no gap that looks like compaction, also if appends do not wait for a sync', () => {
+    const config = { segmentBytes: 250, cleanupPolicy: 'compact' } as const;
+    const test = openTestDirectory({ config });
+    test.append(test.log(), testBatch());
+    test.append(test.log(), testBatch());
+    test.files.fault = ({ name, path }) => (name === 'sync' && path.endsWith('.log') ? { code: 'EIO' } : undefined);
+    // The third batch starts a new segment, which syncs the first one.
+    expect(() => test.append(test.log(), testBatch())).toThrow(/a sync failed/);
+    test.files.fault = () => undefined;
+    const recovered = test.crash('process');
+    recovered.append(recovered.log(), testBatch());
+    const expected = contentsOf(recovered.log());
+    recovered.close();
+    test.files.crash({ type: 'power', unsynced: 'lost' });
+    test.files.editFile('/logs/cleaner-offset-checkpoint', () => new Uint8Array(0));
+    expect(expected.length).toBeGreaterThan(2);
+    expect(contentsOf(openTestDirectory({ files: test.files, config }).log())).toEqual(expected);
+  });
 });
 
 describe('a log with a missing segment', () => {
