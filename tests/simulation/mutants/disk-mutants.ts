@@ -64,7 +64,7 @@ export const diskMutants: readonly Mutant[] = [
     id: 'trust-page-cache',
     rule: 'F8: records are rewritten after a failed sync before they are trusted',
     file: 'libs/broker/commit-log/src/recovery/log-loader.ts',
-    find: 'if (hadCleanShutdown || config.flushMessages === Number.POSITIVE_INFINITY) return;',
+    find: 'if (hadCleanShutdown || (config.flushMessages === Number.POSITIVE_INFINITY && !isCompacted)) return;',
     replace: 'if (config.flushMessages >= 0) return;',
     scenario: 'restart-after-failed-sync',
   },
