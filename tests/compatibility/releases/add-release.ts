@@ -15,6 +15,7 @@ import { readRunningStack, type RunningStack } from '@seatlog/ticketing-stack';
 import { archiveOf, type Expected, pack } from './archive.ts';
 import { dumpDatabase } from './database-dump.ts';
 import { digestLogs } from './log-digest.ts';
+import { leaveOpenQueues } from './open-queues.ts';
 import { OWN_EVENT_FILE, sellOwnEvent, writeOwnEvent } from './own-event-sale.ts';
 import { dumpRedis } from './redis-dump.ts';
 import { send } from './shop-requests.ts';
@@ -88,7 +89,10 @@ async function recordServers(stack: RunningStack, kept: string, { hasEventFiles,
   await using client = createClient({ brokers });
   const events = (await (await fetch(`${bookingApiUrl}/events`)).json()) as Expected['events'];
   const placeLastOrder = hasEventFiles ? await sellOwnEvent(stack.endpoints) : undefined;
-  const ofPace = hasPace ? { upcomingSale: await prepareUpcomingSale(stack.endpoints) } : {};
+  const ofPace = hasPace && {
+    upcomingSale: await prepareUpcomingSale(stack.endpoints),
+    openQueues: await leaveOpenQueues(stack.endpoints),
+  };
   if (hasPace) await parkForeignRecord(databaseUrl, client);
   const sale = await leaveUnfinishedSale(stack, client);
   const hallOf = async ({ eventId }: { readonly eventId: string }) =>

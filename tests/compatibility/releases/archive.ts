@@ -35,6 +35,16 @@ export interface Expected {
   readonly halls?: Readonly<Record<string, SeatingPlan>>;
   readonly ownEvent?: OwnEventSale;
   readonly upcomingSale?: UpcomingSale;
+  /** From release 0.10.0 on. One of them is paused. */
+  readonly openQueues?: readonly OpenQueue[];
+}
+
+export interface OpenQueue {
+  readonly eventId: string;
+  /** What the operator has set. */
+  readonly setting: object;
+  /** The first sessions that have taken a place. */
+  readonly visitors: readonly { readonly session: OrderRequest['headers']; readonly number: number }[];
 }
 
 /** A sale that has not started, if the release's operator can set the pace. */

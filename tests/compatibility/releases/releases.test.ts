@@ -16,6 +16,7 @@ import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { HallLayout } from '@seatlog/seating-plans';
 import { testServices } from '@seatlog/test-services';
 import { type SeatingPlan, seatIdsOf, seatingPlanSchema } from '@seatlog/contracts';
+import { Rooms } from '@seatlog/waiting-room';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { audit, type AuditFacts, auditShop, checkAcceptance, collectWhenIdle, readJournal } from '@seatlog/audit';
 import { longUnless } from '../../long-run.ts';
@@ -314,5 +315,23 @@ function testRelease(release: string): void {
   it('keeps its foreign record parked', async () => {
     const { rows } = await query(stack.endpoints.databaseUrl, 'SELECT topic FROM parked_records ORDER BY topic');
     expect(rows).toEqual([{ topic: 'refund-events' }, { topic: 'reservation-events' }]);
+  });
+
+  if (release === '00779099') return;
+
+  it('has two open queues with their places and settings, and the paused one has admitted nobody', async () => {
+    // The places are read from the records of the release, because the API closes a queue that has been deserted for days.
+    const records = facts.log.waitingRoom.slice(0, expected.logs['waiting-room']?.records).map(({ value }) => value);
+    const rooms = new Rooms();
+    for (const record of records) rooms.apply(record);
+    const { openQueues = [] } = expected;
+    expect(openQueues.map(({ eventId }) => rooms.queues.get(eventId)?.phase)).toEqual(['admitting', 'paused']);
+    for (const { eventId, setting, visitors } of openQueues) {
+      const joined = records.filter((record) => record.type === 'Joined').filter((each) => each.eventId === eventId);
+      const numbers = joined.map(({ sessionId, at }) => rooms.queues.get(eventId)?.placeOf(sessionId, at)?.number);
+      expect(numbers.slice(0, visitors.length)).toEqual(visitors.map(({ number }) => number));
+      await expect.poll(async () => (await admission(stack.endpoints, eventId)).body).toMatchObject(setting);
+    }
+    expect((await send(`${api}/waiting-room/${openQueues[1]?.eventId}`)).body).toMatchObject({ admitted: 0 });
   });
 }
