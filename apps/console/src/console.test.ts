@@ -13,11 +13,12 @@ import {
   type ReservationEvent,
   reservationEvents,
 } from '@seatlog/booking';
-import { applyReservationEvents, migrate, openDatabase, putOnSale, RestoreWatch } from '@seatlog/booking-database';
+import { applyReservationEvents, migrate, openDatabase, putOnSale } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { query } from '@seatlog/local-stack';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { RestoreWatch } from '@seatlog/recovery';
 import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';

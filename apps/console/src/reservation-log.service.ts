@@ -1,7 +1,8 @@
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { authorizedAmount, reservationEvents, type ReservationEvent } from '@seatlog/booking';
+import { listPartitions } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
-import { listPartitions, OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
+import { OrderRepository, type ReservationRecord } from '@seatlog/booking-database';
 import type { Consumer, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { systemSleep } from '@seatlog/runtime';

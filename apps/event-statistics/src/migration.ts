@@ -1,6 +1,6 @@
 import { decodeOrNull, type ReservationEvent, reservationEvents, totalsOf } from '@seatlog/booking';
-import { listPartitions } from '@seatlog/booking-database';
 import { batchesUntil, type KafkaClient } from '@seatlog/kafka-client';
+import { listPartitions } from '@seatlog/recovery';
 import type { StatisticsTable } from './statistics-table.ts';
 
 /**

@@ -1,9 +1,10 @@
 // @module-tag long
 import { eventStatistics, seatReturnedEvents } from '@seatlog/booking';
-import { PositionRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { StuckWorkRepository } from '@seatlog/booking-database';
 import { cancelled, created, databaseFixture, NOW, orderOf, PRICE, seat } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import { PositionRepository } from '@seatlog/recovery';
 import { createLogger, HealthRegistry } from '@seatlog/service';
 import { expect, it, vi } from 'vitest';
 import { RecountService } from './recount.service.ts';

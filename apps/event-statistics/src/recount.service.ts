@@ -2,7 +2,6 @@ import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy }
 import {
   type BookingDatabase,
   openDatabase,
-  PositionRepository,
   readReservationHistory,
   type ReservationHistory,
   StuckWorkRepository,
@@ -10,6 +9,7 @@ import {
 import { StallReports } from '@seatlog/booking-database/nest';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import { PositionRepository } from '@seatlog/recovery';
 import { abortable } from '@seatlog/runtime';
 import { BackgroundLoop, HealthRegistry, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';

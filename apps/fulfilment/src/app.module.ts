@@ -1,9 +1,11 @@
 import { Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
-import { OrderRepository, StoredPositions, StuckWorkRepository } from '@seatlog/booking-database';
+import { OrderRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { reservationEvents } from '@seatlog/booking';
+import { StoredPositions } from '@seatlog/recovery';
+import { RestoreWatchModule } from '@seatlog/recovery/nest';
 import { GiveWayModule, giveWayBeforePoll } from '@seatlog/service/give-way';
-import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
+import { addFailingItemsGauge, DatabaseModule, DiskWatch } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KAFKA_CLIENT, KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
 import { HealthRegistry, Registry, toClientOptions, toConsumerOptions } from '@seatlog/service';

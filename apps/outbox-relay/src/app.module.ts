@@ -1,8 +1,9 @@
 import { Module } from '@nestjs/common';
 import { OutboxRepository, StuckWorkRepository } from '@seatlog/booking-database';
-import { addFailingItemsGauge, DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
+import { addFailingItemsGauge, DatabaseModule, DiskWatch } from '@seatlog/booking-database/nest';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
+import { RestoreWatchModule } from '@seatlog/recovery/nest';
 import { HealthRegistry, Registry, toClientOptions } from '@seatlog/service';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';

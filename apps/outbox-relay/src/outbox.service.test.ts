@@ -1,18 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import {
-  OutboxRepository,
-  type OutboxMessage,
-  StuckWorkRepository,
-  PositionRepository,
-  RestoreWatch,
-} from '@seatlog/booking-database';
+import { type OutboxMessage, OutboxRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf, snapshotOf, until } from '@seatlog/booking-database/testing';
 import { addFailingItemsGauge } from '@seatlog/booking-database/nest';
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import { PositionRepository, RestoreWatch } from '@seatlog/recovery';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,14 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable } from '@nestjs/common';
-import {
-  OutboxRepository,
-  DatabaseBatches,
-  MESSAGE_ID_HEADER,
-  type OutboxMessage,
-  RestoreWatch,
-} from '@seatlog/booking-database';
+import { DatabaseBatches, type OutboxMessage, OutboxRepository } from '@seatlog/booking-database';
 import { KafkaClientError, type Producer } from '@seatlog/kafka-client';
 import { InjectKafkaProducer } from '@seatlog/kafka-nest';
+import { MESSAGE_ID_HEADER, RestoreWatch } from '@seatlog/recovery';
 import { backoffMs, errorMessage, withTimeout } from '@seatlog/runtime';
 import { type Logger, Progress, toReason } from '@seatlog/service';
 import { traceSend } from '@seatlog/service/tracing';

@@ -1,8 +1,10 @@
 import { Module } from '@nestjs/common';
-import { OrderRepository, StoredPositions } from '@seatlog/booking-database';
-import { DatabaseModule, DiskWatch, RestoreWatchModule } from '@seatlog/booking-database/nest';
+import { OrderRepository } from '@seatlog/booking-database';
+import { DatabaseModule, DiskWatch } from '@seatlog/booking-database/nest';
 import { type ConsumerOptions, securityFromEnvironment } from '@seatlog/kafka-client';
 import { KafkaConsumers, KafkaModule } from '@seatlog/kafka-nest';
+import { StoredPositions } from '@seatlog/recovery';
+import { RestoreWatchModule } from '@seatlog/recovery/nest';
 import { SeatLockModule } from '@seatlog/seat-lock/nest';
 import { HealthRegistry, toClientOptions, toConsumerOptions } from '@seatlog/service';
 import { traceConsumer } from '@seatlog/service/tracing';

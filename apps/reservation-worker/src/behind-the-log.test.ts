@@ -7,14 +7,8 @@ import {
   applyEventDefinitions,
   CatalogueRepository,
   DeadLetterRepository,
-  OrderRepository,
-  gapsOf,
-  GroupOffsets,
   openDatabase,
-  PositionRepository,
-  RestoreWatch,
-  StoredPositions,
-  workersOf,
+  OrderRepository,
 } from '@seatlog/booking-database';
 import {
   backUp,
@@ -31,6 +25,7 @@ import {
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import { gapsOf, GroupOffsets, PositionRepository, RestoreWatch, StoredPositions, workersOf } from '@seatlog/recovery';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { expect, it } from 'vitest';

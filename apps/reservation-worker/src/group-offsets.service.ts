@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { GroupOffsets } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import { GroupOffsets } from '@seatlog/recovery';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 

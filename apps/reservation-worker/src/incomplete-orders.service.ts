@@ -10,7 +10,8 @@
  * Every worker does this on its own and stores nothing, so a restart only repeats the steps.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import { OrderRepository, DatabaseBatches, isOutage, type Offsets } from '@seatlog/booking-database';
+import { DatabaseBatches, isOutage, OrderRepository } from '@seatlog/booking-database';
+import type { Offsets } from '@seatlog/recovery';
 import { FailingItems, type Logger, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';

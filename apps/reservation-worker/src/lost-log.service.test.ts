@@ -6,14 +6,11 @@ import {
   MailRepository,
   OrderRepository,
   PaymentRepository,
-  PositionRepository,
-  RestoreWatch,
-  StoredPosition,
-  workersOf,
 } from '@seatlog/booking-database';
 import { cancelled, created, databaseFixture, EVENT, orderOf, seat } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import { PositionRepository, RestoreWatch, StoredPosition, workersOf } from '@seatlog/recovery';
 import { SeatLock } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';

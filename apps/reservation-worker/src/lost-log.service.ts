@@ -15,10 +15,9 @@ import {
   CatalogueRepository,
   OrderRepository,
   PaymentRepository,
-  PositionRepository,
-  RestoreWatch,
   Sweep,
 } from '@seatlog/booking-database';
+import { PositionRepository, RestoreWatch } from '@seatlog/recovery';
 import { systemSleep } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger, RoundResult } from '@seatlog/service';

@@ -1,5 +1,6 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
-import { RestoreWatch, waitForReplay } from '@seatlog/booking-database';
+import { waitForReplay } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/recovery';
 import { BackgroundLoop, type Logger, type RoundResult } from '@seatlog/service';
 import { LOGGER, Shutdown } from '@seatlog/service/nest';
 import { IncompleteOrdersService } from './incomplete-orders.service.ts';

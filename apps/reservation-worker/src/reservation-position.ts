@@ -1,8 +1,8 @@
 import type { FactoryProvider } from '@nestjs/common';
 import { reservationEvents } from '@seatlog/booking';
-import { StoredPosition, StoredPositions, workersOf } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
+import { StoredPosition, StoredPositions, workersOf } from '@seatlog/recovery';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';

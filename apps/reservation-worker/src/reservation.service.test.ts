@@ -7,18 +7,12 @@ import {
   reservationCreatedEvents,
   reservationEvents,
 } from '@seatlog/booking';
-import {
-  DeadLetterRepository,
-  findUndecodable,
-  OrderRepository,
-  parkedKeyOf,
-  RestoreWatch,
-  StoredPosition,
-} from '@seatlog/booking-database';
+import { DeadLetterRepository, OrderRepository, parkedKeyOf } from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
+import { findUndecodable, RestoreWatch, StoredPosition } from '@seatlog/recovery';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

@@ -10,14 +10,9 @@ import {
 } from '@seatlog/booking';
 import {
   DeadLetterRepository,
-  OrderRepository,
-  databaseHandlerOptions,
-  findUndecodable,
-  isDecodable,
   isTransientDatabaseError,
+  OrderRepository,
   parkedKeyOf,
-  RestoreWatch,
-  StoredPosition,
 } from '@seatlog/booking-database';
 import type { ConsumedRecord, Producer, TopicPartition } from '@seatlog/kafka-client';
 import {
@@ -29,6 +24,7 @@ import {
   publishDeadLetter,
   UnprocessableRecordError,
 } from '@seatlog/kafka-nest';
+import { databaseHandlerOptions, findUndecodable, isDecodable, RestoreWatch, StoredPosition } from '@seatlog/recovery';
 import { abortable } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { traceCall, traceContextOf } from '@seatlog/service/tracing';

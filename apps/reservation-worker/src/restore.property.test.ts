@@ -34,10 +34,10 @@ import {
   DeadLetterRepository,
   OrderRepository,
   PaymentRepository,
-  PositionRepository,
   TicketRepository,
 } from '@seatlog/booking-database';
 import { type DatabaseFixture, databaseFixture, eventFile, snapshotOf } from '@seatlog/booking-database/testing';
+import { PositionRepository } from '@seatlog/recovery';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { connectRedis, type RedisClient, SeatLock } from '@seatlog/seat-lock';
 import { testServices } from '@seatlog/test-services';

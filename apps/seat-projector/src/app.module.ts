@@ -1,7 +1,8 @@
 import { Module } from '@nestjs/common';
 import { APP_FILTER } from '@nestjs/core';
-import { DatabaseModule, RestoreWatchModule } from '@seatlog/booking-database/nest';
+import { DatabaseModule } from '@seatlog/booking-database/nest';
 import { reservationEvents } from '@seatlog/booking';
+import { RestoreWatchModule } from '@seatlog/recovery/nest';
 import { GiveWayModule } from '@seatlog/service/give-way';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { KAFKA_CLIENT, KafkaModule } from '@seatlog/kafka-nest';

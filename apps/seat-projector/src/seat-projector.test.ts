@@ -17,7 +17,6 @@ import {
 import {
   applyReservationEvents,
   CatalogueRepository,
-  RestoreWatch,
   type EventToSeed,
   migrate,
   openDatabase,
@@ -26,6 +25,7 @@ import {
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { readCompacted } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
+import { RestoreWatch } from '@seatlog/recovery';
 import { type TestServices, testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';

@@ -2,10 +2,10 @@
 /** Records that no service has written, in every topic that a service of `shopServices` reads. */
 import { collectWhenIdle, waitUntilIdle } from '@seatlog/audit';
 import type { MinuteTotals } from '@seatlog/booking';
-import { databaseConsumers, listPartitions } from '@seatlog/booking-database';
 import { backUp } from '@seatlog/booking-database/testing';
 import { type ParkedKey, shopServices } from '@seatlog/contracts';
 import { batchIsControl, decodeRecords } from '@seatlog/kafka-protocol';
+import { databaseConsumers, listPartitions } from '@seatlog/recovery';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
 import { SaleStack } from './sale-stack.ts';

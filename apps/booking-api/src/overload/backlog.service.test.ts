@@ -1,7 +1,7 @@
 import { reservationEvents } from '@seatlog/booking';
-import { GroupOffsets } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster, type TestCluster, type TestTopic } from '@seatlog/kafka-testkit';
+import { GroupOffsets } from '@seatlog/recovery';
 import { createLogger, HealthRegistry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { afterEach, beforeEach, expect, it } from 'vitest';

@@ -4,9 +4,10 @@
  */
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import { reservationEvents } from '@seatlog/booking';
-import { type TopicLog, waitForReplay } from '@seatlog/booking-database';
+import { waitForReplay } from '@seatlog/booking-database';
 import type { Admin, KafkaClient, TopicPartitionOffset } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import type { TopicLog } from '@seatlog/recovery';
 import { abortable, errorMessage, peerTimeout } from '@seatlog/runtime';
 import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';

@@ -1,7 +1,8 @@
 import { Global, Module } from '@nestjs/common';
 import { SecretWatch } from '@seatlog/booking-database/nest';
+import { PositionModule } from '@seatlog/recovery/nest';
 import { RecoveryService } from './recovery.service.ts';
 
 @Global()
-@Module({ providers: [RecoveryService, SecretWatch], exports: [RecoveryService] })
+@Module({ imports: [PositionModule], providers: [RecoveryService, SecretWatch], exports: [RecoveryService] })
 export class RecoveryModule {}

@@ -1,4 +1,4 @@
-import { RestoreWatch } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/recovery';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RecoveryService } from './recovery.service.ts';
 

@@ -1,5 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { BookingProblem, shopChanges } from '@seatlog/booking';
+import type { KafkaClient } from '@seatlog/kafka-client';
+import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import {
   countDeleted,
   countRecords,
@@ -13,9 +15,7 @@ import {
   type Verdict,
   WORKERS,
   workersOf,
-} from '@seatlog/booking-database';
-import type { KafkaClient } from '@seatlog/kafka-client';
-import { InjectKafkaClient } from '@seatlog/kafka-nest';
+} from '@seatlog/recovery';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';

@@ -1,19 +1,17 @@
 /** What `seatlog recover` finds in the three stores. Reading changes nothing. */
+import { type BookingDatabase, CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
+import { type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
+import { CommandError } from '@seatlog/local-stack';
 import {
-  type BookingDatabase,
-  CatalogueRepository,
-  type ConsumerIdentity,
   compareWithLog,
+  type ConsumerIdentity,
   type Gap,
   gapsOf,
   hasLostRecords,
   type LogLoss,
-  OrderRepository,
   PositionRepository,
   RestoreWatch,
-} from '@seatlog/booking-database';
-import { type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
-import { CommandError } from '@seatlog/local-stack';
+} from '@seatlog/recovery';
 import type { SeatLock } from '@seatlog/seat-lock';
 
 export interface Stores {

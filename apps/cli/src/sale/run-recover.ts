@@ -1,7 +1,8 @@
 /** `seatlog recover` (T15, T17). The services do the work, so the command can be interrupted and repeated. */
 import { reservationEvents } from '@seatlog/booking';
+import { CatalogueRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import {
-  CatalogueRepository,
   countDeleted,
   countRecords,
   databaseConsumers,
@@ -9,10 +10,8 @@ import {
   PositionRepository,
   servicesOf,
   skipMissingRecords,
-  StuckWorkRepository,
   workersOf,
-} from '@seatlog/booking-database';
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
+} from '@seatlog/recovery';
 import { systemSleep } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Context } from '../context.ts';

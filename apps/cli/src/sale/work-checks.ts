@@ -3,13 +3,12 @@ import {
   type BookingDatabase,
   DeadLetterRepository,
   FAILING_REMEDIES,
-  PositionRepository,
   remedyOf,
   type ServiceStall,
-  servicesOf,
   StuckWorkRepository,
 } from '@seatlog/booking-database';
 import { findDemoOfBrokers } from '@seatlog/demo';
+import { PositionRepository, servicesOf } from '@seatlog/recovery';
 import { errorMessage } from '@seatlog/runtime';
 import { placeOf, toReason } from '@seatlog/service';
 import type { Finding } from '../cluster/cluster-checks.ts';

@@ -1,5 +1,5 @@
 import { type CanActivate, type ExecutionContext, Injectable } from '@nestjs/common';
-import { RestoreWatch } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/recovery';
 import type { FastifyRequest } from 'fastify';
 import { ProblemException } from './problem.filter.ts';
 

@@ -8,9 +8,8 @@ import {
 } from '@nestjs/common';
 import {
   DatabaseBatches,
-  RestoreWatch,
-  isOutage,
   type DueMail,
+  isOutage,
   type MailBackground,
   type MailOutcome,
   MailRepository,
@@ -20,6 +19,7 @@ import {
   TicketRepository,
   waitForReplay,
 } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { SecretWatch } from '@seatlog/booking-database/nest';
 import type { MailMessage } from '@seatlog/contracts';

@@ -1,16 +1,15 @@
 import { Injectable } from '@nestjs/common';
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
+import { isTransientDatabaseError, type NewMail } from '@seatlog/booking-database';
+import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
+import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
 import {
   databaseHandlerOptions,
   isDecodable,
-  isTransientDatabaseError,
-  type NewMail,
   type Store,
   type StoredPosition,
   StoredPositions,
-} from '@seatlog/booking-database';
-import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
+} from '@seatlog/recovery';
 import { SeatLockError } from '@seatlog/seat-lock';
 import { MailDeliveryService } from './mail-delivery.service.ts';
 import { MailRedis } from './mail-redis.service.ts';

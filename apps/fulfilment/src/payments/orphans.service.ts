@@ -7,17 +7,11 @@
  * 3. Hand those that still have no order to the settlement, which cancels them.
  */
 import { Inject, Injectable } from '@nestjs/common';
-import {
-  PaymentRepository,
-  RestoreWatch,
-  type DuePayment,
-  GroupOffsets,
-  type Orphan,
-  Sweep,
-} from '@seatlog/booking-database';
+import { type DuePayment, type Orphan, PaymentRepository, Sweep } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { PaymentGateway } from '@seatlog/payments';
+import { GroupOffsets, RestoreWatch } from '@seatlog/recovery';
 import { systemSleep } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';

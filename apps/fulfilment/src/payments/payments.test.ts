@@ -13,15 +13,12 @@ import {
   seatReturnedEvents,
 } from '@seatlog/booking';
 import {
-  PaymentRepository,
-  OrderRepository,
   CatalogueRepository,
-  PositionRepository,
-  StoredPositions,
-  TicketRepository,
   ContactRepository,
   MailRepository,
-  RestoreWatch,
+  OrderRepository,
+  PaymentRepository,
+  TicketRepository,
 } from '@seatlog/booking-database';
 import {
   cancelled,
@@ -38,6 +35,7 @@ import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { PaymentGateway, RateLimitedError } from '@seatlog/payments';
 import { type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
+import { PositionRepository, RestoreWatch, StoredPositions } from '@seatlog/recovery';
 import { createLogger, readConfiguration, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';

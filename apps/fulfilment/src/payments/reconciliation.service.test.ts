@@ -1,6 +1,6 @@
 /** The periodic searches in virtual time. */
-import { GroupOffsets } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
+import { GroupOffsets } from '@seatlog/recovery';
 import { BackgroundLoop, createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
 import {
+  DatabaseBatches,
+  isOutage,
   OrderRepository,
   PaymentRepository,
-  DatabaseBatches,
-  RestoreWatch,
-  isOutage,
   waitForReplay,
 } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { BackgroundLoop, FailingItems, type Logger, type Round, type RoundResult } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';

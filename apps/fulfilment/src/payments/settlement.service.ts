@@ -1,14 +1,14 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
 import { type Payment, planSettlement } from '@seatlog/booking';
 import {
-  PaymentRepository,
   type ClaimedPayment,
   DatabaseBatches,
-  RestoreWatch,
   isOutage,
+  PaymentRepository,
   type SettledPayment,
   waitForReplay,
 } from '@seatlog/booking-database';
+import { RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { PaymentGateway, providerOf } from '@seatlog/payments';
 import { errorMessage } from '@seatlog/runtime';

@@ -2,9 +2,10 @@
 /** Payments and orders that keep failing, with a real database and the simulated provider. */
 import { randomUUID } from 'node:crypto';
 import { reservationCreatedEvents } from '@seatlog/booking';
-import { GroupOffsets, OrderRepository, PaymentRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import { OrderRepository, PaymentRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { cancelled, databaseFixture, EVENT, orderOf, PRICE, until } from '@seatlog/booking-database/testing';
 import { startSimulator } from '@seatlog/payments/simulator';
+import { GroupOffsets } from '@seatlog/recovery';
 import { createLogger, HealthRegistry, readConfiguration, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,8 +1,9 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
-import { listPartitions, OrderRepository } from '@seatlog/booking-database';
+import { OrderRepository } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import { listPartitions } from '@seatlog/recovery';
 import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';

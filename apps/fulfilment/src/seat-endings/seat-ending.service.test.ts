@@ -1,10 +1,11 @@
 import { refundEvents, type RefundRequested } from '@seatlog/booking';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { findUndecodable, OrderRepository, StoredPositions } from '@seatlog/booking-database';
+import { OrderRepository } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
+import { findUndecodable, StoredPositions } from '@seatlog/recovery';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { expect, it, vi } from 'vitest';

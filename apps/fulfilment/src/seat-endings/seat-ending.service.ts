@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
+import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
+import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
 import {
   databaseHandlerOptions,
   isDecodable,
   type Store,
   type StoredPosition,
   StoredPositions,
-} from '@seatlog/booking-database';
-import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
+} from '@seatlog/recovery';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';

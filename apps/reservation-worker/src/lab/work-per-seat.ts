@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
-import { StoredPosition } from '@seatlog/booking-database';
+import { StoredPosition } from '@seatlog/recovery';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import type { ReservationPosition } from '../reservation-position.ts';

@@ -1,16 +1,8 @@
 /** The parts of the relay and of fulfilment that a replay of the worker depends on. */
 import { paymentEvents } from '@seatlog/booking';
-import {
-  type BookingDatabase,
-  claimOutbox,
-  deleteFromOutbox,
-  type OutboxMessage,
-  type PositionRepository,
-  RestoreWatch,
-  StoredPositions,
-  workersOf,
-} from '@seatlog/booking-database';
+import { type BookingDatabase, claimOutbox, deleteFromOutbox, type OutboxMessage } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
+import { type PositionRepository, RestoreWatch, StoredPositions, workersOf } from '@seatlog/recovery';
 import { type Logger, Registry } from '@seatlog/service';
 import { DuePaymentsService } from '../../../fulfilment/src/payments/due-payments.service.ts';
 import { SeatEndingMetrics } from '../../../fulfilment/src/seat-endings/seat-ending-metrics.ts';

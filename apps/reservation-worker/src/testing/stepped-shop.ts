@@ -5,12 +5,11 @@ import {
   CatalogueRepository,
   DeadLetterRepository,
   OrderRepository,
-  type PositionRepository,
-  RestoreWatch,
 } from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { InProcessGateway, MemoryLedger } from '@seatlog/payments';
+import { type PositionRepository, RestoreWatch } from '@seatlog/recovery';
 import type { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, Registry } from '@seatlog/service';
 import type { Provider } from '../../../fulfilment/src/payments/settle-payment.ts';

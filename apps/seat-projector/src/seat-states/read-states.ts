@@ -1,6 +1,6 @@
 import { type SeatState, seatIdSchema, seatStates, SeatTexts } from '@seatlog/booking';
-import { listPartitions, readGaps } from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
+import { listPartitions, readGaps } from '@seatlog/recovery';
 import { decodeOrSkip, type Logger } from '@seatlog/service';
 
 interface StateRecord {

@@ -7,7 +7,8 @@ import {
   Optional,
 } from '@nestjs/common';
 import { decodeOrNull, refundEvents, reservationEvents, type SeatState, seatStates } from '@seatlog/booking';
-import { CatalogueRepository, RestoreWatch, listPartitions, Sweep } from '@seatlog/booking-database';
+import { CatalogueRepository, Sweep } from '@seatlog/booking-database';
+import { listPartitions, RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';

@@ -7,7 +7,7 @@ import {
   seatIdSchema,
   SoldSeats,
 } from '@seatlog/booking';
-import { CatalogueRepository, RestoreWatch, listPartitions, OrderRepository } from '@seatlog/booking-database';
+import { CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
 import {
   type Admin,
   type ConsumedRecord,
@@ -17,6 +17,7 @@ import {
   whenCaughtUp,
 } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
+import { listPartitions, RestoreWatch } from '@seatlog/recovery';
 import {
   addGauge,
   BackgroundLoop,

@@ -3,7 +3,6 @@ import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
 import { checkDatabaseAtStart } from './check-database.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
-import { PositionRepository } from './positions/position-repository.ts';
 import {
   CatalogueRepository,
   DeadLetterRepository,
@@ -28,12 +27,12 @@ const REPOSITORIES = [
   ContactRepository,
   MailRepository,
   DiskRepository,
-  PositionRepository,
   SecretRepository,
   StuckWorkRepository,
   TicketRepository,
 ];
-const DATABASE = Symbol('DATABASE');
+/** Injects the `BookingDatabase`, for the repositories of other libraries. */
+export const DATABASE = Symbol('DATABASE');
 const STOPPING = Symbol('STOPPING');
 const CLOSE_TIMEOUT_MS = 1000;
 
@@ -93,5 +92,5 @@ Module({
     })),
     StallReports,
   ],
-  exports: REPOSITORIES,
+  exports: [DATABASE, ...REPOSITORIES],
 })(DatabaseModule);

@@ -18,42 +18,26 @@ export {
 } from './repositories.ts';
 export { DatabaseRefusedError } from './check-database.ts';
 export { type BookingDatabase, openDatabase } from './database.ts';
-export { DatabaseBatches } from './database-batches.ts';
+export { DatabaseBatches, TARGET_BATCH_MS } from './database-batches.ts';
 export { SharedBatches } from './shared-batches.ts';
 export { Sweep } from './sweep.ts';
-export { isConflict, isOutage, isSlowStatement, isTransientDatabaseError, SLOW_STATEMENT } from './database-error.ts';
-export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
+export {
+  DatabaseBehindError,
+  isConflict,
+  isDatabaseTimeout,
+  isOutage,
+  isSlowStatement,
+  isTransientDatabaseError,
+  ReplayBlockedError,
+  SLOW_STATEMENT,
+} from './database-error.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
-export { migrate, type MigrationPlan, planMigrations } from './migrate.ts';
-export { isOwnMigration, MigrationError, readMigrations } from './migration-files.ts';
-export { describeObject, objectsAfter, selectObjects, type ShopObject, shopObjects } from './shop-objects.ts';
-export { ACCESS_FAILURE } from './restore-access.ts';
-export { sqlAfterRestore, sqlBeforeRestore } from './restore-script.ts';
+export { migrate, MIGRATION_LOCK, type MigrationPlan, planMigrations, sqlToFinish } from './migrate.ts';
+export { isOwnMigration, type Migration, MigrationError, readMigrations } from './migration-files.ts';
 export { CurrentEvents } from './current-events.ts';
 export { type EventWithHall, readPackedHalls } from './statements/packed-halls.ts';
 export { PastEvents } from './past-events.ts';
-export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
-export {
-  correctedPositions,
-  countDeleted,
-  countRecords,
-  type Gap,
-  gapsToEnd,
-  hasLostRecords,
-  type Position,
-  type TopicLog,
-} from './positions/gaps.ts';
-export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
-export { MESSAGE_ID_HEADER } from './positions/published-records.ts';
-export { readGaps } from './positions/read-gaps.ts';
-export { compareWithLog } from './positions/record-ids.ts';
-export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
-export { findUndecodable, isDecodable, type Store } from './positions/parking.ts';
-export { RestoreWatch, type Verdict } from './positions/restore-watch.ts';
-export { skipMissingRecords } from './positions/skip-records.ts';
-export { StoredPosition } from './positions/stored-position.ts';
-export { databaseHandlerOptions, StoredPositions } from './positions/stored-positions.ts';
 export {
   createTicketingTopics,
   DEFAULT_PARTITIONS,
@@ -74,7 +58,7 @@ export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/
 export type { Orphan } from './statements/reconcile-payments.ts';
 export type { ClaimedPayment, DuePayment, SettledPayment } from './statements/payments.ts';
 export type { CancellationProgress, StoredPayment } from './statements/read-money.ts';
-export { parkedKeyOf } from './statements/parked-records.ts';
+export { parkedKeyOf, type RecordToPark } from './statements/parked-records.ts';
 export {
   type CatalogueEvent,
   type CatalogueSeat,
@@ -97,6 +81,7 @@ export {
   FAILING_REMEDIES,
   type FailingGroup,
   remedyOf,
+  REPLAY,
   type ServiceStall,
   waitForReplay,
 } from './statements/stuck-work.ts';
@@ -114,3 +99,10 @@ export {
 export { refundMailsBetween } from './tickets/refund-mails.ts';
 export { type StoredTicket, type TicketOrder, TicketRepository } from './tickets/ticket-repository.ts';
 export { writeLedger } from './statements/write-ledger.ts';
+export { sqlInRestore } from './migration-sql.ts';
+export { repositoryOf } from './repository-of.ts';
+export { databaseTime, isReplaying } from './statements/replaying.ts';
+export { applyShopChanges } from './statements/shop-changes.ts';
+export { inTransaction } from './transaction.ts';
+export { Patience } from './patience.ts';
+export { withStatementTimeout } from './statement-timeout.ts';

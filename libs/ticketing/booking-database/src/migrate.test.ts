@@ -6,7 +6,6 @@ import { testServices } from '@seatlog/test-services';
 import { describe, expect, it } from 'vitest';
 import { migrate } from './migrate.ts';
 import { isOwnMigration, type Migration, readMigrations } from './migration-files.ts';
-import { describeObject, objectsAfter } from './shop-objects.ts';
 
 describe('migrations', () => {
   const services = fixtureOfSuite(testServices);
@@ -108,20 +107,5 @@ describe("a fork's migrations", () => {
     ]);
     expect(await start({ ...next, 'own/0002-wish.sql': add('wish'), 'own/0001-gift.sql': add('gift') })).toEqual([]);
     expect((await query(services.databaseUrl, 'TABLE one')).rows).toEqual([{ id: 1, wish: 2, next: 2, gift: 2 }]);
-  });
-
-  it.each([
-    ['  create table if not exists\n Points(id int)', ['table points']],
-    ['CREATE UNLOGGED TABLE "public"."Gift Cards" (); CREATE TABLE größen ()', ['table Gift Cards', 'table größen']],
-    [
-      'CREATE TABLE a (); CREATE TABLE b (); CREATE TABLE c (); DROP TABLE a, b; ALTER TABLE c RENAME TO d',
-      ['table d'],
-    ],
-    ["-- CREATE TABLE a ()\n/* CREATE TABLE b () */ SELECT 'CREATE TABLE c ()'; CREATE TEMP TABLE d ()", []],
-    ['CREATE TABLE IF NOT EXISTS crm.a (); CREATE TABLE b (id int) PARTITION BY RANGE (id)', []],
-    ['CREATE OR REPLACE FUNCTION f() RETURNS void AS $$ SELECT 1; CREATE TABLE a (); $$', ['function f']],
-    ["DO $$ BEGIN CREATE TYPE tier AS ENUM ('gold'); END $$", ['type tier']],
-  ])('tell a backup what they create: %s', (sql, expected) => {
-    expect(objectsAfter(read({ 'own/0001-some.sql': sql })).map(describeObject)).toEqual(expected);
   });
 });

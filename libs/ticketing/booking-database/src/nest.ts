@@ -1,5 +1,4 @@
-export { DatabaseModule } from './database.module.ts';
-export { RestoreWatchModule } from './positions/restore-watch.module.ts';
+export { DATABASE, DatabaseModule } from './database.module.ts';
 export { DiskWatch } from './disk-watch.ts';
 export { SecretWatch } from './secret-watch.ts';
 export { addFailingItemsGauge, StallReports } from './stuck-work-reports.ts';

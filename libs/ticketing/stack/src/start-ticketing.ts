@@ -1,21 +1,19 @@
 import {
   CatalogueRepository,
   createTicketingTopics,
-  databaseConsumers,
   DatabaseRefusedError,
   EventRefusedError,
   type EventToSeed,
   migrate,
   MigrationError,
   openDatabase,
-  PositionRepository,
   putEventsOnSale,
   putOnSale,
-  skipMissingRecords,
 } from '@seatlog/booking-database';
 import { readDemoEvents } from '@seatlog/event-files';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { CommandError, print } from '@seatlog/local-stack';
+import { databaseConsumers, PositionRepository, skipMissingRecords } from '@seatlog/recovery';
 import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
 import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';

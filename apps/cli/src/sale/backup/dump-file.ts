@@ -1,14 +1,6 @@
 /** Reads an archive of pg_dump. It may be of a whole database, of which only the shop's tables are used. */
-import {
-  describeObject,
-  isOwnMigration,
-  MigrationError,
-  type MigrationPlan,
-  objectsAfter,
-  planMigrations,
-  type ShopObject,
-  shopObjects,
-} from '@seatlog/booking-database';
+import { isOwnMigration, MigrationError, type MigrationPlan, planMigrations } from '@seatlog/booking-database';
+import { describeObject, objectsAfter, type ShopObject, shopObjects } from '@seatlog/recovery';
 import { OperationError } from '../../failures.ts';
 import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-programs.ts';
 

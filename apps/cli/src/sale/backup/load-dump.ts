@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import { ACCESS_FAILURE, sqlAfterRestore, sqlBeforeRestore } from '@seatlog/booking-database';
+import { ACCESS_FAILURE, sqlAfterRestore, sqlBeforeRestore } from '@seatlog/recovery';
 import { OperationError } from '../../failures.ts';
 import { type DumpFile, explainUnreadable } from './dump-file.ts';
 import { fitScript } from './fit-script.ts';

@@ -1,5 +1,6 @@
 /** Prints the plan of a restore. */
-import { isOwnMigration, objectsAfter, readMigrations, shopObjects } from '@seatlog/booking-database';
+import { isOwnMigration, readMigrations } from '@seatlog/booking-database';
+import { objectsAfter, shopObjects } from '@seatlog/recovery';
 import { tablesAmong } from './dump-file.ts';
 import { type Harm, idsOf, missingSecrets, ownerOf, type PlanFacts } from './restore-plan.ts';
 import type { ShopContents } from './shop-contents.ts';

@@ -1,17 +1,6 @@
 /** Reads the records that the services would replay after a restore. It changes nothing, and joins no group. */
 import { refundEvents, reservationEvents, shopChanges } from '@seatlog/booking';
 import {
-  type ConsumerIdentity,
-  compareWithLog,
-  correctedPositions,
-  countDeleted,
-  databaseConsumers,
-  gapsToEnd,
-  hasLostRecords,
-  readGaps,
-  workersOf,
-} from '@seatlog/booking-database';
-import {
   type AnyTopic,
   type ConsumedRecord,
   createClient,
@@ -20,6 +9,17 @@ import {
   securityFromEnvironment,
 } from '@seatlog/kafka-client';
 import { LocalStackError } from '@seatlog/local-stack';
+import {
+  compareWithLog,
+  type ConsumerIdentity,
+  correctedPositions,
+  countDeleted,
+  databaseConsumers,
+  gapsToEnd,
+  hasLostRecords,
+  readGaps,
+  workersOf,
+} from '@seatlog/recovery';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import { hasCode } from '../../failures.ts';
 import type { ShopContents } from './shop-contents.ts';

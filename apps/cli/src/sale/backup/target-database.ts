@@ -1,5 +1,5 @@
-import { selectObjects, type ShopObject, shopObjects } from '@seatlog/booking-database';
 import { CommandError, query } from '@seatlog/local-stack';
+import { selectObjects, type ShopObject, shopObjects } from '@seatlog/recovery';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import { OperationError } from '../../failures.ts';
 

@@ -1,5 +1,6 @@
 import { refundEvents, reservationDeadLetters, simulatedPayments, waitingRoom } from '@seatlog/booking';
-import { compareWithLog, hasLostRecords, openDatabase, PositionRepository, workersOf } from '@seatlog/booking-database';
+import { openDatabase } from '@seatlog/booking-database';
+import { compareWithLog, hasLostRecords, PositionRepository, workersOf } from '@seatlog/recovery';
 import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import type { AuditFacts, DatabaseFacts } from '../facts.ts';

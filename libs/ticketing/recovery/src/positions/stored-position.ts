@@ -2,13 +2,10 @@
  * The position of a consumer in the database (T15). The consumer moves it in the transaction that applies its records, and
  * commits the offsets to the broker afterwards. This class applies new records, and leaves replays to its `CatchUpLoop`.
  */
+import { Patience, type RecordToPark, TARGET_BATCH_MS, withStatementTimeout } from '@seatlog/booking-database';
 import type { AnyTopic, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { abortable, systemSleep } from '@seatlog/runtime';
 import { type Logger, placeOf } from '@seatlog/service';
-import { TARGET_BATCH_MS } from '../database-batches.ts';
-import { Patience } from '../patience.ts';
-import { withStatementTimeout } from '../statement-timeout.ts';
-import type { RecordToPark } from '../statements/parked-records.ts';
 import { CatchUpLoop, WAIT_MS } from './catch-up-loop.ts';
 import { CheckedPosition, type MoveCondition, PositionMovedError } from './checked-position.ts';
 import { ConsumerReplay, type ReplayOptions } from './consumer-replay.ts';

@@ -1,13 +1,18 @@
+import {
+  applyShopChanges,
+  type BookingDatabase,
+  ContactRepository,
+  DatabaseBehindError,
+  databaseTime,
+  DeadLetterRepository,
+  inTransaction,
+  isReplaying,
+  MailRepository,
+  OrderRepository,
+  PaymentRepository,
+  repositoryOf,
+} from '@seatlog/booking-database';
 import { type RawBuilder, sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { DatabaseBehindError } from '../database-error.ts';
-import { DeadLetterRepository, OrderRepository, PaymentRepository } from '../repositories.ts';
-import { repositoryOf } from '../repository-of.ts';
-import { databaseTime, isReplaying } from '../statements/replaying.ts';
-import { applyShopChanges } from '../statements/shop-changes.ts';
-import { ContactRepository } from '../tickets/contact-repository.ts';
-import { MailRepository } from '../tickets/mail-repository.ts';
-import { inTransaction } from '../transaction.ts';
 import type { Position } from './gaps.ts';
 import type { RecoveryState, StoredRecovery } from './recovery-machine.ts';
 import { type Scope, SPOT_PARTITIONS } from './spot-check.ts';

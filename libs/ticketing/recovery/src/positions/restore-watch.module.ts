@@ -4,6 +4,7 @@ import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
 import { type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { workersOf } from './consumers.ts';
+import { PositionModule } from './position.module.ts';
 import { PositionRepository } from './position-repository.ts';
 import { RestoreWatch } from './restore-watch.ts';
 import { StoredPositions } from './stored-positions.ts';
@@ -14,6 +15,7 @@ export class RestoreWatchModule {}
 // Not in decorator syntax, because Node.js runs libraries from their sources and cannot parse it.
 Global()(RestoreWatchModule);
 Module({
+  imports: [PositionModule],
   providers: [
     {
       provide: RestoreWatch,
@@ -32,5 +34,5 @@ Module({
         new StoredPositions(positions, watch, registry, logger),
     },
   ],
-  exports: [RestoreWatch, StoredPositions],
+  exports: [PositionModule, RestoreWatch, StoredPositions],
 })(RestoreWatchModule);

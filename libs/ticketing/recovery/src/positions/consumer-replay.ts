@@ -1,7 +1,7 @@
 /** The step `replay` of recovery-machine.ts: finds the records that the database lacks, has them applied, and finishes. */
 import { isDeepStrictEqual } from 'node:util';
+import { ReplayBlockedError } from '@seatlog/booking-database';
 import type { AnyTopic } from '@seatlog/kafka-client';
-import { ReplayBlockedError } from '../database-error.ts';
 import type { CheckedPosition, MoveCondition, PositionContext } from './checked-position.ts';
 import { countDeleted, countRecords, gapsToEnd, type Position } from './gaps.ts';
 import { finish, mayContinue } from './recovery-machine.ts';

@@ -2,10 +2,10 @@
  * Records that cannot be decoded are parked by the transaction that moves the position past them (T7). A flood of them
  * therefore needs no more transactions than as many orders, however the two are mixed.
  */
+import type { RecordToPark } from '@seatlog/booking-database';
 import type { AnyTopic, ConsumedRecord } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
 import { unprocessedRecords } from '@seatlog/service';
-import type { RecordToPark } from '../statements/parked-records.ts';
 import type { Repositories } from './position-repository.ts';
 
 /** Runs `work` in the transaction that moves the position. */

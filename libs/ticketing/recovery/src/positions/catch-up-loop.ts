@@ -1,10 +1,9 @@
 /** Asks recovery-machine.ts for the next step of a consumer, periodically and on demand, and starts its replay. */
 import { isDeepStrictEqual } from 'node:util';
+import { REPLAY, ReplayBlockedError, waitForReplay } from '@seatlog/booking-database';
 import type { AnyTopic } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
 import { BackgroundLoop, type Round, type RoundResult, STALL_MS, toReason } from '@seatlog/service';
-import { REPLAY, waitForReplay } from '../statements/stuck-work.ts';
-import { ReplayBlockedError } from '../database-error.ts';
 import { type CheckedPosition, type PositionContext, PositionMovedError } from './checked-position.ts';
 import type { ConsumerReplay } from './consumer-replay.ts';
 import { servicesOf } from './consumers.ts';

@@ -2,11 +2,10 @@
  * One consumer's part of a replay: it applies the records from its position to the end of its topic. It reads them with
  * consumers of its own, so the offsets of the group stay where they are, and the group then finds the records applied.
  */
+import { DatabaseBatches, isTransientDatabaseError } from '@seatlog/booking-database';
 import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
 import { isolateFailures, placeOf } from '@seatlog/service';
-import { DatabaseBatches } from '../database-batches.ts';
-import { isTransientDatabaseError } from '../database-error.ts';
 import { PositionMovedError } from './checked-position.ts';
 import type { Gap } from './gaps.ts';
 import { findUndecodable, isDecodable, parking, type Store, toFailure } from './parking.ts';

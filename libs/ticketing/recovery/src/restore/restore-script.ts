@@ -1,10 +1,15 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
+import {
+  isOwnMigration,
+  type Migration,
+  MIGRATION_LOCK,
+  type MigrationPlan,
+  sqlInRestore,
+  sqlToFinish,
+} from '@seatlog/booking-database';
 import pg from 'pg';
-import { MIGRATION_LOCK, type MigrationPlan, sqlToFinish } from './migrate.ts';
-import { isOwnMigration, type Migration } from './migration-files.ts';
-import { sqlInRestore } from './migration-sql.ts';
-import { requiredConsumers } from './positions/consumers.ts';
+import { requiredConsumers } from '../positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
 import { selectObjects } from './shop-objects.ts';
 

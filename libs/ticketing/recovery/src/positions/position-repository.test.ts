@@ -1,7 +1,7 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { GroupOffsets } from '../group-offsets.ts';
-import { databaseFixture } from '../testing/database-fixture.ts';
+import { databaseFixture } from '@seatlog/booking-database/testing';
 import { databaseConsumers } from './consumers.ts';
 import { PositionRepository } from './position-repository.ts';
 import { skipMissingRecords } from './skip-records.ts';

@@ -2,8 +2,8 @@
  * Finds what the migrations create, which is what a backup contains and a restore replaces. It reads their text, because
  * the schema may also have tables of other applications, and a restore may begin with an empty database.
  */
+import { type Migration, readMigrations } from '@seatlog/booking-database';
 import pg from 'pg';
-import { type Migration, readMigrations } from './migration-files.ts';
 
 export interface ShopObject {
   /** As in `DROP TABLE`, and in the table of contents of a dump. */

@@ -1,8 +1,7 @@
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
+import { isDatabaseTimeout, isTransientDatabaseError, TARGET_BATCH_MS } from '@seatlog/booking-database';
 import type { AnyTopic, KafkaClient } from '@seatlog/kafka-client';
 import { Gauge, type Logger, type Registry } from '@seatlog/service';
-import { TARGET_BATCH_MS } from '../database-batches.ts';
-import { isDatabaseTimeout, isTransientDatabaseError } from '../database-error.ts';
 import type { PositionRepository } from './position-repository.ts';
 import type { RestoreWatch } from './restore-watch.ts';
 import { StoredPosition, type StoredPositionOptions } from './stored-position.ts';

@@ -1,0 +1,29 @@
+/**
+ * Keeps the database in step with the log. `positions/` stores the position of each consumer with its results, and replays
+ * the records that a restored database lacks. `restore/` has the SQL that replaces the shop's tables with a backup.
+ */
+export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
+export { describeObject, objectsAfter, selectObjects, type ShopObject, shopObjects } from './restore/shop-objects.ts';
+export { ACCESS_FAILURE } from './restore/restore-access.ts';
+export { sqlAfterRestore, sqlBeforeRestore } from './restore/restore-script.ts';
+export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
+export {
+  correctedPositions,
+  countDeleted,
+  countRecords,
+  type Gap,
+  gapsToEnd,
+  hasLostRecords,
+  type Position,
+  type TopicLog,
+} from './positions/gaps.ts';
+export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
+export { MESSAGE_ID_HEADER } from './positions/published-records.ts';
+export { readGaps } from './positions/read-gaps.ts';
+export { compareWithLog } from './positions/record-ids.ts';
+export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
+export { findUndecodable, isDecodable, type Store } from './positions/parking.ts';
+export { RestoreWatch, type Verdict } from './positions/restore-watch.ts';
+export { skipMissingRecords } from './positions/skip-records.ts';
+export { StoredPosition } from './positions/stored-position.ts';
+export { databaseHandlerOptions, StoredPositions } from './positions/stored-positions.ts';

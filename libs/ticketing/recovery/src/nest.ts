@@ -1,0 +1,2 @@
+export { PositionModule } from './positions/position.module.ts';
+export { RestoreWatchModule } from './positions/restore-watch.module.ts';
