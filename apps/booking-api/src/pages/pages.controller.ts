@@ -72,8 +72,8 @@ export class PagesController {
 
   /** Returns the id of the session. */
   #renewSession(reply: FastifyReply): string {
-    const { id, cookie } = this.sessions.renew(reply.request.headers);
-    void reply.header('set-cookie', cookie);
+    const { id, cookies } = this.sessions.renew(reply.request.headers);
+    void reply.header('set-cookie', cookies);
     return id;
   }
 

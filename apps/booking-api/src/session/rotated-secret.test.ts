@@ -33,7 +33,7 @@ it('T18: keeps a session, and signs its cookie with the new secret', () => {
   const sessions = after.app.get(SessionService);
   const id = before.app.get(SessionService).require(sessionHeader('ann'));
   expect(sessions.require(sessionHeader('ann'))).toBe(id);
-  const [, cookie = ''] = /=([^;]+)/.exec(sessions.renew(sessionHeader('ann')).cookie) ?? [];
+  const [, cookie = ''] = /=([^;]+)/.exec(sessions.renew(sessionHeader('ann')).cookies.join()) ?? [];
   expect(verifySession(cookie, NEW_SECRET)).toBe(id);
 });
 

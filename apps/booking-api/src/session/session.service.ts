@@ -5,6 +5,7 @@ import { acceptedSecrets, BookingProblem, signSession, type TokenSecrets, verify
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { parseCookie, stringifySetCookie } from 'cookie';
 import type { Configuration } from '../configuration.ts';
+import { type Cookie, copiesOf, copyName, firstSession, isFirstVisit } from './session-copies.ts';
 
 export const SESSION_COOKIE = 'seatlog-session';
 
@@ -14,13 +15,11 @@ export interface OrderIdentity {
   readonly cardToken: string;
 }
 
-type Cookie = readonly [name: string, value: string | undefined];
-
 const COOKIE_NAME = new RegExp(`^${SESSION_COOKIE}(-\\d+)?$`);
 const SESSION_ID_BYTES = 16;
 const COOKIE_MAX_AGE_SECONDS = 30 * 24 * 60 * 60;
 const MAX_ISSUED = 50_000;
-/** Limits the signatures that one request makes the API verify. */
+/** Limits the signatures that one request makes the API verify, and the cookies that one response deletes. */
 const MAX_FURTHER_COOKIES = 8;
 const BEARER = /^Bearer +(\S+)$/i;
 
@@ -38,18 +37,28 @@ export class SessionService {
     return signSession(newSessionId(), this.configuration.TOKEN_SECRET);
   }
 
-  /** Returns the session of the request or a new one, with a Set-Cookie header that is signed with the current secret. */
-  renew(headers: IncomingHttpHeaders): { readonly id: string; readonly cookie: string } {
-    const id = this.identify(headers) ?? newSessionId();
+  /**
+   * Returns the session of the request or a new one, with the Set-Cookie headers for a page. They sign the session with the
+   * current secret, and delete its copies after the first visit.
+   */
+  renew(headers: IncomingHttpHeaders, now = Date.now()): { readonly id: string; readonly cookies: readonly string[] } {
+    const known = this.identify(headers);
+    const name = this.#cookieName(headers);
+    const copies = copiesOf(name, allCookies(headers));
+    // The cookie must go on showing which copy has arrived last.
+    if (known !== null && isFirstVisit(copies, now)) return { id: known, cookies: [] };
+    const id = known ?? newSessionId();
     const session = signSession(id, this.configuration.TOKEN_SECRET);
     this.#remember(session, id);
-    return { id, cookie: this.toCookie(session, headers) };
+    const names = known === null ? [name, copyName(name, id, now)] : [name];
+    const deleted = copies.slice(0, MAX_FURTHER_COOKIES).map(([copy]) => setCookie(copy, '', headers));
+    return { id, cookies: [...names.map((each) => setCookie(each, session, headers)), ...deleted] };
   }
 
   /** Returns the session id, or null if the request has no valid session. A bearer token overrides the cookie. */
   identify(headers: IncomingHttpHeaders): string | null {
     const token = bearerToken(headers);
-    return token === undefined ? (this.#ownCookie(sessionCookies(headers))?.id ?? null) : this.#verify(token);
+    return token === undefined ? (this.#ownCookie(headers)?.id ?? null) : this.#verify(token);
   }
 
   /** Returns the session id. Throws `SESSION_REQUIRED` if the request has no valid session. */
@@ -79,17 +88,9 @@ export class SessionService {
     return digest.toString('base64url', 0, SESSION_ID_BYTES);
   }
 
-  /** Returns the value of a Set-Cookie header. The cookie is `Secure` if a proxy received the request over HTTPS. */
+  /** Returns the value of a Set-Cookie header. */
   toCookie(session: string, headers: IncomingHttpHeaders): string {
-    return stringifySetCookie({
-      name: this.#cookieName(headers),
-      value: session,
-      path: '/',
-      maxAge: COOKIE_MAX_AGE_SECONDS,
-      httpOnly: true,
-      sameSite: 'lax',
-      secure: headers['x-forwarded-proto'] === 'https',
-    });
+    return setCookie(this.#cookieName(headers), session, headers);
   }
 
   /**
@@ -97,15 +98,15 @@ export class SessionService {
    * demo. This shop then leaves that cookie alone, and adds its port to the name of its own.
    */
   #cookieName(headers: IncomingHttpHeaders): string {
-    const cookies = sessionCookies(headers);
-    if (cookies.length === 0) return SESSION_COOKIE;
-    return this.#ownCookie(cookies)?.name ?? nameWithPort(headers) ?? SESSION_COOKIE;
+    if (sessionCookies(headers).length === 0) return SESSION_COOKIE;
+    return this.#ownCookie(headers)?.name ?? nameWithPort(headers) ?? SESSION_COOKIE;
   }
 
   /** Tries the cookies of other ports too, because a demo can get another port at its next start. */
-  #ownCookie(cookies: readonly Cookie[]): { readonly name: string; readonly id: string } | undefined {
-    for (const [name, session = ''] of cookies) {
-      const id = this.#verify(session);
+  #ownCookie(headers: IncomingHttpHeaders): { readonly name: string; readonly id: string } | undefined {
+    const cookies = allCookies(headers);
+    for (const [name, latest = ''] of sessionCookies(headers, cookies)) {
+      const id = this.#verify(firstSession(latest, copiesOf(name, cookies)));
       if (id !== null) return { name, id };
     }
     return undefined;
@@ -130,6 +131,17 @@ function newSessionId(): string {
   return randomPool.bytes.toString('base64url', randomPool.unused, randomPool.unused + SESSION_ID_BYTES);
 }
 
+/** An empty value deletes the cookie. It is `Secure` if a proxy received the request over HTTPS. */
+function setCookie(name: string, value: string, headers: IncomingHttpHeaders): string {
+  const maxAge = value === '' ? 0 : COOKIE_MAX_AGE_SECONDS;
+  const secure = headers['x-forwarded-proto'] === 'https';
+  return stringifySetCookie({ name, value, path: '/', maxAge, httpOnly: true, sameSite: 'lax', secure });
+}
+
+function allCookies({ cookie }: IncomingHttpHeaders): readonly Cookie[] {
+  return cookie === undefined ? [] : Object.entries(parseCookie(cookie));
+}
+
 function bearerToken({ authorization }: IncomingHttpHeaders): string | undefined {
   return BEARER.exec(authorization ?? '')?.[1];
 }
@@ -141,9 +153,8 @@ function nameWithPort({ host }: IncomingHttpHeaders): string | undefined {
 }
 
 /** Returns those that this shop may set, and the newest of other ports. Browsers send the oldest cookie first. */
-function sessionCookies(headers: IncomingHttpHeaders): readonly Cookie[] {
-  if (headers.cookie === undefined) return [];
-  const all = Object.entries(parseCookie(headers.cookie)).filter(([name]) => COOKIE_NAME.test(name));
+function sessionCookies(headers: IncomingHttpHeaders, cookies = allCookies(headers)): readonly Cookie[] {
+  const all = cookies.filter(([name]) => COOKIE_NAME.test(name));
   const firstNew = all.length - MAX_FURTHER_COOKIES;
   return all.filter(([name], index) => index >= firstNew || name === SESSION_COOKIE || name === nameWithPort(headers));
 }

@@ -1,4 +1,5 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { parseSetCookie } from 'cookie';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { apiFixture, EVENT, reserve, seat } from '../testing/api-fixture.ts';
 import { SessionService } from './session.service.ts';
@@ -79,7 +80,10 @@ describe('shops with different secrets in one browser', () => {
 
   function visit(secret: string, host: string): string {
     const sessions = new SessionService({ REQUIRE_SESSION: true, TOKEN_SECRET: secret, FORMER_TOKEN_SECRETS: [] });
-    const { id, cookie } = sessions.renew({ host, cookie: [...cookies.values()].join('; ') });
+    const {
+      id,
+      cookies: [cookie = ''],
+    } = sessions.renew({ host, cookie: [...cookies.values()].join('; ') });
     cookies.set(cookie.slice(0, cookie.indexOf('=')), cookie.slice(0, cookie.indexOf(';')));
     return id;
   }
@@ -102,3 +106,45 @@ describe('shops with different secrets in one browser', () => {
     expect([...cookies.keys()]).toEqual(['seatlog-session']);
   });
 });
+
+describe.each(['oldest', 'newest'])(
+  'a first visit in several tabs of a browser that sends its %s cookie first',
+  (order) => {
+    const sessions = new SessionService({ REQUIRE_SESSION: true, TOKEN_SECRET: 'secret', FORMER_TOKEN_SECRETS: [] });
+    const jar = new Map<string, string>();
+    beforeEach(() => jar.clear());
+
+    function headers(): { readonly cookie: string } {
+      const pairs = [...jar].map((pair) => pair.join('='));
+      return { cookie: (order === 'oldest' ? pairs : pairs.toReversed()).join('; ') };
+    }
+
+    /** Returns the session that the browser has after this response. */
+    function receive({ cookies }: { readonly cookies: readonly string[] }): string | null {
+      for (const { name, value = '', maxAge } of cookies.map((cookie) => parseSetCookie(cookie))) {
+        if (maxAge === 0) jar.delete(name);
+        else jar.set(name, value);
+      }
+      return sessions.identify(headers());
+    }
+
+    it('keeps the session that arrives first, and has one cookie at a later visit', () => {
+      const [slow, first, last] = [sessions.renew({}, 0), sessions.renew({}, 1), sessions.renew({}, 1)];
+      expect(receive(first)).toBe(first.id);
+      const reload = sessions.renew(headers(), 5000);
+      for (const page of [slow, reload, last]) expect(receive(page)).toBe(first.id);
+      expect(receive(sessions.renew(headers(), 3_600_000))).toBe(first.id);
+      expect([...jar.keys()]).toEqual(['seatlog-session']);
+    });
+
+    it('does not bring back a session that was replaced or deleted', () => {
+      receive(sessions.renew({}));
+      const session = sessions.create();
+      const id = sessions.require({ authorization: `Bearer ${session}` });
+      expect(receive({ cookies: [sessions.toCookie(session, headers())] })).toBe(id);
+      jar.delete('seatlog-session');
+      const page = sessions.renew(headers());
+      expect(receive(page)).toBe(page.id);
+    });
+  },
+);

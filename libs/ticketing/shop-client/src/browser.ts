@@ -60,9 +60,9 @@ export class Browser implements Transport {
     if (request.method !== 'GET') headers['origin'] = this.#options.site.origin;
     const response = await this.#retry(this.#shop, this.step, { ...request, headers });
     const cookies = response.status === null ? '' : (response.raw?.headers['set-cookie'] ?? '');
-    const [cookie, session] = /seatlog-session=([^;]+)/.exec(cookies) ?? [];
-    if (cookie !== undefined && session !== undefined) {
-      this.#headers['cookie'] = cookie;
+    const [, session] = /seatlog-session=([^;]+)/.exec(cookies) ?? [];
+    if (session !== undefined) {
+      this.#headers['cookie'] = cookies.match(/seatlog-session[^=]*=[^;]+/g)?.join('; ') ?? '';
       this.session = session;
     }
     return response;
