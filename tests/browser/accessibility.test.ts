@@ -22,7 +22,7 @@ describe('accessibility', { tags: 'chromium' }, () => {
     await page.getByText('120 available').waitFor();
     await expectAccessible(page);
     await page.getByRole('link', { name: 'My tickets' }).click();
-    await page.getByText("You don't have any tickets yet.").waitFor();
+    await page.getByText('There are no tickets in this browser yet.').waitFor();
     await expectAccessible(page);
     await page.goto(`${shop.url}/hall/nothing`);
     await page.getByText("This event doesn't exist").waitFor();

@@ -150,6 +150,36 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await other.getByRole('link', { name: 'My tickets (1)' }).waitFor();
   });
 
+  it('P7: does not call a payment failed whose outcome it cannot see, and names blocked cookies', async () => {
+    const shop = await startShop();
+    const page = await openPage('about:blank');
+    for (const [status, code, cause] of [
+      [404, 'NOT_FOUND', 'you ordered in another browser'],
+      [409, 'SALE_NOT_STARTED', "can't see the result"],
+      [401, 'SESSION_REQUIRED', 'allow cookies'],
+    ] as const) {
+      const json = new BookingError(status, code).problem;
+      await page.route(/challenges|reservations/, (route) => route.fulfill({ status, json }));
+      await page.goto(`${shop.url}/hall/spring-gala/payment/o`);
+      await page.getByText(cause).waitFor();
+      await expect.poll(() => page.title(), poll).toContain('Look for your tickets where you ordered');
+      expect(await page.getByText(/did not go through|charged/).count()).toBe(0);
+    }
+    await page.getByRole('link', { name: 'My tickets' }).click();
+    await page.getByText("we can't find your orders. Please allow cookies").waitFor();
+  });
+
+  it.each(['SALE_ENDED', 'BASKET_GONE'])('W8: does not take %s for the outcome of an earlier request', async (code) => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    await page.route('**/events/*/reservations', (route) => route.abort(), { times: 1 });
+    shop.addFault({ ...reservations, effect: new BookingError(409, code) });
+    await pay(page);
+    await page.getByText("We can't tell whether your order went through.").waitFor();
+    expect(await page.getByText("You haven't been charged").count()).toBe(0);
+  });
+
   it('P7: goes to the bank and back, and pays through the Payment Element', async () => {
     const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
     const page = await openPage(shop.url);

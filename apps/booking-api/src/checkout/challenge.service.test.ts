@@ -81,6 +81,12 @@ it.each([new Error('defect'), new BookingProblem('RESERVATION_UNKNOWN'), new Boo
   },
 );
 
+it('P7: does not report a payment as declined if its lost attempt may be in the log', async () => {
+  await store.approve(challenge, ACTION.reference);
+  placeOrder.mockRejectedValue(new BookingProblem('BASKET_GONE'));
+  await expect(service.resume('ann', 'gala', 'o', 'complete')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+});
+
 it.each([
   ['BASKET_GONE', { code: 'PAYMENT_DECLINED', members: { reason: 'cancelled' } }],
   ['IDEMPOTENCY_MISMATCH', { code: 'PAYMENT_DECLINED', members: { reason: 'cancelled' } }],

@@ -121,17 +121,22 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
   async #placeAgain(challenge: OpenChallenge, resumption: Resumption): Promise<ChallengeOutcome> {
     const timer = new StepTimer();
     const order = this.checkout.placeOrder({ ...challenge.command, resumption, timer });
-    const outcome = await this.metrics.observe(timer, order).then(({ body }) => ({ body }), toFinalOutcome);
+    const outcome = await this.metrics.observe(timer, order).then(
+      ({ body }) => ({ body }),
+      (error: unknown) => toFinalOutcome(error, challenge),
+    );
     await this.challenges.end(challenge, outcome);
     return outcome;
   }
 }
 
-function toFinalOutcome(error: unknown): ChallengeOutcome {
+function toFinalOutcome(error: unknown, { isUnpublished }: OpenChallenge): ChallengeOutcome {
   if (!(error instanceof BookingProblem) || error.status >= 500) throw error;
   if (error.code === 'PAYMENT_ACTION_REQUIRED' || error.code === 'IDEMPOTENCY_IN_FLIGHT') throw error;
   // The attempt no longer exists, because another request has ended it or Redis has lost it.
   const isGone = error.code === 'BASKET_GONE' || error.code === 'IDEMPOTENCY_MISMATCH';
+  // The order may be in the log, so its payment must not be reported as declined.
+  if (isGone && isUnpublished === false) return { code: 'NOT_FOUND', members: {} };
   const { code, members } = isGone ? paymentProblem({ type: 'ended', reason: 'cancelled' }) : error;
   return { code, members };
 }

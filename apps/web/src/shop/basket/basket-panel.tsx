@@ -12,6 +12,7 @@ import type { Basket } from './basket.ts';
 import { formatCountdown } from './countdown.ts';
 import { Notice } from './notice.tsx';
 import { PaymentForm } from './payment-form.tsx';
+import { paymentTexts } from './payment-texts.ts';
 import type { Payment } from './payment.ts';
 
 interface BasketPanelProps {
@@ -34,7 +35,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   // The order keeps its seats while the bank works, also beyond the hold of the basket.
   const secondsLeft = isWaiting && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
   const [challenge] = basket.challenges.value;
-  const isEmpty = seats.length === 0 && notice === null && challenge === undefined;
+  const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !payment.isInDoubt.value;
   const shortage = useComputed(() => texts.shortage(hall.counts.value));
   const isOnSale = sale.value.type === 'open';
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
@@ -114,6 +115,11 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
             </li>
           ))}
         </ul>
+        {payment.isInDoubt.value && (
+          <p class="message" role="alert">
+            {paymentTexts.inDoubt} <a href="/tickets">{paymentTexts.toTickets}</a>
+          </p>
+        )}
         {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
         {challenge !== undefined && (
           <p class="message">

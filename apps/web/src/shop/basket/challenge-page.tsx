@@ -5,11 +5,11 @@ import { useLocation } from 'preact-iso/router';
 import { useEffect, useRef } from 'preact/hooks';
 import { pause, sendRequest } from '../../page/http.ts';
 import { useTitle } from '../../page/use-title.ts';
-import { NotFound } from '../not-found.tsx';
 import { TopBar } from '../top-bar.tsx';
+import { LostLink } from '../tickets/lost-link.tsx';
 import { refreshTickets } from '../tickets/ticket-refresh.ts';
 import styles from './challenge-page.module.css';
-import { classifyFailure } from './payment-outcome.ts';
+import { classifyFailure, provesUnpaid } from './payment-outcome.ts';
 import { paymentTexts as texts } from './payment-texts.ts';
 import { saveBasket } from './saved-basket.ts';
 import { notifyTabs } from './tabs.ts';
@@ -46,7 +46,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
           }
           if (reply.problem?.reason === 'authentication_abandoned')
             return navigation.current.route(`/hall/${eventId}`, true);
-          if (!isWaiting) isHeld.value = await hasBasket(eventId);
+          if (isUnpaid(reply.problem)) isHeld.value = await hasBasket(eventId);
           problem.value = reply.problem;
           if (!isWaiting) return;
           await pause(POLL_MS);
@@ -60,10 +60,9 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
     return () => left.abort();
   }, [eventId, orderId, method]);
 
-  const { code, challengeUrl, expiresAt = '' } = problem.value ?? {};
-  const title = code === undefined ? texts.checking : challengeUrl === undefined ? texts.notPaid : texts.confirm;
+  const { challengeUrl, expiresAt = '' } = problem.value ?? {};
+  const title = titleOf(problem.value);
   useTitle(title);
-  if (code === 'NOT_FOUND' || code === 'VALIDATION') return <NotFound text={texts.unknownChallenge} />;
   return (
     <div class={styles['page']}>
       <TopBar />
@@ -92,7 +91,8 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
             </div>
           </>
         )}
-        {problem.value !== null && challengeUrl === undefined && (
+        {title === texts.unknown.title && <UnknownOutcome hasSession={problem.value?.code !== 'SESSION_REQUIRED'} />}
+        {problem.value !== null && isUnpaid(problem.value) && (
           <>
             <p class="message alarm" role="alert">
               {texts.problem(problem.value, false)} {isHeld.value !== null && texts.afterFailure(isHeld.value)}
@@ -106,6 +106,31 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
         )}
       </main>
     </div>
+  );
+}
+
+/** This route starts no new attempt, so a missing place is also the outcome of the buyer's own. */
+function isUnpaid(problem: Problem | null): boolean {
+  return provesUnpaid(problem) || problem?.code === 'PLACE_REQUIRED';
+}
+
+function titleOf(problem: Problem | null): string {
+  if (problem === null) return texts.checking;
+  if (problem.challengeUrl !== undefined) return texts.confirm;
+  return isUnpaid(problem) ? texts.notPaid : texts.unknown.title;
+}
+
+/** A bank's app can return to another browser. Anyone may have this address, so the page says nothing about the order. */
+function UnknownOutcome({ hasSession }: { readonly hasSession: boolean }) {
+  const { cause, noCookies, warning, next } = texts.unknown;
+  return (
+    <>
+      <p role="status">{hasSession ? cause : noCookies}</p>
+      <p>
+        <b>{warning}</b> {next}
+      </p>
+      <LostLink />
+    </>
   );
 }
 

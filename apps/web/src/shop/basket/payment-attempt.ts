@@ -10,7 +10,7 @@ import { lastDigitsOf } from '../cards.ts';
 import { randomHex } from '../random.ts';
 import { storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
-import { classifyFailure, hasEndedAttempt } from './payment-outcome.ts';
+import { classifyFailure, hasEndedAttempt, provesUnpaid } from './payment-outcome.ts';
 import type { Attempt, Payment } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
 import { tabStorage } from '../../page/storage.ts';
@@ -75,7 +75,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       return onChallenge(orderId, challengeUrl);
     }
     const failure = classifyFailure(reply, attempt.isUnknown, retries);
-    if (failure === 'final') return end(payment, reply);
+    if (failure === 'final') return end(payment, reply, attempt.isUnknown);
     if (failure === 'retry') retries += 1;
     // The server's own request owns the order for a moment when it asks the bank.
     const waitsForBank = failure === 'bank' || (failure === 'unknown' && attempt.waitsForBank === true);
@@ -101,10 +101,12 @@ function forget(payment: Payment): void {
   payment.options.basket.clear();
 }
 
-function end(payment: Payment, { problem }: Failure): void {
+function end(payment: Payment, { problem }: Failure, wasUnknown = false): void {
   const { basket } = payment.options;
   tabStorage.removeItem(payment.storageKey);
-  payment.state.value = { type: 'ready', problem: problem?.code === 'SEAT_TAKEN' ? null : problem };
+  payment.isInDoubt.value = wasUnknown && !provesUnpaid(problem);
+  const isShownInBasket = payment.isInDoubt.peek() || problem?.code === 'SEAT_TAKEN';
+  payment.state.value = { type: 'ready', problem: isShownInBasket ? null : problem };
   basket.setPrices(problem?.prices ?? []);
   basket.unlock();
   if (problem?.code === 'SEAT_TAKEN') {

@@ -1,7 +1,7 @@
 import type { Failure } from '../../page/http.ts';
 
 /**
- * - `final`: nothing was bought. The next try is a new attempt.
+ * - `final`: this request has bought nothing. The next try is a new attempt.
  * - `retry`: nothing was bought. The same request may succeed soon.
  * - `busy`: nothing was bought. The same request will succeed when the shop has fewer buyers.
  * - `bank`: the bank is still working. The same request returns the outcome.
@@ -28,6 +28,14 @@ const MAX_RETRIES = 3;
 /** The server has released the attempt, which may have used up its card token. The next try needs a new one. */
 export function hasEndedAttempt(problem: Failure['problem']): boolean {
   return problem?.code === 'PAYMENT_UNAVAILABLE' || problem?.code === 'RESERVATION_NOT_WRITTEN';
+}
+
+/**
+ * Returns whether a refusal proves that no request of the attempt has paid. Other refusals also come from a server that does
+ * not recognise the attempt, because the session has changed or Redis has forgotten it.
+ */
+export function provesUnpaid(problem: Failure['problem']): boolean {
+  return problem?.code === 'PAYMENT_DECLINED' || problem?.holder === 'card' || hasEndedAttempt(problem);
 }
 
 /** `wasUnknown` and `retries` describe the attempt before this failure. */

@@ -90,6 +90,16 @@ export const paymentTexts = {
   afterFailure: (isHeld: boolean) => (isHeld ? 'Your seats are held for a short time.' : hallTexts.expired),
   chooseAgain: 'Choose seats again',
   backToSeats: 'Back to your seats',
-  unknownChallenge:
-    'This payment was started in another browser, or more than a day ago. If it went through, its ticket is under My tickets in that browser.',
+  inDoubt:
+    "We can't tell whether your order went through. Please check your tickets and your email before you pay again.",
+  toTickets: 'Check my tickets',
+  unknown: {
+    title: 'Look for your tickets where you ordered',
+    cause:
+      "This page can't see the result of your payment. That usually means that you ordered in another browser or app, or more than a day ago.",
+    noCookies:
+      "This page can't see the result of your payment, because this browser doesn't send the shop's cookie. If you ordered here, please allow cookies and reload the page.",
+    warning: "Please don't pay again before you have checked.",
+    next: 'If the payment went through, your tickets are under My tickets in the browser or app in which you chose the seats. If you gave an email address, we also send them there.',
+  },
 };

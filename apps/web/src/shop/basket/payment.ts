@@ -34,6 +34,8 @@ export interface PaymentOptions {
 }
 
 export class Payment {
+  /** True if the previous attempt has ended without its outcome, so that its order may exist. */
+  readonly isInDoubt = signal(false);
   readonly state: Signal<PaymentState> = signal({ type: 'ready', problem: null });
   readonly options: PaymentOptions;
   readonly storageKey: string;

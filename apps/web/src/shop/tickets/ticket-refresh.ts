@@ -5,27 +5,27 @@ import { saveTickets, type StoredTicket, tickets, updateTicket } from './ticket-
 
 const MAX_STATUS_READS = 20;
 
-/** Adds the orders of the session. Returns their tokens, or null if the server cannot list them. */
-export async function refreshTickets(): Promise<readonly string[] | null> {
+/** `no-cookies` and `unavailable` say why the list may lack orders. */
+export type Listing = 'complete' | 'no-cookies' | 'unavailable';
+
+/** Adds the orders of the session. `readsOthers` also asks for the status of the tickets that only this browser has. */
+export async function refreshTickets(readsOthers = false): Promise<Listing> {
   const reply = await sendRequest<readonly ListedOrder[]>('/reservations');
-  if (!reply.ok) return null;
+  if (!reply.ok) return reply.problem?.code === 'SESSION_REQUIRED' ? 'no-cookies' : 'unavailable';
   const stored = new Map(tickets.peek().map((ticket) => [ticket.token, ticket]));
   const tokens = reply.value.map(({ token }) => token);
   const listed = reply.value.map((order) => toTicket(order, stored.get(order.token)));
   saveTickets([...listed, ...tickets.peek().filter(({ token }) => !tokens.includes(token))]);
-  return tokens;
+  if (readsOthers) await refreshUnlisted(tokens);
+  return 'complete';
 }
 
-/** Also asks for the status of the tickets that only this browser has. Returns false if the list may be incomplete. */
-export async function refreshAllTickets(): Promise<boolean> {
-  const listed = await refreshTickets();
-  if (listed === null) return false;
+async function refreshUnlisted(listed: readonly string[]): Promise<void> {
   const others = tickets.peek().filter(({ token, isCancelled }) => !isCancelled && !listed.includes(token));
   for (const { token } of others.slice(0, MAX_STATUS_READS)) {
     const reply = await sendRequest<ReservationStatus>(`/reservations/${token}`);
     if (reply.ok) updateTicket(token, flagsOf(reply.value.status));
   }
-  return true;
 }
 
 function toTicket(order: ListedOrder, stored: StoredTicket | undefined): StoredTicket {

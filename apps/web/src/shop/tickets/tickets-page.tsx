@@ -9,7 +9,7 @@ import { settings } from '../settings.ts';
 import { TopBar } from '../top-bar.tsx';
 import { useTitle } from '../../page/use-title.ts';
 import { LostLink } from './lost-link.tsx';
-import { refreshAllTickets, refreshTickets } from './ticket-refresh.ts';
+import { type Listing, refreshTickets } from './ticket-refresh.ts';
 import { tickets } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
@@ -19,15 +19,15 @@ const REFRESH_MS = 5000;
 
 export function TicketsPage() {
   /** Null until the server has responded. */
-  const isComplete = useSignal<boolean | null>(null);
+  const listing = useSignal<Listing | null>(null);
   useEffect(() => {
-    void refreshAllTickets().then((result) => (isComplete.value = result));
+    void refreshTickets(true).then((result) => (listing.value = result));
     const refresh = async () => {
-      if (!document.hidden) isComplete.value = (await refreshTickets()) !== null;
+      if (!document.hidden) listing.value = await refreshTickets();
     };
     const timer = setInterval(() => void refresh(), REFRESH_MS);
     return () => clearInterval(timer);
-  }, [isComplete]);
+  }, [listing]);
   const [latest] = tickets.value;
   useTitle(texts.title);
   return (
@@ -35,13 +35,13 @@ export function TicketsPage() {
       <TopBar isTickets />
       <main>
         <h1>{texts.title}</h1>
-        {isComplete.value === false && (
+        {listing.value !== null && listing.value !== 'complete' && (
           <p class="message" role="status">
-            {texts.incomplete}
+            {texts.incomplete[listing.value]}
           </p>
         )}
         {latest === undefined ? (
-          isComplete.value === true && (
+          listing.value === 'complete' && (
             <>
               <p>{texts.none}</p>
               <a class="button" href="/">
@@ -65,7 +65,7 @@ export function TicketsPage() {
             <small>{texts.stored}</small>
           </>
         )}
-        {isComplete.value !== null && <LostLink />}
+        {listing.value !== null && <LostLink />}
       </main>
       {latest !== undefined && <EventGhostBar eventId={latest.eventId} />}
     </div>

@@ -38,10 +38,14 @@ const RECORDING = 'Your order is being recorded …';
 
 export const ticketTexts = {
   title: 'My tickets',
-  none: "You don't have any tickets yet. Tickets that you buy in this browser appear here.",
+  none: 'There are no tickets in this browser yet. Tickets that you have bought in another browser or app are listed there.',
   choose: 'Choose seats',
   stored: 'These are the tickets of this browser. Save the link of a ticket to open it on another device.',
-  incomplete: "Your latest orders can't be loaded at the moment. They are safe, and we keep trying.",
+  incomplete: {
+    unavailable: "Your latest orders can't be loaded at the moment. They are safe, and we keep trying.",
+    'no-cookies':
+      "This browser doesn't send the shop's cookie, so we can't find your orders. Please allow cookies and reload the page. The link in your email works without them.",
+  },
   cancelled: 'Cancelled',
   rejected: 'Not booked',
 
