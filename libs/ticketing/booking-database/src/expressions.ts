@@ -20,3 +20,9 @@ export function fromNow(ms: number | Expression<number>): RawBuilder<Date> {
 export function ageMs(time: Expression<Date | null>): RawBuilder<number> {
   return sql`greatest(extract(epoch FROM now() - ${time}) * 1000, 0)::float8`;
 }
+
+/**
+ * Turns off the triggers that raise revisions, until the end of the transaction. One that writes a whole event sets the
+ * revision itself, so that a replay arrives at the same number.
+ */
+export const setsRevisions = sql`set_config('seatlog.sets_revisions', 'on', true)`;

@@ -146,7 +146,7 @@ describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
     expect(await restore(`${file} --check`)).toMatchObject(printing(0, /Loses +your trigger note on orders/));
     await backup();
     expect(await restore(file)).toMatchObject({ code: 0, stderr: expect.not.stringContaining('left out') });
-    expect(await sql('SELECT FROM pg_trigger WHERE NOT tgisinternal')).toHaveLength(1);
+    expect(await sql(`SELECT FROM pg_trigger WHERE tgname = 'note'`)).toHaveLength(1);
     await sql('DROP FUNCTION note CASCADE');
     expect(await restore(file)).toMatchObject({ code: 0, stderr: expect.stringMatching(/trigger .* is left out/) });
   });
@@ -156,8 +156,10 @@ describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
     const [shop = '', reader] = ['shop', 'reader'].map((name) => `${name}_${randomUUID().slice(0, 8)}`);
     const ofShop = Object.assign(new URL(env.DATABASE_URL), { username: shop, password: shop });
     const tables = (await sql('SELECT relname FROM pg_stat_user_tables')).map((row) => String(row['relname']));
+    const functions = await sql(`SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace`);
     await sql(`CREATE ROLE ${shop} LOGIN PASSWORD '${shop}'; CREATE ROLE ${reader}; GRANT ALL ON SCHEMA public TO ${shop};
       ${tables.map((table) => `ALTER TABLE ${table} OWNER TO ${shop};`).join('')}
+      ${functions.map(({ proname }) => `ALTER FUNCTION ${String(proname)} OWNER TO ${shop};`).join('')}
       GRANT SELECT ON contacts TO ${reader}; CREATE PUBLICATION sales FOR TABLE contacts, seats`);
     execFileSync('pg_dump', ['-Fc', `--file=${file}`, env.DATABASE_URL]);
     await sql(`REVOKE ALL ON contacts FROM ${reader}; GRANT SELECT (id) ON orders TO ${reader} WITH GRANT OPTION;

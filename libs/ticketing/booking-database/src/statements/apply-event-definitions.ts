@@ -21,6 +21,7 @@ import { sql } from 'kysely';
 import { findExcess } from '../catalogue-limits.ts';
 import type { BookingDatabase } from '../database.ts';
 import { compareEvents, type EventChanges, type Sales, summarizeEvent } from '../event-changes.ts';
+import { setsRevisions } from '../expressions.ts';
 import { type BookingTransaction, inTransaction } from '../transaction.ts';
 import { describeMove, type MovePlan, planMove, recordMove } from './event-moves.ts';
 import { readFileDigest, readHallSizes, repackHall } from './packed-halls.ts';
@@ -63,7 +64,8 @@ export function applyEventDefinitions(
   options: DefinitionOptions = {},
 ): Promise<EventOutcome[]> {
   return inTransaction(database, async (transaction) => {
-    if (options.dryRun !== true) await sql`SELECT pg_advisory_xact_lock(${EVENTS_LOCK})`.execute(transaction);
+    if (options.dryRun !== true)
+      await sql`SELECT pg_advisory_xact_lock(${EVENTS_LOCK}), ${setsRevisions}`.execute(transaction);
     const steps = await Array.fromAsync(events, (event) => planStep(transaction, packEvent(event), options));
     const outcomes = await withLimits(transaction, steps);
     if (options.dryRun === true || outcomes.some(({ refusals }) => refusals.length > 0)) return outcomes;
@@ -102,7 +104,8 @@ async function planStep(transaction: BookingTransaction, file: PackedEvent, opti
   if (options.dryRun !== true)
     await sql`SELECT FROM events WHERE id = ${eventId} FOR NO KEY UPDATE`.execute(transaction);
   const known = await readEvent(transaction, eventId);
-  const digest = hash('sha256', file.hall.parts.bytes);
+  // The hexadecimal digests of release 0.10.0 must not match, because it has not noticed changes of seats.
+  const digest = hash('sha256', file.hall.parts.bytes, 'base64');
   const hasSameHall = known !== null && !known.cancelledAt && digest === (await readFileDigest(transaction, known));
   const unchanged = hasSameHall ? outcomeIfUnchanged(file, known) : null;
   if (unchanged !== null) return { outcome: unchanged };

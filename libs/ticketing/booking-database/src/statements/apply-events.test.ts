@@ -1,4 +1,4 @@
-import type { PlacedOrder } from '@seatlog/booking';
+import type { PlacedOrder, ShopChange } from '@seatlog/booking';
 import { parseEvent } from '@seatlog/event-files';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { describeSeat } from '@seatlog/seating-plans';
@@ -20,6 +20,7 @@ import {
   readSeats,
 } from './read-catalogue.ts';
 import { seedEvent } from './seed-event.ts';
+import { applyShopChanges } from './shop-changes.ts';
 
 const SETTINGS = {
   id: 'jazz',
@@ -239,14 +240,40 @@ describe('applying an event file', () => {
     await apply();
     expect((await packed())?.unpack()).toEqual(await readHall(database, 'jazz'));
     const digest = await readCatalogueDigest(database);
+    await sql`UPDATE seats SET price = price`.execute(database);
+    await fixture.apply(...created(orderFor('LOGESUD-A-1')));
+    expect(await readCatalogueDigest(database)).toBe(digest);
     await sql`UPDATE seats SET price = 1`.execute(database);
-    expect([(await packed())?.prices.minPrice, await readCatalogueDigest(database)]).toEqual([8000, digest]);
-    await sql`UPDATE events SET revision = revision + 1`.execute(database);
     expect(await readCatalogueDigest(database)).not.toBe(digest);
     expect((await packed())?.prices.minPrice).toBe(1);
     expect(await database.selectFrom('packed_halls').select('revision').execute()).toEqual([{ revision: 2 }]);
     expect(await apply()).toMatchObject({ outcome: 'changed' });
     expect((await packed())?.prices.minPrice).toBe(8000);
+  });
+
+  it.each([
+    `UPDATE seats SET status = 'BLOCKED' WHERE id = 'jazz:LOGESUD-A-1'`,
+    `DELETE FROM seats WHERE id = 'jazz:LOGESUD-A-1'`,
+    `INSERT INTO seats VALUES ('jazz:LOGESUD-A-9', 'jazz', 'LOGESUD', 'A', 9, 1)`,
+    `UPDATE events SET sections = '[]' WHERE id = 'jazz'`,
+    `SET LOCAL search_path = ''; UPDATE public.seats SET price = 1 WHERE event_id = 'jazz'`,
+  ])('E1: notices and undoes %s', async (statement) => {
+    await applyEventDefinitions(fixture.database, [fileOf(), fileOf({ id: 'other' })]);
+    await sql.raw(statement).execute(fixture.database);
+    expect(await readEvents(fixture.database)).toMatchObject([{ revision: 2 }, { revision: 1 }]);
+    expect(await apply()).toMatchObject({ outcome: 'changed' });
+    expect(await readHall(fixture.database, 'jazz')).toEqual(fileOf().hall);
+  });
+
+  it('T19: a replay gives an event the revision that it had', async () => {
+    const { database } = fixture;
+    await apply();
+    await apply(withSeats('2-4'));
+    const before = [await readEvents(database), await seats()];
+    const { rows } = await sql<{ payload: ShopChange }>`SELECT payload FROM outbox ORDER BY id`.execute(database);
+    await sql`TRUNCATE events CASCADE`.execute(database);
+    for (const { payload } of [...rows, ...rows]) await applyShopChanges(database, [payload]);
+    expect([await readEvents(database), await seats()]).toEqual(before);
   });
 
   it("E24: packs a hall again after a fork's migration, which need not raise the revision", async () => {

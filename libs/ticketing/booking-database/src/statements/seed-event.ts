@@ -6,6 +6,7 @@ import { amountSchema, eventIdSchema, type EventTimes, formatSeatId } from '@sea
 import type { EventDetails, HallSection } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { setsRevisions } from '../expressions.ts';
 import { inTransaction } from '../transaction.ts';
 
 /** `name` consists of letters and digits. */
@@ -44,6 +45,7 @@ export async function seedEvent(database: BookingDatabase, event: EventToSeed): 
   const details = JSON.stringify(sections.map(({ name, title, aisles }) => ({ name, title, aisles })));
   const { startsAt, saleStartsAt = null, saleEndsAt = startsAt, refundableUntil = startsAt } = event;
   return inTransaction(database, async (transaction) => {
+    await sql`SELECT ${setsRevisions}`.execute(transaction);
     const created = await sql`
       INSERT INTO events (id, name, starts_at, currency, sale_starts_at, sale_ends_at, refundable_until, sections,
                           time_zone, test)

@@ -16,6 +16,7 @@ import {
 } from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../database.ts';
+import { setsRevisions } from '../expressions.ts';
 import { OUTBOX_CHANNEL } from '../outbox-channel.ts';
 import { MailRepository } from '../tickets/mail-repository.ts';
 import { refundMailsBetween } from '../tickets/refund-mails.ts';
@@ -221,6 +222,7 @@ async function storeEvent(transaction: BookingTransaction, eventId: string, rows
     sale_ends_at: sql`least(excluded.sale_ends_at, events.cancelled_at)`,
     revision: sql`greatest(excluded.revision, events.revision + 1)`,
   };
+  await sql`SELECT ${setsRevisions}`.execute(transaction);
   await upsert('events', [event], kept).execute(transaction);
   await removeOtherSeats(
     transaction,

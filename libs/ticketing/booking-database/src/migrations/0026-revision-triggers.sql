@@ -1,0 +1,39 @@
+-- Every change of an event or of its seats raises the revision of the event, whoever makes it. Services and the table
+-- packed_halls notice a change only by that number. A transaction that writes a whole event sets the revision itself, and
+-- turns the triggers off with seatlog.sets_revisions.
+
+CREATE OR REPLACE FUNCTION seatlog_revise_event() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF current_setting('seatlog.sets_revisions', true) = 'on' THEN RETURN NEW; END IF;
+  NEW.revision := OLD.revision + 1;
+  RETURN NEW;
+END $$;
+
+CREATE OR REPLACE FUNCTION seatlog_revise_events_of_seats() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF current_setting('seatlog.sets_revisions', true) = 'on' THEN RETURN NULL; END IF;
+  -- The schema is named, because the session may have any search path. Rows are compared as text, because a fork's column
+  -- may have a type without equality.
+  EXECUTE format('UPDATE %I.events SET revision = revision + 1 WHERE %s', TG_TABLE_SCHEMA, CASE TG_OP
+    WHEN 'INSERT' THEN 'id IN (SELECT event_id FROM new_seats)'
+    WHEN 'DELETE' THEN 'id IN (SELECT event_id FROM old_seats)'
+    WHEN 'UPDATE' THEN 'id = ANY(ARRAY(
+      SELECT DISTINCT event_id FROM (
+        SELECT event_id, old_seats::text AS content FROM old_seats UNION ALL SELECT event_id, new_seats::text FROM new_seats
+      ) AS versions GROUP BY event_id, content HAVING count(*) = 1))'
+    ELSE 'true'
+  END);
+  RETURN NULL;
+END $$;
+
+CREATE TRIGGER revise BEFORE UPDATE ON events
+  FOR EACH ROW WHEN (NEW.revision = OLD.revision) EXECUTE FUNCTION seatlog_revise_event();
+
+CREATE TRIGGER revise_after_insert AFTER INSERT ON seats REFERENCING NEW TABLE AS new_seats
+  FOR EACH STATEMENT EXECUTE FUNCTION seatlog_revise_events_of_seats();
+CREATE TRIGGER revise_after_update AFTER UPDATE ON seats REFERENCING OLD TABLE AS old_seats NEW TABLE AS new_seats
+  FOR EACH STATEMENT EXECUTE FUNCTION seatlog_revise_events_of_seats();
+CREATE TRIGGER revise_after_delete AFTER DELETE ON seats REFERENCING OLD TABLE AS old_seats
+  FOR EACH STATEMENT EXECUTE FUNCTION seatlog_revise_events_of_seats();
+CREATE TRIGGER revise_after_truncate AFTER TRUNCATE ON seats
+  FOR EACH STATEMENT EXECUTE FUNCTION seatlog_revise_events_of_seats();
