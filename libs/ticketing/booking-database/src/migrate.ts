@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@seatlog/runtime';
 import pg from 'pg';
 import { checkDatabase } from './check-database.ts';
@@ -11,13 +10,10 @@ import {
   OWN_FOLDER,
   readMigrations,
 } from './migration-files.ts';
+import { type MigrationSession, openMigrationSession, type SessionOptions } from './migration-session.ts';
 import { sqlAtStart } from './migration-sql.ts';
 import { orderColumns } from './statements/ledger-rows.ts';
 
-/** Key of the advisory lock. Any number that nothing else in the database uses. */
-export const MIGRATION_LOCK = 7_283_565;
-
-const LOCK_RETRY_MS = 100;
 const MAX_LISTED_TABLES = 5;
 
 /** A row of `schema_migrations`. */
@@ -30,7 +26,7 @@ export interface MigrationPlan {
   readonly renumbering: string;
 }
 
-export interface MigrateOptions {
+export interface MigrateOptions extends SessionOptions {
   /** Default: the files in `migrations/`. */
   readonly migrations?: readonly Migration[];
   /** Creates the tables even if the database contains tables of another application. Default false. */
@@ -46,25 +42,11 @@ export async function migrate(databaseUrl: string, options: MigrateOptions = {})
   const { migrations = readMigrations(), allowOtherTables = false } = options;
   // Behind a pooler in transaction mode, the lock below would stay on a connection that others use.
   await checkDatabase(databaseUrl);
-  const client = new pg.Client({ connectionString: databaseUrl, application_name: 'seatlog-migrate' });
-  // The statement that is running reports a broken connection.
-  client.on('error', () => {});
-  await client.connect();
-  try {
-    await takeLock(client);
-    if (!allowOtherTables) await rejectOtherTables(client);
-    const versions = await applyPending(client, migrations);
-    if (options.migrations === undefined) await requireOrderColumns(client);
-    return versions;
-  } finally {
-    await client.end();
-  }
-}
-
-/** It polls, because a concurrent build of an index waits for all running statements, also for one that waits for this lock. */
-async function takeLock(client: pg.Client): Promise<void> {
-  const attempt = 'SELECT WHERE pg_try_advisory_lock($1)';
-  while ((await client.query(attempt, [MIGRATION_LOCK])).rowCount === 0) await sleep(LOCK_RETRY_MS);
+  await using session = await openMigrationSession(databaseUrl, 'migrate', options);
+  if (!allowOtherTables) await rejectOtherTables(session.client);
+  const versions = await applyPending(session, migrations);
+  if (options.migrations === undefined) await requireOrderColumns(session);
+  return versions;
 }
 
 /**
@@ -88,7 +70,8 @@ async function rejectOtherTables(client: pg.Client): Promise<void> {
 }
 
 /** Without the column of a field, the shop would accept orders and confirm none. */
-async function requireOrderColumns(client: pg.Client): Promise<void> {
+async function requireOrderColumns({ client, watch }: MigrationSession): Promise<void> {
+  using _watch = watch('The check of the table orders');
   const { fields } = await client.query('SELECT * FROM orders LIMIT 0');
   const statements = Object.values(orderColumns)
     .filter((column) => !fields.some(({ name }) => name === column))
@@ -100,7 +83,8 @@ async function requireOrderColumns(client: pg.Client): Promise<void> {
   );
 }
 
-async function applyPending(client: pg.Client, migrations: readonly Migration[]): Promise<number[]> {
+async function applyPending(session: MigrationSession, migrations: readonly Migration[]): Promise<number[]> {
+  const { client } = session;
   await client.query(`
     CREATE TABLE IF NOT EXISTS schema_migrations (
       version    integer PRIMARY KEY,
@@ -113,7 +97,7 @@ async function applyPending(client: pg.Client, migrations: readonly Migration[])
   );
   const { pending, renumbering } = planMigrations(rows, migrations);
   if (renumbering !== '') await client.query(renumbering);
-  for (const migration of pending) await applyOne(client, migration);
+  for (const migration of pending) await applyOne(session, migration);
   return pending.map((migration) => migration.version);
 }
 
@@ -158,8 +142,9 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
   );
 }
 
-async function applyOne(client: pg.Client, migration: Migration): Promise<void> {
+async function applyOne({ client, watch }: MigrationSession, migration: Migration): Promise<void> {
   const { version, name, sql } = migration;
+  using _watch = watch(`The migration ${fileOf(migration)}`);
   try {
     const isBuilt = await buildIndexesConcurrently(client, migration);
     await client.query('BEGIN');

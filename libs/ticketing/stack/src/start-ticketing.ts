@@ -55,7 +55,9 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
     },
     steps: {
       migrate: async ({ databaseUrl }) => {
-        isNewDatabase = (await prepareDatabase(databaseUrl, stack.external?.databaseUrl !== undefined)).includes(1);
+        const onWait = (detail: string): void => stack.onProgress?.({ step: 'migrations', state: 'started', detail });
+        const isExternal = stack.external?.databaseUrl !== undefined;
+        isNewDatabase = (await prepareDatabase(databaseUrl, isExternal, onWait)).includes(1);
       },
       createTopics: async ({ brokers, replicationFactor }) => {
         if (stack.external?.brokers === undefined) {
@@ -106,10 +108,15 @@ async function forgetEarlierSeats(databaseUrl: string, url: string): Promise<voi
 }
 
 /** Returns the versions of the migrations that it has applied. */
-async function prepareDatabase(databaseUrl: string, isExternal: boolean): Promise<number[]> {
+async function prepareDatabase(
+  databaseUrl: string,
+  isExternal: boolean,
+  onWait: (message: string) => void,
+): Promise<number[]> {
   try {
     const allowed = trimSpaces(process.env['ALLOW_OTHER_TABLES'] ?? '') || 'false';
-    return await migrate(databaseUrl, { allowOtherTables: inputAt('ALLOW_OTHER_TABLES', () => parseBoolean(allowed)) });
+    const allowOtherTables = inputAt('ALLOW_OTHER_TABLES', () => parseBoolean(allowed));
+    return await migrate(databaseUrl, { allowOtherTables, onWait });
   } catch (error) {
     if (error instanceof DatabaseRefusedError) throw new CommandError(error.message);
     if (!(error instanceof MigrationError)) throw error;
