@@ -1,4 +1,5 @@
 import { devNull } from 'node:os';
+import { query } from '@seatlog/local-stack';
 import type { Context } from '../../context.ts';
 import { OperationError } from '../../failures.ts';
 import { destinationOf, fileIn, writeTo } from './backup-destination.ts';
@@ -7,6 +8,8 @@ import { abridged } from './plan-text.ts';
 import { installRemedy, PostgresPrograms } from './postgres-programs.ts';
 import { describeDatabase, quoteName, type TargetDatabase } from './target-database.ts';
 import { findTargetShop, whereSecretIs } from './target-shop.ts';
+
+const MAX_DUMPS = 3;
 
 export async function runBackup(context: Context, path = '.', options: { readonly data?: string }): Promise<void> {
   const shop = findTargetShop(context, options.data);
@@ -18,7 +21,7 @@ export async function runBackup(context: Context, path = '.', options: { readonl
   await checkPgDump(programs, database);
   const destination = destinationOf(context, fileIn(path, 'seatlog'), programs.folder);
   const size = await writeTo(destination, async (file) => {
-    await dumpTables(programs, database, file);
+    await dumpOneVersion(programs, shop.databaseUrl, file);
     const { lacks } = await readDump(programs, file, schema);
     for (const object of lacks)
       context.note(`warning: the backup lacks your ${object}, which is not in the schema ${schema}`);
@@ -33,6 +36,21 @@ export async function runBackup(context: Context, path = '.', options: { readonl
   - TOKEN_SECRET, without which no ticket opens the door. ${whereSecretIs(shop, context.terminal.env)}
   - your event files, and your other variables, such as FORMER_TOKEN_SECRETS and the keys of Stripe
 \`seatlog restore --check\` tests the backup.`);
+}
+
+/**
+ * Repeats the dump if a migration has committed meanwhile. That dump could lack what the migration has created. It could
+ * also lack the rows of a table that the migration has rewritten, because pg_dump takes its snapshot before its locks.
+ */
+async function dumpOneVersion(programs: PostgresPrograms, databaseUrl: string, file: string): Promise<void> {
+  const countMigrations = async (): Promise<number | null> =>
+    (await query(databaseUrl, 'SELECT FROM schema_migrations')).rowCount;
+  for (let attempt = 0; attempt < MAX_DUMPS; attempt += 1) {
+    const before = await countMigrations();
+    await dumpTables(programs, await describeDatabase(databaseUrl), file);
+    if ((await countMigrations()) === before) return;
+  }
+  throw new OperationError('an upgrade keeps changing the tables', 'try again when it has ended');
 }
 
 export async function checkPgDump(programs: PostgresPrograms, { major }: TargetDatabase): Promise<void> {
