@@ -33,8 +33,10 @@ export {
 } from './database-error.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
-export { migrate, MIGRATION_LOCK, type MigrationPlan, planMigrations, sqlToFinish } from './migrate.ts';
+export { migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrate.ts';
 export { isOwnMigration, type Migration, MigrationError, readMigrations } from './migration-files.ts';
+export { concurrentIndexesOf } from './concurrent-indexes.ts';
+export { END_WITH_CLIENT, type MigrationSession, openMigrationSession } from './migration-session.ts';
 export { CurrentEvents } from './current-events.ts';
 export { type EventWithHall, readPackedHalls } from './statements/packed-halls.ts';
 export { PastEvents } from './past-events.ts';

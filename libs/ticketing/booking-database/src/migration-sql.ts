@@ -3,13 +3,7 @@
  * each file. A restore has one for everything, so no file may end it, or leave settings behind.
  */
 import pg from 'pg';
-
-/** A statement of the file. */
-interface Part {
-  readonly sql: string;
-  /** The same in upper case with single spaces, and without comments or quoted text. */
-  readonly code: string;
-}
+import { type Part, splitStatements } from './split-statements.ts';
 
 /** A statement to run. */
 interface Statement {
@@ -19,9 +13,6 @@ interface Statement {
 }
 
 type SettingsScope = 'file' | 'transaction';
-
-/** The start of a block comment, a line comment, or anything in quotes. */
-const NOT_CODE = /\/\*|--.*|\b[Ee]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(?<![\p{L}\d_$])(\$[\p{L}\d_]*\$)[^]*?\1/gu;
 
 /**
  * Runs the checks that wait for the commit, because a table cannot be altered while it has any. It names each constraint,
@@ -83,7 +74,7 @@ function toScript(statements: readonly string[]): string {
 
 /** Removes BEGIN and COMMIT, and lets a ROLLBACK undo only the statements since the previous COMMIT or ROLLBACK. */
 function translate(text: string): Statement[] {
-  const parts = split(text).filter(({ code }) => !/^$|^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(code));
+  const parts = splitStatements(text).filter(({ code }) => !/^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(code));
   const statements: Statement[][] = [];
   let transaction: Part[] = [];
   for (const [index, part] of parts.entries()) {
@@ -134,42 +125,4 @@ function inSavepoint(statements: readonly Statement[]): Statement[] {
     ...statements,
     { type: 'savepoint', sql: 'RELEASE seatlog' },
   ];
-}
-
-function split(text: string): Part[] {
-  const masked = mask(text);
-  const parts: Part[] = [];
-  let start = 0;
-  for (const { index } of masked.matchAll(/;|$/g)) {
-    const code = masked.slice(start, index).replace(/\s+/g, ' ').trim().toUpperCase();
-    // The actions of a rule, and the body of a function that is not in quotes, have semicolons of their own.
-    const isInRule = code.split('(').length > code.split(')').length;
-    const isInBody = /\bBEGIN ATOMIC\b/.test(code) && !/(;|\bATOMIC) ?END$/.test(code);
-    if ((isInRule || isInBody) && index < masked.length) continue;
-    parts.push({ sql: text.slice(start, index), code });
-    start = index + 1;
-  }
-  return parts;
-}
-
-/** Replaces comments with spaces, and quoted text with question marks, so that all positions stay the same. */
-function mask(text: string): string {
-  const notCode = new RegExp(NOT_CODE);
-  let masked = '';
-  for (let found = notCode.exec(text); found !== null; found = notCode.exec(text)) {
-    if (found[0] === '/*') notCode.lastIndex = endOfComment(text, found.index);
-    const filler = /^[/-]/.test(found[0]) ? ' ' : '?';
-    masked += text.slice(masked.length, found.index) + filler.repeat(notCode.lastIndex - found.index);
-  }
-  return masked + text.slice(masked.length);
-}
-
-/** Block comments nest in PostgreSQL. */
-function endOfComment(text: string, start: number): number {
-  let depth = 0;
-  for (const { 0: bracket, index } of text.slice(start).matchAll(/\/\*|\*\//g)) {
-    depth += bracket === '/*' ? 1 : -1;
-    if (depth === 0) return start + index + bracket.length;
-  }
-  throw new Error('a comment that begins with /* has no end');
 }

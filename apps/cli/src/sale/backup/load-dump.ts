@@ -1,9 +1,13 @@
-/** Runs a dump and its missing migrations in one transaction, either as a trial or in place of the shop's tables. */
+/**
+ * Runs a dump and its missing migrations in one transaction, either as a trial or in place of the shop's tables. In the
+ * schema of the shop, the caller must have a `MigrationSession`.
+ */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
+import { END_WITH_CLIENT } from '@seatlog/booking-database';
 import { ACCESS_FAILURE, sqlAfterRestore, sqlBeforeRestore } from '@seatlog/recovery';
 import { OperationError } from '../../failures.ts';
 import { type DumpFile, explainUnreadable } from './dump-file.ts';
@@ -24,7 +28,7 @@ interface Load {
   decide(lostAccess: readonly string[]): Promise<'COMMIT' | 'ROLLBACK'>;
 }
 
-interface Trial {
+export interface Trial {
   readonly contents: ShopContents;
   /** One for each object that a restore leaves out. */
   readonly warnings: readonly string[];
@@ -81,7 +85,7 @@ async function load(
   });
   const failures: unknown[] = [];
   async function* script(): AsyncGenerator<string | Buffer> {
-    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${sqlBeforeRestore(transfer)}\n`;
+    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; ${END_WITH_CLIENT} BEGIN; ${sqlBeforeRestore(transfer)}\n`;
     for await (const text of fitScript(reader.stdout.setEncoding('latin1'), dump, schema))
       yield Buffer.from(text, 'latin1');
     try {

@@ -2,13 +2,14 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { type MigrationSession, openMigrationSession } from '@seatlog/booking-database';
 import { errorMessage, terminalLines } from '@seatlog/runtime';
 import type { Context } from '../../context.ts';
 import { OperationError, UsageError } from '../../failures.ts';
 import { fileDestination, fileIn, writeTo } from './backup-destination.ts';
 import { openBackup } from './backup-source.ts';
 import { type DumpFile, readDump } from './dump-file.ts';
-import { replaceTables, tryDump } from './load-dump.ts';
+import { replaceTables, type Trial, tryDump } from './load-dump.ts';
 import { describeHarm, describePlan, summarize } from './plan-text.ts';
 import { PostgresPrograms } from './postgres-programs.ts';
 import { previewReplay, type ReplayPreview } from './replay-preview.ts';
@@ -80,10 +81,22 @@ export async function restoreShop(
   return facts;
 }
 
+function lockSchema({ context, shop }: Restore): Promise<MigrationSession> {
+  const onWait = (message: string): void => context.note(message);
+  return openMigrationSession(shop.databaseUrl, 'restore', { onWait, signal: context.terminal.signal });
+}
+
+async function runTrial(restore: Restore): Promise<Trial> {
+  const { context, target, programs, dump } = restore;
+  if (target.mayCreateSchema) return tryDump(programs, dump, target);
+  context.note('This user cannot create a schema, so the shop waits during the check.');
+  await using _session = await lockSchema(restore);
+  return await tryDump(programs, dump, target);
+}
+
 async function collectFacts(restore: Restore): Promise<PlanFacts> {
-  const { context, shop, target, programs, dump } = restore;
-  if (!target.mayCreateSchema) context.note('This user cannot create a schema, so the shop waits during the check.');
-  const { contents: backup, warnings, lostAccess } = await tryDump(programs, dump, target);
+  const { context, shop, dump } = restore;
+  const { contents: backup, warnings, lostAccess } = await runTrial(restore);
   for (const warning of warnings) context.note(`warning: ${warning}`);
   const present = await readContents(shop.databaseUrl);
   const [api] = present.secrets;
@@ -113,6 +126,7 @@ async function judge({ context, options: { accept = [] } }: Restore, harms: read
 async function execute(restore: Restore, facts: PlanFacts): Promise<void> {
   const { context, options, shop, target, programs, dump } = restore;
   if (options.yes !== true && hasData(facts.present)) await confirm(context);
+  await using _session = await lockSchema(restore);
   const undoFile = hasData(facts.present) && facts.undoProblem === null ? await savePresentTables(restore) : null;
   // Since the plan was made, the shop may have sold seats, and retention may have deleted records.
   const present = await readContents(shop.databaseUrl);
@@ -150,7 +164,9 @@ async function chooseUndoFile({ options, programs, target }: Restore): Promise<s
 async function savePresentTables(restore: Restore): Promise<string | null> {
   try {
     const file = await chooseUndoFile(restore);
-    await writeTo(fileDestination(file), (partial) => dumpTables(restore.programs, restore.target, partial));
+    // An upgrade may have added tables since the plan was made.
+    const target = await describeDatabase(restore.shop.databaseUrl);
+    await writeTo(fileDestination(file), (partial) => dumpTables(restore.programs, target, partial));
     return file;
   } catch (error) {
     restore.context.terminal.signal.throwIfAborted();

@@ -1,9 +1,9 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
 import {
+  concurrentIndexesOf,
   isOwnMigration,
   type Migration,
-  MIGRATION_LOCK,
   type MigrationPlan,
   sqlInRestore,
   sqlToFinish,
@@ -55,7 +55,6 @@ function sqlToDropAllButTables({ from, objects }: AccessTransfer, ifInUse: 'NULL
 function sqlToLock(tables: readonly string[]): string {
   return `
     SET LOCAL statement_timeout = 0;
-    SELECT pg_advisory_xact_lock(${MIGRATION_LOCK});
     SET LOCAL lock_timeout = ${LOCK_ATTEMPTS.timeoutMs};
     DO $lock$ DECLARE wanted text; failures integer := 0; BEGIN
       FOREACH wanted IN ARRAY ARRAY[${tables.map((table) => escapeLiteral(table)).join(', ')}] LOOP
@@ -102,7 +101,9 @@ function sqlToMigrate({ to, objects }: AccessTransfer, migration: Migration): st
   const { sql } = migration;
   const names = objects.map((object) => RegExp.escape(object.name)).join('|');
   const unqualified = sql.replace(new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi'), '');
+  const indexes = concurrentIndexesOf(migration).map(({ name }) => `${escapeIdentifier(to)}.${name}`);
   return `
+    ${indexes.map((index) => `DROP INDEX IF EXISTS ${index};`).join('')}
     ${isOwnMigration(migration) ? sqlToSearchFirst(to) : ''}
     ${sqlInRestore(to === 'public' ? sql : unqualified)}
     ${sqlToFinish(migration)}
