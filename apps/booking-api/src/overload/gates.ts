@@ -31,6 +31,8 @@ const QUEUE_TRACK: TrackOptions = {
   startsPerTurn: 2 * LISTENING_SOCKET_COUNT,
 };
 const WRITES = ['paying writes', 'shopping writes', 'program writes'] as const;
+/** The tracks of baskets, orders and tickets. */
+const PURCHASES = [...WRITES, 'paying reads'] as const;
 
 /** The lanes `paying` and `shopping` have a track for each gate. Their requests without a cookie are those of programs. */
 export type TrackName = `${'paying' | 'shopping' | 'program'} ${'writes' | 'reads'}` | 'waiting' | 'arriving';
@@ -67,8 +69,9 @@ export class Gates implements ProcessLoad {
     this.reads = new Gate({ limit: configuration.MAX_CONCURRENT_READS, stuckAfterMs });
     this.line = new Line(
       {
-        'paying writes': { ...VISIT_TRACK, gate: this.reservations },
+        // Whoever has paid goes first.
         'paying reads': { ...VISIT_TRACK, gate: this.reads },
+        'paying writes': { ...VISIT_TRACK, gate: this.reservations },
         'shopping writes': { ...VISIT_TRACK, gate: this.reservations },
         'shopping reads': { ...VISIT_TRACK, gate: this.reads },
         // Reads are cheap, and most of them ask for an order that is already accepted.
@@ -112,10 +115,10 @@ export class Gates implements ProcessLoad {
 
   /** How long orders, baskets and tickets wait in the line. */
   get delayMs(): number {
-    return Math.max(...[...WRITES, 'paying reads' as const].map((name) => this.line.delayMs(name)));
+    return Math.max(...PURCHASES.map((name) => this.line.delayMs(name)));
   }
 
   get isUnderPressure(): boolean {
-    return this.hasCrowd || WRITES.some((name) => this.line.isBehind(name));
+    return this.hasCrowd || PURCHASES.some((name) => this.line.isBehind(name));
   }
 }

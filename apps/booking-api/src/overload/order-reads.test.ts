@@ -18,3 +18,14 @@ it.each([
   expect(await orders).toEqual([{ orderId: 'a' }, null, { orderId: 'b' }]);
   expect(statements).toEqual(expected);
 });
+
+it('Q11: shares the reads that would wait for the database, also without pressure', async () => {
+  let statements = 0;
+  const reads = new OrderReads({ isUnderPressure: false }, async (ids) => {
+    statements += 1;
+    return ids.map((orderId) => ({ orderId }));
+  });
+  const ids = Array.from({ length: 200 }, (_, index) => `${index}`);
+  expect(await Promise.all(ids.map((id) => reads.read(id)))).toEqual(ids.map((orderId) => ({ orderId })));
+  expect(statements).toBeLessThan(30);
+});

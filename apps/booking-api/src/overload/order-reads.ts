@@ -4,6 +4,8 @@ import type { ProcessLoad } from '../checkout/ports.ts';
 
 const ORDERS_PER_READ = 200;
 const LINGER_MS = 100;
+/** Further reads of single orders would only wait for a connection to the database. */
+const MAX_SINGLE_READS = 8;
 
 export interface ReadOptions {
   /** False for callers who are together already, because they come from another shared read. */
@@ -19,6 +21,7 @@ export class OrderReads<Order extends { readonly orderId: string }> {
     return orderIds.map((id) => orders.find(({ orderId }) => orderId === id));
   });
   #lingering: Promise<void> | null = null;
+  #singleReads = 0;
 
   constructor(load: ProcessLoad, read: (orderIds: readonly string[]) => Promise<readonly Order[]>) {
     this.#load = load;
@@ -27,8 +30,13 @@ export class OrderReads<Order extends { readonly orderId: string }> {
 
   /** Returns null if the order is not recorded yet. */
   async read(orderId: string, { lingers = true }: ReadOptions = {}): Promise<Order | null> {
-    if (!this.#load.isUnderPressure) return (await this.#read([orderId]))[0] ?? null;
-    if (lingers) await (this.#lingering ??= sleep(LINGER_MS).then(() => void (this.#lingering = null)));
+    const { isUnderPressure } = this.#load;
+    if (!isUnderPressure && this.#singleReads < MAX_SINGLE_READS) {
+      this.#singleReads += 1;
+      return (await this.#read([orderId]).finally(() => (this.#singleReads -= 1)))[0] ?? null;
+    }
+    if (isUnderPressure && lingers)
+      await (this.#lingering ??= sleep(LINGER_MS).then(() => void (this.#lingering = null)));
     return (await this.#batches.run(orderId)) ?? null;
   }
 }
