@@ -1161,6 +1161,10 @@ channels:
               maximum: 9007199254740991
             isAway:
               type: boolean
+            pollMs:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
             version:
               type: integer
               minimum: 1
@@ -1204,6 +1208,10 @@ channels:
                 type: integer
                 minimum: 0
                 maximum: 9007199254740991
+            pollMs:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
             load:
               type: object
               properties:
@@ -1309,6 +1317,10 @@ channels:
                 - endsAt
             seed:
               type: string
+            pollMs:
+              type: integer
+              minimum: 0
+              maximum: 9007199254740991
             version:
               type: integer
               minimum: 1
@@ -1411,6 +1423,29 @@ channels:
               required:
                 - perSecond
                 - limit
+            shopPace:
+              type: object
+              properties:
+                perSecond:
+                  type: number
+                limit:
+                  type: string
+                  enum:
+                    - growth
+                    - setting
+                    - operator
+                    - first-orders
+                    - workers
+                    - api
+                    - arrivals
+                    - provider
+                    - seats
+                    - shoppers
+              required:
+                - perSecond
+                - limit
+            isShopFull:
+              type: boolean
             version:
               type: integer
               minimum: 1
@@ -1569,11 +1604,14 @@ channels:
               type: string
               const: Controlled
             eventId:
-              type: string
-              pattern: ^[A-Za-z0-9][A-Za-z0-9_-]{0,47}$
-              description: Event id
-              examples:
-                - spring-gala
+              anyOf:
+                - type: string
+                  pattern: ^[A-Za-z0-9][A-Za-z0-9_-]{0,47}$
+                  description: Event id
+                  examples:
+                    - spring-gala
+                - type: string
+                  const: "*"
             queueId:
               type: integer
               minimum: 0

@@ -101,16 +101,20 @@ describe('the console', { tags: 'chromium' }, () => {
     expect(await shop.getByRole('img', { name: /^QR code/ }).count()).toBe(0);
   });
 
-  it('Q12: an operator sets the pace, and returns to the automatic one', async () => {
+  it('Q12: an operator sets the pace, returns to the automatic one, and pauses the shop', async () => {
     const { eventId } = await Shop.open(system.stack);
     const page = await system.open(`/sale?event=${eventId}#secret=${system.stack.endpoints.operatorSecret}`);
     const heading = () => page.getByRole('region', { name: 'Admission' }).getByRole('heading').first().textContent();
     await page.getByLabel('Pace per second').fill('300');
     await click(page, 'Set the pace');
-    await expect.poll(heading).toBe('The pace is set to 300 buyers per second');
+    await expect.poll(heading).toBe('The pace is set to 300 orders per second');
     await expectAccessible(page);
     await page.getByLabel('Pace per second').fill('');
     await click(page, 'Set the pace');
+    await expect.poll(heading).toBe('The pace is automatic');
+    await click(page, 'Pause all events');
+    await expect.poll(heading).toBe('This event is paused with the shop');
+    await click(page, 'Resume all events');
     await expect.poll(heading).toBe('The pace is automatic');
   });
 

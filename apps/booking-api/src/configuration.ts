@@ -142,16 +142,22 @@ export const configurationSchema = z
       .default('auto')
       .describe('Whether a crowd opens a queue (auto) or not (off), which must be the same on all instances.'),
     WAITING_ROOM_THRESHOLD: count(500).describe(
-      'Number of sessions that open the queue of an event if they visit this instance within 10 s. A CPU quota below one core lowers it in proportion.',
+      'Number of sessions that open queues if they visit this instance within 10 s, for all events together. A CPU quota below one core lowers it in proportion.',
     ),
     WAITING_ROOM_MAX_SHOPPERS: count(15_000).describe(
       'Maximum number of admitted buyers who choose seats of an event at the same time, on all instances together.',
     ),
+    WAITING_ROOM_SHOP_PACE: field
+      .integer({ min: 0, max: MAX_PACE })
+      .default(0)
+      .describe(
+        'Number of orders per second for which all queues together admit buyers, or 0 for the automatic pace. seatlog load --pace find measures it, and the console can replace it. It must be the same on all instances.',
+      ),
     WAITING_ROOM_PACE: field
       .integer({ min: 0, max: MAX_PACE })
       .default(0)
       .describe(
-        'Number of buyers that a queue admits per second, or 0 for the automatic pace. seatlog load --pace find measures it, and the console can replace it. It must be the same on all instances.',
+        'Number of orders per second for which each queue admits buyers, or 0 for its share of the pace of the shop. The console can replace it. It must be the same on all instances.',
       ),
     WAITING_ROOM_MAX_PACE: limit(0).describe(
       'Maximum number of buyers that a queue admits per second, or 0 for no limit. The console can replace it during a sale.',

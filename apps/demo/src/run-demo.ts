@@ -34,6 +34,8 @@ export interface DemoOptions {
   readonly key?: SaleSettings['key'];
   /** Default: WAITING_ROOM_PACE, or automatic. */
   readonly pace?: number | undefined;
+  /** Default: WAITING_ROOM_SHOP_PACE, or automatic. */
+  readonly shopPace?: number | undefined;
   readonly simulated: Simulated;
   /** Settings of reservation-events. Default: as the topic has them. */
   readonly minIsr?: number | undefined;

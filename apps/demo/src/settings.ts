@@ -15,6 +15,7 @@ export interface SettingFlags {
   readonly acks?: string | undefined;
   readonly key?: string | undefined;
   readonly pace?: number | undefined;
+  readonly shopPace?: number | undefined;
   readonly providerLimit?: number | undefined;
   /** Ids of the events of `--event`. */
   readonly eventIds?: readonly string[];
@@ -56,6 +57,7 @@ export function demoSettings(flags: SettingFlags, environment: NodeJS.ProcessEnv
   override('PRODUCER_ACKS', '--acks', flags.acks);
   override('PAYMENT_RATE_LIMIT', '--provider-limit', flags.providerLimit?.toString());
   override('WAITING_ROOM_PACE', '--pace', flags.pace?.toString());
+  override('WAITING_ROOM_SHOP_PACE', '--shop-pace', flags.shopPace?.toString());
   override('FEATURED_EVENTS', '--event', flags.eventIds?.join(',') || undefined);
   // The demo applies this flag after the start, as the control room does.
   if (flags.key !== undefined) ignore(['PARTITION_KEY'], '--key takes precedence.');

@@ -1,11 +1,18 @@
 import { Body, Controller, Get, Header, HttpCode, Inject, Param, Post, UseGuards } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
-import { eventIdSchema } from '@seatlog/booking';
-import { type Admission, type AdmissionChange, admissionChangeSchema } from '@seatlog/contracts';
+import { eventIdSchema, WHOLE_SHOP } from '@seatlog/booking';
+import {
+  type Admission,
+  type AdmissionChange,
+  admissionChangeSchema,
+  type ShopAdmission,
+  shopAdmissionChangeSchema,
+} from '@seatlog/contracts';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import type { Configuration } from '../configuration.ts';
+import { sumOf } from '@seatlog/waiting-room';
 import { InLane } from '../http/lanes.ts';
 import { OperatorGuard } from '../http/operator.guard.ts';
+import { type PaceConfiguration, paceDefaults } from './pace-defaults.ts';
 import { QueueAdmissionService } from './queue-admission.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
 
@@ -14,23 +21,23 @@ const RATE_WINDOW_MS = 10_000;
 
 /** Lets the console set the pace, or pause. Its requests do not wait in the line, because they matter most in an overload. */
 @ApiExcludeController()
-@Controller('events/:id/admission')
+@Controller()
 @UseGuards(OperatorGuard)
 export class AdmissionController {
   constructor(
     private readonly admission: QueueAdmissionService,
     private readonly log: QueueLogService,
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<Configuration, 'WAITING_ROOM_PACE' | 'WAITING_ROOM_MAX_PACE'>,
+    private readonly configuration: PaceConfiguration,
   ) {}
 
-  @Get()
+  @Get('events/:id/admission')
   @InLane('express')
   @Header('cache-control', 'no-store')
   read(@Param('id', { schema: eventIdSchema }) eventId: string): Admission {
     const queue = this.log.queueOf(eventId);
-    const { WAITING_ROOM_PACE, WAITING_ROOM_MAX_PACE } = this.configuration;
-    const defaults = { defaultPace: WAITING_ROOM_PACE || null, defaultMaxPace: WAITING_ROOM_MAX_PACE || null };
+    const { pace: defaultPace, maxPace: defaultMaxPace } = paceDefaults(this.configuration);
+    const defaults = { defaultPace, defaultMaxPace };
     const { control } = this.log.rooms.of(eventId).setting;
     if (queue === undefined) return { ...control, ...defaults, queue: null };
     const { waiting, lastRound, history } = queue;
@@ -39,7 +46,7 @@ export class AdmissionController {
     return { ...control, ...defaults, queue: { waiting, admittedPerSecond, pace, limit, history: history.points } };
   }
 
-  @Post()
+  @Post('events/:id/admission')
   @InLane('express')
   @HttpCode(200)
   async change(
@@ -48,5 +55,27 @@ export class AdmissionController {
   ): Promise<Admission> {
     await this.admission.control(eventId, change);
     return this.read(eventId);
+  }
+
+  @Get('admission')
+  @InLane('express')
+  @Header('cache-control', 'no-store')
+  readShop(): ShopAdmission {
+    // Throws until the topic has been read.
+    this.log.queueOf(WHOLE_SHOP);
+    const { setting, queues, waiting, lastPace, history } = this.log.rooms.shop;
+    const defaults = { defaultPace: paceDefaults(this.configuration).shopPace, defaultMaxPace: null };
+    const admittedPerSecond = sumOf(queues.values(), (queue) => queue.admittedPerSecond(Date.now(), RATE_WINDOW_MS));
+    const { perSecond: pace = 0, limit = null } = lastPace ?? {};
+    const queue = queues.size === 0 ? null : { waiting, admittedPerSecond, pace, limit, history: history.points };
+    return { ...setting.control, ...defaults, queues: queues.size, queue };
+  }
+
+  @Post('admission')
+  @InLane('express')
+  @HttpCode(200)
+  async changeShop(@Body({ schema: shopAdmissionChangeSchema }) change: AdmissionChange): Promise<ShopAdmission> {
+    await this.admission.control(WHOLE_SHOP, change);
+    return this.readShop();
   }
 }

@@ -1,12 +1,13 @@
-import { Injectable } from '@nestjs/common';
+import { randomUUID } from 'node:crypto';
+import { Inject, Injectable } from '@nestjs/common';
 import type { SaleTimes } from '@seatlog/booking';
-import { mayOpenQueue } from '@seatlog/waiting-room';
+import type { Logger } from '@seatlog/service';
+import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
+import { mayOpenQueue, nextTransition } from '@seatlog/waiting-room';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
+import type { Configuration } from '../configuration.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
-
-/** Stands for the start page, whose visitors have not chosen an event yet. No event can have this id. */
-const START_PAGE = { eventId: '/', saleStartsAt: null };
 
 export interface Visitor {
   readonly eventId: string;
@@ -19,21 +20,26 @@ export interface Visitor {
   readonly isPage?: boolean;
 }
 
-/** Counts visitors from their first request, and tells who gets the waiting page instead of the shop. */
+/** Counts visitors from their first request, tells who gets the waiting page, and opens and closes the queues. */
 @Injectable()
 export class EntranceService {
+  /** The transitions that are being written, by event id. */
+  readonly #transitions = new Map<string, Promise<void>>();
+
   constructor(
     private readonly catalogue: CatalogueService,
     private readonly log: QueueLogService,
     private readonly visitors: VisitorCounter,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'MAX_DRAWN_PLACES_PER_ADDRESS'>,
+    @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
   get hasCrowdAtStart(): boolean {
-    return this.visitors.isCrowd(START_PAGE.eventId, Date.now());
+    return this.visitors.isCrowdAtStart(Date.now());
   }
 
   arriveAtStart(sessionId: string): void {
-    if (this.log.isEnabled) this.visitors.add(START_PAGE, { sessionId, isOrder: false, isPage: true, at: Date.now() });
+    if (this.log.isEnabled) this.visitors.addAtStart({ sessionId, isOrder: false, isPage: true, at: Date.now() });
   }
 
   /** The times that the waiting room follows. This is the only method that throws for an unknown event. */
@@ -43,11 +49,32 @@ export class EntranceService {
     return this.log.roomOf(eventId)?.saleTimes(own, this.catalogue.readAt) ?? own;
   }
 
+  /** Writes the next transition of an event that has a queue or a visitor, if one is due. */
+  async advance(eventId: string, isSaleStrained = false): Promise<void> {
+    const room = this.log.roomOf(eventId);
+    if (room === undefined || this.#transitions.has(eventId)) return this.#transitions.get(eventId);
+    const isKnown = this.catalogue.lookUp(eventId) !== undefined || this.catalogue.isOver(eventId);
+    const record = nextTransition(room, {
+      now: Date.now(),
+      sale: isKnown ? this.saleOf(eventId) : null,
+      isQueueWanted: room.isControlled || this.#meetsCrowd(eventId, isSaleStrained),
+      threshold: this.visitors.threshold,
+      maxPerAddress: this.configuration.MAX_DRAWN_PLACES_PER_ADDRESS,
+      newSeed: randomUUID,
+    });
+    if (record === null) return;
+    const appended = this.log.append(record).finally(() => this.#transitions.delete(eventId));
+    this.#transitions.set(eventId, appended);
+    await appended;
+    this.logger.info({ record }, 'advanced the queue');
+  }
+
   /** Counts a visitor of an event that has no queue. With a setting, one visitor is enough to open it. */
   arrive({ eventId, sessionId, address, isSessionDerived, isPage }: Visitor, isOrder = false): void {
     if (isSessionDerived || !this.#mayOpenQueue(eventId)) return;
     const sale = { eventId, saleStartsAt: this.saleOf(eventId).startsAt };
-    if (this.needsQueue(eventId)) this.visitors.callForQueue(sale, Date.now());
+    // The log reports a failure, and the visitor's request for a place tries again.
+    if (this.needsQueue(eventId)) this.advance(eventId).catch(() => {});
     else this.visitors.add(sale, { sessionId, address, isOrder, isPage, at: Date.now() });
   }
 
@@ -61,14 +88,12 @@ export class EntranceService {
   /** Returns whether the event has a queue, or is going to get one in a moment. */
   hasCrowd(eventId: string): boolean {
     if (this.catalogue.lookUp(eventId) === undefined || !this.log.mayQueue(eventId)) return false;
-    return (
-      this.log.rooms.queues.has(eventId) || (this.visitors.isCrowd(eventId, Date.now()) && this.#mayOpenQueue(eventId))
-    );
+    return this.log.rooms.queues.has(eventId) || (this.visitors.isVisited(eventId) && this.#meetsCrowd(eventId));
   }
 
   /** Returns whether the event has no queue, but a setting that no visitor may pass (Q12). */
   needsQueue(eventId: string): boolean {
-    return this.log.roomOf(eventId)?.setting.isSet === true && this.#mayOpenQueue(eventId);
+    return this.log.roomOf(eventId)?.isControlled === true && this.#mayOpenQueue(eventId);
   }
 
   /**
@@ -77,7 +102,15 @@ export class EntranceService {
    */
   mustWait({ eventId, sessionId }: Visitor): boolean {
     if (this.log.roomOf(eventId)?.wasInShop(sessionId)) return false;
-    return (this.hasCrowd(eventId) || this.needsQueue(eventId)) && !this.visitors.knows(eventId, sessionId);
+    const isQueued = this.hasCrowd(eventId) || this.#meetsCrowd(eventId) || this.needsQueue(eventId);
+    return isQueued && !this.visitors.knows(eventId, sessionId);
+  }
+
+  /** Whether a visitor of an event without a queue belongs to a crowd, which may have come for other events. */
+  #meetsCrowd(eventId: string, isSaleStrained = false): boolean {
+    return (
+      this.#mayOpenQueue(eventId) && this.visitors.isCrowd(this.saleOf(eventId).startsAt, Date.now(), isSaleStrained)
+    );
   }
 
   #mayOpenQueue(eventId: string): boolean {

@@ -11,7 +11,7 @@ function report({ lineMs = 0, turnMs = 0, orderMs = 0, providerMs = 0, drainMs =
     { authorizationsPerSecond: Infinity, delayMs: providerMs } as never,
     { seatsPerSecond: 200 } as never,
   );
-  return loadReport(meter.read(), { setPace: null, busyQueues: 1, seatsPerBuyer: 2, ...share });
+  return loadReport(meter.read(), { setPace: null, seatsPerBuyer: 2, ...share });
 }
 
 it.each([
@@ -27,7 +27,7 @@ it.each([
   [{ providerMs: 1100 }, { isSlow: false, isProviderSlow: true }],
   [{ drainMs: 2100 }, { isSlow: false, confirmedPerSecond: 20 }],
   [
-    { drainMs: 2100, busyQueues: 2 },
+    { drainMs: 2100, seatsPerBuyer: 4 },
     { confirmedPerSecond: 10, workersPerSecond: 50, backlog: 20 },
   ],
 ])('L18: with %j, the API reports %j', (measured, expected) => {

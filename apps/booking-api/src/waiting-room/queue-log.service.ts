@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { BookingProblem, type QueueRecord, waitingRoom } from '@seatlog/booking';
-import { isLarge, type Queue, type Room, Rooms } from '@seatlog/waiting-room';
+import { type Queue, type Room, Rooms } from '@seatlog/waiting-room';
 import { type KafkaClient, type Producer, whenCaughtUp } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { errorMessage, withTimeout } from '@seatlog/runtime';
@@ -12,7 +12,7 @@ import type { Configuration } from '../configuration.ts';
 const PARTITION = { topic: waitingRoom.name, partition: 0 };
 /** Limits the brokers' work to 40 batches per second and process, whatever the size of the crowd. */
 const LINGER_MS = 25;
-/** All processes write the records of a large queue together, at this interval. Its orders reach all later steps in batches too. */
+/** All processes write the records of a large crowd together, at this interval. Its orders reach all later steps in batches too. */
 const LARGE_LINGER_MS = 250;
 const APPEND_TIMEOUT_MS = 4000;
 const MAX_APPENDS_IN_FLIGHT = 10_000;
@@ -117,7 +117,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
 
   async #append(value: QueueRecord): Promise<void> {
     const queue = this.#rooms?.queues.get(value.eventId);
-    if (queue !== undefined && isLarge(queue) && !queue.awaitsFirstRound) {
+    if (queue !== undefined && this.rooms.shop.hasLargeCrowd && !queue.awaitsFirstRound) {
       const pauseMs = LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS);
       await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
     }

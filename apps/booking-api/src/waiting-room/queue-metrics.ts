@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { PACE_LIMITS } from '@seatlog/booking';
 import type { Queue } from '@seatlog/waiting-room';
-import { Counter, Gauge, Registry } from '@seatlog/service';
+import { addGauge as addShopGauge, Counter, Gauge, Registry } from '@seatlog/service';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
 
@@ -17,6 +17,12 @@ export class QueueMetrics {
       labelNames: ['limit'],
       registers: [registry],
     });
+    addShopGauge(
+      registry,
+      'booking_shop_pace',
+      'Orders per second for which all open queues together admit buyers, after everything that lowers the pace of the shop',
+      () => log.rooms.shop.lastPace?.perSecond ?? Number.NaN,
+    );
     type Collect = (gauge: Gauge, event: string, queue: Queue | undefined) => void;
     const addGauge = (name: string, help: string, collect: Collect, labelNames = ['event']): void => {
       const gauge: Gauge = new Gauge({

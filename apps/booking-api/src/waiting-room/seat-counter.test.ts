@@ -1,7 +1,8 @@
-import type { Queue } from '@seatlog/waiting-room';
+import { type Queue, Rooms } from '@seatlog/waiting-room';
+import { setImmediate } from 'node:timers/promises';
 import type { SeatLock } from '@seatlog/seat-lock';
 import { createLogger } from '@seatlog/service';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
 import { SeatCounter } from './seat-counter.ts';
 
@@ -13,9 +14,35 @@ it('Q5: knows whose basket has expired, also if a count has failed in between', 
   const seatLock = { readSeats: () => readings.shift()?.() ?? [{ state: 'FREE' }], isLoaded: () => true };
   const counter = new SeatCounter(seatLock as unknown as SeatLock, createLogger({ service: 'test', level: 'silent' }));
   const entry = { event: { eventId: 'gala' }, prices: new Map([['gala:A-1-1', 50]]), parkedSeats: new Set() };
-  const queue = { pace: { strength: 1 } } as Queue;
-  const count = () => counter.count(queue, entry as unknown as CatalogueEntry);
+  const queue = {} as Queue;
+  const count = () => {
+    counter.refresh(new Rooms().shop, new Map([[queue, entry as unknown as CatalogueEntry]]));
+    return counter.countOf(queue);
+  };
 
   await expect.poll(count).toMatchObject({ free: 1 });
-  expect((await count())?.expired).toEqual(new Set(['ann']));
+  expect(count()?.expired).toEqual(new Set(['ann']));
+});
+
+it('Q14: counts a hundred halls within one budget, and the one that is nearly sold out most often', async () => {
+  const counted: string[] = [];
+  const readSeats = ([eventId]: string[]) => {
+    counted.push(eventId!);
+    return Array(eventId === '0' ? 2 : 2000).fill({ state: 'FREE' });
+  };
+  const logger = createLogger({ service: 'test', level: 'silent' });
+  const counter = new SeatCounter({ readSeats, isLoaded: () => true } as never, logger);
+  const hallOf = (eventId: string) =>
+    ({ event: { eventId }, prices: { size: 2000, keys: () => [eventId] }, parkedSeats: new Set() }) as never;
+  const halls = new Map(Array.from({ length: 100 }, (_, date) => [{} as Queue, hallOf(`${date}`)]));
+  using clock = vi.spyOn(performance, 'now');
+  for (let now = 0; now < 60_000; now += 100) {
+    clock.mockReturnValue(now);
+    counter.refresh({ busyQueues: [...halls.keys()], pace: { strength: 1 } } as never, halls);
+    await setImmediate();
+    if (now === 2000) expect(new Set(counted.splice(0)).size).toBe(100);
+  }
+  expect(2000 * counted.length).toBeLessThanOrEqual(600_000);
+  expect(new Set(counted).size).toBe(100);
+  expect(counted.filter((eventId) => eventId === '0').length).toBeGreaterThan(40);
 });

@@ -1,16 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { type Queue, ROUND_MS, type SeatCounts } from '@seatlog/waiting-room';
+import { type Queue, ROUND_MS, type SeatCounts, type Shop, sumOf } from '@seatlog/waiting-room';
 import { errorMessage } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
 
-/** Limits the load on Redis: the 60,000 seats of a stadium are counted every 6 s. */
+/** Limits the load on Redis, for all halls together: the 60,000 seats of a stadium are counted every 6 s. */
 const COUNTED_SEATS_PER_MS = 10;
 /**
  * A count lasts longer while many seats are free, because the queue subtracts those that its buyers have taken since. In a
- * weak shop, the same seats last longer.
+ * weak shop, or beside other busy queues, the same seats last longer.
  */
 const PLENTY = { msPerFreeSeat: 1, maxMs: 10_000 };
 /** Fewer baskets say little about how many seats the other buyers take. */
@@ -22,46 +22,73 @@ interface Counted extends SeatCounts {
 }
 
 interface Count {
-  result: Promise<Counted | null>;
-  expiresAt: number;
+  /** When the latest count began, by the monotonic clock. */
+  readonly startedAt: number;
+  /** null if it has failed. */
+  readonly result: Counted | null;
   /** The latest count that has succeeded. */
-  known?: Counted | undefined;
+  readonly known: Counted | undefined;
 }
 
-/** Counts the free and the held seats of the events that have a queue. */
+/**
+ * Counts the free and the held seats of the events that have a queue. No round waits for it, because counting a large
+ * hall in a busy process can take longer than a round.
+ */
 @Injectable()
 export class SeatCounter {
+  /** How many seats the buyers of all events take on average, once enough baskets have shown it. */
+  perBuyer: number | undefined;
   readonly #counts = new WeakMap<Queue, Count>();
+  /** The number of seats of each count in flight. */
+  readonly #inFlight = new Map<Queue, number>();
+  /** The budget for repeated counts is given out until this time. */
+  #bookedUntil = 0;
 
   constructor(
     private readonly seatLock: SeatLock,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
-  /**
-   * Returns the latest count, or null if it has failed. Only the first call waits for Redis, because counting a large
-   * hall in a busy process can take longer than a round.
-   */
-  count(queue: Queue, entry: CatalogueEntry): Promise<SeatCounts | null> {
-    const latest = this.#counts.get(queue);
-    const now = Date.now();
-    if (latest !== undefined && now < latest.expiresAt) return latest.result;
-    const result = this.#read(entry, latest?.known).catch((error: unknown) => {
+  /** Returns the latest count. It is null if that has failed, and undefined until the first one has ended. */
+  countOf(queue: Queue): SeatCounts | null | undefined {
+    const result = this.#counts.get(queue)?.result;
+    return result && { ...result, perBuyer: result.perBuyer ?? this.perBuyer };
+  }
+
+  /** Starts the counts that are due, as far as the budget allows. The halls that are nearly sold out go first. */
+  refresh(shop: Shop, halls: ReadonlyMap<Queue, CatalogueEntry>): void {
+    const now = performance.now();
+    const msPerFreeSeat = (PLENTY.msPerFreeSeat * Math.max(1, shop.busyQueues.length)) / shop.pace.strength;
+    const due = [...halls].flatMap(([queue, entry]) => {
+      const { startedAt = -Infinity, result } = this.#counts.get(queue) ?? {};
+      const costMs = entry.prices.size / COUNTED_SEATS_PER_MS;
+      const lastsMs = Math.max(ROUND_MS, costMs, msPerFreeSeat * (result?.free ?? 0));
+      if (this.#inFlight.has(queue) || now - startedAt < Math.min(lastsMs, PLENTY.maxMs)) return [];
+      return { queue, entry, costMs, isFirst: result === undefined, urgency: (now - startedAt) / lastsMs };
+    });
+    due.sort((a, b) => b.urgency - a.urgency || a.costMs - b.costMs);
+    for (const { queue, entry, costMs, isFirst } of due) {
+      if (sumOf(this.#inFlight.values(), (seats) => seats) > COUNTED_SEATS_PER_MS * ROUND_MS) break;
+      // A queue admits nobody until its first count, so that one does not wait for the budget.
+      if (!isFirst && this.#bookedUntil > now + ROUND_MS) break;
+      if (!isFirst) this.#bookedUntil = Math.max(now, this.#bookedUntil) + costMs;
+      void this.#count(queue, entry, now);
+    }
+    const counts = [...halls.keys()].flatMap((queue) => this.#counts.get(queue)?.known ?? []);
+    const holders = sumOf(counts, ({ deadlines }) => deadlines.size);
+    if (holders >= MIN_HOLDERS) this.perBuyer = sumOf(counts, ({ unsold, free }) => unsold - free) / holders;
+    else if (counts.length === 0) this.perBuyer = undefined;
+  }
+
+  async #count(queue: Queue, entry: CatalogueEntry, startedAt: number): Promise<void> {
+    const known = this.#counts.get(queue)?.known;
+    this.#inFlight.set(queue, entry.prices.size);
+    const result = await this.#read(entry, known).catch((error: unknown) => {
       this.logger.warn({ cause: errorMessage(error) }, 'cannot count the free seats, so nobody is admitted');
       return null;
     });
-    this.#counts.set(queue, { result, ...latest, expiresAt: Infinity });
-    void result.then((counts) => {
-      const plentyMs = Math.min(PLENTY.maxMs, (PLENTY.msPerFreeSeat * (counts?.free ?? 0)) / queue.pace.strength);
-      const expiresAt = now + Math.max(ROUND_MS, entry.prices.size / COUNTED_SEATS_PER_MS, plentyMs);
-      this.#counts.set(queue, { result, expiresAt, known: counts ?? latest?.known });
-    });
-    return latest?.result ?? result;
-  }
-
-  /** Of the latest count. Never waits for Redis. */
-  perBuyer(queue: Queue): number | undefined {
-    return this.#counts.get(queue)?.known?.perBuyer;
+    this.#inFlight.delete(queue);
+    this.#counts.set(queue, { startedAt, result, known: result ?? known });
   }
 
   /** Returns null after Redis has lost its data, because all seats then appear to be free. */

@@ -1,4 +1,5 @@
 import type { SeatLock } from '@seatlog/seat-lock';
+import { Rooms } from '@seatlog/waiting-room';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { VisitorCounter } from './visitor-counter.ts';
@@ -11,12 +12,17 @@ interface Stream {
   pace?: number;
   seatsPerSecond?: number | null;
   apis?: number;
+  dates?: number;
+  shopPace?: number;
   add?: () => Promise<number>;
 }
 
 it.each<[string, Stream, number]>([
   ['a rush on the page', { gapMs: 1 }, 100],
   ['a rush that is spread over three APIs', { gapMs: 4, apis: 3 }, 102],
+  ['a rush that is spread over 100 dates', { gapMs: 1, dates: 100 }, 100],
+  ['a steady stream for 100 dates', { gapMs: 10, dates: 100 }, 500],
+  ['a stream above the pace of the shop', { gapMs: 50, dates: 10, shopPace: 3 }, 30],
   ['a rush while Redis is down', { gapMs: 1, add: () => Promise.reject(new Error('no Redis')) }, 500],
   ['a rush while Redis does not respond', { gapMs: 1, add: () => new Promise(() => {}) }, 500],
   ['a steady stream on the page', { gapMs: 10 }, 500],
@@ -38,17 +44,22 @@ it.each<[string, Stream, number]>([
       return (count % (windows.get(name)! / gapMs)) + 1;
     });
   const seatLock = { newVisitors: { add } } as SeatLock;
-  const configuration = { WAITING_ROOM_THRESHOLD: 500, WAITING_ROOM_PACE: pace, WAITING_ROOM_MAX_PACE: maxPace };
+  const configuration = {
+    WAITING_ROOM_THRESHOLD: 500,
+    WAITING_ROOM_SHOP_PACE: stream.shopPace ?? 0,
+    WAITING_ROOM_PACE: pace,
+    WAITING_ROOM_MAX_PACE: maxPace,
+  };
   const counters = Array.from(
     { length: apis },
-    () => new VisitorCounter(configuration, seatLock, { seatsPerSecond } as never),
+    () => new VisitorCounter(configuration, seatLock, { seatsPerSecond } as never, { rooms: new Rooms() } as never),
   );
   for (const counter of counters) counter.readCoreShare = () => coreShare;
-  for (; count < 2000 && !counters[count % apis]!.isCrowd('gala', count * gapMs); count += 1) {
+  for (; count < 2000 && !counters[count % apis]!.isCrowd(null, count * gapMs); count += 1) {
     const visit = { sessionId: `${count}`, isOrder: false, isPage, at: count * gapMs };
-    counters[count % apis]!.add({ eventId: 'gala', saleStartsAt: null }, visit);
+    counters[count % apis]!.add({ eventId: `${count % (stream.dates ?? 1)}`, saleStartsAt: null }, visit);
     await setImmediate();
   }
   expect(count).toBe(expected);
-  expect(counters[0]!.isCrowd('gala', 60_000)).toBe(false);
+  expect(counters[0]!.isCrowd(null, 60_000)).toBe(false);
 });

@@ -1,27 +1,24 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { CROWD_WINDOW_MS, isCrowd, SEATS_PER_BUYER, SHOPPING_MS } from '@seatlog/waiting-room';
+import {
+  CROWD_WINDOW_MS,
+  type CrowdWindow,
+  CrowdWindows,
+  isCrowd,
+  isRush,
+  RUSH,
+  SHOPPING_MS,
+} from '@seatlog/waiting-room';
 import { SeatLock } from '@seatlog/seat-lock';
 import { readCoreShare } from '@seatlog/service/give-way';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import { type PaceConfiguration, paceDefaults } from './pace-defaults.ts';
+import { QueueLogService } from './queue-log.service.ts';
 import { WorkerSpeeds } from './worker-speeds.ts';
 
 /** As long as a turn lasts. Pages that wait for the start of a sale ask at least this often. */
 const REMEMBERED_MS = 600_000;
 const MAX_REMEMBERED = 5000;
-/** Pages that open this quickly, at all processes together, fill the shop within seconds. The queue opens before that. */
-const RUSH = { shareOfThreshold: 0.2, minVisitors: 100, withinMs: 600 };
-/** Fewer visitors than this share of a rush open no queue, however slow the workers are. */
-const MIN_SHARE_OF_RUSH = 0.2;
-
-interface Window {
-  /** The start of the sale for which these visitors have come. */
-  readonly saleStartsAt: number | null;
-  readonly endsAt: number;
-  readonly sessions: Set<string>;
-  /** Whether they need a queue, however few they are. */
-  isRush: boolean;
-}
 
 interface Sale {
   readonly eventId: string;
@@ -37,16 +34,18 @@ export interface Visit {
 }
 
 /**
- * Counts and remembers the sessions that want seats of an event at this process while it has no queue. A restart
- * forgets them, so they lose their head start in the queue.
+ * Counts the sessions that this process lets into the shop without a queue, and remembers them by event. A restart
+ * forgets them, so they lose their head start in a queue.
  */
 @Injectable()
 export class VisitorCounter {
-  /** Is called when the count of an event rises from zero. */
+  /** Is called when a count rises from zero. */
   onFirstVisit = (): void => {};
   /** A test replaces it to imitate a quota. */
   readCoreShare: () => number = readCoreShare;
-  readonly #windows = new Map<string, Window>();
+  readonly #windows = new CrowdWindows();
+  /** The visitors of the start page have not chosen an event yet, so they count separately. */
+  readonly #ofStartPage = new CrowdWindows();
   /** The latest visit of each session, in the order of their first visits. */
   readonly #visits = new Map<string, Map<string, Visit>>();
   /** The latest visit of each event. */
@@ -55,48 +54,58 @@ export class VisitorCounter {
 
   constructor(
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<
-      Configuration,
-      'WAITING_ROOM_THRESHOLD' | 'WAITING_ROOM_PACE' | 'WAITING_ROOM_MAX_PACE'
-    >,
+    private readonly configuration: PaceConfiguration & Pick<Configuration, 'WAITING_ROOM_THRESHOLD'>,
     private readonly seatLock: SeatLock,
     private readonly workers: WorkerSpeeds,
+    private readonly log: QueueLogService,
   ) {}
 
   /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
   get threshold(): number {
-    const { WAITING_ROOM_THRESHOLD, WAITING_ROOM_PACE, WAITING_ROOM_MAX_PACE } = this.configuration;
-    const pace = Math.min(WAITING_ROOM_PACE || Infinity, WAITING_ROOM_MAX_PACE || Infinity);
-    return Math.min((pace * CROWD_WINDOW_MS) / 1000, Math.ceil(WAITING_ROOM_THRESHOLD * this.#coreShare));
+    const { shopPace, pace, maxPace } = paceDefaults(this.configuration);
+    const paces = [this.log.rooms.shop.setting.control.pace ?? shopPace, pace, maxPace];
+    const paced = (Math.min(...paces.map((each) => each ?? Infinity)) * CROWD_WINDOW_MS) / 1000;
+    return Math.min(paced, Math.ceil(this.configuration.WAITING_ROOM_THRESHOLD * this.#coreShare));
   }
 
   /** Returns the events whose visitors are being counted. It forgets the visitors of events that have become quiet. */
   visitedEvents(now: number): readonly string[] {
-    for (const [eventId, { endsAt }] of this.#windows) if (now >= endsAt) this.#windows.delete(eventId);
-    for (const [eventId, at] of this.#visitedAt)
-      if (now - at > REMEMBERED_MS && !this.#windows.has(eventId)) this.forget(eventId);
-    return [...this.#windows.keys()];
+    for (const [eventId, at] of this.#visitedAt) {
+      if (Math.abs(now - at) <= REMEMBERED_MS) continue;
+      this.#visits.delete(eventId);
+      this.#visitedAt.delete(eventId);
+    }
+    return this.#windows.current(now).flatMap(({ eventIds }) => [...eventIds]);
   }
 
-  add(sale: Sale, visit: Visit): void {
-    const { eventId } = sale;
-    const { sessionId, at: now } = visit;
+  add({ eventId, saleStartsAt }: Sale, visit: Visit): void {
     this.#remember(eventId, visit);
-    const window = this.#windowOf(sale, now);
-    if (window.sessions.size >= this.threshold || window.sessions.has(sessionId)) return;
-    window.sessions.add(sessionId);
-    if (visit.isPage) void this.#watchPages(eventId, window, now);
+    const window = this.#windows.open(saleStartsAt, visit.at);
+    window.eventIds.add(eventId);
+    this.#count('/events', window, visit);
   }
 
-  /** Makes a crowd of a single visitor, who has not been let into the shop. */
-  callForQueue(sale: Sale, now: number): void {
-    this.#windowOf(sale, now).isRush = true;
+  /** Counts a visitor of the start page. */
+  addAtStart(visit: Visit): void {
+    this.#count('/', this.#ofStartPage.open(null, visit.at), visit);
   }
 
-  isCrowd(eventId: string, now: number, isSaleStrained = false): boolean {
-    const window = this.#windows.get(eventId);
-    if (window === undefined || now >= window.endsAt) return false;
-    return window.isRush || isCrowd(window.sessions.size, this.threshold, isSaleStrained);
+  /** Notes that the sales with this start have a crowd, of which this process may have counted little. */
+  noteCrowd(saleStartsAt: number | null, now: number): void {
+    this.#windows.open(saleStartsAt, now).isCrowd = true;
+  }
+
+  /** Returns whether the visitors of all sales with this start are a crowd. */
+  isCrowd(saleStartsAt: number | null, now: number, isSaleStrained = false): boolean {
+    return this.#isCrowd(this.#windows.find(saleStartsAt, now), isSaleStrained);
+  }
+
+  isCrowdAtStart(now: number): boolean {
+    return this.#isCrowd(this.#ofStartPage.find(null, now), false);
+  }
+
+  isVisited(eventId: string): boolean {
+    return this.#visits.has(eventId);
   }
 
   knows(eventId: string, sessionId: string): boolean {
@@ -113,34 +122,32 @@ export class VisitorCounter {
   forget(eventId: string): void {
     this.#visits.delete(eventId);
     this.#visitedAt.delete(eventId);
-    this.#windows.delete(eventId);
+    for (const { eventIds } of this.#windows.current(Date.now())) eventIds.delete(eventId);
   }
 
-  #windowOf({ eventId, saleStartsAt }: Sale, now: number): Window {
-    const current = this.#windows.get(eventId);
-    if (current?.saleStartsAt === saleStartsAt && now < current.endsAt) return current;
-    const endsAt = Math.max(now, saleStartsAt ?? now) + CROWD_WINDOW_MS;
-    const window = { saleStartsAt, endsAt, sessions: new Set<string>(), isRush: false };
-    this.#windows.set(eventId, window);
-    this.#coreShare = this.readCoreShare();
-    this.onFirstVisit();
-    return window;
+  #isCrowd(window: CrowdWindow | undefined, isSaleStrained: boolean): boolean {
+    return window !== undefined && (window.isCrowd || isCrowd(window.sessions.size, this.threshold, isSaleStrained));
   }
 
-  /**
-   * Counts the pages of all processes. They are a crowd if they come in a rush, or faster than the workers can confirm
-   * orders. No page waits for this. While Redis is unavailable, only the threshold opens a queue.
-   */
-  async #watchPages(eventId: string, window: Window, now: number): Promise<void> {
+  #count(counter: string, window: CrowdWindow, { sessionId, isPage, at }: Visit): void {
+    if (window.sessions.size === 0) {
+      this.#coreShare = this.readCoreShare();
+      this.onFirstVisit();
+    }
+    if (window.sessions.size >= this.threshold || window.sessions.has(sessionId)) return;
+    window.sessions.add(sessionId);
+    if (isPage) void this.#watchPages(counter, window, at);
+  }
+
+  /** Counts the pages of all processes. No page waits for this. While Redis is unavailable, only the threshold opens a queue. */
+  async #watchPages(counter: string, window: CrowdWindow, now: number): Promise<void> {
     const count = (name: string, ms: number): Promise<number> => this.seatLock.newVisitors.add(name, ms).catch(() => 0);
     const [inRush, inWindow] = await Promise.all([
-      count(eventId, RUSH.withinMs),
-      count(`${eventId}:window`, window.endsAt - now),
+      count(counter, RUSH.withinMs),
+      count(`${counter}:${window.name}`, window.endsAt - now),
     ]);
-    const few = Math.max(RUSH.minVisitors * this.#coreShare, RUSH.shareOfThreshold * this.threshold);
-    const { seatsPerSecond } = this.workers;
-    const confirmable = seatsPerSecond === null ? few : (seatsPerSecond / SEATS_PER_BUYER) * (CROWD_WINDOW_MS / 1000);
-    window.isRush ||= inRush >= few || inWindow >= Math.max(confirmable, MIN_SHARE_OF_RUSH * few);
+    const shop = { threshold: this.threshold, coreShare: this.#coreShare, seatsPerSecond: this.workers.seatsPerSecond };
+    window.isCrowd ||= isRush({ inRush, inWindow, ...shop });
   }
 
   #remember(eventId: string, visit: Visit): void {

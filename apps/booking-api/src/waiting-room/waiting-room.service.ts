@@ -13,16 +13,16 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import type { BuyerQueue } from '../checkout/ports.ts';
-import type { Configuration } from '../configuration.ts';
 import { CheckIns } from './check-ins.ts';
+import { type PaceConfiguration, paceDefaults } from './pace-defaults.ts';
 import { QueueLogService } from './queue-log.service.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { EntranceService, type Visitor } from './entrance.service.ts';
 
 /** How long newcomers wait after a queue has opened, so that all processes can place their earlier visitors first. */
 const HEAD_START_MS = 500;
-/** How long a newcomer waits for a queue that is about to open, and a visitor of the shop for the queue's first round. */
-const OPENING = { maxMs: 3000, firstRoundMs: 500, checkMs: 50 };
+/** How long a visitor of the shop waits for the first round of a new queue. */
+const FIRST_ROUND = { maxMs: 500, checkMs: 50 };
 
 export interface JoinCommand extends Visitor {
   readonly address: string;
@@ -47,7 +47,7 @@ export class WaitingRoomService implements BuyerQueue {
     private readonly entrance: EntranceService,
     private readonly visitors: VisitorCounter,
     private readonly checkIns: CheckIns,
-    @Inject(CONFIGURATION) private readonly configuration: TokenSecrets & Pick<Configuration, 'WAITING_ROOM_PACE'>,
+    @Inject(CONFIGURATION) private readonly configuration: TokenSecrets & PaceConfiguration,
   ) {}
 
   status(eventId: string): QueueStatus {
@@ -66,7 +66,7 @@ export class WaitingRoomService implements BuyerQueue {
       admittedPerSecond,
       seatsLeft,
       outlook: outlook && pace?.limit === 'first-orders' ? { ...outlook, isPaceUnknown: true } : outlook,
-      poll: pollSchedule(queue, this.configuration.WAITING_ROOM_PACE || null),
+      poll: pollSchedule(this.log.rooms.shop, queue, paceDefaults(this.configuration)),
       saleStartsAt,
       now,
     };
@@ -76,15 +76,14 @@ export class WaitingRoomService implements BuyerQueue {
   async join(command: JoinCommand): Promise<Place> {
     const { eventId } = command;
     if (this.#keepsTurn(command)) return this.#withoutPlace(eventId);
-    if (this.entrance.needsQueue(eventId)) this.entrance.arrive(command);
     // A newcomer who entered the shop now would be sent back in a moment.
-    const isTooEarly = (): boolean =>
+    const isTooEarly =
       this.log.queueOf(eventId) === undefined && (this.entrance.needsQueue(eventId) || this.entrance.mustWait(command));
-    if (isTooEarly() && !(await ends(isTooEarly, OPENING.maxMs))) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE');
+    if (isTooEarly) await this.entrance.advance(eventId);
     const queue = this.#visit(command);
-    if (queue === undefined) return this.#withoutPlace(eventId);
+    if (queue === undefined) return this.#placeOf(command);
     const stays = (): boolean => this.#staysForNow(queue, command);
-    await Promise.all([this.placeEarlierVisitors(queue, eventId), stays() && ends(stays, OPENING.firstRoundMs)]);
+    await Promise.all([this.placeEarlierVisitors(queue, eventId), stays() && waitWhile(stays)]);
     if (stays()) return this.#withoutPlace(eventId);
     const fields = recordFields(queue, command);
     const place = queue.placeOf(command.sessionId, fields.at);
@@ -92,9 +91,12 @@ export class WaitingRoomService implements BuyerQueue {
     if (place === undefined || (hasEnded && command.renews)) {
       if (queue.isFull) throw new BookingProblem('WAITING_ROOM_UNAVAILABLE', 'The queue is full');
       const headStartMs = queue.state === 'lobby' ? 0 : queue.id + HEAD_START_MS - fields.at;
-      if (headStartMs > 0) await sleep(Math.min(headStartMs, HEAD_START_MS));
+      // A wrong clock can have put the id into the future, so the rounds must agree that the queue is new.
+      if (headStartMs > 0 && queue.admittingMs(fields.at) < HEAD_START_MS)
+        await sleep(Math.min(headStartMs, HEAD_START_MS));
       const from = this.#from(command, fields.at);
-      await this.log.append({ type: 'Joined', ...fields, ...from, replaces: place?.number ?? undefined });
+      const pollMs = this.log.rooms.shop.maxPollMs(queue);
+      await this.log.append({ type: 'Joined', ...fields, ...from, pollMs, replaces: place?.number ?? undefined });
     } else if (place.state === 'admitted' && !place.hasEntered) {
       await this.log.append({ type: 'Entered', ...fields });
     } else if (place.state === 'waiting' && place.number !== null) {
@@ -212,11 +214,9 @@ export class WaitingRoomService implements BuyerQueue {
   }
 }
 
-/** Resolves to true when the condition no longer holds, or to false if that takes too long. */
-async function ends(condition: () => boolean, maxMs: number): Promise<boolean> {
-  const deadline = performance.now() + maxMs;
-  while (performance.now() < deadline && condition()) await sleep(OPENING.checkMs);
-  return !condition();
+async function waitWhile(condition: () => boolean): Promise<void> {
+  const deadline = performance.now() + FIRST_ROUND.maxMs;
+  while (performance.now() < deadline && condition()) await sleep(FIRST_ROUND.checkMs);
 }
 
 function recordFields(queue: Queue, { eventId, sessionId }: Visitor) {

@@ -17,7 +17,6 @@ import {
   seat,
   sessionHeader,
 } from '../testing/api-fixture.ts';
-import { QueueLogService } from './queue-log.service.ts';
 import { SeatCounter } from './seat-counter.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WorkerSpeeds } from './worker-speeds.ts';
@@ -119,13 +118,12 @@ it('Q9: counts visitors at their first request, and gives the next one the waiti
 it('L16: lets a visitor of the shop choose seats while a slow count delays the first round', async () => {
   const { api, open } = await startWithPages();
   const counter = api.app.get(SeatCounter);
-  const [count, counted] = [counter.count.bind(counter), Promise.withResolvers<void>()];
-  vi.spyOn(counter, 'count').mockImplementation((...args) => counted.promise.then(() => count(...args)));
+  const slowCount = vi.spyOn(counter, 'countOf').mockReturnValue(undefined);
   for (const buyer of ['ann', 'bob']) await open(buyer);
   expect(await join(api, 'cy')).toMatchObject({ state: 'waiting', number: 3 });
   expect(await join(api, 'ann')).toMatchObject({ state: 'not-needed' });
   expect(await putBasket(api, 'ann', { seats: [seat(1)] })).toMatchObject({ refused: [] });
-  counted.resolve();
+  slowCount.mockRestore();
   await expect.poll(() => join(api, 'ann')).toMatchObject({ state: 'admitted', number: 1 });
 });
 
@@ -315,16 +313,52 @@ it('Q12, Q13: keeps a pause from weeks ahead through three starts, each of which
   await expect.poll(() => join(api, 'cy')).toMatchObject({ number: 1, queue: { phase: 'paused' } });
 });
 
-it('L18: gives each of two busy queues half of the workers', async () => {
-  const api = await startApi();
-  const log = api.app.get(QueueLogService);
-  const other = { eventId: 'other', queueId: Date.now(), at: Date.now() };
-  await log.append({ type: 'Opened', ...other, draw: null });
-  await log.append({ type: 'Joined', ...other, sessionId: 'fan' });
-  await api.app.get(SeatLock).workerReports.save('one', { seatsPerSecond: 40, recentSeats: 1, at: Date.now() });
-  await openQueue(api);
-  await Promise.all(['ann', 'bob'].map((buyer) => join(api, buyer)));
-  await expect.poll(() => log.queueOf(EVENT)?.pace.workers.perSecond).toBe(9);
+/** Adds two dates to the event. All three go on sale after this time. */
+async function addDates(api: ApiFixture, startsInMs: number) {
+  const [event] = api.repository.events;
+  const sale = { ...event!, saleStartsAt: new Date(Date.now() + startsInMs), revision: event!.revision + 1 };
+  api.repository.events = [EVENT, 'second', 'third'].map((eventId) => ({ ...sale, eventId }));
+  await expect.poll(() => api.catalogue.refresh().then(() => api.catalogue.events.length)).toBe(3);
+  return async (eventId: string, buyer: string): Promise<Place> =>
+    (
+      await api.app.inject({ method: 'PUT', url: `/waiting-room/${eventId}/place`, headers: sessionHeader(buyer) })
+    ).json();
+}
+
+it('Q2, Q14: gives each date of a tour its draw, although none has a crowd of its own', async () => {
+  const joinDate = await addDates(await startApi(), 600_000);
+  expect(await joinDate(EVENT, 'ann')).toMatchObject({ state: 'not-needed' });
+  await joinDate('second', 'bob');
+  expect(await joinDate('third', 'cy')).toMatchObject({ state: 'in-draw', queue: { places: 1 } });
+  await expect.poll(() => joinDate(EVENT, 'ann')).toMatchObject({ state: 'in-draw' });
+  await expect.poll(() => joinDate('second', 'bob')).toMatchObject({ state: 'in-draw' });
+});
+
+it('Q12, Q14: pauses all events with one request, and a new process knows the pause and the pace of the shop', async () => {
+  const configuration = {
+    OPERATOR_SECRET: 'operator'.repeat(4),
+    WAITING_ROOM_THRESHOLD: 500,
+    WAITING_ROOM_SHOP_PACE: 50,
+  };
+  const control = async ({ app }: ApiFixture, payload: object, bearer = configuration.OPERATOR_SECRET) =>
+    (
+      await app.inject({ method: 'POST', url: '/admission', headers: { authorization: `Bearer ${bearer}` }, payload })
+    ).json();
+  const first = await startApi({ configuration });
+  const joinDate = await addDates(first, 0);
+  expect(await control(first, { isPaused: true }, 'wrong')).toMatchObject({ code: 'OPERATOR_REQUIRED' });
+  expect(await control(first, { maxPace: 5 })).toMatchObject({ code: 'VALIDATION' });
+  expect(await control(first, { pace: 7 })).toMatchObject({ pace: 7, defaultPace: 50, queue: null });
+  expect(await joinDate('third', 'cy')).toMatchObject({ state: 'not-needed' });
+  await control(first, { isPaused: true });
+  expect(await putBasket(first, 'ann', { seats: [seat(1)] })).toMatchObject({ code: 'PLACE_REQUIRED' });
+  expect(await joinDate('second', 'bob')).toMatchObject({ state: 'waiting' });
+  await expect.poll(() => join(first, 'ann')).toMatchObject({ state: 'waiting', queue: { phase: 'paused' } });
+
+  const second = await startApi({ configuration });
+  expect(await control(second, {})).toMatchObject({ isPaused: true, pace: 7, queue: { pace: 0, limit: 'operator' } });
+  await control(second, { isPaused: false });
+  await turnOf(first, 'ann');
 });
 
 it('Q2: draws the numbers of early buyers when the sale starts', async () => {

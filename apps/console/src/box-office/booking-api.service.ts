@@ -1,5 +1,5 @@
 import { Inject, Injectable, ServiceUnavailableException } from '@nestjs/common';
-import type { Admission, AdmissionChange, IssueRequest, OrderLink, Problem } from '@seatlog/contracts';
+import type { Admission, AdmissionChange, IssueRequest, OrderLink, Problem, ShopAdmission } from '@seatlog/contracts';
 import { errorMessage, peerTimeout } from '@seatlog/runtime';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -25,10 +25,11 @@ export class BookingApi {
 
   /** Without a change, only reads it. */
   admission(eventId: string, change?: AdmissionChange): Promise<Admission> {
-    return this.#request(
-      `/events/${eventId}/admission`,
-      change ? { method: 'POST', body: JSON.stringify(change) } : {},
-    );
+    return this.#request(`/events/${eventId}/admission`, changing(change));
+  }
+
+  shopAdmission(change?: AdmissionChange): Promise<ShopAdmission> {
+    return this.#request('/admission', changing(change));
   }
 
   async #requestLink(path: string, request: RequestInit): Promise<OrderLink> {
@@ -52,4 +53,8 @@ export class BookingApi {
     if (status >= 300) throw new ProblemException(status, body as Problem);
     return body as Body;
   }
+}
+
+function changing(change: AdmissionChange | undefined): RequestInit {
+  return change ? { method: 'POST', body: JSON.stringify(change) } : {};
 }

@@ -105,6 +105,7 @@ export {
   type QueueRecordOf,
   queueRecordSchema,
   type SaleTimes,
+  WHOLE_SHOP,
 } from './queue-record.ts';
 export { captureRequest, returnRequest } from './payment-requests.ts';
 export { SeatTexts } from './seat-texts.ts';

@@ -5,6 +5,9 @@
 import { z } from 'zod';
 import { eventIdSchema } from './seat-id.ts';
 
+/** Stands for the id of an event in the setting of the whole shop. */
+export const WHOLE_SHOP = '*';
+
 const count = z.int().nonnegative();
 const queueFields = {
   eventId: eventIdSchema,
@@ -13,6 +16,11 @@ const queueFields = {
   /** Milliseconds since the epoch, by the clock of the writer. */
   at: count,
 };
+/**
+ * The longest pause between two polls that the writer gives the buyers of this queue. It depends on all queues of the shop,
+ * and decides when a buyer counts as gone. Releases up to 0.10.0 omit it.
+ */
+const pollMs = count.optional();
 const placeFields = { ...queueFields, sessionId: z.string().min(1).max(64) };
 
 /** The times of a sale in one revision of its event. The sale of a cancelled event has ended at 0. */
@@ -31,7 +39,7 @@ const apiLoadSchema = z.object({
   /** Deprecated. Nothing reads these two, but release 0.8.0 needs them during a rolling upgrade. */
   utilization: z.number(),
   machineUtilization: z.number(),
-  /** The pace from the console or the configuration. Missing for the automatic pace. */
+  /** The shop's pace from the console or the configuration. Missing for the automatic pace. */
   setPace: z.number().positive().optional(),
   /** Whether requests wait for the process, or its orders are slow. */
   isSlow: z.boolean(),
@@ -39,9 +47,9 @@ const apiLoadSchema = z.object({
   isProviderSlow: z.boolean(),
   /** Orders per second of workers that are behind; null while they keep up. */
   confirmedPerSecond: z.number().nullable(),
-  /** This queue's share of the orders per second that the workers can confirm. Missing until they have reported it. */
+  /** The orders per second that the workers can confirm. Missing until they have reported it. */
   workersPerSecond: z.number().positive().optional(),
-  /** Its share of the orders that wait for the workers. */
+  /** The orders that wait for the workers. */
   backlog: z.number().nonnegative().optional(),
   /** New visitors whose requests wait for the process. */
   newcomers: count.optional(),
@@ -65,13 +73,14 @@ export const PACE_LIMITS = [
 ] as const;
 
 export const MAX_PACE = 100_000;
-const buyersPerSecond = z.int().min(1).max(MAX_PACE).nullable();
+const limitedPace = z.object({ perSecond: z.number(), limit: z.enum(PACE_LIMITS) });
+const perSecond = z.int().min(1).max(MAX_PACE).nullable();
 
 /** What the operator has decided. `pace` replaces the automatic pace, and `maxPace` limits either. */
 export const admissionControlSchema = z.object({
   isPaused: z.boolean(),
-  maxPace: buyersPerSecond,
-  pace: buyersPerSecond.optional(),
+  maxPace: perSecond,
+  pace: perSecond.optional(),
 });
 
 export const queueRecordSchema = z.discriminatedUnion('type', [
@@ -96,10 +105,17 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     replaces: count.optional(),
     /** Only for a visitor from before the queue: whether that visitor has probably gone. */
     isAway: z.boolean().optional(),
+    pollMs,
   }),
-  /** Waiting buyers who have checked in. */
-  z.object({ type: z.literal('Present'), ...queueFields, numbers: z.array(count), load: apiLoadSchema.optional() }),
-  z.object({ type: z.literal('Drawn'), ...transitionFields, seed: z.string() }),
+  /** Waiting buyers who have checked in. Each process adds its `load` to one of these records per second, of any queue. */
+  z.object({
+    type: z.literal('Present'),
+    ...queueFields,
+    numbers: z.array(count),
+    pollMs,
+    load: apiLoadSchema.optional(),
+  }),
+  z.object({ type: z.literal('Drawn'), ...transitionFields, seed: z.string(), pollMs }),
   z.object({
     type: z.literal('Admitted'),
     ...queueFields,
@@ -114,16 +130,21 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
     seatsLeft: count.nullable(),
     /** As in the status of the queue. */
     outlook: z.object({ likelyTurns: count, possibleTurns: count, turnsPerSecond: z.number() }).optional(),
-    /** The buyers per second that this round could admit, and what kept that from being higher. */
-    pace: z.object({ perSecond: z.number(), limit: z.enum(PACE_LIMITS) }).optional(),
+    /** The orders per second for which this queue could admit buyers, and what kept that from being higher. */
+    pace: limitedPace.optional(),
+    /** The same for all queues together. */
+    shopPace: limitedPace.optional(),
+    /** Whether the queue would have admitted more buyers if the shop had had the turns. */
+    isShopFull: z.boolean().optional(),
   }),
   z.object({ type: z.literal('Entered'), ...placeFields }),
   z.object({ type: z.literal('Left'), ...placeFields, number: count }),
   z.object({ type: z.literal('Ordered'), ...placeFields, orderId: z.string() }),
-  /** Changes the setting of the event. `queueId` is 0 without a queue, and only releases up to 0.9.0 read it. */
+  /** Changes the setting of an event or the shop. `queueId` is 0 without a queue, and only releases up to 0.9.0 read it. */
   z.object({
     type: z.literal('Controlled'),
     ...queueFields,
+    eventId: z.union([eventIdSchema, z.literal(WHOLE_SHOP)]),
     control: admissionControlSchema.partial(),
     /** Marks a copy of the whole setting, which is written so that older records can be deleted. */
     isRepeated: z.boolean().optional(),

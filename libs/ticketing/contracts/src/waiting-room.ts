@@ -90,6 +90,15 @@ export interface Admission extends z.infer<typeof admissionControlSchema> {
   } | null;
 }
 
+/** `POST /api/admission` of the console, which passes it on to `/admission` of the API. It applies to all events together. */
+export const shopAdmissionChangeSchema = admissionChangeSchema.omit({ maxPace: true });
+
+/** The response to that POST, and to a GET. `queue` has the sums of all queues, and `defaultPace` is `WAITING_ROOM_SHOP_PACE`. */
+export interface ShopAdmission extends Admission {
+  /** How many queues are open. */
+  readonly queues: number;
+}
+
 export interface WaitingEvent
   extends Pick<EventSummary, 'eventId' | 'name' | 'venue' | 'startsAt' | 'timeZone' | 'currency' | 'priceFrom'> {
   readonly hasQueue: boolean;

@@ -1,16 +1,12 @@
-/** What a crowd is, how many buyers a queue admits, and when it closes for lack of a crowd. Pure. */
-import { type LimitedPace, lowest } from './limited-pace.ts';
-import { NOTICEABLE_MS } from './load-report.ts';
+/** A round: how many buyers the shop admits in one second, and from which queues (Q5, Q14). Pure. */
 import type { PaceLimit, QueueRecordOf } from '@seatlog/booking';
-import { OLD_QUEUE_MS, type Queue, ROUND_MS, TURN_MS } from './queue.ts';
-import { SHOPPING_MS } from './shoppers.ts';
+import { type LimitedPace, lowest } from './limited-pace.ts';
+import { SHOPPING_MS } from './purchases.ts';
+import { type Queue, ROUND_MS } from './queue.ts';
+import { divideTurns, fairShare, sumOf } from './shares.ts';
+import { type Defaults, ownPaceOf, type Shop } from './shop.ts';
 import { type SeatCounts, type Supply, supplyOf } from './supply.ts';
 
-/** Visitors are counted in windows of this length, but in a single window during `LOBBY_MS` before a sale. */
-export const CROWD_WINDOW_MS = 10_000;
-const STRAINED_CROWD_SHARE = 0.2;
-const LARGE_QUEUE = 300;
-const MAX_FAILURES_PER_ORDER = 0.25;
 /** The expected pace is an average over about so many rounds, so that a stall does not change everyone's wait. */
 const OUTLOOK_ROUNDS = 10;
 const MAX_OUTLOOK_EXCESS = 1.5;
@@ -21,36 +17,6 @@ const SHORT_HOLD_MS = 90_000;
  * idle afterwards, because admitted buyers take seconds to order.
  */
 const PAYMENT_DELAY = { fullPaceMs: ROUND_MS, stopMs: 2500 };
-/** A queue closes when nobody has to wait, and it has admitted fewer buyers than the threshold in this time. */
-const CALM_MS = 60_000;
-/** For this long, returned tickets go to the buyers in the queue. */
-const SOLD_OUT_MS = 15 * 60_000;
-
-export interface SaleLoad {
-  /** Estimated time until the workers have processed their backlog; null if unknown. */
-  readonly drainMs: number | null;
-  /** Recent orders that were accepted, and that failed because of overload, Redis, payments or the brokers. */
-  readonly accepted: number;
-  readonly failed: number;
-}
-
-export function areOrdersFailing({ accepted, failed }: SaleLoad): boolean {
-  return failed > accepted * MAX_FAILURES_PER_ORDER;
-}
-
-export function isStrained(load: SaleLoad): boolean {
-  return (load.drainMs ?? 0) > NOTICEABLE_MS || areOrdersFailing(load);
-}
-
-/** A crowd is more visitors than the shop lets in without a queue. `visitors` are the different sessions of one window. */
-export function isCrowd(visitors: number, threshold: number, isSaleStrained: boolean): boolean {
-  return visitors >= threshold * (isSaleStrained ? STRAINED_CROWD_SHARE : 1);
-}
-
-/** Returns whether so many wait or shop that the shop should save CPU time rather than milliseconds. */
-export function isLarge({ phase, uncalled, shoppers }: Queue): boolean {
-  return shoppers.size + (phase === 'sold-out' ? 0 : uncalled) >= LARGE_QUEUE;
-}
 
 export interface AdmissionFacts extends Pick<Supply, 'shoppers' | 'vacancies'> {
   readonly waiting: number;
@@ -59,7 +25,7 @@ export interface AdmissionFacts extends Pick<Supply, 'shoppers' | 'vacancies'> {
   readonly allowance: number;
 }
 
-/** Returns how many buyers a round admits unless the queue is paused. There is one round per second. */
+/** Returns how many buyers a queue can admit in a round unless it is paused. */
 export function admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance }: AdmissionFacts): number {
   return Math.max(0, Math.min(waiting, maxShoppers - shoppers, vacancies, allowance));
 }
@@ -72,151 +38,221 @@ export function maxHoldMs(waiting: number, likelyTurns = Infinity): number {
   return waiting > likelyTurns ? SHORT_HOLD_MS : Infinity;
 }
 
-export interface RoundFacts {
+export interface RoundFacts extends Defaults {
   readonly now: number;
-  /** null if they cannot be counted. */
-  readonly seats: SeatCounts | null;
+  /** The queues that take part, with their seats, or with null if those cannot be counted. */
+  readonly seats: ReadonlyMap<Queue, SeatCounts | null>;
   readonly areOrdersFailing: boolean;
-  /** The configured pace. The operator's pace for this event replaces it. */
-  readonly pace: number | null;
-  /** The configured limit of buyers per second. The operator's limit for this event replaces it. */
-  readonly maxPace?: number | undefined;
-  /** This queue's share of the provider's rate limit; Infinity if the limit is unknown. */
+  /** The provider's rate limit; Infinity if it is unknown. */
   readonly paymentsPerSecond: number;
   /** How long orders wait for the provider's rate limit. */
   readonly paymentDelayMs: number;
+  /** Of each event. */
   readonly maxShoppers: number;
-  readonly threshold: number;
 }
 
-type Round = Omit<QueueRecordOf<'Admitted'>, 'eventId' | 'queueId' | 'at'>;
+type Admitted = QueueRecordOf<'Admitted'>;
 
-/** Returns the next step of a queue after its draw, or null if nothing has changed. */
-export function nextRound(queue: Queue, facts: RoundFacts): Round | { readonly type: 'Closed' } | null {
-  const { seats } = facts;
-  const { lastRound, admitted, places } = queue;
-  const { phase, count, pace, supply } = classify(queue, facts);
-  const numbers = queue.line.slice(0, count);
-  // Clients that do not check in count as gone, and return when their numbers are called.
-  const upTo = Math.min(places, Math.max(admitted + count, numbers.at(-1) ?? 0));
-  const hasEmptied = phase === 'admitting' && upTo === places && count >= queue.waiting;
-  if (isUnneeded(queue, facts, hasEmptied)) return { type: 'Closed' };
-  const seatsLeft = seats?.unsold ?? lastRound?.seatsLeft ?? null;
-  const outlook = supply ? outlookOf(queue, facts, supply, numbers.length) : lastRound?.outlook;
-  const state = { upTo, phase, seatsLeft, outlook, pace: { ...pace, perSecond: Math.round(10 * pace.perSecond) / 10 } };
-  if (lastRound === undefined || numbers.length > 0 || differs(state, lastRound))
-    return { type: 'Admitted', round: (lastRound?.round ?? 0) + 1, numbers, ...state };
-  // With a setting, those who are waiting would open the next queue at once, and get their numbers in another order.
-  const isKept = queue.setting.isSet && queue.waiting > 0 && !isOld(queue, facts.now);
-  return phase === 'sold-out' && !isKept && facts.now - lastRound.at >= SOLD_OUT_MS ? { type: 'Closed' } : null;
+interface Round {
+  /** One for each queue in which something changes. */
+  readonly records: readonly Admitted[];
+  /** One for each queue that leaves buyers waiting, although it has seats to sell. */
+  readonly limits: readonly PaceLimit[];
 }
 
-/** `hasEmptied` says that the round would admit all who wait. */
-function isUnneeded(queue: Queue, { now, threshold }: RoundFacts, hasEmptied: boolean): boolean {
-  const isCalm = queue.admittedSince(now - CALM_MS) < threshold;
-  if (isCalm && hasEmptied && queue.admittingMs(now) >= CALM_MS && !queue.setting.isSet) return true;
-  // With a setting, the next visitor opens another queue. So this one stays for longer, in any phase.
-  const isIdle = queue.uncalled === 0 && queue.admittingMs(now) >= TURN_MS && queue.admittedSince(now - TURN_MS) === 0;
-  return isCalm && queue.waiting === 0 && (isIdle || isOld(queue, now));
-}
-
-function isOld(queue: Queue, now: number): boolean {
-  return now - queue.id > OLD_QUEUE_MS;
-}
-
-function differs(next: Omit<Round, 'type' | 'round'>, last: Round): boolean {
-  if (last.outlook !== undefined && next.outlook?.possibleTurns !== last.outlook.possibleTurns) return true;
-  const isNewPace = next.pace?.limit !== last.pace?.limit || next.pace?.perSecond !== last.pace?.perSecond;
-  return isNewPace || next.upTo > last.upTo || next.phase !== last.phase || next.seatsLeft !== last.seatsLeft;
-}
-
-/** Returns why the next round leaves buyers waiting, or null if it does not, or if there is nothing to sell. */
-export function limitOfRound(queue: Queue, facts: RoundFacts): PaceLimit | null {
-  const { phase, count, pace } = classify(queue, facts);
-  return count < queue.waiting && phase !== 'sold-out' && facts.seats !== null ? pace.limit : null;
-}
-
-interface Decision {
-  readonly phase: Round['phase'];
-  readonly count: number;
-  readonly pace: LimitedPace;
+/** What one queue would do in a round if it had a shop without limits. */
+interface Demand {
+  readonly queue: Queue;
+  readonly seats: SeatCounts | null;
   readonly supply: Supply | null;
+  readonly phase: Admitted['phase'];
+  readonly pace: LimitedPace;
+  /** How many numbers it could call, and how many buyers are present to use that. */
+  readonly calls: number;
+  readonly buyers: number;
+  /** So many of these buyers were in the shop when the queue opened. They stay there, whatever the pace. */
+  readonly earlier: number;
+  /** The shoppers who have left without an order since the queue's last round. */
+  readonly lapsed: number;
 }
 
-function classify(queue: Queue, facts: RoundFacts): Decision {
-  const { now, seats, maxShoppers } = facts;
+/** What the shop can take in a round. */
+interface Offer {
+  readonly pace: LimitedPace;
+  readonly turns: number;
+  /** The highest pace of one queue. */
+  readonly share: number;
+  /** The pace without the limits that pass within seconds. */
+  readonly lasting: number;
+}
+
+export function nextRound(shop: Shop, facts: RoundFacts): Round {
+  const pause = pauseOf(shop, facts);
+  // If there are fewer turns than queues, those go first that have had none for the longest time.
+  const demands = [...facts.seats]
+    .toSorted(([a], [b]) => a.servedAt - b.servedAt)
+    .map(([queue, seats]) => demandOf(queue, seats, pause, facts));
+  const offer = offerOf(shop, demands, pause, facts);
+  const turns = divideTurns(
+    Math.max(0, offer.turns - sumOf(demands, ({ earlier }) => earlier)),
+    demands.map(({ buyers, earlier }) => buyers - earlier),
+  );
+  const records: Admitted[] = [];
+  const limits: PaceLimit[] = [];
+  for (const [index, demand] of demands.entries()) {
+    const { queue, seats, phase } = demand;
+    const count = demand.earlier + (turns[index] ?? 0);
+    const pace = lowest(demand.pace, { ...offer.pace, perSecond: offer.share });
+    const outlook = outlookOf(shop, demand, offer, facts, count);
+    const record = { ...recordOf(demand, offer, count, facts.now), pace: rounded(pace), outlook };
+    if (count > 0 || demand.lapsed > 0 || isNews(record, queue)) records.push(record);
+    if (count < queue.waiting && phase !== 'sold-out' && seats !== null) limits.push(pace.limit);
+  }
+  return { records, limits };
+}
+
+/** Returns why the whole shop admits nobody, or null. */
+function pauseOf({ setting, pace }: Shop, { areOrdersFailing }: RoundFacts): PaceLimit | null {
+  if (setting.control.isPaused) return 'operator';
+  if (areOrdersFailing) return 'api';
+  return pace.workers.isStalled ? 'workers' : null;
+}
+
+function demandOf(queue: Queue, seats: SeatCounts | null, pause: PaceLimit | null, facts: RoundFacts): Demand {
+  const { now, maxShoppers } = facts;
+  const { control, waiting, lastRound } = queue;
   // A paused queue needs it too, because its pages say who can expect a seat.
   const supply = seats && supplyOf(queue.shoppers, seats, now);
-  const nobody = (phase: Round['phase'], limit: PaceLimit): Decision => ({
+  const lapsed = queue.shoppers.lapsed(now);
+  const idle = { queue, seats, supply, lapsed, calls: 0, buyers: 0, earlier: 0 };
+  const nobody = (phase: Demand['phase'], limit: PaceLimit): Demand => ({
+    ...idle,
     phase,
-    count: 0,
-    supply,
     pace: { perSecond: 0, limit },
   });
   if (seats === null ? queue.phase === 'sold-out' : seats.unsold === 0) return nobody('sold-out', 'seats');
-  if (queue.control.isPaused) return nobody('paused', 'operator');
-  if (facts.areOrdersFailing) return nobody('paused', 'api');
-  if (queue.pace.workers.isStalled) return nobody('paused', 'workers');
-  if (supply === null) return nobody('paused', 'seats');
+  if (control.isPaused) return nobody('paused', 'operator');
+  if (pause !== null || supply === null) return nobody('paused', pause ?? 'seats');
   const { shoppers, vacancies } = supply;
   if (vacancies <= 0) return nobody('last-seats', 'seats');
-  const waiting = Math.max(queue.waiting, queue.uncalled);
-  const ofShop = paceOfShop(queue, facts, shoppers);
-  // Those who are in the shop when the queue opens stay there.
-  const allowance = Math.max(queue.earlierVisitors, allowanceOf(queue, facts, ofShop.perSecond));
+
+  const setPace = control.pace ?? facts.pace ?? Infinity;
+  const maxPace = control.maxPace ?? facts.maxPace ?? Infinity;
+  const { earlierVisitors } = queue;
+  const paced = Math.min(
+    turnsAt(setPace, lastRound?.at, now) + successors(lapsed, setPace),
+    turnsAt(maxPace, lastRound?.at, now),
+  );
+  const allowance = Math.max(earlierVisitors, paced);
+  const calls = admissionCount({
+    waiting: Math.max(waiting, queue.uncalled),
+    shoppers,
+    maxShoppers,
+    vacancies,
+    allowance,
+  });
   const pace = lowest(
-    { perSecond: maxPaceOf(queue, facts), limit: 'operator' },
-    ofShop,
-    { perSecond: providerShare(facts) * Math.min(ofShop.perSecond, facts.paymentsPerSecond), limit: 'provider' },
+    { perSecond: maxPace, limit: 'operator' },
+    { perSecond: setPace, limit: 'setting' },
     { perSecond: vacancies, limit: 'seats' },
     { perSecond: Math.max(0, maxShoppers - shoppers), limit: 'shoppers' },
   );
-  const count = admissionCount({ waiting, shoppers, maxShoppers, vacancies, allowance });
-  return { phase: 'admitting', count, pace, supply };
+  const buyers = Math.min(calls, waiting);
+  return { ...idle, phase: 'admitting', pace, calls, buyers, earlier: Math.min(buyers, earlierVisitors) };
 }
 
-function paceOfShop(queue: Queue, facts: RoundFacts, shoppers: number): LimitedPace {
-  const pace = queue.pace.current(queue.control.pace ?? facts.pace, shoppers);
-  // Those who hear of the draw late enter together with those who were admitted after them.
-  return queue.isDrawKnown(facts.now)
-    ? pace
-    : { perSecond: pace.perSecond / 2, limit: pace.limit === 'first-orders' ? pace.limit : 'arrivals' };
+function offerOf(shop: Shop, demands: readonly Demand[], pause: PaceLimit | null, facts: RoundFacts): Offer {
+  const { now, paymentsPerSecond } = facts;
+  const setPace = shop.setPace(facts);
+  const lasting = Math.min(shop.pace.lasting(setPace), paymentsPerSecond);
+  if (pause !== null) return { pace: { perSecond: 0, limit: pause }, turns: 0, share: 0, lasting };
+  const shoppers = sumOf(demands, ({ supply }) => supply?.shoppers ?? 0);
+  const wanting = demands.filter(({ phase, queue }) => phase === 'admitting' && queue.waiting + queue.uncalled > 0);
+  const own = afterDraws(shop.pace.current(setPace, shoppers), wanting, now);
+  const payable = Math.min(own.perSecond, paymentsPerSecond);
+  const pace = lowest(own, { perSecond: providerShare(facts) * payable, limit: 'provider' });
+  const lapsed = sumOf(demands, (demand) => demand.lapsed);
+  const turns = turnsAt(payable, shop.roundAt, now) + successors(lapsed, own.perSecond);
+  // Paces that fit into the shop's are kept exactly. A second rounding to whole turns would lose some.
+  const doAllFit = sumOf(wanting, ({ queue }) => ownPaceOf(queue, facts)) <= pace.perSecond;
+  const usable = wanting.map((demand) => Math.min(demand.pace.perSecond, demand.queue.waiting));
+  return {
+    pace,
+    turns: doAllFit ? Infinity : Math.round(providerShare(facts) * turns),
+    share: fairShare(pace.perSecond, usable),
+    lasting,
+  };
+}
+
+/** Those who hear of a draw late enter together with those who were admitted after them, so they get half the pace. */
+function afterDraws(pace: LimitedPace, demands: readonly Demand[], now: number): LimitedPace {
+  const drawn = sumOf(demands, ({ queue }) => (queue.isDrawKnown(now) ? 0 : queue.waiting));
+  if (drawn === 0) return pace;
+  const perSecond = pace.perSecond * (1 - drawn / sumOf(demands, ({ queue }) => queue.waiting) / 2);
+  return { perSecond, limit: pace.limit === 'first-orders' ? pace.limit : 'arrivals' };
+}
+
+function recordOf({ queue, seats, phase, calls, buyers }: Demand, offer: Offer, count: number, now: number): Admitted {
+  const { eventId, lastRound, admitted, places } = queue;
+  const numbers = queue.line.slice(0, count);
+  // Clients that do not check in count as gone, and return when their numbers are called. That costs the shop no turn.
+  const called = count < queue.waiting ? count : Math.max(count, Math.min(calls, offer.turns));
+  return {
+    type: 'Admitted',
+    eventId,
+    queueId: queue.id,
+    at: now,
+    round: (lastRound?.round ?? 0) + 1,
+    numbers,
+    upTo: Math.min(places, Math.max(admitted + called, numbers.at(-1) ?? 0)),
+    phase,
+    seatsLeft: seats?.unsold ?? lastRound?.seatsLeft ?? null,
+    shopPace: rounded(offer.pace),
+    ...(count < buyers && { isShopFull: true }),
+  };
+}
+
+/** Whether a round that admits nobody is worth a record. */
+function isNews(next: Admitted, { lastRound: last, waiting }: Queue): boolean {
+  if (last === undefined || next.upTo > last.upTo || next.phase !== last.phase) return true;
+  if (next.seatsLeft !== last.seatsLeft || next.isShopFull !== last.isShopFull) return true;
+  if (last.outlook !== undefined && next.outlook?.possibleTurns !== last.outlook.possibleTurns) return true;
+  // The shop's pace changes in every round, which matters only to a queue in which somebody waits.
+  const isOfInterest = waiting > 0 || next.pace?.limit === 'setting' || next.pace?.limit === 'operator';
+  return next.pace?.limit !== last.pace?.limit || (isOfInterest && next.pace?.perSecond !== last.pace?.perSecond);
 }
 
 /** What the buyers who are still waiting after this round can expect (Q8). */
-function outlookOf(queue: Queue, facts: RoundFacts, supply: Supply, admitted: number): Round['outlook'] {
-  const ofShoppers = (1000 * facts.maxShoppers) / (queue.shoppers.shoppingMs ?? SHOPPING_MS);
-  const planned = Math.min(queue.pace.lasting(queue.control.pace ?? facts.pace), facts.paymentsPerSecond, ofShoppers);
+function outlookOf(shop: Shop, demand: Demand, offer: Offer, facts: RoundFacts, admitted: number): Admitted['outlook'] {
+  const { queue, supply } = demand;
+  const last = queue.lastRound?.outlook;
+  if (supply === null) return last;
+  const ofShoppers = (1000 * facts.maxShoppers) / (shop.purchases.shoppingMs ?? SHOPPING_MS);
+  const planned = Math.min(offer.lasting * shop.partOf(queue, offer.lasting, facts), ofShoppers);
   // The average does not hide a large fall, such as when the first orders show a slow database.
-  const previous = Math.min(queue.lastRound?.outlook?.turnsPerSecond ?? planned, MAX_OUTLOOK_EXCESS * planned);
+  const previous = Math.min(last?.turnsPerSecond ?? planned, MAX_OUTLOOK_EXCESS * planned);
   return {
     likelyTurns: Math.max(0, supply.likelyTurns - admitted),
     // Nobody is told that a ticket is unlikely because of visitors who may have left the lobby.
     possibleTurns: Math.max(0, supply.possibleTurns + queue.unheard - admitted),
-    turnsPerSecond: Math.min(maxPaceOf(queue, facts), previous + (planned - previous) / OUTLOOK_ROUNDS),
+    turnsPerSecond: Math.min(ownPaceOf(queue, facts), previous + (planned - previous) / OUTLOOK_ROUNDS),
   };
 }
 
-/** Each admitted buyer gets one order of the pace. If the buyer does not order, it goes to the next one. */
-function allowanceOf(queue: Queue, facts: RoundFacts, pace: number): number {
-  const { now, paymentsPerSecond } = facts;
-  const perSecond = Math.min(paymentsPerSecond, pace);
-  // Many buyers can lapse in one round, and their successors must not all come at once.
-  const successors = Math.min(queue.shoppers.lapsed(now), Math.ceil(pace));
-  const allowance = Math.round(providerShare(facts) * (turnsAt(perSecond, queue, now) + successors));
-  return Math.min(allowance, turnsAt(maxPaceOf(queue, facts), queue, now));
+/**
+ * Each admitted buyer gets one order of the pace. If the buyer does not order, it goes to a successor. Many buyers can
+ * lapse in one round, and their successors must not all come at once.
+ */
+function successors(lapsed: number, pace: number): number {
+  return Math.min(lapsed, Math.ceil(pace));
 }
 
 /** Returns the turns of this round at a rate. Rounds are not exactly a second apart, and the rate has a fraction. */
-function turnsAt(perSecond: number, queue: Queue, now: number): number {
+function turnsAt(perSecond: number, lastRoundAt: number | null | undefined, now: number): number {
   if (perSecond === Infinity) return Infinity;
-  const turnsUntil = (time: number): number => Math.floor((perSecond * (time - queue.id)) / 1000);
+  const turnsUntil = (time: number): number => Math.floor((perSecond * time) / 1000);
   const maxGapMs = Math.max(1.5 * ROUND_MS, 1000 / perSecond);
-  return turnsUntil(now) - turnsUntil(Math.max(queue.lastRound?.at ?? now - ROUND_MS, now - maxGapMs));
-}
-
-function maxPaceOf({ control }: Queue, { maxPace = Infinity }: RoundFacts): number {
-  return control.maxPace ?? maxPace;
+  return turnsUntil(now) - turnsUntil(Math.max(lastRoundAt ?? now - ROUND_MS, now - maxGapMs));
 }
 
 function providerShare({ paymentsPerSecond, paymentDelayMs }: RoundFacts): number {
@@ -224,4 +260,9 @@ function providerShare({ paymentsPerSecond, paymentDelayMs }: RoundFacts): numbe
   // Without a known limit, orders wait only after the provider has responded with 429.
   if (paymentsPerSecond === Infinity) return paymentDelayMs > fullPaceMs ? 0 : 1;
   return Math.min(1, Math.max(0, (stopMs - paymentDelayMs) / (stopMs - fullPaceMs)));
+}
+
+/** The share of one queue can be a small fraction, which must not look like a pause. */
+function rounded({ perSecond, limit }: LimitedPace): LimitedPace {
+  return { perSecond: Number(perSecond < 1 ? perSecond.toPrecision(1) : perSecond.toFixed(1)), limit };
 }

@@ -1,16 +1,25 @@
-/** When the calendar of a sale opens, draws and closes a queue (Q13). ARCHITECTURE.md has the diagram. Pure. */
+/** The life of a queue (Q1, Q13). Nothing else decides that one opens, draws or closes. ARCHITECTURE.md has the diagram. Pure. */
 import type { QueueRecordOf, SaleTimes } from '@seatlog/booking';
+import { OLD_QUEUE_MS, type Queue, TURN_MS } from './queue.ts';
 import type { Room } from './room.ts';
 import { LOBBY_MS, mayOpenQueue, periodOf } from './sale-period.ts';
+import { sumOf } from './shares.ts';
 
 /** Those who are waiting stay in a lobby if the new start is at most this far away. Few would wait for longer. */
 export const SHORT_DELAY_MS = 2 * 3_600_000;
+/** The crowd has gone when the shop has admitted fewer buyers than the threshold in this time. */
+const CALM_MS = 60_000;
+/** For this long, returned tickets go to the buyers in the queue. */
+const SOLD_OUT_MS = 15 * 60_000;
 
 export interface CalendarFacts {
   readonly now: number;
-  readonly sale: SaleTimes;
+  /** null if this process does not know the event. */
+  readonly sale: SaleTimes | null;
   /** Whether a crowd has come, or a visitor to whom the operator's setting applies. */
   readonly isQueueWanted: boolean;
+  /** How many visitors are a crowd. */
+  readonly threshold: number;
   readonly maxPerAddress: number;
   /** Is only called at the start, so nobody can choose a lucky time or session. */
   readonly newSeed: () => string;
@@ -20,8 +29,10 @@ export interface CalendarFacts {
 export function nextTransition(room: Room, facts: CalendarFacts): QueueRecordOf<'Opened' | 'Drawn' | 'Closed'> | null {
   const { now, sale, maxPerAddress } = facts;
   const { eventId, queue, setting } = room;
+  const step = { eventId, queueId: queue?.id ?? now, at: now };
+  if (sale === null) return queue !== undefined && isAbandoned(room, now) ? { type: 'Closed', ...step } : null;
   const period = periodOf(sale, now);
-  const fields = { eventId, queueId: queue?.id ?? now, at: now, sale };
+  const fields = { ...step, sale };
   const control = setting.isSet ? setting.control : undefined;
   const lobby = { type: 'Opened', ...fields, queueId: now, draw: { maxPerAddress }, control } as const;
   if (queue === undefined) {
@@ -39,5 +50,35 @@ export function nextTransition(room: Room, facts: CalendarFacts): QueueRecordOf<
     const staysOpen = period !== 'ahead' || queue.presentSince(startsAt - LOBBY_MS, now).length > 0;
     return staysOpen ? { ...lobby, replaces: queue.id } : { type: 'Closed', ...fields };
   }
-  return queue.state === 'lobby' && period === 'on-sale' ? { type: 'Drawn', ...fields, seed: facts.newSeed() } : null;
+  if (queue.state !== 'lobby') return isUnneeded(room, queue, facts) ? { type: 'Closed', ...step } : null;
+  if (period !== 'on-sale') return null;
+  return { type: 'Drawn', ...fields, seed: facts.newSeed(), pollMs: room.shop.maxPollMs(queue) };
+}
+
+/** Another process may be selling an event that this one could not load, and a paused queue needs no records. */
+function isAbandoned(room: Room, now: number): boolean {
+  return room.isDeserted(now) && !(room.isPaused && now < (room.lastKnownSale?.endsAt ?? now));
+}
+
+function isUnneeded(room: Room, queue: Queue, { now, threshold }: CalendarFacts): boolean {
+  const { lastRound, waiting, phase } = queue;
+  if (lastRound === undefined) return false;
+  const isOld = now - queue.id > OLD_QUEUE_MS;
+  // With a setting, the next visitor opens another queue, whose numbers have another order. So this one stays for longer.
+  const isKept = room.isControlled && !isOld;
+  if (phase === 'sold-out' && now - lastRound.at >= SOLD_OUT_MS) return waiting === 0 || !isKept;
+  if (waiting > 0 || owesAbsentBuyers(room, queue, now)) return false;
+  if (queue.admittingMs(now) >= TURN_MS && now - queue.servedAt >= TURN_MS) return true;
+  const hasSettled = isOld || (phase === 'admitting' && queue.admittingMs(now) >= CALM_MS);
+  if (isKept || !hasSettled || room.shop.isFull) return false;
+  return sumOf(room.shop.queues.values(), (each) => each.admittedSince(now - CALM_MS)) < threshold;
+}
+
+/**
+ * The page promises that a buyer may close it (Q12). So a number lasts until it has been called, and for as long as its
+ * buyer could not simply enter the shop. After a pause, buyers have the time of a turn to come back.
+ */
+function owesAbsentBuyers(room: Room, queue: Queue, now: number): boolean {
+  if (queue.unserved === 0) return false;
+  return room.isPaused || queue.phase !== 'admitting' || queue.uncalled > 0 || now - queue.resumedAt < TURN_MS;
 }

@@ -12,7 +12,7 @@ const TOLERANCE_OF_SET_PACE = 2;
 /** A buyer notices a wait of this length, whether it is for entering the shop or for the workers. */
 export const NOTICEABLE_MS = 2000;
 
-/** What one API process has measured. It is the same for all queues. */
+/** What one API process has measured. */
 export interface Readings extends Pick<ApiLoad, 'api' | 'coreShare' | 'coreSpeed' | 'newcomers'> {
   readonly lineMs: number;
   readonly orderMs: number;
@@ -29,17 +29,15 @@ export interface Readings extends Pick<ApiLoad, 'api' | 'coreShare' | 'coreSpeed
   };
 }
 
-interface QueueShare {
-  /** The pace from the console or the configuration; null for the automatic one. */
+interface Sale {
+  /** The shop's pace from the console or the configuration; null for the automatic one. */
   readonly setPace: number | null;
-  /** This queue and the others that admit buyers. They share the workers equally. */
-  readonly busyQueues: number;
   readonly seatsPerBuyer: number;
 }
 
-export function loadReport(readings: Readings, { setPace, busyQueues, seatsPerBuyer }: QueueShare): ApiLoad {
+export function loadReport(readings: Readings, { setPace, seatsPerBuyer }: Sale): ApiLoad {
   const { lineMs, orderMs, turnMs, provider, workers, ...ofProcess } = readings;
-  const toOrders = (seats: number | null): number => (seats ?? 0) / seatsPerBuyer / busyQueues;
+  const toOrders = (seats: number | null): number => (seats ?? 0) / seatsPerBuyer;
   const tolerance = setPace === null ? 1 : TOLERANCE_OF_SET_PACE;
   return {
     ...ofProcess,

@@ -1,17 +1,22 @@
-/** The pace of a queue over time, with the rates that followed from it, for the console's chart. Pure. */
+/** The pace of a queue or the shop over time, with the rates that followed from it, for the console's chart. Pure. */
 import type { PacePoint } from '@seatlog/contracts';
-import { RATE_WINDOW_MS } from './shoppers.ts';
+import { RATE_WINDOW_MS } from './purchases.ts';
 
 const MAX_AGE_MS = 10 * 60_000;
 
 export class PaceHistory {
   /** Oldest first, and at most one per second. */
-  #totals: readonly PacePoint[] = [];
+  #totals: PacePoint[] = [];
 
-  /** Takes the totals since the queue has opened. */
+  /** Takes the totals so far. */
   add(totals: PacePoint): void {
     if (totals.at - (this.#totals.at(-1)?.at ?? -Infinity) < 1000) return;
-    this.#totals = [...this.#totals.filter(({ at }) => totals.at - at <= MAX_AGE_MS), totals];
+    this.#totals.push(totals);
+    while (totals.at - (this.#totals[0] ?? totals).at > MAX_AGE_MS) this.#totals.shift();
+  }
+
+  rewind(now: number): void {
+    this.#totals = this.#totals.filter(({ at }) => at <= now);
   }
 
   /** The points have rates per second. */

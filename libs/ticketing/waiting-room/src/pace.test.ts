@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type SaleOptions, VirtualSale } from './testing/virtual-sale.ts';
-import { nextRound } from './admission.ts';
 import { Pace } from './pace.ts';
 import { pollDelayMs, pollSchedule } from './position.ts';
 import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
-import { Queue } from './queue.ts';
+import { nextStep, NO_LIMITS, replay } from './testing/replayed-queue.ts';
 
 /** The API refuses a basket or an order that has waited this long. */
 const REFUSAL_S = 6;
@@ -173,26 +172,26 @@ it('Q5: admits nobody without seats if the baskets so far were a little smaller 
 
 it('Q5: offers the last single seat only when no shopper is filling a basket', () => {
   const fields = { eventId: 'gala', queueId: 0, at: 0 };
-  const queue = new Queue({ type: 'Opened', ...fields, draw: null });
-  for (const sessionId of ['ann', 'bob']) queue.apply({ type: 'Joined', ...fields, sessionId });
-  queue.apply({ type: 'Admitted', ...fields, round: 1, upTo: 1, numbers: [1], phase: 'admitting', seatsLeft: 2 });
+  const queue = replay({ type: 'Opened', ...fields, draw: null });
+  for (const sessionId of ['ann', 'bob']) queue.rooms.apply({ type: 'Joined', ...fields, sessionId });
+  queue.rooms.apply({ type: 'Admitted', ...fields, round: 1, upTo: 1, numbers: [1], phase: 'admitting', seatsLeft: 2 });
   const seats = { free: 1, unsold: 2, holders: new Set(['ann']), at: 1000 };
   const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
   const facts = { now: 1000, seats, areOrdersFailing: false, pace: 80, ...limits };
-  expect(nextRound(queue, facts)).toMatchObject({ phase: 'last-seats', numbers: [] });
-  queue.apply({ type: 'Ordered', ...fields, at: 1500, sessionId: 'ann', orderId: 'order' });
+  expect(nextStep(queue, facts)).toMatchObject({ phase: 'last-seats', numbers: [] });
+  queue.rooms.apply({ type: 'Ordered', ...fields, at: 1500, sessionId: 'ann', orderId: 'order' });
   // Only a count from after the order shows whether it has left that seat.
-  expect(nextRound(queue, { ...facts, now: 2000 })).toMatchObject({ phase: 'last-seats', numbers: [] });
-  expect(nextRound(queue, { ...facts, now: 2000, seats: { ...seats, at: 2000 } })).toMatchObject({ numbers: [2] });
+  expect(nextStep(queue, { ...facts, now: 2000 })).toMatchObject({ phase: 'last-seats', numbers: [] });
+  expect(nextStep(queue, { ...facts, now: 2000, seats: { ...seats, at: 2000 } })).toMatchObject({ numbers: [2] });
 });
 
 it('Q5: admits one buyer for the last pair if the baskets so far were a little smaller', () => {
   const fields = { eventId: 'gala', queueId: 0, at: 0 };
-  const queue = new Queue({ type: 'Opened', ...fields, draw: null });
-  for (const sessionId of ['ann', 'bob']) queue.apply({ type: 'Joined', ...fields, sessionId });
+  const queue = replay({ type: 'Opened', ...fields, draw: null });
+  for (const sessionId of ['ann', 'bob']) queue.rooms.apply({ type: 'Joined', ...fields, sessionId });
   const seats = { free: 2, unsold: 2, perBuyer: 1.97, at: 1000 };
   const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 10, threshold: 0 };
-  expect(nextRound(queue, { now: 1000, seats, areOrdersFailing: false, pace: 80, ...limits })).toMatchObject({
+  expect(nextStep(queue, { now: 1000, seats, areOrdersFailing: false, pace: 80, ...limits })).toMatchObject({
     numbers: [1],
   });
 });
@@ -217,7 +216,7 @@ it('Q5: passes on the seats of an expired basket at once, although its buyer sti
 it.each([1000, 12_000, 100_000])('Q10: a queue of %i buyers polls less than 1,000 times per second', (waiting) => {
   const rates = Array.from({ length: waiting }, (_, ahead) => 1000 / pollDelayMs(ahead, 150, waiting));
   expect(rates.reduce((a, b) => a + b)).toBeLessThan(1000);
-  expect(goneMs(waiting)).toBeGreaterThan(CHECK_IN_MS + maxPollMs(waiting));
+  expect(goneMs(maxPollMs(waiting))).toBeGreaterThan(CHECK_IN_MS + maxPollMs(waiting));
 });
 
 describe('the reports of the APIs', () => {
@@ -235,12 +234,12 @@ describe('the reports of the APIs', () => {
   const numbers = Array.from({ length: 2500 }, (_, index) => index + 1);
 
   /** Returns a queue of 2,500 buyers after ten seconds of reports for each phase. */
-  function queueAfter(...phases: readonly (readonly Partial<typeof calm>[])[]): Queue {
-    const queue = new Queue({ type: 'Opened', ...fields, draw: null });
-    for (const number of numbers) queue.apply({ type: 'Joined', ...fields, sessionId: `${number}` });
+  function queueAfter(...phases: readonly (readonly Partial<typeof calm>[])[]) {
+    const queue = replay({ type: 'Opened', ...fields, draw: null });
+    for (const number of numbers) queue.rooms.apply({ type: 'Joined', ...fields, sessionId: `${number}` });
     for (let second = 0; second < 10 * phases.length; second += 1)
       for (const [index, api] of phases[Math.floor(second / 10)]!.entries())
-        queue.apply({
+        queue.rooms.apply({
           type: 'Present',
           ...fields,
           at: 1000 * second,
@@ -253,33 +252,36 @@ describe('the reports of the APIs', () => {
   it('L18: start at the pace that the weakest can take its part of, until it dies', () => {
     const weak = { coreShare: 0.25 };
     const queues = [queueAfter([weak]), queueAfter([{}, {}, weak]), queueAfter([{}, {}, weak], [{}, {}])];
-    expect(queues.map(({ pace }) => pace.current(null, 0).perSecond)).toEqual([40, 120, 160]);
+    expect(queues.map(({ rooms }) => rooms.shop.pace.current(null, 0).perSecond)).toEqual([40, 120, 160]);
   });
 
   it('L18: name what any of them waits for, however busy they look', () => {
     const limits = [{}, { isSlow: true }, { isProviderSlow: true }].map(
-      (api) => queueAfter([{}, api]).pace.current(200, 0).limit,
+      (api) => queueAfter([{}, api]).rooms.shop.pace.current(200, 0).limit,
     );
     expect(limits).toEqual(['setting', 'api', 'provider']);
   });
 
   it('L18: keep the pace low after an overload, until the operator sets a new one', () => {
-    const { room, queue } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
-    expect(queue.pace.lasting(60)).toBeLessThan(0.75 * 60);
-    room.apply({ type: 'Controlled', ...fields, control: { pace: 60 } });
-    expect(queue.pace.lasting(60)).toBe(60);
+    const { rooms } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
+    expect(rooms.shop.pace.lasting(60)).toBeLessThan(0.75 * 60);
+    rooms.apply({ type: 'Controlled', ...fields, eventId: 'date-0', control: { pace: 60 } });
+    expect(rooms.shop.pace.lasting(60)).toBe(60);
   });
 
   it('Q10: let buyers poll as often as the APIs can afford', () => {
     const shops = [[{ coreShare: 0.1 }], [{}], [{}, {}]];
-    expect(shops.map((apis) => pollSchedule(queueAfter(apis), null).maxMs)).toEqual([59_000, 14_000, 11_500]);
+    const queues = shops.map((apis) => queueAfter(apis));
+    expect(queues.map((queue) => pollSchedule(queue.rooms.shop, queue, NO_LIMITS).maxMs)).toEqual([
+      59_000, 14_000, 11_500,
+    ]);
   });
 
   it('Q10: keep the buyers of a weak shop present during their longer pause', () => {
     const queue = queueAfter([{ coreShare: 0.1 }]);
     let silentMs = 0;
     while (queue.waiting === 2500)
-      queue.apply({ type: 'Present', ...fields, at: 9000 + (silentMs += 1000), numbers: [] });
+      queue.rooms.apply({ type: 'Present', ...fields, at: 9000 + (silentMs += 1000), numbers: [] });
     expect(silentMs).toBe(75_000);
   });
 });

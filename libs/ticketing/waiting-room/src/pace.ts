@@ -1,5 +1,5 @@
 /**
- * How many buyers per second a queue admits (L18). Pure.
+ * For how many orders per second the shop admits buyers, from all queues together (L18). Pure.
  *
  * An admitted buyer orders a shopping time later, so no controller can find the shop's capacity both quickly and safely.
  * The operator therefore sets the pace, after a rehearsal. Without a setting, the pace starts low and stays a little above
@@ -21,8 +21,6 @@ const ENTRY_SHARE = 0.35;
 const MIN_SHARE_OF_START = 0.05;
 /** So many new visitors cost the API as much as a whole purchase. They take at most `maxShare` of the pace. */
 const ARRIVALS = { perPurchase: 6, maxShare: 0.8 };
-/** Waiting pages are ready for this multiple of the pace, because it can rise while they sleep. */
-const POSSIBLE_RISE = 1.25;
 
 export interface ShopLoad extends WorkerLoad {
   readonly now: number;
@@ -34,7 +32,7 @@ export interface ShopLoad extends WorkerLoad {
   readonly setPace: number | null;
   /** Recent entries of admitted buyers into the shop. */
   readonly entriesPerSecond: number;
-  /** How many places the queue has had so far. */
+  /** How many places the queues have had so far. */
   readonly places: number;
   /** New visitors whose requests wait for the APIs, and who therefore have no place yet. */
   readonly newcomers: number;
@@ -49,6 +47,11 @@ export class Pace {
   #served = 0;
   #arrivalsPerSecond = 0;
   #previous: ShopLoad | null = null;
+
+  /** The pace without a setting, before anything lowers it. */
+  get automatic(): number {
+    return Math.max(START_PACE * this.strength, GROWTH * this.#served);
+  }
 
   /** The pace of the next round, while so many shop. */
   current(setting: number | null, shoppers: number): LimitedPace {
@@ -67,7 +70,7 @@ export class Pace {
 
   /** The pace that waiting pages must be ready for, or they could sleep through their turn. Workers can be added at any time. */
   possible(setting: number | null): number {
-    return POSSIBLE_RISE * this.#ofApis(setting, this.#brake.ceiling).perSecond;
+    return this.#ofApis(setting, this.#brake.ceiling).perSecond;
   }
 
   /** An operator who sets a pace may have removed the cause of an overload, and expects to see the new pace. */
@@ -91,7 +94,7 @@ export class Pace {
 
   #wanted(setting: number | null): LimitedPace {
     if (setting !== null) return { perSecond: setting, limit: 'setting' };
-    return { perSecond: Math.max(START_PACE * this.strength, GROWTH * this.#served), limit: 'growth' };
+    return { perSecond: this.automatic, limit: 'growth' };
   }
 
   #ofApis(setting: number | null, braked: LimitedPace): LimitedPace {

@@ -1,12 +1,15 @@
 import { CHECK_IN_MS, maxPollMs } from './presence.ts';
 import type { Queue } from './queue.ts';
+import type { Defaults, Shop } from './shop.ts';
 
 /** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
 const FRONT_FACTOR = 10;
 const SLOWEST_AT_FRONT_MS = 4000;
 /** While a queue admits, its front pauses this long for each waiting buyer, so that polls leave room for a rush of arrivals. */
 const FRONT_MS_PER_WAITING = 2;
-/** A queue that has no seats left moves at most this fast when some return, if its APIs have a fast core. */
+/** Waiting pages are ready for this multiple of the pace, because it can rise while they sleep. */
+const POSSIBLE_RISE = 1.25;
+/** Queues that have no seats left move at most this fast when some return, if the APIs have a fast core. */
 const PACE_OF_LAST_SEATS = 90;
 
 export interface PollSchedule {
@@ -18,16 +21,19 @@ export interface PollSchedule {
 
 /**
  * How often buyers ask about the queue: after `msPerPlace` for each buyer ahead, within the limits. A buyer thus sleeps
- * until the turn is possible, and the polls per second depend on the pace instead of the size of the crowd (Q10).
+ * until the turn is possible, and the polls per second depend on the shop's pace instead of the size of the crowd or the
+ * number of queues (Q10).
  */
-export function pollSchedule(queue: Queue | undefined, defaultPace: number | null): PollSchedule {
+export function pollSchedule(shop: Shop, queue: Queue | undefined, defaults: Defaults): PollSchedule {
   if (queue === undefined) return scheduleAt(PACE_OF_LAST_SEATS, maxPollMs(0));
-  const { pace, phase, control, uncalled, cores } = queue;
-  const possible = pace.possible(control.pace ?? defaultPace);
-  const maxMs = maxPollMs(uncalled, cores);
+  const { phase, control } = queue;
+  const ofShop = shop.pace.possible(shop.setPace(defaults));
+  const part = shop.partOf(queue, ofShop, defaults);
+  const possible = POSSIBLE_RISE * Math.min(part * ofShop, control.pace ?? defaults.pace ?? Infinity);
+  const maxMs = shop.maxPollMs(queue);
   if (phase === 'last-seats' || phase === 'sold-out')
-    return scheduleAt(Math.min(possible, PACE_OF_LAST_SEATS * pace.strength), maxMs);
-  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * uncalled);
+    return scheduleAt(Math.min(possible, part * PACE_OF_LAST_SEATS * shop.pace.strength), maxMs);
+  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * shop.pollers(queue));
 }
 
 /** The pause of one buyer in a queue that admits at this rate. */

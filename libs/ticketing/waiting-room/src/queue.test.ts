@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { admissionCount, isCrowd, isStrained, nextRound, type RoundFacts } from './admission.ts';
+import { admissionCount } from './admission.ts';
+import { isCrowd, isStrained } from './crowd.ts';
 import { draw } from './draw.ts';
-import { OLD_QUEUE_MS, NO_SHOW_MS, type Queue, TURN_MS } from './queue.ts';
-import { Rooms } from './rooms.ts';
-import { SHOPPING_MS } from './shoppers.ts';
+import { OLD_QUEUE_MS, NO_SHOW_MS, TURN_MS } from './queue.ts';
+import { nextStep, replay, replayRooms, type StepFacts } from './testing/replayed-queue.ts';
+import { SHOPPING_MS } from './purchases.ts';
 import { type QueueRecord, queueRecordSchema } from '@seatlog/booking';
 
 const fields = { eventId: 'gala', queueId: 1, at: 0 };
@@ -27,12 +28,6 @@ const load = {
   confirmedPerSecond: null,
   workersPerSecond: 1000,
 };
-
-function replay(...records: readonly QueueRecord[]): Queue {
-  const rooms = new Rooms();
-  for (const record of records) rooms.apply(record);
-  return rooms.queues.get('gala')!;
-}
 
 describe('a queue', () => {
   it('Q2: numbers buyers in the order of their first records', () => {
@@ -71,7 +66,7 @@ describe('a queue', () => {
       ...other,
     });
     expect([queue.id, queue.places, queue.admitted]).toEqual([1, 3, 1]);
-    expect(replay(...three, { type: 'Closed', ...fields })).toBeUndefined();
+    expect(replayRooms(...three, { type: 'Closed', ...fields }).queues.size).toBe(0);
     expect(replay(...three, { ...opened, queueId: 2 + OLD_QUEUE_MS }).places).toBe(0);
   });
 
@@ -100,14 +95,18 @@ describe('a queue', () => {
 
   it('measures its recent rates', () => {
     const queue = replay(...three, admitted(1, 3), ordered('ann', 'a'), { ...ordered('bob', 'b'), at: 3000 });
-    expect([4000, 6000, 9000].map((now) => queue.shoppers.ordersPerSecond(now))).toEqual([0.4, 0.2, 0]);
+    const rateAt = (at: number) => {
+      queue.rooms.apply({ type: 'Present', ...fields, at, numbers: [] });
+      return queue.rooms.shop.purchases.ordersPerSecond;
+    };
+    expect([4000, 6000, 9000].map(rateAt)).toEqual([0.4, 0.2, 0]);
     expect([0, 2000, 61_000].map((now) => queue.admittedPerSecond(now))).toEqual([3, 1, 0]);
   });
 });
 
 describe('admission', () => {
   const seats = { free: 100, unsold: 100, at: 0 };
-  const facts: RoundFacts = { now: 1000, seats, areOrdersFailing: false, maxShoppers: 2, threshold: 10, ...unlimited };
+  const facts: StepFacts = { now: 1000, seats, areOrdersFailing: false, maxShoppers: 2, threshold: 10, ...unlimited };
 
   it('Q1: needs a smaller crowd if the sale is strained', () => {
     expect([499, 500].map((visitors) => isCrowd(visitors, 500, false))).toEqual([false, true]);
@@ -136,7 +135,7 @@ describe('admission', () => {
     [{ seats: { ...seats, free: 0 } }, 'last-seats', 1],
     [{ seats: { ...seats, free: 0, unsold: 0 } }, 'sold-out', 1],
   ])('Q5, Q7: with %j, the next round is %s', (change, phase, upTo) => {
-    expect(nextRound(replay(...three, admitted(1, 1)), { ...facts, ...change })).toMatchObject({
+    expect(nextStep(replay(...three, admitted(1, 1)), { ...facts, ...change })).toMatchObject({
       round: 2,
       phase,
       upTo,
@@ -145,7 +144,7 @@ describe('admission', () => {
 
   it('Q5: keeps no free seats for a shopper who has a basket', () => {
     const round = (holders: string[]) =>
-      nextRound(replay(...three, admitted(1, 1)), {
+      nextStep(replay(...three, admitted(1, 1)), {
         ...facts,
         seats: { ...seats, free: 2, holders: new Set(holders) },
       });
@@ -154,15 +153,16 @@ describe('admission', () => {
 
   it('L16: admits all who are in the shop when it opens, whatever the pace', () => {
     const earlier = ['a', 'b', 'c'].map((buyer) => ({ ...joined(buyer), isAway: false }));
-    const round = nextRound(replay(opened, ...earlier, joined('late')), { ...facts, maxShoppers: 9, pace: 1 });
+    const round = nextStep(replay(opened, ...earlier, joined('late')), { ...facts, maxShoppers: 9, pace: 1 });
     expect(round).toMatchObject({ numbers: [1, 2, 3] });
   });
 
   it('Q1: closes after a calm minute, unless buyers would have to wait', () => {
     const queue = replay(...three, { ...admitted(1, 2), pace: { perSecond: 0, limit: 'shoppers' } });
-    expect(nextRound(queue, facts)).toBeNull();
-    expect(nextRound(queue, { ...facts, now: 60_000 })?.type).toBe('Closed');
-    expect(nextRound(replay(...three, admitted(1, 0)), { ...facts, now: 60_000 })?.type).toBe('Admitted');
+    expect(nextStep(queue, facts)).toBeNull();
+    queue.rooms.apply(nextStep(queue, { ...facts, now: 60_000 })!);
+    expect(nextStep(queue, { ...facts, now: 60_000 })?.type).toBe('Closed');
+    expect(nextStep(replay(...three, admitted(1, 0)), { ...facts, now: 60_000 })?.type).toBe('Admitted');
   });
 
   it('Q7: stays sold out without Redis, offers returned seats in order, and closes in the end', () => {
@@ -172,9 +172,9 @@ describe('admission', () => {
       seatsLeft: 0,
       pace: { perSecond: 0, limit: 'seats' },
     });
-    expect(nextRound(queue, { ...facts, seats: null })).toBeNull();
-    expect(nextRound(queue, { ...facts, seats: { free: 1, unsold: 1, at: 0 } })).toMatchObject({ upTo: 1 });
-    expect(nextRound(queue, { ...facts, seats: null, now: 900_000 })?.type).toBe('Closed');
+    expect(nextStep(queue, { ...facts, seats: null })).toBeNull();
+    expect(nextStep(queue, { ...facts, seats: { free: 1, unsold: 1, at: 0 } })).toMatchObject({ upTo: 1 });
+    expect(nextStep(queue, { ...facts, seats: null, now: 900_000 })?.type).toBe('Closed');
   });
 });
 
@@ -184,7 +184,7 @@ function simulate(
   options: {
     seconds: number;
     present: (number: number, second: number) => boolean;
-    facts: (second: number) => Partial<RoundFacts>;
+    facts: (second: number) => Partial<StepFacts>;
     orders?: (number: number) => boolean;
     msPerRound?: number;
   },
@@ -192,20 +192,20 @@ function simulate(
   const numbers = Array.from({ length: buyers }, (_, index) => index + 1);
   const queue = replay(opened, ...numbers.map((number) => joined(`b${number}`)));
   // The rush of their arrival is over when the first round begins.
-  queue.pace.adjust({ ...load, now: -1000, places: buyers } as never);
+  queue.rooms.shop.pace.adjust({ ...load, now: -1000, places: buyers } as never);
   const turns: { second: number; number: number }[] = [];
   for (let second = 0; second < options.seconds; second += 1) {
     const now = second * (options.msPerRound ?? 1000);
     const present = numbers.filter((number) => (number + second) % 20 === 0 && options.present(number, second));
-    queue.apply({ type: 'Present', ...fields, at: now, numbers: present, load });
+    queue.rooms.apply({ type: 'Present', ...fields, at: now, numbers: present, load });
     const seats = { free: 100_000, unsold: 100_000, at: now };
     const facts = { now, seats, areOrdersFailing: false, maxShoppers: 5000, threshold: 0, ...unlimited };
-    const round = nextRound(queue, { ...facts, ...options.facts(second) });
+    const round = nextStep(queue, { ...facts, ...options.facts(second) });
     if (round?.type !== 'Admitted') continue;
-    queue.apply({ ...round, ...fields, at: now });
+    queue.rooms.apply({ ...round, ...fields, at: now });
     for (const number of round.numbers ?? []) {
       turns.push({ second, number });
-      if (options.orders?.(number)) queue.apply({ ...ordered(`b${number}`, `o${number}`), at: now });
+      if (options.orders?.(number)) queue.rooms.apply({ ...ordered(`b${number}`, `o${number}`), at: now });
     }
   }
   return { queue, turns };
@@ -227,9 +227,9 @@ describe('a queue that buyers leave without notice', () => {
   it('L17: keeps the place of a buyer who was passed over, who is next after returning', () => {
     const { queue } = simulate(100, { seconds: 46, present: (number) => number > 97, facts: twoSeats });
     expect(queue.placeOf('b50', 0)?.state).toBe('waiting');
-    queue.apply({ type: 'Present', ...fields, at: 46_000, numbers: [50] });
+    queue.rooms.apply({ type: 'Present', ...fields, at: 46_000, numbers: [50] });
     expect(queue.line).toEqual([50, 99, 100]);
-    queue.apply({ type: 'Left', ...fields, sessionId: 'b99', number: 99 });
+    queue.rooms.apply({ type: 'Left', ...fields, sessionId: 'b99', number: 99 });
     expect(queue.line).toEqual([50, 100]);
   });
 
@@ -250,7 +250,7 @@ describe('a queue that buyers leave without notice', () => {
     const queue = replay(...three, admitted(1, 1), { type: 'Entered', ...fields, sessionId: 'ann' });
     const rounds = [0, 1, 0].map((unsold) => {
       const seats = { free: unsold, unsold, at: 0 };
-      const round = nextRound(queue, {
+      const round = nextStep(queue, {
         now: 1000,
         seats,
         areOrdersFailing: false,
@@ -258,7 +258,7 @@ describe('a queue that buyers leave without notice', () => {
         threshold: 9,
         ...unlimited,
       });
-      if (round?.type === 'Admitted') queue.apply({ ...round, ...fields });
+      if (round?.type === 'Admitted') queue.rooms.apply({ ...round, ...fields });
       return round;
     });
     expect(rounds).toMatchObject([{ phase: 'sold-out' }, { phase: 'admitting', numbers: [2] }, { phase: 'sold-out' }]);
@@ -307,8 +307,8 @@ describe('the operator’s limit', () => {
   const facts = { ...unlimited, now: 1000, seats, areOrdersFailing: false, maxShoppers: 10, threshold: 10, maxPace: 1 };
 
   it('Q12: replaces the configured one until it is removed', () => {
-    expect(nextRound(replay(...three, limited(2)), facts)).toMatchObject({ numbers: [1, 2] });
-    expect(nextRound(replay(...three, limited(2), limited(null)), facts)).toMatchObject({ numbers: [1] });
+    expect(nextStep(replay(...three, limited(2)), facts)).toMatchObject({ numbers: [1, 2] });
+    expect(nextStep(replay(...three, limited(2), limited(null)), facts)).toMatchObject({ numbers: [1] });
   });
 
   it('Q12: passes to the queue with which release 0.8.0 has replaced an old one', () => {
@@ -322,21 +322,23 @@ describe('the operator’s limit', () => {
       '{"type":"Controlled","eventId":"gala","queueId":1,"at":0,"control":{"isPaused":true,"maxPace":7}}',
       '{"type":"Present","eventId":"gala","queueId":1,"at":0,"numbers":[],"load":{"api":"a","coreShare":0.5,"coreSpeed":0.5,"utilization":0.1,"machineUtilization":0.1,"isSlow":false,"isProviderSlow":false,"confirmedPerSecond":null}}',
     ];
-    const { control, pace } = replay(opened, ...stored.map((text) => queueRecordSchema.parse(JSON.parse(text))));
-    expect([control, pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
+    const { control, rooms } = replay(opened, ...stored.map((text) => queueRecordSchema.parse(JSON.parse(text))));
+    expect([control, rooms.shop.pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
   });
 
   it('Q12: keeps an empty queue open until its last turn has ended', () => {
-    expect(nextRound(replay(...three, admitted(1, 3), paced), { ...facts, now: TURN_MS })).toEqual({ type: 'Closed' });
+    expect(nextStep(replay(...three, admitted(1, 3), paced), { ...facts, now: TURN_MS })).toMatchObject({
+      type: 'Closed',
+    });
     const later = { ...facts, now: TURN_MS - 1 };
-    expect(nextRound(replay(...three, admitted(1, 3)), later)).toEqual({ type: 'Closed' });
-    expect(nextRound(replay(...three, admitted(1, 3), limited(2)), later)).toMatchObject({ numbers: [] });
-    expect(nextRound(replay(...three, admitted(1, 3), paced), later)).toMatchObject({ numbers: [] });
+    expect(nextStep(replay(...three, admitted(1, 3)), later)).toMatchObject({ type: 'Closed' });
+    expect(nextStep(replay(...three, admitted(1, 3), limited(2)), later)).toMatchObject({ numbers: [] });
+    expect(nextStep(replay(...three, admitted(1, 3), paced), later)).toMatchObject({ numbers: [] });
   });
 
   it('Q12: also limits a pace that is set, which replaces the configured pace', () => {
-    expect(nextRound(replay(...three, paced), facts)).toMatchObject({ numbers: [1], pace: { limit: 'operator' } });
-    const round = nextRound(replay(...three, paced), { ...facts, maxPace: undefined, pace: 1 });
+    expect(nextStep(replay(...three, paced), facts)).toMatchObject({ numbers: [1], pace: { limit: 'operator' } });
+    const round = nextStep(replay(...three, paced), { ...facts, maxPace: null, pace: 1 });
     expect(round).toMatchObject({ numbers: [1, 2], pace: { perSecond: 2, limit: 'setting' } });
   });
 });

@@ -14,11 +14,12 @@
  */
 import { ApiLoads } from './api-loads.ts';
 import { Lobby } from './lobby.ts';
-import { Pace } from './pace.ts';
+import { LogClock } from './log-clock.ts';
 import { PaceHistory } from './pace-history.ts';
-import { goneMs, maxPollMs, PresenceClock } from './presence.ts';
-import type { AdmissionControl, ApiLoad, QueueRecord, QueueRecordOf } from '@seatlog/booking';
-import { Setting } from './setting.ts';
+import { goneMs, maxPollMs } from './presence.ts';
+import type { Purchases } from './purchases.ts';
+import type { AdmissionControl, QueueRecord, QueueRecordOf } from '@seatlog/booking';
+import type { Setting } from './setting.ts';
 import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */
@@ -30,8 +31,6 @@ export const OLD_QUEUE_MS = 12 * 3_600_000;
 export const MAX_PLACES = 2_000_000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
 export const ROUND_MS = 1000;
-/** Fewer shoppers cause no reports of the load, which would fill the log while a setting keeps a quiet queue open. */
-const FEW_SHOPPERS = 10;
 
 /** `selling` includes pauses, and the time in which the last seats are in baskets. */
 export type QueueState = 'lobby' | 'selling' | 'sold-out';
@@ -67,15 +66,21 @@ interface Round extends Omit<QueueRecordOf<'Admitted'>, 'numbers'> {
 }
 
 export class Queue {
+  readonly eventId: string;
   readonly id: number;
   /** False for a queue that a release up to 0.9.0 has opened. */
   readonly followsCalendar: boolean;
   /** It belongs to the event. */
   readonly setting: Setting;
-  readonly shoppers = new Shoppers();
-  /** Follows the loads that the processes report, so it is the same in all of them, and after a restart. */
-  readonly pace = new Pace();
+  readonly shoppers: Shoppers;
   readonly history = new PaceHistory();
+  /** When the queue last admitted a buyer. */
+  servedAt = 0;
+  /** When the operator's latest pause ended. */
+  resumedAt = -Infinity;
+  /** The buyers who have a number and have not had their turn, whether they are present or not. */
+  unserved = 0;
+  /** Only for records without `pollMs`. Their writers derived it from the reports in this queue. */
   readonly #loads = new ApiLoads();
   /** Until then, some buyers have not heard of the draw yet. */
   #drawKnownAt = -Infinity;
@@ -87,16 +92,19 @@ export class Queue {
   readonly #byNumber: Entry[] = [];
   #lastRound: Round | undefined;
   readonly #rounds: Pick<Round, 'at' | 'turns'>[] = [];
-  readonly #presence = new PresenceClock();
+  /** Only check-ins advance it, so nobody counts as gone who could not check in. */
+  readonly #presence = new LogClock();
   /** Cache of `line`. */
   #line: number[] | null = null;
   readonly #orderIds = new Set<string>();
   readonly #sessionsWithOrder = new Set<string>();
 
-  constructor(opened: QueueRecordOf<'Opened'>, setting = new Setting()) {
+  constructor(opened: QueueRecordOf<'Opened'>, setting: Setting, purchases: Purchases) {
+    this.eventId = opened.eventId;
     this.id = opened.queueId;
     this.followsCalendar = opened.sale !== undefined;
     this.setting = setting;
+    this.shoppers = new Shoppers(purchases);
     this.#lobby = opened.draw && new Lobby(opened.draw.maxPerAddress);
     this.#startedAt = opened.draw === null ? opened.at : null;
   }
@@ -118,11 +126,6 @@ export class Queue {
 
   get control(): AdmissionControl {
     return this.setting.control;
-  }
-
-  /** How many fast cores the APIs have together. */
-  get cores(): number {
-    return this.#loads.cores;
   }
 
   get lastRound(): Round | undefined {
@@ -149,6 +152,10 @@ export class Queue {
   /** How many buyers have been admitted. */
   get turns(): number {
     return this.lastRound?.turns ?? 0;
+  }
+
+  get orders(): number {
+    return this.#orderIds.size;
   }
 
   /** The numbers of the waiting buyers who are present, in ascending order. */
@@ -200,13 +207,8 @@ export class Queue {
     return low;
   }
 
-  /** Whether the pace matters, so that the processes must report their load. */
-  get isSelling(): boolean {
-    return this.phase !== 'sold-out' && (this.line.length > 0 || this.shoppers.size >= FEW_SHOPPERS);
-  }
-
   needsPresenceRecord(now: number): boolean {
-    return this.#presence.isDue(now) && this.line.length > 0;
+    return this.#presence.isHeartbeatDue(now) && this.line.length > 0;
   }
 
   placeOf(sessionId: string, now: number): Place | undefined {
@@ -283,15 +285,28 @@ export class Queue {
     }
   }
 
+  /** Moves the times that a wrong clock has put into the future back to the present. No turn gets shorter. */
+  rewind(now: number): void {
+    for (const round of this.#rounds) round.at = Math.min(round.at, now);
+    this.#lastRound &&= { ...this.#lastRound, at: Math.min(this.#lastRound.at, now) };
+    this.servedAt = Math.min(this.servedAt, now);
+    this.resumedAt = Math.min(this.resumedAt, now);
+    this.#drawKnownAt = Math.min(this.#drawKnownAt, now);
+    // The calendar then repeats a draw that was too early. Orders show that the sale has really started.
+    if (this.orders === 0) this.#startedAt &&= Math.min(this.#startedAt, now);
+    this.shoppers.rewind(now, now + NO_SHOW_MS);
+    this.history.rewind(now);
+  }
+
   /** Whether a visitor from this address counts against the limit of the draw. */
   hasEarlyFrom(earlyFrom: string): boolean {
     return this.#lobby?.hasAddress(earlyFrom) ?? false;
   }
 
-  #join({ sessionId, earlyFrom, lateFrom, replaces, isAway, at }: QueueRecordOf<'Joined'>): void {
+  #join({ sessionId, earlyFrom, lateFrom, replaces, isAway, pollMs, at }: QueueRecordOf<'Joined'>): void {
     const previous = this.#bySession.get(sessionId);
     if (this.isFull || (previous !== undefined && previous.number !== replaces)) return;
-    const goneAt = isAway === true ? 0 : this.#nextGoneAt;
+    const goneAt = isAway === true ? 0 : this.#goneAt(pollMs);
     const isEarlier = isAway !== undefined && this.#lobby === null;
     const entry: Entry = {
       sessionId,
@@ -309,47 +324,35 @@ export class Queue {
     else entry.state = this.#lobby.add(entry, earlyFrom);
   }
 
-  #checkIn({ numbers, load, at }: QueueRecordOf<'Present'>): void {
-    this.#presence.advanceTo(at);
+  #checkIn({ numbers, pollMs, load, at }: QueueRecordOf<'Present'>): void {
+    this.#presence.beat(at);
     for (const entry of this.#entriesOf(numbers)) {
-      entry.goneAt = this.#nextGoneAt;
+      entry.goneAt = this.#goneAt(pollMs);
       this.#unheard.delete(entry);
     }
     // All who are unheard have the same deadline.
     const [unheard] = this.#unheard;
     if (unheard !== undefined && unheard.goneAt <= this.#presence.elapsedMs) this.#unheard.clear();
     this.#line = null;
-    if (load !== undefined) this.#adjustPace(load, at);
+    if (load !== undefined && pollMs === undefined) this.#loads.add(load, at);
   }
 
-  #adjustPace(load: ApiLoad, now: number): void {
-    const { shoppers, places, turns } = this;
-    this.#loads.add(load, now);
-    const shop = this.#loads.combined;
-    const rates = { ordersPerSecond: shoppers.ordersPerSecond(now), entriesPerSecond: shoppers.entriesPerSecond(now) };
-    this.pace.adjust({ ...shop, ...rates, now, places, shoppingMs: shoppers.shoppingMs });
-    // The first round admits all who are already in the shop. As a rate, that would dwarf the rest of the chart.
-    if (this.lastRound === undefined) return;
-    const pace = this.lastRound.pace?.perSecond ?? 0;
-    this.history.add({ at: now, pace, admitted: turns, confirmed: this.#orderIds.size - shop.backlog });
-  }
-
-  get #nextGoneAt(): number {
-    return this.#presence.elapsedMs + goneMs(this.uncalled, this.cores);
+  #goneAt(pollMs = maxPollMs(this.uncalled, this.#loads.cores)): number {
+    return this.#presence.elapsedMs + goneMs(pollMs);
   }
 
   #entriesOf(numbers: readonly number[]): readonly Entry[] {
     return numbers.flatMap((number) => this.#byNumber[number - 1] ?? []);
   }
 
-  #draw({ seed, at }: QueueRecordOf<'Drawn'>): void {
+  #draw({ seed, pollMs, at }: QueueRecordOf<'Drawn'>): void {
     if (this.#lobby === null) return;
     this.#startedAt = at;
-    this.#drawKnownAt = at + maxPollMs(this.places);
+    this.#drawKnownAt = at + (pollMs ?? maxPollMs(this.places));
     for (const entry of this.#lobby.draw(seed)) {
       if (entry.goneAt > 0) {
         // The crowd has grown since the first buyers joined, and with it the pause until their next request.
-        entry.goneAt = this.#nextGoneAt;
+        entry.goneAt = this.#goneAt(pollMs);
         this.#unheard.add(entry);
       }
       this.#append(entry);
@@ -359,6 +362,7 @@ export class Queue {
 
   #append(entry: Entry): void {
     entry.state = 'waiting';
+    this.unserved += 1;
     entry.number = this.#byNumber.push(entry);
     if (entry.goneAt > this.#presence.elapsedMs) this.#line?.push(entry.number);
   }
@@ -378,7 +382,12 @@ export class Queue {
       this.shoppers.expect(entry.sessionId, at + Math.min(noShowMs, entry.goneAt - this.#presence.elapsedMs));
       turns += 1;
     }
-    if (turns > this.turns) this.#line = null;
+    if (turns > this.turns) {
+      this.#line = null;
+      this.servedAt = at;
+      this.unserved -= turns - this.turns;
+    }
+    if (this.phase === 'paused' && this.#lastRound?.pace?.limit === 'operator') this.resumedAt = at;
     this.#lastRound = { ...record, turns };
     this.#rounds.push({ at, turns });
   }
@@ -394,6 +403,7 @@ export class Queue {
   #leave({ sessionId, number }: QueueRecordOf<'Left'>): void {
     const entry = this.#bySession.get(sessionId);
     if (entry?.number !== number || entry.state === 'used') return;
+    if (entry.state === 'waiting') this.unserved -= 1;
     entry.state = 'expired';
     this.shoppers.leave(sessionId);
     if (this.#line?.[this.ahead(number)] === number) this.#line.splice(this.ahead(number), 1);
@@ -404,7 +414,9 @@ export class Queue {
     this.#orderIds.add(orderId);
     this.#sessionsWithOrder.add(sessionId);
     const entry = this.#bySession.get(sessionId);
-    this.shoppers.order(sessionId, at, entry?.enteredAt ?? null);
+    const shoppedMs = at - (entry?.enteredAt ?? Infinity);
+    // Any other duration is probably that of two clocks that disagree.
+    this.shoppers.order(sessionId, at, shoppedMs >= 0 && shoppedMs < TURN_MS ? shoppedMs : null);
     if (entry?.state === 'admitted') entry.state = 'used';
   }
 }

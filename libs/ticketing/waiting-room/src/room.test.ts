@@ -1,9 +1,9 @@
-import type { QueueRecord } from '@seatlog/booking';
-import { expect, it } from 'vitest';
-import { nextRound } from './admission.ts';
+import { WHOLE_SHOP } from '@seatlog/booking';
+import { describe, expect, it } from 'vitest';
 import { nextTransition } from './calendar.ts';
 import { OLD_QUEUE_MS, TURN_MS } from './queue.ts';
-import { Rooms } from './rooms.ts';
+import type { Rooms } from './rooms.ts';
+import { nextStep, replay, replayRooms } from './testing/replayed-queue.ts';
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -13,15 +13,16 @@ const joined = (sessionId: string, more = {}) => ({ type: 'Joined', ...fields, s
 const admitted = { type: 'Admitted', ...fields, round: 1, upTo: 1, phase: 'admitting', seatsLeft: 9 } as const;
 const startingAt = (startsAt: number, revision = 1) => ({ revision, startsAt, endsAt: 1000 * DAY });
 
-function replay(...records: readonly QueueRecord[]): Rooms {
-  const rooms = new Rooms();
-  for (const record of records) rooms.apply(record);
-  return rooms;
-}
-
 /** Applies the next transition, and returns the states of these places. */
 function statesAfter(rooms: Rooms, now: number, startsAt: number, ...sessions: string[]) {
-  const facts = { now, sale: startingAt(startsAt), isQueueWanted: false, maxPerAddress: 1, newSeed: () => '' };
+  const facts = {
+    now,
+    sale: startingAt(startsAt),
+    isQueueWanted: false,
+    threshold: 9,
+    maxPerAddress: 1,
+    newSeed: () => '',
+  };
   rooms.apply(nextTransition(rooms.of('gala'), facts)!);
   return sessions.map((sessionId) => rooms.queues.get('gala')?.placeOf(sessionId, now)?.state);
 }
@@ -33,7 +34,7 @@ it.each([
   [MINUTE, 'in-draw'],
 ])('Q12: %i ms after the start, a lobby that 0.9.0 has opened too early loses only those who looked', (ms, state) => {
   const startsAt = 21 * DAY;
-  const rooms = replay(
+  const rooms = replayRooms(
     { ...opened, draw: { maxPerAddress: 1 }, control: { isPaused: false, maxPace: null, pace: 86 } },
     joined('looker', { earlyFrom: 'office' }),
     joined('fan', { earlyFrom: 'office', at: startsAt + ms - 2 * MINUTE }),
@@ -43,7 +44,7 @@ it.each([
 });
 
 it('Q13: limits the places of an address in the draw of a new start, which no earlier turn passes', () => {
-  const rooms = replay(opened, ...['bot', 'twin'].map((id) => joined(id, { lateFrom: 'farm' })), admitted);
+  const rooms = replayRooms(opened, ...['bot', 'twin'].map((id) => joined(id, { lateFrom: 'farm' })), admitted);
   expect(statesAfter(rooms, 1000, MINUTE, 'bot', 'twin')).toEqual(['in-draw', 'after-draw']);
   expect([rooms.of('gala').keepsTurn('bot', 1000), rooms.of('gala').wasInShop('bot')]).toEqual([false, true]);
 });
@@ -51,19 +52,65 @@ it('Q13: limits the places of an address in the draw of a new start, which no ea
 it('Q13: follows the newer times in the log until the database has been read again', () => {
   const newer = startingAt(0, 5);
   const own = startingAt(DAY, 4);
-  const room = replay({ ...opened, sale: newer }).of('gala');
+  const room = replayRooms({ ...opened, sale: newer }).of('gala');
   expect([room.saleTimes(own, 0), room.saleTimes(own, MINUTE)]).toEqual([newer, own]);
 });
 
 it('Q12: closes a queue that a trickle of visitors has kept open, and keeps their turns with the records', () => {
   const now = OLD_QUEUE_MS + MINUTE;
   const paced = { type: 'Controlled', ...fields, control: { pace: 5 } } as const;
-  const rooms = replay(paced, opened, joined('ann'), { ...admitted, at: now });
-  const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 9, threshold: 9, pace: null };
-  const facts = { now, seats: null, areOrdersFailing: false, ...limits };
-  expect(nextRound(rooms.queues.get('gala')!, facts)).toEqual({ type: 'Closed' });
+  const queue = replay(paced, opened, joined('ann'), { ...admitted, at: now });
+  const { rooms } = queue;
+  expect(nextStep(queue, { now, seats: null, threshold: 9 })?.type).toBe('Closed');
   rooms.apply({ type: 'Closed', ...fields, at: now });
   const stateAt = (time: number) => [rooms.of('gala').keepsTurn('ann', time), rooms.planRetention(time).deleteBefore];
   expect(stateAt(now + TURN_MS - 1)).toEqual([true, 1 - DAY]);
   expect(stateAt(now + TURN_MS)).toEqual([false, now + TURN_MS - DAY]);
+});
+
+const heartbeat = (at: number) => ({ type: 'Present' as const, ...fields, at, numbers: [] });
+const heartbeats = (from: number, seconds: number) =>
+  Array.from({ length: seconds }, (_, second) => heartbeat(from + 1000 * second));
+const seats = { free: 100, unsold: 100, at: 0 };
+
+it.each(['gala', WHOLE_SHOP])(
+  'Q12: keeps the numbers of absent buyers through a long pause of %s, and for a turn after it',
+  (eventId) => {
+    const pause = (isPaused: boolean) => ({ type: 'Controlled', ...fields, eventId, control: { isPaused } }) as const;
+    const queue = replay(pause(true), opened, joined('ann'), ...heartbeats(0, 60));
+    const isOpenAt = (now: number) => {
+      const record = nextStep(queue, { now, seats, threshold: 9 });
+      if (record !== null) queue.rooms.apply(record);
+      return queue.rooms.queues.has('gala');
+    };
+    expect([queue.waiting, ...[MINUTE, DAY, 21 * DAY].map(isOpenAt)]).toEqual([0, true, true, true]);
+    queue.rooms.apply(pause(false));
+    expect([0, TURN_MS - 1, TURN_MS].map((ms) => isOpenAt(22 * DAY + ms))).toEqual([true, true, false]);
+  },
+);
+
+describe('a clock that is ten minutes ahead', () => {
+  const AHEAD = DAY + 10 * MINUTE;
+  const wrong = [opened, joined('ann'), joined('bob'), heartbeat(AHEAD), { ...admitted, at: AHEAD }];
+
+  it('Q15: holds up neither rounds nor seats after it has been corrected', () => {
+    const queue = replay(...wrong, ...heartbeats(DAY, 8));
+    expect(queue.rooms.shop.roundAt).toBe(DAY + 7000);
+    expect(nextStep(queue, { now: DAY + 8000, seats, pace: 1 })).toMatchObject({ numbers: [2] });
+    expect(queue.shoppers.count(DAY + MINUTE)).toBe(0);
+    for (const record of heartbeats(DAY + 8000, 50)) queue.rooms.apply(record);
+    expect(queue.waiting).toBe(0);
+  });
+
+  it('Q15: makes no buyer count as gone sooner while it disagrees with another', () => {
+    const both = heartbeats(DAY, 40).flatMap((record) => [heartbeat(record.at + 10 * MINUTE), record]);
+    const { rooms, waiting } = replay(...wrong, ...both);
+    expect([waiting, rooms.shop.roundAt, rooms.shop.clock.isDisputed(AHEAD + MINUTE)]).toEqual([1, AHEAD, true]);
+  });
+
+  it('Q15: has its early draw repeated at the start', () => {
+    const lobby = [{ ...opened, draw: { maxPerAddress: 0 } }, joined('ann', { earlyFrom: 'home' })];
+    const rooms = replayRooms(...lobby, { type: 'Drawn', ...fields, at: AHEAD, seed: '' }, ...heartbeats(DAY, 8));
+    expect(statesAfter(rooms, DAY + 8000, DAY + 5 * MINUTE, 'ann')).toEqual(['in-draw']);
+  });
 });

@@ -3,12 +3,14 @@ import type { QueueRecord, QueueRecordOf, SaleTimes } from '@seatlog/booking';
 import { OLD_QUEUE_MS, Queue, TURN_MS } from './queue.ts';
 import { LOBBY_MS } from './sale-period.ts';
 import { Setting } from './setting.ts';
+import type { Shop } from './shop.ts';
 
 const MAX_CLOCK_DIFFERENCE_MS = 2000;
 
 export class Room {
   readonly eventId: string;
-  readonly setting = new Setting();
+  readonly shop: Shop;
+  readonly setting: Setting;
   #queue: Queue | undefined;
   /** When the open queue was opened, or the first of the queues whose buyers it has taken over. */
   #openSince = 0;
@@ -18,12 +20,28 @@ export class Room {
   /** The recent turns of closed queues that no order has used, by session. */
   readonly #keptTurns = new Map<string, { endsAt: number; readonly openSince: number }>();
 
-  constructor(eventId: string) {
+  constructor(eventId: string, shop: Shop, setting = new Setting()) {
     this.eventId = eventId;
+    this.shop = shop;
+    this.setting = setting;
   }
 
   get queue(): Queue | undefined {
     return this.#queue;
+  }
+
+  get isPaused(): boolean {
+    return this.setting.control.isPaused || this.shop.setting.control.isPaused;
+  }
+
+  /** Whether a setting applies that no visitor may pass, so that one visitor is enough to open a queue (Q12). */
+  get isControlled(): boolean {
+    return this.setting.isSet || this.isPaused;
+  }
+
+  /** The times of the sale at the latest transition. */
+  get lastKnownSale(): SaleTimes | undefined {
+    return this.#transition?.sale;
   }
 
   /**
@@ -70,10 +88,18 @@ export class Room {
     this.#queue.apply(record);
   }
 
+  /** Moves the times that a wrong clock has put into the future back to the present. */
+  rewind(now: number): void {
+    this.#queue?.rewind(now);
+    this.#activeAt = Math.min(this.#activeAt, now);
+    this.#transition &&= { ...this.#transition, at: Math.min(this.#transition.at, now) };
+  }
+
   #control({ control, isRepeated, at }: QueueRecordOf<'Controlled'>): void {
     if (isRepeated) return this.setting.repeat(control, at);
     this.setting.change(control, at);
-    if (control.pace !== undefined) this.#queue?.pace.forgetOverload();
+    const isInEffect = this.#queue !== undefined || this.setting === this.shop.setting;
+    if (control.pace !== undefined && isInEffect) this.shop.pace.forgetOverload();
   }
 
   #open(record: QueueRecordOf<'Opened'>): void {
@@ -87,7 +113,7 @@ export class Room {
     if (isSuccessor) this.#keepTurns(at);
     else this.#openSince = queueId;
     if (record.draw !== null) this.#endKeptTurns();
-    this.#queue = new Queue(record, this.setting);
+    this.#queue = new Queue(record, this.setting, this.shop.purchases);
     this.#activeAt = at;
     this.#noteTransition(record);
     if (!isSuccessor) return;
@@ -110,7 +136,7 @@ export class Room {
   /** A turn that has just ended is kept too, because its basket can last longer. */
   #keepTurns(now: number): void {
     for (const [sessionId, endsAt] of this.#queue?.unusedTurns ?? [])
-      this.#keptTurns.set(sessionId, { endsAt, openSince: this.#openSince });
+      this.#keptTurns.set(sessionId, { endsAt: Math.min(endsAt, now + TURN_MS), openSince: this.#openSince });
     for (const [sessionId, { endsAt }] of this.#keptTurns)
       if (endsAt < now - TURN_MS) this.#keptTurns.delete(sessionId);
   }

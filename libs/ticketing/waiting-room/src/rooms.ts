@@ -1,7 +1,8 @@
 /** The waiting rooms of all events. All processes that have applied the same records have the same rooms (Q6). Pure. */
-import type { QueueRecord } from '@seatlog/booking';
+import { type QueueRecord, WHOLE_SHOP } from '@seatlog/booking';
 import type { Queue } from './queue.ts';
 import { Room } from './room.ts';
+import { Shop } from './shop.ts';
 
 /** Records stay for this long after they are written, so that an audit can check the places of a sale. */
 const MIN_RETENTION_MS = 24 * 3_600_000;
@@ -17,32 +18,43 @@ interface RetentionPlan {
 }
 
 export class Rooms {
-  readonly #rooms = new Map<string, Room>();
-  readonly #queues = new Map<string, Queue>();
+  readonly shop = new Shop();
+  /** The shop's setting has a room without a queue, so it is changed and retained like that of an event. */
+  readonly #rooms = new Map<string, Room>([[WHOLE_SHOP, new Room(WHOLE_SHOP, this.shop, this.shop.setting)]]);
 
   /** The open queues, by event id. */
   get queues(): ReadonlyMap<string, Queue> {
-    return this.#queues;
+    return this.shop.queues;
   }
 
   /** An event without records has an empty room. It is not stored, because anybody can ask for any id. */
   of(eventId: string): Room {
-    return this.#rooms.get(eventId) ?? new Room(eventId);
+    return this.#rooms.get(eventId) ?? new Room(eventId, this.shop);
   }
 
   apply(record: QueueRecord): void {
-    const { eventId } = record;
+    const { shop } = this;
+    const { eventId, at } = record;
     const room = this.of(eventId);
     this.#rooms.set(eventId, room);
-    room.apply(record);
-    if (room.queue === undefined) this.#queues.delete(eventId);
-    else this.#queues.set(eventId, room.queue);
+    if (record.type !== 'Present') shop.clock.advanceTo(at);
+    else if (shop.clock.beat(at)) for (const each of [shop, ...this.#rooms.values()]) each.rewind(at);
+    shop.apply(record, () => {
+      room.apply(record);
+      return room.queue;
+    });
   }
 
-  /** Counts this queue and those with which it shares the workers and the provider's limit. */
-  busyQueues(own: Queue): number {
-    const isBusy = (queue: Queue): boolean => queue !== own && queue.phase === 'admitting' && queue.waiting > 0;
-    return 1 + [...this.#queues.values()].filter(isBusy).length;
+  /**
+   * Returns the starts of the sales whose queues show a crowd, with null for all that are on sale. Visitors of other
+   * events with such a start belong to that crowd. A lobby that only a setting has opened shows none.
+   */
+  crowdedStarts(): readonly (number | null)[] {
+    const starts = [...this.queues.values()].flatMap(({ eventId, state }) => {
+      const { isControlled, lastKnownSale } = this.of(eventId);
+      return state === 'lobby' && (!isControlled || this.shop.hasLargeCrowd) ? (lastKnownSale?.startsAt ?? []) : [];
+    });
+    return this.shop.isFull ? [null, ...starts] : starts;
   }
 
   planRetention(now: number): RetentionPlan {

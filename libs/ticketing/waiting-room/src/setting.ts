@@ -1,5 +1,5 @@
 /**
- * The operator's pace, limit and pause for one event (Q12). Pure.
+ * The operator's pace, limit and pause for one event, or for the whole shop (Q12). Pure.
  *
  * Old records are deleted, so the APIs repeat a setting in the log from time to time. A repetition can be written just
  * after a change that it does not know. It therefore only supplies the fields whose changes have been deleted.

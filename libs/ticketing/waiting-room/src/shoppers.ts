@@ -1,11 +1,5 @@
-/** The admitted buyers who are expected to order, and how long shopping takes. Pure. */
-
-/** How long a buyer counts as a shopper after entering the shop, until the sale has shown how long shopping takes. */
-export const SHOPPING_MS = 120_000;
-const MIN_PATIENCE_MS = 20_000;
-export const RATE_WINDOW_MS = 5000;
-/** The shopping time is the 95th percentile of the latest orders. */
-const SAMPLES = { min: 50, max: 500, share: 0.95 };
+/** The admitted buyers of one queue who are expected to order. Pure. */
+import type { Purchases } from './purchases.ts';
 
 /** `until` is for a buyer who has not entered the shop yet, or has left it. */
 type Shopper = { readonly until: number } | { readonly enteredAt: number };
@@ -13,16 +7,12 @@ type Shopper = { readonly until: number } | { readonly enteredAt: number };
 export class Shoppers {
   /** By session. */
   readonly #shoppers = new Map<string, Shopper>();
-  readonly #orders: { readonly at: number; readonly sessionId: string }[] = [];
-  /** From the entry to the order. */
-  readonly #durations: number[] = [];
-  readonly #entries: number[] = [];
-  #shoppingMs: number | null = null;
-  #patienceMs = SHOPPING_MS;
+  readonly #orders: { at: number; readonly sessionId: string }[] = [];
+  /** Of the whole shop. */
+  readonly #purchases: Purchases;
 
-  /** The time within which nearly all buyers order; null until the sale has shown it. */
-  get shoppingMs(): number | null {
-    return this.#shoppingMs;
+  constructor(purchases: Purchases) {
+    this.#purchases = purchases;
   }
 
   /** Includes those who have lapsed since the last round. */
@@ -49,15 +39,6 @@ export class Shoppers {
     return orders.filter(({ sessionId }) => !except?.has(sessionId)).length;
   }
 
-  ordersPerSecond(now: number): number {
-    return (1000 * this.ordersSince(now - RATE_WINDOW_MS)) / RATE_WINDOW_MS;
-  }
-
-  entriesPerSecond(now: number): number {
-    const earlier = this.#entries.findLastIndex((at) => at <= now - RATE_WINDOW_MS) + 1;
-    return (1000 * (this.#entries.length - earlier)) / RATE_WINDOW_MS;
-  }
-
   /** Expects the buyer to enter the shop by `until`. */
   expect(sessionId: string, until: number): void {
     this.#shoppers.set(sessionId, { until });
@@ -65,41 +46,38 @@ export class Shoppers {
 
   enter(sessionId: string, at: number): void {
     this.#shoppers.set(sessionId, { enteredAt: at });
-    this.#entries.push(at);
+    this.#purchases.enter();
   }
 
   leave(sessionId: string): void {
     if (this.#shoppers.has(sessionId)) this.expect(sessionId, -Infinity);
   }
 
-  order(sessionId: string, at: number, enteredAt: number | null): void {
+  order(sessionId: string, at: number, shoppedMs: number | null): void {
     this.#shoppers.delete(sessionId);
     this.#orders.push({ at, sessionId });
-    if (enteredAt !== null) this.#durations.push(at - enteredAt);
+    this.#purchases.order(shoppedMs);
   }
 
   beginRound(at: number): void {
     for (const [sessionId, shopper] of this.#shoppers)
       if (this.#hasLapsed(shopper, at)) this.#shoppers.delete(sessionId);
-    this.#measure(at);
   }
 
   clear(): void {
     this.#shoppers.clear();
   }
 
-  /** The first orders come from the quickest buyers. So the time counts only when most of those who have had it have ordered. */
-  #measure(now: number): void {
-    const latest = this.#durations.slice(-SAMPLES.max).sort((a, b) => a - b);
-    if (latest.length < SAMPLES.min) return;
-    const ms = latest[Math.floor(latest.length * SAMPLES.share)] ?? 0;
-    const due = this.#entries.findLastIndex((at) => at <= now - ms) + 1;
-    const isTypical = now - (this.#entries[0] ?? now) >= 1.5 * ms && this.#durations.length >= due / 2;
-    this.#shoppingMs = isTypical ? ms : null;
-    this.#patienceMs = Math.max(2 * ms, isTypical ? MIN_PATIENCE_MS : SHOPPING_MS);
+  /** Nobody has entered or ordered after `now`, and nobody is expected after `until`. */
+  rewind(now: number, until: number): void {
+    for (const order of this.#orders) order.at = Math.min(order.at, now);
+    for (const [sessionId, shopper] of this.#shoppers) {
+      if ('until' in shopper) this.expect(sessionId, Math.min(shopper.until, until));
+      else this.#shoppers.set(sessionId, { enteredAt: Math.min(shopper.enteredAt, now) });
+    }
   }
 
   #hasLapsed(shopper: Shopper, now: number): boolean {
-    return now >= ('until' in shopper ? shopper.until : shopper.enteredAt + this.#patienceMs);
+    return now >= ('until' in shopper ? shopper.until : shopper.enteredAt + this.#purchases.patienceMs);
   }
 }

@@ -1,11 +1,13 @@
-/** A seeded sale of pairs of seats in virtual time, with the real queue, pace and polls. */
+/** A seeded sale of pairs of seats in virtual time, with the real queues, pace and polls. */
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { maxHoldMs, nextRound } from '../admission.ts';
 import { loadReport } from '../load-report.ts';
 import { pollSchedule } from '../position.ts';
 import type { ApiLoad, PaceLimit } from '@seatlog/booking';
 import type { Queue } from '../queue.ts';
-import { Room } from '../room.ts';
+import { Rooms } from '../rooms.ts';
+import { sumOf } from '../shares.ts';
+import type { Defaults } from '../shop.ts';
 import { speedOfWorkers } from '../worker-speed.ts';
 import { type Step, TICK_MS, VirtualApi, VirtualWorker } from './virtual-shop.ts';
 
@@ -20,7 +22,11 @@ const DEFAULTS = {
   seatMs: (_second: number): number => 0.1,
   doWorkersReport: true,
   isDatabaseDown: (_second: number): boolean => false,
+  /** The pace of each queue, and that of the shop. */
   pace: null as number | null,
+  shopPace: null as number | null,
+  /** The popularity of each event. The fans and the seats are spread in this proportion. */
+  dates: [1] as readonly number[],
   /** The mean. Fans need from half to one and a half times as long, and take a basket after a quarter of their time. */
   shoppingS: 12,
   fans: 12_000,
@@ -41,13 +47,31 @@ const STALL_EVERY_S = 40;
 
 export type SaleOptions = Partial<typeof DEFAULTS>;
 
+/** One of the events. */
+interface Hall {
+  readonly queue: Queue;
+  /** Its share of the fans. */
+  readonly share: number;
+  readonly pairs: number;
+  readonly holders: Set<string>;
+  readonly expired: Set<string>;
+  /** By number. */
+  readonly admittedAt: Map<number, number>;
+  readonly checkIns: number[];
+  fans: number;
+  sold: number;
+}
+
 interface Fan {
+  readonly hall: Hall;
   readonly sessionId: string;
   readonly number: number;
 }
 
 export class VirtualSale {
-  readonly room = new Room('gala');
+  readonly rooms = new Rooms();
+  readonly halls: readonly Hall[];
+  /** Of the first event. */
   readonly queue: Queue;
   /** In seconds. `ticket` counts from Pay, and `asleep` from the admission until the page notices it. */
   readonly waits: Record<Step | 'ticket' | 'asleep', number[]> = {
@@ -72,31 +96,30 @@ export class VirtualSale {
   readonly #api = new VirtualApi();
   readonly #workers: VirtualWorker[] = [];
   readonly #due = new Map<number, (() => void)[]>();
-  readonly #holders = new Set<string>();
-  readonly #expired = new Set<string>();
-  readonly #admittedAt = new Map<number, number>();
-  readonly #checkIns: number[] = [];
-  readonly #fields = { eventId: 'gala', queueId: 0, at: 0 };
-  #sold = 0;
+  readonly #defaults: Defaults;
+  #now = 0;
+  #arrived = 0;
 
   constructor(options: SaleOptions) {
     this.#options = { ...DEFAULTS, ...options };
-    const { seed, api, fans, early, rush } = this.#options;
+    const { seed, api, fans, early, rush, dates, pace, shopPace } = this.#options;
+    this.#defaults = { pace, shopPace, maxPace: null };
     this.#random = new SeededRandom(seed);
     this.#strength = Math.min(1, api(0) / FAST_CORE);
-    this.room.apply({ type: 'Opened', ...this.#fields, draw: early > 0 ? { maxPerAddress: 0 } : null });
-    this.queue = this.room.queue as Queue;
+    this.halls = dates.map((popularity, date) => this.#open(`date-${date}`, popularity / sumOf(dates, Number)));
+    this.queue = this.rooms.queues.get('date-0') as Queue;
     if (early > 0) this.#draw();
     for (let fan = 0; fan < fans - early; fan += 1) this.#after(fan / (rush * api(0)), () => this.#arrive());
   }
 
   run(): this {
-    const { api, workers, fixedMs, seatMs, fans, pairs, maxSeconds } = this.#options;
+    const { api, workers, fixedMs, seatMs, fans, maxSeconds } = this.#options;
+    const pairs = sumOf(this.halls, (hall) => hall.pairs);
     for (let second = 0; second < maxSeconds && this.confirmedAt.length < Math.min(fans, pairs); second += 1) {
       const speed = this.#between(0, STALL_EVERY_S) < 1 ? 0 : api(second) * this.#between(0.85, 1.15);
       while (this.#workers.length < workers(second)) this.#workers.push(new VirtualWorker());
       for (let tick = 0; tick < 1000 / TICK_MS; tick += 1) {
-        const now = (this.#fields.at += TICK_MS);
+        const now = (this.#now += TICK_MS);
         for (const action of this.#due.get(now) ?? []) action();
         this.#due.delete(now);
         this.#api.tick(now, speed);
@@ -129,97 +152,125 @@ export class VirtualSale {
   }
 
   #after(seconds: number, action: () => void): void {
-    const at = this.#fields.at + TICK_MS * Math.max(1, Math.round((1000 * seconds) / TICK_MS));
+    const at = this.#now + TICK_MS * Math.max(1, Math.round((1000 * seconds) / TICK_MS));
     if (!this.#due.has(at)) this.#due.set(at, []);
     this.#due.get(at)?.push(action);
   }
 
   #request(step: Step, then: () => void): void {
-    this.#api.send(step, this.#fields.at, (ms) => {
+    this.#api.send(step, this.#now, (ms) => {
       this.waits[step].push(ms / 1000);
       then();
     });
   }
 
-  /** Each page of the lobby learns of the draw at its next poll, and then asks for its number. */
+  #open(eventId: string, share: number): Hall {
+    const { early, pairs } = this.#options;
+    this.rooms.apply({ type: 'Opened', eventId, queueId: 0, at: 0, draw: early > 0 ? { maxPerAddress: 0 } : null });
+    const queue = this.rooms.queues.get(eventId) as Queue;
+    const seats = { pairs: Math.round(share * pairs), holders: new Set<string>(), expired: new Set<string>(), sold: 0 };
+    return { queue, share, ...seats, admittedAt: new Map(), checkIns: [], fans: 0 };
+  }
+
+  #fieldsOf({ queue }: Hall): { eventId: string; queueId: number; at: number; pollMs: number } {
+    return { eventId: queue.eventId, queueId: 0, at: this.#now, pollMs: this.rooms.shop.maxPollMs(queue) };
+  }
+
+  /** Returns the event of the next fan, which is the one that is furthest below its share. */
+  #chooseHall(): Hall {
+    this.#arrived += 1;
+    const deficit = ({ share, fans }: Hall): number => share * this.#arrived - fans;
+    const hall = this.halls.reduce((best, other) => (deficit(other) > deficit(best) ? other : best));
+    hall.fans += 1;
+    return hall;
+  }
+
+  /** Each page of a lobby learns of the draw at its next poll, and then asks for its number. */
   #draw(): void {
-    const { early, seed, pace } = this.#options;
-    const sessions = Array.from({ length: early }, (_, fan) => `early ${fan}`);
-    for (const sessionId of sessions)
-      this.queue.apply({ type: 'Joined', ...this.#fields, sessionId, earlyFrom: 'home' });
-    const { maxMs } = pollSchedule(this.queue, pace);
-    this.queue.apply({ type: 'Drawn', ...this.#fields, seed: `${seed}` });
-    for (const sessionId of sessions) {
-      const fan = { sessionId, number: this.queue.placeOf(sessionId, 0)?.number ?? 0 };
+    const { early, seed } = this.#options;
+    const fans = Array.from({ length: early }, (_, fan) => ({ hall: this.#chooseHall(), sessionId: `early ${fan}` }));
+    for (const { hall, sessionId } of fans)
+      this.rooms.apply({ type: 'Joined', ...this.#fieldsOf(hall), sessionId, earlyFrom: 'home' });
+    const maxMs = this.rooms.shop.maxPollMs(this.queue);
+    for (const hall of this.halls) this.rooms.apply({ type: 'Drawn', ...this.#fieldsOf(hall), seed: `${seed}` });
+    for (const { hall, sessionId } of fans) {
+      const fan = { hall, sessionId, number: hall.queue.placeOf(sessionId, 0)?.number ?? 0 };
       this.#after(this.#between(0, maxMs / 1000), () => this.#request('turn', () => this.#wake(fan)));
     }
   }
 
   #arrive(): void {
     this.#request('place', () => {
-      const number = this.queue.places + 1;
-      // The first visitors are in the shop before the queue opens.
-      const isAway = this.#options.early === 0 && number <= Math.min(100, 200 * this.#strength) ? false : undefined;
-      this.queue.apply({ type: 'Joined', ...this.#fields, sessionId: `${number}`, isAway });
-      this.#sleep({ sessionId: `${number}`, number });
+      const hall = this.#chooseHall();
+      const number = hall.queue.places + 1;
+      // The first visitors are in the shop before the queues open.
+      const isFirst = this.#options.early === 0 && this.#arrived <= Math.min(100, 200 * this.#strength);
+      this.rooms.apply({
+        type: 'Joined',
+        ...this.#fieldsOf(hall),
+        sessionId: `${number}`,
+        isAway: isFirst ? false : undefined,
+      });
+      this.#sleep({ hall, sessionId: `${number}`, number });
     });
   }
 
   #sleep(fan: Fan): void {
-    const { minMs, maxMs, msPerPlace } = pollSchedule(this.queue, this.#options.pace);
-    const ms = Math.min(maxMs, Math.max(minMs, this.queue.ahead(fan.number) * msPerPlace));
+    const { queue } = fan.hall;
+    const { minMs, maxMs, msPerPlace } = pollSchedule(this.rooms.shop, queue, this.#defaults);
+    const ms = Math.min(maxMs, Math.max(minMs, queue.ahead(fan.number) * msPerPlace));
     this.#after((ms / 1000) * this.#between(0.8, 1), () => this.#request('poll', () => this.#wake(fan)));
   }
 
   #wake(fan: Fan): void {
-    const admittedAt = this.#admittedAt.get(fan.number);
+    const admittedAt = fan.hall.admittedAt.get(fan.number);
     if (admittedAt === undefined) {
-      this.#checkIns.push(fan.number);
+      fan.hall.checkIns.push(fan.number);
       return this.#sleep(fan);
     }
-    this.waits.asleep.push((this.#fields.at - admittedAt) / 1000);
+    this.waits.asleep.push((this.#now - admittedAt) / 1000);
     this.#request('turn', () => this.#enter(fan));
   }
 
   #enter(fan: Fan): void {
-    this.queue.apply({ type: 'Entered', ...this.#fields, sessionId: fan.sessionId });
+    this.rooms.apply({ type: 'Entered', ...this.#fieldsOf(fan.hall), sessionId: fan.sessionId });
     const takesS = this.#options.shoppingS * this.#between(0.5, 1.5);
     const choose = (): void => this.#request('basket', () => this.#hold(fan, 0.75 * takesS));
     this.#request('entry', () => this.#after(0.25 * takesS, choose));
   }
 
-  #hold({ number, sessionId }: Fan, untilPayS: number): void {
-    const { pairs, leaving } = this.#options;
-    if (this.#sold + this.#holders.size >= pairs) return void (this.withoutSeats += 1);
-    this.#holders.add(sessionId);
-    const holdS = Math.min(240, maxHoldMs(this.queue.waiting, this.queue.lastRound?.outlook?.likelyTurns) / 1000);
+  #hold({ hall, number, sessionId }: Fan, untilPayS: number): void {
+    const { queue, holders, expired } = hall;
+    if (hall.sold + holders.size >= hall.pairs) return void (this.withoutSeats += 1);
+    holders.add(sessionId);
+    const holdS = Math.min(240, maxHoldMs(queue.waiting, queue.lastRound?.outlook?.likelyTurns) / 1000);
     this.holdsS.add(holdS);
-    if (number % leaving > 0) this.#after(untilPayS, () => this.#pay(sessionId));
-    else this.#after(holdS, () => this.#holders.delete(sessionId) && this.#expired.add(sessionId));
+    if (number % this.#options.leaving > 0) this.#after(untilPayS, () => this.#pay(hall, sessionId));
+    else this.#after(holdS, () => holders.delete(sessionId) && expired.add(sessionId));
   }
 
-  #pay(sessionId: string): void {
-    const paidAt = this.#fields.at;
+  #pay(hall: Hall, sessionId: string): void {
+    const paidAt = this.#now;
     let unstored = 2;
     const store = (): void => {
       if (--unstored > 0) return;
-      this.confirmedAt.push(this.#fields.at / 1000);
-      this.waits.ticket.push((this.#fields.at - paidAt) / 1000);
+      this.confirmedAt.push(this.#now / 1000);
+      this.waits.ticket.push((this.#now - paidAt) / 1000);
     };
     this.#request('order', () => {
-      this.queue.apply({ type: 'Ordered', ...this.#fields, sessionId, orderId: sessionId });
-      this.#holders.delete(sessionId);
-      this.#sold += 1;
+      this.rooms.apply({ type: 'Ordered', ...this.#fieldsOf(hall), sessionId, orderId: sessionId });
+      hall.holders.delete(sessionId);
+      hall.sold += 1;
       for (let seat = 0; seat < 2; seat += 1)
-        this.#workers[this.#random.uint32() % this.#workers.length]?.unread.push({ since: this.#fields.at, store });
+        this.#workers[this.#random.uint32() % this.#workers.length]?.unread.push({ since: this.#now, store });
     });
   }
 
   #load(api: number): ApiLoad {
-    const { apis, doWorkersReport, pace, perBuyer } = this.#options;
-    const now = this.#fields.at;
+    const { apis, doWorkersReport, perBuyer } = this.#options;
+    const now = this.#now;
     const reports = doWorkersReport ? this.#workers.flatMap(({ report }) => report ?? []) : [];
-    const backlog = 2 * (this.#sold - this.confirmedAt.length);
+    const backlog = 2 * (sumOf(this.halls, ({ sold }) => sold) - this.confirmedAt.length);
     const confirmedPerSecond = 2 * this.rate(now / 1000 - 5, now / 1000);
     const oldestMs = Math.max(...this.#workers.map((worker) => worker.delayMs(now)));
     const drainMs = backlog === 0 ? 0 : Math.min(oldestMs, (1000 * backlog) / confirmedPerSecond);
@@ -234,22 +285,29 @@ export class VirtualSale {
       provider: { perSecond: Infinity, delayMs: 0 },
       workers: { reportedPerSecond: speedOfWorkers(reports), confirmedPerSecond, backlog, drainMs },
     };
-    return loadReport(readings, { setPace: pace, busyQueues: 1, seatsPerBuyer: perBuyer });
+    return loadReport(readings, { setPace: this.rooms.shop.setPace(this.#defaults), seatsPerBuyer: perBuyer });
   }
 
   #round(): void {
-    const { apis, pairs, perBuyer, pace } = this.#options;
-    const now = this.#fields.at;
-    const holders = this.#holders;
-    for (let api = 0; api < apis; api += 1)
-      this.queue.apply({ type: 'Present', ...this.#fields, numbers: this.#checkIns.splice(0), load: this.#load(api) });
-    const unsold = 2 * (pairs - this.#sold);
-    const seats = { free: unsold - 2 * holders.size, unsold, holders, expired: this.#expired, perBuyer, at: now };
-    const limits = { paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 15_000, threshold: 0 };
-    const round = nextRound(this.queue, { now, seats, areOrdersFailing: false, pace, ...limits });
-    if (round?.type === 'Admitted') {
-      this.queue.apply({ ...round, ...this.#fields });
-      for (const number of round.numbers ?? []) this.#admittedAt.set(number, now);
+    const { apis, perBuyer } = this.#options;
+    const now = this.#now;
+    for (let api = 0; api < apis; api += 1) {
+      for (const [index, hall] of this.halls.entries()) {
+        const load = index === 0 ? this.#load(api) : undefined;
+        this.rooms.apply({ type: 'Present', ...this.#fieldsOf(hall), numbers: hall.checkIns.splice(0), load });
+      }
+    }
+    const seats = new Map(
+      this.halls.map(({ queue, pairs, sold, holders, expired }) => {
+        const unsold = 2 * (pairs - sold);
+        return [queue, { free: unsold - 2 * holders.size, unsold, holders, expired, perBuyer, at: now }];
+      }),
+    );
+    const limits = { ...this.#defaults, paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 15_000 };
+    for (const record of nextRound(this.rooms.shop, { now, seats, areOrdersFailing: false, ...limits }).records) {
+      this.rooms.apply(record);
+      const hall = this.halls.find(({ queue }) => queue.eventId === record.eventId);
+      for (const number of record.numbers ?? []) hall?.admittedAt.set(number, now);
     }
     this.limits.push(this.queue.lastRound?.pace?.limit);
   }
