@@ -9,7 +9,8 @@ x-console-url: &console-url https://${SHOP_HOST}:8443
 
 services:
   proxy:
-    image: caddy:2.11
+    # An exact version, because patch releases of Caddy remove settings.
+    image: caddy:2.11.9
     init: true
     restart: unless-stopped
     read_only: true

@@ -9,7 +9,8 @@ x-through-proxy: &through-proxy
 services:
   # infra/public/compose.yml explains these settings.
   proxy:
-    image: caddy:2.11
+    # An exact version, because patch releases of Caddy remove settings.
+    image: caddy:2.11.9
     init: true
     restart: unless-stopped
     read_only: true

@@ -101,6 +101,13 @@ describe('the format', () => {
   });
 });
 
+it('both overlays with a proxy pull the same exact version of Caddy', () => {
+  const images = ['public', 'scale'].map(
+    (name) => readCompose(`infra/${name}/compose.yml`, OVERLAY_VARIABLES).services['proxy']?.image,
+  );
+  expect([...new Set(images)]).toEqual([expect.stringMatching(/^caddy:\d+\.\d+\.\d+$/)]);
+});
+
 it('runs exactly the services of the table', () => {
   const running = ownServices.filter(([name, one]) => !name.startsWith('broker') && !isOneShot(one));
   expect(new Set(running.map(([name]) => `${name} ${appOf(name)}`))).toEqual(

@@ -4,6 +4,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { freePort, repositoryRoot } from '@seatlog/local-stack';
@@ -35,17 +36,20 @@ function startNginx(
   return nginx;
 }
 
-async function startCaddy(port: number, apiPort: number, edit: Edit): Promise<void> {
-  const folder = folderOfTest();
+/** Returns the port of the console. */
+async function startCaddy(port: number, apiPort: number, edit: Edit): Promise<number> {
+  const [folder, consolePort] = [folderOfTest(), await freePort()];
   const configuration = edit(readFileSync(join(repositoryRoot, 'infra/public/Caddyfile'), 'utf8'))
     .replace('admin off', 'admin off\ndefault_bind 127.0.0.1')
-    .replace('{$SHOP_HOST}:8443', `http://127.0.0.1:${await freePort()}`)
+    .replace('{$SHOP_HOST}:8443', `http://127.0.0.1:${consolePort}`)
+    .replace('servers :8443', `servers 127.0.0.1:${consolePort}`)
     .replace('{$SHOP_HOST}', `http://127.0.0.1:${port}`)
     .replaceAll(/\{args\[0]}\.?([: ])8080/g, (_, separator) => `127.0.0.1${separator}${apiPort}`);
   writeFileSync(join(folder, 'Caddyfile'), configuration);
   const env = { PATH: process.env['PATH'], HOME: folder };
   const caddy = spawn('caddy', ['run'], { cwd: folder, env, stdio: 'ignore' });
   onTestFinished(() => void caddy.kill('SIGKILL'));
+  return consolePort;
 }
 
 /** Opens an address that the proxy cannot serve. After `recover`, the browser must get there by itself. */
@@ -142,7 +146,7 @@ const LANES = [
 const smallAndBehindCdn: Edit = (text) =>
   text
     .replaceAll(/(?<=booking-api |limit_conn \w+ |max_conns=)\d+/g, (limit) => String(Number(limit) / 512))
-    .replace('servers {', '$&\ntrusted_proxies static 127.0.0.1/32')
+    .replace('(server) {', '$&\ntrusted_proxies static 127.0.0.1/32')
     .replace('server_tokens off;', '$& set_real_ip_from 127.0.0.1; real_ip_header X-Forwarded-For;');
 
 for (const proxy of ['caddy', 'nginx'] as const) {
@@ -353,3 +357,38 @@ it.for([
     expect(received).toEqual(Array(attempts).fill(`${method} /reservations?a=1 ${body ?? ''}`));
   },
 );
+
+it('caddy ends an order whose body is slow, but no slow response, and no slow upload to the console', {
+  tags: ['caddy'],
+}, async () => {
+  const [port, apiPort] = [await freePort(), await freePort()];
+  const limitPassed = Promise.withResolvers<void>();
+  const api = createServer((request, response) => void limitPassed.promise.then(() => echo(request, response)));
+  onTestFinished(() => api.close().closeAllConnections());
+  await once(api.listen(apiPort, '127.0.0.1'), 'listening');
+  const consolePort = await startCaddy(port, apiPort, (text) => text.replace('import server 10s', 'import server 3s'));
+  for (const each of [port, consolePort]) {
+    await expect.poll(async () => (await fetch(`http://127.0.0.1:${each}/metrics`)).status, PATIENTLY).toBe(404);
+  }
+  const begin = (to: number, request: string, length: number, body: string) => {
+    const socket = connect(to, '127.0.0.1');
+    socket.write(
+      `${request} HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\nContent-Length: ${length}\r\n\r\n${body}`,
+    );
+    return socket;
+  };
+  const upload = begin(consolePort, 'POST /events', 4, 'pl');
+  await once(api, 'request');
+  const order = begin(port, 'POST /events/gala/reservations', 5, 'order');
+  await once(api, 'request');
+  const seatMap = begin(port, 'GET /halls/gala/stream', 0, '');
+  await once(api, 'request');
+
+  // Without a limit, this connection would stay open.
+  await readText(begin(port, 'POST /events/gala/reservations', 5, 'or'));
+  limitPassed.resolve();
+  upload.write('an');
+  expect(await readText(upload)).toMatch(/^HTTP\/1.1 200.*plan$/s);
+  expect(await readText(order)).toMatch(/^HTTP\/1.1 200.*order$/s);
+  expect(await readText(seatMap)).toMatch(/^HTTP\/1.1 200.*Via: /s);
+});
