@@ -130,6 +130,8 @@ describe('POST /events/:id/reservations', () => {
   it('responds 503 and releases the seats if the provider is unavailable', async () => {
     const response = await reserve(fixture.app, { cardToken: 'tok_unavailable' });
     expect(response).toMatchObject({ status: 503, body: { code: 'PAYMENT_UNAVAILABLE' } });
+    // The provider may have taken the card token, so a proxy must not send it again.
+    expect(response.headers['x-seatlog-failover']).toBe('no');
     expect(response.headers['retry-after']).toBeDefined();
     expect((await stateOf(1))?.state).toBe('FREE');
   });

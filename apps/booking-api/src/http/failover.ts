@@ -1,17 +1,19 @@
 /** After a 503, infra/public/Caddyfile sends the request to another instance, unless the response forbids that. */
 import type { BookingProblem, ProblemCode } from '@seatlog/booking';
 
-const FINAL_REFUSALS = new Set<ProblemCode>([
-  // A second attempt would add to the load.
-  'OVERLOADED',
-  'PAYMENT_RATE_LIMITED',
-  // A second attempt would authorize the card again.
-  'RESERVATION_NOT_WRITTEN',
-  // The second instance could respond that nothing has happened, although the first has acted.
-  'RESERVATION_UNKNOWN',
-  'CANCELLATION_UNKNOWN',
+/**
+ * The refusals after which another instance can take the same request. After any other, a second attempt could add to an
+ * overload, send a spent card token, or respond that nothing has happened although the first instance has acted.
+ */
+const REPEATABLE_REFUSALS = new Set<ProblemCode>([
+  'NEWER_VERSION',
+  'SEAT_LOCK_UNAVAILABLE',
+  'SEAT_MAP_WARMING',
+  'SHUTTING_DOWN',
+  'STATUS_UNAVAILABLE',
+  'WAITING_ROOM_UNAVAILABLE',
 ]);
 
-export function failoverHeaders({ code }: BookingProblem): Readonly<Record<string, string>> {
-  return FINAL_REFUSALS.has(code) ? { 'x-seatlog-failover': 'no' } : {};
+export function failoverHeaders({ status, code }: BookingProblem): Readonly<Record<string, string>> {
+  return status === 503 && !REPEATABLE_REFUSALS.has(code) ? { 'x-seatlog-failover': 'no' } : {};
 }
