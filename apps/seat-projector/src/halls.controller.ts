@@ -1,6 +1,6 @@
 import { Controller, Get, Headers, HttpCode, Inject, Param, Post, Query, Req, Res } from '@nestjs/common';
 import { BookingProblem } from '@seatlog/booking';
-import { encodeJson, hasBearerSecret, type JsonText, respondWithJson } from '@seatlog/service';
+import { encodeJson, hasBearerSecret, type JsonBody, type JsonText, respondWithJson } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Configuration } from './configuration.ts';
@@ -23,10 +23,7 @@ export class HallsController {
   ) {}
 
   @Get()
-  async summaries(
-    @Req() request: FastifyRequest,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<string | Buffer> {
+  async summaries(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<JsonBody> {
     if (this.#summaries === undefined || performance.now() >= this.#summaries.expiresAt) {
       const { summaries } = this.halls;
       this.#summaries = {
@@ -45,7 +42,7 @@ export class HallsController {
     @Query('revision') revision: string | undefined,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<string | Buffer> {
+  ): Promise<JsonBody> {
     const plan = await this.halls.plan(eventId);
     if (revision !== undefined && revision !== String(plan.revision)) {
       throw new BookingProblem('NOT_FOUND', `The current revision of ${eventId} is ${plan.revision}`);
@@ -60,7 +57,7 @@ export class HallsController {
     @Param('eventId') eventId: string,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<string | Buffer> {
+  ): Promise<JsonBody> {
     const text = await this.halls.snapshot(eventId);
     allowCaching(reply, BRIEFLY);
     return respondWithJson(text, request, reply);

@@ -2,7 +2,7 @@ import { Controller, Get, Inject, Param, Query, Req, Res } from '@nestjs/common'
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema, featuredFirst } from '@seatlog/booking';
 import { eventSchema, eventsSchema, seatListQuerySchema, seatListSchema } from '@seatlog/contracts';
-import { encodeJson, type JsonText, respondWithJson } from '@seatlog/service';
+import { encodeJson, type JsonBody, type JsonText, respondWithJson } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
@@ -32,10 +32,7 @@ export class EventsController {
   @ApiResponse({ status: 200, description: 'Events', standardSchema: eventsSchema })
   @ApiResponse({ status: 304, description: 'Not modified' })
   @ApiProblems('SEAT_MAP_WARMING', 'OVERLOADED')
-  async events(
-    @Req() request: FastifyRequest,
-    @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<string | Buffer> {
+  async events(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<JsonBody> {
     const { events } = this.catalogue;
     const list =
       this.#lists.get(events) ??
@@ -66,7 +63,7 @@ export class EventsController {
     @Query({ schema: seatListQuerySchema }) { form }: z.infer<typeof seatListQuerySchema>,
     @Req() request: FastifyRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<string | Buffer> {
+  ): Promise<JsonBody> {
     const seats = await this.seatLists.read(await this.catalogue.read(eventId), form);
     void reply.header('cache-control', 'no-cache');
     return respondWithJson(seats, request, reply);

@@ -18,7 +18,7 @@ export {
 export { FailingItems, isolateFailures } from './failing-items.ts';
 export { field } from './field-types.ts';
 export { HealthRegistry } from './health-registry.ts';
-export { encodeJson, type JsonText, respondWithJson } from './json-text.ts';
+export { encodeJson, type JsonBody, type JsonText, respondWithJson } from './json-text.ts';
 export { LISTENING_SOCKET_COUNT, type ListenAddress, ListeningSockets } from './listening-sockets.ts';
 export { createLogger, type Logger } from './logger.ts';
 export { LOOPBACK_HOSTS, originsOf, originsOnAnyLocalPort } from './origins.ts';

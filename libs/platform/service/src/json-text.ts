@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { acceptsEncoding } from './accepted-encoding.ts';
 
 const compress = promisify(gzip);
 
@@ -12,19 +13,24 @@ export interface JsonText {
   readonly etag: string;
 }
 
+export type JsonBody = string | Buffer | undefined;
+
 export async function encodeJson(value: unknown): Promise<JsonText> {
   const plain = JSON.stringify(value);
   return { plain, gzip: await compress(plain), etag: `W/"${hash('sha256', plain, 'base64url')}"` };
 }
 
 /** Sets the headers of a response, and returns its body. The status is 304 if the client has the current text. */
-export function respondWithJson(text: JsonText, { headers }: FastifyRequest, reply: FastifyReply): string | Buffer {
+export function respondWithJson(text: JsonText, { method, headers }: FastifyRequest, reply: FastifyReply): JsonBody {
   void reply.type('application/json; charset=utf-8').headers({ etag: text.etag, vary: 'accept-encoding' });
-  if (headers['if-none-match']?.includes(text.etag)) {
+  const tags = headers['if-none-match'] ?? '';
+  // The comparison is weak, so a tag matches with and without its prefix (RFC 9110, 13.1.2).
+  if (tags === '*' || tags.includes(text.etag.replace('W/', ''))) {
     void reply.status(304);
-    return '';
+    // A 304 may state only the length of the full response. For HEAD, Fastify always states a length, and drops the body.
+    if (method !== 'HEAD') return undefined;
   }
-  if (!headers['accept-encoding']?.includes('gzip')) return text.plain;
+  if (!acceptsEncoding(headers, 'gzip')) return text.plain;
   void reply.header('content-encoding', 'gzip');
   return text.gzip;
 }

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { acceptsEncoding } from './accepted-encoding.ts';
 
 const NOT_BUILT = `The pages have not been built. Run this command, then reload:
 
@@ -27,10 +28,7 @@ const BUILD_CHECK_MS = 1000;
 const MAX_DOCUMENTS = 500;
 /** The highest quality would block the process for a tenth of a second. */
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
-const ENCODINGS = [
-  ['br', /\bbr\b(?! *; *q=0(?![.\d]*[1-9]))/],
-  ['gzip', /\bgzip\b(?! *; *q=0(?![.\d]*[1-9]))/],
-] as const;
+const ENCODINGS = ['br', 'gzip'] as const;
 
 interface EncodedFile {
   readonly headers: Readonly<Record<string, string>>;
@@ -113,8 +111,7 @@ export class Pages {
 }
 
 function send(reply: FastifyReply, file: EncodedFile): void {
-  const accepted = reply.request.headers['accept-encoding'] ?? '';
-  const [encoding] = ENCODINGS.find(([name, pattern]) => file[name] !== null && pattern.test(accepted)) ?? [];
+  const encoding = ENCODINGS.find((name) => file[name] !== null && acceptsEncoding(reply.request.headers, name));
   if (encoding !== undefined) void reply.header('content-encoding', encoding);
   void reply
     .headers(file.headers)
