@@ -122,3 +122,31 @@ it('E24: works only for the events with buyers, but sells every event without th
   }
   expect(new Set(compared()).size).toBe(301);
 });
+
+it.each(['Redis has restarted', 'the API meets the event'])(
+  'restores the lost sale of a quiet event as soon as %s',
+  async (cause) => {
+    await using api = await apiFixture();
+    const { app, catalogue, repository, seatLock } = api;
+    const [event] = repository.events;
+    const shows = Array.from({ length: 30 }, (_, day) => ({ ...event!, eventId: `show-${day}` }));
+    using _clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    repository.events = cause === 'Redis has restarted' ? [...shows, event!] : shows;
+    await catalogue.refresh();
+    repository.sold = [{ seatId: seat(1), orderId: 'o', reservationId: 'r', epoch: 1 }];
+    await catalogue.refresh();
+    expect(await seatLock.readSeats([seat(1)])).toMatchObject([{ state: 'FREE' }]);
+
+    if (cause === 'Redis has restarted') vi.spyOn(seatLock.servers, 'hasChanged').mockResolvedValueOnce(true);
+    else repository.events = [...shows, event!];
+    // An outage of the database only delays the check.
+    repository.failure = new Error('unavailable');
+    await catalogue.refresh();
+    repository.failure = null;
+    await catalogue.refresh();
+    using reconcile = vi.spyOn(seatLock, 'reconcile');
+    await catalogue.refresh();
+    expect(reconcile).not.toHaveBeenCalled();
+    expect((await reserve(app, { seats: [seat(1)] })).body['code']).toBe('SEAT_TAKEN');
+  },
+);

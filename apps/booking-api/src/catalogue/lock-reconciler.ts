@@ -19,10 +19,14 @@ const MIN_SEATS = 500;
 /** Each round asks Redis whether it still has this many events, in turns. If it lacks one, it is asked about all. */
 const PROBES_PER_ROUND = 8;
 const CONCURRENT_LOADS = 8;
+/** A round begins no further check for lost writes after this time, because changes of events wait for the round. */
+const CHECK_MS_PER_ROUND = 1000;
 
 /** Times are by `performance.now()`. */
 interface Tracked extends EventWithHall {
   isLoaded: boolean;
+  /** Whether Redis may have lost writes of this event. That is also unknown when this process starts. */
+  isSuspect: boolean;
   usedAt: number;
   comparedAt: number;
 }
@@ -31,6 +35,7 @@ interface Tracked extends EventWithHall {
  * Keeps the seat locks in Redis consistent with the database. If Redis has no data about an event, because the event is
  * new or Redis lost its data, the sold seats are restored before any seat can be reserved. An event with buyers is also
  * compared once per interval. The others are *quiet*, and take turns, so that their number does not add work (E24).
+ * A Redis that has restarted or failed over can have older data, so then no event waits for its turn.
  */
 @Injectable()
 export class LockReconciler {
@@ -57,7 +62,10 @@ export class LockReconciler {
     const tracked = events.map(({ event, hall }): [string, Tracked] => {
       const known = this.#events.get(event.eventId);
       if (known?.hall === hall) return [event.eventId, known];
-      return [event.eventId, { usedAt: -Infinity, comparedAt: -Infinity, ...known, event, hall, isLoaded: false }];
+      return [
+        event.eventId,
+        { isSuspect: true, usedAt: -Infinity, comparedAt: -Infinity, ...known, event, hall, isLoaded: false },
+      ];
     });
     this.#events = new Map(tracked);
     this.#probes = [];
@@ -79,6 +87,7 @@ export class LockReconciler {
     const used = [...this.#used].flatMap((eventId) => this.#events.get(eventId) ?? []);
     this.#used.clear();
     for (const each of used) each.usedAt = performance.now();
+    if (await this.seatLock.servers.hasChanged()) for (const each of this.#events.values()) each.isSuspect = true;
     const missing = await this.#findMissing(used);
     const due = this.#nextDue();
     // Until a restored database has caught up, it does not know the seats that were sold or returned since its backup (T15).
@@ -88,6 +97,7 @@ export class LockReconciler {
       if (!(await this.#attempt(each, () => this.#compare(each)))) break;
     }
     await this.#loadAll(new Set(missing.filter(({ isLoaded }) => !isLoaded)), signal);
+    await this.#checkSuspects(used, signal);
     return this.#failures;
   }
 
@@ -109,14 +119,32 @@ export class LockReconciler {
     return missing;
   }
 
-  /** Reads only the seats that have reservations, so that an event without sales is loaded at once. */
   async #loadAll(missing: Set<Tracked>, signal: AbortSignal): Promise<void> {
     const load = async (each: Tracked): Promise<void> => {
-      const reserved = await this.catalogue.readReservedSeats(each.event.eventId);
-      await this.#reconcile(each, [...new Set([...oneSeatPerSection(each), ...reserved])]);
+      await this.#reconcileReserved(each);
       each.comparedAt = performance.now();
     };
     await this.#inParts(missing, load, async () => !signal.aborted && (await this.recovery.check()) !== 'behind');
+  }
+
+  async #checkSuspects(used: readonly Tracked[], signal: AbortSignal): Promise<void> {
+    const suspects = [...used, ...this.#events.values()].filter(({ isLoaded, isSuspect }) => isLoaded && isSuspect);
+    const endsAt = performance.now() + CHECK_MS_PER_ROUND / this.#slowdown;
+    await this.#inParts(
+      new Set(suspects),
+      (each) => this.#reconcileReserved(each),
+      async () => !signal.aborted && performance.now() < endsAt && (await this.recovery.check()) === 'current',
+    );
+  }
+
+  /** A lost sale or cancellation has a reservation. Other seats are not read, so an event without sales costs little. */
+  async #reconcileReserved(tracked: Tracked): Promise<void> {
+    const reserved = await this.catalogue.readReservedSeats(tracked.event.eventId);
+    await this.#reconcile(tracked, [...new Set([...oneSeatPerSection(tracked), ...reserved])]);
+  }
+
+  get #slowdown(): number {
+    return this.gates.isUnderPressure ? INTERVALS_WHILE_OVERLOADED : 1;
   }
 
   /** Works on a few events at a time, and first on those with buyers. Stops if a whole part fails, as in an outage. */
@@ -138,8 +166,7 @@ export class LockReconciler {
   /** Returns the events to compare in this round. */
   #nextDue(): Tracked[] {
     const now = performance.now();
-    const intervalMs =
-      this.configuration.RECONCILE_INTERVAL_MS * (this.gates.isUnderPressure ? INTERVALS_WHILE_OVERLOADED : 1);
+    const intervalMs = this.configuration.RECONCILE_INTERVAL_MS * this.#slowdown;
     const stale = [...this.#events.values()].filter(({ comparedAt }) => now - comparedAt >= intervalMs);
     // The orders that were in flight during a comparison need one more.
     const busy = stale.filter(({ usedAt, comparedAt }) => usedAt > comparedAt - intervalMs).sort(byComparison);
@@ -170,6 +197,7 @@ export class LockReconciler {
     const { eventId } = tracked.event;
     const report = await this.seatLock.reconcile(eventId, seatIds, this.catalogue);
     tracked.isLoaded = true;
+    tracked.isSuspect = false;
     if (report.restored + report.cleared > 0) {
       this.logger.warn({ eventId, ...report }, 'seat locks differed from the database and were corrected');
     }

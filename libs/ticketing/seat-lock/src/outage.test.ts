@@ -1,6 +1,6 @@
 // @module-tag long
 import { freePort, SilentRelay, startRedis, type RedisServer } from '@seatlog/local-stack';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { folderOfSuite, folderOfTest } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, assert, beforeAll, describe, expect, it } from 'vitest';
 import { SeatLock } from './seat-lock.ts';
@@ -125,6 +125,37 @@ describe('Redis outage', () => {
       admin.disconnect();
     }
     await until(() => responses(lock));
+  });
+
+  it('notices a start from a snapshot and a promotion, but takes no new connection for a loss', async () => {
+    await using own = new AsyncDisposableStack();
+    const { url, process } = own.adopt(await startRedis({ dataDirectory: folderOfTest(), durable: false }), (each) =>
+      each.stop(),
+    );
+    const admin = own.adopt(
+      new Redis(url, { maxRetriesPerRequest: null }).on('error', () => {}),
+      (each) => each.disconnect(),
+    );
+    const lock = await connect(url);
+    const askTwice = async (): Promise<boolean[]> => {
+      await until(() => responses(lock));
+      return [await lock.servers.hasChanged(), await lock.servers.hasChanged()];
+    };
+    expect(await askTwice()).toEqual([true, false]);
+    await admin.client('KILL', 'ID', String(await connectionOf(admin)));
+    expect(await askTwice()).toEqual([false, false]);
+
+    await admin.save();
+    process.kill('SIGKILL');
+    await process.exited;
+    expect(await lock.servers.hasChanged()).toBe(false);
+    await process.restart();
+    expect(await askTwice()).toEqual([true, false]);
+    expect(await lock.isLoaded(EVENT, [SEAT])).toBe(true);
+
+    await admin.replicaof('127.0.0.1', await freePort());
+    await admin.replicaof('NO', 'ONE');
+    expect(await askTwice()).toEqual([true, false]);
   });
 
   it('F62: a full memory is transient, also inside a script', async () => {

@@ -46,6 +46,7 @@ import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOption
 import { loadScripts } from './redis-scripts.ts';
 import { rethrow, SeatLockError, seatLockError } from './seat-lock-error.ts';
 import { parseSeatValue, readSeatValues, type SeatState } from './seat-value.ts';
+import { ServerWatch } from './server-watch.ts';
 import { SlotLocks } from './slot-locks.ts';
 import type {
   AcquireRequest,
@@ -90,6 +91,7 @@ export class SeatLock {
   readonly linkRequests: LinkRequests;
   readonly newVisitors: NewVisitors;
   readonly workerReports: WorkerReports;
+  readonly servers: ServerWatch;
   readonly #redis: RedisClient;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
@@ -107,6 +109,7 @@ export class SeatLock {
     this.mails = new MailCounts(redis);
     this.linkRequests = new LinkRequests(redis);
     this.newVisitors = new NewVisitors(redis);
+    this.servers = new ServerWatch(redis);
     this.workerReports = new WorkerReports(redis);
     this.#redis = redis;
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
