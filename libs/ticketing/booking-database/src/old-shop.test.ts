@@ -70,6 +70,11 @@ it.each(['soren berg1x', 's_1@example.or', 'berg user1x', 'c4ca42', 'PAY_1x'])(
   },
 );
 
+it('E12: finds the older orders too, if only a few of the latest ones match', async () => {
+  const { orders, hasMore } = (await search('7777x')).result;
+  expect([orders.map(({ userId }) => userId), hasMore]).toEqual([['user17777x', 'user7777x'], false]);
+});
+
 it.each(['', 'soren'])('E12: reads only the latest orders if enough of them match "%s"', async (text) => {
   const { result, rows } = await search(text);
   expect([result.orders[0]?.userId, result.hasMore]).toEqual([`user${ORDERS}x`, true]);
