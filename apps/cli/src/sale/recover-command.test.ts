@@ -77,6 +77,30 @@ it('T17: says what the brokers and Redis have lost, waits for the services, and 
   });
 });
 
+it('gives a Redis with older data its lost sales, without a booking API, but not in a dry run', async () => {
+  await using shop = await startStores();
+  const { database, seatLock, recover } = shop;
+  await createTicketingTopics(shop.env.BROKERS, 1, 1);
+  await seatLock.reconcile(EVENT, [seat(1)], salesOf([]));
+  await shop.apply(...created(orderOf('ann', 1, 1)).map((event) => ({ ...event, paymentReference: 'free' })));
+  await database.deleteFrom('outbox').execute();
+  await database.updateTable('orders').set({ payment_reference: null }).execute();
+  await database
+    .updateTable('events')
+    .set({ starts_at: new Date('2999-01-01') })
+    .execute();
+  // This explains to the audit why the log does not have the order.
+  await shop.positions.addLoss(topic);
+  await shop.repair();
+  await recover('--dry-run');
+  expect(await seatLock.readSeats([seat(1)])).toMatchObject([{ state: 'FREE' }]);
+  expect(await recover()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/Redis lacked 1 sales.*no violations/s),
+  });
+  expect(await seatLock.readSeats([seat(1)])).toMatchObject([{ state: 'SOLD' }]);
+});
+
 it('T15: gives up the records that retention has deleted only with --accept-loss', async () => {
   await using shop = await startStores();
   const { client, positions, recover } = shop;

@@ -3,7 +3,7 @@ import { abortable } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 
 const NOTES = `
-The services repair each store by themselves. This command shows what the stores lack, waits for the services, and ends with an audit.
+The services repair each store by themselves. This command shows what the stores lack, waits for the services, corrects the sold seats in Redis, and ends with an audit.
 Without --data, it uses the servers in DATABASE_URL, REDIS_URL and BROKERS if all three are set, else the running demo.
 Exit code: 0 recovered, or recoverable in a dry run; 1 orders are lost, or the audit found violations; 2 it could not run.`;
 

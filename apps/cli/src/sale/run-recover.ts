@@ -1,4 +1,4 @@
-/** `seatlog recover` (T15, T17). The services do the work, so the command can be interrupted and repeated. */
+/** `seatlog recover` (T15, T17). The services do most of the work, and the command can be interrupted and repeated. */
 import { reservationEvents } from '@seatlog/booking';
 import { CatalogueRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
@@ -100,6 +100,7 @@ async function recover(context: Context, stores: Stores, options: RecoverOptions
   if (deleted > 0) await skipMissingRecords(positions, stores.client, workers, 'deleted');
   if (!dryRun) await follow(context, stores);
   if (!dryRun && (await findUnknownSales(stores)).length > 0) await followBacklog(context, stores, workers.group);
+  if (!dryRun) await repairRedis(stores, say);
   const unknown = await findUnknownSales(stores);
   if (unknown.length > 0) {
     await say(
@@ -113,6 +114,21 @@ async function recover(context: Context, stores: Stores, options: RecoverOptions
   const repaired = (await follow(context, stores)).repaired.slice(found.repaired.length);
   if (repaired.length > 0) await say(`Repaired. ${describeRejections(repaired)}`);
   return true;
+}
+
+/** Gives Redis the sales and cancellations that it has lost. The database must be current. */
+async function repairRedis({ database, seatLock }: Stores, say: Say): Promise<void> {
+  const catalogue = new CatalogueRepository(database);
+  let seats = 0;
+  for (const { eventId } of await catalogue.readEvents()) {
+    const { restored, cleared } = await seatLock.reconcile(
+      eventId,
+      await catalogue.readReservedSeats(eventId),
+      catalogue,
+    );
+    seats += restored + cleared;
+  }
+  if (seats > 0) await say(`Repaired. Redis lacked ${seats} sales or cancellations of seats.`);
 }
 
 /** Frees the seats, unless the database has an earlier buyer. A worker then rejects and refunds their orders. */
