@@ -4,6 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { LRUCache } from 'lru-cache';
 import { acceptsEncoding } from './accepted-encoding.ts';
 
 const NOT_BUILT = `The pages have not been built. Run this command, then reload:
@@ -24,7 +25,7 @@ const TYPES: Readonly<Record<string, string>> = {
 const ASSET_NAME = /^\w[\w.-]{0,200}$/;
 /** How often the folder is checked for a new build. */
 const BUILD_CHECK_MS = 1000;
-/** Above this number, all documents are encoded again. Each change of an event leaves an outdated one behind. */
+/** Each change of an event leaves an outdated document behind. */
 const MAX_DOCUMENTS = 500;
 /** The highest quality would block the process for a tenth of a second. */
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
@@ -51,7 +52,7 @@ export class Pages {
   readonly #folder: string;
   readonly #allowed: AllowedSources;
   readonly #assets = new Map<string, EncodedFile>();
-  readonly #documents = new Map<string, EncodedFile>();
+  readonly #documents = new LRUCache<string, EncodedFile>({ max: MAX_DOCUMENTS });
   #builtAt: number | undefined;
   #checkedAt = -Infinity;
 
@@ -87,8 +88,9 @@ export class Pages {
     if (performance.now() - this.#checkedAt < BUILD_CHECK_MS) return;
     this.#checkedAt = performance.now();
     const builtAt = statSync(path.join(this.#folder, 'index.html'), { throwIfNoEntry: false })?.mtimeMs;
-    if (builtAt !== this.#builtAt) this.#assets.clear();
-    if (builtAt !== this.#builtAt || this.#documents.size > MAX_DOCUMENTS) this.#documents.clear();
+    if (builtAt === this.#builtAt) return;
+    this.#assets.clear();
+    this.#documents.clear();
     this.#builtAt = builtAt;
   }
 

@@ -1,4 +1,5 @@
 import { BookingProblem } from '@seatlog/booking';
+import { LRUCache } from 'lru-cache';
 import type { EventWithHall } from './statements/packed-halls.ts';
 import type { CatalogueRepository } from './repositories.ts';
 
@@ -11,7 +12,7 @@ type Catalogue = Pick<CatalogueRepository, 'readEvent' | 'readPackedHalls'>;
 export class PastEvents<Value> {
   readonly #catalogue: Catalogue;
   readonly #build: (stored: EventWithHall) => Value | Promise<Value>;
-  readonly #values = new Map<string, Promise<Value>>();
+  readonly #values = new LRUCache<string, Promise<Value>>({ max: MAX_EVENTS, ttl: KEEP_MS, ttlAutopurge: true });
 
   constructor(catalogue: Catalogue, build: (stored: EventWithHall) => Value | Promise<Value>) {
     this.#catalogue = catalogue;
@@ -27,11 +28,8 @@ export class PastEvents<Value> {
     let value = this.#values.get(key);
     if (value === undefined) {
       value = this.#catalogue.readPackedHalls([event]).then(([stored]) => this.#build(stored ?? unavailable()));
-      const [oldest = ''] = this.#values.keys();
-      if (this.#values.size >= MAX_EVENTS) this.#values.delete(oldest);
       this.#values.set(key, value);
       value.catch(() => this.#values.delete(key));
-      setTimeout(() => this.#values.delete(key), KEEP_MS).unref();
     }
     return value.catch(unavailable);
   }
