@@ -18,7 +18,7 @@ export type BestSeatsCommand = Omit<BasketCommand, 'seats'> & BestSeatsRequest;
 /** Best available and standing room (E6, E7): picks seats and puts them into the basket. Throws like `BasketService`. */
 @Injectable()
 export class BestSeatsService {
-  readonly #allocators = new HallCache<SeatAllocator>(BYTES_PER_SEAT);
+  readonly #allocators = new HallCache<SeatAllocator>({ bytesPerSeat: BYTES_PER_SEAT });
 
   constructor(
     private readonly catalogue: CatalogueService,

@@ -14,6 +14,8 @@ const symbols = { FREE: '.', HELD: 'h', SOLD: 's' } as const;
 const statesBySymbol: Readonly<Record<string, SeatState['state']>> = { '.': 'FREE', h: 'HELD', s: 'SOLD' };
 /** Of a list while it is built. */
 const BYTES_PER_SEAT = 400;
+/** Of a run and its row in a finished list. */
+const BYTES_PER_RUN = 300;
 /** The list of a larger hall is cached proportionally longer, because each build reads all seats from both sources. */
 const SEATS_PER_CACHE_PERIOD = 5000;
 
@@ -32,6 +34,8 @@ interface CachedSeatList {
   readonly states: Promise<SeatStates>;
   /** Each form is encoded when it is first requested, because the full one has megabytes for a stadium. */
   readonly texts: Partial<Record<SeatListForm, Promise<JsonText>>>;
+  /** Of the finished texts. */
+  bytes: number;
 }
 
 type SeatStates = Pick<SeatList, 'sources' | 'rows'>;
@@ -43,7 +47,7 @@ type SeatStates = Pick<SeatList, 'sources' | 'rows'>;
  */
 @Injectable()
 export class SeatListService {
-  readonly #halls = new HallCache<ListedHall>(BYTES_PER_SEAT);
+  readonly #halls = new HallCache<ListedHall>({ bytesPerSeat: BYTES_PER_SEAT, idleBytes });
 
   constructor(
     private readonly catalogue: CatalogueRepository,
@@ -52,20 +56,20 @@ export class SeatListService {
   ) {}
 
   read(entry: CatalogueEntry, form: SeatListForm): Promise<JsonText> {
+    const cached = currentList(this.#halls.get(entry.hall))?.texts[form];
+    if (cached !== undefined) return cached;
     return this.#halls.use(
       entry.hall,
       () => ({ runs: toRuns(entry.hall.unpack()) }),
       (hall) => {
-        if (hall.list === undefined || performance.now() >= hall.list.expiresAt)
-          hall.list = this.#build(entry, hall.runs);
-        const { states, texts } = hall.list;
-        return (texts[form] ??= states.then((read) => encodeJson(toSeatList(entry, read, form))));
+        hall.list = currentList(hall) ?? this.#build(entry, hall.runs);
+        return (hall.list.texts[form] ??= encode(entry, hall.list, form));
       },
     );
   }
 
   #build(entry: CatalogueEntry, runs: readonly Run[]): CachedSeatList {
-    const list: CachedSeatList = { expiresAt: Infinity, states: this.#readStates(entry, runs), texts: {} };
+    const list: CachedSeatList = { expiresAt: Infinity, states: this.#readStates(entry, runs), texts: {}, bytes: 0 };
     const cacheMs = this.configuration.SEAT_LIST_CACHE_MS * Math.max(1, entry.prices.size / SEATS_PER_CACHE_PERIOD);
     list.states.then(
       () => (list.expiresAt = performance.now() + cacheMs),
@@ -98,6 +102,20 @@ export class SeatListService {
       rows: runs.map(({ count, ...run }) => ({ ...run, states: states.slice(end, (end += count)) })),
     };
   }
+}
+
+function currentList(hall: ListedHall | undefined): CachedSeatList | undefined {
+  return hall?.list !== undefined && performance.now() < hall.list.expiresAt ? hall.list : undefined;
+}
+
+function idleBytes({ runs, list }: ListedHall): number {
+  return BYTES_PER_RUN * runs.length + (list?.bytes ?? 0);
+}
+
+async function encode(entry: CatalogueEntry, list: CachedSeatList, form: SeatListForm): Promise<JsonText> {
+  const text = await encodeJson(toSeatList(entry, await list.states, form));
+  list.bytes += text.plain.length + text.gzip.length;
+  return text;
 }
 
 function toSeatList(
