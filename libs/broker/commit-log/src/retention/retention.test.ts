@@ -102,6 +102,14 @@ describe('retention', () => {
     expect(test.directory.applyRetention()).toBe(5);
   });
 
+  it('F14: follows a wall clock that was behind at the start, a day after its correction', () => {
+    const test = filled({ retentionMs: 100 * HOUR });
+    const deletedAfter = (hours: number): number => (test.clock.advance(hours * HOUR), test.directory.applyRetention());
+    expect(deletedAfter(30)).toBe(0);
+    test.clock.jump(500 * HOUR);
+    expect([0, 23, 1].map(deletedAfter)).toEqual([0, 0, 5]);
+  });
+
   it('runs periodically for all partitions', () => {
     const test = openTestDirectory({ config: { segmentBytes: 200, retentionMs: HOUR } });
     const log = test.log();
