@@ -72,7 +72,7 @@ export class ReservationService {
    */
   @KafkaBatch({ topic: reservationEvents, ...databaseHandlerOptions, onFailure: 'dead-letter' })
   async apply(records: readonly ReservationRecord[], { signal }: KafkaContext): Promise<void> {
-    const startedAt = Date.now();
+    const startedAt = performance.now();
     const nextAt = performance.now() + this.configuration.BATCH_INTERVAL_MS;
     const decoded = records.filter(isDecodable);
     const undecodable = findUndecodable(records);

@@ -15,6 +15,7 @@ const MAX_HANDOVER_MS = 500;
 export class SpeedReportService {
   readonly #worker = randomUUID();
   readonly #speed: WorkerSpeed;
+  /** Both times are by `performance.now()`. */
   #finishedAt = 0;
   /** Infinity while a report is in flight. */
   #nextReportAt = 0;
@@ -27,18 +28,19 @@ export class SpeedReportService {
     this.#speed = new WorkerSpeed(configuration.BATCH_MAX_RECORDS);
   }
 
-  /** Takes a batch that has just been stored. It never waits for Redis. */
+  /** Takes a batch that has just been stored, and its start by `performance.now()`. It never waits for Redis. */
   add(records: readonly { readonly timestamp: number }[], startedAt: number): void {
-    const now = Date.now();
+    const now = performance.now();
+    const writtenAt = now - (Date.now() - (records[0]?.timestamp ?? 0));
     // The time counts from when the worker could have begun, so that it includes the commit and the fetch.
-    const readyAt = Math.max(this.#finishedAt, records[0]?.timestamp ?? 0, startedAt - MAX_HANDOVER_MS);
+    const readyAt = Math.max(this.#finishedAt, writtenAt, startedAt - MAX_HANDOVER_MS);
     this.#speed.add({ seats: records.length, ms: now - Math.min(startedAt, readyAt) }, now);
     this.#finishedAt = now;
     const report = now >= this.#nextReportAt ? this.#speed.report() : null;
     if (report === null) return;
     this.#nextReportAt = Infinity;
     void this.seatLock.workerReports
-      .save(this.#worker, report)
+      .save(this.#worker, { ...report, at: Date.now() })
       .catch((error: unknown) => this.logger.debug({ error }, 'cannot report the speed'))
       .finally(() => (this.#nextReportAt = now + MIN_INTERVAL_MS));
   }

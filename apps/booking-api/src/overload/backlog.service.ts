@@ -13,6 +13,7 @@ import { BackgroundLoop, HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
 import { BacklogEstimator } from './backlog-estimator.ts';
+import { type Unread, UnreadAges } from './unread-ages.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 
 const SAMPLE_INTERVAL_MS = 1000;
@@ -27,6 +28,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
   readonly #admin: Admin;
   readonly #loop = new BackgroundLoop();
   #estimator = new BacklogEstimator();
+  readonly #ages = new UnreadAges();
   #sampledAt = -Infinity;
   /** When a request or a scrape last asked for the backlog. */
   #askedAt = -Infinity;
@@ -132,9 +134,11 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
    * The estimate knows nothing from before the start of this process, and misses a partition that stalls while the others
    * advance. So a record that has waited for longer than admission allows counts by itself.
    */
-  async #overdue(unread: readonly TopicPartitionOffset[]): Promise<number> {
-    if (unread.length === 0) return 0;
+  async #overdue(unread: readonly (TopicPartitionOffset & Unread)[]): Promise<number> {
     const limitMs = Math.ceil(this.configuration.SEAT_LOCK_TTL_MS / 2) + SAMPLE_INTERVAL_MS;
+    // One record with a timestamp in the future hides all records behind it from the search by time (T34).
+    if (this.#ages.add(unread, performance.now()) >= limitMs) return limitMs;
+    if (unread.length === 0) return 0;
     const firstRecent = await this.#admin.listOffsets(unread, Date.now() - limitMs, { signal: this.#loop.signal });
     return unread.some(({ offset }, index) => offset < (firstRecent[index]?.offset ?? Infinity)) ? limitMs : 0;
   }

@@ -67,7 +67,7 @@ export class OrderService {
   /** Everything that the ticket page shows, so that a purchase usually needs only this one request after the order. */
   async statusWithTickets(token: string): Promise<ReservationStatus> {
     const order = this.#verifyToken(token);
-    const until = Math.min(Date.now() + HOLD_BACK.maxMs, lockedAt(order) + HOLD_BACK.maxOrderAgeMs);
+    const until = performance.now() + Math.min(HOLD_BACK.maxMs, HOLD_BACK.maxOrderAgeMs - ageOf(order));
     const status = await this.#status(order, until);
     if (status.status !== 'CONFIRMED') return status;
     const tickets = this.#read(order, () => this.tickets.ofOrder(order, { lingers: false }));
@@ -79,7 +79,7 @@ export class OrderService {
     return this.#read(order, async () => {
       let state = await this.#reads.read(order.orderId);
       // Under pressure, each read begins with a pause.
-      while ((state?.status ?? 'PENDING') === 'PENDING' && Date.now() < holdBackUntil && this.#mayHoldBack)
+      while ((state?.status ?? 'PENDING') === 'PENDING' && performance.now() < holdBackUntil && this.#mayHoldBack)
         state = await this.#reads.read(order.orderId);
       const hasEndedSeats = state?.seats.some((seat) => !isLive(seat)) ?? false;
       const payment = hasEndedSeats ? await this.payments.readPayment(order.orderId) : null;
@@ -220,6 +220,11 @@ function toStatusView(
       };
     }),
     ...(issuedAs !== null && { issuedAs }),
-    nextPollMs: status === 'PENDING' ? polls.nextPollMs(lockedAt(order), Date.now()) : null,
+    nextPollMs: status === 'PENDING' ? polls.nextPollMs(ageOf(order), performance.now()) : null,
   };
+}
+
+/** The time of the lock is by the clock of Redis, so it can be in the future. */
+function ageOf(order: PlacedOrder): number {
+  return Math.max(0, Date.now() - lockedAt(order));
 }

@@ -6,7 +6,7 @@ function pollsOf(orders: number): number[] {
   const [polls, due, times] = [new StatusPolls(), new Map([[0, orders]]), [] as number[]];
   for (let now = 0; now < 120_000; now += 1) {
     for (let left = due.get(now) ?? 0; left > 0; left -= 1) {
-      const next = now + polls.nextPollMs(0, now);
+      const next = now + polls.nextPollMs(now, now);
       due.set(next, (due.get(next) ?? 0) + 1);
       times.push(now);
     }
@@ -19,7 +19,7 @@ it('Q10: lets a single buyer poll promptly', () => {
 });
 
 it('Q10: polls a slow order less often, but at least every two seconds', () => {
-  const pauses = [1000, 4000, 8000, 60_000].map((ageMs) => new StatusPolls().nextPollMs(0, ageMs));
+  const pauses = [1000, 4000, 8000, 60_000].map((ageMs) => new StatusPolls().nextPollMs(ageMs, 0));
   expect(pauses).toEqual([250, 1000, 2000, 2000]);
 });
 

@@ -14,8 +14,8 @@ export class StatusPolls {
   /** The budget is given out until this time. */
   #bookedUntil = 0;
 
-  nextPollMs(orderedAt: number, now: number): number {
-    const ageMs = Math.max(0, now - orderedAt);
+  /** `now` is a monotonic time. */
+  nextPollMs(ageMs: number, now: number): number {
     const bookedMs = Math.max(0, this.#bookedUntil - now);
     if (bookedMs > ageMs + MAX_EXTRA_MS) return Math.round(ageMs + MAX_EXTRA_MS);
     this.#bookedUntil = now + bookedMs + 1000 / POLLS_PER_SECOND;

@@ -47,12 +47,12 @@ class Work {
 
   /** Reads the time for each record, so that a change also shortens a long batch. */
   async waitFor(records: readonly { readonly offset: number; readonly timestamp?: number }[]): Promise<void> {
-    const now = Date.now();
-    for (const { timestamp = now } of records) {
+    const [now, wallClock] = [performance.now(), Date.now()];
+    for (const { timestamp = wallClock } of records) {
       const workMs = this.#readMs();
       if (workMs === 0) return;
-      this.#doneAt = Math.max(this.#doneAt, now - MAX_OVERLAP_MS, Math.min(now, timestamp)) + workMs;
-      if (this.#doneAt > Date.now()) await sleep(this.#doneAt - Date.now());
+      this.#doneAt = Math.max(this.#doneAt, now - MAX_OVERLAP_MS, now - Math.max(0, wallClock - timestamp)) + workMs;
+      if (this.#doneAt > performance.now()) await sleep(this.#doneAt - performance.now());
     }
   }
 }
