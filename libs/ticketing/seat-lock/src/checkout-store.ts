@@ -9,6 +9,8 @@ import { rethrow } from './seat-lock-error.ts';
 
 const MAX_RECENT = 20;
 const TTL_MS = 24 * 60 * 60 * 1000;
+/** The longest pause between two checks is five minutes. A later check was scheduled while the clock was ahead. */
+const MAX_CHECK_DELAY_MS = 6 * 60_000;
 
 export type RecentList = 'orders' | 'challenges';
 
@@ -24,6 +26,11 @@ export class CheckoutStore {
 
   constructor(redis: RedisClient) {
     this.#redis = redis;
+  }
+
+  /** The clock of Redis, by which the seats of a challenge are held. The clock of one API must not end a payment (T34). */
+  async now(): Promise<number> {
+    return Number(await runScript(this.#redis, 'read-time', [CHALLENGE_SCHEDULE_KEY], []));
   }
 
   async addRecent(sessionId: string, list: RecentList, entry: string): Promise<void> {
@@ -62,7 +69,7 @@ export class CheckoutStore {
       this.#redis,
       'claim-challenges',
       [CHALLENGE_SCHEDULE_KEY],
-      [now, nextAt, limit],
+      [now, nextAt, limit, now + MAX_CHECK_DELAY_MS],
     )) as string[];
   }
 }

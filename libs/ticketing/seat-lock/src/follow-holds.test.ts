@@ -72,6 +72,16 @@ describe('following the holds of an event', () => {
   };
   const snapshots = () => updates.filter((update) => update.type === 'snapshot').length;
 
+  it('T34: repeats the snapshot after the clock of the follower has jumped', async () => {
+    await acquired(fixture.lock, requestOf('ann', [SEAT]));
+    start();
+    await until(() => held.has(SEAT));
+    held.clear();
+    const { now } = Date;
+    using _ = vi.spyOn(Date, 'now').mockImplementation(() => now() - 600_000);
+    await expect.poll(() => [...held.keys()]).toEqual([SEAT]);
+  });
+
   it('starts with the current holds, and then reports every change', async () => {
     const first = await acquired(fixture.lock, requestOf('ann', [SEAT]));
     start();

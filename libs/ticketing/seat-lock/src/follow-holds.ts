@@ -3,6 +3,7 @@
  * so no change is missed. Nothing is appended when a hold expires: its end follows from its deadline.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { MAX_CLOCK_OFFSET_MS } from '@seatlog/runtime';
 import { FailingItems } from '@seatlog/service';
 import { changesKey, LOADED_FIELD, tagsOf } from './keys.ts';
 import { connectRedis, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
@@ -96,7 +97,10 @@ async function* follow(
   const followed = new Map<string, FollowedEvent>();
   const readStreams = streamReader(redis);
   let allDueAt = 0;
+  const hasClockJumped = watchClock();
   while (!signal.aborted) {
+    // A follower whose clock was ahead has ended holds too early, and only a snapshot brings them back (T34).
+    if (hasClockJumped()) followed.clear();
     const current = events();
     for (const [eventId, { seatIds }] of followed) if (current.get(eventId) !== seatIds) followed.delete(eventId);
     for (const [eventId, seatIds] of current) {
@@ -139,6 +143,16 @@ async function* follow(
     }
     await pause(COLLECT_MS, undefined, { signal });
   }
+}
+
+/** Returns a function that says whether the wall clock has jumped since its last call. */
+function watchClock(): () => boolean {
+  let offset = Date.now() - performance.now();
+  return () => {
+    const previous = offset;
+    offset = Date.now() - performance.now();
+    return Math.abs(offset - previous) > MAX_CLOCK_OFFSET_MS;
+  };
 }
 
 /** `isUntouched`: the streams have only the entries that loading adds, so no seat has ever been held. */

@@ -4,7 +4,7 @@
  */
 export { SeatLock } from './seat-lock.ts';
 export { followHolds, type HoldUpdate, unreadableHolds } from './follow-holds.ts';
-export { connectRedis, type RedisClient } from './redis-connection.ts';
+export { connectRedis, primariesOf, type RedisClient } from './redis-connection.ts';
 export { CheckoutStore } from './checkout-store.ts';
 export { forgetEvents } from './forget-events.ts';
 export { type LinkRequest, LinkRequests } from './link-requests.ts';

@@ -31,6 +31,21 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
     fixture.lock.reconcile(EVENT, seatIds, salesOf(sold, others));
   const states = async () => (await fixture.lock.readSeats([SEAT, OTHER_SEAT])).map((seat) => seat.state);
 
+  it('T34: holds and leases that began while the clock of Redis was ahead last only their usual time', async () => {
+    const day = 86_400_000;
+    const ahead = await fixture.connect({ lockTtlMs: day, leaseMs: day, basketHoldMs: day });
+    await acquired(ahead, requestOf('ann', [SEAT]));
+    await ahead.putBasket({ eventId: EVENT, sessionId: 'bob', seatIds: [OTHER_SEAT] });
+    const hoursLeft = async (seatId: string) =>
+      Math.ceil((await fixture.redis.pttl(seatKey(tagOf(fixture.redis, seatId), seatId))) / 3_600_000);
+    await reconcile([]);
+    expect([await hoursLeft(SEAT), await hoursLeft(OTHER_SEAT)]).toEqual([24, 24]);
+    const api = await fixture.connect({ basketHoldMs: 240_000 });
+    await api.reconcile(EVENT, seatIds, salesOf([]));
+    expect([await hoursLeft(SEAT), await hoursLeft(OTHER_SEAT), await states()]).toEqual([1, 1, ['HELD', 'HELD']]);
+    expect(await api.acquire(requestOf('ann', [SEAT]))).toMatchObject({ type: 'resumed' });
+  });
+
   it('refuses the keys of a newer release, and does not change them', async () => {
     const { lock, redis } = fixture;
     const tag = tagOf(redis, SEAT);

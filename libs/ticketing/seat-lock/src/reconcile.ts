@@ -39,17 +39,25 @@ export interface StoredSales {
   readReservationStatuses(reservationIds: readonly string[]): Promise<Statuses>;
 }
 
+/** For how long a basket and an order can hold their seats. */
+export interface MaxHolds {
+  readonly basketMs: number;
+  readonly orderMs: number;
+}
+
+/** With `maxHolds`, it also shortens the holds that began while the clock of Redis was ahead (T34). */
 export async function reconcile(
   redis: RedisClient,
   eventId: string,
   seatIds: readonly string[],
   database: StoredSales,
+  maxHolds?: MaxHolds,
 ): Promise<ReconcileReport> {
   const notLoaded = await findNotLoaded(redis, eventId, seatIds);
   const total = { restored: 0, cleared: 0, unknown: 0, sold: 0 };
   for (let from = 0; from < seatIds.length; from += SEATS_PER_BATCH) {
     const batch = seatIds.slice(from, from + SEATS_PER_BATCH);
-    const report = await reconcileBatch(redis, batch, database, notLoaded);
+    const report = await reconcileBatch(redis, batch, database, notLoaded, maxHolds);
     total.restored += report.restored;
     total.cleared += report.cleared;
     total.unknown += report.unknown;
@@ -64,9 +72,11 @@ async function reconcileBatch(
   seatIds: readonly string[],
   database: StoredSales,
   notLoaded: ReadonlySet<string>,
+  maxHolds: MaxHolds | undefined,
   isRepeated = false,
 ): Promise<ReconcileReport> {
   const values = await readSeatValues(redis, seatIds);
+  if (maxHolds !== undefined) await shortenHolds(redis, seatIds, values, maxHolds);
   const sold = await database.readLiveReservations(seatIds);
   const soldInDatabase = new Set(sold.map((seat) => seat.reservationId));
   const sales = salesIn(seatIds, values);
@@ -96,10 +106,30 @@ async function reconcileBatch(
   );
   const absent = missing.filter((seat) => !soldInRedis.has(seat.reservationId));
   if (!isRepeated && restored < absent.length && (await forgetLostEndings(redis, absent, database))) {
-    const next = await reconcileBatch(redis, seatIds, database, notLoaded, true);
+    const next = await reconcileBatch(redis, seatIds, database, notLoaded, maxHolds, true);
     return { ...next, restored: restored + next.restored, cleared: cleared + next.cleared };
   }
   return { restored, cleared, unknown: unsold.length - statuses.size, sold: sold.length };
+}
+
+/** The clock of this process only selects the candidates. The script decides by that of Redis. */
+async function shortenHolds(
+  redis: RedisClient,
+  seatIds: readonly string[],
+  values: readonly (string | null)[],
+  { basketMs, orderMs }: MaxHolds,
+): Promise<void> {
+  const now = Date.now();
+  const candidates = seatIds.flatMap((seatId, index) => {
+    const seat = parseSeatValue(values[index] ?? null);
+    return seat.state === 'HELD' && seat.lockedUntil > now + (seat.orderId === null ? basketMs : orderMs)
+      ? { seatId }
+      : [];
+  });
+  await repair(redis, candidates, (tag, batch) => {
+    const keys = batch.map(({ seatId }) => seatKey(tag, seatId));
+    return runScript(redis, 'shorten-holds', [changesKey(tag), ...keys], [basketMs, orderMs]);
+  });
 }
 
 /** Returns whether Redis remembered the end of one of these sales, and the database does not have that end. */

@@ -31,6 +31,8 @@ const scriptNames = [
   'claim-challenges',
   'count-mail',
   'count-visitor',
+  'read-time',
+  'shorten-holds',
 ] as const;
 
 export type ScriptName = (typeof scriptNames)[number];
@@ -50,6 +52,7 @@ const WITHOUT_PRELUDE: readonly ScriptName[] = [
   'claim-challenges',
   'count-mail',
   'count-visitor',
+  'read-time',
 ];
 
 const prelude = readLua('prelude');

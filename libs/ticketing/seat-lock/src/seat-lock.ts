@@ -41,7 +41,7 @@ import { MailCounts } from './mail-counts.ts';
 import { NewVisitors } from './new-visitors.ts';
 import { WorkerReports } from './worker-reports.ts';
 import { PendingContacts } from './pending-contacts.ts';
-import { findNotLoaded, findUnknownSales, reconcile, type StoredSales } from './reconcile.ts';
+import { findNotLoaded, findUnknownSales, type MaxHolds, reconcile, type StoredSales } from './reconcile.ts';
 import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
 import { loadScripts } from './redis-scripts.ts';
 import { rethrow, SeatLockError, seatLockError } from './seat-lock-error.ts';
@@ -82,6 +82,8 @@ export interface SeatLockOptions extends RedisConnectionOptions {
 const CONNECT_PAUSE_MS = 500;
 const DEFAULT_LEASE_MS = 15_000;
 const DEFAULT_BASKET_HOLD_MS = 4 * 60 * 1000;
+/** The checkout calls `awaitBuyer` with less than this. */
+const MAX_PAYMENT_HOLD_MS = 11 * 60 * 1000;
 const DEFAULT_REQUEST_TTL_MS = 24 * 60 * 60 * 1000;
 
 export class SeatLock {
@@ -95,6 +97,8 @@ export class SeatLock {
   readonly #redis: RedisClient;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
+  /** Undefined in a process that holds no seats, and so does not know the durations. */
+  readonly #maxHolds: MaxHolds | undefined;
 
   private constructor(redis: RedisClient, options: SeatLockOptions) {
     const settings = {
@@ -112,6 +116,8 @@ export class SeatLock {
     this.servers = new ServerWatch(redis);
     this.workerReports = new WorkerReports(redis);
     this.#redis = redis;
+    const orderMs = Math.max(options.lockTtlMs, MAX_PAYMENT_HOLD_MS);
+    this.#maxHolds = options.basketHoldMs === undefined ? undefined : { basketMs: options.basketHoldMs, orderMs };
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
     this.#baskets = redis.isCluster ? new SectionBaskets(redis, settings) : new SlotLocks(redis, settings);
   }
@@ -241,7 +247,7 @@ export class SeatLock {
    * for each batch of seats, after they have been read from Redis. Safe while seats are being sold.
    */
   async reconcile(eventId: string, seatIds: readonly string[], database: StoredSales): Promise<ReconcileReport> {
-    return reconcile(this.#redis, eventId, seatIds, database);
+    return reconcile(this.#redis, eventId, seatIds, database, this.#maxHolds);
   }
 
   findUnknownSales(seatIds: readonly string[], database: StoredSales): Promise<SoldSeat[]> {

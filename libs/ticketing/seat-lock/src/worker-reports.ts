@@ -17,12 +17,12 @@ export class WorkerReports {
     await Promise.all([saved, this.#redis.pexpire(KEY, MAX_SPEED_AGE_MS)]).catch(rethrow);
   }
 
-  /** Also deletes the reports of workers that have gone. */
+  /** Also deletes the reports of workers that have gone, and those from a clock that was far ahead (T34). */
   async read(now: number): Promise<readonly WorkerReport[]> {
     const reports: WorkerReport[] = [];
     for (const [worker, text] of Object.entries(await this.#redis.hgetall(KEY).catch(rethrow))) {
       const report = JSON.parse(text) as WorkerReport;
-      if (now - report.at <= MAX_SPEED_AGE_MS) reports.push(report);
+      if (Math.abs(now - report.at) <= MAX_SPEED_AGE_MS) reports.push({ ...report, at: Math.min(report.at, now) });
       else await this.#redis.hdel(KEY, worker).catch(rethrow);
     }
     return reports;

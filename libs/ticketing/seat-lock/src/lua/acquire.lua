@@ -32,6 +32,10 @@ end
 local time = now()
 local locked_until, lease_until = time + lock_ttl, time + lease
 
+local function lease_left(deadline)
+  return is_too_far(deadline, lease) and 0 or deadline - time
+end
+
 local function hold(index, epoch, of_order, of_token)
   local value = held(epoch, of_order, session, of_token, claim, locked_until, lease_until, seat_set, prices[index])
   hold_seat(seat_keys[index], value, locked_until)
@@ -114,7 +118,7 @@ if request[1] then
   if request[2] == 'done' then
     return { 'completed', request[8] or read_response() }
   end
-  local left = tonumber(request[5]) - time
+  local left = lease_left(tonumber(request[5]))
   if request[2] == 'open' and left > 0 and request[3] ~= claim then
     return { 'in-flight', whole(left) }
   end
@@ -151,7 +155,7 @@ for i = 1, #labels do
   end
 end
 if same_hold then
-  local left = tonumber(first[8]) - time
+  local left = lease_left(tonumber(first[8]))
   if left > 0 then
     return { 'in-flight', whole(left) }
   end

@@ -5,6 +5,10 @@
 local id, now, window = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3])
 for _, key in ipairs(KEYS) do
   redis.call('ZREMRANGEBYSCORE', key, '-inf', now - window)
+  -- A mail that was counted while the clock was ahead counts from the present.
+  for _, mail in ipairs(redis.call('ZRANGEBYSCORE', key, now + 60000, '+inf')) do
+    redis.call('ZADD', key, ARGV[2], mail)
+  end
   if redis.call('ZSCORE', key, id) then
     return 0
   end

@@ -23,6 +23,8 @@
 -- Format version of the keys, stored in the field "#ready" of the hash of epochs.
 local VERSION = 1
 local HOUR_MS = 3600000
+-- Allows for processes whose durations differ a little.
+local CLOCK_MARGIN_MS = 60000
 local BUYER_TTL_MS = 30 * 24 * HOUR_MS
 
 local function fields(value)
@@ -45,6 +47,11 @@ end
 local clock = redis.call('TIME')
 local function now()
   return clock[1] * 1000 + math.floor(clock[2] / 1000)
+end
+
+-- Whether a deadline is further away than its duration allows, because it was set while the clock was ahead (T34).
+local function is_too_far(deadline, duration)
+  return deadline > now() + duration + CLOCK_MARGIN_MS
 end
 
 local function whole(number)
