@@ -12,6 +12,7 @@ import { HealthRegistry, Registry, toClientOptions, toConsumerOptions } from '@s
 import { traceConsumer } from '@seatlog/service/tracing';
 import { CONFIGURATION, SERVICE_NAME } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
+import { FutureTimesService } from './future-times.service.ts';
 import { MailModule } from './mail/mail.module.ts';
 import { PAYMENTS_GROUP } from './payments/due-payments.service.ts';
 import { PaymentsModule } from './payments/payments.module.ts';
@@ -39,7 +40,7 @@ import { SeatEndingsModule } from './seat-endings/seat-endings.module.ts';
     PaymentsModule,
     MailModule.fromEnvironment(),
   ],
-  providers: [DiskWatch, RetentionService],
+  providers: [DiskWatch, FutureTimesService, RetentionService],
 })
 export class AppModule {
   constructor(

@@ -51,6 +51,8 @@ export class OrphansService {
   }
 
   async sweep(now: number, signal: AbortSignal): Promise<void> {
+    // The clock was ahead, so the last sweep has not seen all that it counts as checked (T34).
+    if (this.#checkedUntil > now - this.configuration.PAYMENT_ORPHAN_AGE_MS) this.#checkedUntil = 0;
     const from = Math.max(this.#checkedUntil - OVERLAP_MS, now - MAX_AUTHORIZATION_AGE_MS);
     const to = now - this.configuration.PAYMENT_ORPHAN_AGE_MS;
     const open: DuePayment[] = [];

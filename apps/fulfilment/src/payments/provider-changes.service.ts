@@ -33,7 +33,8 @@ export class ProviderChangesService {
   }
 
   async sweep(now: number, signal: AbortSignal): Promise<void> {
-    const isComplete = now >= this.#nextCompleteSweep;
+    // If the clock was ahead, the last sweep has not seen all that it counts as checked (T34).
+    const isComplete = now >= this.#nextCompleteSweep || now < this.#checkedUntil;
     if (isComplete) this.#nextCompleteSweep = now;
     const changes: ProviderChange[] = [];
     let items = 0;

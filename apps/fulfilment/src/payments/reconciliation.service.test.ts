@@ -27,7 +27,7 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   const settings = { PARTITION_KEY: 'seat', PAYMENT_RECONCILE_INTERVAL_MS: MINUTE } as const;
   const service = new ReconciliationService(
     orders as never,
-    { wakeUnsettledCurrentPayments: wake } as never,
+    { wakeUnsettledCurrentPayments: wake, readAgreedTime: async () => NOW } as never,
     { isCurrent } as never,
     { sweep: orphans } as never,
     { sweep: changes } as never,
@@ -71,7 +71,7 @@ it('T15: searches the provider completely, and at once, after a replay', async (
   ];
   const service = new ReconciliationService(
     { findOrdersOfCancelledEvents: async () => [] } as never,
-    { wakeUnsettledCurrentPayments: async () => ({ count: 0 }) } as never,
+    { wakeUnsettledCurrentPayments: async () => ({ count: 0 }), readAgreedTime: async () => NOW } as never,
     watch as never,
     { sweep: vi.fn() } as never,
     changes as never,
@@ -136,6 +136,12 @@ describe('the search for authorizations without an order', () => {
     expect(await minutesListedNext()).toBe(17);
   });
 
+  it('T34: lists everything again after the clock was ahead', async () => {
+    const { service, minutesListedNext } = searchOf();
+    await service.sweep(NOW + DAY, signal);
+    expect([await minutesListedNext(), await minutesListedNext()]).toEqual([11_520, 3]);
+  });
+
   it('P4: decides only after the workers have read the log, however long they take', async () => {
     const { service, woken, payments, hasReached, minutesListedNext } = searchOf({}, {});
     hasReached.mockResolvedValue(false);
@@ -176,4 +182,11 @@ it('P18: lists the new changes in each sweep, all of them after a pause per item
   for (const ms of [400, 500]) await expect(service.sweep(NOW + ms, signal)).rejects.toBe(failure);
   expect(since).toEqual([-180 * DAY, -180 * DAY, -2 * MINUTE, 300 - 180 * DAY, 300 - 2 * MINUTE, 300 - 2 * MINUTE]);
   expect(recheck.mock.calls).toEqual(Array.from({ length: 5 }, () => [[{ reference: 'pi' }]]));
+});
+
+it('T34: lists all changes again after the clock was ahead', async () => {
+  const listChanges = vi.fn((_from: number) => [null]);
+  const service = new ProviderChangesService({} as never, { listChanges } as never, logger);
+  for (const now of [NOW + DAY, NOW]) await service.sweep(now, signal);
+  expect(listChanges).toHaveBeenLastCalledWith(NOW - 180 * DAY);
 });

@@ -122,7 +122,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
       if (isRecent && now - this.settlement.settledAt > NO_SALES_MS) return;
       searchedAt = -Infinity;
       searchedAfter = this.#replayId;
-      await search.sweep(Date.now(), this.#loop.signal);
+      await search.sweep(await this.payments.readAgreedTime(), this.#loop.signal);
       searchedAt = now;
     });
   }

@@ -17,11 +17,11 @@ import { backoffMs, errorMessage } from '@seatlog/runtime';
 import { toReason } from '@seatlog/service';
 
 const FIRST_PAUSE_MS = 500;
-const MAX_PAUSE_MS = 60_000;
+export const MAX_PAUSE_MS = 60_000;
 /** A provider that has not found a payment for minutes is unlikely to find it a minute later. */
-const MAX_NOT_FOUND_PAUSE_MS = 15 * 60_000;
+export const MAX_NOT_FOUND_PAUSE_MS = 15 * 60_000;
 const MIN_POLL_MS = 1000;
-const MAX_POLL_MS = 3_600_000;
+export const MAX_POLL_MS = 3_600_000;
 /** After this many attempts, the pause is at least a minute, so no earlier call is still on its way. */
 const ATTEMPTS_PER_KEY = 8;
 /** Why the capture or the refunds of a closed payment have failed. */
@@ -158,10 +158,10 @@ function statusOf({ refunds }: Payment, refundId: string): string | undefined {
   return refunds.find((refund) => refund.refundId === refundId)?.status;
 }
 
-/** A pending refund is looked up less often the longer it takes. */
+/** A pending refund is looked up less often the longer it takes. Its start is in the future if a clock was ahead. */
 function timeUntilNextStep(payment: Payment, { order }: ClaimedPayment): number | null {
   const now = Date.now();
   if (nextStep(planSettlement(payment, order, now), order) !== null) return 0;
   const pending = payment.refunds.findLast(({ status }) => status === 'PENDING');
-  return pending === undefined ? null : Math.min(Math.max((now - pending.since) / 2, MIN_POLL_MS), MAX_POLL_MS);
+  return pending === undefined ? null : Math.min(Math.max(Math.abs(now - pending.since) / 2, MIN_POLL_MS), MAX_POLL_MS);
 }

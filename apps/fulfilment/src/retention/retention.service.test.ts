@@ -15,7 +15,7 @@ it('E15: erases each hour, after the latest of the end, the sale and the refunds
   const contacts = { findOrdersOfEvents: vi.fn(async () => due.slice(0, 1)), erase: async () => due.shift() };
   const logger = createLogger({ service: 'test', level: 'silent' });
   const service = new RetentionService(
-    { readEvents: async () => events } as never,
+    { readEvents: async () => events, readAgreedTime: async () => Date.now() } as never,
     contacts as never,
     { pruneInbox: async () => 0 } as never,
     new Shutdown(logger),
@@ -36,14 +36,14 @@ it('prunes the inbox of the refunds until no message is older than a week', asyn
   const pruneInbox = vi.fn(async () => 0).mockResolvedValueOnce(1);
   const logger = createLogger({ service: 'test', level: 'silent' });
   const service = new RetentionService(
-    { readEvents: async () => [] } as never,
+    { readEvents: async () => [], readAgreedTime: async () => Date.now() - 1000 } as never,
     {} as never,
     { pruneInbox } as never,
     new Shutdown(logger),
     {},
     logger,
   );
-  const call = ['refund-notifier', new Date(Date.now() - 7 * 86_400_000), expect.any(Number)];
+  const call = ['refund-notifier', new Date(Date.now() - 1000 - 7 * 86_400_000), expect.any(Number)];
   service.onApplicationBootstrap();
   await pass(1000);
   await service.onApplicationShutdown();

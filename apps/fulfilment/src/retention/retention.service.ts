@@ -49,9 +49,9 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
   ) {}
 
   onApplicationBootstrap(): void {
-    this.#repeat('erase contacts', (signal) => this.eraseContacts(Date.now(), signal));
-    this.#repeat('clean Redis', (signal) => this.cleanRedis(Date.now(), signal));
-    this.#repeat('prune inbox', (signal) => this.#pruneInbox(signal));
+    this.#repeat('erase contacts', (now, signal) => this.eraseContacts(now, signal));
+    this.#repeat('clean Redis', (now, signal) => this.cleanRedis(now, signal));
+    this.#repeat('prune inbox', (now, signal) => this.#pruneInbox(now, signal));
   }
 
   onApplicationShutdown(): Promise<void> {
@@ -85,9 +85,9 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
     });
   }
 
-  async #pruneInbox(signal: AbortSignal): Promise<void> {
+  async #pruneInbox(now: number, signal: AbortSignal): Promise<void> {
     const batches = new DatabaseBatches(MAX_MESSAGES_PER_BATCH);
-    const before = new Date(Date.now() - KEEP_IN_INBOX_MS);
+    const before = new Date(now - KEEP_IN_INBOX_MS);
     while ((await batches.run((limit) => this.orders.pruneInbox(INBOX, before, limit))) > 0) signal.throwIfAborted();
   }
 
@@ -104,10 +104,10 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
       .map(({ eventId }) => eventId);
   }
 
-  #repeat(task: string, run: (signal: AbortSignal) => Promise<void>): void {
+  #repeat(task: string, run: (now: number, signal: AbortSignal) => Promise<void>): void {
     this.#loop.start({
       name: task,
-      run,
+      run: async (signal) => run(await this.catalogue.readAgreedTime(), signal),
       stallMs: STALL_MS,
       pauseMs: HOUR_MS,
       onError: (error) => this.logger.warn({ cause: errorMessage(error), task }, 'retention run failed'),

@@ -34,6 +34,7 @@ afterEach(() => resources.disposeAsync());
 /** Returns a function that stops the publisher and waits for its last transaction. */
 function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
   const catalogue = {
+    readAgreedTime: async () => Date.now(),
     readSeatStates: async () => new Map([[SEAT, await readState()]]),
     findEventsWithSales: async (eventIds: readonly string[]) => eventIds,
     readReservedSeats: async (eventId: string) => (eventId === 'bad' ? Promise.reject(new Error('no')) : [SEAT]),

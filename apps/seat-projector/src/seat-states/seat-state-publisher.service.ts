@@ -165,10 +165,9 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
   /** Deletes the states of past events, and publishes the changes whose records are deleted, lost or overwritten. */
   async #maintain(losses: number, signal: AbortSignal): Promise<void> {
     const events = await this.catalogue.readEvents({ includeOver: true });
+    const now = await this.catalogue.readAgreedTime();
     const over = new Set(
-      events
-        .filter(({ startsAt }) => Date.now() - startsAt.getTime() > STATE_RETENTION_MS)
-        .map(({ eventId }) => eventId),
+      events.filter(({ startsAt }) => now - startsAt.getTime() > STATE_RETENTION_MS).map(({ eventId }) => eventId),
     );
     const admin = this.kafka.admin();
     const starts = await admin.listOffsets(await listPartitions(admin, INPUTS, { signal }), 'earliest', { signal });

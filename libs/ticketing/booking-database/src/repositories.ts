@@ -4,6 +4,7 @@ import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './s
 import { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
 import { auditEvent, findRecorded, findReservedEvents } from './statements/audit-event.ts';
+import { correctFutureTimes, readAgreedTime, readDatabaseTime } from './statements/clocks.ts';
 import { discardForeignRecords, planForeignRecords, resolveDeadLetters } from './statements/dead-letters.ts';
 import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './statements/read-dead-letters.ts';
 import { isDiskFull } from './statements/is-disk-full.ts';
@@ -71,7 +72,7 @@ import {
 } from './statements/read-money.ts';
 import { findOrphans, wakeUnsettledCurrentPayments, wakeUnsettledPayments } from './statements/reconcile-payments.ts';
 import { readStuckPayments } from './statements/stuck-payments.ts';
-import { announceStalls, readFailing, readStalls } from './statements/stuck-work.ts';
+import { announceStalls, readFailing, readStalls, readWrongClocks } from './statements/stuck-work.ts';
 
 /** Orders and their seats, from the decision to the cancellation. */
 export class OrderRepository extends repositoryOf({
@@ -119,6 +120,7 @@ export class CatalogueRepository extends repositoryOf({
   readLiveReservations,
   readReservationStatuses,
   readSeatStates,
+  readAgreedTime,
 }) {}
 
 /** Messages that wait for the relay. */
@@ -149,6 +151,7 @@ export class PaymentRepository extends repositoryOf({
   wakeUnsettledPayments,
   wakeUnsettledCurrentPayments,
   findOrphans,
+  readAgreedTime,
   readPayment,
   readPaymentsOfOrder,
   readEventMoney,
@@ -173,7 +176,14 @@ export class DeadLetterRepository extends repositoryOf({
 /** The token secrets that the services use. */
 export class SecretRepository extends repositoryOf({ announceSecrets, findOtherSecrets, takeRetiredSecrets }) {}
 
-/** Loops that have stalled, and items that keep failing. */
-export class StuckWorkRepository extends repositoryOf({ announceStalls, readStalls, readFailing }) {}
+/** Loops that have stalled, items that keep failing, and wrong clocks. */
+export class StuckWorkRepository extends repositoryOf({
+  announceStalls,
+  readStalls,
+  readFailing,
+  readDatabaseTime,
+  readWrongClocks,
+  correctFutureTimes,
+}) {}
 
 export class DiskRepository extends repositoryOf({ isDiskFull }) {}

@@ -1,9 +1,10 @@
+import { hostname } from 'node:os';
 import { Dependencies, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
-import { abortable } from '@seatlog/runtime';
+import { abortable, describeClockOffset, MAX_CLOCK_OFFSET_MS, measureClockOffset } from '@seatlog/runtime';
 import { addLabelledGauge, BackgroundLoop, HealthRegistry, type Logger, type Registry } from '@seatlog/service';
 import { LOGGER, SERVICE_NAME } from '@seatlog/service/nest';
 import { StuckWorkRepository } from './repositories.ts';
-import type { FailingGroup } from './statements/stuck-work.ts';
+import { type FailingGroup, WRONG_CLOCK } from './statements/stuck-work.ts';
 
 const CHECK_INTERVAL_MS = 5000;
 /** A stall that has ended stays in the console for at most this long. */
@@ -17,6 +18,7 @@ export class StallReports implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #health: HealthRegistry;
   readonly #logger: Logger;
   #logged = new Set<string>();
+  #isClockWrong = false;
 
   constructor(stuckWork: StuckWorkRepository, service: string, health: HealthRegistry, logger: Logger) {
     this.#stuckWork = stuckWork;
@@ -51,6 +53,23 @@ export class StallReports implements OnApplicationBootstrap, OnModuleDestroy {
     }
     this.#logged = new Set(stalls.map(({ name }) => name));
     if (stalls.length > 0) await this.#stuckWork.announceStalls(this.#service, stalls, ANNOUNCED_FOR_MS);
+    await this.#reportClock();
+  }
+
+  /** `seatlog doctor` cannot reach the services, so each compares its own clock with that of the database (T34). */
+  async #reportClock(): Promise<void> {
+    const offsetMs = -(await measureClockOffset(() => this.#stuckWork.readDatabaseTime()));
+    const wasWrong = this.#isClockWrong;
+    this.#isClockWrong = Math.abs(offsetMs) > MAX_CLOCK_OFFSET_MS;
+    if (!this.#isClockWrong) return;
+    if (!wasWrong) this.#logger.warn({ offsetMs }, 'the clock differs from that of the database');
+    const name = hostname();
+    const reason = `the clock of ${this.#service} on ${name} is ${describeClockOffset(offsetMs)} that of PostgreSQL`;
+    await this.#stuckWork.announceStalls(
+      this.#service,
+      [{ name, sinceMs: 0, reason, code: WRONG_CLOCK }],
+      ANNOUNCED_FOR_MS,
+    );
   }
 }
 

@@ -101,7 +101,7 @@ export async function addMissedNotices(database: BookingDatabase, orders: readon
   if (orders.length === 0) return;
   await inTransaction(database, async (transaction) => {
     await sql`SELECT pg_advisory_xact_lock_shared(${MOVE_LOCK})`.execute(transaction);
-    const isMissed = sql`moved_at > (SELECT min(occurred_at) FROM reservations WHERE order_id = given.order_id)`;
+    const isMissed = sql`moved_at > (SELECT min(least(occurred_at, recorded_at)) FROM reservations WHERE order_id = given.order_id)`;
     await insertNotices(transaction, orders, isMissed);
   });
 }

@@ -31,6 +31,12 @@ describe('outbox', () => {
   const remove = (claimant: string, messages: readonly OutboxMessage[]) =>
     deleteFromOutbox(fixture.database, claimant, ids(messages));
 
+  it('T34: does not wait for a claim that was made while the clock was ahead', async () => {
+    await put(fixture.database, 'a');
+    await claim('crashed', 1, LEASE_MS + 600_000);
+    expect([keys(await claim('second')), keys(await claim('third'))]).toEqual([['a'], []]);
+  });
+
   it('claims only a few large messages at a time', async () => {
     const payload = JSON.stringify({ data: randomBytes(1_200_000).toString('base64') });
     const rows = ['a', 'b', 'c', 'd'].map((key) => ({

@@ -12,7 +12,7 @@ import type { TraceContext } from '@seatlog/service/tracing';
 import { sql } from 'kysely';
 import { compileOnce } from '../compile-once.ts';
 import type { BookingDatabase } from '../database.ts';
-import { ageMs, anyOf } from '../expressions.ts';
+import { ageMs, anyOf, fromNow } from '../expressions.ts';
 import { FIRST_MESSAGE, OUTBOX_CHANNEL } from '../outbox-channel.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../transaction.ts';
 import { databaseTime } from './replaying.ts';
@@ -22,6 +22,8 @@ import { STUCK_AFTER_ATTEMPTS } from './stuck-work.ts';
 const CLAIM_LOCK = 7_345_002;
 /** By default, brokers refuse a record whose timestamp is more than an hour ahead. */
 const MAX_AHEAD_MS = 55 * 60_000;
+/** A claim or a pause that ends this much later than a new lease was set while the clock was ahead, and is void (T34). */
+const LEASE_MARGIN_MS = 60_000;
 /** A claim ends with the message that exceeds this, because the halls of a season would not fit into the relay's memory. */
 const MAX_CLAIM_BYTES = 4 * 1024 * 1024;
 
@@ -114,7 +116,7 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
         WHERE topic <> ALL(${exceptTopics}::text[]) AND NOT EXISTS (
           SELECT FROM outbox AS other
           WHERE other.topic = head.topic AND other.record_key = head.record_key
-            AND (other.id < head.id OR other.claimed_until >= now())
+            AND (other.id < head.id OR other.claimed_until BETWEEN now() AND ${fromNow(leaseMs + LEASE_MARGIN_MS)})
           OFFSET 0
         )
         ORDER BY head.id LIMIT ${limit}

@@ -13,8 +13,8 @@ export const isReplaying: Expression<SqlBool> = eb.exists(
   eb.selectFrom('recovery').select('pending').where('pending', '<>', sql<string[]>`'{}'`),
 );
 
-/** When the latest replay ended. */
-export const replayEnd = sql`coalesce((SELECT upper(replays[cardinality(replays)]) FROM recovery), '-infinity')`;
+/** When the latest replay ended. It is never in the future, even if the clock was ahead then. */
+export const replayEnd = sql`least(now(), coalesce((SELECT upper(replays[cardinality(replays)]) FROM recovery), '-infinity'))`;
 
 /** The clock behind `published_until`, in milliseconds since the epoch. The clocks of the services may be wrong. */
 export const databaseTime = sql`floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint`;

@@ -35,6 +35,9 @@ export const FAILING_REMEDIES: Readonly<Record<FailingGroup['kind'], string>> = 
 export const REPLAY = 'REPLAY';
 const AWAITS_REPLAY = 'AWAITS_REPLAY';
 
+/** The code of a row that reports no stall, but the clock of a service. Its name is that of the machine. */
+export const WRONG_CLOCK = 'WRONG_CLOCK';
+
 const isReplay = ({ code }: Stall): boolean => code === REPLAY;
 
 /** `services` names those that have not finished it. */
@@ -70,9 +73,18 @@ export async function announceStalls(
 export async function readStalls(database: BookingDatabase): Promise<ServiceStall[]> {
   const { rows } = await sql<ServiceStall>`
     SELECT service, name, reason, code, (extract(epoch FROM now() - since) * 1000)::float8 AS "sinceMs"
-    FROM stalls WHERE valid_until > now() ORDER BY since`.execute(database);
+    FROM stalls WHERE valid_until > now() AND code <> ${WRONG_CLOCK} ORDER BY since`.execute(database);
   const causes = rows.filter(({ code }) => code !== AWAITS_REPLAY);
   return causes.some(isReplay) ? [...causes.filter(isReplay), ...causes.filter((stall) => !isReplay(stall))] : rows;
+}
+
+/** Returns a sentence for each service and machine whose clock differs from that of the database (T34). */
+export async function readWrongClocks(database: BookingDatabase): Promise<string[]> {
+  const { rows } = await sql<Pick<Stall, 'reason'>>`
+    SELECT reason FROM stalls WHERE valid_until > now() AND code = ${WRONG_CLOCK} ORDER BY name, service`.execute(
+    database,
+  );
+  return rows.map(({ reason }) => reason);
 }
 
 const FAILING = {
