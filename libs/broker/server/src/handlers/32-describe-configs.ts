@@ -37,7 +37,7 @@ function describeResource(
     case ResourceType.TOPIC:
       return describeTopic(services, resourceName);
     case ResourceType.BROKER:
-      return describeBroker(services, resourceName, configurationKeys?.includes(ZERO_COPY_STATUS) === true);
+      return describeBroker(services, resourceName, configurationKeys ?? []);
     default:
       return failed(ErrorCode.INVALID_REQUEST, `Resources of type ${resourceType} have no configs.`);
   }
@@ -53,9 +53,9 @@ function describeTopic({ config, metadata: { image, nodeId } }: BrokerServices, 
 }
 
 function describeBroker(
-  { config, systemCalls, metadata: { image, nodeId } }: BrokerServices,
+  { clock, config, systemCalls, metadata: { image, nodeId } }: BrokerServices,
   name: string,
-  withStatus: boolean,
+  keys: readonly string[],
 ): Lookup {
   const isCluster = name === '';
   if (!isCluster && name !== String(nodeId)) {
@@ -64,14 +64,24 @@ function describeBroker(
   const dynamic = dynamicConfigsOf(image, isCluster ? null : nodeId);
   const entries = describeBrokerConfig(config, dynamic, (each) => topicConfigNameOf(each) !== undefined);
   if (isCluster) return found(entries.filter(({ source }) => source === ConfigSource.DYNAMIC_DEFAULT_BROKER));
-  // `seatlog doctor` asks for it. It is derived from the entry of a string config.
-  const template = withStatus ? entries.find((entry) => entry.name === 'log.dir') : undefined;
+  // `seatlog doctor` asks for these by name. They are derived from the entry of a string config.
+  const template = entries.find((entry) => entry.name === 'log.dir');
   if (template === undefined) return found(entries);
-  const value = zeroCopyStatus(config.values, systemCalls);
-  const documentation = 'on, off, or why zero-copy is not available.';
+  const statuses = [
+    {
+      name: ZERO_COPY_STATUS,
+      value: zeroCopyStatus(config.values, systemCalls),
+      documentation: 'on, off, or why zero-copy is not available.',
+    },
+    {
+      name: 'seatlog.clock.ms',
+      value: String(clock.now()),
+      documentation: 'The time of the broker, in milliseconds since 1970.',
+    },
+  ].filter((status) => keys.includes(status.name));
   return found([
     ...entries,
-    { ...template, name: ZERO_COPY_STATUS, value, source: ConfigSource.DEFAULT, synonyms: [], documentation },
+    ...statuses.map((status) => ({ ...template, ...status, source: ConfigSource.DEFAULT, synonyms: [] })),
   ]);
 }
 
