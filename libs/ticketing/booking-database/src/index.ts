@@ -33,7 +33,7 @@ export {
 } from './database-error.ts';
 export { summarizeEvent } from './event-changes.ts';
 export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
-export { migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrate.ts';
+export { applyPending, migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrate.ts';
 export { isOwnMigration, type Migration, MigrationError, readMigrations } from './migration-files.ts';
 export { concurrentIndexesOf } from './concurrent-indexes.ts';
 export { END_WITH_CLIENT, type MigrationSession, openMigrationSession } from './migration-session.ts';

@@ -11,7 +11,7 @@ import {
   readMigrations,
 } from './migration-files.ts';
 import { type MigrationSession, openMigrationSession, type SessionOptions } from './migration-session.ts';
-import { sqlAtStart } from './migration-sql.ts';
+import { NOTE_SETTINGS, RESET_SETTINGS, sqlAtStart } from './migration-sql.ts';
 import { orderColumns } from './statements/ledger-rows.ts';
 
 const MAX_LISTED_TABLES = 5;
@@ -83,7 +83,12 @@ async function requireOrderColumns({ client, watch }: MigrationSession): Promise
   );
 }
 
-async function applyPending(session: MigrationSession, migrations: readonly Migration[]): Promise<number[]> {
+/** `beforeCommit` is SQL that can refuse each commit of a migration. */
+export async function applyPending(
+  session: MigrationSession,
+  migrations: readonly Migration[],
+  beforeCommit = '',
+): Promise<number[]> {
   const { client } = session;
   await client.query(`
     CREATE TABLE IF NOT EXISTS schema_migrations (
@@ -97,7 +102,7 @@ async function applyPending(session: MigrationSession, migrations: readonly Migr
   );
   const { pending, renumbering } = planMigrations(rows, migrations);
   if (renumbering !== '') await client.query(renumbering);
-  for (const migration of pending) await applyOne(session, migration);
+  for (const migration of pending) await applyOne(session, migration, beforeCommit);
   return pending.map((migration) => migration.version);
 }
 
@@ -105,10 +110,7 @@ async function applyPending(session: MigrationSession, migrations: readonly Migr
  * Compares the rows of `schema_migrations` with the files, and throws a `MigrationError` if a row has no file. A fork's
  * migration is recognised by its text, so its file can move into `own/`, or get another number there.
  */
-export function planMigrations(
-  rows: readonly AppliedMigration[],
-  migrations: readonly Migration[] = readMigrations(),
-): MigrationPlan {
+export function planMigrations(rows: readonly AppliedMigration[], migrations: readonly Migration[]): MigrationPlan {
   const isIn = (list: readonly AppliedMigration[], { version, checksum }: AppliedMigration): boolean =>
     list.some((each) => each.version === version && each.checksum === checksum);
   const pending = new Set(migrations.filter((migration) => !isIn(rows, migration)));
@@ -142,15 +144,21 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
   );
 }
 
-async function applyOne({ client, watch }: MigrationSession, migration: Migration): Promise<void> {
+async function applyOne(
+  { client, watch }: MigrationSession,
+  migration: Migration,
+  beforeCommit: string,
+): Promise<void> {
   const { version, name, sql } = migration;
   using _watch = watch(`The migration ${fileOf(migration)}`);
   try {
     const isBuilt = await buildIndexesConcurrently(client, migration);
+    await client.query(NOTE_SETTINGS);
     await client.query('BEGIN');
-    if (!isBuilt) await client.query(sqlAtStart(sql));
+    if (!isBuilt) await client.query(sqlAtStart(sql, beforeCommit));
     await client.query(sqlToFinish(migration));
-    await client.query('COMMIT');
+    await client.query(`${beforeCommit} COMMIT`);
+    await client.query(RESET_SETTINGS);
   } catch (cause) {
     await client.query('ROLLBACK').catch(() => {});
     const reason = errorMessage(cause);

@@ -87,6 +87,21 @@ describe.for<[string, string[], string[]]>([
     [`SET work_mem = '7MB'; SET LOCAL work_mem = '9MB'; COMMIT; ${add("current_setting('work_mem')")}`],
     ['7MB'],
   ],
+  ['a setting of its own', ["SET LOCAL shop.size = 'small'", add("current_setting('shop.size')")], ['']],
+  ['a lasting setting', ['SET bytea_output = escape', add("'a'::bytea")], ['\\x61']],
+  [
+    'settings of its own in several transactions',
+    [
+      `SELECT set_config('shop.a', 'a', false); SET shop.b = 'b'; COMMIT; SET LOCAL shop.c = 'c'; COMMIT;
+      ${add("current_setting('shop.a') || current_setting('shop.b') || current_setting('shop.c')")}`,
+    ],
+    ['ab'],
+  ],
+  [
+    'a table that its commit drops',
+    [1, 2].map((n) => `CREATE TEMP TABLE IF NOT EXISTS t ON COMMIT DROP AS SELECT ${n}; INSERT INTO notes TABLE t`),
+    ['1', '2'],
+  ],
   ['deferred checks before its COMMIT', [`${DEFERRED_KEY} COMMIT; ${ALTER_AND_DEFER}`], ['4']],
   ['deferred checks at its end', [DEFERRED_KEY, ALTER_AND_DEFER], ['4']],
 ])('a migration with %s', ([, files, notes]) => {

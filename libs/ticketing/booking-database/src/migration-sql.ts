@@ -7,12 +7,31 @@ import { type Part, splitStatements } from './split-statements.ts';
 
 /** A statement to run. */
 interface Statement {
-  /** `start-only` is a command that the transaction of a restore neither allows nor needs. */
+  /** `start-only` is a command that the transaction of a restore does not allow. */
   readonly type: 'plain' | 'savepoint' | 'start-only';
   readonly sql: string;
 }
 
-type SettingsScope = 'file' | 'transaction';
+const REAL_COMMIT = 'COMMIT AND CHAIN';
+/** A statement whose setting outlasts its transaction. */
+const LASTING_SETTING = /^(RESET|SET) (?!LOCAL\b|CONSTRAINTS\b)|^SELECT [\w.]*SET_CONFIG\b.*\bFALSE ?\)$/;
+
+/** Notes what the session has set before a file runs. pg_settings lists neither the role nor the notes of a restore. */
+export const NOTE_SETTINGS = `
+  DO $$ BEGIN
+    PERFORM set_config('seatlog.settings', json_object_agg(name, current_setting(name, true))::text, false) FROM (
+      VALUES ('role'), ('seatlog.access'), ('seatlog.owner') UNION ALL
+      SELECT name FROM pg_settings WHERE source = 'session' AND name !~ '^transaction_(isolation|read_only|deferrable)'
+    ) AS kept (name);
+  END $$`;
+
+/** Ends all settings of a file. The note is empty if the file has run RESET ALL itself. */
+export const RESET_SETTINGS = `
+  DO $$ DECLARE noted text := current_setting('seatlog.settings'); BEGIN
+    RESET ALL;
+    PERFORM set_config(key, value, false) FROM json_each_text(nullif(noted, '')::json);
+    PERFORM set_config('seatlog.settings', noted, false);
+  END $$`;
 
 /**
  * Runs the checks that wait for the commit, because a table cannot be altered while it has any. It names each constraint,
@@ -30,8 +49,8 @@ const CHECK_DEFERRED = `
   END $$`;
 
 /** The statements stay at the top level, because only there does each of them get its own `statement_timeout`. */
-export function sqlAtStart(text: string): string {
-  return toScript(translate(text).map(({ sql }) => sql));
+export function sqlAtStart(text: string, beforeCommit: string): string {
+  return toScript(translate(text).map(({ sql }) => (sql === REAL_COMMIT ? beforeCommit + sql : sql)));
 }
 
 /**
@@ -46,25 +65,8 @@ export function sqlInRestore(text: string): string {
     const executed = pg.escapeLiteral(toScript([sql, 'SET LOCAL statement_timeout = 0']));
     return [`DO ${pg.escapeLiteral(`BEGIN EXECUTE ${executed}; END`)}`];
   });
-  return toScript([noteSettings('file'), ...statements, CHECK_DEFERRED, resetSettings('file')]);
-}
-
-function noteSettings(scope: SettingsScope): string {
-  return `
-    DO $$ BEGIN
-      PERFORM set_config('seatlog.${scope}_role', current_setting('role'), true);
-      PERFORM set_config('seatlog.${scope}_settings', json_object_agg(name, setting)::text, true)
-      FROM pg_settings WHERE context IN ('user', 'superuser');
-    END $$`;
-}
-
-function resetSettings(scope: SettingsScope): string {
-  return `
-    DO $$ BEGIN
-      PERFORM set_config('role', current_setting('seatlog.${scope}_role'), true);
-      PERFORM set_config(name, value, true)
-      FROM pg_settings JOIN json_each_text(current_setting('seatlog.${scope}_settings')::json) ON key = name AND value <> setting;
-    END $$`;
+  const temporaryTables = /\bON\s+COMMIT\s+DROP\b/i.test(text) ? ['DISCARD TEMP'] : [];
+  return toScript([NOTE_SETTINGS, ...statements, CHECK_DEFERRED, ...temporaryTables, RESET_SETTINGS]);
 }
 
 /** Each semicolon is on a new line, because a statement can end with a comment. */
@@ -76,10 +78,12 @@ function toScript(statements: readonly string[]): string {
 function translate(text: string): Statement[] {
   const parts = splitStatements(text).filter(({ code }) => !/^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(code));
   const statements: Statement[][] = [];
+  const lasting: Part[] = [];
   let transaction: Part[] = [];
   for (const [index, part] of parts.entries()) {
     if (/^(COMMIT|END)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
-      statements.push(index < parts.length - 1 ? withEffectsOfCommit(transaction) : toStatements(transaction));
+      lasting.push(...transaction.filter(({ code }) => LASTING_SETTING.test(code)));
+      statements.push(index < parts.length - 1 ? withEffectsOfCommit(transaction, lasting) : toStatements(transaction));
       transaction = [];
     } else if (/^(ROLLBACK|ABORT)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
       statements.push(inSavepoint([...toStatements(transaction), { type: 'savepoint', sql: 'ROLLBACK TO seatlog' }]));
@@ -95,18 +99,14 @@ function translate(text: string): Statement[] {
 }
 
 /** Lets the rest of the file run as it would after a commit of these statements. */
-function withEffectsOfCommit(transaction: readonly Part[]): Statement[] {
+function withEffectsOfCommit(transaction: readonly Part[], lasting: readonly Part[]): Statement[] {
   const has = (pattern: RegExp): boolean => transaction.some(({ code }) => pattern.test(code));
   const plain = (sql: string): Statement => ({ type: 'plain', sql });
   const statements = toStatements(transaction);
   statements.push(plain(CHECK_DEFERRED));
-  if (has(/^SET LOCAL\b/)) {
-    const lasting = transaction.filter(({ code }) => /^(RESET|SET) (?!LOCAL\b|CONSTRAINTS\b)/.test(code));
-    statements.unshift(plain(noteSettings('transaction')));
-    statements.push(plain(resetSettings('transaction')), ...toStatements(lasting));
-  }
-  // A new value of an enum is usable only after a commit, unless the transaction has created the type, as a restore has.
-  if (has(/^ALTER TYPE .* ADD VALUE\b/)) statements.push({ type: 'start-only', sql: 'COMMIT AND CHAIN' });
+  if (has(/^SET LOCAL\b/)) statements.push(plain(RESET_SETTINGS), ...toStatements(lasting));
+  // A new value of an enum is usable only after a commit. If a restore fails without it, it migrates a copy instead.
+  if (has(/^ALTER TYPE .* ADD VALUE\b/)) statements.push({ type: 'start-only', sql: REAL_COMMIT });
   return statements;
 }
 

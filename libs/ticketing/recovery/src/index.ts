@@ -5,7 +5,8 @@
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
 export { describeObject, objectsAfter, selectObjects, type ShopObject, shopObjects } from './restore/shop-objects.ts';
 export { ACCESS_FAILURE } from './restore/restore-access.ts';
-export { sqlAfterRestore, sqlBeforeRestore } from './restore/restore-script.ts';
+export { COPY_SCHEMA, migrateCopy } from './restore/migrate-copy.ts';
+export { sqlAfterRestore, sqlBeforeRestore, sqlToMigrateRestored } from './restore/restore-script.ts';
 export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
 export {
   correctedPositions,

@@ -1,5 +1,11 @@
 /** Reads an archive of pg_dump. It may be of a whole database, of which only the shop's tables are used. */
-import { isOwnMigration, MigrationError, type MigrationPlan, planMigrations } from '@seatlog/booking-database';
+import {
+  isOwnMigration,
+  MigrationError,
+  type MigrationPlan,
+  planMigrations,
+  readMigrations,
+} from '@seatlog/booking-database';
 import { describeObject, objectsAfter, type ShopObject, shopObjects } from '@seatlog/recovery';
 import { OperationError } from '../../failures.ts';
 import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-programs.ts';
@@ -78,7 +84,7 @@ function entryPattern(schema: string, objects: readonly ShopObject[]): RegExp {
 
 function planFor(applied: Parameters<typeof planMigrations>[0]): MigrationPlan {
   try {
-    return planMigrations(applied);
+    return planMigrations(applied, readMigrations());
   } catch (error) {
     if (!(error instanceof MigrationError)) throw error;
     throw new OperationError(

@@ -7,8 +7,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import { END_WITH_CLIENT } from '@seatlog/booking-database';
-import { ACCESS_FAILURE, sqlAfterRestore, sqlBeforeRestore } from '@seatlog/recovery';
+import { END_WITH_CLIENT, isOwnMigration } from '@seatlog/booking-database';
+import {
+  ACCESS_FAILURE,
+  COPY_SCHEMA,
+  sqlAfterRestore,
+  sqlBeforeRestore,
+  sqlToMigrateRestored,
+} from '@seatlog/recovery';
 import { OperationError } from '../../failures.ts';
 import { type DumpFile, explainUnreadable } from './dump-file.ts';
 import { fitScript } from './fit-script.ts';
@@ -19,16 +25,18 @@ import type { TargetDatabase } from './target-database.ts';
 const PSQL = ['--no-psqlrc', '--quiet', '--no-password', '--set=ON_ERROR_STOP=1', '--tuples-only', '--no-align'];
 /** psql prints this when it has run the whole script. */
 const LOADED = 'loaded';
+const PUBLISHED = /\d PUBLICATION TABLE /;
 
 interface Load {
   readonly schema: string;
-  /** SQL that reads the tables. */
-  readonly after: string;
+  /** Returns the SQL that follows the migrations. */
+  readonly after: typeof sqlAfterRestore;
   /** If it rejects, the transaction is rolled back. */
   decide(lostAccess: readonly string[]): Promise<'COMMIT' | 'ROLLBACK'>;
 }
 
 export interface Trial {
+  readonly dump: DumpFile;
   readonly contents: ShopContents;
   /** One for each object that a restore leaves out. */
   readonly warnings: readonly string[];
@@ -40,12 +48,13 @@ export async function tryDump(programs: PostgresPrograms, dump: DumpFile, target
   // In a schema of its own, the trial locks nothing that the shop uses.
   const schema = target.mayCreateSchema ? `seatlog_check_${randomBytes(6).toString('hex')}` : target.schema;
   const decide: Load['decide'] = () => Promise.resolve('ROLLBACK');
-  const { lines, messages } = await load(programs, dump, target, { schema, after: CONTENTS_SCRIPT, decide });
+  const after: Load['after'] = (transfer) => sqlAfterRestore(transfer) + CONTENTS_SCRIPT;
+  const { lines, messages } = await load(programs, dump, target, { schema, after, decide });
   const warnings = [
-    ...new Set(messages.match(/(?<=WARNING: +)\S.*/g)),
+    ...warningsIn(messages),
     ...dump.lacks.map((object) => `the backup lacks your ${object}, so it is not restored`),
   ];
-  return { contents: parseContents(lines), warnings, lostAccess: lostAccessIn(lines) };
+  return { dump, contents: parseContents(lines), warnings, lostAccess: lostAccessIn(lines) };
 }
 
 /** `lastCheck` runs while the tables are locked, so the shop confirms no order between it and the commit. */
@@ -56,7 +65,21 @@ export async function replaceTables(
   lastCheck: (lostAccess: readonly string[]) => Promise<void>,
 ): Promise<void> {
   const decide: Load['decide'] = (lostAccess) => lastCheck(lostAccess).then(() => 'COMMIT');
-  await load(programs, dump, target, { schema: target.schema, after: '', decide });
+  await load(programs, dump, target, { schema: target.schema, after: sqlAfterRestore, decide });
+}
+
+/** Creates `COPY_SCHEMA` with the migrations of the release, but not those of a fork. Returns warnings as a trial does. */
+export async function loadCopy(programs: PostgresPrograms, dump: DumpFile, target: TargetDatabase): Promise<string[]> {
+  const migrations = { ...dump.migrations, pending: dump.migrations.pending.filter((each) => !isOwnMigration(each)) };
+  const entries = dump.entries.filter((entry) => !PUBLISHED.test(entry));
+  const copy: Load = { schema: COPY_SCHEMA, after: () => '', decide: () => Promise.resolve('COMMIT') };
+  const warnings = warningsIn((await load(programs, { ...dump, entries, migrations }, target, copy)).messages);
+  const losesPublications = !target.isShop && entries.length < dump.entries.length;
+  return losesPublications ? [...warnings, 'the tables do not return to the publications of the backup'] : warnings;
+}
+
+function warningsIn(messages: string): string[] {
+  return [...new Set(messages.match(/(?<=WARNING: +)\S.*/g))];
 }
 
 function lostAccessIn(lines: readonly string[]): string[] {
@@ -72,7 +95,7 @@ async function load(
   const list = join(programs.folder, 'entries');
   const transfer = { objects: dump.objects, from: target.schema, to: schema, ownerInBackup: dump.owner };
   // The tables of a shop stay in their present publications, and do not return to those of the dump.
-  const entries = dump.entries.filter((entry) => !(target.isShop && /\d PUBLICATION TABLE /.test(entry)));
+  const entries = dump.entries.filter((entry) => !(target.isShop && PUBLISHED.test(entry)));
   writeFileSync(list, entries.join('\n'));
   const options = [`--use-list=${list}`, '--no-owner', '--no-tablespaces', '--file=-'];
   const reader = programs.start('pg_restore', [...options, dump.file]);
@@ -90,7 +113,7 @@ async function load(
       yield Buffer.from(text, 'latin1');
     try {
       await reader.done.catch(explainUnreadable);
-      yield `SET client_encoding = 'UTF8'; ${sqlAfterRestore(transfer, dump.migrations)} ${after} SELECT '${LOADED}';\n`;
+      yield `SET client_encoding = 'UTF8'; ${sqlToMigrateRestored(transfer, dump.migrations)} ${after(transfer)} SELECT '${LOADED}';\n`;
       if (await isLoaded) yield `${await decide(lostAccessIn(lines))};\n`;
     } catch (error) {
       // psql gets no end of the transaction, so the server rolls it back.

@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { type MigrationSession, openMigrationSession } from '@seatlog/booking-database';
+import { isOwnMigration, type MigrationSession, openMigrationSession } from '@seatlog/booking-database';
 import { errorMessage, terminalLines } from '@seatlog/runtime';
 import type { Context } from '../../context.ts';
 import { OperationError, UsageError } from '../../failures.ts';
@@ -11,13 +11,14 @@ import { openBackup } from './backup-source.ts';
 import { type DumpFile, readDump } from './dump-file.ts';
 import { replaceTables, type Trial, tryDump } from './load-dump.ts';
 import { describeHarm, describePlan, summarize } from './plan-text.ts';
-import { PostgresPrograms } from './postgres-programs.ts';
+import { PostgresPrograms, ProgramError } from './postgres-programs.ts';
 import { previewReplay, type ReplayPreview } from './replay-preview.ts';
 import { findHarms, type Harm, type PlanFacts, undoHarm } from './restore-plan.ts';
 import { checkPgDump, dumpTables } from './run-backup.ts';
 import { readContents, type ShopContents } from './shop-contents.ts';
 import { checkReplaceable, describeDatabase, type TargetDatabase } from './target-database.ts';
 import { configuredSecrets, findTargetShop, type TargetShop } from './target-shop.ts';
+import { obstacleToCopy, upgradeDump, WITHOUT_OWN_MIGRATIONS } from './upgrade-dump.ts';
 
 interface RestoreOptions {
   readonly check?: true;
@@ -67,7 +68,8 @@ export async function restoreShop(
   await programs.majorOf('psql');
   checkReplaceable(dump.lacks.length === 0 ? target : await describeDatabase(shop.databaseUrl, dump.objects));
   const restore = { context, options, shop, target, programs, dump };
-  const facts = await collectFacts(restore);
+  const trial = await runTrial(restore).catch((error: unknown) => tryUpgradedDump(restore, error));
+  const facts = await collectFacts(restore, trial);
   const database = `the database ${target.name} at ${new URL(shop.databaseUrl).host}`;
   const saveTo = hasData(facts.present) ? resolve(options.saveTo ?? '.') : null;
   await context.write(
@@ -77,7 +79,7 @@ export async function restoreShop(
   );
   await judge(restore, findHarms(facts));
   if (options.check === true) await context.write('The backup can be restored. Nothing has changed.\n');
-  else await execute(restore, facts);
+  else await execute(restore, facts, trial);
   return facts;
 }
 
@@ -94,9 +96,25 @@ async function runTrial(restore: Restore): Promise<Trial> {
   return await tryDump(programs, dump, target);
 }
 
-async function collectFacts(restore: Restore): Promise<PlanFacts> {
+async function tryUpgradedDump(restore: Restore, failure: unknown): Promise<Trial> {
+  const { context, target, programs, dump } = restore;
+  if (!(failure instanceof ProgramError) || !dump.migrations.pending.some(isOwnMigration)) throw failure;
+  const obstacle = obstacleToCopy(restore);
+  if (obstacle !== null) {
+    const message = `${failure.message}\nYour migrations cannot run on a copy instead, because ${obstacle}`;
+    throw new OperationError(message, WITHOUT_OWN_MIGRATIONS);
+  }
+  context.note('The check has failed in one transaction, so your migrations run on a copy of the backup.');
+  await checkPgDump(programs, target);
+  await using session = await lockSchema(restore);
+  const upgraded = await upgradeDump(restore, session);
+  const trial = await tryDump(programs, upgraded.dump, target);
+  return { ...trial, warnings: [...upgraded.warnings, ...trial.warnings] };
+}
+
+async function collectFacts(restore: Restore, trial: Trial): Promise<PlanFacts> {
   const { context, shop, dump } = restore;
-  const { contents: backup, warnings, lostAccess } = await runTrial(restore);
+  const { contents: backup, warnings, lostAccess } = trial;
   for (const warning of warnings) context.note(`warning: ${warning}`);
   const present = await readContents(shop.databaseUrl);
   const [api] = present.secrets;
@@ -123,14 +141,14 @@ async function judge({ context, options: { accept = [] } }: Restore, harms: read
   );
 }
 
-async function execute(restore: Restore, facts: PlanFacts): Promise<void> {
+async function execute(restore: Restore, facts: PlanFacts, trial: Trial): Promise<void> {
   const { context, options, shop, target, programs, dump } = restore;
   if (options.yes !== true && hasData(facts.present)) await confirm(context);
   await using _session = await lockSchema(restore);
   const undoFile = hasData(facts.present) && facts.undoProblem === null ? await savePresentTables(restore) : null;
   // Since the plan was made, the shop may have sold seats, and retention may have deleted records.
   const present = await readContents(shop.databaseUrl);
-  await replaceTables(programs, dump, target, async (lostAccess) => {
+  await replaceTables(programs, trial.dump, target, async (lostAccess) => {
     const harms = findHarms({ ...facts, present, lostAccess, replay: await readLog(restore, facts.backup) });
     await judge(
       restore,

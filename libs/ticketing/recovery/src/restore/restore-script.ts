@@ -11,7 +11,7 @@ import {
 import pg from 'pg';
 import { requiredConsumers } from '../positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
-import { selectObjects } from './shop-objects.ts';
+import { inSchema, selectObjects } from './shop-objects.ts';
 
 const { escapeIdentifier, escapeLiteral } = pg;
 /** For all tables together. Attempts are short, so that PostgreSQL never ends a deadlock by aborting the restore. */
@@ -81,31 +81,30 @@ function sqlToLock(tables: readonly string[]): string {
   `;
 }
 
-/** Migrates the restored tables, and begins a replay, so that no service acts on them even once (T15). */
-export function sqlAfterRestore(transfer: AccessTransfer, { pending, renumbering }: MigrationPlan): string {
-  const consumers = requiredConsumers.map((name) => escapeLiteral(name));
+export function sqlToMigrateRestored(transfer: AccessTransfer, { pending, renumbering }: MigrationPlan): string {
   return `
     SET LOCAL search_path = ${escapeIdentifier(transfer.to)};
     ${renumbering}
     ${pending.map((migration) => sqlToMigrate(transfer, migration)).join('\n')}
+  `;
+}
+
+/** Begins a replay, so that no service acts on the migrated tables even once (T15). */
+export function sqlAfterRestore(transfer: AccessTransfer): string {
+  const consumers = requiredConsumers.map((name) => escapeLiteral(name));
+  return `
     UPDATE recovery SET replay_id = '${randomUUID()}', pending = ARRAY[${consumers.join(', ')}], began_at = now();
     ${sqlToKeepAccess(transfer)}
   `;
 }
 
-/**
- * A fork's migration may use extensions on the search path. It may also say `public.orders`, which in a trial must mean
- * the copy.
- */
+/** A fork's migration may use extensions on the search path. */
 function sqlToMigrate({ to, objects }: AccessTransfer, migration: Migration): string {
-  const { sql } = migration;
-  const names = objects.map((object) => RegExp.escape(object.name)).join('|');
-  const unqualified = sql.replace(new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi'), '');
   const indexes = concurrentIndexesOf(migration).map(({ name }) => `${escapeIdentifier(to)}.${name}`);
   return `
     ${indexes.map((index) => `DROP INDEX IF EXISTS ${index};`).join('')}
     ${isOwnMigration(migration) ? sqlToSearchFirst(to) : ''}
-    ${sqlInRestore(to === 'public' ? sql : unqualified)}
+    ${sqlInRestore(inSchema(to, migration, objects).sql)}
     ${sqlToFinish(migration)}
   `;
 }

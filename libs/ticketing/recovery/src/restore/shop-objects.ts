@@ -88,3 +88,11 @@ export function selectObjects(schema: string, objects: readonly ShopObject[]): s
         SELECT objid FROM pg_depend JOIN pg_class ON pg_class.oid = refobjid
         WHERE classid = 'pg_class'::regclass AND refclassid = classid AND 'table ' || relname = ANY(${wanted})))`;
 }
+
+/** A fork's migration may say `public.orders`, which in a trial or a copy must mean the table in that schema. */
+export function inSchema(schema: string, migration: Migration, objects: readonly ShopObject[]): Migration {
+  if (schema === 'public') return migration;
+  const names = objects.map(({ name }) => RegExp.escape(name)).join('|');
+  const qualifier = new RegExp(`"?\\bpublic"?\\.(?="?(${names})\\b)`, 'gi');
+  return { ...migration, sql: migration.sql.replace(qualifier, () => `${pg.escapeIdentifier(schema)}.`) };
+}
