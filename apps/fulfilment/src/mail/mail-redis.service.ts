@@ -19,6 +19,10 @@ export class MailRedis implements OnApplicationShutdown {
 
   constructor(@Inject(CONFIGURATION) private readonly configuration: Pick<MailConfiguration, 'REDIS_URL'>) {}
 
+  async ping(): Promise<void> {
+    await (await this.#connect()).ping();
+  }
+
   async pendingContacts(): Promise<PendingContacts> {
     return new PendingContacts(await this.#connect());
   }

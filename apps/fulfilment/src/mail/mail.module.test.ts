@@ -14,7 +14,7 @@ it.each([
   for (const [name, value] of Object.entries({ ...complete, ...changes })) vi.stubEnv(name, value);
   const [missing, ...services] = MailModule.fromEnvironment().providers ?? [];
   const warn = vi.fn();
-  void new MailModule((missing as { useValue: string[] }).useValue, { warn } as never);
+  void new MailModule((missing as { useValue: string[] }).useValue, { warn } as never, {} as never);
   expect(services).toEqual(sends ? expect.arrayContaining([MailService]) : []);
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual(warnings);
 });

@@ -1,6 +1,6 @@
-import { type DynamicModule, Inject, Module } from '@nestjs/common';
+import { type DynamicModule, Inject, Module, Optional } from '@nestjs/common';
 import { SecretWatch } from '@seatlog/booking-database/nest';
-import { type Logger, readConfigurationOrExit } from '@seatlog/service';
+import { HealthRegistry, type Logger, readConfigurationOrExit } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import { mailSchema } from './configuration.ts';
 import { LinkRequestsService } from './link-requests.service.ts';
@@ -13,7 +13,13 @@ const MISSING = Symbol('MISSING');
 
 @Module({})
 export class MailModule {
-  constructor(@Inject(MISSING) missing: readonly string[], @Inject(LOGGER) logger: Logger) {
+  constructor(
+    @Inject(MISSING) missing: readonly string[],
+    @Inject(LOGGER) logger: Logger,
+    health: HealthRegistry,
+    @Optional() redis?: MailRedis,
+  ) {
+    if (redis !== undefined) health.registerStore('Redis', () => redis.ping());
     if (missing.length > 0)
       logger.warn({ missing }, 'variables are missing, so no contact is stored and no mail is sent');
   }

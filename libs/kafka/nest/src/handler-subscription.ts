@@ -3,7 +3,8 @@
  * are processed, then their offsets are committed, always in this order: after a crash, a rebalance or a failed commit,
  * the handler gets some or all of them again.
  *
- * A failed consumer is replaced after a pause. If replacing does not help, the application ends.
+ * A failed consumer is replaced after a pause. If replacing does not help, the application ends. A consumer that cannot
+ * reach its stores leaves its group for as long as `HandOver` says.
  */
 import { Logger } from '@nestjs/common';
 import {
@@ -14,10 +15,11 @@ import {
   type PartitionLag,
   type PolledBatches,
 } from '@seatlog/kafka-client';
-import { BatchSizer, withTimeout } from '@seatlog/runtime';
+import { abortable, BatchSizer, withTimeout } from '@seatlog/runtime';
 import { clearTimeout, setTimeout } from '@seatlog/runtime/real-time';
 import type { ClientTime } from './client-time.ts';
 import { deadLetterTopicOf, isMissing } from './dead-letter-topic.ts';
+import { HandOver } from './hand-over.ts';
 import { HandlerTransactions } from './handler-transactions.ts';
 import type { HandlerConsumerOptions } from './kafka-handler.ts';
 import type { ConsumerInterceptor, KafkaModuleOptions } from './kafka-options.ts';
@@ -68,6 +70,11 @@ export class HandlerSubscription {
   #consumer: Consumer<AnyTopic> | null = null;
   /** The poll in progress, which must know of all seeks. */
   #progress: PollProgress | null = null;
+  /** Settles when the calls of the latest poll have ended. */
+  #processing: Promise<unknown> = Promise.resolve();
+  #handOver: HandOver | null = null;
+  /** Set from a hand-over until the consumer joins again. */
+  #absence: { readonly since: number; readonly reason: string } | null = null;
   #wasAssigned = false;
   #failures = 0;
   #running: Promise<void> = Promise.resolve();
@@ -115,7 +122,11 @@ export class HandlerSubscription {
     this.#sizer = new BatchSizer(targetMs, options.maxPollRecords ?? MAX_POLL_RECORDS);
   }
 
-  start(onFatalError: (error: unknown) => void): void {
+  start(onFatalError: (error: unknown) => void, checkStores?: () => Promise<void>): void {
+    const { groupId } = this.#options;
+    if (checkStores !== undefined && groupId !== undefined) {
+      this.#handOver = new HandOver({ admin: this.#client.admin(), time: this.#time, groupId, checkStores });
+    }
     this.#running = this.#run().catch(onFatalError);
   }
 
@@ -134,6 +145,7 @@ export class HandlerSubscription {
   }
 
   checkHealth(): void {
+    if (this.#absence !== null) throw new Error(`consumer of ${this.#handler.name} is absent: ${this.#absence.reason}`);
     const health = this.#consumer?.health();
     const retryLimitMs = Math.min(this.#options.stallTimeoutMs ?? Infinity, RETRY_STALL_TIMEOUT_MS);
     if (health?.stalled === true || this.#processor.retryingMs > retryLimitMs) {
@@ -146,6 +158,10 @@ export class HandlerSubscription {
 
   progress(): HandlerProgress {
     const { stallTimeoutMs = STALL_TIMEOUT_MS, groupId = null } = this.#options;
+    if (this.#absence !== null) {
+      const { since, reason } = this.#absence;
+      return { handler: this.#handler.name, groupId, waitingMs: this.#time.now() - since, reason };
+    }
     const isStalled = this.#consumer?.health().stalled === true;
     const wait = this.#processor.longestWait(this.#consumer?.assignment ?? []);
     const repeats = { waitingMs: stallTimeoutMs, reason: 'it repeats the same records, or its rebalances do not end' };
@@ -161,7 +177,9 @@ export class HandlerSubscription {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {
-        await this.#consume();
+        await (this.#handOver === null
+          ? this.#consume(new AbortController().signal)
+          : this.#consumeOrHandOver(this.#handOver));
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof PartitionsLostError || isTransientCommitError(error))) this.#failures += 1;
@@ -172,7 +190,38 @@ export class HandlerSubscription {
     }
   }
 
-  async #consume(): Promise<void> {
+  /** After a hand-over, it resolves when a consumer should join again. */
+  async #consumeOrHandOver(handOver: HandOver): Promise<void> {
+    const { name: handler } = this.#handler;
+    const leaving = new AbortController();
+    const member = {
+      memberId: () => this.#consumer?.health().memberId ?? null,
+      // Without an assignment, paused partitions do not count. They wait for an operator, and not for a store.
+      waitingMs: () => this.#processor.longestWait([]).waitingMs,
+    };
+    const leave = (cause: string): void => {
+      this.#absence = { since: this.#time.now(), reason: `it has handed its partitions to other members (${cause})` };
+      this.#logger.warn('cannot reach a store, handing the partitions to other members', { handler, cause });
+      leaving.abort();
+    };
+    handOver.whenDue(member, leaving.signal).then(leave, () => {});
+    try {
+      await this.#consume(leaving.signal);
+    } catch (error) {
+      if (this.#absence === null) throw error;
+    } finally {
+      leaving.abort();
+    }
+    if (this.#absence === null) return;
+    // A call that ignores its signal must not overlap with those of the next consumer.
+    await this.#processing.catch(() => {});
+    await handOver.whenOver(this.#stopping.signal);
+    this.#absence = null;
+    this.#logger.log('joining the group again', { handler });
+  }
+
+  /** `leaving` closes the consumer without waiting for the running calls. */
+  async #consume(leaving: AbortSignal): Promise<void> {
     await using consumer: Consumer<AnyTopic> = this.#client.consumer<AnyTopic>({
       ...this.#options,
       topics: [this.#handler.options.topic as AnyTopic],
@@ -191,8 +240,12 @@ export class HandlerSubscription {
       transactional === undefined ? null : new HandlerTransactions(this.#client, consumer, transactional);
     this.#consumer = consumer;
     try {
-      const options = { signal: this.#stopping.signal, maxRecords: () => this.#sizer.size, commitProgress: true };
-      for await (const poll of consumer.polls(options)) await this.#process(consumer, poll, transactions);
+      const signal = AbortSignal.any([this.#stopping.signal, leaving]);
+      const options = { signal, maxRecords: () => this.#sizer.size, commitProgress: true };
+      for await (const poll of consumer.polls(options)) {
+        this.#processing = this.#process(consumer, poll, transactions, leaving);
+        await abortable(this.#processing, leaving);
+      }
     } finally {
       this.#consumer = null;
     }
@@ -214,6 +267,7 @@ export class HandlerSubscription {
     consumer: Consumer<AnyTopic>,
     poll: PolledBatches<AnyTopic>,
     transactions: HandlerTransactions | null,
+    leaving: AbortSignal,
   ): Promise<void> {
     const progress = new PollProgress(consumer, poll.batches);
     this.#progress = progress;
@@ -222,6 +276,7 @@ export class HandlerSubscription {
       const signal = AbortSignal.any([
         ...signals,
         this.#aborting.signal,
+        leaving,
         ...(transactions === null ? [] : [transactions.signal]),
       ]);
       const step = { groupId: this.#options.groupId, batches: poll.batches };

@@ -27,6 +27,7 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
   readonly #warnings = new Set<string>();
   readonly #problems = new Set<string>();
   #lazyModuleTimer: NodeJS.Timeout | undefined;
+  #checkStores: (() => Promise<void>) | undefined;
   #stopped: Promise<void> | undefined;
 
   constructor(
@@ -69,6 +70,17 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
     for (const subscription of this.#subscriptions) subscription.checkHealth();
   }
 
+  /**
+   * Lets a consumer hand its partitions to other members of its group, if its handler waits and `checkStores` keeps
+   * rejecting. It joins again when the check passes. The check must settle within a few seconds, and should pass for a
+   * store that is only slow. Call this before the application starts, for example in a constructor.
+   */
+  enableHandOver(checkStores: () => Promise<void>): void {
+    if (this.#subscriptions.length > 0)
+      throw new Error('the consumers have started: call enableHandOver in a constructor');
+    this.#checkStores = checkStores;
+  }
+
   /** Returns the lag of all assigned partitions. Does not contact a broker. */
   lag(): readonly PartitionLag[] {
     return this.#subscriptions.flatMap((subscription) => subscription.lag());
@@ -95,7 +107,7 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
       return new HandlerSubscription(this.#client, handler, processor, time, this.#options);
     });
     this.#subscriptions.push(...subscriptions);
-    for (const subscription of subscriptions) subscription.start(onFatalError);
+    for (const subscription of subscriptions) subscription.start(onFatalError, this.#checkStores);
   }
 
   #warnAboutSetUp(): void {

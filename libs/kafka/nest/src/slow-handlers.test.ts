@@ -1,4 +1,4 @@
-import { ConsoleLogger, type Type } from '@nestjs/common';
+import { ConsoleLogger, Inject, type Type } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { type ConsumedRecord, createClient, type KafkaClient, type TopicPartition } from '@seatlog/kafka-client';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
@@ -316,5 +316,106 @@ describe.each([undefined, true] as const)('with transactional: %s', (transaction
     });
     await expect(cluster.waitFor(aborted)).rejects.toThrow('abort');
     await until(async () => (await committed(0)) === 3 && (await committed(1)) === 2);
+  });
+});
+
+describe('a consumer that cannot reach its store', () => {
+  type Link = 'up' | 'slow' | 'refused' | 'silent';
+  const pass = (ms: number) => cluster.waitFor(work(ms));
+  const writeToBoth = (count = 1) => write(count, 0).then(() => write(count, 1));
+
+  async function startMember(consumer: KafkaModuleOptions['consumer']) {
+    const member = { link: 'up' as Link, stored: 0, assignments: 0, calls: 0, maxCalls: 0 };
+    const reach = async (timeoutMs: number) => {
+      const { link } = member;
+      if (link === 'silent') await work(timeoutMs);
+      if (link === 'silent' || link === 'refused') throw outage;
+    };
+    class Jobs {
+      constructor(@Inject(KafkaConsumers) consumers: KafkaConsumers) {
+        consumers.enableHandOver(() => reach(5000));
+      }
+
+      @KafkaBatch({ topic, retry: { retries: Infinity }, onFailure: 'skip' })
+      async store(records: readonly ConsumedRecord[]) {
+        member.maxCalls = Math.max(member.maxCalls, (member.calls += 1));
+        await (member.link === 'slow' ? work(40_000) : reach(50_000)).finally(() => (member.calls -= 1));
+        member.stored += records.length;
+      }
+
+      @OnKafkaEvent('assigned')
+      count() {
+        member.assignments += 1;
+      }
+    }
+    const app = await startApp(Jobs, { sessionTimeoutMs: 10_000, ...consumer });
+    return Object.assign(member, { consumers: app.get(KafkaConsumers), close: () => app.close() });
+  }
+
+  async function startTwins(isStatic = false) {
+    const start = (groupInstanceId: string) => startMember(isStatic ? { groupInstanceId } : {});
+    const twins = [await start('one'), await start('other')] as const;
+    await pass(15_000);
+    for (const twin of twins) twin.assignments = 0;
+    return twins;
+  }
+
+  it.each([
+    ['refused', false],
+    ['silent', false],
+    ['silent', true],
+  ] as const)('hands its partitions over, and joins again (%s, static: %s)', async (link, isStatic) => {
+    const [sick, healthy] = await startTwins(isStatic);
+    sick.link = link;
+    await writeToBoth();
+    await pass(25_000);
+    expect([sick.stored, healthy.stored]).toEqual([0, 2]);
+    expect(() => sick.consumers.checkHealth()).toThrow(/handed its partitions .*database unavailable/);
+    sick.link = 'up';
+    await pass(15_000);
+    await writeToBoth();
+    await pass(25_000);
+    const before = sick.stored;
+    await writeToBoth();
+    await pass(1000);
+    expect([sick.stored - before, sick.stored + healthy.stored, sick.maxCalls]).toEqual([1, 6, 1]);
+    expect(() => sick.consumers.checkHealth()).not.toThrow();
+  });
+
+  it.each([
+    ['refused', 'refused'],
+    ['silent', 'silent'],
+    ['slow', 'slow'],
+    ['slow', 'up'],
+  ] as const)('causes no rebalance if its link is %s, and that of its twin is %s', async (...links) => {
+    const [one, other] = await startTwins();
+    [one.link, other.link] = links;
+    await writeToBoth();
+    await pass(45_000);
+    one.link = other.link = 'up';
+    await pass(15_000);
+    expect([one.stored, other.stored, one.assignments, other.assignments]).toEqual([1, 1, 0, 0]);
+  });
+
+  it('tries an idle twin once, and takes the records back if only its own link returns', async () => {
+    const twins = await startTwins();
+    for (const twin of twins) twin.link = 'refused';
+    await write(1);
+    await pass(50_000);
+    const [absent, last] = twins.toSorted((one, other) => one.assignments - other.assignments);
+    expect([absent!.assignments, last!.assignments]).toEqual([0, 1]);
+    absent!.link = 'up';
+    await pass(30_000);
+    expect(absent!.stored).toBe(1);
+  });
+
+  it('joins again if the last member stops', async () => {
+    const [sick, healthy] = await startTwins();
+    sick.link = 'refused';
+    await writeToBoth();
+    await pass(25_000);
+    await cluster.waitFor(healthy.close());
+    await pass(40_000);
+    expect([sick.assignments, sick.consumers.lag().length]).toEqual([1, 2]);
   });
 });

@@ -26,6 +26,7 @@ export interface HealthReport {
 /** `KafkaConsumers` of the NestJS module. */
 interface Consumers {
   checkHealth(): void;
+  enableHandOver(checkStores: () => Promise<void>): void;
   progress(): readonly {
     readonly groupId: string | null;
     readonly waitingMs: number;
@@ -35,9 +36,11 @@ interface Consumers {
 }
 
 const DEFAULT_DEADLINE_MS = 1000;
+const STORE_DEADLINE_MS = 5000;
 
 export class HealthRegistry {
   readonly #checks = new Map<string, { readonly check: HealthCheck; readonly deadlineMs: number }>();
+  readonly #stores = new Map<string, HealthCheck>();
   #consumers: Consumers | null = null;
   #isDraining = false;
 
@@ -50,9 +53,18 @@ export class HealthRegistry {
     this.#checks.set(name, { check, deadlineMs: options.deadlineMs ?? DEFAULT_DEADLINE_MS });
   }
 
-  /** Adds the readiness check of the consumers, and watches their progress. */
+  /** Adds a store that consumers may wait for. Unlike a readiness check, `check` must pass while the store is only busy. */
+  registerStore(name: string, check: HealthCheck): void {
+    this.#stores.set(name, check);
+  }
+
+  /**
+   * Adds the readiness check of the consumers, and watches their progress. One that waits while a store is unreachable hands
+   * its partitions to another process.
+   */
   registerConsumers(consumers: Consumers): void {
     this.register('consumer', () => consumers.checkHealth());
+    consumers.enableHandOver(() => this.#checkStores());
     this.#consumers = consumers;
   }
 
@@ -92,6 +104,14 @@ export class HealthRegistry {
     const status = this.#isDraining ? 'draining' : isUp ? 'ok' : 'unavailable';
     const stalled = this.stalls();
     return { status, checks: Object.fromEntries(entries), ...(stalled.length > 0 && { stalled }) };
+  }
+
+  async #checkStores(): Promise<void> {
+    const checks = Array.from(this.#stores, async ([name, check]) => {
+      const { status, detail } = await runCheck({ check, deadlineMs: STORE_DEADLINE_MS });
+      if (status === 'down') throw new Error(`${name}: ${detail}`);
+    });
+    await Promise.all(checks);
   }
 }
 

@@ -1,5 +1,5 @@
 import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestjs/common';
-import type { Logger } from '@seatlog/service';
+import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
 import { checkDatabaseAtStart } from './check-database.ts';
 import { type BookingDatabase, openDatabase } from './database.ts';
@@ -59,6 +59,16 @@ export class DatabaseModule implements OnApplicationShutdown {
   }
 }
 
+/** Uses a connection of its own, because a database that is only slow can keep all those of the service busy. */
+async function reachPrimary(url: string, applicationName: string): Promise<void> {
+  const database = openDatabase({ url, applicationName, poolSize: 1 });
+  try {
+    await new OrderRepository(database).pingPrimary();
+  } finally {
+    await database.destroy();
+  }
+}
+
 // Not in decorator syntax, because Node.js runs libraries from their sources and cannot parse it.
 Dependencies(DATABASE, Shutdown, STOPPING)(DatabaseModule);
 Global()(DatabaseModule);
@@ -67,13 +77,15 @@ Module({
     { provide: STOPPING, useFactory: () => new AbortController() },
     {
       provide: DATABASE,
-      inject: [SERVICE_NAME, CONFIGURATION, LOGGER, STOPPING],
+      inject: [SERVICE_NAME, CONFIGURATION, LOGGER, STOPPING, HealthRegistry],
       useFactory: async (
         applicationName: string,
         configuration: DatabaseConfiguration,
         logger: Logger,
         stopping: AbortController,
+        health: HealthRegistry,
       ) => {
+        health.registerStore('PostgreSQL', () => reachPrimary(configuration.DATABASE_URL, applicationName));
         await checkDatabaseAtStart(configuration.DATABASE_URL, stopping.signal, (error) =>
           logger.warn({ error }, 'database is unavailable'),
         );

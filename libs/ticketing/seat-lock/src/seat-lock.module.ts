@@ -26,6 +26,7 @@ export class SeatLockModule implements OnApplicationShutdown {
     this.#seatLock = seatLock;
     this.#shutdown = shutdown;
     health.register('redis', () => seatLock.ping());
+    health.registerStore('Redis', () => seatLock.ping());
   }
 
   onApplicationShutdown(): Promise<void> {

@@ -94,8 +94,11 @@ export class StoredPosition<T extends AnyTopic> {
     const firsts = new Map(records.toReversed().map(({ partition, offset }) => [partition, offset]));
     const allows: MoveCondition = (before, evidence, isSpotCheck) =>
       stepOf(this.#name, before, evidence) === 'apply' && this.#position.isContinuedBy(firsts, before, isSpotCheck);
-    const move = (): Promise<Result> => this.#position.move(movesPast(records), allows, work);
     const aborted = AbortSignal.any([this.#loop.signal, ...(signal === undefined ? [] : [signal])]);
+    const move = (): Promise<Result> => {
+      signal?.throwIfAborted();
+      return this.#position.move(movesPast(records), allows, work);
+    };
     for (let attempt = 1; ; attempt += 1) {
       // The transactions of a busy consumer keep the evidence fresh, so it does not wait for the brokers.
       if (performance.now() - this.#advancedAt >= MAX_EVIDENCE_AGE_MS) await abortable(this.#watch.refresh(), aborted);
