@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadLetterRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
+import { createClient } from '@seatlog/kafka-client';
 import { expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';
 
@@ -35,4 +37,38 @@ it('T20: doctor warns of a dead letter and fails for a stall, each with its reco
     code: 1,
     stdout: expect.stringMatching(/✗ refund-notifier: replay of refunds .* at offset 1\n.*seatlog recover/),
   });
+});
+
+it('T24: doctor names the partition and the member that make no progress, but not a backlog that shrinks', {
+  tags: 'long',
+}, async () => {
+  const { cluster, run } = await withBroker();
+  await using stored = await databaseFixture();
+  await using client = createClient(cluster.clientOptions);
+  const doctor = () => run('doctor', { env: { BROKERS: cluster.bootstrapServers, DATABASE_URL: stored.url } });
+  const topic = 'reservation-events';
+  await client.admin().createTopics([{ name: topic, partitions: 2 }]);
+  const old = { partition: 1, value: 'order', timestamp: Date.now() - 60_000 };
+  await client.producer().sendAll(
+    topic,
+    Array.from({ length: 1000 }, () => old),
+  );
+  await client.admin().commitOffsets('db-writer', [{ topic, partition: 1, offset: 0 }]);
+  expect(await doctor()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/! .* no progress in reservation-events-1, .*\n.*no member reads them/),
+  });
+
+  const consumer = client.consumer({ groupId: 'db-writer', groupInstanceId: 'worker-2', topics: [topic] });
+  const polls = consumer.polls({ maxRecords: () => 1 })[Symbol.asyncIterator]();
+  await polls.next();
+  expect(await doctor()).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/✗ .* no progress in reservation-events-1, where .*\n.*log of worker-2 on/),
+  });
+
+  const checking = doctor();
+  while (await Promise.race([checking.then(() => false), sleep(200, true)])) await (await polls.next()).value.commit();
+  await polls.return?.();
+  expect(await checking).toMatchObject({ code: 0, stdout: expect.not.stringContaining('progress') });
 });

@@ -13,6 +13,7 @@ import { errorMessage } from '@seatlog/runtime';
 import { placeOf, toReason } from '@seatlog/service';
 import type { Finding } from '../cluster/cluster-checks.ts';
 import type { Context } from '../context.ts';
+import { checkPartitions } from './partition-checks.ts';
 import { withDatabase } from './shop-database.ts';
 
 /** Checks the shop of DATABASE_URL, else the demo whose brokers the command uses. Returns nothing without either. */
@@ -21,16 +22,21 @@ export async function checkWork(context: Context): Promise<Finding[]> {
     context.terminal.env['DATABASE_URL'] ||
     findDemoOfBrokers(context.properties().get('bootstrap.servers') ?? '')?.endpoints.databaseUrl;
   if (databaseUrl === undefined) return [];
-  try {
-    const findings = await withDatabase({ databaseUrl, shopUrl: null }, async (database) => [
+  let isReplaying = false;
+  const findings = await withDatabase({ databaseUrl, shopUrl: null }, async (database) => {
+    const replay = await findReplay(database);
+    isReplaying = replay.length > 0;
+    return [
       ...(await findStuckWork(new StuckWorkRepository(database))),
-      ...(await findReplay(database)),
+      ...replay,
       ...(await findDeadLetters(database)),
-    ]);
-    return findings.length > 0 ? findings : [{ status: 'ok', message: 'no service reports work that is stuck' }];
-  } catch (error) {
-    return [{ status: 'warning', message: `cannot check for work that is stuck: ${errorMessage(error)}` }];
-  }
+    ];
+  }).catch((error: unknown): Finding[] => [
+    { status: 'warning', message: `cannot check for work that is stuck: ${errorMessage(error)}` },
+  ]);
+  // During a replay, the groups wait on purpose.
+  if (!isReplaying) findings.push(...(await checkPartitions(context)));
+  return findings.length > 0 ? findings : [{ status: 'ok', message: 'no service reports work that is stuck' }];
 }
 
 export function describeStall({ service, name, sinceMs, reason }: ServiceStall): string {

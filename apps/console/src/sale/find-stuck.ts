@@ -59,13 +59,12 @@ function stalledWork(stall: ServiceStall): StuckItem {
 function stuckGroup(lags: readonly ServiceLag[]): readonly StuckItem[] {
   const [slowest] = lags.toSorted((one, other) => (other.oldestMs ?? 0) - (one.oldestMs ?? 0));
   if (slowest === undefined) return [];
-  const { group: id, service, topic, records, oldestMs, emptyMs } = slowest;
-  const remedy = `Check that ${service} is running, and read its log. It will continue where it stopped.`;
+  const { group: id, service, topic, stuckPartitions: partitions, oldestMs, emptyMs } = slowest;
+  const remedy = `Check that ${service} is running and can reach its stores, and read its log. It will continue where it stopped.`;
   const noMembers = 'No consumer is a member of the group.';
   if (oldestMs === null || oldestMs < STUCK_AFTER_MS) {
     return [{ type: 'group-empty', id, sinceMs: emptyMs ?? 0, cause: noMembers, remedy }];
   }
-  const partitions = records.flatMap((count, partition) => (count > 0 ? [partition] : []));
   const waiting = `Records of ${topic} are waiting in ${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}.`;
   return [
     {

@@ -5,6 +5,7 @@ import { CONFIGURATION } from '@seatlog/service/nest';
 import { type ServiceLag, shopGroups } from '@seatlog/contracts';
 import type { Configuration } from '../configuration.ts';
 import { readRange } from '../records/read-range.ts';
+import { STUCK_AFTER_MS } from './compare-seats.ts';
 
 /** A group with fewer unread records in a partition keeps up, as long as its offset advances. */
 const MAX_USUAL_LAG = 500;
@@ -94,19 +95,28 @@ export class LagService {
     { group, topic }: Reader,
     ranges: readonly PartitionRange[],
     signal: AbortSignal,
-  ): Promise<Pick<ServiceLag, 'records' | 'oldestMs'>> {
+  ): Promise<Pick<ServiceLag, 'records' | 'oldestMs' | 'stuckPartitions'>> {
     const partitions = ranges.map((_, partition) => ({ topic, partition }));
     const committed = await this.kafka.admin().fetchOffsets(group, { partitions, signal });
     const committedOf = new Map(committed.map(({ partition, offset }) => [partition, offset]));
     const records: number[] = [];
-    let oldest = Infinity;
+    const waitingSince = new Map<number, number>();
     for (const [partition, { start, end }] of ranges.entries()) {
       const offset = Math.max(start, committedOf.get(partition) ?? 0);
       records.push(Math.max(0, end - offset));
       if (end <= offset) continue;
-      oldest = Math.min(oldest, (await this.#waitingSince(group, { topic, partition, offset }, end)) ?? Infinity);
+      const since = await this.#waitingSince(group, { topic, partition, offset }, end);
+      if (since !== null) waitingSince.set(partition, since);
     }
-    return { records, oldestMs: oldest === Infinity ? null : Date.now() - oldest };
+    const now = Date.now();
+    const stuckPartitions = [...waitingSince].flatMap(([partition, since]) =>
+      now - since >= STUCK_AFTER_MS ? [partition] : [],
+    );
+    return {
+      records,
+      oldestMs: waitingSince.size === 0 ? null : now - Math.min(...waitingSince.values()),
+      stuckPartitions,
+    };
   }
 
   /** Fetches the first unread record only if the group may not keep up, and only once. */

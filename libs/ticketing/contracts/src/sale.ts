@@ -118,6 +118,8 @@ export interface ServiceLag {
   readonly records: readonly number[];
   /** Age of the oldest of them. Null while the group keeps up. */
   readonly oldestMs: number | null;
+  /** The partitions whose first unread record is overdue. Others may have records that have just arrived. */
+  readonly stuckPartitions: readonly number[];
   /** Time since the console first saw the group without members. Null if it has members, or needs none. */
   readonly emptyMs: number | null;
 }
