@@ -1,9 +1,10 @@
 // @module-tag long
 // Runs `npx nx g consumer` on a copy of the files that it changes, and then the test of the new service.
-import { execFile } from 'node:child_process';
+// A service that release 0.10.0 has generated must compile and pass its test too, because forks keep theirs.
+import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readCompose, repository } from './compose-file.ts';
 
@@ -41,13 +42,21 @@ function run(tool: string, ...args: string[]): Promise<string> {
 const generate = (name: string) => run('nx', 'g', 'consumer', name, '--no-interactive');
 const output = await generate('generated-service');
 if (!output.includes('Write your code')) throw new Error(output);
+execFileSync('tar', [
+  '-xzf',
+  join(repository, 'tests/compatibility/consumer-of-0.10.0.tar.gz'),
+  '-C',
+  join(copy, 'apps'),
+]);
 writeFileSync(
   join(copy, 'tsconfig.json'),
   JSON.stringify({ extends: './tsconfig.base.json', include: ['apps', SERVICES] }),
 );
 // It runs beside the tests, and the last one waits for it.
 const typeErrors = run('tsc', '--noEmit', '--singleThreaded');
-await import(join(copy, 'apps/generated-service/src/orders.service.test.ts'));
+describe.each(['generated-service', 'released-service'])('%s', async (app) => {
+  await import(join(copy, `apps/${app}/src/orders.service.test.ts`));
+});
 
 it('adds the service to the table, to Compose, to Prometheus and to Kubernetes', async () => {
   const { shopGroups } = await import(join(copy, SERVICES));
@@ -73,4 +82,4 @@ it('refuses a name that is invalid or in use', async () => {
   expect(await generate('mail')).toContain('already called "mail"');
 });
 
-it('compiles the new service and its test', async () => expect(await typeErrors).toBe(''));
+it('compiles both services and their tests', async () => expect(await typeErrors).toBe(''));
