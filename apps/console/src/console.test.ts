@@ -291,6 +291,8 @@ it('reports every group of the sale that stalls, and one that has no consumer al
     'group-stalled event-statistics',
     'group-stalled seat-states',
   ]);
+  const beside = later.map((lag) => ({ ...lag, records: [...lag.records, 1] }));
+  expect(findStuck(beside, undefined, [])[1]?.cause).toContain('reservation-events are waiting in partition 0.');
   // Those two give way to a crowd.
   expect(findStuck(later, undefined, [], Infinity).map(({ id }) => id)).toEqual(['refund-notifier']);
 });
