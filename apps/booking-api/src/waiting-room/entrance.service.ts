@@ -49,6 +49,17 @@ export class EntranceService {
     return this.log.roomOf(eventId)?.saleTimes(own, this.catalogue.readAt) ?? own;
   }
 
+  /** Learns of crowds from the log. Their visitors are in queues, so this process does not count them. */
+  followCrowds(): void {
+    const { shop, crowdedLobbies } = this.log.rooms;
+    const now = Date.now();
+    if (shop.isFull) this.visitors.noteCrowd(null, now);
+    for (const { eventId } of crowdedLobbies) {
+      const startsAt = this.catalogue.lookUp(eventId) && this.saleOf(eventId).startsAt;
+      if (startsAt && startsAt > now) this.visitors.noteCrowd(startsAt, now);
+    }
+  }
+
   /** Writes the next transition of an event that has a queue or a visitor, if one is due. */
   async advance(eventId: string, isSaleStrained = false): Promise<void> {
     const room = this.log.roomOf(eventId);

@@ -90,7 +90,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     if (!this.log.isLoaded || !this.catalogue.isLoaded) return undefined;
     const { rooms } = this.log;
     const { shop } = rooms;
-    for (const startsAt of rooms.crowdedStarts()) this.visitors.noteCrowd(startsAt, Date.now());
+    this.entrance.followCrowds();
     const eventIds = [...new Set([...rooms.queues.keys(), ...this.visitors.visitedEvents(Date.now())])];
     this.load.sample(shop);
     const isAtLimit = isStrained(this.load.sale) || this.provider.delayMs > ROUND_MS;
@@ -112,7 +112,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     );
     this.seats.refresh(shop, halls);
     try {
-      await this.#report(shop, [...halls.keys()]);
+      await this.#report(shop);
       await this.#admit(shop, [...halls.keys()]);
     } catch (error) {
       // The loop must not back off, because buyers wait for the moment at which the log is back.
@@ -123,9 +123,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   }
 
   /** Writes the check-ins of each queue. The first record also has the load of this process. */
-  async #report(shop: Shop, queues: readonly Queue[]): Promise<void> {
+  async #report(shop: Shop): Promise<void> {
     if (performance.now() - this.#reportedAt < ROUND_MS) return;
     const at = Date.now();
+    const queues = [...shop.queues.values()].filter(({ state }) => state !== 'lobby');
     const appends = queues.flatMap((queue, index) => {
       const load = index === 0 ? this.#loadOf(shop, at) : undefined;
       const numbers = this.checkIns.take(queue);

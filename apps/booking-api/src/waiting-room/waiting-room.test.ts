@@ -313,10 +313,10 @@ it('Q12, Q13: keeps a pause from weeks ahead through three starts, each of which
   await expect.poll(() => join(api, 'cy')).toMatchObject({ number: 1, queue: { phase: 'paused' } });
 });
 
-/** Adds two dates to the event. All three go on sale after this time. */
-async function addDates(api: ApiFixture, startsInMs: number) {
+/** Adds two dates to the event. All three go on sale at this time. */
+async function addDates(api: ApiFixture, startsAt: number) {
   const [event] = api.repository.events;
-  const sale = { ...event!, saleStartsAt: new Date(Date.now() + startsInMs), revision: event!.revision + 1 };
+  const sale = { ...event!, saleStartsAt: new Date(startsAt), revision: event!.revision + 1 };
   api.repository.events = [EVENT, 'second', 'third'].map((eventId) => ({ ...sale, eventId }));
   await expect.poll(() => api.catalogue.refresh().then(() => api.catalogue.events.length)).toBe(3);
   return async (eventId: string, buyer: string): Promise<Place> =>
@@ -326,12 +326,21 @@ async function addDates(api: ApiFixture, startsInMs: number) {
 }
 
 it('Q2, Q14: gives each date of a tour its draw, although none has a crowd of its own', async () => {
-  const joinDate = await addDates(await startApi(), 600_000);
+  const joinDate = await addDates(await startApi(), Date.now() + 600_000);
   expect(await joinDate(EVENT, 'ann')).toMatchObject({ state: 'not-needed' });
   await joinDate('second', 'bob');
   expect(await joinDate('third', 'cy')).toMatchObject({ state: 'in-draw', queue: { places: 1 } });
   await expect.poll(() => joinDate(EVENT, 'ann')).toMatchObject({ state: 'in-draw' });
   await expect.poll(() => joinDate('second', 'bob')).toMatchObject({ state: 'in-draw' });
+});
+
+it('Q14: gives a date its draw at a process that has seen none of the crowd', async () => {
+  const [first, second] = [await startApi(), await startApi()];
+  const startsAt = Date.now() + 600_000;
+  const joinAtFirst = await addDates(first, startsAt);
+  const joinAtSecond = await addDates(second, startsAt);
+  for (const buyer of ['ann', 'bob']) await joinAtFirst(EVENT, buyer);
+  await expect.poll(() => joinAtSecond('third', 'cy')).toMatchObject({ state: 'in-draw' });
 });
 
 it('Q12, Q14: pauses all events with one request, and a new process knows the pause and the pace of the shop', async () => {

@@ -45,16 +45,10 @@ export class Rooms {
     });
   }
 
-  /**
-   * Returns the starts of the sales whose queues show a crowd, with null for all that are on sale. Visitors of other
-   * events with such a start belong to that crowd. A lobby that only a setting has opened shows none.
-   */
-  crowdedStarts(): readonly (number | null)[] {
-    const starts = [...this.queues.values()].flatMap(({ eventId, state }) => {
-      const { isControlled, lastKnownSale } = this.of(eventId);
-      return state === 'lobby' && (!isControlled || this.shop.hasLargeCrowd) ? (lastKnownSale?.startsAt ?? []) : [];
-    });
-    return this.shop.isFull ? [null, ...starts] : starts;
+  /** The lobbies that show a crowd, to which the visitors of other events with their start belong. A setting alone shows none. */
+  get crowdedLobbies(): readonly Queue[] {
+    const isCrowded = ({ eventId }: Queue): boolean => !this.of(eventId).isControlled || this.shop.hasLargeCrowd;
+    return [...this.queues.values()].filter((queue) => queue.state === 'lobby' && isCrowded(queue));
   }
 
   planRetention(now: number): RetentionPlan {

@@ -39,7 +39,7 @@ it('Q14: serves a small event as fast as an arena, which then gets the whole pac
   const sale = sell({ fans: 3000, dates: [29, 1], shopPace: 20, maxSeconds: 60 });
   expect(sale.halls[1]).toMatchObject({ fans: 100, sold: 100 });
   expect(ratesOf(sale)).toEqual([...about(20), 0]);
-  expect(sale.rooms.crowdedStarts()).toEqual([null]);
+  expect(sale.rooms.shop.isFull).toBe(true);
 });
 
 it('Q14: lets no queue starve if there are fewer turns than queues', () => {
