@@ -1,10 +1,10 @@
 // @module-tag long
 import { until } from '@seatlog/local-stack';
-import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { fakeClock } from '../../fake-clock.ts';
 import { AckedJournal } from './acked-journal.ts';
 import { BrokerOnDisk } from './broker-on-disk.ts';
 import { startWithEnvironment } from './tracer.ts';
@@ -13,20 +13,6 @@ const TOPIC = 'seats';
 const HOUR_MS = 3_600_000;
 const CHECK_MS = 100;
 const CHECKS = 10;
-
-/**
- * faketime reads the offset from the file at each access to the wall clock. The monotonic clock does not jump, as on a
- * real machine.
- */
-function fakeClock(file: string): Readonly<Record<string, string>> {
-  const library = execFileSync('faketime', ['-f', '+0', 'printenv', 'LD_PRELOAD'], { encoding: 'utf8' });
-  return {
-    LD_PRELOAD: library.trim(),
-    FAKETIME_TIMESTAMP_FILE: file,
-    FAKETIME_NO_CACHE: '1',
-    FAKETIME_DONT_FAKE_MONOTONIC: '1',
-  };
-}
 
 describe('F14: the clock jumps', { tags: 'faketime' }, () => {
   it.each([

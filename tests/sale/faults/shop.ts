@@ -2,7 +2,7 @@
 import { until } from '@seatlog/local-stack';
 import { onTestFinished } from 'vitest';
 import { type JournalEntry, Journal } from '@seatlog/audit';
-import { BookingApi, type PurchaseResult, Buyer, type Order } from '@seatlog/shop-client';
+import { BookingApi, type PurchaseResult, Buyer, type Order, Visit, type VisitEnd } from '@seatlog/shop-client';
 import type { SaleStack } from './sale-stack.ts';
 
 const CONNECTIONS = 32;
@@ -49,6 +49,20 @@ export class Shop {
     if (result.type !== 'accepted')
       throw new Error(`the reservation of ${userId} was not accepted: ${JSON.stringify(result)}`);
     return result.order;
+  }
+
+  /** Waits in the queue, fills a basket and pays, through this instance of the API. */
+  async visit(userId: string, seat: number, bookingApiUrl: string): Promise<VisitEnd> {
+    const api = new BookingApi(bookingApiUrl, 1);
+    const wish = { count: 1, choice: [this.seat(seat)], thinkMs: 0, leaves: false, isDeclined: false };
+    const visit = new Visit({
+      buyer: new Buyer(api, this.#journal),
+      eventId: this.eventId,
+      userId,
+      wish,
+      email: `${userId}@example.invalid`,
+    });
+    return visit.run().finally(() => api.close());
   }
 
   waitForOutcome(order: Order, isComplete?: (status: string) => boolean): Promise<string> {
