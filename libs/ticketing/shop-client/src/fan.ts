@@ -21,9 +21,10 @@ import type { SeatMap } from './seat-map.ts';
 import { failed, mayShop, Visit, type VisitEnd, type VisitOptions } from './visit.ts';
 import { waitForTurn } from './wait-for-turn.ts';
 
+const FRONT_PAGE = '/';
 const COMPRESSED = { 'accept-encoding': 'gzip, br' };
 const NAVIGATION = { ...COMPRESSED, accept: 'text/html', 'sec-fetch-mode': 'navigate', 'sec-fetch-dest': 'document' };
-/** Marks the waiting page. Fans do not read that page, and thousands of copies would slow the garbage collector. */
+/** Marks the waiting page. Fans read it only as the front page, because thousands of copies would slow the garbage collector. */
 const WAITING_HEADER = 'x-seatlog-page';
 /** The share of the time to think that a fan spends on the seat map. The rest is for the payment form. */
 const CHOOSING_SHARE = 0.25;
@@ -63,6 +64,8 @@ export interface FanOptions extends BrowserOptions, FanObserver, Omit<VisitOptio
   readonly journal?: Pick<Journal, 'write'>;
   /** Milliseconds since the epoch. A page reads it from the seating plan, which a fan does not parse. */
   readonly saleStartsAt?: number | undefined;
+  /** Whether the fan finds the event in the list of a shop with several, instead of following a link to it. */
+  readonly startsAtFrontPage?: boolean;
 }
 
 export class Fan extends Visit {
@@ -99,17 +102,29 @@ export class Fan extends Visit {
 
   protected override async reachSeats(): Promise<VisitEnd | null> {
     if (this.#isOnSeatMap) return null;
-    const hall = `/hall/${this.#options.eventId}`;
-    let path = this.#hasFiles ? `${hall}/queue` : hall;
+    const { eventId, site, startsAtFrontPage } = this.#options;
+    const hall = `/hall/${eventId}`;
+    const firstPath = startsAtFrontPage ? FRONT_PAGE : hall;
+    let path = this.#hasFiles ? `${hall}/queue` : firstPath;
     let wasWaitingPage = false;
     for (let navigation = 0; navigation < MAX_NAVIGATIONS; navigation += 1) {
       this.#browser.closeMap();
-      const request = { method: 'GET', path, headers: NAVIGATION, discardsWithHeader: WAITING_HEADER } as const;
+      const request = {
+        method: 'GET',
+        path,
+        headers: NAVIGATION,
+        ...(path !== FRONT_PAGE && { discardsWithHeader: WAITING_HEADER }),
+      } as const;
       const page = await this.#step('page', () => this.#browser.send(request));
       if (page.status !== 200) return failed('the page did not load');
       this.session = this.#browser.session;
-      const isWaitingPage = path !== hall || page.raw?.headers[WAITING_HEADER] === 'waiting';
-      const next = await (isWaitingPage ? this.#queue() : this.#openShop(page, wasWaitingPage));
+      const isWaitingPage = path === `${hall}/queue` || page.raw?.headers[WAITING_HEADER] === 'waiting';
+      // During a crowd, the front page is the waiting page. Only an event without a queue needs another document.
+      if (isWaitingPage && path === FRONT_PAGE && !(page.raw && site.queuesIn(page.raw).has(eventId))) {
+        path = hall;
+        continue;
+      }
+      const next = await (isWaitingPage ? this.#queue() : this.#openShop(path, page, wasWaitingPage));
       if (next !== 'navigate') return next;
       if (isWaitingPage && wasWaitingPage) await this.#options.pause(navigation * RELOAD_MS);
       wasWaitingPage = isWaitingPage;
@@ -186,14 +201,15 @@ export class Fan extends Visit {
     return 'navigate';
   }
 
-  /** The page with the seat map. Returns null when its seats are on sale. */
-  async #openShop({ raw }: ApiResponse, hasTurn: boolean): Promise<VisitEnd | 'navigate' | null> {
+  /** The page with the seat map, to which the front page leads without a new document. Returns null when its seats are on sale. */
+  async #openShop(path: string, { raw }: ApiResponse, hasTurn: boolean): Promise<VisitEnd | 'navigate' | null> {
     const { site, pause, onState } = this.#options;
     const document = raw && site.read(raw);
     if (!document) return failed('the address showed another page than the shop');
     this.#hasFiles ||= await this.#step('files', () => this.#download(document.files));
     const settings = this.#hasFiles && (document.settings ?? (await this.#readSettings()));
     if (!settings) return failed('the files of the page did not load');
+    if (path === FRONT_PAGE && !(await this.#listEvents(settings))) return failed('the list of events did not load');
     let place = settings.waitingRoom && !hasTurn ? await this.#takePlace() : undefined;
     if (place === null || (place && !mayShop(place))) return 'navigate';
     if (!(await this.#step('seatMap', () => this.#openMap(settings)))) return failed('the seat map did not load');
@@ -205,6 +221,15 @@ export class Fan extends Visit {
     }
     onState?.('shopping');
     return null;
+  }
+
+  /** The list can be used without its numbers of free seats. */
+  async #listEvents(settings: ShopSettings): Promise<boolean> {
+    const request = { method: 'GET', headers: COMPRESSED, discards: true } as const;
+    const { status } = await this.#step('page', () => this.#browser.send({ ...request, path: '/events' }));
+    if (status === 200)
+      await this.#browser.sendToMap(this.#options.site.mapOf(settings), { ...request, path: '/halls' });
+    return status === 200;
   }
 
   #untilSaleMs(): number {

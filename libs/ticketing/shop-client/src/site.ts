@@ -1,6 +1,6 @@
 /** What all fans of one shop have in common. Each fan downloads the shop's document, but only the first one parses it. */
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
-import { type ShopSettings, shopSettingsSchema } from '@seatlog/contracts';
+import { type ShopSettings, shopSettingsSchema, type WaitingDocument } from '@seatlog/contracts';
 import { Destination } from './own-connections.ts';
 import type { ParsedResponse } from './response-parser.ts';
 
@@ -27,6 +27,7 @@ export class Site {
   readonly origin: string;
   #map: Destination | undefined;
   #parsed: { readonly body: Buffer; readonly document: ShopDocument | null } | undefined;
+  #queues: { readonly body: Buffer; readonly eventIds: ReadonlySet<string> } | undefined;
 
   constructor(options: SiteOptions) {
     this.options = options;
@@ -44,17 +45,40 @@ export class Site {
       this.#parsed = { body: response.body, document: parseDocument(response) };
     return this.#parsed.document;
   }
+
+  /** Returns the events that have a queue, according to a waiting page. */
+  queuesIn(response: ParsedResponse): ReadonlySet<string> {
+    if (this.#queues === undefined || !this.#queues.body.equals(response.body))
+      this.#queues = { body: response.body, eventIds: new Set(parseQueues(response)) };
+    return this.#queues.eventIds;
+  }
 }
 
-function parseDocument({ headers, body }: ParsedResponse): ShopDocument | null {
+function parseDocument(response: ParsedResponse): ShopDocument | null {
   try {
-    const decompress = { br: brotliDecompressSync, gzip: gunzipSync }[headers['content-encoding'] ?? ''];
-    const text = String(decompress?.(body, { maxOutputLength: MAX_DOCUMENT_BYTES }) ?? body);
+    const { text, data } = decode(response);
     const tags = text.matchAll(/<(?:script|link)\b[^>]*\b(?:src|href)="(\/assets\/[^"\s]+)"/g);
     const files = [...new Set(tags.map(([, path = '']) => path))];
-    const [, data = 'null'] = /<script[^>]* id="data">(.*?)<\/script>/s.exec(text) ?? [];
-    return files.length === 0 ? null : { files, settings: shopSettingsSchema.nullable().parse(JSON.parse(data)) };
+    return files.length === 0 ? null : { files, settings: shopSettingsSchema.nullable().parse(data) };
   } catch {
     return null;
   }
+}
+
+function parseQueues(response: ParsedResponse): string[] {
+  try {
+    return (decode(response).data as WaitingDocument).events.flatMap(({ eventId, hasQueue }) =>
+      hasQueue ? eventId : [],
+    );
+  } catch {
+    return [];
+  }
+}
+
+/** `data` is what the API has written into the page. */
+function decode({ headers, body }: ParsedResponse): { readonly text: string; readonly data: unknown } {
+  const decompress = { br: brotliDecompressSync, gzip: gunzipSync }[headers['content-encoding'] ?? ''];
+  const text = String(decompress?.(body, { maxOutputLength: MAX_DOCUMENT_BYTES }) ?? body);
+  const [, data = 'null'] = /<script[^>]* id="data">(.*?)<\/script>/s.exec(text) ?? [];
+  return { text, data: JSON.parse(data) };
 }
