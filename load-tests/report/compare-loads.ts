@@ -40,6 +40,7 @@ const OF_THE_BUYERS = new Set([
   'pace find',
   'profile',
   'mix',
+  'dates',
   'think',
   'crowd',
   'patience',

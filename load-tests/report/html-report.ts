@@ -93,7 +93,10 @@ function loadReport(summary: RunSummary, load: LoadPlan): string {
   const notes = attempt && list(loadNotes(summary, attempt));
   const introduction = html`<p class="badges">${loadBadges[type]} ${simulatedBadge(summary)}</p><h1>${unbrokenFlags(unbrokenUnits(text))}</h1><p class="lead">${withCode(detail)}</p>
     ${attempt && plan.cells.length === 1 && plan.cells[0] && loadSummary(load, plan.cells[0].settings, attempt)}${notes && html`<div class="quiet">${notes}</div>`}<pre>${unbrokenFlags(plan.command)}</pre>`;
-  const shop = load.target === undefined ? 'a temporary shop' : `${load.event ?? 'a shop'} at ${load.target}`;
+  const shop =
+    load.target === undefined
+      ? 'a temporary shop'
+      : `${load.event?.replace(/,.*/, ' and other dates') ?? 'a shop'} at ${load.target}`;
   const machine = `${load.target === undefined ? 'The shop and the buyers' : 'The buyers'} ran on ${describeMachine(plan.fingerprint)}.`;
   return page(
     plan.run,

@@ -24,7 +24,7 @@ import {
 import { paceStepTable } from './pace-answer.ts';
 import { paceChart } from './pace-chart.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
-import { fanStepTable } from './rehearsal-answer.ts';
+import { dateTable, fanStepTable } from './rehearsal-answer.ts';
 import { stageSection } from './stage-charts.ts';
 import { turnSection } from './turn-charts.ts';
 
@@ -52,7 +52,19 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
         fanStepTable(attempt).map((row) => row.map(unbrokenUnits)),
       ),
     );
-    return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div><dl class="findings">${findings}</dl>`;
+    const dates =
+      attempt.rehearsal.dates &&
+      section(
+        {
+          title: 'The dates',
+          guide: 'The first date is the most popular. A fan whose date is sold out does not try another one.',
+        },
+        html`<div class="wide">${htmlTable(
+          'Dates',
+          dateTable(attempt).map((row) => row.map(unbrokenUnits)),
+        )}</div>`,
+      );
+    return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div><dl class="findings">${findings}</dl>${dates}`;
   }
   return html`${attempt.stages?.[0] && stageSection(attempt.stages)}<div class="facts">${facts}</div><dl class="findings">${findings}</dl>`;
 }

@@ -148,9 +148,9 @@ it.each<[Partial<Attempt>, RegExp]>([
 const larger = { fans: 9, seats: 18, command: 'seatlog load --fans 9' };
 
 it.each<[Partial<FoundPace>, RegExp]>([
-  [{}, /^✓ Set the pace to 90 buyers.*At 115 per second, requests waited for the API.*WAITING_ROOM_PACE=90/s],
-  [{ limit: 'workers' }, /^✓ Set the pace to 90 buyers.*the workers were the limit/s],
-  [{ limit: 'seats', isLowerBound: true, larger }, /^! .*at least 90 buyers.*seats ran out.*load --fans 9/s],
+  [{}, /^✓ Set the pace to 90 orders.*At 115 per second, requests waited for the API.*WAITING_ROOM_SHOP_PACE=90/s],
+  [{ limit: 'workers' }, /^✓ Set the pace to 90 orders.*the workers were the limit/s],
+  [{ limit: 'seats', isLowerBound: true, larger }, /^! .*at least 90 orders.*seats ran out.*load --fans 9/s],
   [{ pace: null, limit: 'fans', larger }, /^✗ This sale was too small.*load --fans 9/s],
 ])('a search for the pace begins with its answer: %j', (found, expected) => {
   const attempt = fans({});

@@ -19,7 +19,7 @@ const REMEDIES: Partial<Record<FoundPace['limit'], string>> = {
   workers: 'A higher pace needs more workers or a faster database.',
   provider: 'More machines would not sell faster.',
   shoppers: 'Raise it to search further.',
-  operator: 'Remove that limit, or `WAITING_ROOM_MAX_PACE`, to search further.',
+  operator: 'Remove that limit, `WAITING_ROOM_MAX_PACE` or `WAITING_ROOM_PACE` to search further.',
 };
 
 export function foundPaceHeadline({ rehearsal }: Attempt, found: FoundPace): Headline {
@@ -32,14 +32,14 @@ export function foundPaceHeadline({ rehearsal }: Attempt, found: FoundPace): Hea
     REMEDIES[found.limit],
     isGeneratorSlow && rehearsal.pace?.text,
     pace !== null &&
-      `Set it with \`WAITING_ROOM_PACE=${pace}\` or in the console, and rehearse the whole sale with \`--pace ${pace}\`.`,
+      `Set it with \`WAITING_ROOM_SHOP_PACE=${pace}\` or in the console, and rehearse the whole sale with \`--pace ${pace}\`.`,
     larger && `To search further, rehearse a sale of ${plural(larger.seats, 'seat')}: \`${larger.command}\``,
   ]
     .filter(Boolean)
     .join(' ');
   if (pace === null)
     return { type: 'unexpected', text: larger ? 'This sale was too small to find a pace.' : 'No pace held.', detail };
-  const rate = `${plural(pace, 'buyer')} per second`;
+  const rate = `${plural(pace, 'order')} per second`;
   if (isLowerBound || isGeneratorSlow)
     return { type: 'unknown', text: `The shop can take a pace of at least ${rate}.`, detail };
   return { type: 'clean', text: `Set the pace to ${rate}.`, detail };

@@ -65,7 +65,11 @@ export function paceChart(attempt: Attempt): Content {
   ]);
   return html`<div class="wide panels halves">${[
     section(
-      { title, guide: 'The pace is how many buyers the queue may admit. Their orders follow a shopping time later.' },
+      {
+        title,
+        guide:
+          'The pace is the orders per second for which buyers may be admitted. Their orders follow a shopping time later.',
+      },
       html`<figure>${legend(Object.values(SERIES))}${chart}</figure>`,
       foldedTable('Table of the pace', [['second', ...Object.values(SERIES)], ...rows]),
     ),

@@ -35,9 +35,17 @@ export function saleSentences(attempt: Attempt, rehearsal: Rehearsal): string[] 
 function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {
   const fans = plural(counts.offered, 'fan');
   const seats = plural(rehearsal.seats.bought, 'seat');
-  if (soldOutMs !== undefined) return `The hall was sold out after ${duration(soldOutMs)}: ${fans} came for ${seats}.`;
+  const { dates } = rehearsal;
+  const halls = dates === undefined ? 'The hall was' : `All ${dates.length} dates were`;
+  if (soldOutMs !== undefined) return `${halls} sold out after ${duration(soldOutMs)}: ${fans} came for ${seats}.`;
   if (lastTicketMs === undefined) return 'No fan got a ticket.';
-  return `${fans} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.`;
+  return `${fans} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.${soldOutDatesText(rehearsal)}`;
+}
+
+function soldOutDatesText({ dates, seats }: Rehearsal): string {
+  if (dates === undefined || seats.free === null) return '';
+  const soldOut = dates.filter((date) => date.seats.free === 0 && date.seats.held === 0).length;
+  return ` ${soldOut || 'None'} of the ${dates.length} dates sold out.`;
 }
 
 /** Empty unless fans went without a seat, and no queue decided who. */
@@ -144,4 +152,16 @@ export function fanStepTable({ figures, rehearsal }: Attempt): Table {
     formatNumber(rehearsal.errors.find((one) => one.step === step)?.fans ?? 0),
   ]);
   return [['Step', 'median', 'p99', 'fans with an error'], ...rows];
+}
+
+/** Empty for a single date. With more than `maxDates`, it shows the most and the least popular ones. */
+export function dateTable({ rehearsal }: Attempt, maxDates = Infinity): Table {
+  const rows = (rehearsal?.dates ?? []).map(({ eventId, fans, seats, turnP50Ms, lastTicketMs }) => [
+    eventId,
+    ...[fans, seats.bought, seats.free].map((count) => (count === null ? '–' : formatNumber(count))),
+    ...[turnP50Ms, lastTicketMs].map((ms) => (ms === null ? '–' : duration(ms))),
+  ]);
+  const omitted = rows.length - maxDates;
+  if (omitted > 1) rows.splice(maxDates / 2, omitted, [`${omitted} more`, '', '', '', '', '']);
+  return rows.length === 0 ? [] : [['Date', 'fans', 'seats bought', 'free', 'median wait', 'last ticket'], ...rows];
 }

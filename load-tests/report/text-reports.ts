@@ -8,7 +8,7 @@ import { plural, simulatedIn } from './labels.ts';
 import { failureTable, loadFacts, loadFindings, loadNotes, stepTable } from './load-answer.ts';
 import { attemptTable, listNotes, roundTable } from './load-values.ts';
 import { paceStepTable } from './pace-answer.ts';
-import { fanStepTable } from './rehearsal-answer.ts';
+import { dateTable, fanStepTable } from './rehearsal-answer.ts';
 import {
   caveats,
   describeMachine,
@@ -34,6 +34,9 @@ import {
   type Table,
   verdictTable,
 } from './tables.ts';
+
+/** The HTML report has all dates of a tour. */
+const MAX_DATES = 6;
 
 const symbols: Readonly<Record<Headline['type'], string>> = { clean: '✓', damage: '✗', unexpected: '✗', unknown: '?' };
 
@@ -86,7 +89,9 @@ function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; re
   const cpu = load.target === undefined && attempt.rehearsal === undefined ? cpuTable(summary) : [];
   const tables = [
     [...facts, ...loadFindings(load, cell.settings, attempt)],
-    ...(attempt.rehearsal ? [fanTable(attempt), fanStepTable(attempt)] : [stageTable(attempt.stages)]),
+    ...(attempt.rehearsal
+      ? [fanTable(attempt), fanStepTable(attempt), dateTable(attempt, MAX_DATES)]
+      : [stageTable(attempt.stages)]),
     attemptTable(load, summary),
     failureTable(attempt),
     stepTable(attempt),

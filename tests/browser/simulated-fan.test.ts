@@ -33,6 +33,8 @@ beforeAll(async () => {
     hall('club', 6),
     hall('faulty', 20),
     hall('paced', 20),
+    ...['listed', 'june-1', 'june-2'].map((eventId) => hall(eventId, 10)),
+    ...['queued-3', 'queued-4', 'may-1', 'may-2'].map((eventId) => hall(eventId, 2)),
   ];
   const appEnvironment = { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: String(THRESHOLD), SEND_MAIL: 'true' };
   stack = await SaleStack.start({ seatMap: true, durable: false, events, appEnvironment });
@@ -44,38 +46,44 @@ describe('a simulated fan sends the requests of Chromium', { tags: 'chromium' },
   useBrowser();
   type Buy = (eventId: string, choice: 'own' | 'best', record: (method: string, path: string) => void) => Promise<void>;
 
-  const inChromium: Buy = async (eventId, choice, record) => {
-    const page = await openPage('about:blank');
-    page.context().on('request', (request) => record(request.method(), new URL(request.url()).pathname));
-    await page.goto(`${stack.endpoints.bookingApiUrl}/hall/${eventId}`);
-    if (choice === 'own') await chooseSeats(page, 'A-1-1', 'A-1-2');
-    else await page.getByRole('button', { name: 'Find seats' }).click();
-    await heldFor(page).waitFor();
-    await pay(page);
-    await page.getByRole('region', { name: 'Codes for the door' }).waitFor();
-    await page.close();
-  };
+  const inChromium =
+    (startsAtFrontPage: boolean): Buy =>
+    async (eventId, choice, record) => {
+      const page = await openPage('about:blank');
+      page.context().on('request', (request) => record(request.method(), new URL(request.url()).pathname));
+      await page.goto(stack.endpoints.bookingApiUrl + (startsAtFrontPage ? '/' : `/hall/${eventId}`));
+      if (startsAtFrontPage) await page.locator(`a[href="/hall/${eventId}"]:has(h2)`).click();
+      if (choice === 'own') await chooseSeats(page, 'A-1-1', 'A-1-2');
+      else await page.getByRole('button', { name: 'Find seats' }).click();
+      await heldFor(page).waitFor();
+      await pay(page);
+      await page.getByRole('region', { name: 'Codes for the door' }).waitFor();
+      await page.close();
+    };
 
-  const asFan: Buy = async (eventId, choice, record) => {
-    const random = new SeededRandom(1);
-    const fan = new Fan({
-      ...{ api, eventId, random, userId: `fan-${eventId}`, patienceMs: 60_000, pause: (ms) => sleep(ms, true) },
-      site: new Site({ url: stack.endpoints.bookingApiUrl }),
-      seatMap: new SeatMap(api, eventId, random),
-      wish: { count: 2, choice, thinkMs: 0, leaves: false, isDeclined: false },
-      onResponse: (_step, _response, { method, path }) => record(method, path),
-    });
-    expect(await fan.run()).toMatchObject({ type: 'bought' });
-  };
+  const asFan =
+    (startsAtFrontPage: boolean): Buy =>
+    async (eventId, choice, record) => {
+      const random = new SeededRandom(1);
+      const fan = new Fan({
+        ...{ api, eventId, random, userId: `fan-${eventId}`, patienceMs: 60_000, pause: (ms) => sleep(ms, true) },
+        site: new Site({ url: stack.endpoints.bookingApiUrl }),
+        seatMap: new SeatMap(api, eventId, random),
+        startsAtFrontPage,
+        wish: { count: 2, choice, thinkMs: 0, leaves: false, isDeclined: false },
+        onResponse: (_step, _response, { method, path }) => record(method, path),
+      });
+      expect(await fan.run()).toMatchObject({ type: 'bought' });
+    };
 
   /** Returns the requests of each document, sorted. A poll counts once, because its number depends on the time. */
   async function requestsOf(buy: Buy, eventId: string, choice: 'own' | 'best', onPoll = () => {}): Promise<string[][]> {
     const documents: string[][] = [];
     await buy(eventId, choice, (method, path) => {
       const line = `${method} ${path.replace(`/${eventId}`, '/:id').replace(/^\/reservations\/[^/]+/, '/reservations/:token')}`;
-      if (path.startsWith('/hall/')) documents.push([]);
+      if (path === '/' || path.startsWith('/hall/')) documents.push([]);
       if (line === 'GET /waiting-room/:id') onPoll();
-      if (!/^\/(waiting-room|reservations)\//.test(path) || !documents.at(-1)?.includes(line))
+      if (!/^\/(waiting-room\/|reservations\/|halls$)/.test(path) || !documents.at(-1)?.includes(line))
         documents.at(-1)?.push(line);
     });
     return documents.map((lines) => lines.toSorted());
@@ -89,15 +97,24 @@ describe('a simulated fan sends the requests of Chromium', { tags: 'chromium' },
     return requestsOf(buy, eventId, 'best', () => void all('DELETE'));
   }
 
-  it('without a queue, for seats of their own choice', async () => {
-    const expected = await requestsOf(inChromium, 'open', 'own');
+  it.each([
+    ['a link', false, 'open'],
+    ['the front page', true, 'listed'],
+  ])('from %s without a queue, for seats of their own choice', async (_, isListed, eventId) => {
+    const expected = await requestsOf(inChromium(isListed), eventId, 'own');
     expect(expected).toEqual([expect.arrayContaining(['GET /halls/:id/stream', 'PUT /events/:id/basket'])]);
-    expect(await requestsOf(asFan, 'open', 'own')).toEqual(expected);
+    expect(await requestsOf(asFan(isListed), eventId, 'own')).toEqual(expected);
   });
 
-  it('through a queue, for the best seats', async () => {
-    const [expected, sent] = await Promise.all([behindCrowd(inChromium, 'queued-1'), behindCrowd(asFan, 'queued-2')]);
-    expect(expected[0]).toEqual(['GET /hall/:id', 'GET /waiting-room/:id', 'PUT /waiting-room/:id/place']);
+  it.each([
+    ['/hall/:id', 'queued-1', 'queued-2'],
+    ['/', 'queued-3', 'queued-4'],
+  ])('from %s through a queue, for the best seats', async (path, ofChromium, ofFan) => {
+    const [expected, sent] = await Promise.all([
+      behindCrowd(inChromium(path === '/'), ofChromium),
+      behindCrowd(asFan(path === '/'), ofFan),
+    ]);
+    expect(expected[0]).toEqual([`GET ${path}`, 'GET /waiting-room/:id', 'PUT /waiting-room/:id/place']);
     expect(sent).toEqual(expected);
   });
 });
@@ -157,14 +174,28 @@ describe('a rehearsal', () => {
     expect(readFileSync(result.report, 'utf8')).toContain('aria-label="Where the fans were"');
   });
 
-  it('ends a search for the pace when the seats run out, and restores the setting of the event', async () => {
+  it('sells several dates, also to fans from the front page', async () => {
+    const result = await rehearse('--event may-1,may-2 --fans 16 --seed 1 --threshold filesP99Ms<2m');
+    expect(result).toMatchObject({
+      exitCode: 0,
+      headline: expect.stringMatching(/^All 2 dates were sold out after .*: 16 fans came for 4 seats\./),
+      figures: { frontPageFans: expect.toSatisfy((fans: number) => fans > 0) },
+      rehearsal: { dates: ['may-1', 'may-2'].map((eventId) => ({ eventId, seats: { bought: 2, free: 0 } })) },
+    });
+    expect(readFileSync(result.report, 'utf8')).toContain('aria-label="Dates"');
+  });
+
+  it.each([
+    ['paced', '/events/paced/admission'],
+    ['june-1,june-2', '/admission'],
+  ])('ends a search for the pace of %s when the seats run out, and restores %s', async (events, path) => {
     const { bookingApiUrl, operatorSecret } = stack.endpoints;
-    const url = `${bookingApiUrl}/events/paced/admission`;
+    const url = bookingApiUrl + path;
     const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
     await fetch(url, { method: 'POST', headers, body: JSON.stringify({ pace: 7 }) });
     vi.stubEnv('OPERATOR_SECRET', operatorSecret);
     // Abandoned baskets keep the hall from selling out, so the other fans wait until they are sent home.
-    const result = await rehearse('--event paced --fans 20 --pace find --seed 1 --mix pairs=1,best=1,leaving=0.5');
+    const result = await rehearse(`--event ${events} --fans 20 --pace find --seed 1 --mix pairs=1,best=1,leaving=0.5`);
     expect(result).toMatchObject({
       figures: { failedBuyers: 0 },
       rehearsal: { foundPace: { limit: 'seats', larger: { command: expect.stringContaining('--pace find') } } },

@@ -34,8 +34,8 @@ Each command has its own --help. --help-all lists all commands and options.`,
 Send buyers to a shop, check the sale, and say where the time went.
 
 Buyers:
-  --fans <n> --seats <n>     rehearse a whole sale, with pages and a queue
-  --pace <n|find>            fans that the queue admits per second, or find out
+  --fans <n> --seats <n>     rehearse a whole sale; add --dates <n> for a tour
+  --pace <n|find>            the shop's pace in orders per second, or find out
   --rate <n>                 or only send orders: buyers per second
   --seconds <n>              the time within which they arrive
   --crowd                    a spike: each buyer has a connection of their own

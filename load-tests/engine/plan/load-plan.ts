@@ -57,7 +57,7 @@ export interface Shard {
 export interface LoadPlan {
   /** URL of a running shop. Without it, the test starts its own. */
   readonly target?: string | undefined;
-  /** With a target, the id of its event. Otherwise the path of an event file. */
+  /** With a target, the ids of its events, joined by commas. Otherwise the path of an event file. */
   readonly event?: string | undefined;
   /** Replaces the constant rate. The setting `rate` is then its mean. */
   readonly curve?: Curve | undefined;

@@ -196,10 +196,11 @@ export const settingDefinitions = {
   ),
   'queue-pace': setting(
     TICKETING,
-    'buyers per second that the queue admits; with 0, the shop decides',
+    'orders per second for which the shop admits buyers; with 0, the shop decides',
     integer(0, 0, 100_000),
   ),
   seats: setting(TICKETING, 'seats on sale; with 0, the profile decides', integer(0, 0, 200_000)),
+  dates: setting(TICKETING, 'events that go on sale together, and share the fans and the seats', integer(1, 1, 500)),
   mix: setting(
     TICKETING,
     'shares of special buyers, as in pairs=1+popular=0.3+declined=0.1',

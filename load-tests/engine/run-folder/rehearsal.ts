@@ -21,7 +21,16 @@ export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail'] as const
 export const FAN_FIGURES = [
   ...[...Object.keys(FAN_STEPS), ...FAN_WAITS].flatMap((name) => [`${name}P50Ms`, `${name}P99Ms`]),
   ...['allTakenMs', 'admittedFans', 'foundPace'],
-  ...['soldOutMs', 'lastTicketMs', 'lastSeatsMs', 'pacePerSecond', 'errorFans', 'earlyFans', 'unsentMails'],
+  ...[
+    'soldOutMs',
+    'lastTicketMs',
+    'lastSeatsMs',
+    'pacePerSecond',
+    'errorFans',
+    'earlyFans',
+    'frontPageFans',
+    'unsentMails',
+  ],
 ];
 
 /** How many fans are in each state. */
@@ -37,9 +46,9 @@ export interface FanActivity {
   readonly slowSteps: number;
 }
 
-/** One second of a queue, from the metrics of the shop. */
+/** One second of the queues of a sale, from the metrics of the shop. */
 export interface AdmissionPoint {
-  /** The buyers per second that the queue may admit, and the name of what limits them. */
+  /** The orders per second for which buyers may be admitted, and the name of what limits them. */
   readonly pace: number;
   readonly limit: string | null;
   readonly admittedPerSecond: number;
@@ -55,7 +64,7 @@ export type PaceStep = { readonly pace: number; readonly seconds: number; readon
 );
 
 export interface FoundPace {
-  /** The value for `WAITING_ROOM_PACE`, which is `heldPerSecond` less a margin. Null if no rate held. */
+  /** The value for `WAITING_ROOM_SHOP_PACE`, which is `heldPerSecond` less a margin. Null if no rate held. */
   readonly pace: number | null;
   readonly heldPerSecond: number;
   /** What ended the search. `shop` means that a step was too high. */
@@ -80,6 +89,17 @@ export interface Pace {
   readonly text: string;
 }
 
+/** One of several events that were on sale together. */
+export interface RehearsedDate {
+  readonly eventId: string;
+  readonly fans: number;
+  readonly seats: Rehearsal['seats'];
+  /** The median wait in its queue. Null if the queue admitted nobody. */
+  readonly turnP50Ms: number | null;
+  /** Since the opening of the sale. Null if no fan got one. */
+  readonly lastTicketMs: number | null;
+}
+
 export interface Rehearsal {
   /** The seats that fans have tickets for, and those that are free or in baskets at the end. Null if unknown. */
   readonly seats: { readonly bought: number; readonly free: number | null; readonly held: number | null };
@@ -87,6 +107,8 @@ export interface Rehearsal {
   readonly errors: readonly StepErrors[];
   /** A clause with the most frequent reason for which fans gave up. */
   readonly gaveUpBecause: string | null;
+  /** Only with several dates. The most popular one comes first. */
+  readonly dates?: readonly RehearsedDate[];
   readonly pace?: Pace;
   /** Only with `--pace find`. */
   readonly foundPace?: FoundPace | undefined;

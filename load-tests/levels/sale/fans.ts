@@ -6,9 +6,7 @@ import {
   type FanState,
   type FanStep,
   type FanWait,
-  type ListedRow,
   type NoResponse,
-  SeatMap,
   type Site,
   type VisitEnd,
   wishOf,
@@ -20,6 +18,7 @@ import { sum } from '../../engine/statistics/sum.ts';
 import { explain, reasonOf } from './failures.ts';
 import { countVisit, NO_VISITS, type ShoppersOptions } from './shoppers.ts';
 import type { Tally } from './tally.ts';
+import { chooseDate, TourDate } from './tour-date.ts';
 
 /** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
 const STEADY = { from: 0.1, to: 0.9 };
@@ -28,7 +27,10 @@ const LAST_SEATS_SHARE = 0.05;
 const INSTANT_SHARE = 0.05;
 const NO_ACTIVITY: FanActivity = { entries: 0, steps: 0, delayedSteps: 0, slowSteps: 0 };
 
-export interface FansOptions extends ShoppersOptions {
+export interface FansOptions extends Omit<ShoppersOptions, 'eventId'> {
+  /** The most popular one first. */
+  readonly eventIds: readonly string[];
+  readonly frontPageShare: number;
   readonly site: Site;
   readonly tally: Tally;
   readonly patienceMs: number;
@@ -50,11 +52,13 @@ interface FansResult {
 
 export class Fans {
   readonly counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
-  readonly figures = { ...NO_VISITS, errorFans: 0, earlyFans: 0 };
+  readonly figures = { ...NO_VISITS, errorFans: 0, earlyFans: 0, frontPageFans: 0 };
   readonly #options: FansOptions;
   readonly #wishes: SeededRandom;
   readonly #random: SeededRandom;
-  readonly #seatMap: SeatMap;
+  /** Chooses the date and the first page. It is separate, so that a seed gives the same wishes with any number of dates. */
+  readonly #ways: SeededRandom;
+  readonly #dates: readonly TourDate[];
   readonly #opensAt: number;
   readonly #times = new Map<string, number[]>();
   readonly #errors = new Map<FanStep, { step: FanStep; fans: number; explanation: string }>();
@@ -64,19 +68,19 @@ export class Fans {
   /** A seat counts as taken even after its abandoned basket has expired, because its second sale only shows the hold time. */
   readonly #untaken: Set<string>;
   #allTakenMs: number | undefined;
-  #boughtSeats = 0;
   #activity = { ...NO_ACTIVITY };
   /** Ends the pause of each fan who waits. */
   readonly #sleepers = new Set<(goesOn: boolean) => void>();
   #isDismissed = false;
 
   constructor(options: FansOptions) {
-    const { api, eventId, seed, saleStartsAt = 0 } = options;
+    const { api, eventIds, seed, saleStartsAt = 0 } = options;
     this.#options = options;
     this.#untaken = new Set(options.seatIds);
     this.#wishes = new SeededRandom(seed);
     this.#random = new SeededRandom(seed + 1);
-    this.#seatMap = new SeatMap(api, eventId, this.#random);
+    this.#ways = new SeededRandom(seed + 2);
+    this.#dates = eventIds.map((eventId) => new TourDate(api, eventId, this.#random));
     this.#opensAt = performance.now() + Math.max(0, saleStartsAt - Date.now());
   }
 
@@ -87,8 +91,7 @@ export class Fans {
     let state: FanState = 'waiting';
     let wasUnanswered = false;
     let wasDismissed = false;
-    this.counts.waiting += 1;
-    if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
+    const { date, startsAtFrontPage } = this.#arrive();
     const wish = wishOf(habits, this.#wishes);
     const fan = new Fan({
       ...this.#options,
@@ -96,7 +99,9 @@ export class Fans {
       // Nobody fills in a form at once, so fans need from half to one and a half times the mean.
       wish: { ...wish, thinkMs: (wish.thinkMs + habits.thinkMs) / 2 },
       random: this.#random,
-      seatMap: this.#seatMap,
+      eventId: date.eventId,
+      seatMap: date.seatMap,
+      startsAtFrontPage,
       pause: async (ms) => {
         if (state !== 'waiting') return this.#pause(ms);
         const goesOn = await this.#pauseInQueue(ms);
@@ -104,7 +109,7 @@ export class Fans {
         return goesOn;
       },
       journal: { write: (entry) => void journal.push(entry) },
-      onTime: (name, ms) => this.#record(name, name === 'firstScreen' ? ms + lateMs : ms),
+      onTime: (name, ms) => this.#record(date, name, name === 'firstScreen' ? ms + lateMs : ms),
       onAbandoned: ({ seats, heldUntil, now }) => {
         this.#take(seats.map(({ seatId }) => seatId));
         onSeatsBlocked(heldUntil - now);
@@ -124,7 +129,7 @@ export class Fans {
     if (wasDismissed && end.type === 'failed') return countVisit(fan, { type: 'left' }, this.figures);
     countVisit(fan, end, this.figures);
     if (end.type === 'failed' && wasUnanswered) tally.count('noResponseBuyers');
-    this.#countEnd(end);
+    this.#countEnd(date, end);
   }
 
   /** Sends the waiting fans home. Those in the shop finish, so that no order or basket is left half done. */
@@ -140,12 +145,11 @@ export class Fans {
     return activity;
   }
 
-  /** Only the shop's seat list shows whether the hall is sold out, because others may have bought seats too. */
   async result(isStopped: boolean): Promise<FansResult> {
-    const list = isStopped ? null : await this.#options.api.seats(this.#options.eventId);
-    const states = (list?.body['rows'] as ListedRow[] | undefined)?.map((row) => row.states).join('');
-    const count = (state: string): number | null => (states === undefined ? null : states.split(state).length - 1);
-    const seats = { bought: this.#boughtSeats, free: count('.'), held: count('h') };
+    const dates = await Promise.all(this.#dates.map((date) => date.result(isStopped)));
+    const total = (name: keyof Rehearsal['seats']): number | null =>
+      dates.some((date) => date.seats[name] === null) ? null : sum(dates.map((date) => date.seats[name] ?? 0));
+    const seats = { bought: total('bought') ?? 0, free: total('free'), held: total('held') };
     const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
     const allTakenMs = this.#allTakenMs ?? figures['soldOutMs'];
     if (allTakenMs !== undefined) figures['allTakenMs'] = allTakenMs;
@@ -160,7 +164,17 @@ export class Fans {
     }
     const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
     const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
-    return { rehearsal: { seats, errors, gaveUpBecause }, figures, parts };
+    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, parts };
+  }
+
+  #arrive(): { readonly date: TourDate; readonly startsAtFrontPage: boolean } {
+    const date = chooseDate(this.#dates, this.#ways.fraction());
+    const startsAtFrontPage = this.#ways.fraction() < this.#options.frontPageShare;
+    date.fans += 1;
+    this.counts.waiting += 1;
+    if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
+    if (startsAtFrontPage) this.figures.frontPageFans += 1;
+    return { date, startsAtFrontPage };
   }
 
   /** Whole milliseconds, because Node.js keeps a list of timers for each duration. */
@@ -177,10 +191,13 @@ export class Fans {
     return goesOn;
   }
 
-  #record(name: FanStep | FanWait, ms: number): void {
+  #record(date: TourDate, name: FanStep | FanWait, ms: number): void {
     if (!this.#times.has(name)) this.#times.set(name, []);
     this.#times.get(name)?.push(ms);
-    if (name === 'turn') this.#activity.entries += 1;
+    if (name === 'turn') {
+      this.#activity.entries += 1;
+      date.turnsMs.push(ms);
+    }
     if (!(name in FAN_STEPS)) return;
     const { maxMs } = FAN_STEPS[name as FanStep];
     this.#activity.steps += 1;
@@ -201,11 +218,12 @@ export class Fans {
     this.#errors.set(step, errors);
   }
 
-  #countEnd(end: VisitEnd): void {
+  #countEnd(date: TourDate, end: VisitEnd): void {
     if (end.type === 'bought') {
-      this.#ticketsMs.push(performance.now() - this.#opensAt);
-      this.#take(end.order.request.seatIds, this.#ticketsMs.at(-1));
-      this.#boughtSeats += end.order.request.seatIds.length;
+      date.lastTicketMs = performance.now() - this.#opensAt;
+      this.#ticketsMs.push(date.lastTicketMs);
+      this.#take(end.order.request.seatIds, date.lastTicketMs);
+      date.boughtSeats += end.order.request.seatIds.length;
     } else if (end.type === 'failed') this.#gaveUp.set(end.reason, (this.#gaveUp.get(end.reason) ?? 0) + 1);
   }
 }

@@ -21,7 +21,7 @@ import { parseMix, profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
 import { Shoppers, type ShoppersOptions, type VisitOptions } from './shoppers.ts';
 import { Tally, type TallyResult, type TallySecond } from './tally.ts';
-import type { SeatsOnSale } from './venue.ts';
+import { eventIdsOf, type SeatsOnSale } from './venue.ts';
 
 /** Samples at most one order in this interval, so that polling does not add significant load. */
 const SAMPLE_INTERVAL_MS = 200;
@@ -330,8 +330,11 @@ export class Generator {
 
   #createFans(phase: Phase, saleStartsAt: number | undefined): Fans {
     const { bookingApiUrl: url, mapUrl, operatorSecret, settings } = this.#job;
+    const eventIds = eventIdsOf(this.#job.venues[phase]);
     return new Fans({
       ...this.#shoppersOptions(phase),
+      eventIds,
+      frontPageShare: parseMix(settings.mix, eventIds.length).front,
       // No fan sees the responses for the shared seat list, so they are not counted.
       api: this.#api.forBuyer(undefined, () => undefined),
       site: new Site({ url, mapUrl, operatorSecret }),

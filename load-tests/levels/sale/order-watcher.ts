@@ -6,6 +6,7 @@
  * times are upper bounds, and later than the decisions by at most one round of these searches.
  */
 import type { StatusEntry } from '@seatlog/audit';
+import { eventIdOf } from '@seatlog/booking';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal } from '@seatlog/shop-client';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
@@ -26,7 +27,7 @@ export class OrderWatcher implements DecisionSource, Disposable {
   orders = 0;
   readonly decisions = new Map<string, Decision>();
   /** The final status of each order that was polled, as its buyer would have seen it first. */
-  readonly seen = new Map<string, Omit<StatusEntry, 'eventId'> & { readonly acceptedAt: number }>();
+  readonly seen = new Map<string, StatusEntry & { readonly acceptedAt: number }>();
   readonly #api: Pick<BookingApi, 'status'>;
   /** The seats without a decision, oldest first. Those whose partition the shop did not name share one queue. */
   readonly #queues = new Map<number | undefined, Seat[]>();
@@ -111,6 +112,7 @@ export class OrderWatcher implements DecisionSource, Disposable {
       this.seen.set(orderId, {
         request: 'status',
         at: steadyNow(),
+        eventId: eventIdOf(seatId),
         orderId,
         userId,
         idempotencyKey,

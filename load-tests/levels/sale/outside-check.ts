@@ -1,5 +1,6 @@
 /** Checks a sale with nothing but the public API of the shop. */
 import type { JournalEntry } from '@seatlog/audit';
+import { eventIdOf } from '@seatlog/booking';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
 import { steadyNow } from '../../engine/generator/steady-clock.ts';
@@ -83,15 +84,18 @@ export function decisionsOf(orders: readonly CheckedOrder[]): Decisions {
 }
 
 /** Only compares the seats of these orders, because other buyers may have bought any other. */
-export async function checkSeatMap(
-  eventId: string,
-  orders: readonly CheckedOrder[],
-  options: CheckOptions,
-): Promise<string[]> {
+export async function checkSeatMaps(orders: readonly CheckedOrder[], options: CheckOptions): Promise<string[]> {
+  for (const [eventId, seatIds] of Map.groupBy(new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)), eventIdOf)) {
+    const violations = await checkSeatMap(eventId, seatIds, options);
+    if (violations.length > 0) return violations;
+  }
+  return [];
+}
+
+async function checkSeatMap(eventId: string, seatIds: readonly string[], options: CheckOptions): Promise<string[]> {
   const { api, settleMs, signal } = options;
-  const seatIds = [...new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds))];
   const deadline = performance.now() + settleMs;
-  while (seatIds.length > 0) {
+  for (;;) {
     const response = await api.seats(eventId);
     const sold = new Set(seatIdsIn(eventId, (response.body['rows'] ?? []) as readonly ListedRow[], 's'));
     const missing = seatIds.filter((seatId) => !sold.has(seatId));
@@ -109,14 +113,16 @@ export async function checkSeatMap(
 
 /** Counts the orders whose buyers got no response, but whose seats are sold. */
 export async function countLateOrders(
-  eventId: string,
+  eventIds: readonly string[],
   orders: readonly CheckedOrder[],
   journal: readonly JournalEntry[],
   api: BookingApi,
 ): Promise<number> {
-  const rows = ((await api.seats(eventId)).body['rows'] ?? []) as readonly ListedRow[];
+  const sold = await Array.fromAsync(eventIds, async (eventId) =>
+    seatIdsIn(eventId, ((await api.seats(eventId)).body['rows'] ?? []) as readonly ListedRow[], 's'),
+  );
   const known = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds));
-  return lateOrdersInSeatMap(journal, new Set(seatIdsIn(eventId, rows, 's')).difference(known));
+  return lateOrdersInSeatMap(journal, new Set(sold.flat()).difference(known));
 }
 
 /** Pure. Never finds a lost order, because from outside it looks like one that is waiting in the log. */

@@ -69,12 +69,18 @@ export interface Mix {
   readonly leaving: number;
   /** In the profile `fans`: the part of the time of the arrivals that lies before the opening of the sale. */
   readonly early: number;
+  /** Fans who come through the front page. The others follow a link to their date. */
+  readonly front: number;
 }
 
-export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1, early: 0.1 };
+export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1, early: 0.1, front: 0 };
+const MIX_OF_TOUR: Mix = { ...defaultMix, front: 0.2 };
 
-export function parseMix(text: string): Mix {
-  return { ...defaultMix, ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]) };
+export function parseMix(text: string, dates = 1): Mix {
+  return {
+    ...(dates > 1 ? MIX_OF_TOUR : defaultMix),
+    ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]),
+  };
 }
 
 /** Shares can be joined by `+`, because a comma separates the values of a matrix. */

@@ -40,8 +40,10 @@ export function auditDetails(facts: AuditFacts, { mode }: Settings): SaleDetails
 }
 
 /** Returns the number of seats in accepted orders, and the number of undecided requests by reason. */
-export function orderDetails(journal: readonly JournalEntry[], eventId: string) {
-  const orders = journal.flatMap((entry) => (entry.request === 'reserve' && entry.eventId === eventId ? entry : []));
+export function orderDetails(journal: readonly JournalEntry[], eventIds: readonly string[]) {
+  const orders = journal.flatMap((entry) =>
+    entry.request === 'reserve' && eventIds.includes(entry.eventId) ? entry : [],
+  );
   return {
     acceptedSeats: orders.flatMap(({ outcome, seatIds }) => (outcome.type === 'accepted' ? seatIds : [])).length,
     undecided: countBy(orders.flatMap(({ outcome }) => (outcome.type === 'unknown' ? outcome.reason : []))),

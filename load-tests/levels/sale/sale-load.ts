@@ -24,12 +24,13 @@ import { PLACE_TARGET_MS } from './crowd.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from './generator.ts';
 import type { GeneratorMethods } from './generator-main.ts';
 import { largerSale } from './pace/larger-sale.ts';
-import { type ControlledEvent, PaceControl } from './pace/pace-control.ts';
+import { type ControlledSale, PaceControl } from './pace/pace-control.ts';
 import { PaceSearch } from './pace/pace-search.ts';
 import { isMeantToSellOut, parseMix, profiles, sellOutWarning } from './profiles.ts';
 import { MAX_BUYERS } from './sale-stack.ts';
 import type { Checked } from './sale-verdict.ts';
 import type { ShopObserver } from './shop-observer.ts';
+import { eventIdsOf } from './venue.ts';
 
 /**
  * Waiting buyers survive garbage collections. With the default size of the young generation, copying them pauses the
@@ -97,7 +98,7 @@ export class SaleLoad implements AsyncDisposable {
   readonly #stopSignal: AbortSignal;
   readonly #standstills = new Standstills();
   #seats = 0;
-  #event: ControlledEvent = { bookingApiUrl: '', eventId: '', operatorSecret: undefined };
+  #sale: ControlledSale = { bookingApiUrl: '', eventIds: [], operatorSecret: undefined };
   #foundPace: FoundPace | undefined;
   #steps: readonly LimitStep[] | undefined;
   /** The steps of a search, in their order. */
@@ -128,7 +129,7 @@ export class SaleLoad implements AsyncDisposable {
     const { rate, seconds } = this.#settings;
     this.#seats = job.venues.measurement.seatIds.length;
     const { bookingApiUrl, operatorSecret, venues } = job;
-    this.#event = { bookingApiUrl, operatorSecret, eventId: venues.measurement.event.eventId };
+    this.#sale = { bookingApiUrl, operatorSecret, eventIds: eventIdsOf(venues.measurement) };
     const buyers = (curve === undefined ? Number(rate) * seconds : curveSchedule(curve).count) * (demand?.sales ?? 1);
     const warning =
       plan.load && rate !== 'auto' && sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
@@ -160,14 +161,12 @@ export class SaleLoad implements AsyncDisposable {
   }
 
   /** `saleStartsAt` is for a rehearsal whose sale has not opened yet. `operatorSecret` is for setting the pace. */
-  async measure(rate: number, saleStartsAt?: number, operatorSecret = this.#event.operatorSecret): Promise<LoadResult> {
+  async measure(rate: number, saleStartsAt?: number, operatorSecret = this.#sale.operatorSecret): Promise<LoadResult> {
     const { plan, signal, onProgress } = this.#context;
     const pace = this.#settings['queue-pace'] || null;
     // A temporary shop has started with its pace.
     const setsPace = plan.load?.findsPace || (pace !== null && plan.load?.target !== undefined);
-    await using control = setsPace
-      ? await PaceControl.open({ ...this.#event, operatorSecret }, pace, onProgress)
-      : null;
+    await using control = setsPace ? await PaceControl.open({ ...this.#sale, operatorSecret }, pace, onProgress) : null;
     const untilFirstFanMs = Math.max(0, (saleStartsAt ?? 0) - this.earlyMs - Date.now());
     const waitMs = plan.load?.startAt === undefined ? untilFirstFanMs : plan.load.startAt - Date.now();
     if (waitMs < -MAX_LATE_START_MS)
@@ -265,7 +264,7 @@ export class SaleLoad implements AsyncDisposable {
     const { onEvent } = this.generator;
     this.generator.onEvent = (event) => {
       if (event.type !== 'second') return onEvent(event);
-      onEvent({ ...event, point: { ...event.point, admission: this.#observer.admissionOf(this.#event.eventId) } });
+      onEvent({ ...event, point: { ...event.point, admission: this.#observer.admissionOf(this.#sale.eventIds) } });
     };
   }
 

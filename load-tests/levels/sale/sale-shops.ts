@@ -5,8 +5,16 @@ import type { Stack } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../engine/runner/subject.ts';
 import { setSwitches } from './api-switches.ts';
-import { readVenue } from './venue.ts';
-import { createVenues, seatsFor, sharesShop, startSaleStack, type Venues, WARM_UP_SHARE } from './sale-stack.ts';
+import { readTour } from './venue.ts';
+import {
+  createVenues,
+  MAX_SEATS,
+  seatsFor,
+  sharesShop,
+  startSaleStack,
+  type Venues,
+  WARM_UP_SHARE,
+} from './sale-stack.ts';
 
 /** A shared shop sells this much before its first cell, which would otherwise be the slowest. */
 export const FIRST_WARM_UP = { rate: 200, seconds: 3 };
@@ -44,7 +52,7 @@ export class SaleShops implements AsyncDisposable {
       eventId,
       settings,
       load,
-      load?.event === undefined ? undefined : readVenue(load.event, eventId),
+      load?.event === undefined ? undefined : readTour(load.event, eventId, settings.dates, MAX_SEATS),
     );
     const stack = await startSaleStack(this.#context, settings, [venues]);
     const applySettings = (): Promise<void> => this.#waitForWorkers(stack, settings.workers);

@@ -14,7 +14,7 @@ import type { Phase } from './generator.ts';
 import { parseMix, parseShares, profiles } from './profiles.ts';
 import { needs, saleFaults, victimOf } from './sale-faults.ts';
 import { BASKET_HOLD_MS } from './seat-requests.ts';
-import { createVenue, type Venue } from './venue.ts';
+import { createTour, createVenue, type Venue } from './venue.ts';
 
 /** The generator and the audit keep all orders in memory. */
 export const MAX_BUYERS = 300_000;
@@ -82,7 +82,7 @@ export function createVenues(eventId: string, settings: Settings, load?: LoadPla
       Math.max(load?.findsLimit ? SEARCH_SEATS : MIN_SEATS, seatsFor(settings, settings.seconds)));
   return {
     'warm-up': createVenue(`${eventId}-warm-up`, seatsFor(settings, warmUpSeconds * WARM_UP_SHARE)),
-    measurement: ownHall ?? createVenue(eventId, seats),
+    measurement: ownHall ?? createTour(eventId, settings.dates, seats),
   };
 }
 
@@ -92,7 +92,7 @@ export function startSaleStack(
   sales: readonly Venues[],
   variables: Readonly<Record<string, string>> = {},
 ): Promise<Stack> {
-  const venues = sales.flatMap((sale) => Object.values(sale));
+  const venues = sales.flatMap((sale) => Object.values(sale)).flatMap((venue) => [venue, ...(venue.laterDates ?? [])]);
   const { plan, dataDirectory, external, signal } = context;
   const { partitions, brokers, apis, workers, 'work-per-seat': workMs } = settings;
   const cells = plan.cells.map((cell) => cell.settings);
@@ -124,7 +124,7 @@ export function startSaleStack(
       SEATLOG_LAB: '1',
       WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
       ...(settings.profile === 'fans' && LIMITS_OF_THE_DEMO),
-      ...(settings['queue-pace'] > 0 && { WAITING_ROOM_PACE: String(settings['queue-pace']) }),
+      ...(settings['queue-pace'] > 0 && { WAITING_ROOM_SHOP_PACE: String(settings['queue-pace']) }),
       PRODUCER_ACKS: settings.acks,
       PARTITION_KEY: settings.key,
       ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),

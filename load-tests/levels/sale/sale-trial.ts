@@ -2,7 +2,7 @@
 import { loadavg } from 'node:os';
 import { reservationEvents } from '@seatlog/booking';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { CommandError, query } from '@seatlog/local-stack';
+import { CommandError, query, until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import { abortable, systemSleep } from '@seatlog/runtime';
 import { checkRedis, collectFacts, Journal, waitUntilIdle } from '@seatlog/audit';
@@ -36,10 +36,10 @@ import { SaleTurns } from './sale-turns.ts';
 import { ShopObserver } from './shop-observer.ts';
 import { storedDecisions } from './stored-decisions.ts';
 import { WorkerCounters } from './worker-counters.ts';
-import type { Venue } from './venue.ts';
+import { eventIdsOf, type Venue } from './venue.ts';
 
-const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = $1';
-const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = $1';
+const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = ANY($1)';
+const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
 /** The services read the events once a second, and then load the hall of a changed one. */
 const CATALOGUE_MS = 3000;
 const SAMPLE_CONNECTIONS = 4;
@@ -55,8 +55,10 @@ export class SaleTrial implements Trial {
   readonly #settings: Settings;
   readonly #seed: number;
   readonly #venue: Venue;
+  readonly #eventIds: readonly string[];
   readonly #stack: Stack;
   readonly #shop: SaleShop;
+  readonly #api: BookingApi;
   readonly #faults: FaultInjector;
   readonly #workers: WorkerCounters;
   readonly #observer: ShopObserver;
@@ -72,7 +74,7 @@ export class SaleTrial implements Trial {
   /** Takes the shop and the generator over, and disposes of them. */
   constructor(context: SubjectContext, settings: Settings, seed: number, shop: SaleShop, generator: SaleGenerator) {
     const { stack, venues } = this.#resources.use(shop);
-    const { eventId } = venues.measurement.event;
+    this.#eventIds = eventIdsOf(venues.measurement);
     this.#context = context;
     this.#settings = settings;
     this.#seed = seed;
@@ -82,12 +84,12 @@ export class SaleTrial implements Trial {
     this.#faults = this.#resources.use(new FaultInjector(stack, settings));
     this.#workers = new WorkerCounters(stack);
     const { bookingApiUrl, databaseUrl, brokers } = stack.endpoints;
-    const api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
-    this.#samples = this.#resources.use(new OrderWatcher(api));
+    this.#api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
+    this.#samples = this.#resources.use(new OrderWatcher(this.#api));
     // An experiment measures the CPU time of the brokers, which the requests of the observer would add to.
     const access = { databaseUrl, brokers: context.plan.load && brokers };
     this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
-    this.#decisions = storedDecisions(databaseUrl, eventId, this.#observer.databaseClock);
+    this.#decisions = storedDecisions(databaseUrl, this.#eventIds, this.#observer.databaseClock);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
     this.#turns = new SaleTurns(stack.endpoints, settings, this.#load, this.#observer.databaseClock);
   }
@@ -120,7 +122,7 @@ export class SaleTrial implements Trial {
       if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
       if ((event.point.fans?.bought ?? 0) >= (half ?? 0)) middle.resolve();
       // Waits for the previous second, so that a slow response does not change their order.
-      const counting = this.#observer.count(STORED_ORDERS, this.#venue.event.eventId);
+      const counting = this.#observer.count(STORED_ORDERS, this.#eventIds);
       const { lag } = this.#observer;
       reported = Promise.all([counting, this.#faults.smallestIsr(), reported]).then(([count, isr]) => {
         listener.onSecond({ ...event.point, delivered: (count ?? stored) - stored, lag, isr });
@@ -172,7 +174,7 @@ export class SaleTrial implements Trial {
     if (this.#settings.profile !== 'fans' || this.#load.earlyMs === 0) return undefined;
     const firstFanAt = Math.max(Date.now() + CATALOGUE_MS, this.#context.plan.load?.startAt ?? 0);
     const opening = new Date(firstFanAt + this.#load.earlyMs);
-    await query(this.#stack.endpoints.databaseUrl, POSTPONE_SALE, [this.#venue.event.eventId, opening]);
+    await query(this.#stack.endpoints.databaseUrl, POSTPONE_SALE, [this.#eventIds, opening]);
     await systemSleep(CATALOGUE_MS, this.#context.signal);
     return opening.getTime();
   }
@@ -221,7 +223,7 @@ export class SaleTrial implements Trial {
     const isIdle = await this.#waitUntilIdle(signal);
     const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), peakCores };
     await settle(this.#samples, this.#samples.orders, PROMPT_MS, signal);
-    const seen = [...this.#samples.seen.values()].map((entry) => ({ ...entry, eventId: this.#venue.event.eventId }));
+    const seen = [...this.#samples.seen.values()];
     const seenByBuyerMs = LatencyHistogram.of(
       seen.flatMap(({ status, at, acceptedAt }) => (status === 'CONFIRMED' ? at - acceptedAt : [])),
     ).figures();
@@ -277,7 +279,7 @@ export class SaleTrial implements Trial {
         this.#shop.sharing === 'none' ? undefined : this.#settings.partitions,
       ),
       details: {
-        ...orderDetails(journal, this.#venue.event.eventId),
+        ...orderDetails(journal, this.#eventIds),
         seats: this.#venue.seatIds.length,
         wallSeconds: (load.endedAt - load.beganAt) / 1000,
         startSeconds: Math.max(load.seconds, (load.lastStartAt - load.beganAt) / 1000),
@@ -308,6 +310,10 @@ export class SaleTrial implements Trial {
         placeOpeningOrder({ bookingApiUrl, eventId, seatId }, this.#openingOrders),
       ),
     );
+    for (const eventId of this.#eventIds.slice(1))
+      await until(`${eventId} is on sale`, async () => (await this.#api.seats(eventId)).status === 200, {
+        signal: this.#context.signal,
+      });
     // Creating sessions would take much of the time of a cell in a shared shop, so buyers reuse them after a second.
     const ofOneSecond = Math.max(plannedBuyers(settings, 1), FIRST_WARM_UP.rate);
     const buyers = sharing === 'none' ? plannedBuyers(settings, settings.seconds) : ofOneSecond;

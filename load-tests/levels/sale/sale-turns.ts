@@ -50,7 +50,7 @@ export class SaleTurns {
     if (this.#turnsLeftInHall === 0) await this.#openHall(seconds);
     this.#turnsLeftInHall -= 1;
     await waitUntilSettled();
-    const source = storedDecisions(this.#endpoints.databaseUrl, this.#eventId, this.#clock);
+    const source = storedDecisions(this.#endpoints.databaseUrl, [this.#eventId], this.#clock);
     const { beganAt, orders, counts, otherRequests } = await this.#load.generator.call(
       'offer',
       'measurement',

@@ -20,6 +20,7 @@ const DATABASE_INTERVAL_MS = 230;
 const PEAK_SAMPLES = 5;
 const TIMEOUT_MS = 2000;
 const LIMIT_LABEL = /limit="([\w-]+)"/;
+const QUEUE_GAUGE = /^booking_(admission_pace|admission_limit|admitted_buyers)(\{.*\}) (\S+)$/gm;
 const WORKERS_IN_TRANSACTION = `
   SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time FROM pg_stat_activity
   WHERE datname = current_database() AND application_name = 'reservation-worker' AND xact_start IS NOT NULL`;
@@ -79,22 +80,22 @@ export class ShopObserver implements AsyncDisposable {
     return this.#samples.reduce((max, { eventLoopSeconds = 0 }) => Math.max(max, 1000 * eventLoopSeconds), 0);
   }
 
-  /** Undefined if the event has no queue, or if the latest sample does not show it. */
-  admissionOf(eventId: string): AdmissionPoint | undefined {
+  /** Of these events together. Undefined without a queue, or if the latest sample does not show one. */
+  admissionOf(eventIds: readonly string[]): AdmissionPoint | undefined {
     const last = this.#samples.at(-1);
-    const read = (sample: Sample | undefined, name: string): number | undefined =>
-      metricValues(sample?.queues ?? '', name, `event="${eventId}"`).sort((a, b) => b - a)[0];
-    const pace = read(last, 'booking_admission_pace');
     const previous = this.#samples.findLast((sample) => sample !== last && sample.acks !== undefined);
-    if (last === undefined || previous === undefined || pace === undefined) return undefined;
-    const [before = 0, admitted = 0] = [previous, last].map((sample) => read(sample, 'booking_admitted_buyers'));
-    const ofLimit = last.queues
-      .match(/^booking_admission_limit\{.*\} 1$/gm)
-      ?.find((line) => line.includes(`event="${eventId}"`));
+    const queues = eventIds.flatMap((eventId) => last?.queues.get(eventId) ?? []);
+    const [fastest] = queues.toSorted((a, b) => (b.pace ?? -1) - (a.pace ?? -1));
+    if (last === undefined || previous === undefined || fastest?.pace === undefined) return undefined;
+    const admittedIn = (sample: Sample, eventId: string): number => sample.queues.get(eventId)?.admitted ?? 0;
+    const admitted = sum(
+      eventIds.map((eventId) => Math.max(0, admittedIn(last, eventId) - admittedIn(previous, eventId))),
+    );
     return {
-      pace,
-      limit: LIMIT_LABEL.exec(ofLimit ?? '')?.[1] ?? null,
-      admittedPerSecond: (1000 * Math.max(0, admitted - before)) / (last.at - previous.at),
+      // Each queue reports what it could get, including the turns that it leaves to the others.
+      pace: Math.min(sum(queues.map(({ pace = 0 }) => pace)), last.shopPace || Infinity),
+      limit: fastest.limit ?? null,
+      admittedPerSecond: (1000 * admitted) / (last.at - previous.at),
     };
   }
 
@@ -108,7 +109,7 @@ export class ShopObserver implements AsyncDisposable {
   }
 
   /** Returns null if the database does not respond. */
-  async count(query: string, ...values: string[]): Promise<number | null> {
+  async count(query: string, ...values: unknown[]): Promise<number | null> {
     const result = await this.#database?.query<{ count: number }>(query, values).catch(() => undefined);
     return result?.rows[0]?.count ?? null;
   }
@@ -138,7 +139,7 @@ export class ShopObserver implements AsyncDisposable {
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
       shortAcceptQueue: this.shortAcceptQueue,
       admissionRounds: roundsIn(samples),
-      reportsPace: samples.some(({ queues }) => queues !== ''),
+      reportsPace: samples.some(({ queues }) => queues.size > 0),
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
@@ -202,6 +203,26 @@ function roundsIn(samples: readonly Sample[]): Record<string, number> {
   return total;
 }
 
+interface QueueGauges {
+  pace?: number;
+  limit?: string | undefined;
+  admitted?: number;
+}
+
+/** By event. Each API process reports all queues, so the highest value counts. */
+function queuesIn(metrics: string): ReadonlyMap<string, QueueGauges> {
+  const queues = new Map<string, QueueGauges>();
+  for (const [, name, labels = '', value] of metrics.matchAll(QUEUE_GAUGE)) {
+    const [, eventId = ''] = /event="([^"]+)"/.exec(labels) ?? [];
+    const queue = queues.get(eventId) ?? {};
+    if (name === 'admission_pace') queue.pace = Math.max(queue.pace ?? 0, Number(value));
+    else if (name === 'admitted_buyers') queue.admitted = Math.max(queue.admitted ?? 0, Number(value));
+    else if (value === '1') queue.limit ??= LIMIT_LABEL.exec(labels)?.[1];
+    queues.set(eventId, queue);
+  }
+  return queues;
+}
+
 function sampleOf(at: number, metrics: string) {
   // Each API process reports its own view of the whole shop, so these must not be added up.
   const read = (name: string): number | undefined => metricValues(metrics, name).sort((a, b) => b - a)[0];
@@ -231,8 +252,8 @@ function sampleOf(at: number, metrics: string) {
         Number(rounds),
       ]),
     ),
-    /** The lines with the gauges of each queue. */
-    queues: metrics.match(/^booking_(admission_pace|admission_limit|admitted_buyers)\{.*$/gm)?.join('\n') ?? '',
+    shopPace: read('booking_shop_pace'),
+    queues: queuesIn(metrics),
     eventLoopSeconds: read('nodejs_eventloop_lag_p99_seconds'),
     idleMs: sum(times.map(({ idle }) => idle)),
     cpuMs: sum(times.flatMap((one) => Object.values(one))),

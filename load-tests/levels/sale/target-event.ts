@@ -1,4 +1,4 @@
-/** Asks a running shop whether an event may be load-tested. Throws an error that says why not. */
+/** Asks a running shop whether its events may be load-tested. Throws an error that says why not. */
 import { type BookingApi, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
 import { explain, reasonOf } from './failures.ts';
 
@@ -12,11 +12,26 @@ interface ListedEvent {
 
 interface TestEvent {
   readonly free: readonly string[];
-  /** Undefined if the sale has opened. */
+  /** Undefined if the sale had opened when the events were listed. */
   readonly saleStartsAt: number | undefined;
 }
 
-export async function openTestEvent(api: BookingApi, target: string, eventId: string | undefined): Promise<TestEvent> {
+/** Returns the free seats of all events, in their order. */
+export async function openTestEvents(api: BookingApi, target: string, eventIds: readonly string[]): Promise<TestEvent> {
+  const events = await listEvents(api, target);
+  const now = Date.now();
+  const first = await openTestEvent(api, events, eventIds[0], now);
+  const later = await Array.fromAsync(eventIds.slice(1), async (eventId) => {
+    const { free, saleStartsAt } = await openTestEvent(api, events, eventId, now);
+    if (saleStartsAt === first.saleStartsAt) return free;
+    throw new Error(
+      `The sales of ${eventIds[0]} and ${eventId} open at different times. Give them the same saleStartsAt.`,
+    );
+  });
+  return { ...first, free: first.free.concat(...later) };
+}
+
+async function listEvents(api: BookingApi, target: string): Promise<readonly ListedEvent[]> {
   const response = await api.events();
   const events: unknown = response.body;
   if (response.status === null || response.status >= 500)
@@ -29,8 +44,17 @@ export async function openTestEvent(api: BookingApi, target: string, eventId: st
     const problem = `GET ${target}/events returned ${response.status === 200 ? 'no list of events' : `status ${response.status}`}`;
     throw new Error(`There is no shop at this URL: ${problem}. Use the address of the shop's front page.`);
   }
-  const event = (events as readonly ListedEvent[]).find((one) => one.eventId === eventId);
-  const tests = (events as readonly ListedEvent[]).flatMap((one) => (one.test === true ? one.eventId : []));
+  return events as readonly ListedEvent[];
+}
+
+async function openTestEvent(
+  api: BookingApi,
+  events: readonly ListedEvent[],
+  eventId: string | undefined,
+  now: number,
+): Promise<TestEvent> {
+  const event = events.find((one) => one.eventId === eventId);
+  const tests = events.flatMap((one) => (one.test === true ? one.eventId : []));
   const choices =
     tests.length === 0 ? 'It has no test event.' : `Its test events: ${tests.slice(0, MAX_NAMED_EVENTS).join(', ')}.`;
   if (eventId === undefined) throw new Error(`Choose an event of the shop with --event. ${choices}`);
@@ -48,5 +72,5 @@ export async function openTestEvent(api: BookingApi, target: string, eventId: st
   const free = seatIdsIn(eventId, seats.body['rows'] as readonly ListedRow[], '.');
   if (free.length === 0) throw new Error(`${eventId} is sold out: it has no free seat. Use another test event.`);
   const saleStartsAt = Date.parse(event.saleStartsAt ?? '');
-  return { free, saleStartsAt: saleStartsAt > Date.now() ? saleStartsAt : undefined };
+  return { free, saleStartsAt: saleStartsAt > now ? saleStartsAt : undefined };
 }

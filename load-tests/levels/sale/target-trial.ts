@@ -24,7 +24,7 @@ import { mailFigures } from './mail-times.ts';
 import { OrderWatcher } from './order-watcher.ts';
 import {
   CHECK_CONNECTIONS,
-  checkSeatMap,
+  checkSeatMaps,
   countLateOrders,
   decisionsOf,
   outsideVerdict,
@@ -35,7 +35,7 @@ import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
 import { type ObserverAccess, ShopObserver } from './shop-observer.ts';
 import { storedDecisions } from './stored-decisions.ts';
 import type { TallySecond } from './tally.ts';
-import { openTestEvent } from './target-event.ts';
+import { openTestEvents } from './target-event.ts';
 
 export const ORDERS_FILE = 'orders.jsonl';
 export const JOURNAL_FILE = 'journal.jsonl';
@@ -68,6 +68,7 @@ export class TargetTrial implements Trial {
   readonly #context: SubjectContext;
   readonly #plan: LoadPlan;
   readonly #target: string;
+  readonly #eventIds: readonly string[];
   readonly #settings: Settings;
   readonly #access: ShopAccess;
   readonly #api: BookingApi;
@@ -87,6 +88,7 @@ export class TargetTrial implements Trial {
     this.#context = context;
     this.#plan = load;
     this.#target = load.target;
+    this.#eventIds = load.event?.split(',') ?? [];
     this.#settings = settings;
     this.#access = access;
     this.#api = new BookingApi(load.target, CHECK_CONNECTIONS);
@@ -144,7 +146,7 @@ export class TargetTrial implements Trial {
     signal: AbortSignal,
   ): Promise<Measurement> {
     const { onProgress } = this.#context;
-    const { settleMs, event = '' } = this.#plan;
+    const { settleMs } = this.#plan;
     const { stores } = this.#access;
     const watcher = this.#watcher;
     onProgress(`checking ${this.#orders.length} orders`, 'checking');
@@ -152,7 +154,7 @@ export class TargetTrial implements Trial {
     if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
     watcher[Symbol.dispose]();
     const options = { api: this.#api, settleMs, signal };
-    const stored = await this.#storedDecisions(event);
+    const stored = await this.#storedDecisions();
     const watched = this.#orders.map((order) => ({
       ...order,
       decidedAt: (stored?.get(order.orderId) ?? watcher.decisions.get(order.orderId))?.at,
@@ -161,7 +163,7 @@ export class TargetTrial implements Trial {
     const observedUntil = steadyNow();
     const journal = await this.#writeFiles(orders);
     const ofOrders = outsideVerdict(orders);
-    const seatMapViolations = await checkSeatMap(event, orders, options);
+    const seatMapViolations = await checkSeatMaps(orders, options);
     const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
     const mails = result.fans && (await mailFigures(this.#access.databaseUrl, orders, signal));
     if (stores !== undefined) onProgress('auditing the stores');
@@ -172,7 +174,8 @@ export class TargetTrial implements Trial {
       ...checked
     } = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
     const acceptedAfterLeaving =
-      inStores ?? (result.counts.undecided === 0 ? 0 : await countLateOrders(event, orders, journal, this.#api));
+      inStores ??
+      (result.counts.undecided === 0 ? 0 : await countLateOrders(this.#eventIds, orders, journal, this.#api));
     const observed = { decisions: decisionsOf(orders), observedUntil, peakCores };
     const load = this.#load.summarize(result, { ...observed, lostOrderIds, unfinished: checked.unfinished });
     const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
@@ -194,9 +197,9 @@ export class TargetTrial implements Trial {
     };
   }
 
-  async #storedDecisions(eventId: string): Promise<Decisions | undefined> {
+  async #storedDecisions(): Promise<Decisions | undefined> {
     if (!this.#readsDecisions) return undefined;
-    const source = storedDecisions(this.#access.databaseUrl ?? '', eventId, this.#observer.databaseClock);
+    const source = storedDecisions(this.#access.databaseUrl ?? '', this.#eventIds, this.#observer.databaseClock);
     return Promise.resolve(source.read(this.#orders)).catch(() => undefined);
   }
 
@@ -237,9 +240,10 @@ export class TargetTrial implements Trial {
 
   async open(): Promise<void> {
     const { seed, repeat } = this.#round;
-    const { event: eventId, shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
+    const [eventId = ''] = this.#eventIds;
+    const { shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
     const { profile, seats, rate, seconds } = this.#settings;
-    const { free, saleStartsAt } = await openTestEvent(this.#api, this.#target, eventId);
+    const { free, saleStartsAt } = await openTestEvents(this.#api, this.#target, this.#eventIds);
     if (profile === 'fans') this.#saleStartsAt = saleStartsAt;
     if ((this.#saleStartsAt ?? 0) > (this.#plan.startAt ?? Date.now()) + MAX_MINUTES_UNTIL_SALE * 60_000)
       throw new Error(
@@ -251,7 +255,7 @@ export class TargetTrial implements Trial {
     const isOwn = (seatId: string): boolean => crc32(seatId) % shard.count === shard.index - 1;
     const seatIds = onSale.length === 1 || choice === 'zipf' ? onSale : onSale.filter(isOwn);
     const buyers = findsLimit ? Infinity : Math.ceil((Number(rate) * seconds) / shard.count);
-    const venue = { event: { eventId: eventId ?? '' }, seatIds };
+    const venue = { event: { eventId }, seatIds };
     writeFileSync(this.#file(ORDERS_FILE), '', { mode: 0o600 });
     await this.#load.prepare(
       {

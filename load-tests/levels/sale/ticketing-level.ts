@@ -125,6 +125,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   parseMix(settings.mix);
   checkApiCount(settings.apis);
   checkPace(settings);
+  checkDates(settings);
   if (settings['replica-distance'] > 0 && brokers === 1)
     throw new CommandError('--replica-distance is the delay between brokers, so it needs --brokers 3.');
   if (settings['work-per-seat'] > 0 && settings.mode === 'sync' && /api/.test(settings.fault))
@@ -160,6 +161,13 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
 function checkPace(settings: Settings): void {
   if (settings['queue-pace'] > 0 && !profiles[settings.profile].queues)
     throw new CommandError('A pace needs buyers who wait in a queue. Use --fans, or --profile fans, page or crowd.');
+}
+
+function checkDates({ dates, profile, seats }: Settings): void {
+  if (dates > 1 && profile !== 'fans')
+    throw new CommandError('Only fans can buy seats of several events. Use --fans, or --profile fans.');
+  if (seats > 0 && seats < dates)
+    throw new CommandError('The dates share the seats, so there cannot be fewer --seats than --dates.');
 }
 
 function checkExternal(settings: Settings, external: ExternalServices): void {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createVenue } from './venue.ts';
+import { createTour, createVenue, eventIdsOf } from './venue.ts';
 
 describe('a venue', () => {
   it.each([1, 49, 50, 5_000, 5_001, 20_000, 20_037])('with %d seats has as many distinct ids', (seats) => {
@@ -19,4 +19,14 @@ describe('a venue', () => {
       'gala:S3-1-1',
     ]);
   });
+});
+
+it('the dates of a tour share the seats, and only the first has one for the opening order', () => {
+  const tour = createTour('gala', 3, 20);
+  const sizes = [tour, ...(tour.laterDates ?? [])].map(({ event }) => event.sections.map((one) => one.seatsPerRow));
+  expect([eventIdsOf(tour), new Set(tour.seatIds).size, sizes]).toEqual([
+    ['gala', 'gala-2', 'gala-3'],
+    20,
+    [[1, 7], [7], [6]],
+  ]);
 });

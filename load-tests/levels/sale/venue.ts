@@ -1,9 +1,10 @@
-import { formatSeatId } from '@seatlog/booking';
+import { eventIdOf, formatSeatId } from '@seatlog/booking';
 import type { EventToSeed, SectionToSeed } from '@seatlog/booking-database';
 import { readEventFile } from '@seatlog/event-files';
 import { CommandError } from '@seatlog/local-stack';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 
+/** In a tour, `event` is the first date, and the seats are those of all dates. */
 export interface SeatsOnSale {
   readonly event: { readonly eventId: string };
   readonly seatIds: readonly string[];
@@ -16,6 +17,8 @@ export interface Venue {
   /** Seat of the opening order, which checks that the system works before the load starts. Not part of `seatIds`. */
   readonly openingSeatId: string;
   readonly seatIds: readonly string[];
+  /** The other events of a tour, which have no opening order. `seatIds` includes their seats. */
+  readonly laterDates?: readonly Pick<Venue, 'event' | 'definition'>[];
 }
 
 const SEATS_PER_ROW = 50;
@@ -45,10 +48,44 @@ export function createVenue(eventId: string, seats: number): Venue {
   return { event: { eventId, name: 'Load test', startsAt, currency: 'EUR', sections }, openingSeatId, seatIds };
 }
 
+/** Returns the events of a sale in the order of their seats. */
+export function eventIdsOf({ event, seatIds }: SeatsOnSale): string[] {
+  return [...new Set([event.eventId, ...seatIds.map(eventIdOf)])];
+}
+
+/** Divides the seats evenly among the dates. */
+export function createTour(eventId: string, dates: number, seats: number): Venue {
+  const seatsOf = (index: number): number => Math.ceil((seats - index) / dates);
+  return withLaterDates(createVenue(eventId, seatsOf(0)), dates, (id, index) => {
+    const { event, seatIds } = createVenue(id, seatsOf(index));
+    return { event: { ...event, sections: event.sections.slice(1) }, seatIds };
+  });
+}
+
+/** Gives each date the hall of an event file. Several dates can have at most `maxSeats` together. */
+export function readTour(file: string, eventId: string, dates: number, maxSeats: number): Venue {
+  const first = readVenue(file, eventId);
+  if (dates > 1 && dates * first.seatIds.length > maxSeats)
+    throw new CommandError(`${dates} dates of ${file} have more than ${maxSeats} seats. Use fewer --dates.`);
+  return withLaterDates(first, dates, (id) => {
+    const { openingSeatId, seatIds, ...date } = readVenue(file, id);
+    return { ...date, seatIds: [openingSeatId, ...seatIds] };
+  });
+}
+
+function withLaterDates(
+  first: Venue,
+  dates: number,
+  create: (eventId: string, index: number) => Omit<Venue, 'openingSeatId'>,
+): Venue {
+  const laterDates = Array.from({ length: dates - 1 }, (_, at) => create(`${first.event.eventId}-${at + 2}`, at + 1));
+  return { ...first, laterDates, seatIds: [first, ...laterDates].flatMap(({ seatIds }) => seatIds) };
+}
+
 const NEVER = new Date('2999-05-18T19:30:00Z');
 
 /** Returns the hall of an event file as a test event with another id, which is on sale whatever its dates are. */
-export function readVenue(file: string, eventId: string): Venue {
+function readVenue(file: string, eventId: string): Venue {
   const { details, hall } = readEventFile(file);
   const seats = hall.seats.map((seat) => ({ ...seat, seatId: eventId + seat.seatId.slice(details.eventId.length) }));
   const [openingSeatId, ...seatIds] = seats.flatMap(({ seatId, blocked }) => (blocked ? [] : seatId));

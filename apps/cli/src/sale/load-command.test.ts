@@ -64,6 +64,11 @@ it.each([
   ['--rate 5 --seconds 2 --pace find', '--pace find needs --fans'],
   ['--rate 5 --seconds 2 --pace 5', 'buyers who wait in a queue'],
   ['--fans 50 --pace 1,500', 'ambiguous'],
+  ['--fans 50 --dates 0', '--dates must be an integer from 1 to 500'],
+  ['--fans 50 --dates 10 --seats 9', 'fewer --seats than --dates'],
+  ['--rate 5 --seconds 2 --dates 2', 'Only fans'],
+  ['--rate 5 --seconds 2 --target http://127.0.0.1:1 --event a,b', 'Only fans'],
+  ['--fans 50 --dates 2 --target http://127.0.0.1:1', '--event may-1,may-2'],
   ['--fans 0', 'an integer from 1 to 300000'],
   ['--fans 50 --rate 5', '--fans cannot be used with --rate'],
   ['--fans 50 --seconds soon', '--seconds must be'],
@@ -151,4 +156,13 @@ it('--pace sets the pace of the queue, and not that of a replay', () => {
   const paces = (list: string) => parse(`--fans 50 --pace ${list}`).cells.map(({ settings }) => settings['queue-pace']);
   expect(['5', '0,80', '100,140', '80,100,140'].map(paces)).toEqual([[5], [0, 80], [100, 140], [80, 100, 140]]);
   expect(parse('--fans 50 --pace find').load).toMatchObject({ findsPace: true, thresholds: [{ name: 'foundPace' }] });
+});
+
+it('the dates of a rehearsal are a number, a list to compare, or the events of a target', () => {
+  const dates = (flags: string) => parse(`--fans 50 ${flags}`).cells.map(({ settings }) => settings.dates);
+  expect(['--dates 30', '--dates 1,10', '--target http://127.0.0.1:1 --event a,b,a,'].map(dates)).toEqual([
+    [30],
+    [1, 10],
+    [2],
+  ]);
 });

@@ -7,6 +7,7 @@ import { UsageError } from '../failures.ts';
 const NOTES = `
 Examples:
   seatlog load --fans 3000 --seconds 10 --seats 5000
+  seatlog load --fans 4000 --seconds 10 --seats 6000 --dates 30
   seatlog load --fans 12000 --seconds 10 --seats 20000 --pace find
   seatlog load --crowd --rate 500 --seconds 20
   seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:0 --threshold 'confirmP99Ms<2s'
@@ -72,7 +73,10 @@ export function defineLoad(program: CommandUnknownOpts) {
       'address of a running shop (default: $SEATLOG_TARGET, or start a temporary one)',
       optionValue(parseBaseUrl),
     )
-    .option('--event <id|file>', 'a test event of the target; without --target, an event file')
+    .option(
+      '--event <id|file>',
+      'a test event of the target, or for fans several, as in may-1,may-2; without --target, an event file',
+    )
     .option(
       '--fans <n>',
       'rehearse a whole sale: this many fans arrive within --seconds (10), and do what a browser does',
@@ -80,7 +84,7 @@ export function defineLoad(program: CommandUnknownOpts) {
     )
     .option(
       '--pace <n|find>',
-      'buyers per second that the queue admits (default: 0, which leaves it to the shop); with --fans, find raises it in steps, and says which pace to set',
+      'orders per second for which the shop admits buyers, on all dates together (default: 0, which leaves it to the shop); with --fans, find raises it in steps, and says which pace to set',
     )
     .option('--rate <n>', 'buyers per second, such as 500 or 0.5; they do not wait for earlier responses')
     .option('--seconds <n>', 'duration of the measurement')
@@ -97,10 +101,13 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--think <time>',
       'mean time from the basket to the payment in the profile page (default: 2s), or from the seat map for fans (12s)',
     )
-    .option('--seats <n>', 'seats on sale (default: as in the profile, or enough for all buyers and at least 20000)')
+    .option(
+      '--seats <n>',
+      'seats on sale, on all dates together (default: as in the profile, or enough for all buyers and at least 20000)',
+    )
     .option(
       '--mix <shares>',
-      'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1)',
+      'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens or through the front page (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1, and front=0.2 with several dates)',
     )
     .option('--crowd', 'a spike: each buyer orders one seat on a connection of their own, with no orders before it')
     .option('--patience <time>', 'how long a buyer of --crowd (default: 10s) or a fan (20s) waits for a response')
@@ -126,6 +133,10 @@ export function defineLoad(program: CommandUnknownOpts) {
     );
   return addOutputOptions(command)
     .optionsGroup(OWN_SHOP)
+    .option(
+      '--dates <n>',
+      'with fans: events that go on sale together, of which the first is the most popular (default: 1)',
+    )
     .option('--partitions <n>', 'partitions of reservation-events (default: 6)')
     .option('--acks <acks>', 'acks of the producer in the booking API: all (default), 1 or 0')
     .option(

@@ -163,6 +163,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'keep-alive': options.keepAlive ? 'on' : 'off',
     crowd: crowd ? 'on' : 'off',
     'queue-pace': load.findsPace ? undefined : options.pace,
+    dates: target === undefined ? options.dates : load.event?.split(',').length,
     apis: options.apis,
     key: options.key,
     mode: options.mode,
@@ -285,6 +286,7 @@ function checkCombination(options: LoadOptions): void {
     given('target'),
     'it applies only to the temporary shop that the test starts without a target',
   );
+  exclude(given('dates'), given('target'), 'name its test events instead, as in --event may-1,may-2');
   exclude(given('stages'), given('arrivals'), 'choose one');
   exclude(given('seconds'), given('duration'), 'they mean the same, so choose one');
   exclude(given('for'), given('repeats'), 'both say when a list ends, so choose one');
@@ -358,7 +360,7 @@ function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPla
     name === 'p99Ms' ? thresholds.length === 0 : !thresholds.some((one) => name.startsWith(one.name));
   return {
     target,
-    event: event === undefined ? undefined : target === undefined ? callerPath(event) : bareValue(event),
+    event: event === undefined ? undefined : target === undefined ? callerPath(event) : eventIdsIn(event).join(),
     curve: curveOf(options, note),
     shard: shard === undefined ? undefined : inputAt('--shard', () => parseShard(shard)),
     startAt: start,
@@ -367,6 +369,10 @@ function loadPlanOf(options: LoadOptions, note: (line: string) => void): LoadPla
     thresholds: [...thresholds, ...defaults.filter(isMissing)],
     settleMs: settle * 1000,
   };
+}
+
+function eventIdsIn(list: string): string[] {
+  return [...new Set(bareValue(list).split(/[\s,]+/))].filter((eventId) => eventId !== '');
 }
 
 function curveOf({ stages, arrivals, speed = 1 }: LoadOptions, note: (line: string) => void): Curve | undefined {
