@@ -24,7 +24,7 @@ interface ChallengeFields {
   readonly reference?: string | undefined;
 }
 
-/** An order whose payment waits for the bank or for 3-D Secure. Times are in milliseconds since the epoch. */
+/** An order whose payment waits for the bank or for 3-D Secure. Times are in milliseconds since the epoch, by the clock of Redis. */
 export interface OpenChallenge extends ChallengeFields {
   readonly attemptId: string;
   /** Set while the buyer must authenticate. */
@@ -52,17 +52,20 @@ export class ChallengeStore {
 
   /**
    * `action` is null while the bank works. No retry extends the deadline, which starts again only when the buyer is asked
-   * to authenticate.
+   * to authenticate, or if it was set while the clock was ahead.
    */
   async open(order: LockedOrder, action: ActionRequired | null, isUnpublished: boolean): Promise<OpenChallenge> {
     const { orderId, eventId, attempt, challenge: existing } = order;
-    if (isOpen(existing) && (action === null || existing.challengeUrl !== undefined)) return existing;
+    const openedAt = await this.checkouts.now();
+    const times = { openedAt, expiresAt: openedAt + CHALLENGE_TIMEOUT_MS };
+    if (isOpen(existing) && (action === null || existing.challengeUrl !== undefined)) {
+      return existing.expiresAt > times.expiresAt ? this.#save({ ...existing, ...times }) : existing;
+    }
     const { timer: _timer, ...own } = order.request.command;
     const { command, hadOtherCard = false } = isOpen(existing)
       ? existing
       : { command: own, hadOtherCard: order.type === 'joined' };
     const { sessionId } = command;
-    const openedAt = Date.now();
     const challenge = await this.#save({
       orderId,
       eventId,
@@ -72,12 +75,15 @@ export class ChallengeStore {
       challengeUrl: action?.challengeUrl,
       isUnpublished: isUnpublished || action !== null,
       hadOtherCard,
-      openedAt,
-      expiresAt: openedAt + CHALLENGE_TIMEOUT_MS,
+      ...times,
       command,
     });
     await this.checkouts.addRecent(sessionId, 'challenges', orderId);
     return challenge;
+  }
+
+  async timeLeftMs({ expiresAt }: OpenChallenge): Promise<number> {
+    return expiresAt - (await this.checkouts.now());
   }
 
   /** Must be called before the order is published. */
@@ -114,7 +120,7 @@ export class ChallengeStore {
   async #save(challenge: OpenChallenge, checkInMs = FIRST_CHECK_MS): Promise<OpenChallenge> {
     const { orderId, attemptId, reference = attemptId } = challenge;
     const stored = { orderId, reference, value: JSON.stringify(challenge) };
-    await this.checkouts.openChallenge(stored, Date.now() + checkInMs);
+    await this.checkouts.openChallenge(stored, (await this.checkouts.now()) + checkInMs);
     return challenge;
   }
 }

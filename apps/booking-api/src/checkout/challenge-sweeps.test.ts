@@ -12,7 +12,7 @@ it('T20: overlaps at most ten slow sweeps, reports sweeps that keep failing, and
   const service = new ChallengeService(
     none,
     none,
-    { claimDueChecks } as never,
+    { claimDueChecks, now: async () => 0 } as never,
     none,
     none,
     none,

@@ -23,6 +23,7 @@ const order = (fields = {}) => {
   const request = { command: { sessionId: 'ann', name: 'Ann', timer: 'timer' } };
   return { orderId: 'o', eventId: 'gala', attempt: { token: 'a' }, challenge: null, request, ...fields } as never;
 };
+const setRedisTime = (time: number) => vi.spyOn(seatLock.checkouts, 'now').mockResolvedValue(time);
 const isStillOpen = async () => isOpen(await store.read('o'));
 
 beforeEach(async () => {
@@ -33,7 +34,7 @@ beforeEach(async () => {
     lockTtlMs: 60_000,
     commandTimeoutMs: 60_000,
   });
-  vi.useFakeTimers({ toFake: ['Date'], now: NOW });
+  setRedisTime(NOW);
   const logger = createLogger({ service: 'test', level: 'silent' });
   store = new ChallengeStore(seatLock.checkouts);
   const [checkout, metrics] = [{ placeOrder } as never, new CheckoutMetrics(new Registry())];
@@ -50,7 +51,6 @@ beforeEach(async () => {
   challenge = await store.open(order(), ACTION, false);
   placeOrder.mockReset().mockResolvedValue({ body: 'accepted' });
   return async () => {
-    vi.useRealTimers();
     await service.onApplicationShutdown();
     await seatLock.close();
     await services.stop();
@@ -147,11 +147,18 @@ it("P17: keeps the attempt's first command, and does not mix up the attempts of 
 });
 
 it('P17: sweeps by itself, and follows a late decision', async () => {
-  vi.setSystemTime(NOW + 15_000);
+  setRedisTime(NOW + 15_000);
   service.onApplicationBootstrap();
   await until(async () => !(await isStillOpen()));
   await provider.onLateDecision('o');
   await store.open(order(), null, true);
   await provider.onLateDecision('o');
   expect([await isStillOpen(), placeOrder.mock.calls.length]).toEqual([false, 2]);
+});
+
+it('T34: a challenge that was opened while the clock of Redis was ahead is checked, and ends in ten minutes', async () => {
+  setRedisTime(NOW - 600_000);
+  const reopened = await store.open(order({ challenge }), ACTION, false);
+  expect(await store.timeLeftMs(reopened)).toBe(600_000);
+  expect(await checksAt(-1200)).toEqual([-1200]);
 });

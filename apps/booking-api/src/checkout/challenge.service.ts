@@ -62,7 +62,9 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
     const run = async (): Promise<void> => {
       if (this.#sweeps.size >= MAX_SWEEPS) return;
       this.#progress.begin();
-      const sweep: Promise<unknown> = this.sweep(Date.now())
+      const sweep: Promise<unknown> = this.checkouts
+        .now()
+        .then((now) => this.sweep(now))
         .then(() => this.#progress.finish(), onError)
         .finally(() => this.#sweeps.delete(sweep));
       this.#sweeps.add(sweep);
@@ -102,7 +104,7 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
   async onWebhook({ subject, orderId, reference }: PaymentNotification): Promise<void> {
     const challenge = subject === 'payment' && orderId !== null ? await this.challenges.read(orderId) : null;
     if (challenge?.reference !== reference || 'outcome' in challenge) return;
-    await this.checkouts.scheduleCheck(challenge.orderId, Date.now() + RECHECK_MS);
+    await this.checkouts.scheduleCheck(challenge.orderId, (await this.checkouts.now()) + RECHECK_MS);
     await this.#isWaiting(challenge);
   }
 

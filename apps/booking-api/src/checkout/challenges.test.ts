@@ -103,6 +103,12 @@ describe('orders with a provider that has state, on two instances of the API', (
     },
   );
 
+  it('T34: an API whose clock is ahead does not end the challenge', async () => {
+    const { path, body } = await startChallenge();
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 2 * CHALLENGE_TIMEOUT_MS });
+    expect((await call(second, 'POST', path)).body).toEqual(body);
+  });
+
   it('P7: ends the challenge when a retry of the order completes it', async () => {
     const { orderId, challengeUrl } = await startChallenge();
     await answerChallenge(challengeUrl, 'pass');
@@ -151,8 +157,8 @@ describe('orders with a provider that has state, on two instances of the API', (
     async (how) => {
       const { path } = await startChallenge();
       if (how === 'expired') {
-        vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + CHALLENGE_TIMEOUT_MS });
-        await sweep(second, 0);
+        vi.spyOn(CheckoutStore.prototype, 'now').mockResolvedValue(Date.now() + CHALLENGE_TIMEOUT_MS);
+        await sweep(second, CHALLENGE_TIMEOUT_MS);
       } else await call(second, 'DELETE', path);
       await vi.waitFor(async () => expect(await statuses()).toEqual(['cancelled']), 60_000);
       expect([written(), await seatState()]).toEqual([[], { state: 'FREE' }]);

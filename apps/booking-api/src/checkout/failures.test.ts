@@ -66,6 +66,7 @@ function checkoutOf(name: keyof typeof orders, redis = async () => true) {
   const seatLock = Object.fromEntries(['release', 'withdraw', 'markUnknown', 'awaitBuyer'].map((n) => [n, lock(n)]));
   const challenges = new ChallengeStore({
     readChallenge: async () => JSON.stringify(state.challenge),
+    now: async () => NOW,
     addRecent: async () => {},
     openChallenge: async ({ value }: { value: string }) => record(JSON.parse(value).isUnpublished ? 'open' : 'pin'),
     endChallenge: async ({ value }: { value: string }) => record('end', JSON.parse(value).outcome.code),

@@ -108,7 +108,7 @@ export class CheckoutFailures {
    */
   async #awaitPayment(order: LockedOrder, action: ActionRequired | null): Promise<BookingProblem> {
     const challenge = await this.challenges.open(order, action, isUnpublished(order));
-    const leftMs = challenge.expiresAt - Date.now();
+    const leftMs = await this.challenges.timeLeftMs(challenge);
     const needsBuyer = challenge.challengeUrl !== undefined;
     const isAbandoned = needsBuyer && order.request.command.resumption === 'abandon';
     if ((leftMs <= 0 || isAbandoned) && (action !== null || challenge.isUnpublished === true)) {

@@ -1,6 +1,7 @@
 /** Two instances of the API, whose requests wait 30 ms for a provider with single-use tokens and a search that lags. */
 import { randomUUID } from 'node:crypto';
 import { answerChallenge, type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
+import { CheckoutStore } from '@seatlog/seat-lock';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, type MockInstance, onTestFinished, vi } from 'vitest';
 import { CheckoutMetrics } from './checkout-metrics.ts';
 import { ProviderCalls } from './provider-calls.ts';
@@ -45,7 +46,6 @@ beforeEach(async () => {
   authorize = vi.spyOn(provider.gateway, 'authorize');
 });
 afterEach(() => {
-  vi.useRealTimers();
   vi.restoreAllMocks();
   provider.configure({ outage: false, lostResponseShare: 0, serverErrorShare: 0, latencyMs: 0 });
   for (const api of [first, second]) api.app.get(ProviderCalls).onApplicationShutdown();
@@ -175,7 +175,7 @@ it('P17: keeps the payment of a single-use token if the order was not written', 
 it('P17: gives up after ten minutes, and cancels an approval that comes later', async () => {
   const [respond, request] = [holdBank(), card()];
   await reserve(first.app, request);
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + CHALLENGE_TIMEOUT_MS });
+  vi.spyOn(CheckoutStore.prototype, 'now').mockResolvedValue(Date.now() + CHALLENGE_TIMEOUT_MS);
   expect((await outcomeOf(first, request)).body).toMatchObject({ code: 'PAYMENT_DECLINED', reason: 'expired' });
   respond();
   await until(async () => (await statuses())[0] === 'cancelled');
@@ -189,7 +189,7 @@ it('P17: never gives up an order that may be in the log', async () => {
   respond();
   await until(() => first.log.some((line) => line['msg'] === 'outcome unknown, seats stay locked'));
   provider.configure({ outage: true });
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + CHALLENGE_TIMEOUT_MS });
+  vi.spyOn(CheckoutStore.prototype, 'now').mockResolvedValue(Date.now() + CHALLENGE_TIMEOUT_MS);
   expect((await reserve(first.app, request)).status).toBe(503);
   provider.configure({ outage: false });
   expect((await outcomeOf(first, request)).status).toBe(202);
