@@ -23,6 +23,8 @@ import type { Connector, Link, LinkEvents, Ports } from './ports.ts';
 
 /** Smaller frames are concatenated before they are written, because one small write costs less than a vectored one. */
 const JOIN_BELOW_BYTES = 4096;
+/** Idle time before TCP's probes. Node.js sends ten, one per second, and then closes a connection that is silent. */
+const KEEP_ALIVE_MS = 5000;
 const MAX_NODE_DELAY_MS = 2 ** 31 - 1;
 
 /** Options of `tls.connect`, without those that select the address. */
@@ -65,7 +67,7 @@ function readableAuthority(ca: string | Buffer): string {
 }
 
 function linkOf(socket: Socket, connectEvent: 'connect' | 'secureConnect', events: LinkEvents): Link {
-  socket.setNoDelay(true).setKeepAlive(true);
+  socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
   let failure: Error | null = null;
   socket.on(connectEvent, () => events.connected());
   socket.on('drain', () => events.drained());

@@ -11,6 +11,7 @@ import type { BrokerAddress } from './broker-addresses.ts';
 import { ManagedConnection, type ManagedConnectionListener } from './managed-connection.ts';
 import { MetadataCache, type TopicMetadata } from './metadata-cache.ts';
 import { MetadataRefresher, type MetadataListener, type RefresherSettings } from './metadata-refresher.ts';
+import { SilenceWatch } from './silence-watch.ts';
 import { TopicUsage } from './topic-usage.ts';
 
 /** If a broker has not connected after this time, the next one is tried in parallel. */
@@ -26,14 +27,27 @@ export class Cluster {
   readonly metadata = new MetadataCache();
   readonly topics = new TopicUsage(this.metadata);
   readonly #refresher: MetadataRefresher;
+  readonly #silence: SilenceWatch;
   readonly #connections = new Map<string, ManagedConnection>();
   readonly #bootstrap: readonly ManagedConnection[];
   #closed: KafkaClientError | null = null;
 
   constructor(settings: ClusterSettings) {
-    this.settings = settings;
-    this.#bootstrap = settings.bootstrap.map((address) => new ManagedConnection(() => address, settings));
+    this.settings = { ...settings, onWaiting: (overdueAt) => this.#silence.expect(overdueAt) };
+    this.#bootstrap = settings.bootstrap.map((address) => new ManagedConnection(() => address, this.settings));
     this.#refresher = new MetadataRefresher(this.metadata, this.topics, settings, () => this.anyConnection());
+    this.#silence = new SilenceWatch(
+      {
+        metadata: this.metadata,
+        bootstrapCount: this.#bootstrap.length,
+        connections: () => this.#managedConnections().flatMap(({ current }) => current ?? []),
+        requestRefresh: () => this.requestRefresh(),
+      },
+      settings.ports,
+    );
+    this.onMetadata((failure) => {
+      if (failure === null) this.#silence.onMetadata();
+    });
   }
 
   /** Returns the connection to a broker for a purpose. `listener` is used only if this call creates it. */
@@ -77,21 +91,25 @@ export class Cluster {
     return brokers.has(controllerId) ? this.controlConnection(controllerId) : this.anyConnection();
   }
 
-  /** Returns a connection for short requests to any broker: a ready one, otherwise the first that connects. */
+  /**
+   * Returns a connection for short requests to any broker: a ready one, otherwise the first that connects. A broker with
+   * an overdue response comes last.
+   */
   async anyConnection(): Promise<BrokerConnection> {
     const known = [...this.metadata.brokers.keys()].map((id) => this.managedConnection(CONTROL, id));
     const candidates = [...known, ...this.#bootstrap];
-    for (const managedConnection of candidates) {
-      const { connection } = managedConnection;
+    const preferred = candidates.filter(({ address }) => !this.#silence.isSuspect(address));
+    for (const { connection } of preferred.length > 0 ? preferred : candidates) {
       if (connection !== null) return connection;
     }
     const { random, timers } = this.settings.ports;
     const order = candidates
       .map((managedConnection) => ({
         managedConnection,
+        isSuspect: !preferred.includes(managedConnection),
         rank: managedConnection.failures + random.fraction(),
       }))
-      .sort((a, b) => a.rank - b.rank)
+      .sort((a, b) => Number(a.isSuspect) - Number(b.isSuspect) || a.rank - b.rank)
       .map(({ managedConnection }) => managedConnection);
     return firstToOpen(order, (action) => timers.schedule(CONNECT_STAGGER_MS, action));
   }
@@ -162,8 +180,12 @@ export class Cluster {
     });
     this.#closed = reason;
     this.#refresher.close();
-    for (const managedConnection of [...this.#connections.values(), ...this.#bootstrap])
-      managedConnection.close(reason);
+    this.#silence.close();
+    for (const managedConnection of this.#managedConnections()) managedConnection.close(reason);
+  }
+
+  #managedConnections(): readonly ManagedConnection[] {
+    return [...this.#connections.values(), ...this.#bootstrap];
   }
 
   #isResolved(name: string): boolean {

@@ -52,6 +52,15 @@ export class ManagedConnection {
     return null;
   }
 
+  /** The connection, even if it is not ready yet. */
+  get current(): BrokerConnection | null {
+    return this.#connection;
+  }
+
+  get address(): BrokerAddress | null {
+    return this.#address();
+  }
+
   /** Number of consecutive failed attempts. */
   get failures(): number {
     return this.#failures;

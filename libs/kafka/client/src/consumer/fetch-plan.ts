@@ -33,7 +33,7 @@ export function planFetches(readers: Iterable<PartitionReader>, metadata: Metada
 }
 
 /** Returns the preferred read replica until it expires or leaves the cluster, otherwise the leader. */
-function brokerFor(reader: PartitionReader, metadata: MetadataCache, now: number): number {
+export function brokerFor(reader: PartitionReader, metadata: MetadataCache, now: number): number {
   const { preferredReplica } = reader;
   if (preferredReplica !== null && preferredReplica.expiresAt > now && metadata.brokers.has(preferredReplica.node))
     return preferredReplica.node;

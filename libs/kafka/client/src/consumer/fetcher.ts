@@ -23,13 +23,14 @@ import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
 import { FetchChannel, TOPIC_ID_VERSION } from './fetch-channel.ts';
-import { isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
+import { brokerFor, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
 import { CORRUPTION_HINT } from './fetched-block.ts';
 import { partitionKey } from './partition-sets.ts';
 import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from './types.ts';
 
-const LONG_POLL_MS = 10_000;
+/** A silent broker is noticed only when its response is due, so a poll is shorter if another broker could take over. */
+const LONG_POLL_MS = { oneBroker: 10_000, severalBrokers: 5000 };
 
 export interface FetcherListener {
   /** New records may be buffered. */
@@ -69,6 +70,7 @@ export class Fetcher {
     this.#listener = listener;
     this.#stopListening = cluster.onMetadata(() => {
       this.isMetadataInDoubt = false;
+      this.#releaseMoved();
       this.#checkPositions(this.#readers.values());
       for (const reader of this.#readers.values()) this.replan(reader);
       this.pump();
@@ -146,6 +148,16 @@ export class Fetcher {
     for (const slot of [0, 1]) this.#cluster.closeConnections(`${this.#purpose}-${slot}`, reason);
   }
 
+  /** A partition with a new leader does not wait for its fetch in flight, because the old leader may never respond. */
+  #releaseMoved(): void {
+    const now = this.#now();
+    for (const [broker, channels] of this.#channelsByBroker) {
+      for (const reader of channels.flatMap(({ readers }) => [...readers])) {
+        if (![broker, -1].includes(brokerFor(reader, this.#cluster.metadata, now))) reader.channel?.release(reader);
+      }
+    }
+  }
+
   #checkPositions(readers: Iterable<PartitionReader>): void {
     const { metadata } = this.#cluster;
     let needsPositions = false;
@@ -221,8 +233,9 @@ export class Fetcher {
   #fetch(channel: FetchChannel, connection: BrokerConnection, freeBytes: number): void {
     const { requestTimeoutMs } = this.#cluster.settings;
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, readCommitted, rackId } = this.#settings;
+    const maxPollMs = this.#cluster.metadata.brokers.size > 1 ? LONG_POLL_MS.severalBrokers : LONG_POLL_MS.oneBroker;
     // A long poll does not extend the timeout, so a broker that hangs is noticed just as soon.
-    const longPollMs = channel.state === 'long-polling' ? Math.min(LONG_POLL_MS, Math.floor(requestTimeoutMs / 3)) : 0;
+    const longPollMs = channel.state === 'long-polling' ? Math.min(maxPollMs, Math.floor(requestTimeoutMs / 3)) : 0;
     try {
       const version = connection.versions.require(apis.fetch, channel.hasTopicIds ? undefined : TOPIC_ID_VERSION - 1);
       const body = {
@@ -242,7 +255,7 @@ export class Fetcher {
           if (response === null) this.#fetchFailed(channel, error);
           else this.#handleResponse(channel, response);
         },
-        { timeoutMs: requestTimeoutMs + fetchMaxWaitMs },
+        { timeoutMs: requestTimeoutMs + fetchMaxWaitMs, maxWaitMs: body.maxWaitMs },
       );
     } catch (cause) {
       const error = asClientError(cause);

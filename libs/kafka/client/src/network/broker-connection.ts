@@ -40,6 +40,8 @@ const READ_BYTES = 64 * 1024;
 const TLS_ALERT = 0x15;
 /** Correlation ids wrap around after the maximum int32. */
 const CORRELATION_ID_MASK = 0x7fffffff;
+/** A response is overdue after this much silence, not counting the delay that its request allows. */
+const OVERDUE_AFTER_MS = 1000;
 
 export interface ConnectionSettings {
   readonly clientId: string;
@@ -49,6 +51,8 @@ export interface ConnectionSettings {
   readonly sasl?: SaslClient | undefined;
   /** Whether a connection without `sasl` first checks that the listener does not require it. */
   readonly probesSasl?: boolean;
+  /** Called when the connection begins to wait for the broker, with its `overdueAt`. */
+  readonly onWaiting?: (overdueAt: number) => void;
   readonly ports: Ports;
 }
 
@@ -69,6 +73,10 @@ export interface CallOptions {
    * socket. Default true.
    */
   readonly expectsResponse?: boolean;
+  /** How long a healthy broker may delay the response, as it does for a fetch. Default 0. */
+  readonly maxWaitMs?: number;
+  /** Returns whether the metadata names another broker for this request. */
+  readonly isMisdirected?: () => boolean;
 }
 
 interface InFlightRequest {
@@ -78,6 +86,7 @@ interface InFlightRequest {
   readonly sentAt: number;
   readonly deadline: number;
   readonly requestBytes: number;
+  readonly options: CallOptions;
   readonly done: (error: KafkaClientError | null, response: unknown) => void;
 }
 
@@ -104,6 +113,8 @@ export class BrokerConnection {
   #cancelDeadline: Cancel | null = null;
   #deadlineAt = Infinity;
   #lastUsedAt: number;
+  /** Time of the last bytes from the broker, or of the attempt to connect. */
+  #silentSince: number;
   #hasReceived = false;
   #hasServedRequest = false;
   #mayRequireSasl = false;
@@ -118,6 +129,7 @@ export class BrokerConnection {
     this.#settings = settings;
     this.#listener = listener;
     this.#lastUsedAt = settings.ports.clock.monotonic();
+    this.#silentSince = this.#lastUsedAt;
     this.#splitter = new FrameSplitter(
       (frame, isBorrowed) => this.#handleResponse(isBorrowed ? Buffer.from(frame) : frame),
       { maxFrameBytes: settings.receiveFrameMaxBytes },
@@ -126,6 +138,7 @@ export class BrokerConnection {
       this.close(connectionFailed(this, `no connection within ${settings.connectTimeoutMs} ms`)),
     );
     this.#link = settings.ports.connector.open(host, port, this.#linkEvents());
+    settings.onWaiting?.(this.overdueAt);
   }
 
   get isReady(): boolean {
@@ -152,6 +165,18 @@ export class BrokerConnection {
 
   get idleMs(): number {
     return this.inFlightCount > 0 ? 0 : this.#settings.ports.clock.monotonic() - this.#lastUsedAt;
+  }
+
+  /** The time from which the silence of the broker is unusual; Infinity if the connection waits for nothing. */
+  get overdueAt(): number {
+    const [request] = this.#inFlightRequests;
+    if (request === undefined) return this.#state === 'connecting' ? this.#silentSince + OVERDUE_AFTER_MS : Infinity;
+    return Math.max(request.sentAt + (request.options.maxWaitMs ?? 0), this.#silentSince) + OVERDUE_AFTER_MS;
+  }
+
+  /** Whether a request in flight belongs to another broker by now. */
+  get isMisdirected(): boolean {
+    return this.#inFlightRequests.some(({ options }) => options.isMisdirected?.() === true);
   }
 
   get versions(): BrokerVersions {
@@ -326,12 +351,13 @@ export class BrokerConnection {
       sentAt,
       deadline,
       requestBytes,
+      options,
       done: done as InFlightRequest['done'],
     };
     if (sasl !== undefined && this.#mustDelay(request)) {
-      this.#delay(sasl, { request, send: () => this.#send(request, parts, options) });
+      this.#delay(sasl, { request, send: () => this.#send(request, parts) });
     } else {
-      this.#send(request, parts, options);
+      this.#send(request, parts);
     }
   }
 
@@ -340,13 +366,14 @@ export class BrokerConnection {
     return sentAt >= this.#reauthenticateAt || this.#delayedRequests.length > 0;
   }
 
-  #send(request: InFlightRequest, parts: readonly Uint8Array[], options: CallOptions): void {
-    if (options.expectsResponse === false) {
+  #send(request: InFlightRequest, parts: readonly Uint8Array[]): void {
+    if (request.options.expectsResponse === false) {
       this.#link.write(parts);
       this.#finish(request, null, null);
       return;
     }
     this.#inFlightRequests.push(request);
+    this.#settings.onWaiting?.(this.overdueAt);
     this.#armDeadline(request.deadline, request.sentAt);
     this.#link.write(parts);
   }
@@ -358,6 +385,7 @@ export class BrokerConnection {
       return;
     }
     this.#hasReceived = true;
+    this.#silentSince = this.#settings.ports.clock.monotonic();
     try {
       this.#splitter.receive(this.#target, length);
     } catch (cause) {
@@ -386,7 +414,7 @@ export class BrokerConnection {
     }
     this.#inFlightRequests.shift();
     this.#hasServedRequest = this.#state === 'ready';
-    this.#lastUsedAt = this.#settings.ports.clock.monotonic();
+    this.#lastUsedAt = this.#silentSince;
     this.#finish(request, null, decoded.body);
   }
 

@@ -88,6 +88,14 @@ export function connectionClosed(address: Address, cause: unknown): KafkaClientE
   });
 }
 
+export function brokerReplaced(address: Address): KafkaClientError {
+  const message = `${address.host}:${address.port} does not respond, and the cluster has taken its partitions away`;
+  return new KafkaClientError('CONNECTION_CLOSED', message, {
+    retriable: true,
+    hint: 'the client continues with the other brokers; check the machine and the network of this one',
+  });
+}
+
 export function requestTimedOut(address: Address, api: string, afterMs: number): KafkaClientError {
   return new KafkaClientError(
     'REQUEST_TIMEOUT',

@@ -199,7 +199,7 @@ export class Sender {
       const batches = this.#collect(rotate(queues, this.#rotation++), now);
       if (batches.length === 0) return;
       for (const { queue } of batches) queue.lastLeader = leader;
-      this.#call(connection, batches);
+      this.#call(connection, leader, batches);
     }
   }
 
@@ -224,15 +224,19 @@ export class Sender {
     return batches;
   }
 
-  #call(connection: BrokerConnection, batches: readonly InFlightBatch[]): void {
-    const { acks, requestTimeoutMs, transactionalId } = this.#settings;
+  #call(connection: BrokerConnection, leader: number, batches: readonly InFlightBatch[]): void {
+    const { acks, enableIdempotence, requestTimeoutMs, transactionalId } = this.#settings;
+    const hasNewLeader = ({ queue }: InFlightBatch): boolean =>
+      ![leader, -1].includes(this.#cluster.metadata.leaderOf(queue.topic, queue.partition));
+    // Giving up the request repeats all batches of its connection, which only an idempotent producer can do safely.
+    const isMisdirected = (): boolean => enableIdempotence && batches.some(hasNewLeader);
     try {
       connection.call(
         apis.produce,
         connection.versions.require(apis.produce, this.transactions?.maxProduceVersion),
         produceRequest(batches, acks, requestTimeoutMs, transactionalId),
         (error, response) => this.#handleResponse(batches, error, response),
-        { timeoutMs: requestTimeoutMs + RESPONSE_GRACE_MS, expectsResponse: acks !== 0 },
+        { timeoutMs: requestTimeoutMs + RESPONSE_GRACE_MS, expectsResponse: acks !== 0, isMisdirected },
       );
     } catch (cause) {
       const error = asClientError(cause, 'not-written');

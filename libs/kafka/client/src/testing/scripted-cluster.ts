@@ -50,6 +50,8 @@ export class ScriptedCluster {
   readonly requests: SeenRequest[] = [];
   readonly handlers: ScriptedHandlers;
   readonly down = new Set<number>();
+  /** Brokers that neither respond nor close or refuse a connection. The metadata lists them until they are `down` too. */
+  readonly silent = new Set<number>();
   readonly group = new ScriptedGroup();
   readonly connector: Connector;
   /** Offers other versions of an API to new connections, or none. */
@@ -139,7 +141,8 @@ export class ScriptedCluster {
     const brokerId =
       host === 'bootstrap' ? (this.brokerIds.find((id) => !this.down.has(id)) ?? 1) : Number(host.slice(7));
     const connection = new ScriptedConnection(this, brokerId, events);
-    if (this.down.has(brokerId)) this.mockTime.schedule(this.latencyMs, () => connection.end());
+    if (this.down.has(brokerId) && !this.silent.has(brokerId))
+      this.mockTime.schedule(this.latencyMs, () => connection.end());
     else this.#connections.add(connection);
     return connection;
   }
@@ -183,7 +186,7 @@ class ScriptedConnection implements Link {
   }
 
   #serve(frame: Uint8Array): void {
-    if (this.#ended) return;
+    if (this.#ended || this.#cluster.silent.has(this.brokerId)) return;
     const header = decodeRequestHeader(frame);
     const { api, apiVersion: version, correlationId } = header;
     if (api === undefined || !header.isSupported) throw new Error(`unsupported ${header.apiKey} v${version}`);
@@ -218,6 +221,7 @@ class ScriptedConnection implements Link {
   }
 
   #deliver(bytes: Uint8Array): void {
+    if (this.#cluster.silent.has(this.brokerId)) return;
     for (let position = 0; position < bytes.length && !this.#ended; ) {
       const target = this.#events.target();
       const length = Math.min(target.length, bytes.length - position);

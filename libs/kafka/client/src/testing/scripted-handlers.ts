@@ -115,9 +115,10 @@ function metadata(
 }
 
 function coordinators(
-  { brokerIds: [nodeId = -1] }: ScriptedCluster,
+  { brokerIds, down }: ScriptedCluster,
   { coordinatorKeys }: RequestOf<typeof apis.findCoordinator>,
 ): ResponseInput<typeof apis.findCoordinator> {
+  const nodeId = brokerIds.find((id) => !down.has(id)) ?? -1;
   if (coordinatorKeys.length === 0) return { errorCode: 0, nodeId, host: `broker-${nodeId}`, port: 9092 };
   return {
     coordinators: coordinatorKeys.map((key) => ({ key, nodeId, host: `broker-${nodeId}`, port: 9092, errorCode: 0 })),
