@@ -22,6 +22,11 @@ const DEFAULT_POOL_SIZE = 4;
 const CONNECT_TIMEOUT_MS = 5000;
 /** A new connection starts a process on the server, which must prepare all statements again. */
 const IDLE_TIMEOUT_MS = 60_000;
+/**
+ * TCP's probes close an idle connection 15 s after it has gone silent, so that no statement is sent into it. They also keep
+ * a load balancer from forgetting it. The server's kernel responds to them, however slow the database is.
+ */
+export const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelayMillis: 5000 } as const;
 
 const INT8 = 20;
 
@@ -47,7 +52,7 @@ export function openDatabase(options: DatabaseOptions): BookingDatabase {
     max: options.poolSize ?? DEFAULT_POOL_SIZE,
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
     idleTimeoutMillis: IDLE_TIMEOUT_MS,
-    keepAlive: true,
+    ...KEEP_ALIVE,
     types: bigintsAsNumbers,
     // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its type says void.
     onConnect: (client) => withTimeout(clientTimeoutMs, () => prepare(client as pg.Client), READ_TIMEOUT),

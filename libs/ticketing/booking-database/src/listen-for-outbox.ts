@@ -1,4 +1,5 @@
 import pg from 'pg';
+import { KEEP_ALIVE } from './database.ts';
 import { FailoverWatch } from './failover-watch.ts';
 import { FIRST_MESSAGE, OUTBOX_CHANNEL } from './outbox-channel.ts';
 
@@ -14,8 +15,6 @@ export interface OutboxListenerOptions {
 
 const RECONNECT_DELAY_MS = 1000;
 const CONNECT_TIMEOUT_MS = 5000;
-/** This connection sends nothing, and a load balancer can forget it silently after four minutes. */
-const KEEP_ALIVE_MS = 60_000;
 
 /**
  * Calls `onNotification` when a commit has added messages to the outbox. Notifications can be late, duplicated or lost, for
@@ -40,8 +39,7 @@ export function listenForOutbox(options: OutboxListenerOptions): OutboxListener 
       application_name: 'seatlog-outbox-listener',
       connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
       query_timeout: CONNECT_TIMEOUT_MS,
-      keepAlive: true,
-      keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
+      ...KEEP_ALIVE,
     });
     client = attempt;
     attempt.on('notification', ({ payload }) => onNotification(payload !== FIRST_MESSAGE));
