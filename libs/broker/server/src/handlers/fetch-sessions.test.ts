@@ -69,6 +69,21 @@ describe('R31: an incremental fetch', () => {
     expect(await session.fetch()).toEqual([]);
   });
 
+  it.each(['closes its session', 'opens none', 'forgets all'] as const)(
+    'without partitions does not wait if it %s',
+    async (kind) => {
+      await using session = await openSession();
+      const fields = {
+        'closes its session': { sessionEpoch: -1 },
+        'opens none': { sessionId: 0, sessionEpoch: 0 },
+        'forgets all': { forgottenTopicsData: [{ topicId: session.topicId, partitions: [0, 1, 2] }] },
+      }[kind];
+      const deadline = session.cluster.clock.now() + 5000;
+      expect(await session.fetch({}, { ...fields, maxWaitMs: 5000 })).toEqual([]);
+      expect(session.cluster.clock.now()).toBeLessThan(deadline);
+    },
+  );
+
   it('KAFKA-12330: serves the partitions in turn if only one batch fits', async () => {
     await using session = await openSession();
     for (const value of ['a', 'b'])

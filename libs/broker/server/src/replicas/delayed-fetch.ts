@@ -122,7 +122,8 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
 
   #isEnough({ fetches, sizeBytes }: FetchResult): boolean {
     if (fetches.some((fetch) => !isTopicRefused(fetch) && this.#mustComplete(fetch))) return true;
-    if (fetches.length > 0 && fetches.length === this.#session.size && fetches.every(isTopicRefused)) return true;
+    // Nothing can arrive. This includes a fetch without partitions, with which Java's consumer closes its session.
+    if (fetches.length === this.#session.size && fetches.every(isTopicRefused)) return true;
     if (sizeBytes === 0 && fetches.some(({ read }) => read?.isLoading)) return false;
     return this.#isExpired || sizeBytes >= this.#limits.minBytes;
   }
