@@ -53,6 +53,11 @@ export class FetchSessionHandler<Reader> {
   #epoch = INITIAL_FETCH_EPOCH;
   #mustRestart = false;
 
+  /** `NO_FETCH_SESSION` until the broker has granted one. */
+  get id(): number {
+    return this.#sessionId;
+  }
+
   get size(): number {
     return this.#entries.size;
   }

@@ -21,6 +21,8 @@ import { publishRetry } from '../diagnostics.ts';
 import { asClientError, KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
+import { within } from '../time-limit.ts';
+import { closeFetchSessions } from './close-fetch-sessions.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
 import { FetchChannel, TOPIC_ID_VERSION } from './fetch-channel.ts';
 import { brokerFor, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
@@ -31,6 +33,8 @@ import type { TopicPartition } from './types.ts';
 
 /** A silent broker is noticed only when its response is due, so a poll is shorter if another broker could take over. */
 const LONG_POLL_MS = { oneBroker: 10_000, severalBrokers: 5000 };
+/** A shutdown does not wait longer for the end of the sessions, because a broker also evicts abandoned ones. */
+const CLOSE_SESSIONS_MS = 500;
 
 export interface FetcherListener {
   /** New records may be buffered. */
@@ -140,12 +144,18 @@ export class Fetcher {
     this.#wakeAfterBackoff(plan.backoffEndsAt);
   }
 
-  close(reason: KafkaClientError): void {
+  /** Stops fetching at once. Then ends the fetch sessions, until the deadline at most, and closes the connections. */
+  async close(reason: KafkaClientError, deadline: number): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#stopListening();
     this.#cancelBackoff?.();
-    for (const slot of [0, 1]) this.#cluster.closeConnections(`${this.#purpose}-${slot}`, reason);
+    const closing = Array.from(this.#channelsByBroker, ([broker, channels]) =>
+      closeFetchSessions(this.#cluster, broker, channels, `${this.#purpose}-spare`),
+    );
+    const limit = { deadline: Math.min(deadline, this.#now() + CLOSE_SESSIONS_MS) };
+    await within(Promise.allSettled(closing), limit, this.#cluster.settings.ports, () => reason).catch(() => undefined);
+    for (const slot of [0, 1, 'spare']) this.#cluster.closeConnections(`${this.#purpose}-${slot}`, reason);
   }
 
   /** A partition with a new leader does not wait for its fetch in flight, because the old leader may never respond. */

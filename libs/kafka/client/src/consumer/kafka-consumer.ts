@@ -393,11 +393,11 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
 
   /** Commits, leaves the group and closes the connections. Runs only once. */
   #closeOnce(timeoutMs: number): Promise<void> {
-    this.#closePromise ??= this.#shutDown(timeoutMs);
-    return this.#closePromise;
+    return (this.#closePromise ??= this.#shutDown(timeoutMs));
   }
 
   async #shutDown(timeoutMs: number): Promise<void> {
+    const deadline = this.#cluster.settings.ports.clock.monotonic() + timeoutMs;
     if (this.#state !== 'failed') this.#state = 'closing';
     this.#cancelWarning?.();
     const session = this.#session;
@@ -418,9 +418,9 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     for (const reader of this.#fetcher.readers) this.#drop(reader);
     this.#commits.close();
     this.#offsetFetcher.close();
-    this.#fetcher.close(reason);
     this.#releaseTopics();
     for (const part of ['group', 'offsets']) this.#cluster.closeConnections(`${this.#purpose}-${part}`, reason);
+    await this.#fetcher.close(reason, deadline);
     if (this.#state !== 'failed') this.#state = 'closed';
     this.#onClosed(this);
   }
