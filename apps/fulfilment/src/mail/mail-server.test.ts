@@ -1,8 +1,27 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { SMTPServer } from 'smtp-server';
+import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { expect, it, onTestFinished } from 'vitest';
 import { delayAfter, isFinal, MailServer } from './mail-server.ts';
+
+async function connect(handlers: SMTPServerOptions, minSilenceMs = 600_000) {
+  const options = { disabledCommands: ['STARTTLS', 'AUTH'], disableReverseLookup: true, closeTimeout: 1 };
+  const smtp = new SMTPServer({ ...options, ...handlers }).on('error', () => {});
+  const socket = smtp.listen(0, '127.0.0.1');
+  await once(socket, 'listening');
+  onTestFinished(() => new Promise<void>((resolve) => smtp.close(resolve)));
+  const server = new MailServer(
+    `smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`,
+    'shop@example.org',
+    minSilenceMs,
+  );
+  onTestFinished(() => server.close(0));
+  const send = async (name: string): Promise<string> => {
+    const message = { to: `${name}@example.org`, text: 'Tickets', attachments: [] };
+    return (await server.send(message as never, { messageId: name, attempts: 1 } as never)).status;
+  };
+  return { smtp, server, send };
+}
 
 const refusal = (command: string, response: string) => ({
   command,
@@ -65,21 +84,10 @@ it.each([
   'E10: a stop leaves exactly those mails due that the server does not get, if it %s',
   async (_, timeoutMs, status) => {
     const [recipients, texts]: [(() => void)[], (() => void)[]] = [[], []];
-    const smtp = new SMTPServer({
-      disabledCommands: ['STARTTLS', 'AUTH'],
-      disableReverseLookup: true,
-      closeTimeout: 1,
+    const { smtp, server, send } = await connect({
       onRcptTo: ({ address }, _session, done) => (address.startsWith('quick') ? done() : void recipients.push(done)),
       onData: (stream, _session, done) => void stream.resume().on('end', () => texts.push(done)),
-    }).on('error', () => {});
-    const socket = smtp.listen(0, '127.0.0.1');
-    await once(socket, 'listening');
-    onTestFinished(() => new Promise<void>((resolve) => smtp.close(resolve)));
-    const server = new MailServer(`smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`, 'shop@example.org');
-    const send = async (name: string): Promise<string> => {
-      const message = { to: `${name}@example.org`, text: 'Tickets', attachments: [] };
-      return (await server.send(message as never, { messageId: name, attempts: 1 } as never)).status;
-    };
+    });
     const outcomes = ['quick1', 'quick2', 'slow1', 'slow2', 'slow3', 'queued'].map(send);
     await expect.poll(() => [texts.length, recipients.length], { timeout: 60_000 }).toEqual([2, 3]);
     server.close(timeoutMs);
@@ -90,3 +98,48 @@ it.each([
     expect(texts).toHaveLength(2);
   },
 );
+
+it.each([1, 10])(
+  'E10: sends %i mails once over new connections, after the open ones have gone silent',
+  async (count) => {
+    const used: string[] = [];
+    let silent: readonly string[] = [];
+    const { send } = await connect(
+      {
+        onMailFrom: (_address, { id }, done) => (silent.includes(id) ? undefined : done()),
+        onData: (stream, { id }, done) => void stream.resume().on('end', () => done(null, `mail ${used.push(id)}`)),
+      },
+      100,
+    );
+    const sendMany = (length: number) => Promise.all(Array.from({ length }, (_, index) => send(`fan${index}`)));
+    await sendMany(5);
+    silent = used.splice(0);
+    expect(await sendMany(count)).toEqual(Array(count).fill('SENT'));
+    expect(used).toHaveLength(count);
+  },
+);
+
+it('E10: waits for a server that is slow before or after the text, and sends each text once', async () => {
+  const texts: (() => void)[] = [];
+  const envelopes: (() => void)[] = [];
+  const { send } = await connect(
+    {
+      onRcptTo: ({ address }, _session, done) => (address.startsWith('before') ? void envelopes.push(done) : done()),
+      onData: (stream, _session, done) => void stream.resume().on('end', () => texts.push(done)),
+    },
+    100,
+  );
+  const untilLength = (list: readonly unknown[], length: number) =>
+    expect.poll(() => list, { timeout: 60_000 }).toHaveLength(length);
+  const outcomes = [send('after')];
+  await untilLength(texts, 1);
+  // When a mail comes over its second connection, the time for silence has passed for the earlier mails too.
+  for (const count of [1, 2]) {
+    outcomes.push(send(`before${count}`));
+    await untilLength(envelopes, 2 * count);
+  }
+  for (const respond of envelopes) respond();
+  await untilLength(texts, 3);
+  for (const respond of texts) respond();
+  expect([await Promise.all(outcomes), texts.length]).toEqual([['SENT', 'SENT', 'SENT'], 3]);
+});

@@ -1,13 +1,18 @@
 import { Readable } from 'node:stream';
 import { domainToASCII } from 'node:url';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
-import { backoffMs, errorMessage } from '@seatlog/runtime';
+import { backoffMs, type Cancel, errorMessage, peerTimers } from '@seatlog/runtime';
 import type { MailMessage } from '@seatlog/contracts';
 import { createTransport, type Transporter } from 'nodemailer';
 
 export const CONNECTIONS = 5;
 /** RFC 5321, 4.5.3.2. A server may have delivered a mail whose response the sender did not wait for. */
 const TIMEOUTS = { connectionTimeout: 20_000, greetingTimeout: 5 * 60_000, socketTimeout: 10 * 60_000 };
+/**
+ * A connection counts as silent if the server has not asked for the text of a mail within this time, or within twice the
+ * time that it took for the last one. The server has nothing of the mail then, so it can go over a new connection.
+ */
+const MIN_SILENCE_MS = 10_000;
 const FIRST_DELAY_MS = 2000;
 const MAX_DELAY_MS = 15 * 60_000;
 /** About a day. Applies only while the server postpones this mail: an outage gives nothing up. */
@@ -44,27 +49,31 @@ const UNCONFIRMED: MailOutcome = {
 interface Transfer {
   /** Whether the server may have the end of the text, after which the mail cannot be taken back. */
   isHandedOver: boolean;
+  /** Whether the mail has left the queue of its pool. */
+  hasConnection: boolean;
+  /** Aborts when the connection is silent. That happens once per transfer, because the server may only be slow. */
+  readonly silence: AbortController;
+  cancelTimer?: Cancel;
   readonly resolve: (outcome: MailOutcome) => void;
 }
 
 /** Sends by SMTP, and decides from a failure whether and when to retry. */
 export class MailServer {
-  readonly #transport: Transporter;
+  readonly #url: string;
+  readonly #minSilenceMs: number;
   readonly #from: string;
   /** By the header Message-ID. */
   readonly #transfers = new Map<string, Transfer>();
+  #pool: Transporter;
+  /** How long the server took to ask for the text of the last mail. */
+  #lastEnvelopeMs = 0;
   #isClosed = false;
 
-  constructor(url: string, from: string) {
+  constructor(url: string, from: string, minSilenceMs = MIN_SILENCE_MS) {
+    this.#url = url;
     this.#from = from;
-    // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
-    // refuses. A `name` in the URL takes precedence.
-    const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(from)?.[1] ?? '');
-    this.#transport = createTransport({ url, name, pool: true, maxConnections: CONNECTIONS, ...TIMEOUTS });
-    this.#transport.use('stream', ({ message }, done) => {
-      message.processFunc((text) => Readable.from(this.#handOver(message.messageId(), text), { objectMode: false }));
-      done();
-    });
+    this.#minSilenceMs = minSilenceMs;
+    this.#pool = this.#openPool();
   }
 
   send(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
@@ -72,9 +81,16 @@ export class MailServer {
     // The same in every attempt, so that mail programs can drop a duplicate.
     const id = `<${messageId}@seatlog>`;
     const { promise, resolve } = Promise.withResolvers<MailOutcome>();
-    this.#transfers.set(id, { isHandedOver: false, resolve });
-    void this.#transmit(message, id, attempts).then(resolve);
-    return promise.finally(() => this.#transfers.delete(id));
+    const transfer: Transfer = { isHandedOver: false, hasConnection: false, silence: new AbortController(), resolve };
+    this.#transfers.set(id, transfer);
+    this.#transmit(message, id, transfer).then(
+      () => resolve({ status: 'SENT' }),
+      (cause: unknown) => resolve(outcomeOfFailure(cause, attempts)),
+    );
+    return promise.finally(() => {
+      transfer.cancelTimer?.();
+      this.#transfers.delete(id);
+    });
   }
 
   /** Gives back the mails that the server does not have yet. The others wait up to `timeoutMs` for its response. */
@@ -84,32 +100,67 @@ export class MailServer {
       if (isHandedOver) setTimeout(() => resolve(UNCONFIRMED), timeoutMs).unref();
       else resolve(NOT_SENT);
     }
-    this.#transport.close();
+    this.#pool.close();
+  }
+
+  #openPool(): Transporter {
+    // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
+    // refuses. A `name` in the URL takes precedence.
+    const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(this.#from)?.[1] ?? '');
+    const pool = createTransport({ url: this.#url, name, pool: true, maxConnections: CONNECTIONS, ...TIMEOUTS });
+    pool.use('stream', ({ message }, done) => {
+      // The pool calls this function when the mail has a connection, before it sends the envelope.
+      message.processFunc((text) => {
+        const transfer = this.#transfers.get(message.messageId());
+        if (transfer !== undefined) this.#watchEnvelope(transfer, pool);
+        return Readable.from(this.#handOver(transfer, text, performance.now()), { objectMode: false });
+      });
+      done();
+    });
+    return pool;
+  }
+
+  #watchEnvelope(transfer: Transfer, pool: Transporter): void {
+    transfer.hasConnection = true;
+    transfer.cancelTimer?.();
+    if (transfer.silence.signal.aborted) return;
+    transfer.cancelTimer = peerTimers.schedule(Math.max(this.#minSilenceMs, 2 * this.#lastEnvelopeMs), () => {
+      transfer.silence.abort();
+      if (pool !== this.#pool) return;
+      // The idle connections are probably silent too. The busy ones finish their mails.
+      pool.close();
+      this.#pool = this.#openPool();
+    });
   }
 
   /** Runs when the server asks for the text. A server discards a text that does not end. */
-  async *#handOver(id: string, text: AsyncIterable<unknown>): AsyncGenerator {
+  async *#handOver(transfer: Transfer | undefined, text: AsyncIterable<unknown>, envelopeAt: number): AsyncGenerator {
+    transfer?.cancelTimer?.();
+    this.#lastEnvelopeMs = performance.now() - envelopeAt;
     yield* text;
     if (this.#isClosed) throw new Error('The service is stopping');
-    const transfer = this.#transfers.get(id);
     if (transfer !== undefined) transfer.isHandedOver = true;
   }
 
-  async #transmit(message: MailMessage, messageId: string, attempts: number): Promise<MailOutcome> {
+  async #transmit(message: MailMessage, messageId: string, transfer: Transfer): Promise<void> {
+    const pool = this.#pool;
+    const signal = transfer.silence.signal.aborted ? undefined : transfer.silence.signal;
+    const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
+    transfer.hasConnection = false;
     try {
-      await this.#transport.sendMail({
-        ...message,
-        from: this.#from,
-        messageId,
-        attachments: message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' })),
-      });
-      return { status: 'SENT' };
-    } catch (cause) {
-      const error = errorMessage(cause);
-      if (isFinal(cause as SmtpError, attempts)) return { status: 'FAILED', error };
-      return { status: 'DUE', error, delayMs: delayAfter(attempts) };
+      await pool.sendMail({ ...message, from: this.#from, messageId, attachments, signal });
+    } catch (error) {
+      const hasLostItsPool = pool !== this.#pool && !transfer.hasConnection;
+      if (this.#isClosed || !(signal?.aborted === true || hasLostItsPool)) throw error;
+      await this.#transmit(message, messageId, transfer);
     }
   }
+}
+
+function outcomeOfFailure(cause: unknown, attempts: number): MailOutcome {
+  const error = errorMessage(cause);
+  if (isFinal(cause as SmtpError, attempts)) return { status: 'FAILED', error };
+  return { status: 'DUE', error, delayMs: delayAfter(attempts) };
 }
 
 export function delayAfter(attempts: number): number {
