@@ -1,8 +1,7 @@
-import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Stripe } from 'stripe';
 import { ProviderUnavailableError, RateLimitedError, StillProcessingError } from '../payment-gateway.ts';
+import { ProviderConnections } from './provider-connections.ts';
 
 export interface StripeConnection {
   /** Scheme, host and port of the API. It has no default, so that nothing reaches Stripe by accident. */
@@ -10,47 +9,37 @@ export interface StripeConnection {
   readonly apiKey: string;
   /** For requests that change something. Default 80 s, as in Stripe's SDK. */
   readonly timeoutMs?: number | undefined;
+  /** A request without a response for so long is also sent over a new connection. Default 5 s. */
+  readonly copyAfterMs?: number;
 }
 
 const DEFAULT_TIMEOUT_MS = 80_000;
 /** Reads resolve the changes that have timed out, so they must outlast them, or a slow provider would settle nothing. */
 export const READ_OPTIONS = { timeout: 300_000 };
-const KEEP_ALIVE = { keepAlive: true, maxFreeSockets: 1024, timeout: 30_000 };
 /** Stripe names no delay in a 429. The actual delay is up to twice as long, so that callers do not return together. */
 const RATE_LIMIT_DELAY_MS = 250;
 const MAX_PAGE_TRIES = 120;
 const PAGE_SIZE = 100;
 const NOT_CONNECTED = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN']);
 
-export function createStripeClient({ url, apiKey, timeoutMs = DEFAULT_TIMEOUT_MS }: StripeConnection): Stripe {
+export function createStripeClient({
+  url,
+  apiKey,
+  timeoutMs = DEFAULT_TIMEOUT_MS,
+  copyAfterMs,
+}: StripeConnection): Stripe {
   const { protocol, hostname, port } = new URL(url);
   const isPlain = protocol === 'http:';
   return new Stripe(apiKey, {
     protocol: isPlain ? 'http' : 'https',
     host: hostname.replace(/^\[(.*)\]$/, '$1'),
     port: port || (isPlain ? 80 : 443),
-    httpClient: createHttpClient(isPlain ? new HttpAgent(KEEP_ALIVE) : new HttpsAgent(KEEP_ALIVE)),
+    httpClient: new ProviderConnections(isPlain, copyAfterMs),
     timeout: timeoutMs,
     telemetry: false,
     // Callers own the retries and their rate budget.
     maxNetworkRetries: 0,
   });
-}
-
-/**
- * The SDK repeats a request once if its connection is reset. If the repetition gets a 429, the caller would conclude that
- * nothing was executed. So the error of a change loses the code by which the SDK recognises a reset.
- */
-function createHttpClient(agent: HttpAgent): Stripe.HttpClient {
-  const client = Stripe.createNodeHttpClient(agent);
-  return {
-    getClientName: () => client.getClientName(),
-    makeRequest: (...request) =>
-      client.makeRequest(...request).catch((cause: NodeJS.ErrnoException) => {
-        const isReset = cause.code === 'ECONNRESET' || cause.code === 'EPIPE';
-        throw isReset && request[3] === 'POST' ? new Error(cause.message, { cause }) : cause;
-      }),
-  };
 }
 
 /** Returns the port's error for an authorization without a decision. Any other error means that its outcome is unknown. */

@@ -1,0 +1,69 @@
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+import { authorizationErrorOf, createStripeClient, send } from './stripe-client.ts';
+
+/** A provider that responds only when the test does. */
+async function setUp() {
+  const received: ServerResponse[] = [];
+  const server = createServer((request, response) => request.resume().on('end', () => received.push(response)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const stripe = createStripeClient({ url, apiKey: 'key', copyAfterMs: 20 });
+  /** Returns the first copy and its original, which is the one that keeps its connection alive. */
+  const twins = async () => {
+    const find = (connection: string) =>
+      received.find(({ req }) => req.url !== '/v1/refunds' && req.headers.connection === connection);
+    await expect.poll(() => find('close') && find('keep-alive'), { timeout: 60_000 }).toBeDefined();
+    return { original: find('keep-alive')!, copy: find('close')! };
+  };
+  const authorize = () =>
+    send(stripe.paymentIntents.create({ amount: 100, currency: 'eur' }, { idempotencyKey: 'attempt' })).catch(
+      authorizationErrorOf,
+    );
+  return { stripe, received, twins, authorize };
+}
+
+function respond(response: ServerResponse, status: number): void {
+  response.writeHead(status).end(JSON.stringify(status === 200 ? { id: 'pi_1' } : { error: { message: 'no' } }));
+}
+
+it('P17: gets past a silent connection with a copy that has the same key, and closes that connection', async () => {
+  const { twins, authorize } = await setUp();
+  const result = authorize();
+  const { original, copy } = await twins();
+  expect(copy.req.headers).toEqual({ ...original.req.headers, 'idempotency-key': 'attempt', connection: 'close' });
+  respond(copy, 200);
+  await once(original, 'close');
+  expect(await result).toMatchObject({ id: 'pi_1' });
+});
+
+it.each([409, 429, 503])('P17: keeps waiting for a slow provider whose response to the copy is %i', async (status) => {
+  const { twins, authorize } = await setUp();
+  const result = authorize();
+  const { original, copy } = await twins();
+  respond(copy, status);
+  await once(copy.req.socket, 'close');
+  respond(original, 200);
+  expect(await result).toMatchObject({ id: 'pi_1' });
+});
+
+it.each([401, 429])('P17: after a copy, the response %i to the original leaves the outcome unknown', async (status) => {
+  const { twins, authorize } = await setUp();
+  const result = authorize();
+  respond((await twins()).original, status);
+  expect(await result).toMatchObject({ type: 'StripeConnectionError' });
+});
+
+it('copies a read, but no refund', async () => {
+  const { stripe, received, twins } = await setUp();
+  const refund = stripe.refunds.create({ payment_intent: 'pi_1' }, { idempotencyKey: 'refund' });
+  await expect.poll(() => received.length, { timeout: 60_000 }).toBeGreaterThan(0);
+  const read = stripe.paymentIntents.retrieve('pi_1');
+  respond((await twins()).copy, 200);
+  respond(received[0]!, 200);
+  await Promise.all([read, refund]);
+  expect(received.map(({ req }) => req.method)).toEqual(['POST', 'GET', 'GET']);
+});
