@@ -96,6 +96,10 @@ const NEEDS: Readonly<Record<string, Need>> = {
     isMet: () => canMount() && succeeds('mkfs.ext4', '-V') && succeeds('losetup', '--find'),
     remedy: 'Install mkfs.ext4 (apt-get install e2fsprogs), and run them as root, with a loop device.',
   },
+  nftables: {
+    isMet: () => isRoot() && isOnPath('ss') && succeeds('unshare', '--net', 'nft', 'list', 'tables'),
+    remedy: 'Install nft and ss (apt-get install nftables iproute2), and run them as root, with network namespaces.',
+  },
   namespaces: {
     isMet: () => isRoot() && succeeds('unshare', '--net', 'ip', 'link', 'add', 'type', 'veth'),
     remedy: 'Install ip (apt-get install iproute2), and run them as root, with network namespaces.',

@@ -1,16 +1,12 @@
 // @module-tag long
 /** `MOVED_ORDERS=5000` moves an event of that size. */
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { callbackify } from 'node:util';
 import { CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { until } from '@seatlog/local-stack';
-import { SMTPServer } from 'smtp-server';
 import { expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
 import { CardBuyers } from './card-buyers.ts';
+import { startMailServer } from './mail-server.ts';
 import { SaleStack } from './sale-stack.ts';
 import { kill, restartVictim, type Victim } from './victims.ts';
 
@@ -29,50 +25,12 @@ const UNREAD_ORDERS = 20;
 const OUTAGE_MS = 5000;
 const WAIT = { timeoutMs: 120_000 + 100 * orders, intervalMs: 50 };
 
-/** Keeps the Message-IDs of each recipient's tickets and notices. While it is down, it drops its connections. */
-async function startMailServer() {
-  const state = {
-    isDown: false,
-    copies: 0,
-    tickets: new Map<string, Set<string>>(),
-    notices: new Map<string, Set<string>>(),
-  };
-  const receive = async (stream: NodeJS.ReadableStream, to: string): Promise<void> => {
-    const mail = await text(stream);
-    const isNotice = /^Subject: New date/m.test(mail);
-    const ids = isNotice ? state.notices : state.tickets;
-    ids.set(to, (ids.get(to) ?? new Set<string>()).add(/^Message-ID:\s+(\S+)/im.exec(mail)?.[1] ?? mail));
-    state.copies += Number(isNotice);
-  };
-  const refuseIfDown = (done: (error?: Error) => void) =>
-    done(state.isDown ? Object.assign(new Error('down'), { responseCode: 421 }) : undefined);
-  const server = new SMTPServer({
-    disabledCommands: ['STARTTLS', 'AUTH'],
-    disableReverseLookup: true,
-    closeTimeout: 1,
-    onConnect: (_, done) => refuseIfDown(done),
-    onMailFrom: (_address, _session, done) => refuseIfDown(done),
-    onData: (stream, { envelope }, done) => callbackify(receive)(stream, envelope.rcptTo[0]?.address ?? '', done),
-  });
-  // A killed fulfilment process resets its connections.
-  server.on('error', () => {});
-  const socket = server.listen(0, '127.0.0.1');
-  await once(socket, 'listening');
-  onTestFinished(() => new Promise<void>((resolve) => server.close(resolve)));
-  return { state, url: `smtp://127.0.0.1:${(socket.address() as AddressInfo).port}` };
-}
-
 it(`E19: each of ${orders} buyers gets one notice of a move despite kills and an outage, and new tickets pass the notices`, {
   tags: 'long',
   timeout: 3 * WAIT.timeoutMs,
 }, async () => {
-  const { state: mail, url: SMTP_URL } = await startMailServer();
-  const mailSettings = {
-    SEND_MAIL: 'true',
-    SMTP_URL,
-    MAIL_FROM: 'tickets@example.org',
-    SHOP_URL: 'http://shop.example',
-  };
+  await using mailServer = await startMailServer();
+  const { state: mail, variables: mailSettings } = mailServer;
   const stack = await SaleStack.start({ appEnvironment: { ...mailSettings, GROUP_INSTANCE_ID: 'only' } });
   onTestFinished(() => stack[Symbol.asyncDispose]());
   reportLogTails(() => stack.processes.values());
