@@ -153,7 +153,8 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly fetchMinBytes?: number;
   /**
    * Maximum time that the broker waits for `fetchMinBytes`, in milliseconds. Default 500. If neither option is set, a
-   * fetch at the end of its partitions waits up to ten seconds, and still returns as soon as a record arrives.
+   * fetch at the end of its partitions waits up to ten seconds, or five with several brokers. It still returns as soon as a
+   * record arrives.
    */
   readonly fetchMaxWaitMs?: number;
   /**
