@@ -28,6 +28,16 @@ export interface ParsedEvent extends EventDefinition {
   readonly warnings: readonly FileProblem[];
 }
 
+/** An event file and its plan are valid by themselves, but do not fit. For example, the file blocks a seat that the plan lacks. */
+export class PlanMismatchError extends EventFileError {
+  readonly details: EventDetails;
+
+  constructor(problems: readonly FileProblem[], details: EventDetails) {
+    super(problems);
+    this.details = details;
+  }
+}
+
 /** Throws an `EventFileError` with all problems that it finds. */
 export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
   const problems = new Problems();
@@ -37,7 +47,12 @@ export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
   const details = { ...readDetails(settings, source, problems), ...readOrganiser(settings, source, problems, open) };
   const plan = readPlan(settings, source, problems, open);
   problems.throwIfAny();
-  return { details, hall: buildHall(plan, { settings, source, problems }), warnings: problems.warnings };
+  try {
+    return { details, hall: buildHall(plan, { settings, source, problems }), warnings: problems.warnings };
+  } catch (error) {
+    if (!(error instanceof EventFileError) || settings.plan === undefined) throw error;
+    throw new PlanMismatchError(error.problems, details);
+  }
 }
 
 /** Decodes a file, and gives the errors of the shared readers the form of the others. */

@@ -2,9 +2,9 @@ import { readdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { InputError, readInputFile } from '@seatlog/runtime';
-import { type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
+import { endOf, type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
 import { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
-import { type ParsedEvent, parseEvent } from './parse-event.ts';
+import { type ParsedEvent, parseEvent, PlanMismatchError } from './parse-event.ts';
 import { EventFileError, type FileProblem } from './problems.ts';
 
 export const DEMO_EVENTS_FOLDER = fileURLToPath(new URL('../../../../examples/events', import.meta.url));
@@ -27,14 +27,18 @@ export function eventFilesIn(folder: string): string[] {
 
 export type EventFile = PackedEvent & Pick<ParsedEvent, 'warnings'>;
 
-/** Reads files and folders, and throws the problems of all of them together. The halls are packed, because there may be thousands. */
-export function readEventFiles(paths: readonly string[]): EventFile[] {
+/**
+ * Reads files and folders, and throws the problems of all of them together. The halls are packed, because there may be
+ * thousands. A file that no longer fits its plan is left out with a warning if its event is over, unless it was named alone.
+ */
+export function readEventFiles(paths: readonly string[], warn: (warning: FileProblem) => void = () => {}): EventFile[] {
   const files = paths.flatMap((path) => {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
     const found = eventFilesIn(path);
     if (found.length > 0) return found;
     throw new InputError('FILE_NOT_FOUND', `${path} has no event files`, 'their names end in .yaml');
   });
+  const isSeason = files.some((file) => file !== paths[0]);
   const problems: FileProblem[] = [];
   const events = new Map<string, { readonly file: string; readonly event: EventFile }>();
   for (const file of new Set(files)) {
@@ -46,10 +50,14 @@ export function readEventFiles(paths: readonly string[]): EventFile[] {
       else problems.push({ file, line: null, message: `${other.file} has the same id` });
     } catch (error) {
       if (!(error instanceof EventFileError)) throw error;
-      problems.push(...error.problems);
+      if (isSeason && error instanceof PlanMismatchError && endOf(error.details).getTime() <= Date.now()) {
+        const message = `the event is over, and its file does not fit the plan, so it is not applied (${error.problems[0]?.message})`;
+        warn({ file, line: null, message });
+      } else problems.push(...error.problems);
     }
   }
   if (problems.length > 0) throw new EventFileError(problems);
+  for (const { event } of events.values()) for (const warning of event.warnings) warn(warning);
   return [...events.values()].map(({ event }) => event);
 }
 
