@@ -1,8 +1,12 @@
 /** Faults that need exact timing. Processes are paused, emptied, disconnected or stopped at a certain point. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { SilentRelay, until } from '@seatlog/local-stack';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import type { PoolClient } from 'pg';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { collectLog } from '@seatlog/audit';
+import { Command } from '../../command.ts';
 import { reportLogTails } from '../../log-tails.ts';
 import { LOSERS, RunningSale } from './running-sale.ts';
 import { type ProcessName, SaleStack } from './sale-stack.ts';
@@ -327,4 +331,48 @@ it('T24: a worker and a fulfilment that cannot reach PostgreSQL hand their parti
   link.mend();
   await untilMembers(2);
   await sell(await Shop.open(stack));
+});
+
+describe('E25: a season gets new prices', () => {
+  it('orders are confirmed while the command waits for a lock, is frozen with its seats locked, and is killed', {
+    ...TEST_OPTIONS,
+    tags: 'long',
+  }, async () => {
+    const [first, second] = [await Shop.open(stack), await Shop.open(stack)];
+    const folder = folderOfTest();
+    for (const [index, { eventId: id }] of [first, second].entries()) {
+      const sections = ['A', 'B'].map((name) => ({ name, rows: 10, seats: 20, price: 55 }));
+      const settings = { id, name: id, timeZone: 'UTC', startsAt: '2999-04-05 19:30', currency: 'EUR', test: true };
+      writeFileSync(join(folder, `${index}.yaml`), JSON.stringify({ ...settings, sections }));
+    }
+    vi.stubEnv('DATABASE_URL', stack.endpoints.databaseUrl);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const apply = () => new Command('apps/cli/src/main.ts', ['events', 'apply', folder]);
+    const sell = async (seat: number): Promise<void> => {
+      const isConfirmed = `SELECT count(*) FROM orders WHERE id = $1 AND status = 'CONFIRMED'`;
+      for (const shop of [second, first]) {
+        const { orderId } = await shop.buy(`buyer-${seat}`, [seat]);
+        await until('a confirmation', async () => (await stack.queryNumber(isConfirmed, [orderId])) === 1, {
+          timeoutMs: 60_000,
+        });
+      }
+    };
+    // The command has written the seats of the second event when it needs this row.
+    const hall = await lockRows('SELECT FROM packed_halls WHERE event_id = $1 FOR UPDATE', [second.eventId]);
+    const command = apply();
+    onTestFinished(() => command.kill('SIGKILL'));
+    await waitUntilBlocked('seatlog-cli');
+    await sell(1);
+    await waitUntilBlocked('seatlog-cli');
+    command.kill('SIGSTOP');
+    await unlock(hall);
+    await sell(2);
+    command.kill('SIGKILL');
+
+    const again = apply();
+    expect(await again.exited).toMatchObject({ code: 0 });
+    expect(again.output).toMatch(new RegExp(`${first.eventId}: unchanged.*${second.eventId}: changed`, 's'));
+    await sell(3);
+    await expectNoViolations({ journal: [...first.journal, ...second.journal] });
+  });
 });

@@ -58,6 +58,17 @@ export function isSlowStatement(error: unknown): boolean {
 
 export const SLOW_STATEMENT = 'PostgreSQL responds, but a query took too long';
 
+export function isLockTimeout(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === '55P03';
+}
+
+/** Returns whether the other side has closed the connection, for example because its transaction was idle for too long. */
+export function isLostConnection(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  if ('code' in error) return error.code === '25P03' || error.code === 'ECONNRESET' || error.code === 'EPIPE';
+  return /terminated unexpectedly|encountered a connection error/.test(error.message);
+}
+
 export function isUniqueViolation(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === '23505';
 }

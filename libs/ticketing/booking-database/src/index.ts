@@ -51,7 +51,8 @@ export {
 } from './provisioning.ts';
 export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './statements/after-log-loss.ts';
 export type { EventOutcome } from '@seatlog/contracts';
-export { applyEventDefinitions } from './statements/apply-event-definitions.ts';
+export { type ApplyProgress, applyEventDefinitions } from './statements/apply-event-definitions.ts';
+export { type ProvisioningActivity, readProvisioning } from './statements/read-provisioning.ts';
 export { applyReservationEvents } from './statements/apply-reservation-events.ts';
 export type { EventAudit, ReservationRecord } from './statements/audit-event.ts';
 export { compareSchedules, type Schedule, scheduleOf } from './statements/event-moves.ts';

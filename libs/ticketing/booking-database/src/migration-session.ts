@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
-const MIGRATION_LOCK = 7_283_565;
+export const MIGRATION_LOCK = 7_283_565;
 const LOCK_RETRY_MS = 100;
 const WATCH = { intervalMs: 2000, timeoutMs: 5000 };
 const KEEP_ALIVE_MS = 10_000;

@@ -221,6 +221,10 @@ export interface PackedHallsTable {
   file_digest: string | null;
 }
 
+export interface UnfinishedEventsTable {
+  event_id: string;
+}
+
 export interface EventPartsTable {
   event_id: string;
   edited_at: Date;
@@ -296,6 +300,7 @@ export interface BookingSchema {
   event_moves: EventMovesTable;
   event_parts: EventPartsTable;
   packed_halls: PackedHallsTable;
+  unfinished_events: UnfinishedEventsTable;
   log_positions: LogPositionsTable;
   log_losses: LogLossesTable;
   recovery: RecoveryTable;

@@ -3,12 +3,13 @@ import { parseEvent } from '@seatlog/event-files';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { describeSeat } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { MAX_CURRENT_EVENTS, MAX_CURRENT_SEATS } from '../catalogue-limits.ts';
 import { migrate } from '../migrate.ts';
 import { readMigrations } from '../migration-files.ts';
 import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
-import { applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
+import { type ApplyProgress, applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
+import { cancelEvent } from './cancel-orders.ts';
 import { readPackedHalls } from './packed-halls.ts';
 import {
   findSeats,
@@ -20,7 +21,8 @@ import {
   readSeats,
 } from './read-catalogue.ts';
 import { seedEvent } from './seed-event.ts';
-import { applyShopChanges } from './shop-changes.ts';
+import { applyShopChanges, EVENTS_LOCK } from './shop-changes.ts';
+import { SEATS_PER_TRANSACTION } from './write-seats.ts';
 
 const SETTINGS = {
   id: 'jazz',
@@ -202,6 +204,99 @@ describe('applying an event file', () => {
       outcome: 'changed',
     });
     expect(await seats()).toEqual(before.map((seat) => ({ ...seat, sectionLabel: 'Parkett', category: 'Parkett' })));
+  });
+
+  it('E13: a performance that is over keeps its sold seats, and the others get the new plan', async () => {
+    const past = { startsAt: '2020-03-01 20:00' };
+    await apply(past);
+    await fixture.apply(...created(orderFor('LOGESUD-A-1')));
+    const season = [past, { id: 'next' }].map((each) => fileOf({ ...each, ...withSeats('2-3') }));
+    for (const outcome of ['created', 'unchanged']) {
+      expect(await applyEventDefinitions(fixture.database, season)).toMatchObject([
+        { outcome: 'unchanged', seats: 6, notes: [expect.stringContaining('is not applied')] },
+        { outcome, seats: 4 },
+      ]);
+    }
+    expect(await apply(withSeats('2-3'))).toMatchObject({ outcome: 'refused' });
+    expect(await apply({ ...past, name: 'Soul' })).toMatchObject({ outcome: 'changed' });
+  });
+
+  describe('E25: during a sale', { tags: 'long' }, () => {
+    const large = (price: number, rows = 'B, A') => ({
+      sections: [{ name: 'Loge Süd', rows, seats: SEATS_PER_TRANSACTION, price }],
+    });
+    const packed = async () => (await readPackedHalls(fixture.database, await readEvents(fixture.database)))[0]?.hall;
+    const sell = async (seat: string): Promise<void> =>
+      expect((await fixture.apply(...created(orderFor(seat)))).decisions).toEqual([{ type: 'confirm' }]);
+    /** Runs `meanwhile` when the files wait for the lock that `statement` takes. */
+    async function applyBehind(statement: string, files: readonly object[], meanwhile: () => Promise<unknown>) {
+      const blocker = await fixture.database.startTransaction().execute();
+      onTestFinished(() => (blocker.isCommitted ? undefined : blocker.rollback().execute()));
+      await sql.raw(statement).execute(blocker);
+      const seen = new Set<string>();
+      const applied = applyEventDefinitions(fixture.database, files.map(fileOf), {
+        onProgress: ({ type }) => seen.add(type),
+      });
+      await until(async () => seen.has('waiting'));
+      await meanwhile();
+      await blocker.commit().execute();
+      return applied;
+    }
+
+    it.each([withSeats('2-3'), { currency: 'USD' }])(
+      'refuses only %j if a seat is sold after the check',
+      async (settings) => {
+        await apply();
+        const lock = `SELECT pg_advisory_xact_lock(${EVENTS_LOCK})`;
+        expect(await applyBehind(lock, [settings, { id: 'other' }], () => sell('LOGESUD-A-1'))).toMatchObject([
+          { outcome: 'refused' },
+          { outcome: 'created' },
+        ]);
+        expect(await seats()).toEqual(fileOf().hall.seats);
+      },
+    );
+
+    it('sells a large hall at its old prices until all its seats are written', async () => {
+      await apply(large(80));
+      await applyBehind(`SELECT FROM seats WHERE id = 'jazz:LOGESUD-A-9' FOR UPDATE`, [large(70)], async () => {
+        await sell('LOGESUD-B-1');
+        await sell('LOGESUD-A-1');
+        expect((await packed())?.prices.minPrice).toBe(8000);
+      });
+      expect([await revision(), (await packed())?.unpack()]).toEqual([2, fileOf(large(70)).hall]);
+    });
+
+    it('does not reopen an event that is cancelled during its change', async () => {
+      await apply(large(80));
+      const lock = `SELECT FROM seats WHERE id = 'jazz:LOGESUD-A-9' FOR UPDATE`;
+      await applyBehind(lock, [large(70)], () => cancelEvent(fixture.database, 'jazz'));
+      const event = await readEvent(fixture.database, 'jazz');
+      expect(event?.saleEndsAt).toEqual(event?.cancelledAt);
+    });
+
+    it('stops offering the seats that it has removed if a sale prevents the rest', async () => {
+      await apply(large(80, 'C, B, A'));
+      const lock = `SELECT FROM seats WHERE id = 'jazz:LOGESUD-A-9' FOR UPDATE`;
+      expect(await applyBehind(lock, [large(80, 'C')], () => sell('LOGESUD-A-1'))).toMatchObject([
+        { outcome: 'refused' },
+      ]);
+      expect((await packed())?.size).toBe(2 * SEATS_PER_TRANSACTION);
+    });
+
+    it.each([
+      [1, 70],
+      [2, 70],
+      [1, 80],
+    ])('is interrupted after part %i, and ends with the next file, whose price is %i', async (last, price) => {
+      await apply(large(80));
+      const onProgress = ({ parts }: ApplyProgress): void => {
+        if (parts === last) throw new Error('interrupted');
+      };
+      await expect(apply(large(70), { onProgress })).rejects.toThrow('interrupted');
+      expect(await apply(large(price))).toMatchObject({ outcome: 'changed' });
+      expect([await revision(), (await packed())?.unpack()]).toEqual([2, fileOf(large(price)).hall]);
+      expect(await apply(large(price))).toMatchObject({ outcome: 'unchanged' });
+    });
   });
 
   it('does not reopen a cancelled event', async () => {

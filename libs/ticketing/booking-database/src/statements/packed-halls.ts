@@ -30,33 +30,26 @@ export async function readPackedHalls(
   });
 }
 
-/** Packs the stored hall of an event, to which this transaction has applied the file with this digest. */
-export async function repackHall(transaction: BookingDatabase, eventId: string, fileDigest: string): Promise<void> {
-  const { revision } = await transaction
-    .selectFrom('events')
-    .select('revision')
-    .where('id', '=', eventId)
-    .executeTakeFirstOrThrow();
-  await store(
-    transaction,
-    { eventId, revision },
-    PackedHall.of(eventId, await readHall(transaction, eventId)),
-    fileDigest,
-  );
+/** Packs the stored hall of an event, which the file with this digest would not change. */
+export async function repackHall(transaction: BookingDatabase, event: Revision, fileDigest: string): Promise<void> {
+  await store(transaction, event, PackedHall.of(event.eventId, await readHall(transaction, event.eventId)), fileDigest);
 }
 
-/** Returns the digest that `repackHall` has stored for this revision, or null. */
-export async function readFileDigest(
+interface AppliedFile {
+  /** What `repackHall` has stored for this revision. */
+  readonly fileDigest: string | null;
+  /** Whether a change has written seats that the revision does not cover yet. */
+  readonly isUnfinished: boolean;
+}
+
+export async function readAppliedFile(
   database: BookingDatabase,
   { eventId, revision }: Revision,
-): Promise<string | null> {
-  const row = await database
-    .selectFrom('packed_halls')
-    .select('file_digest')
-    .where('event_id', '=', eventId)
-    .where('revision', '=', revision)
-    .executeTakeFirst();
-  return row?.file_digest ?? null;
+): Promise<AppliedFile> {
+  const { rows } = await sql<AppliedFile>`
+    SELECT (SELECT file_digest FROM packed_halls WHERE event_id = ${eventId} AND revision = ${revision}) AS "fileDigest",
+           EXISTS (SELECT FROM unfinished_events WHERE event_id = ${eventId}) AS "isUnfinished"`.execute(database);
+  return rows[0] ?? { fileDigest: null, isUnfinished: false };
 }
 
 /** Returns the number of seats, including blocked ones, of each event that is not over. */

@@ -192,11 +192,16 @@ async function storePayment(transaction: BookingTransaction, edited: PaymentEdit
 /** Keeps a part of an edition that the database lacks, and stores the event once all parts are there. */
 async function collectPart(transaction: BookingTransaction, edited: EventEdited): Promise<void> {
   const { eventId, part, parts, data } = edited;
+  const isMissing = async (): Promise<boolean> => {
+    const stored = await sql<Edition>`
+      SELECT edition, (extract(epoch FROM edited_at) * 1000)::bigint AS "editedAt" FROM events
+      WHERE id = ${eventId}`.execute(transaction);
+    return supersedes(edited, stored.rows[0]);
+  };
+  // The first check needs no lock, so that a worker does not wait while the next event of a season is stored.
+  if (!(await isMissing())) return;
   await sql`SELECT pg_advisory_xact_lock(${EVENTS_LOCK})`.execute(transaction);
-  const stored = await sql<Edition>`
-    SELECT edition, (extract(epoch FROM edited_at) * 1000)::bigint AS "editedAt" FROM events
-    WHERE id = ${eventId}`.execute(transaction);
-  if (!supersedes(edited, stored.rows[0])) return;
+  if (!(await isMissing())) return;
   const editedAt = new Date(edited.editedAt);
   await sql`
     INSERT INTO event_parts (event_id, edited_at, part, data) VALUES (${eventId}, ${editedAt}, ${part}, ${data})
@@ -231,6 +236,7 @@ async function storeEvent(transaction: BookingTransaction, eventId: string, rows
   );
   for (let start = 0; start < seats.length; start += SEATS_PER_STATEMENT)
     await upsert('seats', seats.slice(start, start + SEATS_PER_STATEMENT)).execute(transaction);
+  await markFinished(transaction, eventId);
   if (moves.length === 0) return;
   const added = await sql`${insertion('event_moves', moves)} ON CONFLICT DO NOTHING RETURNING 1`.execute(transaction);
   if (added.rows.length === 0) return;
@@ -240,7 +246,12 @@ async function storeEvent(transaction: BookingTransaction, eventId: string, rows
   await addMissedNotices(transaction, orders.rows);
 }
 
-export async function removeOtherSeats(
+/** Call it in the transaction that gives the event a revision which covers all its seats. */
+export async function markFinished(transaction: BookingTransaction, eventId: string): Promise<void> {
+  await transaction.deleteFrom('unfinished_events').where('event_id', '=', eventId).execute();
+}
+
+async function removeOtherSeats(
   transaction: BookingTransaction,
   eventId: string,
   keptIds: readonly string[],

@@ -1,0 +1,79 @@
+/**
+ * Transactions that change an event while it sells. Workers wait for the seats that such a transaction has locked, and the
+ * orders of all other events wait behind those. So it must not keep its locks while it waits itself, or while its process is
+ * frozen or gone (E25).
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type RawBuilder, sql } from 'kysely';
+import type { BookingDatabase } from './database.ts';
+import { isConflict, isLockTimeout, isLostConnection } from './database-error.ts';
+import { setsRevisions } from './expressions.ts';
+import type { BookingTransaction } from './transaction.ts';
+
+/** Below PostgreSQL's `deadlock_timeout`, so that this side of a deadlock ends, and not the worker. */
+const LOCK_TIMEOUT_MS = 500;
+/** Lets the workers catch up between two attempts. */
+const PAUSE_MS = 1000;
+const MAX_WAIT_MS = 120_000;
+/** Comparing the seats of a stadium takes seconds between two statements. */
+const MAX_IDLE_MS = 30_000;
+/** Each doubles the time for which the transaction may be idle, because the cause may be a slow machine or link. */
+const MAX_LOST_CONNECTIONS = 3;
+
+export interface YieldingTransaction {
+  readonly transaction: BookingTransaction;
+  /** Returns an expression after which the server ends the transaction if this process is silent for so long. */
+  readonly maxIdle: (ms: number) => RawBuilder<unknown>;
+}
+
+export class EventLockedError extends Error {
+  override readonly name = 'EventLockedError';
+  readonly code = 'EVENT_LOCKED';
+}
+
+/** Runs `work` until it gets its locks, and calls `onWait` before each pause. `work` sets the revision of its event itself. */
+export async function inYieldingTransaction<T>(
+  database: BookingDatabase,
+  onWait: () => void,
+  work: (yielding: YieldingTransaction) => Promise<T>,
+): Promise<T> {
+  let lostConnections = 0;
+  let deadline: number | undefined;
+  const maxIdle = (ms: number): RawBuilder<unknown> =>
+    setLocal({ idle_in_transaction_session_timeout: ms * 2 ** lostConnections });
+  for (;;) {
+    try {
+      return await database
+        .transaction()
+        .setIsolationLevel('read committed')
+        .execute(async (transaction) => {
+          await sql`SELECT ${limits}, ${maxIdle(MAX_IDLE_MS)}, ${setsRevisions}`.execute(transaction);
+          return work({ transaction, maxIdle });
+        });
+    } catch (cause) {
+      if (isLostConnection(cause) && lostConnections < MAX_LOST_CONNECTIONS) lostConnections += 1;
+      else if (isLockTimeout(cause) || isConflict(cause)) {
+        deadline ??= performance.now() + MAX_WAIT_MS;
+        if (performance.now() > deadline)
+          throw new EventLockedError(`other sessions have kept the event locked for ${MAX_WAIT_MS / 1000} s`, {
+            cause,
+          });
+        onWait();
+      } else throw cause;
+    }
+    await sleep(PAUSE_MS);
+  }
+}
+
+/** A session is not idle in the middle of a message, so only TCP notices a machine that vanishes then. */
+const limits = setLocal({
+  lock_timeout: LOCK_TIMEOUT_MS,
+  tcp_keepalives_idle: 2,
+  tcp_keepalives_interval: 1,
+  tcp_keepalives_count: 3,
+  tcp_user_timeout: 5000,
+});
+
+function setLocal(settings: Readonly<Record<string, number>>): RawBuilder<unknown> {
+  return sql.join(Object.entries(settings).map(([name, value]) => sql`set_config(${name}, ${String(value)}, true)`));
+}
