@@ -9,6 +9,7 @@ import { createClient } from '@seatlog/kafka-client';
 import { type BrokerServer, childEnvironment, freePort, repositoryRoot, startBroker } from '@seatlog/local-stack';
 import { testServices, type TestServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
+import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 const folder = folderOfSuite();
@@ -28,7 +29,10 @@ interface SetUpResult {
   readonly log: readonly Readonly<Record<string, unknown>>[];
 }
 
-async function runSetUp(environment: Readonly<Record<string, string>>): Promise<SetUpResult> {
+async function runSetUp(
+  environment: Readonly<Record<string, string>>,
+  onOutput?: (output: string) => void,
+): Promise<SetUpResult> {
   const child = spawn(process.execPath, [path.join(repositoryRoot, 'apps/provision/src/main.ts')], {
     env: childEnvironment(environment),
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -36,6 +40,7 @@ async function runSetUp(environment: Readonly<Record<string, string>>): Promise<
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
     output += chunk;
+    onOutput?.(output);
   });
   const [code] = await once(child, 'close');
   const log = output.split('\n').filter((line) => line !== '');
@@ -81,6 +86,20 @@ describe('the set-up', () => {
     expect(await readState()).toEqual(first);
   });
 
+  it('names the session that holds it up, and goes on when that has ended', async () => {
+    await runSetUp(validEnvironment());
+    const report = new pg.Client({ connectionString: services.databaseUrl, application_name: 'yearly-report' });
+    await report.connect();
+    onTestFinished(() => report.end());
+    await report.query('TRUNCATE events CASCADE');
+    await report.query('BEGIN; LOCK seats IN SHARE MODE');
+    const { code, log } = await runSetUp(validEnvironment(), (output) => {
+      if (output.includes('yearly-report')) void report.end();
+    });
+    expect(log).toContainEqual(expect.objectContaining({ level: 'warn', waitsFor: 'the events of the demo' }));
+    expect([code, await readState()]).toMatchObject([0, { seats: 1000 }]);
+  });
+
   it('rejects an invalid environment with the names of its fields and exit code 78', async () => {
     const { code, log } = await runSetUp({ BROKERS: 'broker', DATABASE_URL: services.databaseUrl });
     expect(code).toBe(78);
@@ -101,8 +120,8 @@ describe('the set-up', () => {
     const proxy = createServer((socket) => {
       connections += 1;
       socket.on('error', () => {});
-      if (connections === 1) socket.resume();
-      else if (connections === 2) socket.destroy();
+      if (connections === 1) socket.destroy();
+      else if (connections === 2) socket.resume();
       else socket.pipe(connect(Number(port), hostname).on('error', () => socket.destroy())).pipe(socket);
     });
     url.host = `127.0.0.1:${await freePort()}`;

@@ -6,42 +6,65 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withPublicChecks } from '@seatlog/booking/public-shop';
-import { createTicketingTopics, DEFAULT_PARTITIONS, migrate, putEventsOnSale } from '@seatlog/booking-database';
+import {
+  createTicketingTopics,
+  type ApplyProgress,
+  DEFAULT_PARTITIONS,
+  migrate,
+  openDatabase,
+  putEventsOnSale,
+  readProvisioning,
+} from '@seatlog/booking-database';
 import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
 import { errorMessage, retry } from '@seatlog/runtime';
 import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
 import { checkOwnServers } from './own-servers.ts';
+import { ProgressWatch } from './progress-watch.ts';
 import { staffLinks } from './staff-links.ts';
 import { ensureTokenSecret } from './token-secret.ts';
 import { isUnavailable } from './unavailable.ts';
 
 const SERVICE = 'provision';
-/** Time for the work after the last retry. A process that hangs must fail, because the services wait for it. */
-const WORK_MS = 120_000;
-/** Is added for the seats of the event files. It is several times what a slow machine needs to store one. */
-const WORK_MS_PER_SEAT = 0.5;
+/** Maximum time without progress, in addition to RETRY_FOR_MS. */
+const MAX_WAIT_MS = 120_000;
+/** Shorter than one attempt to get a lock, so that the watch sees who holds it. */
+const CHECK_EVERY_MS = 250;
 
 const configuration = readConfigurationOrExit(SERVICE, withPublicChecks(SERVICE, configurationSchema));
 const { BROKERS, DATABASE_URL, REPLICATION_FACTOR, SEED_DEMO_EVENT, TOKEN_SECRET_FILE } = configuration;
 const logger = createLogger({ service: SERVICE, level: configuration.LOG_LEVEL });
 
-function exitAfter(deadlineMs: number): void {
-  setTimeout(() => {
-    logger.fatal({ deadlineMs }, 'provisioning timed out');
+const database = openDatabase({ url: DATABASE_URL, applicationName: SERVICE, poolSize: 1 });
+const watch = new ProgressWatch({
+  maxWaitMs: configuration.RETRY_FOR_MS + MAX_WAIT_MS,
+  now: () => performance.now(),
+  readActivity: () => readProvisioning(database),
+  onWait: (wait) => logger.warn(wait, 'provisioning is waiting'),
+  onGiveUp: (wait) => {
+    logger.fatal({ ...wait, deadlineMs: configuration.RETRY_FOR_MS + MAX_WAIT_MS }, 'provisioning timed out');
     process.exit(1);
-  }, deadlineMs).unref();
+  },
+});
+
+function keepChecking(): void {
+  setTimeout(() => void watch.check().then(keepChecking), CHECK_EVERY_MS).unref();
 }
 
-function withRetries<Result>(step: () => Promise<Result>): Promise<Result> {
-  return retry(step, {
-    // `performance.now()` counts from the start of the process.
-    isTransient: (error) => isUnavailable(error) && performance.now() < configuration.RETRY_FOR_MS,
-    onRetry: (error, attempt) => logger.warn({ reason: errorMessage(error), attempt }, 'transient failure, retrying'),
-    signal: new AbortController().signal,
-    sleep: (ms) => sleep(ms),
-    random: Math.random,
-  });
+function runStep<Result>(name: string, step: () => Promise<Result>): Promise<Result> {
+  return watch.run(name, () =>
+    retry(step, {
+      isTransient: (error) => isUnavailable(error) && watch.wait.waitedMs < configuration.RETRY_FOR_MS,
+      onRetry: (error, attempt) => logger.warn({ reason: errorMessage(error), attempt }, 'transient failure, retrying'),
+      signal: new AbortController().signal,
+      sleep: (ms) => sleep(ms),
+      random: Math.random,
+    }),
+  );
+}
+
+function onProgress(progress: ApplyProgress): void {
+  if (progress.type !== 'waiting') watch.markDone(JSON.stringify(progress));
 }
 
 const createTopics = (): Promise<void> =>
@@ -54,21 +77,26 @@ if (ignored !== null) {
 
 try {
   checkOwnServers(configuration);
-  const own =
-    configuration.EVENTS_FOLDER === undefined ? [] : readEventFiles(eventFilesIn(configuration.EVENTS_FOLDER));
-  for (const warning of own.flatMap(({ warnings }) => warnings)) logger.warn(formatProblem(warning));
-  const ownSeats = own.reduce((sum, { hall }) => sum + hall.size, 0);
-  exitAfter(configuration.RETRY_FOR_MS + WORK_MS + WORK_MS_PER_SEAT * ownSeats);
+  const folder = configuration.EVENTS_FOLDER;
+  const paths = folder === undefined || eventFilesIn(folder).length === 0 ? [] : [folder];
+  const own = readEventFiles(paths, (warning) => logger.warn(formatProblem(warning)));
+  watch.markDone('reading the files');
+  keepChecking();
   await Promise.all([
-    withRetries(() => migrate(DATABASE_URL, { allowOtherTables: configuration.ALLOW_OTHER_TABLES })).then((versions) =>
-      logger.info({ versions }, 'database schema is up to date'),
-    ),
-    withRetries(createTopics).then(() => logger.info('topics are ready')),
+    runStep('the database schema', () =>
+      migrate(DATABASE_URL, {
+        allowOtherTables: configuration.ALLOW_OTHER_TABLES,
+        onWait: (reason) => watch.explain(reason),
+      }),
+    ).then((versions) => logger.info({ versions }, 'database schema is up to date')),
+    runStep('the topics', createTopics).then(() => logger.info('topics are ready')),
   ]);
   const demoEvents = SEED_DEMO_EVENT ? readDemoEvents() : [];
   const applied = [
-    ...(await withRetries(() => putEventsOnSale(DATABASE_URL, own))),
-    ...(await withRetries(() => putEventsOnSale(DATABASE_URL, demoEvents, { onlyNew: true }))),
+    ...(await runStep('the events', () => putEventsOnSale(DATABASE_URL, own, { onProgress }))),
+    ...(await runStep('the events of the demo', () =>
+      putEventsOnSale(DATABASE_URL, demoEvents, { onlyNew: true, onProgress }),
+    )),
   ];
   for (const { eventId, outcome, seats, changes, notes } of applied) {
     logger.info({ eventId, outcome, seats, changes, notes }, 'event is on sale');
@@ -77,8 +105,9 @@ try {
     logger.info({ file: TOKEN_SECRET_FILE }, 'token secret created');
   }
   for (const { page, url } of staffLinks(configuration)) logger.info({ url }, `open the ${page}`);
+  await database.destroy();
 } catch (error) {
-  logger.fatal({ error }, 'provisioning failed');
+  logger.fatal({ error, reason: watch.wait.reason }, 'provisioning failed');
   // Exit without waiting for the steps that are still running.
   process.exit(exitCodeOf(error));
 }

@@ -1,7 +1,7 @@
 import { isTransientDatabaseError } from '@seatlog/booking-database';
 
-/** Errors of sockets and of DNS, and the SQLSTATE classes for connections, conflicts, resources and timeouts. */
-const UNAVAILABLE_CODE = /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOSTUNREACH|EAI_AGAIN|(08|40|53|57)\w{3})$/;
+/** Errors of sockets and of DNS, a locked event, and the SQLSTATE classes for connections, conflicts, resources and timeouts. */
+const UNAVAILABLE_CODE = /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOSTUNREACH|EAI_AGAIN|EVENT_LOCKED|(08|40|53|57)\w{3})$/;
 /** The message of `pg` for a connection that is not established in time. */
 const CONNECT_TIMEOUT = 'timeout expired';
 
