@@ -32,8 +32,9 @@ beforeEach(async () => {
 afterEach(() => resources.disposeAsync());
 
 /** Returns a function that stops the publisher and waits for its last transaction. */
-function startPublisher(readState: () => Promise<SeatState>, kafka = client) {
+function startPublisher(readState: () => Promise<SeatState>, kafka = client, ping = async () => {}) {
   const catalogue = {
+    ping,
     readAgreedTime: async () => Date.now(),
     readSeatStates: async () => new Map([[SEAT, await readState()]]),
     findEventsWithSales: async (eventIds: readonly string[]) => eventIds,
@@ -156,4 +157,20 @@ it.each(['text', null])('T7, T11: publishes a state again that the value %j has 
   expect(await readStates()).toEqual({});
   startPublisher(async () => stateAt(3));
   await expect.poll(readStates, POLL).toEqual({ [SEAT]: stateAt(3) });
+});
+
+it('T24: a publisher joins its group only when it reaches the database', async () => {
+  const groups = () => client.admin().listGroups();
+  let groupsInOutage: unknown;
+  let pings = 0;
+  startPublisher(
+    async () => ({ version: 1, status: 'FREE', epoch: 0 }),
+    client,
+    async () => {
+      if ((pings += 1) === 1) throw new Error('connection refused');
+      groupsInOutage ??= await groups();
+    },
+  );
+  await expect.poll(groups, POLL).toMatchObject([{ groupId: 'seat-states' }]);
+  expect(groupsInOutage).toEqual([]);
 });

@@ -12,7 +12,7 @@ import { listPartitions, RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import type { ConsumedBatch, ConsumedRecord, KafkaClient, Producer } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
-import { systemSleep } from '@seatlog/runtime';
+import { abortable, systemSleep } from '@seatlog/runtime';
 import { BackgroundLoop, type Logger, type Round } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -84,6 +84,8 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
   }
 
   async #publish(signal: AbortSignal, round: Round): Promise<void> {
+    // A failed round leaves the group. Without the database, joining again would only take partitions from others (T24).
+    await abortable(this.catalogue.ping(), signal);
     // Throws for states of a newer release, which must not be overwritten.
     if (!this.#hasCheckedFormat) await readStates(this.kafka, this.logger, signal);
     this.#hasCheckedFormat = true;
