@@ -75,7 +75,8 @@ async function checkReader(client: KafkaClient, reader: Reader, signal: AbortSig
 async function ageOf(admin: Admin, first: TopicPartitionOffset): Promise<number> {
   const [batch] = await admin.fetchBatches(first, { ...REQUEST, maxBytes: 1 });
   const records = batch === undefined || batchIsControl(batch) ? [] : decodeRecords(batch);
-  return Date.now() - (records.find(({ offset }) => offset >= first.offset)?.timestamp ?? Date.now());
+  // A record from a clock that was ahead may have waited for any time, so its reader is watched too (T34).
+  return Math.abs(Date.now() - (records.find(({ offset }) => offset >= first.offset)?.timestamp ?? Date.now()));
 }
 
 /** A service that is stopped on purpose, or one that no order depends on, gets only a warning. */

@@ -52,7 +52,7 @@ export class LagService {
         return { group, service, topic, ...lag, emptyMs: this.#emptyMs(group, isEmpty) };
       }),
     );
-    this.#readAt = Date.now();
+    this.#readAt = performance.now();
     return lags;
   }
 
@@ -85,10 +85,10 @@ export class LagService {
   }
 
   #emptyMs(group: string, isEmpty: boolean): number | null {
-    const since = this.#emptySince.get(group) ?? Date.now();
+    const since = this.#emptySince.get(group) ?? performance.now();
     if (isEmpty) this.#emptySince.set(group, since);
     else this.#emptySince.delete(group);
-    return isEmpty ? Date.now() - since : null;
+    return isEmpty ? Math.round(performance.now() - since) : null;
   }
 
   async #lagOf(
@@ -108,28 +108,28 @@ export class LagService {
       const since = await this.#waitingSince(group, { topic, partition, offset }, end);
       if (since !== null) waitingSince.set(partition, since);
     }
-    const now = Date.now();
+    const now = performance.now();
     const stuckPartitions = [...waitingSince].flatMap(([partition, since]) =>
       now - since >= STUCK_AFTER_MS ? [partition] : [],
     );
     return {
       records,
-      oldestMs: waitingSince.size === 0 ? null : now - Math.min(...waitingSince.values()),
+      oldestMs: waitingSince.size === 0 ? null : Math.round(now - Math.min(...waitingSince.values())),
       stuckPartitions,
     };
   }
 
-  /** Fetches the first unread record only if the group may not keep up, and only once. */
+  /** Fetches the first unread record only if the group may not keep up, and only once. Returns a monotonic time. */
   async #waitingSince(group: string, unread: TopicPartitionOffset, end: number): Promise<number | null> {
     const { topic, partition, offset } = unread;
     const key = `${group} ${topic} ${partition}`;
     const previous = this.#firstUnread.get(key);
     const isStalled = previous?.offset === offset;
-    const isFirstReading = Date.now() - this.#readAt > MAX_READING_AGE_MS;
+    const isFirstReading = performance.now() - this.#readAt > MAX_READING_AGE_MS;
     let since = isStalled ? previous.since : null;
     // A producer chooses the timestamp, so it can be in the future.
     if (isStalled || isFirstReading || end - offset > MAX_USUAL_LAG)
-      since ??= Math.min(await this.#timestampAt(unread), Date.now());
+      since ??= performance.now() - Math.max(0, Date.now() - (await this.#timestampAt(unread)));
     this.#firstUnread.set(key, { offset, since });
     return since;
   }
