@@ -31,12 +31,19 @@ export class EventLockedError extends Error {
   readonly code = 'EVENT_LOCKED';
 }
 
-/** Runs `work` until it gets its locks, and calls `onWait` before each pause. `work` sets the revision of its event itself. */
+/**
+ * Runs `work` until it gets its locks, and calls `onWait` before each pause. `work` sets the revision of its event itself. If
+ * `database` is a transaction already, `work` becomes a part of it, and has only the limits of that transaction.
+ */
 export async function inYieldingTransaction<T>(
   database: BookingDatabase,
   onWait: () => void,
   work: (yielding: YieldingTransaction) => Promise<T>,
 ): Promise<T> {
+  if (database.isTransaction) {
+    await sql`SELECT ${setsRevisions}`.execute(database);
+    return work({ transaction: database as BookingTransaction, maxIdle: () => sql`NULL` });
+  }
   let lostConnections = 0;
   let deadline: number | undefined;
   const maxIdle = (ms: number): RawBuilder<unknown> =>
