@@ -166,14 +166,8 @@ async function applyOne(
   }
 }
 
-/**
- * Records that a migration has run. After a fork's migration, the halls are also packed again, because it may have changed
- * them without raising the revisions of their events.
- */
+/** Records that a migration has run. */
 export function sqlToFinish({ version, name, checksum }: AppliedMigration): string {
   const values = [version, pg.escapeLiteral(name), pg.escapeLiteral(checksum)];
-  return `
-    ${isOwnMigration({ version }) ? 'DELETE FROM packed_halls;' : ''}
-    INSERT INTO schema_migrations (version, name, checksum) VALUES (${values.join(', ')});
-  `;
+  return `INSERT INTO schema_migrations (version, name, checksum) VALUES (${values.join(', ')});`;
 }

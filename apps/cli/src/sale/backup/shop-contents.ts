@@ -26,7 +26,7 @@ export interface ShopContents {
   }[];
   /** The role that owns the table of reservations, unless that is missing. */
   readonly owners: readonly { readonly name: string }[];
-  /** The shop has none, so these are the operator's. */
+  /** Those of the shop and those of the operator. */
   readonly triggers: readonly { readonly name: string; readonly table: string }[];
 }
 
