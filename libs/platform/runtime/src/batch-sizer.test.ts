@@ -49,6 +49,33 @@ describe('BatchSizer', () => {
     expect(drain(sizer, 5, fast).sizes.at(-1)).toBe(500);
   });
 
+  it.each([1.3, 1.5, 2, 2.5, 2.9, 4])(
+    'takes no slowdown by a factor of %d for a fixed time, whenever it begins',
+    (factor) => {
+      for (const ms of [5, 20, 100]) {
+        for (let calls = 20; calls < 40; calls++) {
+          const sizer = new BatchSizer(1000, 500);
+          const slow = (count: number) => 5 + count * ms * factor;
+          drain(sizer, calls, (count) => 5 + count * ms);
+          drain(sizer, 1, slow);
+          expect(drain(sizer, 24, slow).longestMs, `${ms} ms, after ${calls} calls`).toBeLessThanOrEqual(3000);
+        }
+      }
+    },
+  );
+
+  it('rarely takes noise for a fixed time', () => {
+    const random = new SeededRandom(1);
+    let timeouts = 0;
+    const noisy = (count: number) => {
+      const ms = (5 + 20 * count) * (0.5 + random.uint32() / 2 ** 32);
+      if (ms >= 3000) timeouts += 1;
+      return ms;
+    };
+    drain(new BatchSizer(1000, 500), 5000, noisy, 3000);
+    expect(timeouts).toBeLessThan(50);
+  });
+
   describe.each([20, 100, 2000])('with %i ms per record, at least 80 percent of the time go to records', (ms) => {
     it.each<[string, (count: number) => number]>([
       ['a commit of 2 s', (count) => 2000 + count * ms],

@@ -14,8 +14,10 @@ const FIXED_TIME_FACTOR = 7;
 const MIN_SIZE_RATIO = 1.8;
 /** So many calls are remembered. If all have a similar size, the next has twice or half that size, to show the fixed time. */
 const RECENT_CALLS = 10;
-/** A call is forgotten if the latest one was this many times faster or slower than their sizes can explain. */
+/** All calls are forgotten if the latest differs from one of them by this many times more than their sizes explain. */
 const CHANGE_FACTOR = 3;
+/** Calls of up to this size can hardly shrink, so a fixed time that is underestimated would keep them that small. */
+const TINY_SIZE = 2;
 const TIMEOUT_DIVISOR = 8;
 /** After a timeout, calls grow quickly up to half its duration, and then by this factor per call. */
 const CAUTIOUS_GROWTH = 1.05;
@@ -54,8 +56,8 @@ export class BatchSizer {
   onFinished(count: number, durationMs: number): void {
     const targetMs = this.#targetMs;
     const call = { count, durationMs };
-    const comparable = this.#recent.filter((other) => !isMuchSlower(call, other) && !isMuchSlower(other, call));
-    this.#recent = [call, ...comparable].slice(0, RECENT_CALLS);
+    const hasChanged = this.#recent.some((other) => isMuchSlower(call, other) || isMuchSlower(other, call));
+    this.#recent = hasChanged ? [call] : [call, ...this.#recent].slice(0, RECENT_CALLS);
     const estimate = estimateFixedMs(this.#recent);
     const fixedMs = Math.min(estimate ?? 0, durationMs);
     const budgetMs = Math.max(targetMs - fixedMs, FIXED_TIME_FACTOR * fixedMs);
@@ -89,14 +91,23 @@ export class BatchSizer {
 }
 
 /**
- * Compares the smaller calls with the larger ones, or returns null if all are similar. Consecutive calls would not do:
+ * Compares the smallest calls with the latest larger one, or returns null without one. Consecutive calls would not do:
  * on a busy machine, they shrink in small steps down to one record, although none of those steps saves any time.
+ *
+ * A slowdown between a large call and a later small one looks like a fixed time, and would make the calls grow. So the
+ * lowest result counts, which includes the small calls from before the large one.
  */
 function estimateFixedMs(calls: readonly Call[]): number | null {
-  const { min, max } = sizesOf(calls);
-  if (!differInSize(min, max)) return null;
-  const small = meanOf(calls.filter(({ count }) => !differInSize(count, min)));
-  const large = meanOf(calls.filter(({ count }) => differInSize(count, min)));
+  const { min } = sizesOf(calls);
+  // The oldest call that can be remembered is left out, because those before it are forgotten.
+  const large = calls.slice(0, RECENT_CALLS - 1).find(({ count }) => differInSize(count, min));
+  if (large === undefined) return null;
+  const small = calls.filter(({ count }) => !differInSize(count, min));
+  if (min <= TINY_SIZE) return fixedMsOf(meanOf(small), large);
+  return Math.min(...small.map((call) => fixedMsOf(call, large)));
+}
+
+function fixedMsOf(small: Call, large: Call): number {
   const msPerRecord = Math.max(0, large.durationMs - small.durationMs) / (large.count - small.count);
   return Math.max(0, small.durationMs - msPerRecord * small.count);
 }
