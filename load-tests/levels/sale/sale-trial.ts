@@ -42,6 +42,8 @@ const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = ANY($1)
 const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
 /** The services read the events once a second, and then load the hall of a changed one. */
 const CATALOGUE_MS = 3000;
+/** A search for the pace opens the queue of each date before the first fan comes. */
+const OPEN_QUEUE_MS = 300;
 const SAMPLE_CONNECTIONS = 4;
 const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
@@ -172,7 +174,8 @@ export class SaleTrial implements Trial {
   /** Closes the sale again after the opening order, so that fans can come early. Returns when it opens. */
   async #postponeSale(): Promise<number | undefined> {
     if (this.#settings.profile !== 'fans' || this.#load.earlyMs === 0) return undefined;
-    const firstFanAt = Math.max(Date.now() + CATALOGUE_MS, this.#context.plan.load?.startAt ?? 0);
+    const queuesMs = this.#context.plan.load?.findsPace ? OPEN_QUEUE_MS * this.#eventIds.length : 0;
+    const firstFanAt = Math.max(Date.now() + CATALOGUE_MS + queuesMs, this.#context.plan.load?.startAt ?? 0);
     const opening = new Date(firstFanAt + this.#load.earlyMs);
     await query(this.#stack.endpoints.databaseUrl, POSTPONE_SALE, [this.#eventIds, opening]);
     await systemSleep(CATALOGUE_MS, this.#context.signal);
