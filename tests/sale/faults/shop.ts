@@ -62,7 +62,7 @@ export class Shop {
       wish,
       email: `${userId}@example.invalid`,
     });
-    return visit.run().finally(() => api.close());
+    return visit.run().finally(() => void api.destroy());
   }
 
   waitForOutcome(order: Order, isComplete?: (status: string) => boolean): Promise<string> {

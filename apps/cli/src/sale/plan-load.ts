@@ -163,7 +163,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'keep-alive': options.keepAlive ? 'on' : 'off',
     crowd: crowd ? 'on' : 'off',
     'queue-pace': load.findsPace ? undefined : options.pace,
-    dates: target === undefined ? options.dates : load.event?.split(',').length,
+    dates: datesOf(options, load),
     apis: options.apis,
     key: options.key,
     mode: options.mode,
@@ -175,6 +175,10 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'provider-faults': options.providerFaults?.replaceAll(',', '+'),
     web: options.web ? 'on' : 'off',
   };
+}
+
+function datesOf({ dates }: LoadOptions, { target, event }: LoadPlan): string | number | undefined {
+  return target === undefined ? dates : event?.split(',').length;
 }
 
 function fanSettings(options: LoadOptions): Record<string, string | number> {
