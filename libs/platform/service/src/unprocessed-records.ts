@@ -49,7 +49,7 @@ export function decodeOrSkip<Value>(
   } catch (cause) {
     const isNewer = cause instanceof Error && 'isOfNewerRelease' in cause;
     if (isNewer && onNewer === 'throw') {
-      const remedy = 'If no newer release has written it, see "Foreign records" in docs/recovery.md.';
+      const remedy = 'If no newer release has written it, see docs/reference/dead-letters.md.';
       throw new Error(`${placeOf(record)}: ${cause.message} ${remedy}`, { cause });
     }
     const { topic, partition, offset } = record;
