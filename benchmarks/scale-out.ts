@@ -1,5 +1,5 @@
 /**
- * Sells a hall in the installation of docs/deployment.md#several-machines, with all its processes on this machine: three
+ * Sells a hall in the installation of docs/scaling.md#several-machines, with all its processes on this machine: three
  * booking APIs and two seat projectors behind infra/nginx, two workers, Apache Kafka and a Redis Cluster.
  *
  *     npm run bench -- scale-out [--fans 3000] [--seats 3000]

@@ -1,4 +1,4 @@
-# The ticketing services on Apache Kafka. docs/deployment.md#apache-kafka-and-kubernetes has the first steps.
+# The ticketing services on Apache Kafka. docs/scaling.md#apache-kafka-and-kubernetes has the first steps.
 # To try the shop, forward the ports 8080, 8081, 8082 and 8084 to port 80 of the services booking-api, console,
 # seat-projector and payment-simulator. Before you sell real seats:
 #

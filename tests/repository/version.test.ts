@@ -25,7 +25,7 @@ it.for([
   'docker-compose.yml',
   'infra/kafka/kustomization.yaml',
   'infra/kubernetes/kustomization.yaml',
-  'docs/deployment.md',
+  'docs/scaling.md',
   'README.md',
   'examples/nest-starter/compose.seatlog.yml',
   'libs/kafka/client/README.md',

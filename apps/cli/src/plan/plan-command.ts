@@ -7,7 +7,7 @@ Examples:
   seatlog plan --buyers 1000000 --seats 60000 --minutes 10
   seatlog plan --buyers 6000 --seats 5000 --minutes 0.5 --check
 
-The first call measures this machine for about nine minutes. See docs/load-tests.md.`;
+The first call measures this machine for about nine minutes. See docs/scaling.md.`;
 
 /** The lab's buyers and processes cannot vary these. */
 const SIMULATED_ONLY = [
