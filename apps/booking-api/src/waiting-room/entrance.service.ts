@@ -120,7 +120,8 @@ export class EntranceService {
   /** Whether a visitor of an event without a queue belongs to a crowd, which may have come for other events. */
   #meetsCrowd(eventId: string, isSaleStrained = false): boolean {
     return (
-      this.#mayOpenQueue(eventId) && this.visitors.isCrowd(this.saleOf(eventId).startsAt, Date.now(), isSaleStrained)
+      this.#mayOpenQueue(eventId) &&
+      this.visitors.isCrowd({ eventId, saleStartsAt: this.saleOf(eventId).startsAt }, Date.now(), isSaleStrained)
     );
   }
 

@@ -150,7 +150,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
 
   async #admit(shop: Shop, queues: readonly Queue[]): Promise<void> {
     const now = Date.now();
-    if (now - (shop.roundAt ?? 0) < ROUND_MS || performance.now() - this.#consideredAt < ROUND_MS) return;
+    // A process that could not load an event lets the others go first, or that event would get no round.
+    const isPartial = shop.busyQueues.some(({ eventId }) => this.catalogue.lookUp(eventId) === undefined);
+    const pauseMs = isPartial ? 2 * ROUND_MS : ROUND_MS;
+    if (now - (shop.roundAt ?? 0) < pauseMs || performance.now() - this.#consideredAt < ROUND_MS) return;
     const seats = new Map<Queue, SeatCounts | null>();
     for (const queue of queues) {
       const counts = this.seats.countOf(queue);

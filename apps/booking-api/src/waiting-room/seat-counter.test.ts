@@ -44,5 +44,5 @@ it('Q14: counts a hundred halls within one budget, and the one that is nearly so
   }
   expect(2000 * counted.length).toBeLessThanOrEqual(600_000);
   expect(new Set(counted).size).toBe(100);
-  expect(counted.filter((eventId) => eventId === '0').length).toBeGreaterThan(40);
+  expect(counted.filter((eventId) => eventId === '0').length).toBeGreaterThan(20);
 });

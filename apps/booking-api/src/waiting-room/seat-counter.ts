@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { type Queue, ROUND_MS, type SeatCounts, type Shop, sumOf } from '@seatlog/waiting-room';
+import { type Queue, ROUND_MS, SEATS_PER_BUYER, type SeatCounts, type Shop, sumOf } from '@seatlog/waiting-room';
 import { errorMessage } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
@@ -52,7 +52,9 @@ export class SeatCounter {
   /** Returns the latest count. It is null if that has failed, and undefined until the first one has ended. */
   countOf(queue: Queue): SeatCounts | null | undefined {
     const result = this.#counts.get(queue)?.result;
-    return result && { ...result, perBuyer: result.perBuyer ?? this.perBuyer };
+    // The baskets of other events can make a queue more cautious, but never bolder.
+    const borrowed = (this.perBuyer ?? 0) >= SEATS_PER_BUYER ? this.perBuyer : undefined;
+    return result && { ...result, perBuyer: result.perBuyer ?? borrowed };
   }
 
   /** Starts the counts that are due, as far as the budget allows. The halls that are nearly sold out go first. */
@@ -62,16 +64,17 @@ export class SeatCounter {
     const due = [...halls].flatMap(([queue, entry]) => {
       const { startedAt = -Infinity, result } = this.#counts.get(queue) ?? {};
       const costMs = entry.prices.size / COUNTED_SEATS_PER_MS;
-      const lastsMs = Math.max(ROUND_MS, costMs, msPerFreeSeat * (result?.free ?? 0));
-      if (this.#inFlight.has(queue) || now - startedAt < Math.min(lastsMs, PLENTY.maxMs)) return [];
-      return { queue, entry, costMs, isFirst: result === undefined, urgency: (now - startedAt) / lastsMs };
+      const lastsMs = Math.max(ROUND_MS, costMs, Math.min(PLENTY.maxMs, msPerFreeSeat * (result?.free ?? 0)));
+      if (this.#inFlight.has(queue) || now - startedAt < lastsMs) return [];
+      const urgency = (now - startedAt) / (result?.unsold === 0 ? PLENTY.maxMs : lastsMs);
+      return { queue, entry, costMs, isMissing: !result, urgency };
     });
     due.sort((a, b) => b.urgency - a.urgency || a.costMs - b.costMs);
-    for (const { queue, entry, costMs, isFirst } of due) {
+    for (const { queue, entry, costMs, isMissing } of due) {
       if (sumOf(this.#inFlight.values(), (seats) => seats) > COUNTED_SEATS_PER_MS * ROUND_MS) break;
-      // A queue admits nobody until its first count, so that one does not wait for the budget.
-      if (!isFirst && this.#bookedUntil > now + ROUND_MS) break;
-      if (!isFirst) this.#bookedUntil = Math.max(now, this.#bookedUntil) + costMs;
+      // A queue admits nobody without a count, so it does not wait for the budget.
+      if (!isMissing && this.#bookedUntil > now + ROUND_MS) continue;
+      if (!isMissing) this.#bookedUntil = Math.max(now, this.#bookedUntil) + costMs;
       void this.#count(queue, entry, now);
     }
     const counts = [...halls.keys()].flatMap((queue) => this.#counts.get(queue)?.known ?? []);

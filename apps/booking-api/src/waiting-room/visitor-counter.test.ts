@@ -23,6 +23,7 @@ it.each<[string, Stream, number]>([
   ['a rush that is spread over 100 dates', { gapMs: 1, dates: 100 }, 100],
   ['a steady stream for 100 dates', { gapMs: 10, dates: 100 }, 500],
   ['a stream above the pace of the shop', { gapMs: 50, dates: 10, shopPace: 3 }, 30],
+  ['a stream for 100 dates that each have a maximum pace', { gapMs: 10, dates: 100, maxPace: 3 }, 500],
   ['a rush while Redis is down', { gapMs: 1, add: () => Promise.reject(new Error('no Redis')) }, 500],
   ['a rush while Redis does not respond', { gapMs: 1, add: () => new Promise(() => {}) }, 500],
   ['a steady stream on the page', { gapMs: 10 }, 500],
@@ -55,11 +56,15 @@ it.each<[string, Stream, number]>([
     () => new VisitorCounter(configuration, seatLock, { seatsPerSecond } as never, { rooms: new Rooms() } as never),
   );
   for (const counter of counters) counter.readCoreShare = () => coreShare;
-  for (; count < 2000 && !counters[count % apis]!.isCrowd(null, count * gapMs); count += 1) {
+  for (
+    ;
+    count < 2000 && !counters[count % apis]!.isCrowd({ eventId: '0', saleStartsAt: null }, count * gapMs);
+    count += 1
+  ) {
     const visit = { sessionId: `${count}`, isOrder: false, isPage, at: count * gapMs };
     counters[count % apis]!.add({ eventId: `${count % (stream.dates ?? 1)}`, saleStartsAt: null }, visit);
     await setImmediate();
   }
   expect(count).toBe(expected);
-  expect(counters[0]!.isCrowd(null, 60_000)).toBe(false);
+  expect(counters[0]!.isCrowd({ eventId: '0', saleStartsAt: null }, 60_000)).toBe(false);
 });

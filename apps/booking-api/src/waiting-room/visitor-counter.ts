@@ -62,9 +62,7 @@ export class VisitorCounter {
 
   /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
   get threshold(): number {
-    const { shopPace, pace, maxPace } = paceDefaults(this.configuration);
-    const paces = [this.log.rooms.shop.setting.control.pace ?? shopPace, pace, maxPace];
-    const paced = (Math.min(...paces.map((each) => each ?? Infinity)) * CROWD_WINDOW_MS) / 1000;
+    const paced = visitorsAt(this.log.rooms.shop.setting.control.pace ?? paceDefaults(this.configuration).shopPace);
     return Math.min(paced, Math.ceil(this.configuration.WAITING_ROOM_THRESHOLD * this.#coreShare));
   }
 
@@ -75,13 +73,15 @@ export class VisitorCounter {
       this.#visits.delete(eventId);
       this.#visitedAt.delete(eventId);
     }
-    return this.#windows.current(now).flatMap(({ eventIds }) => [...eventIds]);
+    return this.#windows.current(now).flatMap(({ byEvent }) => [...byEvent.keys()]);
   }
 
   add({ eventId, saleStartsAt }: Sale, visit: Visit): void {
     this.#remember(eventId, visit);
     const window = this.#windows.open(saleStartsAt, visit.at);
-    window.eventIds.add(eventId);
+    const ofEvent = window.byEvent.get(eventId) ?? new Set();
+    window.byEvent.set(eventId, ofEvent);
+    if (ofEvent.size < this.threshold) ofEvent.add(visit.sessionId);
     this.#count('/events', window, visit);
   }
 
@@ -95,9 +95,14 @@ export class VisitorCounter {
     this.#windows.open(saleStartsAt, now).isCrowd = true;
   }
 
-  /** Returns whether the visitors of all sales with this start are a crowd. */
-  isCrowd(saleStartsAt: number | null, now: number, isSaleStrained = false): boolean {
-    return this.#isCrowd(this.#windows.find(saleStartsAt, now), isSaleStrained);
+  /** Returns whether the visitors of all sales with this start are a crowd, or those of the event exceed a queue's pace. */
+  isCrowd({ eventId, saleStartsAt }: Sale, now: number, isSaleStrained = false): boolean {
+    const window = this.#windows.find(saleStartsAt, now);
+    const { pace, maxPace } = paceDefaults(this.configuration);
+    const paced = Math.min(visitorsAt(pace), visitorsAt(maxPace));
+    return (
+      this.#isCrowd(window, isSaleStrained) || isCrowd(window?.byEvent.get(eventId)?.size ?? 0, paced, isSaleStrained)
+    );
   }
 
   isCrowdAtStart(now: number): boolean {
@@ -122,7 +127,7 @@ export class VisitorCounter {
   forget(eventId: string): void {
     this.#visits.delete(eventId);
     this.#visitedAt.delete(eventId);
-    for (const { eventIds } of this.#windows.current(Date.now())) eventIds.delete(eventId);
+    for (const { byEvent } of this.#windows.current(Date.now())) byEvent.delete(eventId);
   }
 
   #isCrowd(window: CrowdWindow | undefined, isSaleStrained: boolean): boolean {
@@ -160,4 +165,9 @@ export class VisitorCounter {
     const silent = [...visits.values()].sort((a, b) => a.at - b.at).slice(0, MAX_REMEMBERED / 5);
     for (const { sessionId } of silent) visits.delete(sessionId);
   }
+}
+
+/** How many visitors a pace admits in one window. */
+function visitorsAt(pace: number | null): number {
+  return ((pace ?? Infinity) * CROWD_WINDOW_MS) / 1000;
 }

@@ -82,8 +82,8 @@ interface Offer {
   readonly turns: number;
   /** The highest pace of one queue. */
   readonly share: number;
-  /** The pace without the limits that pass within seconds. */
-  readonly lasting: number;
+  /** False if the pace only follows from the settings of some events, which say nothing about the others. */
+  readonly isCapacity: boolean;
 }
 
 export function nextRound(shop: Shop, facts: RoundFacts): Round {
@@ -103,7 +103,7 @@ export function nextRound(shop: Shop, facts: RoundFacts): Round {
     const { queue, seats, phase } = demand;
     const count = demand.earlier + (turns[index] ?? 0);
     const pace = lowest(demand.pace, { ...offer.pace, perSecond: offer.share });
-    const outlook = outlookOf(shop, demand, offer, facts, count);
+    const outlook = outlookOf(shop, demand, facts, count);
     const record = { ...recordOf(demand, offer, count, facts.now), pace: rounded(pace), outlook };
     if (count > 0 || demand.lapsed > 0 || isNews(record, queue)) records.push(record);
     if (count < queue.waiting && phase !== 'sold-out' && seats !== null) limits.push(pace.limit);
@@ -164,8 +164,7 @@ function demandOf(queue: Queue, seats: SeatCounts | null, pause: PaceLimit | nul
 function offerOf(shop: Shop, demands: readonly Demand[], pause: PaceLimit | null, facts: RoundFacts): Offer {
   const { now, paymentsPerSecond } = facts;
   const setPace = shop.setPace(facts);
-  const lasting = Math.min(shop.pace.lasting(setPace), paymentsPerSecond);
-  if (pause !== null) return { pace: { perSecond: 0, limit: pause }, turns: 0, share: 0, lasting };
+  if (pause !== null) return { pace: { perSecond: 0, limit: pause }, turns: 0, share: 0, isCapacity: true };
   const shoppers = sumOf(demands, ({ supply }) => supply?.shoppers ?? 0);
   const wanting = demands.filter(({ phase, queue }) => phase === 'admitting' && queue.waiting + queue.uncalled > 0);
   const own = afterDraws(shop.pace.current(setPace, shoppers), wanting, now);
@@ -175,12 +174,13 @@ function offerOf(shop: Shop, demands: readonly Demand[], pause: PaceLimit | null
   const turns = turnsAt(payable, shop.roundAt, now) + successors(lapsed, own.perSecond);
   // Paces that fit into the shop's are kept exactly. A second rounding to whole turns would lose some.
   const doAllFit = sumOf(wanting, ({ queue }) => ownPaceOf(queue, facts)) <= pace.perSecond;
+  const isSumOfSettings = setPace !== (shop.setting.control.pace ?? facts.shopPace);
   const usable = wanting.map((demand) => Math.min(demand.pace.perSecond, demand.queue.waiting));
   return {
     pace,
     turns: doAllFit ? Infinity : Math.round(providerShare(facts) * turns),
     share: fairShare(pace.perSecond, usable),
-    lasting,
+    isCapacity: !isSumOfSettings || (pace.limit !== 'setting' && pace.limit !== 'arrivals'),
   };
 }
 
@@ -208,7 +208,7 @@ function recordOf({ queue, seats, phase, calls, buyers }: Demand, offer: Offer, 
     phase,
     seatsLeft: seats?.unsold ?? lastRound?.seatsLeft ?? null,
     shopPace: rounded(offer.pace),
-    ...(count < buyers && { isShopFull: true }),
+    ...(count < buyers && offer.isCapacity && { isShopFull: true }),
   };
 }
 
@@ -223,12 +223,13 @@ function isNews(next: Admitted, { lastRound: last, waiting }: Queue): boolean {
 }
 
 /** What the buyers who are still waiting after this round can expect (Q8). */
-function outlookOf(shop: Shop, demand: Demand, offer: Offer, facts: RoundFacts, admitted: number): Admitted['outlook'] {
+function outlookOf(shop: Shop, demand: Demand, facts: RoundFacts, admitted: number): Admitted['outlook'] {
   const { queue, supply } = demand;
   const last = queue.lastRound?.outlook;
   if (supply === null) return last;
   const ofShoppers = (1000 * facts.maxShoppers) / (shop.purchases.shoppingMs ?? SHOPPING_MS);
-  const planned = Math.min(offer.lasting * shop.partOf(queue, offer.lasting, facts), ofShoppers);
+  const lasting = Math.min(shop.pace.lasting(shop.setPace(facts, queue)), facts.paymentsPerSecond);
+  const planned = Math.min(lasting * shop.partOf(queue, lasting, facts), ofShoppers);
   // The average does not hide a large fall, such as when the first orders show a slow database.
   const previous = Math.min(last?.turnsPerSecond ?? planned, MAX_OUTLOOK_EXCESS * planned);
   return {

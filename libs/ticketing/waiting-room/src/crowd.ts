@@ -56,8 +56,8 @@ export interface CrowdWindow {
   readonly openedAt: number;
   endsAt: number;
   readonly sessions: Set<string>;
-  /** The events without a queue that these visitors have come for. */
-  readonly eventIds: Set<string>;
+  /** The same sessions by the event that they have come for, while that has no queue. */
+  readonly byEvent: Map<string, Set<string>>;
   /** Whether they need queues, however few of them this process has seen. */
   isCrowd: boolean;
 }
@@ -88,7 +88,7 @@ export class CrowdWindows {
       openedAt: now,
       endsAt: now + CROWD_WINDOW_MS,
       sessions: new Set(),
-      eventIds: new Set(),
+      byEvent: new Map(),
       isCrowd: false,
     };
     if (from > now) window.endsAt = Math.max(window.endsAt, from + CROWD_WINDOW_MS);

@@ -58,8 +58,10 @@ export class Pace {
     const ofApis = this.#ofApis(setting, this.#brake.current);
     // New visitors see nothing until they have a place, so they go first. One arrival is a part of each purchase.
     const arrivals = this.#arrivalsPerSecond + (this.#previous?.newcomers ?? 0);
-    const extra = Math.max(0, arrivals - ofApis.perSecond) / ARRIVALS.perPurchase;
-    const besideArrivals = ofApis.perSecond - Math.min(extra, ARRIVALS.maxShare * ofApis.perSecond);
+    // A low setting leaves the APIs time for them anyway.
+    const capacity = Math.max(ofApis.perSecond, this.#ofApis(null, this.#brake.current).perSecond);
+    const extra = Math.max(0, arrivals - capacity) / ARRIVALS.perPurchase;
+    const besideArrivals = capacity - Math.min(extra, ARRIVALS.maxShare * capacity);
     return lowest(ofApis, { perSecond: besideArrivals, limit: 'arrivals' }, this.workers.current(shoppers));
   }
 

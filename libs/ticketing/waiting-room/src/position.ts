@@ -27,13 +27,13 @@ export interface PollSchedule {
 export function pollSchedule(shop: Shop, queue: Queue | undefined, defaults: Defaults): PollSchedule {
   if (queue === undefined) return scheduleAt(PACE_OF_LAST_SEATS, maxPollMs(0));
   const { phase, control } = queue;
-  const ofShop = shop.pace.possible(shop.setPace(defaults));
+  const ofShop = shop.pace.possible(shop.setPace(defaults, queue));
   const part = shop.partOf(queue, ofShop, defaults);
   const possible = POSSIBLE_RISE * Math.min(part * ofShop, control.pace ?? defaults.pace ?? Infinity);
   const maxMs = shop.maxPollMs(queue);
   if (phase === 'last-seats' || phase === 'sold-out')
     return scheduleAt(Math.min(possible, part * PACE_OF_LAST_SEATS * shop.pace.strength), maxMs);
-  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * shop.pollers(queue));
+  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * (queue.uncalled + shop.waiting - queue.waiting));
 }
 
 /** The pause of one buyer in a queue that admits at this rate. */

@@ -1,4 +1,4 @@
-/** How many buyers of all queues enter the shop and order, and how long they take. Pure. */
+/** How many buyers of one queue, or of all queues, enter the shop and order, and how long they take. Pure. */
 import type { LogClock } from './log-clock.ts';
 
 /** How long a buyer counts as a shopper after entering the shop, until the sale has shown how long shopping takes. */
@@ -14,14 +14,14 @@ export class Purchases {
   shoppingMs: number | null = null;
   /** How long a buyer counts as a shopper after entering the shop. */
   patienceMs = SHOPPING_MS;
-  readonly #clock: LogClock;
+  readonly clock: LogClock;
   readonly #entries: number[] = [];
   readonly #orders: number[] = [];
   /** From the entry to the order, for the latest orders. */
   readonly #durations: number[] = [];
 
   constructor(clock: LogClock) {
-    this.#clock = clock;
+    this.clock = clock;
   }
 
   get entriesPerSecond(): number {
@@ -33,18 +33,18 @@ export class Purchases {
   }
 
   enter(): void {
-    this.#entries.push(this.#clock.elapsedMs);
+    this.#entries.push(this.clock.elapsedMs);
   }
 
   order(shoppedMs: number | null): void {
-    this.#orders.push(this.#clock.elapsedMs);
+    this.#orders.push(this.clock.elapsedMs);
     if (shoppedMs !== null && this.#durations.push(shoppedMs) > SAMPLES.max) this.#durations.shift();
   }
 
   /** The first orders come from the quickest buyers. So the time counts only when most of those who have had it have ordered. */
   measure(): void {
     if (this.#durations.length < SAMPLES.min) return;
-    const now = this.#clock.elapsedMs;
+    const now = this.clock.elapsedMs;
     const ms = this.#durations.toSorted((a, b) => a - b)[Math.floor(this.#durations.length * SAMPLES.share)] ?? 0;
     const due = countUntil(this.#entries, now - ms);
     const isTypical = now - (this.#entries[0] ?? now) >= 1.5 * ms && this.#orders.length >= due / 2;
@@ -65,7 +65,7 @@ export class Purchases {
   }
 
   #rateOf(times: readonly number[]): number {
-    return (1000 * (times.length - countUntil(times, this.#clock.elapsedMs - RATE_WINDOW_MS))) / RATE_WINDOW_MS;
+    return (1000 * (times.length - countUntil(times, this.clock.elapsedMs - RATE_WINDOW_MS))) / RATE_WINDOW_MS;
   }
 }
 

@@ -42,6 +42,24 @@ it('Q14: serves a small event as fast as an arena, which then gets the whole pac
   expect(sale.rooms.shop.isFull).toBe(true);
 });
 
+it('Q12: does not call the shop full because one event has a low pace', () => {
+  const { rooms, queue } = sell({ fans: 500, early: 400, rush: 0.05, pace: 2, maxSeconds: 5 });
+  expect([queue.lastRound?.pace?.limit, rooms.shop.isFull]).toEqual(['arrivals', false]);
+});
+
+it('Q12: does not give an event the high pace that another one has, but cannot use', () => {
+  const sale = new VirtualSale({ fans: 4000, dates: even(2), maxSeconds: 15 });
+  sale.rooms.apply({ type: 'Controlled', eventId: 'date-0', queueId: 0, at: 0, control: { pace: 1000, maxPace: 5 } });
+  expect(sale.run().halls[1]!.queue.lastRound?.pace?.limit).toBe('growth');
+});
+
+it('L18: remembers the speed of the workers if a queue opens during a pause', () => {
+  const sale = sell({ fans: 1000, seatMs: () => 100, maxSeconds: 40 });
+  sale.rooms.apply({ type: 'Controlled', eventId: 'date-0', queueId: 0, at: 0, control: { isPaused: true } });
+  sale.run().rooms.apply({ type: 'Opened', eventId: 'other', queueId: 1, at: 80_000, draw: null });
+  expect(sale.rooms.shop.pace.current(null, 0).limit).toBe('workers');
+});
+
 it('Q14: lets no queue starve if there are fewer turns than queues', () => {
   const { halls } = sell({ fans: 2000, dates: uneven(20), shopPace: 2, maxSeconds: 60 });
   for (const { queue } of halls) expect(queue.servedAt).toBeGreaterThan(45_000);

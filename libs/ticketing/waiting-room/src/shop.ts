@@ -85,36 +85,32 @@ export class Shop {
     return rounds.toSorted((a, b) => b.at - a.at)[0]?.shopPace;
   }
 
-  /** How many pages share the budget of polls with those of this queue, including them. */
-  pollers(queue: Queue): number {
-    return this.waiting - queue.waiting + queue.uncalled;
-  }
-
-  /** The longest pause between two requests of a buyer in this queue. */
+  /** The longest pause between two requests of a buyer in this queue. The budget of polls is divided like the turns. */
   maxPollMs(queue: Queue): number {
-    return maxPollMs(this.pollers(queue), this.#loads.cores);
+    const rivals = this.#census.occupied.filter((rival) => rival !== queue).map(({ waiting }) => waiting);
+    return maxPollMs(queue.uncalled / averagePart(queue.uncalled, rivals), this.#loads.cores);
   }
 
   /**
    * Returns the pace that the operator has set for the shop, or null for the automatic one. Without a setting of its
-   * own, the shop wants the sum of the paces that are set for its queues.
+   * own, the shop wants the sum of the paces that are set for its busy queues, and for `also`.
    */
-  setPace(defaults: Defaults): number | null {
+  setPace(defaults: Defaults, also?: Queue): number | null {
     const own = this.setting.control.pace ?? defaults.shopPace;
     if (own !== null) return own;
-    const queues = this.busyQueues.length > 0 ? this.busyQueues : [...this.queues.values()];
+    const busy = also === undefined || this.busyQueues.includes(also) ? this.busyQueues : [also, ...this.busyQueues];
+    const queues = busy.length > 0 ? busy : [...this.queues.values()];
     const paceOf = ({ control }: Queue): number => control.pace ?? defaults.pace ?? 0;
     if (queues.every((queue) => paceOf(queue) > 0)) return sumOf(queues, paceOf) || null;
     // A queue with the automatic pace must not inherit a high pace that another one leaves unused.
-    const used = sumOf(queues, (queue) => Math.min(paceOf(queue), queue.waiting));
+    const used = sumOf(queues, (queue) => Math.min(paceOf(queue), ownPaceOf(queue, defaults), likelyBuyers(queue)));
     return used > this.pace.automatic ? used : null;
   }
 
   /** Returns the part of a pace that a queue can expect, up to 1. */
   partOf(queue: Queue, perSecond: number, defaults: Defaults): number {
     const isAdmitting = queue.phase === 'admitting';
-    const buyersOf = ({ waiting, lastRound }: Queue): number =>
-      isAdmitting ? Math.min(waiting, lastRound?.outlook?.likelyTurns ?? waiting) : waiting;
+    const buyersOf = (each: Queue): number => (isAdmitting ? likelyBuyers(each) : each.waiting);
     const buyers = Math.max(1, buyersOf(queue));
     // The queues that stand still may all move again at the same moment.
     const rivals = (isAdmitting ? this.busyQueues : this.#census.occupied).filter((rival) => rival !== queue);
@@ -165,7 +161,8 @@ export class Shop {
 
   /** A sale in an idle shop starts cautiously, because the machines and the buyers may differ from those of the last one. */
   #beginSale(queue: Queue): void {
-    if (this.#census.shoppers >= FEW_SHOPPERS || this.busyQueues.some((other) => other !== queue)) return;
+    const { shoppers, occupied } = this.#census;
+    if (shoppers >= FEW_SHOPPERS || occupied.some((other) => other !== queue && other.state === 'selling')) return;
     this.pace = new Pace();
     this.#loads = new ApiLoads();
     this.#totals.places = queue.places;
@@ -196,4 +193,9 @@ export class Shop {
 /** The highest pace that the settings of a queue's event allow. */
 export function ownPaceOf({ control }: Queue, defaults: Defaults): number {
   return Math.min(control.pace ?? defaults.pace ?? Infinity, control.maxPace ?? defaults.maxPace ?? Infinity);
+}
+
+/** The waiting buyers who can expect a seat. */
+function likelyBuyers({ waiting, lastRound }: Queue): number {
+  return Math.min(waiting, lastRound?.outlook?.likelyTurns ?? waiting);
 }

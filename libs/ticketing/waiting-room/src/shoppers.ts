@@ -1,5 +1,5 @@
 /** The admitted buyers of one queue who are expected to order. Pure. */
-import type { Purchases } from './purchases.ts';
+import { Purchases } from './purchases.ts';
 
 /** `until` is for a buyer who has not entered the shop yet, or has left it. */
 type Shopper = { readonly until: number } | { readonly enteredAt: number };
@@ -8,11 +8,13 @@ export class Shoppers {
   /** By session. */
   readonly #shoppers = new Map<string, Shopper>();
   readonly #orders: { at: number; readonly sessionId: string }[] = [];
-  /** Of the whole shop. */
+  readonly #ofShop: Purchases;
+  /** They decide how long a shopper is expected, because the buyers of another event may be much quicker. */
   readonly #purchases: Purchases;
 
-  constructor(purchases: Purchases) {
-    this.#purchases = purchases;
+  constructor(ofShop: Purchases) {
+    this.#ofShop = ofShop;
+    this.#purchases = new Purchases(ofShop.clock);
   }
 
   /** Includes those who have lapsed since the last round. */
@@ -47,6 +49,7 @@ export class Shoppers {
   enter(sessionId: string, at: number): void {
     this.#shoppers.set(sessionId, { enteredAt: at });
     this.#purchases.enter();
+    this.#ofShop.enter();
   }
 
   leave(sessionId: string): void {
@@ -57,11 +60,13 @@ export class Shoppers {
     this.#shoppers.delete(sessionId);
     this.#orders.push({ at, sessionId });
     this.#purchases.order(shoppedMs);
+    this.#ofShop.order(shoppedMs);
   }
 
   beginRound(at: number): void {
     for (const [sessionId, shopper] of this.#shoppers)
       if (this.#hasLapsed(shopper, at)) this.#shoppers.delete(sessionId);
+    this.#purchases.measure();
   }
 
   clear(): void {
