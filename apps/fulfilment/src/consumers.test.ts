@@ -1,4 +1,5 @@
 /** What the three consumers store with their positions, for new records and in a replay. */
+import { positionWith } from '@seatlog/recovery/testing';
 import { SeatLockError } from '@seatlog/seat-lock';
 import { createLogger } from '@seatlog/service';
 import { expect, it, vi } from 'vitest';
@@ -35,10 +36,7 @@ function storesOf(results: Record<string, unknown> = {}) {
     calls.push(['commit', records]);
     return result;
   };
-  const create = vi.fn().mockReturnValue({
-    advance: (records: unknown, work: () => unknown) => store(work, records),
-    park: (failed: unknown) => calls.push(['park', failed]),
-  });
+  const create = vi.fn().mockReturnValue(positionWith(store));
   const replay = (records: unknown) => create.mock.lastCall?.[1].replay(records, store);
   return {
     calls,
@@ -63,8 +61,6 @@ it('P2, T15: makes a payment due for each request, and wakes the settlement afte
   expect(calls.splice(0)).toEqual([['wakePaymentsOfOrders', [due, due, due]], ['commit', payments], ['wake']]);
   await replay(payments.slice(3));
   expect(names()).toBe('recordOutcomes,wakePaymentsOfOrders,commit');
-  await service.park({ record: 'bad' } as never);
-  expect(calls).toEqual([['park', { record: 'bad' }]]);
 });
 
 it('E10, T15: stores contacts and mails, and gives up the contacts in Redis only after the commit', async () => {
@@ -90,8 +86,6 @@ it('E10, T15: stores contacts and mails, and gives up the contacts in Redis only
   results.add = 0;
   await replay(payments);
   expect(names()).toMatch(/^read,add,add,addMissedNotices,commit,\w+$/);
-  await service.park({ record: 'bad' } as never);
-  expect(calls).toEqual([['park', { record: 'bad' }]]);
 });
 
 it('T15: a replay of refunds cancels their event again, if that was their reason', async () => {
@@ -113,7 +107,7 @@ it('T15: a replay of refunds cancels their event again, if that was their reason
   ]);
 });
 
-it('E10: the mail waits for Redis and the database, and skips only a record that is invalid', () => {
+it('E10: the mail waits for Redis and the database, and parks only a record that is invalid', () => {
   const [{ options }] = Reflect.getOwnMetadata('kafka:handler', MailService.prototype, 'requestMails');
   const ofDatabase = ['ECONNREFUSED', '22003'].map((code) => Object.assign(new Error(''), { code }));
   const errors = [new SeatLockError('REDIS_REFUSED', '', ''), ...ofDatabase];

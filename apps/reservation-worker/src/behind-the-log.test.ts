@@ -30,6 +30,7 @@ import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { expect, it } from 'vitest';
 import { GroupOffsetsService } from './group-offsets.service.ts';
+import { ParkedKeysService } from './parked-keys.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { reservationPosition } from './reservation-position.ts';
 import { ReservationService } from './reservation.service.ts';
@@ -82,6 +83,7 @@ async function startSale(statementTimeoutMs = 10_000) {
         ],
         providers: [
           ReservationService,
+          ParkedKeysService,
           { provide: SpeedReportService, useValue: { add: () => {} } },
           ShopChangesService,
           reservationPosition,

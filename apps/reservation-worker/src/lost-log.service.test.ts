@@ -114,8 +114,13 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   const repairing = repair();
   await expect.poll(() => hasReached.mock.calls.length).toBeGreaterThan(1);
   const events = created(waiting).map((event) => ({ event, source: null }));
-  await position.advance([{ ...record, valueBytes }] as never, (each) =>
-    each.orders.applyReservationEvents(events, { now: 1 }),
+  await position.consume(
+    [{ ...record, valueBytes }] as never,
+    {},
+    {
+      apply: async (_, transaction) =>
+        void (await transaction((each) => each.orders.applyReservationEvents(events, { now: 1 }))),
+    },
   );
   await client.admin().commitOffsets('db-writer', [{ topic, partition: 0, offset: 1 }]);
   await expect(repairing).rejects.toThrow(`the rejection of order ${lost.orderId} fails`);

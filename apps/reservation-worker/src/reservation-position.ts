@@ -24,10 +24,10 @@ export const reservationPosition: FactoryProvider<ReservationPosition> = {
       ...workersOf(group),
       topic: reservationEvents,
       onDeleted: 'stop',
-      async replay(records, store) {
+      async replay(records, transaction) {
         const events = records.map(({ value, partition, offset }) => ({ event: value, source: { partition, offset } }));
         const options = { now: Date.now(), keyType };
-        const seatUpdates = await store(({ orders }) => orders.replayReservationEvents(events, options));
+        const seatUpdates = await transaction(({ orders }) => orders.replayReservationEvents(events, options));
         // Redis gets the updates of a batch while the database stores the next one.
         await updating;
         updating = seatLockSync.updateSeats(seatUpdates);

@@ -12,11 +12,13 @@ import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
-import { findUndecodable, RestoreWatch, StoredPosition } from '@seatlog/recovery';
+import { RestoreWatch, StoredPosition } from '@seatlog/recovery';
+import { positionWith } from '@seatlog/recovery/testing';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { GroupOffsetsService } from './group-offsets.service.ts';
+import { ParkedKeysService } from './parked-keys.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { ReservationService } from './reservation.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
@@ -61,10 +63,12 @@ class FakeRepository {
     return keys.some((key) => this.keys.has(parkedKeyOf(key)));
   }
 
-  async parkRecord({ record, code }: FailedRecord) {
+  async parkRecords(failures: readonly FailedRecord[]) {
     this.beforePark();
-    if (record.keyBytes !== null) this.keys.add(parkedKeyOf(record.keyBytes));
-    this.parked.push({ offset: record.offset, code });
+    for (const { record, code } of failures) {
+      if (record.keyBytes !== null) this.keys.add(parkedKeyOf(record.keyBytes));
+      this.parked.push({ offset: record.offset, code });
+    }
   }
 }
 
@@ -107,6 +111,7 @@ describe('reservation events', () => {
       ],
       providers: [
         ReservationService,
+        ParkedKeysService,
         { provide: SpeedReportService, useValue: { add: () => {} } },
         GroupOffsetsService,
         ReservationMetrics,
@@ -116,13 +121,7 @@ describe('reservation events', () => {
         { provide: RestoreWatch, useValue: { replayId: null } },
         {
           provide: StoredPosition,
-          useValue: {
-            advance: async (records: never, work: (repositories: object) => unknown) => {
-              for (const failed of findUndecodable(records)) await repository.parkRecord(failed);
-              return work({ orders: repository });
-            },
-            park: (failed: never) => repository.parkRecord(failed),
-          },
+          useValue: positionWith((work) => work({ orders: repository, deadLetters: repository })),
         },
         {
           provide: SeatLockSyncService,
@@ -274,12 +273,12 @@ describe('reservation events', () => {
     expect([repository.applied.flat(), deadLetters()]).toEqual([[0, 1, 3, 4], ['2 22003']]);
   });
 
-  it('T7: are committed only after their dead letter is stored', async () => {
+  it.each(['ECONNREFUSED', '22003'])('T7: are committed only after their dead letter is stored (%s)', async (code) => {
     await write('poison');
-    let failures = 1;
+    let failures = 2;
     repository.beforePark = () => {
       failures -= 1;
-      if (failures >= 0) throw Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
+      if (failures >= 0) throw Object.assign(new Error('refused'), { code });
     };
     const app = await startWorker();
     await committed(1);
@@ -328,16 +327,13 @@ describe('the worker', () => {
     'lets events accumulate unless it has a backlog: %i of at most %i take %i ms',
     async (length, BATCH_MAX_RECORDS, expectedMs) => {
       const service = new ReservationService(
-        new FakeRepository() as never,
+        positionWith(after(20, { decisions: [], seatUpdates: [] })) as never,
         {} as never,
-        { advance: after(20, { decisions: [], seatUpdates: [] }) } as never,
-        { replayId: null } as never,
         { updateSeats: async () => {} } as never,
         {} as never,
         new ReservationMetrics(new Registry(), {} as never),
         { add: () => {} } as never,
         { BATCH_INTERVAL_MS: 50, BATCH_MAX_RECORDS, PARTITION_KEY: 'seat' },
-        {} as never,
         {} as never,
       );
       const [records, begin] = [Array.from({ length }, () => ({ headers: [] })), Date.now()];

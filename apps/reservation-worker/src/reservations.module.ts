@@ -3,6 +3,7 @@ import { GroupOffsetsService } from './group-offsets.service.ts';
 import { IncompleteOrdersService } from './incomplete-orders.service.ts';
 import { LostLogService } from './lost-log.service.ts';
 import { MaintenanceService } from './maintenance.service.ts';
+import { ParkedKeysService } from './parked-keys.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
 import { reservationPosition } from './reservation-position.ts';
 import { ReservationService } from './reservation.service.ts';
@@ -13,6 +14,7 @@ import { SpeedReportService } from './speed-report.service.ts';
 @Module({
   providers: [
     ReservationService,
+    ParkedKeysService,
     reservationPosition,
     ShopChangesService,
     SeatLockSyncService,

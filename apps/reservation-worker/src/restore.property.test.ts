@@ -50,7 +50,6 @@ const STEPS = 50;
 const [from, to] = (process.env['RESTORE_SEEDS'] ?? '8').split('-').map(Number) as [number, number?];
 const SEEDS = Array.from({ length: to === undefined ? from : to - from + 1 }, (_, at) => (to ? from : 1) + at);
 
-const GARBAGE = '{}';
 const idOf = (index: number) => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;
 
 const resources = new AsyncDisposableStack();
@@ -142,15 +141,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
         return { topic, partition, offset, timestamp, headers: [], value: JSON.parse(value), ...bytes };
       });
       if (log.committed === records.length || down.has(group)) continue;
-      for (const part of Map.groupBy(
-        records.slice(log.committed),
-        ({ valueBytes }) => `${valueBytes}` === GARBAGE,
-      ).values()) {
-        if (`${part[0]!.valueBytes}` !== GARBAGE) await services.handlers[group](part as never);
-        else
-          for (const record of part)
-            await services.worker.park({ record, code: 'INVALID', message: '', attempts: 1 } as never);
-      }
+      await services.handlers[group](records.slice(log.committed) as never);
       log.committed = records.length;
       await brokers.commit(lane);
     }

@@ -1,14 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { shopChanges } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
-import {
-  databaseHandlerOptions,
-  isDecodable,
-  type Store,
-  type StoredPosition,
-  StoredPositions,
-} from '@seatlog/recovery';
+import { InjectKafkaClient, KafkaBatch, type KafkaContext } from '@seatlog/kafka-nest';
+import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
 
 const GROUP = 'shop-changes';
 
@@ -27,23 +21,18 @@ export class ShopChangesService {
       name: 'changes',
       topic: shopChanges,
       group: GROUP,
-      replay,
+      replay: applyChanges,
       onDeleted: 'skip',
     });
   }
 
-  @KafkaBatch({ topic: shopChanges, groupId: GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
-  apply(records: readonly ChangeRecord[], { signal }: Pick<KafkaContext, 'signal'>): Promise<void> {
-    return replay(records.filter(isDecodable), (work) => this.#position.advance(records, work, signal));
-  }
-
-  @OnKafkaEvent('failed')
-  async park(failed: FailedRecord): Promise<void> {
-    await this.#position.park(failed);
+  @KafkaBatch({ topic: shopChanges, groupId: GROUP, ...databaseHandlerOptions })
+  apply(records: readonly ChangeRecord[], context: KafkaContext): Promise<void> {
+    return this.#position.consume(records, context, { apply: applyChanges });
   }
 }
 
-async function replay(records: readonly ChangeRecord[], store: Store): Promise<void> {
+async function applyChanges(records: readonly ChangeRecord[], transaction: Transaction): Promise<void> {
   const values = records.map(({ value }) => value);
-  await store(({ changes }) => changes.applyShopChanges(values));
+  await transaction(({ changes }) => changes.applyShopChanges(values));
 }

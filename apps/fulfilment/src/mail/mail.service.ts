@@ -1,16 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
-import { isTransientDatabaseError, type NewMail } from '@seatlog/booking-database';
+import type { NewMail } from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
-import {
-  databaseHandlerOptions,
-  isDecodable,
-  type Store,
-  type StoredPosition,
-  StoredPositions,
-} from '@seatlog/recovery';
-import { SeatLockError } from '@seatlog/seat-lock';
+import { InjectKafkaClient, KafkaBatch, type KafkaContext } from '@seatlog/kafka-nest';
+import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
 import { MailDeliveryService } from './mail-delivery.service.ts';
 import { MailRedis } from './mail-redis.service.ts';
 
@@ -29,42 +22,26 @@ export class MailService {
     private readonly redis: MailRedis,
     private readonly delivery: MailDeliveryService,
   ) {
-    const replay = (records: readonly PaymentRecord[], store: Store): Promise<void> => this.#request(records, store);
     this.#position = positions.create(kafka, {
       name: GROUP,
       topic: paymentEvents,
       group: GROUP,
-      replay,
+      replay: this.#request.bind(this),
       onDeleted: 'skip',
     });
   }
 
-  @KafkaBatch({
-    topic: paymentEvents,
-    groupId: GROUP,
-    ...databaseHandlerOptions,
-    retry: {
-      ...databaseHandlerOptions.retry,
-      isTransient: (error) => error instanceof SeatLockError || isTransientDatabaseError(error),
-    },
-    onFailure: 'skip',
-  })
-  requestMails(records: readonly PaymentRecord[], { signal }: Pick<KafkaContext, 'signal'>): Promise<void> {
-    return this.#request(records.filter(isDecodable), (work) => this.#position.advance(records, work, signal));
-  }
-
-  /** If the payments group parks the record too, it is stored once. */
-  @OnKafkaEvent('failed')
-  park(failed: FailedRecord): Promise<void> {
-    return this.#position.park(failed);
+  @KafkaBatch({ topic: paymentEvents, groupId: GROUP, ...databaseHandlerOptions })
+  requestMails(records: readonly PaymentRecord[], context: KafkaContext): Promise<void> {
+    return this.#position.consume(records, context, { apply: this.#request.bind(this) });
   }
 
   /** Copies the contacts of the orders from Redis to the database, and records their mails. */
-  async #request(records: readonly PaymentRecord[], store: Store): Promise<void> {
+  async #request(records: readonly PaymentRecord[], transaction: Transaction): Promise<void> {
     const events = records.map(({ value }) => value);
     const pending = await this.redis.pendingContacts();
     const found = await pending.read([...new Set(events.map(({ orderId }) => orderId))]);
-    const added = await store(async ({ contacts, mails }) => {
+    const added = await transaction(async ({ contacts, mails }) => {
       await contacts.add(found);
       const count = await mails.add(events.flatMap(mailsOf));
       await mails.addMissedNotices(events.filter(({ type }) => type === 'CaptureRequested'));

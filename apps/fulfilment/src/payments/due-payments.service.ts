@@ -1,14 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { paymentEvents } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
-import {
-  databaseHandlerOptions,
-  isDecodable,
-  type Store,
-  type StoredPosition,
-  StoredPositions,
-} from '@seatlog/recovery';
+import { InjectKafkaClient, KafkaBatch, type KafkaContext } from '@seatlog/kafka-nest';
+import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
 import { traceContextOf } from '@seatlog/service/tracing';
 import { SettlementService } from './settlement.service.ts';
 
@@ -27,9 +21,9 @@ export class DuePaymentsService {
     private readonly settlement: SettlementService,
   ) {
     // The worker repeats these outcomes when it replays the orders (T19).
-    const replay = (records: readonly PaymentRecord[], store: Store): Promise<void> =>
+    const replay = (records: readonly PaymentRecord[], transaction: Transaction): Promise<void> =>
       this.#record(records, (work) =>
-        store(async (repositories) => {
+        transaction(async (repositories) => {
           await repositories.orders.recordOutcomes(records.map(({ value }) => value));
           return work(repositories);
         }),
@@ -43,18 +37,13 @@ export class DuePaymentsService {
     });
   }
 
-  @KafkaBatch({ topic: paymentEvents, groupId: PAYMENTS_GROUP, ...databaseHandlerOptions, onFailure: 'skip' })
-  record(records: readonly PaymentRecord[], { signal }: KafkaContext): Promise<void> {
-    return this.#record(records.filter(isDecodable), (work) => this.#position.advance(records, work, signal));
-  }
-
   /** The reconciliation finds the payment of a parked record. */
-  @OnKafkaEvent('failed')
-  async park(failed: FailedRecord): Promise<void> {
-    await this.#position.park(failed);
+  @KafkaBatch({ topic: paymentEvents, groupId: PAYMENTS_GROUP, ...databaseHandlerOptions })
+  record(records: readonly PaymentRecord[], context: KafkaContext): Promise<void> {
+    return this.#position.consume(records, context, { apply: this.#record.bind(this) });
   }
 
-  async #record(records: readonly PaymentRecord[], store: Store): Promise<void> {
+  async #record(records: readonly PaymentRecord[], transaction: Transaction): Promise<void> {
     const due = records.flatMap((record) => {
       const { type, orderId, eventId, paymentReference: reference, total, occurredAt } = record.value;
       if (type === 'PaymentReturned') return [];
@@ -62,7 +51,7 @@ export class DuePaymentsService {
       if (trace !== undefined) this.settlement.traces.note(orderId, trace);
       return [{ orderId, eventId, reference, ...total, since: occurredAt }];
     });
-    await store(({ payments }) => payments.wakePaymentsOfOrders(due));
+    await transaction(({ payments }) => payments.wakePaymentsOfOrders(due));
     if (due.length > 0) this.settlement.wake();
   }
 }

@@ -3,9 +3,10 @@ import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { OrderRepository } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
-import { KafkaModule } from '@seatlog/kafka-nest';
+import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
-import { findUndecodable, StoredPositions } from '@seatlog/recovery';
+import { StoredPositions } from '@seatlog/recovery';
+import { positionWith } from '@seatlog/recovery/testing';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { expect, it, vi } from 'vitest';
@@ -35,12 +36,7 @@ function refundOf(number: number): RefundRequested {
 }
 
 async function startFulfilment(cluster: TestCluster, repository: object) {
-  const advance = async (records: never, work: (repositories: object) => unknown) => {
-    const result = await work({ orders: repository });
-    for (const failed of findUndecodable(records)) await park(failed);
-    return result;
-  };
-  const park = (failed: unknown) => (repository as { parkRecord(failed: unknown): unknown }).parkRecord(failed);
+  const position = positionWith((work) => work({ orders: repository, deadLetters: repository }));
   const app = await Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],
     providers: [
@@ -49,7 +45,7 @@ async function startFulfilment(cluster: TestCluster, repository: object) {
       SeatEndingMetrics,
       Registry,
       { provide: OrderRepository, useValue: repository },
-      { provide: StoredPositions, useValue: { create: () => ({ advance, park }) } },
+      { provide: StoredPositions, useValue: { create: () => position } },
       { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat' } },
       { provide: LOGGER, useValue: logger },
     ],
@@ -99,7 +95,7 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
   await send('{');
 
   const recorded = new Set<string>();
-  const parked: unknown[] = [];
+  const parked = new Map<number, string>();
   let hasFailed = false;
   const repository = {
     requestMissingRefunds: vi.fn(),
@@ -116,8 +112,8 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
       for (const id of added) recorded.add(id);
       return { recorded: added, duplicates: ids.length - added.length };
     },
-    async parkRecord({ record, code }: { readonly record: { readonly offset: number }; readonly code: string }) {
-      parked.push([record.offset, code]);
+    async parkRecords(failures: readonly FailedRecord[]) {
+      for (const { record, code } of failures) parked.set(record.offset, code);
     },
   };
   const app = await startFulfilment(cluster, repository);
@@ -126,10 +122,7 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
     const committed = () => client.admin().fetchOffsets('refund-notifier', { partitions });
     await expect.poll(committed).toMatchObject([{ offset: 6 }]);
     expect([...recorded]).toEqual([1, 2, 4].map(idOf));
-    expect(parked).toEqual([
-      [3, '22003'],
-      [5, 'DECODE_FAILED'],
-    ]);
+    expect(Object.fromEntries(parked)).toEqual({ 3: '22003', 5: 'DECODE_FAILED' });
     const metrics = await app.get(Registry).metrics();
     expect(metrics).toContain('seatlog_refund_notices_total 3');
     expect(metrics).toContain('seatlog_refund_duplicates_total 1');

@@ -1,14 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
-import { type FailedRecord, InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
-import {
-  databaseHandlerOptions,
-  isDecodable,
-  type Store,
-  type StoredPosition,
-  StoredPositions,
-} from '@seatlog/recovery';
+import { InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
+import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -32,12 +26,11 @@ export class SeatEndingService {
     @Inject(CONFIGURATION) { CONSUMER_GROUP: group }: Pick<Configuration, 'CONSUMER_GROUP'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
-    const replay = (records: readonly RefundRecord[], store: Store): Promise<void> => this.#replay(records, store);
     this.#position = positions.create(kafka, {
       name: 'refunds',
       topic: refundEvents,
       group,
-      replay,
+      replay: this.#replay.bind(this),
       onDeleted: 'skip',
     });
   }
@@ -46,15 +39,17 @@ export class SeatEndingService {
    * Records a notice for each refund once, even if its request is delivered repeatedly, because one statement writes
    * both the inbox and the notice (T6).
    */
-  @KafkaBatch({ topic: refundEvents, ...databaseHandlerOptions, onFailure: 'skip' })
-  async recordNotices(records: readonly RefundRecord[], { signal }: KafkaContext): Promise<void> {
-    const refunds = records.filter(isDecodable).map(({ value }) => value);
-    const { recorded, duplicates } = await this.#position.advance(
-      records,
-      ({ orders }) => orders.recordRefunds(INBOX, refunds),
-      signal,
-    );
-    this.metrics.parked.inc(records.length - refunds.length);
+  @KafkaBatch({ topic: refundEvents, ...databaseHandlerOptions })
+  recordNotices(records: readonly RefundRecord[], context: KafkaContext): Promise<void> {
+    return this.#position.consume(records, context, {
+      apply: this.#record.bind(this),
+      parking: { onParked: (failures) => this.metrics.parked.inc(failures.length) },
+    });
+  }
+
+  async #record(records: readonly RefundRecord[], transaction: Transaction): Promise<void> {
+    const refunds = records.map(({ value }) => value);
+    const { recorded, duplicates } = await transaction(({ orders }) => orders.recordRefunds(INBOX, refunds));
     this.metrics.notices.inc(recorded.length);
     this.metrics.duplicates.inc(duplicates);
     const newRefundIds = new Set(recorded);
@@ -70,17 +65,10 @@ export class SeatEndingService {
     this.recovery.recover();
   }
 
-  /** Parks a request that the database rejects (T7). */
-  @OnKafkaEvent('failed')
-  async park(failed: FailedRecord): Promise<void> {
-    await this.#position.park(failed);
-    this.metrics.parked.inc();
-  }
-
   /** If release 0.4.0 or older has cancelled an event since the backup, its refunds are the only record of that. */
-  #replay(records: readonly RefundRecord[], store: Store): Promise<void> {
+  #replay(records: readonly RefundRecord[], transaction: Transaction): Promise<void> {
     const refunds = records.map(({ value }) => value);
-    return store(async ({ orders }) => {
+    return transaction(async ({ orders }) => {
       const recorded = new Set((await orders.recordRefunds(INBOX, refunds)).recorded);
       // A replay repeats a refund with a later time, so only its first record says when the event was cancelled.
       const firsts = refunds.filter(

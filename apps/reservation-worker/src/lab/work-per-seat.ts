@@ -23,13 +23,15 @@ export class WorkPerSeat implements OnModuleInit {
   onModuleInit(): void {
     const { SIMULATED_FILE: file } = this.configuration;
     if (file === undefined) return;
-    const advance = this.position.advance.bind(this.position);
+    const consume = this.position.consume.bind(this.position);
     const readMs = (): number => (JSON.parse(readFileSync(file, 'utf8')) as { workPerSeatMs: number }).workPerSeatMs;
     const work = new Work(readMs);
-    this.position.advance = async (records, ...rest) => {
-      await work.waitFor(records);
-      return advance(records, ...rest);
-    };
+    this.position.consume = (records, context, handler) =>
+      consume(records, context, {
+        ...handler,
+        apply: (decoded, transaction) =>
+          handler.apply(decoded, (statements) => work.waitFor(records).then(() => transaction(statements))),
+      });
   }
 }
 

@@ -13,6 +13,7 @@ import { type PositionRepository, RestoreWatch } from '@seatlog/recovery';
 import type { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, Registry } from '@seatlog/service';
 import type { Provider } from '../../../fulfilment/src/payments/settle-payment.ts';
+import { ParkedKeysService } from '../parked-keys.service.ts';
 import { ReservationMetrics } from '../reservation-metrics.ts';
 import { type ReservationPosition, reservationPosition } from '../reservation-position.ts';
 import { ReservationService } from '../reservation.service.ts';
@@ -80,18 +81,26 @@ export function startServices(
   const positions = new ListedPositions(repository, watch!, new Registry(), logger);
   const changes = new ShopChangesService(positions, client);
   const seatLocks = new SeatLockSyncService(seatLock, new CatalogueRepository(database), logger);
+  const metrics = new ReservationMetrics(new Registry(), {} as never);
+  const deadLetterProducer = { send: async () => {} } as never;
   const worker = new ReservationService(
-    new DeadLetterRepository(database),
-    new OrderRepository(database),
     reservationPosition.useFactory(positions, client, seatLocks, configuration) as ReservationPosition,
-    watch!,
+    new ParkedKeysService(
+      new DeadLetterRepository(database),
+      new OrderRepository(database),
+      watch!,
+      seatLocks,
+      metrics,
+      configuration,
+      logger,
+      deadLetterProducer,
+    ),
     seatLocks,
     {} as never,
-    new ReservationMetrics(new Registry(), {} as never),
+    metrics,
     { add: () => {} } as never,
     configuration,
     logger,
-    client.producer(),
   );
   const fulfilment = startFulfilment(repository, client, logger);
   const context = () => ({ signal: AbortSignal.timeout(60_000) }) as never;
@@ -104,7 +113,6 @@ export function startServices(
   const watches = [api!, relay!, watch!, fulfilment.watch];
   return {
     handlers,
-    worker,
     api: api!,
     relay: relay!,
     watches,

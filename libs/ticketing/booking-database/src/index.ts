@@ -61,7 +61,7 @@ export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/
 export type { Orphan } from './statements/reconcile-payments.ts';
 export type { ClaimedPayment, DuePayment, SettledPayment } from './statements/payments.ts';
 export type { CancellationProgress, StoredPayment } from './statements/read-money.ts';
-export { parkedKeyOf, type RecordToPark } from './statements/parked-records.ts';
+export { parkedKeyOf } from './statements/parked-records.ts';
 export {
   type CatalogueEvent,
   type CatalogueSeat,

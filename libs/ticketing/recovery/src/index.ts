@@ -23,7 +23,7 @@ export { MESSAGE_ID_HEADER } from './positions/published-records.ts';
 export { readGaps } from './positions/read-gaps.ts';
 export { compareWithLog } from './positions/record-ids.ts';
 export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
-export { findUndecodable, isDecodable, type Store } from './positions/parking.ts';
+export type { ParkingRules, Transaction } from './positions/parking.ts';
 export { RestoreWatch, type Verdict } from './positions/restore-watch.ts';
 export { skipMissingRecords } from './positions/skip-records.ts';
 export { StoredPosition } from './positions/stored-position.ts';

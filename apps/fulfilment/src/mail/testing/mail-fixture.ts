@@ -7,6 +7,7 @@ import { callbackify } from 'node:util';
 import type { PlacedOrder } from '@seatlog/booking';
 import { ContactRepository, MailRepository, TicketRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, type DatabaseFixture, orderOf, until } from '@seatlog/booking-database/testing';
+import { positionWith } from '@seatlog/recovery/testing';
 import { connectRedis, LinkRequests, MailCounts, PendingContacts, type RedisClient } from '@seatlog/seat-lock';
 import { createLogger, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
@@ -110,7 +111,7 @@ async function start(): Promise<void> {
     logger,
   );
   const repositories = { contacts: new ContactRepository(stored.database), mails };
-  const position = { advance: (_records: unknown, work: (given: object) => unknown) => work(repositories) };
+  const position = positionWith((work) => work(repositories));
   service = new MailService({ create: () => position } as never, {} as never, mailRedis, delivery);
   links = new LinkRequestsService(repositories.contacts, mails, mailRedis, delivery, configuration, logger);
   delivery.onApplicationBootstrap();

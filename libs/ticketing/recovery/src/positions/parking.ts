@@ -1,58 +1,102 @@
 /**
- * Records that cannot be decoded are parked by the transaction that moves the position past them (T7). A flood of them
- * therefore needs no more transactions than as many orders, however the two are mixed.
+ * Gives a handler the decoded records of a batch, and parks those that can never be applied (T7). New records and replays
+ * both pass through here. The transaction that moves the position also parks, so a flood of foreign records needs no more
+ * transactions than as many orders.
  */
-import type { RecordToPark } from '@seatlog/booking-database';
-import type { AnyTopic, ConsumedRecord } from '@seatlog/kafka-client';
-import { errorMessage } from '@seatlog/runtime';
+import { isTransientDatabaseError } from '@seatlog/booking-database';
+import { type AnyTopic, type ConsumedRecord, KafkaClientError } from '@seatlog/kafka-client';
+import { type FailedRecord, UnprocessableRecordError } from '@seatlog/kafka-nest';
+import { abortable, errorMessage } from '@seatlog/runtime';
 import { unprocessedRecords } from '@seatlog/service';
 import type { Repositories } from './position-repository.ts';
 
-/** Runs `work` in the transaction that moves the position. */
-export type Store = <T>(work: (repositories: Repositories) => Promise<T>) => Promise<T>;
+/** Runs `work` in the transaction that moves the position, and commits it. `work` can run again after a conflict. */
+export type Transaction = <T>(work: (repositories: Repositories) => Promise<T>) => Promise<T>;
 
-type AnyRecord = ConsumedRecord<AnyTopic>;
-
-export interface Failure extends RecordToPark {
-  readonly record: AnyRecord;
-  readonly error: unknown;
+export interface BatchHandler<T extends AnyTopic> {
+  /** Gets the records that could be decoded. It must call `transaction` once, even without records. */
+  readonly apply: (records: readonly ConsumedRecord<T>[], transaction: Transaction) => Promise<void>;
+  readonly parking?: ParkingRules<T>;
 }
 
-/** A record keeps its decoded value, but not its error, which is expensive to create. */
-const decodingErrors = new WeakMap<AnyRecord, unknown>();
-
-export function isDecodable(record: AnyRecord): boolean {
-  if (decodingErrors.has(record)) return false;
-  try {
-    void record.value;
-    return true;
-  } catch (error) {
-    decodingErrors.set(record, error);
-    return false;
-  }
+/** What a consumer adds to the parking of records. */
+export interface ParkingRules<T extends AnyTopic> {
+  /** Runs before `apply`, and throws an `UnprocessableRecordError` if one of the decoded records must be parked. */
+  validate?(decoded: readonly ConsumedRecord<T>[], undecodable: readonly FailedRecord[]): Promise<void>;
+  /** Runs after the commit of the transaction. If it fails, the records are consumed again. */
+  onParked(failures: readonly FailedRecord[]): void | Promise<void>;
 }
 
-export function findUndecodable(records: readonly AnyRecord[]): Failure[] {
-  return records
-    .filter((record) => !isDecodable(record))
-    .map((record) => toFailure(record, decodingErrors.get(record)));
+export interface CallContext {
+  readonly signal?: AbortSignal;
+  readonly attempt?: number;
 }
 
-export function toFailure(record: AnyRecord, error: unknown): Failure {
-  const { code = 'Error' } = error as { readonly code?: string };
-  return { record, error, code, message: errorMessage(error), attempts: 1 };
+/** Counts as transient, because a consumer must not pass a record that is neither applied nor parked. */
+class ParkingError extends Error {
+  override readonly name = 'ParkingError';
+  readonly code = 'PARKING_FAILED';
 }
 
-/** Returns a store whose transaction also parks these records of one topic. */
-export function parking(failures: readonly RecordToPark[], store: Store): Store {
-  const [first] = failures;
-  if (first === undefined) return store;
-  return async (work) => {
-    const result = await store(async (repositories) => {
-      await repositories.deadLetters.parkRecords(failures);
+export function isTransient(error: unknown): boolean {
+  if (error instanceof UnprocessableRecordError) return false;
+  return error instanceof KafkaClientError ? error.retriable : isTransientDatabaseError(error);
+}
+
+/**
+ * Returns the records that it has parked. If several records fail with an error that is not transient, it rejects, and the
+ * caller splits them until the record that causes the error is alone.
+ */
+export async function applyOrPark<T extends AnyTopic>(
+  records: readonly ConsumedRecord<T>[],
+  { signal, attempt = 1 }: CallContext,
+  { apply, parking }: BatchHandler<T>,
+  transaction: Transaction,
+): Promise<readonly FailedRecord[]> {
+  const { decoded, undecodable } = decode(records);
+  let parked = undecodable;
+  const parkAnd: Transaction = (work) =>
+    transaction(async (repositories) => {
+      if (parked.length > 0) await repositories.deadLetters.parkRecords(parked);
       return work(repositories);
     });
-    unprocessedRecords.inc({ topic: first.record.topic, action: 'parked' }, failures.length);
-    return result;
-  };
+  try {
+    await parking?.validate?.(decoded, undecodable);
+    await apply(decoded, parkAnd);
+  } catch (error) {
+    if (records.length > 1 || signal?.aborted === true || isTransient(error)) throw error;
+    parked = records.map((record) => toFailure(record, error, attempt));
+    await parkAnd(async () => {}).catch(throwAsTransient);
+  }
+  const [first] = parked;
+  if (first === undefined) return parked;
+  await abortable(Promise.resolve(parking?.onParked(parked)).catch(throwAsTransient), signal);
+  unprocessedRecords.inc({ topic: first.record.topic, action: 'parked' }, parked.length);
+  return parked;
+}
+
+function decode<T extends AnyTopic>(
+  records: readonly ConsumedRecord<T>[],
+): { readonly decoded: ConsumedRecord<T>[]; readonly undecodable: FailedRecord[] } {
+  const decoded: ConsumedRecord<T>[] = [];
+  const undecodable: FailedRecord[] = [];
+  for (const record of records) {
+    try {
+      // A record decodes its value at the first access, and keeps it.
+      void record.value;
+      decoded.push(record);
+    } catch (error) {
+      undecodable.push(toFailure(record, error, 1));
+    }
+  }
+  return { decoded, undecodable };
+}
+
+function toFailure(record: ConsumedRecord<AnyTopic>, error: unknown, attempts: number): FailedRecord {
+  const { name = 'Error', code = name } = error as { readonly name?: string; readonly code?: string };
+  return { record, error, code, message: errorMessage(error), attempts };
+}
+
+function throwAsTransient(cause: unknown): never {
+  throw isTransient(cause) ? cause : new ParkingError(`cannot park a record: ${errorMessage(cause)}`, { cause });
 }

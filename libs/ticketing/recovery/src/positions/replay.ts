@@ -2,13 +2,13 @@
  * One consumer's part of a replay: it applies the records from its position to the end of its topic. It reads them with
  * consumers of its own, so the offsets of the group stay where they are, and the group then finds the records applied.
  */
-import { DatabaseBatches, isTransientDatabaseError } from '@seatlog/booking-database';
-import { type AnyTopic, type ConsumedRecord, type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
+import { DatabaseBatches } from '@seatlog/booking-database';
+import type { AnyTopic, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
 import { isolateFailures, placeOf } from '@seatlog/service';
 import { PositionMovedError } from './checked-position.ts';
 import type { Gap } from './gaps.ts';
-import { findUndecodable, isDecodable, parking, type Store, toFailure } from './parking.ts';
+import { applyOrPark, type BatchHandler, isTransient, type Transaction } from './parking.ts';
 import type { Move } from './position-repository.ts';
 import { readGaps } from './read-gaps.ts';
 import { recordIdOf } from './record-ids.ts';
@@ -19,9 +19,9 @@ export type Applied = Pick<ConsumedRecord, 'partition' | 'offset' | 'timestamp' 
 
 export interface Replay<T extends AnyTopic> {
   readonly topic: T;
-  /** Applies records again that the database has lost. It must call `store` once, even without records. */
-  readonly replay: (records: readonly ConsumedRecord<T>[], store: Store) => Promise<void>;
-  readonly storeUntil: (moves: readonly Move[]) => Store;
+  /** Applies records again that the database has lost. */
+  readonly replay: BatchHandler<T>['apply'];
+  readonly storeUntil: (moves: readonly Move[]) => Transaction;
   readonly onApplied: (count: number) => void;
   readonly signal: AbortSignal;
 }
@@ -36,15 +36,7 @@ export async function replayGaps<T extends AnyTopic>(
   /** A record that can never be applied is parked again. */
   const apply = async (part: readonly ConsumedRecord<T>[]): Promise<void> => {
     signal.throwIfAborted();
-    if (part[0] !== waiting[0]) throw new Error('an earlier record could be neither applied nor parked');
-    const store = storeUntil(movesPast(part));
-    try {
-      await replay(part.filter(isDecodable), parking(findUndecodable(part), store));
-    } catch (error) {
-      const [record] = part;
-      if (record === undefined || part.length > 1 || isTransient(error)) throw error;
-      await parking([toFailure(record, error)], store)(async () => {});
-    }
+    await applyOrPark(part, { signal }, { apply: replay }, storeUntil(movesPast(part)));
     waiting.splice(0, part.length);
     onApplied(part.length);
   };
@@ -65,10 +57,6 @@ export async function replayGaps<T extends AnyTopic>(
     if (waiting.push(record) === MAX_BATCH) await applyBatch();
   }
   while (waiting.length > 0) await applyBatch();
-}
-
-function isTransient(error: unknown): boolean {
-  return error instanceof KafkaClientError ? error.retriable : isTransientDatabaseError(error);
 }
 
 export function movesPast(records: readonly Applied[]): Move[] {

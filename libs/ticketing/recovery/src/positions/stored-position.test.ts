@@ -9,7 +9,7 @@ import type { Move } from './position-repository.ts';
 import { PublishedRecords } from './published-records.ts';
 import { recordIdOf } from './record-ids.ts';
 import type { RecoveryState, StoredRecovery } from './recovery-machine.ts';
-import type { Store } from './parking.ts';
+import type { Transaction } from './parking.ts';
 import { RestoreWatch } from './restore-watch.ts';
 import { type Scope, SPOT_PARTITIONS } from './spot-check.ts';
 import { StoredPositions } from './stored-positions.ts';
@@ -121,11 +121,16 @@ function positionAt(offset: number, options = {}, length = 2) {
   const watch = new RestoreWatch(repository as never, client, []);
   const positions = new StoredPositions(repository as never, watch, registry, logger as never);
   const write = vi.fn(async (records: Records): Promise<unknown> => applied.push(...namesOf(records)));
-  const replay = (records: Records, store: Store) => store(() => write(records));
+  const replay = (records: Records, transaction: Transaction) => transaction(() => write(records));
   const settings = { name: 'reservations', topic: { name: 't' }, group: 'g', onDeleted: 'stop', replay, ...options };
   const position = positions.create(client, settings as never);
   onTestFinished(() => positions.onModuleDestroy());
-  const advance = (...records: Records) => position.advance(records as never, async () => applied.push('new'));
+  const advance = (...records: Records) =>
+    position.consume(
+      records as never,
+      {},
+      { apply: (_, transaction) => transaction(async () => void applied.push('new')) },
+    );
   const state = () => `${applied.join(' ')}: ${rows.map((row) => row.offset).join()}`;
   return {
     rows,
@@ -260,7 +265,7 @@ it('T15: notices a restore by itself, reports its progress, and stops after a tr
 
 it.each([
   ['parks a record that is invalid', Object.assign(new Error(''), { code: '23505' }), '23505'],
-  ['parks a record that its code cannot handle', new TypeError(''), 'Error'],
+  ['parks a record that its code cannot handle', new TypeError(''), 'TypeError'],
   ['parks a record that cannot be decoded', clientError(false), 'DECODE_FAILED'],
   ['skips nothing after a transient error of the client', clientError(true), null],
   ['skips nothing during an outage', OUTAGE, null],
@@ -288,12 +293,22 @@ it('T15: replays a long gap once and in order, and reports every two seconds', a
 
 it('T15: passes on an error of the work, and stops waiting for a replay when its partition is revoked', async () => {
   const { position, rows, readLog, logger } = positionAt(3);
-  await expect(position.advance([recordAt(0, 3)] as never, () => Promise.reject(OUTAGE))).rejects.toBe(OUTAGE);
+  await expect(
+    position.consume(
+      [recordAt(0, 3)] as never,
+      {},
+      { apply: (_, transaction) => transaction(() => Promise.reject(OUTAGE)) },
+    ),
+  ).rejects.toBe(OUTAGE);
   rows[0] = { partition: 0, topicId: 'id', offset: 1 };
   readLog.mockRejectedValue(OUTAGE);
   const revoked = new AbortController();
   const outcome = position
-    .advance([recordAt(0, 3)] as never, async () => 'applied', revoked.signal)
+    .consume(
+      [recordAt(0, 3)] as never,
+      { signal: revoked.signal },
+      { apply: (_, transaction) => transaction(async () => {}) },
+    )
     .catch(() => 'ended');
   await pass(2000);
   revoked.abort();

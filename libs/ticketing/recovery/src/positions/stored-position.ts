@@ -2,14 +2,14 @@
  * The position of a consumer in the database (T15). The consumer moves it in the transaction that applies its records, and
  * commits the offsets to the broker afterwards. This class applies new records, and leaves replays to its `CatchUpLoop`.
  */
-import { Patience, type RecordToPark, TARGET_BATCH_MS, withStatementTimeout } from '@seatlog/booking-database';
+import { Patience, TARGET_BATCH_MS, withStatementTimeout } from '@seatlog/booking-database';
 import type { AnyTopic, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { abortable, systemSleep } from '@seatlog/runtime';
 import { type Logger, placeOf } from '@seatlog/service';
 import { CatchUpLoop, WAIT_MS } from './catch-up-loop.ts';
 import { CheckedPosition, type MoveCondition, PositionMovedError } from './checked-position.ts';
 import { ConsumerReplay, type ReplayOptions } from './consumer-replay.ts';
-import { findUndecodable, parking } from './parking.ts';
+import { applyOrPark, type BatchHandler, type CallContext } from './parking.ts';
 import type { PositionRepository, Repositories } from './position-repository.ts';
 import { stepOf } from './recovery-machine.ts';
 import { type Applied, movesPast } from './replay.ts';
@@ -68,22 +68,18 @@ export class StoredPosition<T extends AnyTopic> {
   }
 
   /**
-   * Runs `work`, and moves the position past `records` in the same transaction. Waits until the database is current.
-   * The transaction also parks the records that cannot be decoded, so `work` must leave them out with `isDecodable`.
+   * Has the handler apply `records`, in a transaction that also moves the position past them, and that waits until the
+   * database is current. Call it in a `@KafkaBatch` method with `databaseHandlerOptions`.
    */
-  async advance<Result>(
-    records: readonly ConsumedRecord<T>[],
-    work: (repositories: Repositories) => Promise<Result>,
-    signal?: AbortSignal,
-  ): Promise<Result> {
-    const failures = findUndecodable(records);
-    const result = await parking(failures, (all) => this.#movePast(records, all, signal))(work);
-    const [first] = failures;
-    if (first !== undefined) {
-      const fields = { records: failures.length, first: placeOf(first.record), cause: first.message };
-      this.#logger.error(fields, 'cannot process records, because they cannot be decoded');
-    }
-    return result;
+  async consume(records: readonly ConsumedRecord<T>[], context: CallContext, handler: BatchHandler<T>): Promise<void> {
+    const parked = await applyOrPark(records, context, handler, (work) =>
+      this.#movePast(records, work, context.signal),
+    );
+    const [first] = parked;
+    if (first === undefined) return;
+    const { record, code, error } = first;
+    const fields = { consumer: this.#name, records: parked.length, first: placeOf(record), code, error };
+    this.#logger.error(fields, 'cannot process records, so they are parked');
   }
 
   async #movePast<Result>(
@@ -96,7 +92,7 @@ export class StoredPosition<T extends AnyTopic> {
       stepOf(this.#name, before, evidence) === 'apply' && this.#position.isContinuedBy(firsts, before, isSpotCheck);
     const aborted = AbortSignal.any([this.#loop.signal, ...(signal === undefined ? [] : [signal])]);
     const move = (): Promise<Result> => {
-      signal?.throwIfAborted();
+      aborted.throwIfAborted();
       return this.#position.move(movesPast(records), allows, work);
     };
     for (let attempt = 1; ; attempt += 1) {
@@ -114,11 +110,6 @@ export class StoredPosition<T extends AnyTopic> {
       if (attempt > 2) await systemSleep(WAIT_MS, aborted);
       await abortable(this.catchUp(firsts), aborted);
     }
-  }
-
-  /** Moves the position past a record that can never be applied, and stores it as a dead letter (T7). */
-  park(failed: RecordToPark & { readonly record: Applied }): Promise<void> {
-    return parking([failed], (work) => this.#movePast([failed.record], work))(async () => {});
   }
 
   /** See `CatchUpLoop.catchUp`. */

@@ -1,7 +1,8 @@
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
-import { isDatabaseTimeout, isTransientDatabaseError, TARGET_BATCH_MS } from '@seatlog/booking-database';
+import { isDatabaseTimeout, TARGET_BATCH_MS } from '@seatlog/booking-database';
 import type { AnyTopic, KafkaClient } from '@seatlog/kafka-client';
 import { Gauge, type Logger, type Registry } from '@seatlog/service';
+import { isTransient } from './parking.ts';
 import type { PositionRepository } from './position-repository.ts';
 import type { RestoreWatch } from './restore-watch.ts';
 import { StoredPosition, type StoredPositionOptions } from './stored-position.ts';
@@ -12,7 +13,9 @@ import { StoredPosition, type StoredPositionOptions } from './stored-position.ts
  */
 export const databaseHandlerOptions = {
   targetBatchMs: TARGET_BATCH_MS,
-  retry: { isTransient: isTransientDatabaseError, isTimeout: isDatabaseTimeout, retries: Infinity },
+  retry: { isTransient, isTimeout: isDatabaseTimeout, retries: Infinity },
+  // `StoredPosition.consume` parks a record that fails alone. No other record may be passed.
+  onFailure: 'pause',
 } as const;
 
 /** Creates the stored positions of a service's consumers, and starts and stops them with the service. */
