@@ -6,6 +6,7 @@ import { createClient } from '@seatlog/kafka-client';
 import { type ManagedProcess, until } from '@seatlog/local-stack';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
+import { startRelay } from '../scaling/relay.ts';
 import { CardBuyers } from './card-buyers.ts';
 import { LossyLoopback } from './lossy-loopback.ts';
 import { startMailServer } from './mail-server.ts';
@@ -80,6 +81,34 @@ it("F67: a service closes its silent connections to PostgreSQL, including the re
   await expect
     .poll(() => network.sockets().filter(({ from, to }) => to === port && silent.includes(from)), { interval: 500 })
     .toEqual([]);
+  await buyRow(shop, 2);
+  await expectNoViolations(shop);
+});
+
+it('T24: a worker and a fulfilment that cannot reach PostgreSQL hand their partitions over, and join again', async () => {
+  // The relay gives these two processes a port of their own.
+  using link = await startRelay('127.0.0.1', [stack.endpoints.databaseUrl]);
+  const url = Object.assign(new URL(stack.endpoints.databaseUrl), { host: link.address });
+  const twins = (['reservation-worker', 'refund-notifier'] as const).map(async (app) => {
+    const twin = await stack.startAnother(app, `${app}-cut-off`, { DATABASE_URL: url.href });
+    onTestFinished(() => twin.stop());
+  });
+  await Promise.all(twins);
+  const untilMembers = (count: number) =>
+    until(`${count} members in each group`, async () => {
+      const groups = await stack.client.admin().describeGroups(['db-writer', 'payments']);
+      return groups.every(({ state, members }) => state === 'Stable' && members.length === count);
+    });
+  await untilMembers(2);
+  const shop = await Shop.open(stack);
+
+  network.block([Number(url.port)]);
+  await buyRow(shop, 1);
+  await expectNoViolations(shop);
+  await untilMembers(1);
+
+  network.heal();
+  await untilMembers(2);
   await buyRow(shop, 2);
   await expectNoViolations(shop);
 });

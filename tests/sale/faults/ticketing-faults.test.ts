@@ -1,7 +1,7 @@
 /** Faults that need exact timing. Processes are paused, emptied, disconnected or stopped at a certain point. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SilentRelay, until } from '@seatlog/local-stack';
+import { until } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import type { PoolClient } from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -297,40 +297,6 @@ describe('negative controls', () => {
     await stack.rows('DELETE FROM reservations WHERE seat_id = $1', [shop.seat(2)]);
     expect(await findViolatedRules(shop)).toEqual(expect.arrayContaining(['accepted-lost', 'event-without-row']));
   });
-});
-
-it('T24: a worker and a fulfilment that cannot reach PostgreSQL hand their partitions over, and join again', {
-  ...TEST_OPTIONS,
-  tags: 'long',
-}, async () => {
-  const url = new URL(stack.endpoints.databaseUrl);
-  await using link = await SilentRelay.listen(Number(url.port));
-  url.port = String(link.port);
-  const twins = (['reservation-worker', 'refund-notifier'] as const).map(async (app) => {
-    const twin = await stack.startAnother(app, `${app}-cut-off`, { DATABASE_URL: url.href });
-    onTestFinished(async () => void (await twin.stop()));
-  });
-  await Promise.all(twins);
-  const untilMembers = (count: number) =>
-    until(`${count} members in each group`, async () => {
-      const groups = await stack.client.admin().describeGroups(['db-writer', 'payments']);
-      return groups.every(({ state, members }) => state === 'Stable' && members.length === count);
-    });
-  const sell = async (shop: Shop): Promise<void> => {
-    const orders = await Promise.all(Array.from({ length: 20 }, (_, index) => shop.buy(`buyer-${index}`, [index + 1])));
-    for (const order of orders) expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');
-    await expectNoViolations(shop);
-  };
-  await untilMembers(2);
-  const shop = await Shop.open(stack);
-
-  link.cut();
-  await sell(shop);
-  await untilMembers(1);
-
-  link.mend();
-  await untilMembers(2);
-  await sell(await Shop.open(stack));
 });
 
 describe('E25: a season gets new prices', () => {

@@ -11,7 +11,6 @@ export class SilentRelay implements AsyncDisposable {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #forwarding = new Set<Socket>();
-  #isCut = false;
 
   private constructor(server: Server, targetPort: number) {
     this.#server = server;
@@ -40,18 +39,6 @@ export class SilentRelay implements AsyncDisposable {
       socket.pause();
     }
     this.#forwarding.clear();
-  }
-
-  /** Silences new connections too, until `mend` is called. */
-  cut(): void {
-    this.#isCut = true;
-    this.silence();
-  }
-
-  /** New connections reach the server again. The silenced ones are reset, because they have lost data. */
-  mend(): void {
-    this.#isCut = false;
-    this.disconnect();
   }
 
   /** Closes the existing connections. */
@@ -86,6 +73,5 @@ export class SilentRelay implements AsyncDisposable {
       });
       socket.pipe(other);
     }
-    if (this.#isCut) this.silence();
   }
 }
